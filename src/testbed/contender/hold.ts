@@ -50,15 +50,14 @@ export class ActiveHold {
     });
     // The program may still say `lost` or `renewed` after its release.
     holder?.onLateReport?.((said) => recorder.record({ type: 'late-report', key, said }));
-    // The recorder asks for this after each pause of this process, and before a kill.
-    if (holder?.program) recorder.recordIfInside = () => this.#recordIfInside();
+    if (holder?.program) recorder.watchHold(this);
   }
 
   /**
    * A program may leave by itself, so an open hold does not prove that it is inside. This looks at
-   * the program, and writes that proof.
+   * the program, and writes that proof. The recorder calls it after each gap, and before a kill.
    */
-  async #recordIfInside(): Promise<void> {
+  async recordIfInside(): Promise<void> {
     const hasLeft = await this.#hasLeft();
     if (!hasLeft && this.#isOpen) this.#recorder.record({ type: 'inside', ...this.#line });
   }
@@ -73,7 +72,7 @@ export class ActiveHold {
       // A program that reports a lost lock waits for our answer, so it can be recorded as still in
       // the critical section. But if this process has just been paused (`standsStill`), the report
       // may be old, and proves nothing.
-      if (this.#holder?.program && !this.#recorder.standsStill) void this.#recordIfInside();
+      if (this.#holder?.program && !this.#recorder.standsStill) void this.recordIfInside();
       stay.abort();
     };
     signal?.addEventListener('abort', end, { once: true });
@@ -101,7 +100,7 @@ export class ActiveHold {
     const lost = this.#holder?.leaveSignal.aborted === true;
     const left = await this.#hasLeft();
     this.#isOpen = false;
-    this.#recorder.recordIfInside = undefined;
+    this.#recorder.stopWatchingHold();
     this.#recorder.record({ type: 'exit', ...this.#line, ...causeOfExit(left, lost, leaseEnd) });
     return left;
   }

@@ -41,6 +41,11 @@ export interface Ticks {
 
 const USUAL_TICKS: Ticks = { interval: TICK, every, waited: () => 0, used: ownCpuTime };
 
+/** A hold of the user's program, which may leave the critical section without telling us. */
+interface ProgramHold {
+  recordIfInside(): Promise<void>;
+}
+
 export class Recorder implements Disposable {
   readonly #writer: HistoryWriter;
   readonly #clock: Clock;
@@ -51,11 +56,7 @@ export class Recorder implements Disposable {
   #lastWaited: Nanos = 0;
   #lastCpu: Nanos = 0;
   #ended = false;
-  /**
-   * Set while the user's program holds the lock. It records whether that program is still in the
-   * critical section, and is called after each gap.
-   */
-  recordIfInside: (() => Promise<void>) | undefined;
+  #watchedHold: ProgramHold | undefined;
 
   constructor(writer: HistoryWriter, clock: Clock, onWrite: () => void) {
     this.#writer = writer;
@@ -71,6 +72,20 @@ export class Recorder implements Disposable {
     this.#lastWaited = ticks.waited();
     this.#timer = ticks.every(ticks.interval, () => this.#tick());
     this.#tick();
+  }
+
+  /** Checks this hold after each gap, until `stopWatchingHold` is called. */
+  watchHold(hold: ProgramHold): void {
+    this.#watchedHold = hold;
+  }
+
+  stopWatchingHold(): void {
+    this.#watchedHold = undefined;
+  }
+
+  /** If a hold is being watched, records whether its program is still in the critical section. */
+  checkWatchedHold(): Promise<void> {
+    return this.#watchedHold?.recordIfInside() ?? Promise.resolve();
   }
 
   /** Writes an event with the current time. A gap that has just ended is written before it. */
@@ -118,7 +133,7 @@ export class Recorder implements Disposable {
       const from = Math.max(this.#lastTick, now - 2 * delay);
       this.#writer.append({ type: 'gap', from, to: now, cpu: used - this.#lastCpu }, now);
       this.#onWrite();
-      void this.recordIfInside?.();
+      void this.checkWatchedHold();
     }
     this.#lastTick = now;
     this.#lastCpu = used;

@@ -122,7 +122,7 @@ export class Run {
         return { type: 'program', id, pid: this.host?.family.program?.pid };
       // Before a kill: record whether the user's program is still in the critical section.
       case 'look':
-        await Promise.all(this.askers.map(({ recorder }) => recorder.recordIfInside?.()));
+        await Promise.all(this.askers.map(({ recorder }) => recorder.checkWatchedHold()));
         return { type: 'looked', id };
     }
   }
