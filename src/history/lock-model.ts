@@ -42,11 +42,15 @@ export interface LockModel {
   readonly earliestExpiry: Nanos;
   /** The lease or the session; undefined if a silent holder keeps the lock. */
   readonly timeout: Millis | undefined;
+  /** False for a lock that the servers keep until its connection ends, or for ever. */
+  readonly expiresOnServers: boolean;
   /**
-   * The longest time for which the servers keep a lock after its owner has vanished. 0 for a lock
-   * that ends with its connection, or never.
+   * The longest time that the servers take to expire a lock after its owner has vanished. It is 0
+   * unless `expiresOnServers`, so that it can be added to any deadline.
    */
   readonly outlivesOwner: Nanos;
+  /** Like `outlivesOwner`, but a hidden lease counts if the servers do not expire the lock. */
+  readonly orphanLifetime: Nanos;
   /** The lease that a lock keeps in the value of its key, where the server does not enforce it. */
   readonly hiddenLease: Nanos | undefined;
   /** `timeout`, or else the hidden lease; undefined if the lock does not expire in any way. */
@@ -108,6 +112,11 @@ const evidenceOf = ({ unseen }: Begin, { isSelfDriven }: RunSubject): HoldSource
 /** Older histories have `hiddenTtl` in place of `askedTtl`. */
 const hiddenLeaseOf = ({ askedTtl, hiddenTtl }: Begin): Millis | undefined => askedTtl ?? hiddenTtl;
 
+const expiresOnServers = (begin: Begin): boolean => outlivesOwner(begin) !== 0;
+
+const orphanLifetimeOf = (begin: Begin): Millis =>
+  expiresOnServers(begin) ? outlivesOwner(begin) : (hiddenLeaseOf(begin) ?? 0);
+
 export const lockModelOf = (begin: Begin, subject: RunSubject): LockModel => ({
   evidence: evidenceOf(begin, subject),
   isHolderUnseen: begin.unseen === true,
@@ -116,10 +125,12 @@ export const lockModelOf = (begin: Begin, subject: RunSubject): LockModel => ({
   session: inNanos(begin.session),
   earliestExpiry: earliestExpiryOf(begin, subject),
   timeout: begin.ttl ?? begin.session,
+  expiresOnServers: expiresOnServers(begin),
   outlivesOwner: millisToNanos(outlivesOwner(begin)),
+  orphanLifetime: millisToNanos(orphanLifetimeOf(begin)),
   hiddenLease: inNanos(hiddenLeaseOf(begin)),
   expiresAfter: begin.ttl ?? begin.session ?? hiddenLeaseOf(begin),
   mayEndWithConnection: (begin.ttl ?? begin.session) === undefined && !isRedis(begin),
-  longestWait: millisToNanos(outlivesOwner(begin) || (hiddenLeaseOf(begin) ?? 0)) + BACKOFF,
+  longestWait: millisToNanos(orphanLifetimeOf(begin)) + BACKOFF,
   renews: begin.renewed === true,
 });

@@ -28,7 +28,6 @@ import {
   OWN_IDENTITY,
   sharesSession,
 } from './proof.ts';
-import { orphanLifetimeOf } from './stalls.ts';
 
 /**
  * Whether the process that wrote the entry certainly wrote it for itself. Some locks hand over by
@@ -241,12 +240,12 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
     );
   if (!sibling || hasSpareGrant(turn, sibling, run)) return undefined;
   // The sibling's entries that were certainly still valid. An entry that is older than half of its
-  // longest possible life (`orphanLifetimeOf`) may have expired by a lease in its value, which the
+  // longest possible life (`orphanLifetime`) may have expired by a lease in its value, which the
   // servers do not enforce.
   const siblingEntries = run.entries.ofTurn(sibling, sibling.entered.at).filter((entry) => {
     const age = entered.at - lastWrite(entry, sibling.entered.at).earliestAt;
     const earliestEnd = entry.ended ? entry.ended.earliestAt : entry.to;
-    return age < orphanLifetimeOf(run) / 2 && earliestEnd > entered.at;
+    return age < run.lock.orphanLifetime / 2 && earliestEnd > entered.at;
   });
   if (!siblingEntries[0] || storesOf(siblingEntries).size < run.servers.grantsNeeded) {
     return undefined;

@@ -30,7 +30,7 @@ import {
   endLine,
   exchangeLine,
 } from './proof.ts';
-import { orphanLifetimeOf, type Stall } from './stalls.ts';
+import type { Stall } from './stalls.ts';
 import { unnoticedGrant } from './unnoticed-grant.ts';
 
 /** The turns of the entry's owner that were under way when it was created. */
@@ -154,7 +154,7 @@ const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
   const pausedFor = run.pauses.timePausedWithProxy(waiter.process, from, to);
-  if (to - from - pausedFor < orphanLifetimeOf(run) + BUSY_DELAY) return undefined;
+  if (to - from - pausedFor < run.lock.orphanLifetime + BUSY_DELAY) return undefined;
   const lastingEntries = run.entries
     .ofKey(waiter.key, from + RECORDING_LAG)
     .filter((entry) => entry.to >= to - RECORDING_LAG);
@@ -286,7 +286,7 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
   const keepsKeyOnPurpose = run.contract.oncePer || run.begin.staysWhenFree;
   if (exited?.how !== 'done' || !turn.asked || keepsKeyOnPurpose) return undefined;
-  const ownEntries = run.entries.ofTurn(turn, exited.at, exited.at + orphanLifetimeOf(run));
+  const ownEntries = run.entries.ofTurn(turn, exited.at, exited.at + run.lock.orphanLifetime);
   const released = ownEntries.find(
     ({ ended, from }) => from < exited.at && ended?.what === 'deleted' && ended.by === process,
   )?.ended;

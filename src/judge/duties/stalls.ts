@@ -105,11 +105,3 @@ export const stallsIn = (run: RunState): Stall[] => {
     .filter(({ from, to }) => to - from > BUSY_DELAY)
     .flatMap((wait) => withoutExcusedTimes(wait, excusedTimes.touching('', wait.from, wait.to)));
 };
-
-/**
- * The longest time for which the servers, or the lock's own rule, may keep the lock for an owner
- * that has vanished. `outlivesOwner` is the time that the servers enforce. If that is 0, the lock
- * may still store a lease in the value of its key (`hiddenLease`).
- */
-export const orphanLifetimeOf = ({ lock }: RunState): Nanos =>
-  lock.outlivesOwner || (lock.hiddenLease ?? 0);

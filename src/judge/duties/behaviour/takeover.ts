@@ -26,7 +26,6 @@ import {
 } from '../../../model/tolerances.ts';
 import type { RoundKind } from '../../../model/trial.ts';
 import { type Accusation, askLine, endLine, enterLine } from '../proof.ts';
-import { orphanLifetimeOf } from '../stalls.ts';
 import { mayConcernLock } from './calm-holds.ts';
 
 interface Takeover {
@@ -152,7 +151,7 @@ const growingLease = (
   const [firstRound, secondRound] = takeoversOf(`takeover-after-${cause}`, run);
   // A holder dies at any point between two renewals, so equal leases can give unequal delays. They
   // may differ by half of the time for which a dead holder's lock can last.
-  const tolerance = Math.max(BUSY_DELAY, leastRemaining(orphanLifetimeOf(run)));
+  const tolerance = Math.max(BUSY_DELAY, leastRemaining(run.lock.orphanLifetime));
   if (!firstRound || !secondRound) return undefined;
   if (firstRound.maxDelay <= maxNormalDelay) return undefined;
   if (secondRound.minDelay <= firstRound.maxDelay + tolerance) return undefined;

@@ -65,9 +65,7 @@ export class Aftermath {
     { names, companions, ttl, signal }: TrialSettings,
   ) {
     const { lock } = watch.run;
-    // `outlivesOwner` is 0 for a lock that ends with its connection, and for one that never ends.
-    // The story's lease then stands in.
-    this.expiry = nanosToMillis(lock.outlivesOwner) || ttl;
+    this.expiry = lock.expiresOnServers ? nanosToMillis(lock.outlivesOwner) : ttl;
     this.expires = lock.expiresAfter !== undefined;
     this.patience = patienceAfter(this.expiry);
     this.overtime = overtime;
