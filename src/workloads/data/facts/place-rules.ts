@@ -23,6 +23,15 @@ export interface PlaceRules {
   readonly varying: readonly Field[];
 }
 
+interface Place {
+  readonly name: string;
+  /** Its fields in all repeats. */
+  readonly fields: readonly [Field, ...Field[]];
+  readonly reading: Reading;
+}
+
+type FieldTest = (field: Field) => boolean;
+
 const EXACT: Rule = { reading: 'exact' };
 const COUNTED: Rule = { reading: 'changed', origin: 'counter' };
 
@@ -38,67 +47,84 @@ const hadNoRecentTime = (fields: readonly Field[], now: Period): boolean =>
     old.every(({ value }) => !isClockReading(value, now) && !isRefreshed(value, value, now)),
   );
 
-export const placeRulesOf = (groups: Groups, now: ClockFacts): PlaceRules => {
-  const places = [...placesIn(groups)];
-  const readings = new Map(
-    places.map(([place, placeFields]) => [place, readingOf(placeFields, groups, now)]),
-  );
-  const varies = ({ place }: Field): boolean =>
-    !['exact', 'unordered', undefined].includes(readings.get(place));
+const isVarying = ({ reading }: Place): boolean => reading !== 'exact' && reading !== 'unordered';
+
+const isWritten = ({ fields: [{ part }] }: Place): boolean => part !== 'before';
+
+const isNewId = (field: Field): boolean => field.row.kind === 'new' && isCountedId(field);
+
+const hasClock = ({ fields }: Place, now: ClockFacts): boolean =>
+  fields.some((field) => isRenewal(field, now)) ||
+  valuesIn(fields).some((value) => isClockReading(value, now));
+
+const showsEveryRenewal = ({ fields }: Place, now: Period): boolean =>
+  valuesIn(fields).some(isPrecise) || hadNoRecentTime(fields, now);
+
+const belongsTo = (places: readonly Place[]): FieldTest => {
+  const names = new Set(places.map(({ name }) => name));
+  return ({ place }) => names.has(place);
+};
+
+const rulesOfVaryingPlaces = (
+  varying: readonly Place[],
+  groups: Groups,
+  now: Period,
+): [string, Rule][] => {
+  const varies = belongsTo(varying);
   const preparedValuesIn = precomputedByRepeat(
     groups,
     (fields) =>
-      new Set(
-        valuesIn(fields.filter((candidate) => candidate.part === 'before' && varies(candidate))),
-      ),
+      new Set(valuesIn(fields.filter((field) => field.part === 'before' && varies(field)))),
   );
+  return varying.map(({ name, fields, reading }) => [
+    name,
+    { reading, origin: originOf(fields, groups, preparedValuesIn, now) },
+  ]);
+};
+
+/** The repeats may agree on the ids of a sequence, but two requests at once draw them in any order. */
+const rulesOfConstantPlaces = (constant: readonly Place[], groups: Groups): [string, Rule][] => {
   const newIdsIn = precomputedByRepeat(groups, (fields) =>
-    grouped(
-      fields.filter((candidate) => candidate.row.kind === 'new' && isCountedId(candidate)),
-      (candidate) => valuesIn([candidate]).join(),
-    ),
+    grouped(fields.filter(isNewId), (field) => valuesIn([field]).join()),
   );
-  const rules = new Map(
-    places.map(([place, placeFields]): [string, Rule] => {
-      const reading = readings.get(place) as Reading;
-      if (varies(placeFields[0]))
-        return [place, { reading, origin: originOf(placeFields, groups, preparedValuesIn, now) }];
-      // The repeats may agree on the ids of a sequence, but two requests at once draw them in any
-      // order.
-      const isCounted = placeFields.some(
-        (candidate) => candidate.row.kind === 'new' && isCountedId(candidate),
-      );
-      return [
-        place,
-        isCounted || mayFollowNewIds(placeFields, groups, newIdsIn) ? COUNTED : { reading },
-      ];
-    }),
-  );
-  const writtenPlaces = places.filter(([, [{ part }]]) => part !== 'before');
+  return constant.map(({ name, fields, reading }) => {
+    const isCounted = fields.some(isNewId) || mayFollowNewIds(fields, groups, newIdsIn);
+    return [name, isCounted ? COUNTED : { reading }];
+  });
+};
+
+/**
+ * A changed row that gets the same value in all repeats is compared exactly, even if its place
+ * varies in other rows.
+ */
+const steadyFieldsIn = (varying: readonly Place[], groups: Groups, now: ClockFacts): FieldTest => {
+  const varies = belongsTo(varying);
   const steadyRows = new Map(
-    writtenPlaces
-      .filter(([, [field]]) => varies(field))
-      .map(([place]) => [place, steadyRowsAt(place, groups, now)]),
+    varying.filter(isWritten).map(({ name }) => [name, steadyRowsAt(name, groups, now)]),
   );
-  // A changed row that gets the same value in all repeats is compared exactly, even if its place
-  // varies in other rows.
-  const isSteady = (field: Field): boolean =>
+  return (field) =>
     field.old !== undefined &&
     steadyRows.get(field.place)?.(field) === true &&
     !field.row.fields.some((candidate) => candidate.part === 'id' && varies(candidate));
-  const hasClock = (field: Field): boolean =>
-    isRenewal(field, now) || valuesIn([field]).some((value) => isClockReading(value, now));
-  const placesShowingEveryRenewal = new Map(
-    writtenPlaces.filter(
-      ([, placeFields]) =>
-        valuesIn(placeFields).some(isPrecise) || hadNoRecentTime(placeFields, now),
-    ),
+};
+
+export const placeRulesOf = (groups: Groups, now: ClockFacts): PlaceRules => {
+  const places = [...placesIn(groups)].map(
+    ([name, fields]): Place => ({ name, fields, reading: readingOf(fields, groups, now) }),
   );
+  const varying = places.filter(isVarying);
+  const constant = places.filter((place) => !isVarying(place));
+  const written = places.filter(isWritten);
+  const rules = new Map([
+    ...rulesOfVaryingPlaces(varying, groups, now),
+    ...rulesOfConstantPlaces(constant, groups),
+  ]);
+  const isSteady = steadyFieldsIn(varying, groups, now);
   return {
     ruleOf: (field) => (isSteady(field) ? EXACT : (rules.get(field.place) ?? EXACT)),
-    showsEveryRenewal: ({ place }) => placesShowingEveryRenewal.has(place),
-    varying: writtenPlaces.flatMap(([, placeFields]) =>
-      varies(placeFields[0]) || placeFields.some(hasClock) ? placeFields[0] : [],
-    ),
+    showsEveryRenewal: belongsTo(written.filter((place) => showsEveryRenewal(place, now))),
+    varying: written
+      .filter((place) => isVarying(place) || hasClock(place, now))
+      .map(({ fields }) => fields[0]),
   };
 };
