@@ -13,15 +13,17 @@ interface Mistake {
 }
 
 const mistakeIn = ({ queries }: RaceTrace, cause: RaceCause): Mistake | undefined => {
+  if (cause.write === undefined) return undefined;
   const read = queries.get(cause.read ?? cause.opensWith)?.shape;
-  const write = queries.get(cause.write ?? -1)?.shape;
+  const write = queries.get(cause.write)?.shape;
   return read && write ? { read, write } : undefined;
 };
 
 /** Whether the held call has made the read before the rival came, and has gone on to the write. */
 const isMadeIn = ({ own, meanwhile, waiting }: RaceTrace, { read, write }: Mistake): boolean => {
-  const rivalBegins = (meanwhile[0] ?? waiting[0])?.line ?? 0;
-  const staleRead = own.find(({ shape, line }) => shape === read && line < rivalBegins);
+  const firstRivalQuery = meanwhile[0] ?? waiting[0];
+  if (!firstRivalQuery) return false;
+  const staleRead = own.find(({ shape, line }) => shape === read && line < firstRivalQuery.line);
   return (
     staleRead !== undefined &&
     own.some(({ shape, line }) => shape === write && line > staleRead.line)
@@ -43,7 +45,8 @@ export class ProvedMistakes {
   readonly #proofs: Proof[] = [];
 
   add({ trace, race }: PlayedRace, cause: RaceCause | undefined, harm: readonly string[]): void {
-    const mistake = trace && cause && mistakeIn(trace, cause);
+    if (!trace || !cause) return;
+    const mistake = mistakeIn(trace, cause);
     if (mistake) this.#proofs.push({ ...mistake, harm, requests: race?.names ?? [] });
   }
 
@@ -53,14 +56,17 @@ export class ProvedMistakes {
    * @param cause if the race is to prove a cause, only the mistake with that cause counts
    */
   harmShownBy({ trace, race }: PlayedRace, cause: RaceCause | undefined): string[] {
-    if (!trace) return [];
-    const blamed = cause && mistakeIn(trace, cause);
-    const proofs = this.#proofs
-      .filter(({ read, write }) => !cause || (read === blamed?.read && write === blamed.write))
-      .filter((mistake) => isMadeIn(trace, mistake));
-    const known = proofs.flatMap(({ requests }) => requests);
-    return race?.names?.every((name) => known.includes(name))
-      ? proofs.flatMap(({ harm }) => harm)
-      : [];
+    if (!trace || !race?.names) return [];
+    const candidates = cause ? this.#proofsOfCause(trace, cause) : this.#proofs;
+    const repeated = candidates.filter((proof) => isMadeIn(trace, proof));
+    const knownRequests = repeated.flatMap(({ requests }) => requests);
+    const hasNewRequest = race.names.some((name) => !knownRequests.includes(name));
+    return hasNewRequest ? [] : repeated.flatMap(({ harm }) => harm);
+  }
+
+  #proofsOfCause(trace: RaceTrace, cause: RaceCause): Proof[] {
+    const blamed = mistakeIn(trace, cause);
+    if (!blamed) return [];
+    return this.#proofs.filter(({ read, write }) => read === blamed.read && write === blamed.write);
   }
 }
