@@ -30,12 +30,15 @@ const lastWordsOf = ({ name, record, to }: Laggard): ProofLine[] => {
 const commandLineOf = ({ symptom: { command, kind }, laggard }: Stuck): ProofLine[] => {
   if (!command) return [];
   const { reply, ...unanswered } = command;
-  const isLast = kind === 'never-reconnected' || kind === 'idle';
-  const seen = reply && (kind === 'keeps-failing' || reply.at <= laggard.to) ? command : unanswered;
-  return [exchangeLine(seen, isLast ? 'its last command' : undefined)];
+  const isLastCommand = kind === 'never-reconnected' || kind === 'idle';
+  const isAnsweredWhileStuck = reply && reply.at <= laggard.to;
+  const showsReply = kind === 'keeps-failing' || isAnsweredWhileStuck;
+  const exchange = reply && showsReply ? command : unanswered;
+  return [exchangeLine(exchange, isLastCommand ? 'its last command' : undefined)];
 };
 
-const ownTryOf = (
+/** Shows that the server worked for the test itself while the instance was stuck. */
+const serverCheckLinesOf = (
   { record: { begin, promotions } }: Laggard,
   { rollCall }: RunState,
 ): ProofLine[] => {
@@ -50,35 +53,55 @@ const ownTryOf = (
   ];
 };
 
-/** @param clause says who is stuck, and how */
-export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Finding => {
-  const { laggard, names, symptom, restart, precaution } = stuck;
-  const { name, record } = laggard;
-  const cure =
-    restart &&
-    ` After a restart, ${record.shownName(name)} worked within ${span(restart.step.at, restart.firstWork.at)}.`;
-  const proof = [
+const restartLinesOf = ({ restart, laggard: { name, record } }: Stuck): ProofLine[] => {
+  if (!restart) return [];
+  return [
+    ...lineAt(restart.step, 'test', `heals the servers, and restarts ${record.shownName(name)}`),
+    ...lineAt(restart.firstWork, name, 'works again'),
+  ];
+};
+
+const proofOf = (stuck: Stuck, run: RunState): ProofLine[] => {
+  const { laggard } = stuck;
+  const { record } = laggard;
+  return [
     ...run.faults.all.map(faultLine),
     ...record.promotions.flatMap((step) => lineAt(step, step.node ?? '', 'becomes the primary')),
     ...commandLineOf(stuck),
     ...lastWordsOf(laggard),
-    ...ownTryOf(laggard, run),
-    ...lineAt(restart?.step, 'test', `heals the servers, and restarts ${record.shownName(name)}`),
-    ...lineAt(restart?.firstWork, name, 'works again'),
+    ...serverCheckLinesOf(laggard, run),
+    ...restartLinesOf(stuck),
   ].map((line) => ({ ...line, actor: record.shownName(line.actor) }));
+};
+
+const textOf = ({ restart, laggard: { name, record } }: Stuck, clause: string): string => {
+  if (!restart) return `${clause}.`;
+  const timeToWork = span(restart.step.at, restart.firstWork.at);
+  return `${clause}. After a restart, ${record.shownName(name)} worked within ${timeToWork}.`;
+};
+
+/** Keeps the proof, but drops the claim that the program has a bug. */
+const asOutage = ({ breach, class: _, ...outage }: Finding): Finding => ({
+  ...outage,
+  evidence: { proof: breach?.proof ?? [] },
+});
+
+/** @param clause says who is stuck, and how */
+export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Finding => {
+  const { laggard, names, symptom, precaution } = stuck;
+  const { name } = laggard;
   const finding = findingOf(
     {
       name: 'liveness:hung-instance',
       contenders: [name, ...names.filter((other) => other !== name)],
       key: run.begin.keys[0] ?? '',
-      text: `${clause}.${cure ?? ''}`,
+      text: textOf(stuck, clause),
       ...bugInWords(symptom, laggard),
-      proof,
+      proof: proofOf(stuck, run),
     },
     run,
   );
-  const isBug = !precaution && run.begin.recoverWithin === undefined;
-  if (isBug) return finding;
-  const { breach, class: _, ...outage } = finding;
-  return { ...outage, evidence: { proof: breach?.proof ?? [] } };
+  const hasRecoveryDeadline = run.begin.recoverWithin !== undefined;
+  const isBug = !precaution && !hasRecoveryDeadline;
+  return isBug ? finding : asOutage(finding);
 };
