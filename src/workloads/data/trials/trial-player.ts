@@ -154,7 +154,7 @@ export class TrialPlayer {
       heldSide: order.calls[0]?.side ?? 1,
     });
     await playScript(script, round);
-    this.#starter.idleSince = this.#bed.now;
+    this.#starter.lateWrites.watchFrom(this.#bed.now);
     await this.#starter.recorded?.checkOrder(step, order.pair, round.made, !this.#currentRound);
     return round.observations;
   }
@@ -302,8 +302,10 @@ export class TrialPlayer {
     this.#currentRound = round;
     const beganAt = bed.wallClock();
     const hasHeldQueryCome = await playScript(script, round);
+    const { lateWrites } = this.#starter;
     // After a fault, the application may rightly go on to repair its data.
-    this.#starter.idleSince = data.fault === 'race' ? round.endedAt : undefined;
+    if (data.fault === 'race' && round.endedAt !== undefined) lateWrites.watchFrom(round.endedAt);
+    else lateWrites.stopWatching();
     if (!hasHeldQueryCome) {
       const mayCome = tries > 1 && !this.#starter.isCold && hasSentVariant(round.made, data.at);
       return mayCome ? this.#playRound(playing, tries - 1) : undefined;
@@ -412,7 +414,7 @@ export class TrialPlayer {
         dependentData: serial?.dependentData,
         timestamps: serial?.difference?.traits?.timestamps,
         updated: race && this.#check?.fieldsUpdatedBy(race.pair ?? ONLY_PAIR, race.heldSide ?? 1),
-        isRestoreInDoubt: tables.some((table) => this.#starter.writtenLate.has(table)),
+        isRestoreInDoubt: tables.some((table) => this.#starter.lateWrites.hasReported(table)),
         calls,
       }) as const;
     if (failure?.result === 'broken') {
