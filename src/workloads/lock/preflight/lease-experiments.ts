@@ -141,12 +141,19 @@ interface Experiment {
   readonly key?: string;
 }
 
+type LeaseBounds = Pick<Extract<LockEnd, { by: 'lease' }>, 'by' | 'minLease' | 'maxLease'>;
+
 /**
  * The bounds of a lease that began at `from`, if the rival got the lock at `to`. The rival's
  * queries just before `to` belong to its successful attempt. Its last query before those was
  * refused, so the lease was still running then.
  */
-const leaseBoundsBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: Nanos) => {
+const leaseBoundsBetween = (
+  { events }: PreflightBed,
+  rival: string,
+  from: Nanos,
+  to: Nanos,
+): LeaseBounds => {
   const lastRefusedQuery = events.findLast(
     (event) => event.type === 'request' && event.by === rival && event.at < to - REACTION_TIME,
   );
@@ -154,8 +161,52 @@ const leaseBoundsBetween = ({ events }: PreflightBed, rival: string, from: Nanos
     by: 'lease',
     minLease: nanosToMillis(Math.max(0, (lastRefusedQuery?.at ?? from) - from)),
     maxLease: nanosToMillis(to - from),
-  } as const;
+  };
 };
+
+/**
+ * A wait or a renewal may change a lease, so each experiment begins with a new hold of a free lock.
+ */
+const freshHold = async (
+  bed: PreflightBed,
+  { name, limit }: Experiment,
+  instance: string,
+): Promise<Nanos> => {
+  await release(bed, instance);
+  const at = await handTo(bed, instance, Math.max(limit, LONGEST_LEASE));
+  if (at === undefined) {
+    throw new UsageError(`${name} did not get its lock again after a hold`, {
+      hint: 'Does it release the lock?',
+    });
+  }
+  return at;
+};
+
+interface FirstHold {
+  readonly enteredAt: Nanos;
+  /** A rival that the lock does not keep out enters within this time. */
+  readonly intrusionLimit: Millis;
+}
+
+const beginFirstHold = async (bed: PreflightBed, experiment: Experiment): Promise<FirstHold> => {
+  const askedAt = bed.now;
+  const enteredAt = await freshHold(bed, experiment, FIRST_INSTANCE);
+  const intrusionLimit = Math.min(
+    experiment.askedTtl / 2,
+    INTRUSION_LIMIT + 2 * nanosToMillis(enteredAt - askedAt),
+  );
+  return { enteredAt, intrusionLimit };
+};
+
+/** The experiments mean something only if the lock keeps the second instance out. */
+const keepsRivalOut = async (bed: PreflightBed, time: Millis): Promise<boolean> =>
+  (await awaitEntry(bed, 'its second instance to be refused', SECOND_INSTANCE, time)) === undefined;
+
+const killHolder = ({ contenders }: PreflightBed) =>
+  contenders.kill(FIRST_INSTANCE, 'the preflight killed it');
+
+const awaitTakeover = (bed: PreflightBed, limit: Millis): Promise<Nanos | undefined> =>
+  awaitEntry(bed, 'the lock of a killed holder to end', SECOND_INSTANCE, limit);
 
 /**
  * Whether a dead holder's key stays on the servers. The rival's refusals cannot be relied on to
@@ -163,12 +214,7 @@ const leaseBoundsBetween = ({ events }: PreflightBed, rival: string, from: Nanos
  */
 const outlivesHolder = async (bed: PreflightBed, key: string): Promise<boolean> => {
   const held = await bed.servers.keys();
-  const takenAt = await awaitEntry(
-    bed,
-    'the lock of a killed holder to end',
-    SECOND_INSTANCE,
-    CONNECTION_CLOSE_TIME,
-  );
+  const takenAt = await awaitTakeover(bed, CONNECTION_CLOSE_TIME);
   if (takenAt !== undefined) return false;
   const content = contentIn(await bed.servers.keys(), key);
   return content !== undefined && content === contentIn(held, key);
@@ -179,98 +225,100 @@ const outlivesHolder = async (bed: PreflightBed, key: string): Promise<boolean> 
  * be waiting for the lock.
  * @throws UsageError if a free lock is not granted
  */
-export const measureEnd = async (
+export const measureEnd = async (bed: PreflightBed, experiment: Experiment): Promise<LockEnd> => {
+  const hold = await beginFirstHold(bed, experiment);
+  return experiment.key === undefined
+    ? measureWithoutKey(bed, experiment, hold)
+    : measureWithKey(bed, experiment, hold, experiment.key);
+};
+
+/** All three experiments, for a lock that shows only in when the rival enters. */
+const measureWithoutKey = async (
   bed: PreflightBed,
-  { name, askedTtl, limit, key }: Experiment,
+  experiment: Experiment,
+  { enteredAt, intrusionLimit }: FirstHold,
 ): Promise<LockEnd> => {
-  const isKeyVisible = key !== undefined;
-  const { contenders } = bed;
-  // A wait or a renewal may change a lease, so each experiment begins with a new hold of a free
-  // lock.
-  const freshHold = async (instance: string): Promise<Nanos> => {
-    await release(bed, instance);
-    const at = await handTo(bed, instance, Math.max(limit, LONGEST_LEASE));
-    if (at === undefined) {
-      throw new UsageError(`${name} did not get its lock again after a hold`, {
-        hint: 'Does it release the lock?',
-      });
-    }
-    return at;
-  };
-  const askedAt = bed.now;
-  const enteredAt = await freshHold(FIRST_INSTANCE);
-  // The experiments mean something only if the lock keeps the second instance out.
-  const intrusionLimit = Math.min(
-    askedTtl / 2,
-    INTRUSION_LIMIT + 2 * nanosToMillis(enteredAt - askedAt),
-  );
-  const refusalWait = isKeyVisible ? LOOK_INTERVAL : intrusionLimit;
-  const intrudedAt = await awaitEntry(
-    bed,
-    'its second instance to be refused',
-    SECOND_INSTANCE,
-    refusalWait,
-  );
-  if (intrudedAt !== undefined) return { by: 'unexclusive' };
+  if (!(await keepsRivalOut(bed, intrusionLimit))) return { by: 'unexclusive' };
 
-  // First experiment: kill the holder.
   const killedAt = bed.now;
-  await contenders.kill(FIRST_INSTANCE, 'the preflight killed it');
-  const keyOutlivedHolder = isKeyVisible && (await outlivesHolder(bed, key));
-  const takenAt = await awaitEntry(
-    bed,
-    'the lock of a killed holder to end',
-    SECOND_INSTANCE,
-    limit,
-  );
+  await killHolder(bed);
+  const takenAt = await awaitTakeover(bed, experiment.limit);
   if (takenAt === undefined) return { by: 'nothing' };
-  const timedLease = leaseBoundsBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
-  // If the key has outlived its holder, the lease is taken to be at least half of the time until
-  // the rival entered, even if no refusal shows that.
-  const leaseAfterKill = keyOutlivedHolder
-    ? {
-        ...timedLease,
-        minLease: Math.max(timedLease.minLease, leastRemaining(timedLease.maxLease)),
-      }
-    : timedLease;
-  // If the rival asks only now and then, it enters late even though the lock was free at once. So
-  // where the key is visible, the time of the rival's last refusal is used instead.
-  const endsWithHolder = isKeyVisible
-    ? leaseAfterKill.minLease < CONNECTION_CLOSE_TIME
-    : nanosToMillis(takenAt - killedAt) < CONNECTION_CLOSE_TIME;
-  if (endsWithHolder && isKeyVisible) return { by: 'connection' };
+  const bounds = leaseBoundsBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
+  const afterKill = nanosToMillis(takenAt - killedAt);
 
-  // Second experiment: let a holder work for longer than the lease.
+  const work = await workPastLease(bed, experiment, bounds, intrusionLimit);
+  const endsWithHolder = work.lostAt === undefined && afterKill < CONNECTION_CLOSE_TIME;
+  return endsWithHolder
+    ? measureWithStoppedHolder(bed, work.from, afterKill)
+    : leaseShownBy(work, bounds);
+};
+
+/** The first two experiments, for a lock whose key the servers show. */
+const measureWithKey = async (
+  bed: PreflightBed,
+  experiment: Experiment,
+  { enteredAt, intrusionLimit }: FirstHold,
+  key: string,
+): Promise<LockEnd> => {
+  if (!(await keepsRivalOut(bed, LOOK_INTERVAL))) return { by: 'unexclusive' };
+
+  await killHolder(bed);
+  const keyOutlivedHolder = await outlivesHolder(bed, key);
+  const takenAt = await awaitTakeover(bed, experiment.limit);
+  if (takenAt === undefined) return { by: 'nothing' };
+  const timed = leaseBoundsBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
+  // A rival that asks only now and then enters late even if the lock was free at once. So a lease
+  // needs other evidence: a late refusal, or a key that has outlived its holder. Such a key is
+  // taken to have lasted for at least half of the time until the rival entered.
+  const refusedFor = timed.minLease;
+  const keyLastedFor = keyOutlivedHolder ? leastRemaining(timed.maxLease) : 0;
+  if (refusedFor < CONNECTION_CLOSE_TIME && keyLastedFor < CONNECTION_CLOSE_TIME) {
+    return { by: 'connection' };
+  }
+  const bounds = { ...timed, minLease: Math.max(refusedFor, keyLastedFor) };
+
+  const work = await workPastLease(bed, experiment, bounds, intrusionLimit);
+  return leaseShownBy(work, bounds);
+};
+
+interface LongWork {
+  readonly from: Nanos;
+  /** When the rival entered, if it did. */
+  readonly lostAt: Nanos | undefined;
+}
+
+/** The second experiment. The killed instance starts again, and is now the rival. */
+const workPastLease = async (
+  bed: PreflightBed,
+  experiment: Experiment,
+  { maxLease }: LeaseBounds,
+  intrusionLimit: Millis,
+): Promise<LongWork> => {
   await Promise.all([FIRST_INSTANCE, SECOND_INSTANCE].map((instance) => release(bed, instance)));
-  void contenders.restart(FIRST_INSTANCE);
+  void bed.contenders.restart(FIRST_INSTANCE);
   await bed.nextWhileActive(
     'its first instance to start again',
     FIRST_INSTANCE,
     ({ writer, type }) => writer === FIRST_INSTANCE && type === 'gate',
   );
-  const workedFrom = await freshHold(SECOND_INSTANCE);
+  const from = await freshHold(bed, experiment, SECOND_INSTANCE);
   // The lease, the time for the rival to enter, and a margin for a server that ends leases late.
   const workTime =
-    leaseAfterKill.maxLease +
-    intrusionLimit +
-    Math.max(0.3 * leaseAfterKill.maxLease, Math.min(leaseAfterKill.maxLease, LATE_EXPIRY));
+    maxLease + intrusionLimit + Math.max(0.3 * maxLease, Math.min(maxLease, LATE_EXPIRY));
   const lostAt = await awaitEntry(
     bed,
     'the lock of a working holder to end, unless it is renewed',
     FIRST_INSTANCE,
     workTime,
   );
-  if (lostAt !== undefined) {
-    return {
-      ...leaseAfterKill,
-      maxLease: Math.max(leaseAfterKill.maxLease, nanosToMillis(lostAt - workedFrom)),
-      renews: false,
-    };
-  }
-  // The lock outlasted a lease while its holder lived, and ended some time after its holder died.
-  if (!endsWithHolder) return { ...leaseAfterKill, renews: true };
+  return { from, lostAt };
+};
 
-  return measureWithStoppedHolder(bed, workedFrom, nanosToMillis(takenAt - killedAt));
+const leaseShownBy = ({ from, lostAt }: LongWork, bounds: LeaseBounds): LockEnd => {
+  if (lostAt === undefined) return { ...bounds, renews: true };
+  const maxLease = Math.max(bounds.maxLease, nanosToMillis(lostAt - from));
+  return { ...bounds, maxLease, renews: false };
 };
 
 /**
