@@ -191,41 +191,46 @@ const headStartOf = (application: Application, hasTakenOver: boolean): number =>
   return Math.round(Math.min(longest, 0.9 * certainLeaseOf(application)));
 };
 
-/**
- * A story in which a holder is kept inside through a fault, but not beyond its lease. Normally that
- * is the next instance to enter. A story that first kills a holder passes in `holder` the trigger
- * that waits for its successor.
- */
-export const faultDuringHold = (
+interface DuringHold extends AroundFault {
+  /** The steps of `before` kill a holder, and the fault is for the instance that takes over. */
+  readonly hasTakenOver?: boolean;
+}
+
+/** The steps that detain the holder and inject the fault, after a cut if there is a head start. */
+const faultStepsOf = (
   application: Application,
   fault: FaultStep,
-  {
-    before = [],
-    sequel = [],
-    holder,
-    headStart,
-    withoutRival,
-    ...outline
-  }: AroundFault & { readonly holder?: Pick<Step, 'when'> },
-): Story => {
+  { headStart, hasTakenOver = false }: DuringHold,
+): Step[] => {
+  const { renews, hangsUpAfter, lease = 0 } = application;
+  const { name, ...injection } = fault;
   const holdTime = safeHoldTimeOf(application);
   // If neither its lease nor its client's timeout limits the holder, it also stays while a slow
   // fault takes effect.
-  const atMost =
-    application.renews && !application.hangsUpAfter ? holdTime + 2 * STEP_SLACK : holdTime;
-  const { renews, lease = 0 } = application;
-  const detainHolder = { ...onHolder(application, fault.name, atMost), ...holder };
-  let faults: Step[] = [{ ...detainHolder, ...fault }];
-  if (headStart && renews && lease >= LEAST_LEASE_FOR_CUT) {
-    // Without `for`, the cut lasts to the end of the story.
-    const cutLength = headStart === 'within-lease' && {
-      for: headStartOf(application, holder !== undefined),
-    };
-    faults = [
-      { ...detainHolder, name: 'late-renewal', inject: CUT, ...cutLength },
-      { ...fault, when: NOW, limit: detainHolder.limit },
-    ];
-  }
+  const atMost = renews && !hangsUpAfter ? holdTime + 2 * STEP_SLACK : holdTime;
+  const { when: anyoneEnters, limit, detain } = onHolder(application, name, atMost);
+  const when = hasTakenOver ? RIVAL_ENTERS : anyoneEnters;
+
+  const needsCut = headStart && renews && lease >= LEAST_LEASE_FOR_CUT;
+  if (!needsCut) return [{ name, when, limit, detain, ...injection }];
+
+  const cutToTheEnd = { name: 'late-renewal', when, limit, detain, inject: CUT };
+  const cut =
+    headStart === 'to-the-end'
+      ? cutToTheEnd
+      : { ...cutToTheEnd, for: headStartOf(application, hasTakenOver) };
+  return [cut, { ...fault, when: NOW, limit }];
+};
+
+/** A story in which a holder is kept inside through a fault, but not beyond its lease. */
+export const faultDuringHold = (
+  application: Application,
+  fault: FaultStep,
+  around: DuringHold,
+): Story => {
+  const { before = [], sequel = [], withoutRival, ...outline } = around;
+  const holdTime = safeHoldTimeOf(application);
+  const faults = faultStepsOf(application, fault, around);
   const rival: Step =
     withoutRival === undefined
       ? watchForRival(holdTime)

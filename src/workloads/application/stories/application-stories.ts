@@ -452,7 +452,7 @@ const failover: StoryBuilder = (application, topology) => {
   const afterTakeover = {
     ...around,
     before: [killOfHolder(application), ...before],
-    holder: { when: RIVAL_ENTERS },
+    hasTakenOver: true,
     instances: 3,
   };
   return (
