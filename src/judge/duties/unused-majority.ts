@@ -146,12 +146,20 @@ const waitsForSilentServers = (
   };
 };
 
-/** Whether nothing but a silent server can have made the attempts of this time fail. */
-const failsAtSilentServer = (
+/** What a process asked of the servers within some time, and what the live ones answered. */
+interface Votes {
+  readonly triedSilentNode: boolean;
+  readonly didLiveNodesAccept: boolean;
+  readonly liveNodesAsked: number;
+  readonly grants: number;
+  readonly duration: Nanos;
+}
+
+const votesIn = (
   { from, to }: TimeSpan,
-  { process, silent }: MinorityOutage,
-  { traffic, servers, lock }: RunState,
-): boolean => {
+  { process, silent }: Pick<MinorityOutage, 'process' | 'silent'>,
+  { traffic }: RunState,
+): Votes => {
   const contacts = [
     ...traffic.sentBy(process, from, to),
     ...traffic.connectionsOf(process, from, to),
@@ -162,33 +170,52 @@ const failsAtSilentServer = (
   const didLiveNodesAccept = queriesToLiveNodes.every(
     (query) => isAnsweredBy(to, query) && !query.reply?.refused,
   );
-  const askedMajority =
-    new Set(queriesToLiveNodes.map(({ node }) => node)).size >= servers.grantsNeeded;
   const grants = queriesToLiveNodes.filter(({ changes }) =>
     changes.some(({ what }) => what === 'created'),
   );
+  return {
+    triedSilentNode: contacts.some(({ node }) => silent.includes(node)),
+    didLiveNodesAccept,
+    liveNodesAsked: new Set(queriesToLiveNodes.map(({ node }) => node)).size,
+    grants: grants.length,
+    duration: to - from,
+  };
+};
+
+/** Whether nothing but a silent server explains why these votes did not lead to a hold. */
+const isSilentServerToBlame = (votes: Votes, { servers, lock }: RunState): boolean => {
+  if (!votes.triedSilentNode || !votes.didLiveNodesAccept) return false;
+  const stoppedBeforeMajority = votes.liveNodesAsked < servers.grantsNeeded;
   // A lock rightly gives up a majority that has taken it much of the lease to collect.
-  const hadMajorityInTime =
-    grants.length >= servers.grantsNeeded && to - from < leastRemaining(lock.outlivesOwner);
-  return (
-    contacts.some(({ node }) => silent.includes(node)) &&
-    didLiveNodesAccept &&
-    (!askedMajority || hadMajorityInTime)
-  );
+  const gaveUpTimelyMajority =
+    votes.grants >= servers.grantsNeeded && votes.duration < leastRemaining(lock.outlivesOwner);
+  return stoppedBeforeMajority || gaveUpTimelyMajority;
+};
+
+/** The attempts within the outage that a silent server has made fail. */
+const failedTurnsIn = (outage: MinorityOutage, run: RunState): Turn[] => {
+  const { process, from, to } = outage;
+  return run.turns
+    .ofProcess(process, from, to)
+    .filter((turn) => turn.asked && turn.from >= from && turn.to <= to)
+    .filter((turn) => isSilentServerToBlame(votesIn(turn, outage, run), run));
+};
+
+/**
+ * A lock may also retry within one call, which then never returns. Nothing separates those
+ * attempts, so the votes of the whole outage are counted together.
+ */
+const retriesInVain = (outage: MinorityOutage, run: RunState): boolean => {
+  const { process, silent, from, to } = outage;
+  if (run.traffic.lockQueriesOf(process, from, to).length < FEWEST_FAILURES) return false;
+  return isSilentServerToBlame(votesIn({ from, to }, { process, silent }, run), run);
 };
 
 /** The attempts kept failing because of a silent server, although no other had refused them. */
 const needsEveryServer = (outage: MinorityOutage, run: RunState): Accusation | undefined => {
   const { process, faults, silent, from, to } = outage;
-  const failedTurns = run.turns
-    .ofProcess(process, from, to)
-    .filter((turn) => turn.asked && turn.from >= from && turn.to <= to)
-    .filter((turn) => failsAtSilentServer(turn, outage, run));
-  // A lock may also retry within one call, which then never returns.
-  const retriesInVain =
-    run.traffic.lockQueriesOf(process, from, to).length >= FEWEST_FAILURES &&
-    failsAtSilentServer(outage, outage, run);
-  if (failedTurns.length < FEWEST_FAILURES && !retriesInVain) return undefined;
+  const failedTurns = failedTurnsIn(outage, run);
+  if (failedTurns.length < FEWEST_FAILURES && !retriesInVain(outage, run)) return undefined;
   const shownSpan = failedTurns.at(-1) ?? outage;
   const { nodes } = run.servers;
   const queries = run.traffic.sentBy(process, shownSpan.from, shownSpan.to).slice(-nodes.length);
