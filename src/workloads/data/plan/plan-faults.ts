@@ -156,6 +156,9 @@ type Aim = Pick<
   'at' | 'beforeReply' | 'patience' | 'repairTime' | 'holdsFor' | 'jobDeadline'
 >;
 
+/** A place is *guarded* if the rival was kept out there. */
+type GuardedAim = Aim & { readonly at: CallQuery; readonly patience: Millis };
+
 const patienceOf = ({ profile, takeover }: FaultPlanning): Millis =>
   wellPast(takeover.kind === 'after' ? takeover.delay : 0, profile);
 
@@ -217,23 +220,18 @@ const aimsOfInterruption = (fault: DataFault, planning: FaultPlanning): Aim[] =>
  * A queue that takes a job away from a dead worker may take it from a slow one too, so that the job
  * is done twice. Queues look for such jobs periodically, so that can take twice the measured time.
  */
-const aimsAtStalledJob = (fault: DataFault, planning: FaultPlanning): Aim[] => {
+const aimsAtStalledJob = (planning: FaultPlanning): Aim[] => {
   const { profile, service, worker, job } = planning;
-  if (job?.doneAfter === undefined || isServerFault(fault)) return [];
+  if (job?.doneAfter === undefined) return [];
   const jobDeadline = Math.min(jobDeadlineOf(service), wellPast(2 * job.doneAfter, profile));
-  return ownStalePlacesIn(ofRole(profile, worker))
-    .slice(0, fault === 'pause' ? 2 : 1)
-    .map((at) => ({ at, jobDeadline }));
+  return ownStalePlacesIn(ofRole(profile, worker)).map((at) => ({ at, jobDeadline }));
 };
 
 /**
  * The death of a server also ends a write that is held on its way to it. A real holder may be just
  * before that write, and send it on a new connection. So the reply to its last read is held too.
  */
-const aimsJustBefore = (
-  aim: Aim & { at: CallQuery },
-  { profile, barriers }: FaultPlanning,
-): Aim[] => {
+const aimsJustBefore = (aim: GuardedAim, { profile, barriers }: FaultPlanning): Aim[] => {
   const { node, isLocked } = aim.at;
   const previous = profile.requests[profile.requests.indexOf(aim.at) - 1];
   const diesWithLock = isLocked && barriers.every((barrier) => barrier === node);
@@ -242,43 +240,94 @@ const aimsJustBefore = (
     : [];
 };
 
-/** Aims a fault that holds a query back. A place is *guarded* if the rival was kept out there. */
-const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
-  const { service, safePlaces, hasRace, worker } = planning;
-  const profile = ofRole(planning.profile, worker);
-  const patience = patienceOf(planning);
-  const timeouts = timeoutsOf(profile, service);
-  const stalePlaces = ownStalePlacesIn(profile);
-  const guardedPlaces = stalePlaces.filter((at) =>
-    safePlaces.some((place) => place.at === at && place.keptOut !== undefined),
+/** Holds each guarded query back until the lock must have ended. */
+const aimsPastLock = (planning: FaultPlanning): GuardedAim[] => {
+  const profile = ofRole(planning.profile, planning.worker);
+  const guardedPlaces = ownStalePlacesIn(profile).filter((at) =>
+    planning.safePlaces.some((place) => place.at === at && place.keptOut !== undefined),
   );
   const inOrder = [
     ...likeliestFirst(guardedPlaces, profile),
     ...checkAfter(guardedPlaces, profile),
   ];
-  const guarded = inOrder.map((at) => ({
-    at,
-    // The takeover of a worker's lock is not timed, so its faults last for the timeouts too.
-    patience: fault === 'delay' || worker ? Math.max(patience, timeouts) : patience,
-  }));
-  if (fault === 'restart' || fault === 'failover') {
-    return guarded.flatMap((aim) => [...aimsJustBefore(aim, planning), aim]);
-  }
-  // With a known race, a fault at an unguarded query could just show that race again.
-  if (hasRace || isServerFault(fault)) return guarded;
-  const unguarded = effectsIn(stalePlaces)
-    .filter((at) => safePlaces.some((place) => place.at === at && place.keptOut === undefined))
-    .map((at) => ({ at, holdsFor: timeouts }))
-    .toReversed();
-  // A delay is tried at each unguarded effect. A pause or a cut is tried only at the last, since it
-  // differs from a delay only in stopping the call's heartbeats too.
-  return [...guarded, ...unguarded.slice(0, fault === 'delay' ? undefined : 1)];
+  return inOrder.map((at) => ({ at, patience: patienceOf(planning) }));
 };
 
-const aimsOf = (fault: DataFault, planning: FaultPlanning): Aim[] =>
-  interruptsCall(fault)
-    ? aimsOfInterruption(fault, planning)
-    : [...aimsAtStalledJob(fault, planning), ...aimsOfHold(fault, planning)];
+const aimsPastLockAndTimeouts = (planning: FaultPlanning): GuardedAim[] => {
+  const timeouts = timeoutsOf(ofRole(planning.profile, planning.worker), planning.service);
+  return aimsPastLock(planning).map(({ at, patience }) => ({
+    at,
+    patience: Math.max(patience, timeouts),
+  }));
+};
+
+/** The takeover of a worker's lock is not timed, so its faults last for the timeouts too. */
+const guardedAims = (planning: FaultPlanning): GuardedAim[] =>
+  planning.worker ? aimsPastLockAndTimeouts(planning) : aimsPastLock(planning);
+
+/** Holds each unguarded effect back until the timeouts have passed. The last one comes first. */
+const unguardedAims = (planning: FaultPlanning): Aim[] => {
+  const { service, safePlaces, worker } = planning;
+  const profile = ofRole(planning.profile, worker);
+  return effectsIn(ownStalePlacesIn(profile))
+    .filter((at) => safePlaces.some((place) => place.at === at && place.keptOut === undefined))
+    .map((at) => ({ at, holdsFor: timeoutsOf(profile, service) }))
+    .toReversed();
+};
+
+const aimsOfServerDeath = (planning: FaultPlanning): Aim[] =>
+  guardedAims(planning).flatMap((aim) => [...aimsJustBefore(aim, planning), aim]);
+
+interface AimPolicy {
+  readonly usual: (planning: FaultPlanning) => Aim[];
+  /** A fault without this is skipped once a race is known, since it could just show that again. */
+  readonly despiteRace?: (planning: FaultPlanning) => Aim[];
+}
+
+const interruptionPolicy = (fault: DataFault): AimPolicy => {
+  const aims = (planning: FaultPlanning) => aimsOfInterruption(fault, planning);
+  return { usual: aims, despiteRace: aims };
+};
+
+/**
+ * Where each fault is tried. A delay is tried at each unguarded effect. A pause or a cut is tried
+ * only at the last, since it differs from a delay only in stopping the call's heartbeats too.
+ */
+const AIM_POLICIES: Readonly<Record<DataFault, AimPolicy>> = {
+  // Races are planned in plan-races.ts.
+  race: { usual: () => [] },
+  pause: {
+    usual: (planning) => [
+      ...aimsAtStalledJob(planning).slice(0, 2),
+      ...guardedAims(planning),
+      ...unguardedAims(planning).slice(0, 1),
+    ],
+    despiteRace: (planning) => [
+      ...aimsAtStalledJob(planning).slice(0, 2),
+      ...guardedAims(planning),
+    ],
+  },
+  delay: {
+    usual: (planning) => [
+      ...aimsAtStalledJob(planning).slice(0, 1),
+      ...aimsPastLockAndTimeouts(planning),
+      ...unguardedAims(planning),
+    ],
+  },
+  cut: {
+    usual: (planning) => [
+      ...aimsAtStalledJob(planning).slice(0, 1),
+      ...guardedAims(planning),
+      ...unguardedAims(planning).slice(0, 1),
+    ],
+  },
+  restart: { usual: aimsOfServerDeath },
+  failover: { usual: aimsOfServerDeath },
+  'clock-jump': { usual: guardedAims },
+  kill: interruptionPolicy('kill'),
+  'lost-reply': interruptionPolicy('lost-reply'),
+  deploy: interruptionPolicy('deploy'),
+};
 
 const whyNoAim = (fault: DataFault, hasRace: boolean): string => {
   if (interruptsCall(fault)) return 'the test saw no query that writes';
@@ -291,11 +340,12 @@ const whyNoAim = (fault: DataFault, hasRace: boolean): string => {
 export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
   const { profile, hasRace, takeover } = planning;
   const skip = (reason: string): FaultPlan => ({ cases: [], skipped: reason });
-  const wouldOnlyRepeatRace = hasRace && fault !== 'pause' && !interruptsCall(fault);
-  if (wouldOnlyRepeatRace) return skip(RACE_FIRST);
+  const { usual, despiteRace } = AIM_POLICIES[fault];
+  const aimsOf = hasRace ? despiteRace : usual;
+  if (!aimsOf) return skip(RACE_FIRST);
   const spec = faultFor(fault, planning);
   if (typeof spec === 'string') return skip(spec);
-  const aims = aimsOf(fault, planning).filter(({ at }) => planning.onlyAt?.includes(at) ?? true);
+  const aims = aimsOf(planning).filter(({ at }) => planning.onlyAt?.includes(at) ?? true);
   if (aims.length === 0) return skip(whyNoAim(fault, hasRace));
 
   const cases = aims
