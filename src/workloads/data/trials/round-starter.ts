@@ -29,6 +29,7 @@ import { plannedCallsOf } from './interpreter.ts';
 import { LateWrites } from './late-writes.ts';
 import { Preparations, type RoundStart } from './preparations.ts';
 import { RecordedRounds } from './recorded-rounds.ts';
+import { ReplayChecks } from './replay-checks.ts';
 import { Round, type RoundContext, type RoundTrial } from './round.ts';
 import type { Script } from './script.ts';
 import { WarmInstances } from './warm-instances.ts';
@@ -46,6 +47,8 @@ export class RoundStarter {
   readonly lateWrites: LateWrites;
   /** Undefined unless the requests are recorded. */
   readonly recorded: RecordedRounds | undefined;
+  /** Undefined unless the requests are recorded. */
+  readonly replayChecks: ReplayChecks | undefined;
   readonly #bed: DataBed;
   readonly calls: Calls;
   #profile: CallProfile;
@@ -77,7 +80,10 @@ export class RoundStarter {
     this.#saved = saved;
     this.#knownStates = states;
     this.#lifetimes = serialChecks?.lifetimes ?? new Lifetimes();
-    this.recorded = recordings && new RecordedRounds({ bed, calls, profile, recordings });
+    if (recordings) {
+      this.recorded = new RecordedRounds({ bed, calls, profile, recordings });
+      this.replayChecks = new ReplayChecks(this.recorded, { bed, calls, recordings });
+    }
     const profiles = profilesIn(profile);
     // A recorded request works only on restored data.
     this.isCold =

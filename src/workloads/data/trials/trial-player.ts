@@ -155,7 +155,7 @@ export class TrialPlayer {
     });
     await playScript(script, round);
     this.#starter.lateWrites.watchFrom(this.#bed.now);
-    await this.#starter.recorded?.checkOrder(step, order.pair, round.made, !this.#currentRound);
+    await this.#starter.replayChecks?.checkOrder(step, order.pair, round.made, !this.#currentRound);
     return round.observations;
   }
 
@@ -190,19 +190,19 @@ export class TrialPlayer {
       topology: this.#nemesis.begin.topology as TopologyKind,
     });
     try {
-      const { recorded } = this.#starter;
+      const { replayChecks } = this.#starter;
       const check = data.inTurn ? undefined : await this.#serialCheck(pair);
       // An instance may stay broken after a fault, and that must not discredit a failure. So the
       // requests are checked before it.
       const hasFault = data.fault !== 'race';
-      if (hasFault && (await recorded?.checkIfNew(step, pair))) check?.forget(pair);
+      if (hasFault && (await replayChecks?.checkIfNew(step, pair))) check?.forget(pair);
       await check?.prepare(pair, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
       );
       const outcome = await this.#playRounds({ step, data, script, check });
       const hasAged =
         !(hasFault && outcome.result === 'broken') &&
-        (await recorded?.checkTrial(
+        (await replayChecks?.checkTrial(
           step,
           pair,
           this.#currentRound?.made ?? [],
@@ -212,7 +212,7 @@ export class TrialPlayer {
         this.#check?.forget(pair);
         return { result: 'open', why: HAS_AGED, hasAged: true };
       }
-      recorded?.noteTrial(pair);
+      replayChecks?.noteTrial(pair);
       // A background job may act on prepared rows once they are old, so the repeat gets new ones.
       const isSuspect = outcome.result === 'broken' && !data.isProbe;
       if (isSuspect && polledTablesOf(this.#profile).length > 0) this.#starter.renew();
