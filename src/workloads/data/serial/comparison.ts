@@ -33,23 +33,31 @@ export interface Mismatch {
   readonly hasOtherReplies: boolean;
 }
 
-const effectiveOutcomeOf = ({ outcome, hasCommitted }: ObservedCall): RequestOutcome =>
+type OutcomeOf = (call: ObservedCall) => RequestOutcome;
+
+const repliedOutcomeOf: OutcomeOf = ({ outcome }) => outcome;
+const effectiveOutcomeOf: OutcomeOf = ({ outcome, hasCommitted }) =>
   hasCommitted ? 'accepted' : outcome;
 
+const countOf = (outcomes: readonly RequestOutcome[], wanted: RequestOutcome): number =>
+  outcomes.filter((outcome) => outcome === wanted).length;
+
 /** The sample may accept more calls than the trial, but only in place of unknown outcomes. */
-const repliesFit = (trial: Result, sample: Result, clientOf: ClientOf): boolean =>
+const repliesFit = (
+  trial: Result,
+  sample: Result,
+  clientOf: ClientOf,
+  outcomeInTrial: OutcomeOf,
+): boolean =>
   [...trial.calls, ...sample.calls].map(clientOf).every((client) => {
-    const count = ({ calls }: Result, outcome?: RequestOutcome): number =>
-      calls.filter(
-        (call) =>
-          clientOf(call) === client &&
-          effectiveOutcomeOf(call) === (outcome ?? effectiveOutcomeOf(call)),
-      ).length;
-    const extraAccepted = count(sample, 'accepted') - count(trial, 'accepted');
+    const isOfClient = (call: ObservedCall): boolean => clientOf(call) === client;
+    const inTrial = trial.calls.filter(isOfClient).map(outcomeInTrial);
+    const inSample = sample.calls.filter(isOfClient).map(effectiveOutcomeOf);
+    const extraAccepted = countOf(inSample, 'accepted') - countOf(inTrial, 'accepted');
     return (
-      count(sample) <= count(trial) &&
+      inSample.length <= inTrial.length &&
       extraAccepted >= 0 &&
-      extraAccepted <= count(trial, 'unknown')
+      extraAccepted <= countOf(inTrial, 'unknown')
     );
   });
 
@@ -61,7 +69,9 @@ export const fittingSamples = (
   trial: Result,
   samples: readonly Result[],
   clientOf: ClientOf,
-): Result[] => [NOTHING, ...samples].filter((sample) => repliesFit(trial, sample, clientOf));
+  outcomeInTrial: OutcomeOf = effectiveOutcomeOf,
+): Result[] =>
+  [NOTHING, ...samples].filter((sample) => repliesFit(trial, sample, clientOf, outcomeInTrial));
 
 /** How many of its calls were accepted, or have written in spite of their failure. */
 const effectCountOf = ({ calls }: Result): number =>
@@ -78,45 +88,51 @@ const otherPathsIn = (sample: Result, trial: Result): number => {
 export const samplesOnSamePaths = (trial: Result, samples: readonly Result[]): Result[] =>
   samples.filter((sample) => otherPathsIn(sample, trial) === 0);
 
+const compare = (trial: Result, sample: Result) => ({
+  sample,
+  differing: listOfFacts(differingFacts(sample, trial)),
+  missingEffects: Math.abs(effectCountOf(trial) - effectCountOf(sample)),
+  otherPaths: otherPathsIn(sample, trial),
+});
+type Comparison = ReturnType<typeof compare>;
+
+/**
+ * The number of effects counts first, so that a failed call that has written is compared with an
+ * order in which it takes part. Next, an order is preferred in which the calls made the same writes
+ * as in the trial, since the difference from that order is what the race has spoiled.
+ */
+const closestFirst = (one: Comparison, other: Comparison): number =>
+  one.missingEffects - other.missingEffects ||
+  one.otherPaths - other.otherPaths ||
+  one.differing.length - other.differing.length ||
+  other.sample.calls.length - one.sample.calls.length;
+
+/** For a trial whose replies fit no sample. Samples with as many calls as it has are preferred. */
+const compareIgnoringReplies = (trial: Result, samples: readonly Result[]): Comparison[] => {
+  const allSamples = [NOTHING, ...samples];
+  const complete = allSamples.filter(({ calls }) => calls.length === trial.calls.length);
+  return (complete.length > 0 ? complete : allSamples).map((sample) => compare(trial, sample));
+};
+
 /** Undefined if a sample explains the trial. */
 export const mismatchOf = (
   trial: Result,
   samples: readonly Result[],
   clientOf: ClientOf,
 ): Mismatch | undefined => {
-  const allSamples = [NOTHING, ...samples];
-  const fitting = fittingSamples(trial, samples, clientOf);
-  const complete = allSamples.filter(({ calls }) => calls.length === trial.calls.length);
-  const candidates = ([fitting, complete].find(({ length }) => length > 0) ?? allSamples).map(
-    (sample) => ({
-      sample,
-      differing: listOfFacts(differingFacts(sample, trial)),
-      missingEffects: Math.abs(effectCountOf(trial) - effectCountOf(sample)),
-      otherPaths: otherPathsIn(sample, trial),
-    }),
-  );
-  if (fitting.length > 0 && candidates.some(({ differing }) => differing.length === 0)) {
-    return undefined;
-  }
-  // The number of effects counts first, so that a failed call that has written is compared with an
-  // order in which it takes part. Next, an order is preferred in which the calls made the same
-  // writes as in the trial, since the difference from that order is what the race has spoiled.
-  const [closest] = candidates.toSorted(
-    (one, other) =>
-      one.missingEffects - other.missingEffects ||
-      one.otherPaths - other.otherPaths ||
-      one.differing.length - other.differing.length ||
-      other.sample.calls.length - one.sample.calls.length,
-  );
+  const fitting = fittingSamples(trial, samples, clientOf).map((sample) => compare(trial, sample));
+  const isExplained = fitting.some(({ differing }) => differing.length === 0);
+  if (isExplained) return undefined;
+  const candidates = fitting.length > 0 ? fitting : compareIgnoringReplies(trial, samples);
+  const [closest] = candidates.toSorted(closestFirst);
   if (!closest) return undefined;
   // A call that has failed after its writes is no harm to the replies, if the data shows the harm.
-  const byReplies = { ...trial, calls: trial.calls.map(({ hasCommitted: _, ...call }) => call) };
-  const judged = closest.differing.length > 0 ? byReplies : trial;
+  const outcomeInTrial = closest.differing.length > 0 ? repliedOutcomeOf : effectiveOutcomeOf;
   return {
     trial,
     nearest: closest.sample,
     tables: tablesOf(closest.differing),
-    hasOtherReplies: fittingSamples(judged, samples, clientOf).length === 0,
+    hasOtherReplies: fittingSamples(trial, samples, clientOf, outcomeInTrial).length === 0,
   };
 };
 
