@@ -5,7 +5,6 @@ import { expectRuns } from '../../src/cli/expect-run.fixture.ts';
 import { runsAlone } from '../../src/cli/scheduling/timed.ts';
 import { hasServersFor } from '../../src/locks/built-in/has-servers.fixture.ts';
 import { newSeed } from '../../src/model/random.ts';
-import type { Scenario } from '../../src/model/scenario.ts';
 import type { RunResult } from '../../src/model/verdict.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { withDrawnFaults } from '../../src/run/planning/drawn-faults.ts';
@@ -38,52 +37,49 @@ export const expectNoLeftovers = (): void =>
   });
 
 /** A seed that draws no fault which needs a calm machine: other tests run at the same time. */
-const seedFor = (scenario: Scenario): string => {
+const seedFor = (pairs: Batch): string => {
   const seed = newSeed();
-  return Object.values(scenario.stories).some(
+  const stories = pairs.flatMap(({ scenario }) => Object.values(scenario.stories));
+  const needsCalm = stories.some(
     (story) => story.random && runsAlone(withDrawnFaults(story, seed)),
-  )
-    ? seedFor(scenario)
-    : seed;
+  );
+  return needsCalm ? seedFor(pairs) : seed;
 };
 
 /**
- * Pairs that one command can run: of one scenario, and either all on their usual topology or all on
- * the same other one.
+ * Pairs of one lock on one topology. One command runs them, because starting the command and its
+ * contenders costs as much as a run.
  */
 type Batch = readonly [Pair, ...Pair[]];
 
+/** A batch that fails is run again whole, so it should be short. */
+const BATCH_SIZE = 6;
+
+const fileNameOf = ({ scenario }: Pair): string => `./${scenario.name}.yaml`;
+
+/** A lock takes the first topology that has a story, so another needs a file without the rest. */
+const narrowedScenarioOf = ({ scenario, lock, topology }: Pair): string => {
+  const stories = { [topology]: scenario.stories[topology] };
+  return JSON.stringify({ ...scenario, locks: [lock], broken: [], stories });
+};
+
 export const expectPairs = async (pairs: Batch, mode: 'local' | 'docker'): Promise<void> => {
-  const [first] = pairs;
-  const { scenario, topology } = first;
-  const locks = pairs.map(({ lock }) => lock);
-  // A lock takes the first topology that has a story, so another story needs a file that has no
-  // other.
-  const narrowed = {
-    ...scenario,
-    locks,
-    broken: [],
-    stories: { [topology]: scenario.stories[topology] },
-  };
-  const [name, files] = isOnUsualTopology(first)
-    ? [scenario.name, {}]
-    : ['./story.yaml', { 'story.yaml': JSON.stringify(narrowed) }];
-  const words = [
-    'run',
-    name,
-    '--lock',
-    locks.join(),
-    '--infra',
-    mode,
-    '--seed',
-    seedFor(scenario),
-    ...ONCE,
-  ];
-  using command = new RunningCommand(words, {}, files);
+  const [{ lock, topology }] = pairs;
+  const names = pairs.map((pair) =>
+    isOnUsualTopology(pair) ? pair.scenario.name : fileNameOf(pair),
+  );
+  const files = pairs
+    .filter((pair) => !isOnUsualTopology(pair))
+    .map((pair) => [fileNameOf(pair), narrowedScenarioOf(pair)]);
+  using command = new RunningCommand(
+    ['run', ...names, '--lock', lock, '--infra', mode, '--seed', seedFor(pairs), ...ONCE],
+    {},
+    Object.fromEntries(files),
+  );
   const runs = await runsOf(command);
   expectRuns(
     runs,
-    pairs.map(({ lock, topology }) => ({ lock, topology, asExpected: true })),
+    pairs.map(({ scenario }) => ({ scenario: scenario.name, lock, topology, asExpected: true })),
   );
   expect((await command.finished).code).toBe(0);
   for (const [index, pair] of pairs.entries()) {
@@ -91,29 +87,27 @@ export const expectPairs = async (pairs: Batch, mode: 'local' | 'docker'): Promi
   }
 };
 
-const batchesOf = (group: Group, isWanted: (pair: Pair) => boolean): readonly Batch[] => {
-  const batches = new Map<string, Batch>();
-  for (const pair of PAIRS.filter((one) => groupOf(one) === group && isWanted(one))) {
-    // A machine may lack the servers of one mechanism, so each is a test of its own.
-    const key =
-      group === 'mechanisms'
-        ? nameOf(pair)
-        : `${pair.scenario.name} ${isOnUsualTopology(pair) || pair.topology} ${SAMPLE.has(pair)}`;
-    const earlier = batches.get(key);
-    batches.set(key, earlier ? [...earlier, pair] : [pair]);
+const batchesOf = (pairs: readonly Pair[]): Batch[] => {
+  const keyOf = (pair: Pair): string => `${pair.lock} ${pair.topology} ${SAMPLE.has(pair)}`;
+  const batches: [Pair, ...Pair[]][] = [];
+  for (const pair of pairs) {
+    const batch = batches.findLast(([first]) => keyOf(first) === keyOf(pair));
+    if (batch && batch.length < BATCH_SIZE) batch.push(pair);
+    else batches.push([pair]);
   }
-  return [...batches.values()];
+  return batches;
 };
 
 /** Declares the tests of a group, on local processes. */
 export const testPairs = (group: Group, isWanted: (pair: Pair) => boolean = () => true): void => {
   expectNoLeftovers();
-  for (const pairs of batchesOf(group, isWanted)) {
+  for (const pairs of batchesOf(
+    PAIRS.filter((pair) => groupOf(pair) === group && isWanted(pair)),
+  )) {
     const [first] = pairs;
-    const locks = pairs.map(({ lock }) => lock);
-    const title = `${first.scenario.name} on ${locks.join(', ')}${isOnUsualTopology(first) ? '' : ` (${first.topology})`}`;
-    it.runIf(locks.every(hasServersFor))(
-      title,
+    const scenarios = pairs.map(({ scenario }) => scenario.name).join(', ');
+    it.runIf(hasServersFor(first.lock))(
+      `${first.lock} on ${first.topology}: ${scenarios}`,
       { concurrent: group !== 'timed', tags: SAMPLE.has(first) ? [] : ['nightly'] },
       () => expectPairs(pairs, 'local'),
     );
