@@ -336,6 +336,8 @@ describe('inconclusive runs', () => {
           void docker.getContainer((JSON.parse(String(line)) as { id: string }).id).start(() => {}),
       );
       const story: Story = {
+        // Containers on a busy machine miss the usual 50 ms, and then nobody gets the lock.
+        options: { nodeTimeout: '500' },
         workload,
         steps: [
           {

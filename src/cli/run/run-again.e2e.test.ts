@@ -20,6 +20,10 @@ while :; do
   esac
 done`;
 
+/**
+ * The hold must outlast the restart on a busy machine too. Otherwise both instances leave an
+ * orphaned key, and the lock really is unavailable.
+ */
 const SCENARIO = `
 name: late-request
 sentence: The only Redis restarts without its keys, and a late request comes before the others.
@@ -28,11 +32,11 @@ sources: []
 locks: [single]
 stories:
   single:
-    workload: { contenders: 2, ttl: 20000, hold: [10, 20], think: [10, 20], retry: [10, 20] }
+    workload: { contenders: 2, ttl: 20000, hold: [10, 20], think: [10, 20], retry: [100, 200] }
     steps:
       - name: crash
         when: { on: event, type: enter }
-        detain: { gate: exit, until: another-exit, atMost: 1000 }
+        detain: { gate: exit, until: another-exit, atMost: 6000 }
         inject: { kind: kill, nodes: redis-1 }
       - { name: back, when: { on: event, type: fail, count: 3 }, heal: [crash] }
     expect: holds

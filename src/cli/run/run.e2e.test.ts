@@ -28,6 +28,8 @@ const failover = async (
 ): Promise<RunResult> => {
   // All comes out as expected, so nothing is kept.
   const flags = ['--infra', mode, '--retries', '0', '--json', '--keep', 'on-failure'];
+  // On a busy machine it takes a while to kill a container, and a hold must not end before that.
+  if (lock === 'redlock') flags.push('--ttl', '6000');
   using command = new RunningCommand(['run', '-s', 'failover', '-l', lock, ...flags]);
   const { code, stdout, stderr } = await command.finished;
   // An inconclusive run keeps its servers, which would fail the tests after this one.

@@ -13,7 +13,7 @@ it.concurrent('neither passes nor fails a failure that was seen once, and keeps 
   const { code, bugs, said } = await answerOf(command);
   expect({ code, bugs }, said).toEqual({ code: 3, bugs: [] });
 
-  const name = /Seen once: .*? report \.redlock-chaos\/([\w-]+)/.exec(said)?.[1];
+  const name = /Seen once: .*? report \.redlock-chaos\/([\w.-]+)/.exec(said)?.[1];
   const folder = command.runs.find((run) => basename(run) === name);
   expect(folder, said).toBeDefined();
   expect((await redlockChaos('report', folder ?? '')).stdout).toContain('Seen once');
