@@ -1,4 +1,6 @@
 /** Every fault that a PostgreSQL can show, on a real one: it is proved, and healed. */
+// @module-tag nightly
+// @sample in local mode
 import { it } from 'vitest';
 import type { FaultSpec } from '../model/scenario.ts';
 import { MODES, withCluster } from '../servers/cluster.fixture.ts';

@@ -37,7 +37,7 @@ const LANGUAGES = [
 const QUICK_LANGUAGES = ['python', 'module', 'wallet'];
 
 /** The starters of the full check. Some of the others take minutes to build. */
-const FULL_LANGUAGES = [...QUICK_LANGUAGES, 'queue', 'postgres', 'leader-election-python'];
+const FULL_LANGUAGES = [...QUICK_LANGUAGES, 'postgres'];
 
 /** Go builds client-go faster without optimisation and debug information. */
 const QUICK_BUILD = {

@@ -2,6 +2,9 @@
  * On an emulated macOS, runs in Docker have the verdicts that they have on Linux, and local mode is
  * refused.
  */
+// @module-tag nightly
+// @sample breaks our lock on Sentinel
+// @sample refuses ["setup"]
 import { readdirSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { type Finished, leftBehind, RunningCommand } from '../../src/cli/command.fixture.ts';

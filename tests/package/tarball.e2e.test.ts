@@ -2,6 +2,7 @@
  * The tarball of the current build, installed by npm. The other tests here build it from a clone,
  * which takes minutes.
  */
+// @module-tag long
 // @module-tag quick
 // @module-tag outside
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -5,7 +5,7 @@
 // @module-tag long
 // @module-tag nightly
 // @sample crash-restart-torn on redlock
-// @sample clock-jump on etcd
+// @sample clock-jump on single
 // @sample failover on postgres-lease
 import { expect, it } from 'vitest';
 import { redlockChaos } from '../../src/cli/command.fixture.ts';

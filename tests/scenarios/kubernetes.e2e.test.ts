@@ -1,6 +1,8 @@
 /** The stories on a real API server, with the leader elections that `init` writes. */
 // @module-tag long
 // @module-tag prepared
+// @module-tag nightly
+// @sample a module gets no Lease
 import { expect, it } from 'vitest';
 import { RunningCommand, redlockChaos } from '../../src/cli/command.fixture.ts';
 import { expectRuns } from '../../src/cli/expect-run.fixture.ts';
@@ -34,7 +36,6 @@ const run = async (
 
 it.runIf(hasServer && go.isBuilt).concurrent(
   'client-go: a woken leader overlaps with its successor, and one that is cut off leaves in time',
-  { tags: ['nightly'] },
   async () => {
     const runs = await run(
       go,
@@ -55,7 +56,6 @@ it.runIf(hasServer && go.isBuilt).concurrent(
 
 it.runIf(hasServer && python.isBuilt).concurrent(
   'Python: leaseTransitions as a fencing token keeps the data safe, in Docker if there is an engine',
-  { tags: ['nightly'] },
   async () => {
     const mode = MODES.includes('docker') ? 'docker' : 'local';
     if (mode === 'docker') {
@@ -83,7 +83,6 @@ it.runIf(hasServer && python.isBuilt).concurrent(
 
 it.runIf(hasServer && python.isBuilt).concurrent(
   'Python: the Lease survives a restart of the API server',
-  { tags: ['nightly'] },
   async () => {
     // The hold is a share of the lease, and must outlast the restart.
     expectRuns(await run(python, 'crash-restart', '--ttl', '45000', '--infra', 'local'), [
@@ -108,9 +107,7 @@ it.runIf(hasServer).concurrent('a module gets no Lease while the API server is d
 });
 
 for (const { names, results } of batchesOf(CUSTOM_LOCK_STORIES.kubernetes)) {
-  it.runIf(hasServer && python.isBuilt).concurrent(
-    `Python: ${names}`,
-    { tags: ['nightly'] },
-    async () => expectRuns(await run(python, names, ...LOCAL), results),
+  it.runIf(hasServer && python.isBuilt).concurrent(`Python: ${names}`, async () =>
+    expectRuns(await run(python, names, ...LOCAL), results),
   );
 }

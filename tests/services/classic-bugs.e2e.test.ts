@@ -2,6 +2,7 @@
  * The cells of the table of classic bugs whose bug needs no fault, and so spoils most runs.
  * `npm run bench:classic-bugs` runs all cells.
  */
+// @module-tag long
 // @module-tag nightly
 // @sample application
 import { expect, it } from 'vitest';

@@ -4,7 +4,7 @@
  */
 // @module-tag long
 // @module-tag nightly
-// @sample in docker mode clean removes what is left
+// @sample in local mode clean removes what is left
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';

@@ -5,7 +5,6 @@
 // @module-tag prepared
 // @module-tag nightly
 // @sample python on sentinel, in docker mode
-// @sample queue on sentinel
 // @sample postgres on postgresql-single
 import { afterAll, expect, it } from 'vitest';
 import type { RunResult } from '../../model/verdict.ts';

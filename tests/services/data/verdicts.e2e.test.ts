@@ -1,4 +1,5 @@
 /** The test of the data, from the command line: a racy, a stale and a correct service. */
+// @module-tag long
 // @module-tag nightly
 // @sample passes a service that locks the row
 import { afterAll, expect, it } from 'vitest';

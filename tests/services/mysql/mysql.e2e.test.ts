@@ -1,7 +1,6 @@
 /** A service on MySQL 8 in a compose file, with the server's default authentication and TLS. */
 // @module-tag long
 // @module-tag nightly
-// @sample race between containers with TLS
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RunningCommand } from '../../../src/cli/command.fixture.ts';

@@ -1,7 +1,6 @@
 /** Flask with PostgreSQL's advisory locks, judged from its log. */
 // @module-tag prepared
 // @module-tag nightly
-// @sample fails if each process locks another number
 import { describe, expect, it } from 'vitest';
 import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
 import { isPrepared, MISTAKE, pathOf, pythonOf, runService, SHIP } from '../service.fixture.ts';

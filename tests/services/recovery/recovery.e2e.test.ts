@@ -1,4 +1,5 @@
 /** The roll call tells a hung instance from a standby. tests/net/roll-call.test.ts has its rules. */
+// @module-tag long
 // @module-tag nightly
 // @sample names the hung instance of ends-its-loop
 import { join } from 'node:path';

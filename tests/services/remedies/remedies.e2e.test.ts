@@ -1,4 +1,5 @@
 /** Each broken form gets its remedy, and each fix of that remedy makes the test pass. */
+// @module-tag long
 // @module-tag nightly
 // @sample the cases on redis
 import { afterAll, describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 /** The starter `wallet` in a real failover under Sentinel. `bench/lesson` has all its defences. */
+// @module-tag long
 // @module-tag prepared
 import { join } from 'node:path';
 import { it } from 'vitest';

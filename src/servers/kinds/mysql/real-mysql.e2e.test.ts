@@ -1,4 +1,6 @@
 /** The proxy and the store on MySQL itself, with its default authentication and TLS. */
+// @module-tag nightly
+// @sample mysqld-8
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
