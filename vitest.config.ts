@@ -22,6 +22,8 @@ export default defineConfig({
           tags: [{ name: 'full', description: 'The default check leaves it out.' }],
           // Loading all modules again for each file would take longer than the tests.
           isolate: false,
+          // Tests run too briefly to repay the time that V8 spends on inlining.
+          execArgv: ['--no-turbo-inlining'],
           // Ends a test that hangs. A busy machine stays far below it.
           testTimeout: 60_000,
         },
@@ -35,7 +37,7 @@ export default defineConfig({
           tags: [
             {
               name: 'quick',
-              description: 'Runs in the default check. Tests without a tag run with --full.',
+              description: 'Runs in the default check. Other tests need --full or --nightly.',
             },
             {
               name: 'nightly',
@@ -44,7 +46,7 @@ export default defineConfig({
             },
             { name: 'docker', description: 'Gets a Docker engine, in the default check too.' },
             { name: 'alone', description: 'Measures time, so nothing runs beside it.' },
-            { name: 'long', description: 'Takes minutes, so it starts early.' },
+            { name: 'long', description: 'Would otherwise end last, so it starts early.' },
             { name: 'prepared', description: 'Needs built starters or lock libraries.' },
             { name: 'outside', description: "Needs the machine's network." },
           ],

@@ -1,4 +1,5 @@
 /** A worker whose only witness is the work address. */
+// @module-tag long
 // @module-tag nightly
 import { expect, it } from 'vitest';
 import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
