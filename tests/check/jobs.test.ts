@@ -1,0 +1,36 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { jobsOfFile } from './jobs.ts';
+
+/** Built from parts, since vitest would take the whole text for a tag of this file. */
+const NIGHTLY = ['// @module-tag', 'nightly'].join(' ');
+const QUICK_TEST = "it('starts', { tags: ['quick'] }, () => {});";
+
+/** What the default, the full and the nightly check select of a file with these lines. */
+const selectionsOf = (...lines: string[]) => {
+  const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'shop.e2e.test.ts');
+  writeFileSync(path, lines.join('\n'));
+  return (['default', 'full', 'nightly'] as const).map((breadth) =>
+    jobsOfFile(path, breadth).map(({ project, file, ...selection }) => selection),
+  );
+};
+
+it('runs an ordinary file from the full check on', () => {
+  expect(selectionsOf()).toEqual([[], [{ without: 'nightly' }], [{}]]);
+});
+
+it('runs a nightly file without samples only in the nightly check', () => {
+  expect(selectionsOf(NIGHTLY)).toEqual([[], [], [{}]]);
+});
+
+it('keeps the quick tests of a nightly file in the full check, beside its samples', () => {
+  expect(selectionsOf(NIGHTLY, '// @sample pays twice', '// @sample refunds', QUICK_TEST)).toEqual([
+    [{ quick: true }],
+    [{ quick: true }, { samples: ['pays twice', 'refunds'] }],
+    [{}],
+  ]);
+});
