@@ -40,3 +40,26 @@ it.each(SOURCES.filter(([, , isThere]) => isThere))(
     expect(await connectionsOf([leader])).toEqual(new Map([[leader, new Set()]]));
   },
 );
+
+// The database guard holds each `connect` back for a moment, so a look often comes just before it.
+it.runIf(process.platform === 'linux')(
+  'sees a connection whose socket was not yet connected at the previous look',
+  async ({ onTestFinished }) => {
+    const server = createServer(() => {}).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    // Node.js cannot open a socket without connecting it.
+    const script = `import socket; s = socket.socket(); input('open'); s.connect(('127.0.0.1', ${port})); input('connected')`;
+    const shell = spawn('sh', ['-c', `python3 -c "${script}"; true`], { detached: true });
+    const leader = shell.pid as number;
+    onTestFinished(() => {
+      process.kill(-leader, 'SIGKILL');
+      server.close();
+    });
+    await once(shell.stdout, 'data');
+    expect(connectionsFromProc([leader]).get(leader)).toEqual(new Set());
+    shell.stdin.write('\n');
+    await once(shell.stdout, 'data');
+    expect(connectionsFromProc([leader]).get(leader)).toEqual(new Set([`127.0.0.1:${port}`]));
+  },
+);

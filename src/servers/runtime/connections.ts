@@ -16,6 +16,8 @@ import { setImmediate } from 'node:timers/promises';
 import { clockFrom, type Millis, millisToNanos } from '../../model/time.ts';
 import { membersOf } from './group-members.ts';
 
+const ESTABLISHED_STATE = '01';
+const CONNECTING_STATE = '02';
 const LISTENING_STATE = '0A';
 const STANDARD_STREAM_COUNT = 3;
 
@@ -59,44 +61,42 @@ const TABLES = ['tcp', 'tcp6'] as const;
 export const linesOf = (table: string, line: RegExp): readonly RegExpMatchArray[] =>
   orEmpty(() => [...readFileSync(`/proc/self/net/${table}`, 'utf8').matchAll(line)]);
 
-/** A line of /proc/net/tcp: local address, remote address and state. */
-const SOCKET = /^ *\d+: (\S+) (\S+) (\S+)/gm;
+/** A line of /proc/net/tcp or udp: local address, remote address, state and inode. */
+const SOCKET = /^ *\d+: (\S+) (\S+) (\S+)(?: +\S+){5} +(\d+)/gm;
 
-/** The line of an established connection (state 01): remote address and inode. */
-const CONNECTION = /^ *\d+: \S+ (\S+) 01(?: +\S+){5} +(\d+)/gm;
+/** A line of /proc/net/unix: the inode. */
+const UNIX_SOCKET = /^\S+:(?: +\S+){5} +(\d+)/gm;
 
-/** A cache of the remote addresses by inode, for each table. */
-const peers = { tcp: new Map<string, string>(), tcp6: new Map<string, string>() };
-const peerOf = (socket: string): string | undefined =>
-  peers.tcp.get(socket) ?? peers.tcp6.get(socket);
+/** An inode, with the remote address (peer) if it is an established TCP connection. */
+type KnownSocket = [inode: string, peer: string | undefined];
 
-/**
- * A socket that has no remote address (peer) in the tables is usually a listener, or not TCP at
- * all. But it may still connect, so we remember only this long that it had none.
- */
-const PEERLESS_CACHE_TIME: Millis = 2_000;
+/** A TCP socket that has yet to connect is left out, since it may get a peer at any moment. */
+const knownSocketsIn = (table: string): KnownSocket[] => {
+  if (table === 'unix') {
+    return linesOf(table, UNIX_SOCKET).map(([, inode = '']) => [inode, undefined]);
+  }
+  return linesOf(table, SOCKET).flatMap(([, , remote, state, inode = '']): KnownSocket[] => {
+    const isConnection = table.startsWith('tcp') && state === ESTABLISHED_STATE;
+    return state === CONNECTING_STATE ? [] : [[inode, isConnection ? remote : undefined]];
+  });
+};
+
+/** After this time, a connection that its server has closed no longer counts. */
+const CACHE_TIME: Millis = 2_000;
 const { now } = clockFrom('0');
-/** The inodes that had no peer at the last reading, and the time until which that is trusted. */
-let peerless = { sockets: new Set<string>(), until: 0 };
+let cache = { peers: new Map<string, string | undefined>(), until: 0 };
+const peerOf = (socket: string): string | undefined => cache.peers.get(socket);
 
 /**
- * Brings `peers` up to date for these sockets. The kernel takes 5 ms or more for each table, and a
- * socket never changes its peer, so a table is read again only for an unknown socket.
+ * Brings the cache up to date for these sockets. The kernel takes 5 ms or more for a table of TCP,
+ * and a socket never changes its peer, so tables are read only while a socket is unknown.
  */
 const refreshPeers = (sockets: readonly string[]): void => {
-  const isKnown = (socket: string) => peerOf(socket) ?? peerless.sockets.has(socket);
-  if (now() < peerless.until && sockets.every(isKnown)) return;
-  for (const table of TABLES) {
-    if (!sockets.every(peerOf)) {
-      peers[table] = new Map(
-        linesOf(table, CONNECTION).map(([, remote = '', inode = '']) => [inode, remote]),
-      );
-    }
+  if (now() >= cache.until) cache = { peers: new Map(), until: now() + millisToNanos(CACHE_TIME) };
+  for (const table of ['unix', ...TABLES, 'udp', 'udp6']) {
+    if (sockets.every((socket) => cache.peers.has(socket))) return;
+    for (const [inode, peer] of knownSocketsIn(table)) cache.peers.set(inode, peer);
   }
-  peerless = {
-    sockets: new Set(sockets.filter((socket) => !peerOf(socket))),
-    until: now() + millisToNanos(PEERLESS_CACHE_TIME),
-  };
 };
 
 /**
