@@ -14,6 +14,7 @@ import type { TrialRunner, TrialsOptions } from '../../run/nemesis/trial-runner.
 import type { Stage } from '../../run/stage.ts';
 import type { WorkloadContext } from '../../run/workload.ts';
 import { tlsWarningsOf } from '../../servers/tls-trouble.ts';
+import { asStoreError } from '../../testbed/stores.ts';
 import { type Caller, loopCaller, requestCaller, startInstances } from './calls/callers.ts';
 import { Calls } from './calls/calls.ts';
 import { DataBed } from './calls/data-bed.ts';
@@ -43,8 +44,11 @@ export interface DirectedRun {
   play(step: string, trial: StoredTrial): Promise<TrialOutcome>;
   observe(step: string, order: SerialOrder): Promise<Observation[]>;
   failQuery(query: QueryToFail): Promise<FailedQuery>;
-  /** Looks for further pairs among the requests of a recorded client. */
-  findPairs(): Promise<Extension>;
+  /**
+   * Looks for further pairs among the requests of a recorded client.
+   * @param isAwaited whether another run has nothing to race
+   */
+  findPairs(isAwaited: () => boolean): Promise<Extension>;
   /** Goes on with a profile that `findPairs` has extended, in this run or in another. */
   adopt(profile: CallProfile): void;
 }
@@ -110,6 +114,16 @@ class Instances implements AsyncDisposable {
     return caller;
   }
 
+  /** Does all that needs no profile, while another run learns that. */
+  async startAsSpare(): Promise<void> {
+    await this.start();
+    const { recordings } = this.#shared;
+    if (!recordings) return;
+    await recordings.awaitLoading(this.#bed);
+    // The first read of all rows is slow, and later ones fetch only what has changed.
+    await this.#bed.stores.save().catch(asStoreError);
+  }
+
   /** Undefined if the invariants fail even for calls that are made one after the other. */
   async learn(step: string, index?: number): Promise<Learned | undefined> {
     const bed = this.#bed;
@@ -159,10 +173,10 @@ class Instances implements AsyncDisposable {
     return { learned, deaf: deafRoleTraits };
   }
 
-  async findPairs(profile: CallProfile): Promise<Extension> {
+  async findPairs(profile: CallProfile, isAwaited: () => boolean): Promise<Extension> {
     const { recordings } = this.#shared;
     if (!recordings) throw new Error('only a recording has further pairs');
-    return withMorePairs(this.#bed, await this.start(), profile, recordings);
+    return withMorePairs(this.#bed, await this.start(), profile, { recordings, isAwaited });
   }
 
   async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
@@ -216,7 +230,7 @@ const runnerOf = (
         return !('spoilsRun' in outcome);
       }
       if (director?.isSpare) {
-        await instances.start();
+        await instances.startAsSpare();
       } else if (!knownProfile || !director) {
         learned = await instances.learn(step, director?.learns);
         if (learned) adopt(learned.profile);
@@ -233,7 +247,7 @@ const runnerOf = (
             },
             play,
             adopt,
-            findPairs: () => instances.findPairs((learned as Learned).profile),
+            findPairs: (isAwaited) => instances.findPairs((learned as Learned).profile, isAwaited),
             observe: async (name, order) => (await playerFor(name)).observe(name, order),
             failQuery: async (query) => (await playerFor(step)).queryFailer.fail(query),
           },

@@ -10,11 +10,9 @@
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { usesRows } from '../../../history/call-queries.ts';
 import { type TableChanges, textOfRow } from '../../../model/table-changes.ts';
-import { RIVAL } from '../../../model/trial.ts';
 import { haveSameItems } from './race-plan.ts';
-import { isSafeMethod } from './recording.ts';
+import { isSafeMethod, type RecordedRequest } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
-import type { Replayer, RequestOnData } from './replayer.ts';
 
 const onlyAddsKeyedRows = (changes: readonly TableChanges[]): boolean =>
   changes.length > 0 && changes.every(({ key, removed }) => key.length > 0 && removed.length === 0);
@@ -23,25 +21,33 @@ const addedRowsOf = (changes: readonly TableChanges[]): string[] =>
   changes.flatMap(({ table, added }) => added.map((row) => `${table} ${textOfRow(row)}`));
 
 /**
- * Call it before the second instance gets other requests, which may fill the same cache.
+ * @param recorded what the request changed when it was recorded
  * @param replay a replay on the instance that served the client
- * @throws StoreError
  */
-export const hasOnlyFilledCache = async (
-  replayer: Replayer,
-  sending: RequestOnData,
-  replay: Replay,
-): Promise<boolean> => {
-  const { request } = sending;
-  const isIdle =
-    hasUsualAnswer(replay.reply, request) && lastingWrites(replay.queries).length === 0;
-  if (!isSafeMethod(request.message.head.method) || !isIdle) return false;
-  const recorded = replayer.bed.stores.changesBetween(request.before, request.after);
-  if (!onlyAddsKeyedRows(recorded)) return false;
-  const { reply, queries, changes } = await replayer.replay(sending, RIVAL);
+export const mayHaveFilledCache = (
+  request: RecordedRequest,
+  recorded: readonly TableChanges[],
+  { reply, queries }: Replay,
+): boolean =>
+  isSafeMethod(request.message.head.method) &&
+  hasUsualAnswer(reply, request) &&
+  lastingWrites(queries).length === 0 &&
+  onlyAddsKeyedRows(recorded);
+
+/**
+ * Whether a replay on the second instance has added the recorded rows. It must have sent a write
+ * itself, since the rows may also come from the late job of an earlier replay.
+ */
+export const fillsCacheAlike = (
+  request: RecordedRequest,
+  recorded: readonly TableChanges[],
+  { reply, queries, changes }: Replay,
+): boolean => {
+  const writes = lastingWrites(queries);
   return (
     hasUsualAnswer(reply, request) &&
-    lastingWrites(queries).every(usesRows) &&
+    writes.length > 0 &&
+    writes.every(usesRows) &&
     onlyAddsKeyedRows(changes) &&
     haveSameItems(addedRowsOf(recorded), addedRowsOf(changes))
   );

@@ -12,8 +12,8 @@ import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
-import { RIVAL } from '../../../model/trial.ts';
-import { hasOnlyFilledCache } from './cache-fill.ts';
+import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import { fillsCacheAlike, mayHaveFilledCache } from './cache-fill.ts';
 import { type Group, overlap } from './groups.ts';
 import { isOfJob } from './job-follower.ts';
 import { haveSameItems } from './race-plan.ts';
@@ -53,10 +53,20 @@ export class ReplayCheck {
   readonly #replayer: Replayer;
   readonly #recording: Recording;
   readonly #attempts = new Map<Group, Attempt>();
+  /** The queries that replays have sent before their replies, as their recorded requests did. */
+  readonly #expectedQueries = new Set<Exchange>();
 
   constructor(replayer: Replayer, recording: Recording) {
     this.#replayer = replayer;
     this.#recording = recording;
+  }
+
+  #expectQueriesOf(request: RecordedRequest, replay: Replay, instance: string): void {
+    const recorded = distinctShapesOf(request.sent);
+    for (const query of replay.sent) {
+      const isOwn = query.by === instance && query.at <= replay.returnedAt;
+      if (isOwn && recorded.includes(query.shape)) this.#expectedQueries.add(query);
+    }
   }
 
   async #attempt(group: Group, request: RecordedRequest, isWatched: boolean): Promise<Attempt> {
@@ -66,6 +76,7 @@ export class ReplayCheck {
       : { replay: await this.#replayer.replay(sending) };
     const attempt = { ...sending, ...result, writesLate: hasLateWrite(group, result.replay) };
     this.#attempts.set(group, attempt);
+    this.#expectQueriesOf(request, result.replay, VICTIM);
     return attempt;
   }
 
@@ -132,22 +143,15 @@ export class ReplayCheck {
    * Whether any query has come since the first replay that its requests do not account for. It
    * waits until `--settle` has passed after these replays, so one wait serves them all.
    */
-  async #hasSeenLateWork(suspects: readonly Attempt[]): Promise<boolean> {
+  async #hasSeenLateWork(suspects: readonly Attempt[], since: Nanos): Promise<boolean> {
     const { bed } = this.#replayer;
     const lastReply = Math.max(...suspects.map(({ replay }) => replay.returnedAt));
     await pause(Math.max(0, bed.invariants.settle - bed.since(lastReply)), bed.signal);
-    const attempts = [...this.#attempts.values()];
-    const expected = attempts.flatMap(({ request, replay }) => {
-      const recorded = distinctShapesOf(request.sent);
-      return replay.sent.filter(
-        (query) => !isOfJob(query, replay.returnedAt) && recorded.includes(query.shape),
-      );
-    });
-    return bed.queriesOf(bed.instances, attempts[0]?.replay.from ?? 0).length > expected.length;
+    return bed.queriesOf(bed.instances, since).some((query) => !this.#expectedQueries.has(query));
   }
 
   /** A missing write may be the late work of an earlier request, which only a watch can show. */
-  async #watchBeforeMissingWrites(): Promise<void> {
+  async #watchBeforeMissingWrites(replayedSince: Nanos): Promise<void> {
     const moments = [...this.#attempts.values()]
       .filter(
         (attempt) =>
@@ -159,7 +163,8 @@ export class ReplayCheck {
         !rhythm && group.some((one) => moments.some((at) => this.#mayHaveCaused(one, at))),
     );
     if (suspects.length === 0) return;
-    if (!(await this.#hasSeenLateWork(suspects.map(([, attempt]) => attempt)))) return;
+    const attempts = suspects.map(([, attempt]) => attempt);
+    if (!(await this.#hasSeenLateWork(attempts, replayedSince))) return;
     for (const [group, { request }] of suspects) await this.#attempt(group, request, true);
   }
 
@@ -228,13 +233,21 @@ export class ReplayCheck {
     return this.#learn(group, await this.#attempt(group, last, this.#mayLeaveWork(last)));
   }
 
-  /** Takes the groups that have only filled a cache out of the attempts. */
+  /**
+   * Takes the groups that have only filled a cache out of the attempts. Call it before the second
+   * instance gets other requests, which may fill the same cache.
+   */
   async #leaveOutCacheFills(): Promise<RouteLeftOut[]> {
     const leftOut: RouteLeftOut[] = [];
     for (const [group, attempt] of this.#attempts) {
-      if (!(await hasOnlyFilledCache(this.#replayer, attempt, attempt.replay))) continue;
+      const { request, replay } = attempt;
+      const recorded = this.#replayer.bed.stores.changesBetween(request.before, request.after);
+      if (!mayHaveFilledCache(request, recorded, replay)) continue;
+      const onOtherInstance = await this.#replayer.replay(attempt, RIVAL);
+      this.#expectQueriesOf(request, onOtherInstance, RIVAL);
+      if (!fillsCacheAlike(request, recorded, onOtherInstance)) continue;
       this.#attempts.delete(group);
-      leftOut.push({ route: group[0].route, why: words.fillsCache(attempt.request.tables) });
+      leftOut.push({ route: group[0].route, why: words.fillsCache(request.tables) });
     }
     return leftOut;
   }
@@ -258,12 +271,15 @@ export class ReplayCheck {
   async check(
     groups: readonly Group[],
   ): Promise<{ replayed: ReplayedGroup[]; leftOut: RouteLeftOut[] }> {
-    // The first group is always watched, because that shows the background.
-    for (const group of groups)
-      await this.#attempt(group, group[0], group === groups[0] || this.#mayLeaveWork(group[0]));
-    await this.#watchBeforeMissingWrites();
-    const replayed: ReplayedGroup[] = [];
+    const began = this.#replayer.bed.now;
+    for (const group of groups) {
+      // One watch is enough to tell background jobs from the work of requests.
+      const showsBackground = group === groups[0] && this.#recording.hasOtherActivity;
+      await this.#attempt(group, group[0], showsBackground || this.#mayLeaveWork(group[0]));
+    }
     const leftOut = await this.#leaveOutCacheFills();
+    await this.#watchBeforeMissingWrites(began);
+    const replayed: ReplayedGroup[] = [];
     for (const [group, attempt] of [...this.#attempts]) {
       const result = await this.#learnAny(group, attempt);
       if ('profile' in result) replayed.push({ requests: group, variant: result });

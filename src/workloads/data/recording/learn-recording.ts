@@ -6,7 +6,6 @@ import { StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
 import { Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
-import { endOfLoadingAll } from '../calls/readiness.ts';
 import {
   checkData,
   endLearning,
@@ -146,7 +145,7 @@ export const learnRecording = async (
   { recordings, onLearning }: LearningOptions,
 ): Promise<Learned | undefined> => {
   using calls = new Calls(bed, caller, [{ background: [], gap: 0, isAsync: false }]);
-  await endOfLoadingAll(bed);
+  await recordings.awaitLoading(bed);
   await checkData(bed, step);
   const { recording, busySince } = await recordings.forRun(bed, true, onLearning);
   calls.addBusyTime(busySince);
@@ -190,7 +189,7 @@ export const withMorePairs = async (
   bed: DataBed,
   caller: Caller,
   profile: CallProfile,
-  recordings: Recordings,
+  { recordings, isAwaited }: { readonly recordings: Recordings; readonly isAwaited: () => boolean },
 ): Promise<Extension> => {
   const known = profilesIn(profile);
   const { background, idleKeys = [], remembered = [] } = profile;
@@ -203,9 +202,10 @@ export const withMorePairs = async (
   const replayer = new Replayer({ bed, calls, step: PAIR_SEARCH.name, recording });
   replayer.remembered = remembered;
   const { search } = recordings;
-  const stillReplays = await search.advance(replayer, (route, why) =>
-    recordings.noteBreak(bed, route, why),
-  );
+  const stillReplays = await search.advance(replayer, {
+    isAwaited,
+    onBreak: (route, why) => recordings.noteBreak(bed, route, why),
+  });
   const { variants, pairs } = search.plan;
   const added = profilesOf(variants.slice(known.length), replayer, calls);
   const [first = profile, ...others] = [...known, ...added].map((one, index) =>

@@ -43,6 +43,10 @@ export type Fate = 'raced' | 'repeated' | 'unrelated' | 'without-data';
  */
 const hostsByRun = new WeakMap<DataBed, Map<RecordedRequest, Working>>();
 
+/** The recording has shown already that such a request does not work on its own data. */
+const wasRefused = ({ request, variant }: Member): boolean =>
+  request.status >= 400 && request.status !== variant.profile.recorded.status;
+
 export class PairFinder {
   /** The variants whose latest replay has not done its work. */
   readonly failing = new Set<Variant>();
@@ -245,6 +249,7 @@ export class PairFinder {
       [earlier, later],
       [later, earlier],
     ] as const) {
+      if (wasRefused(host)) continue;
       const working = await this.#tryOn({ moment: 'before', request: host.request }, guest);
       if (!working) continue;
       if (haveSameItems(working.writes, guest.variant.profile.recorded.writes))

@@ -12,13 +12,20 @@ import type { RecordingScope } from './scope.ts';
 
 const MOST_PAIRS_TRIED = 1_000;
 /**
- * A portion is small, since other runs may be waiting for it. But each run writes the whole profile
- * into its history after a portion, so a portion is at least a `share` of the pairs so far.
+ * Each run writes the whole profile into its history after a portion, so a portion is at least a
+ * `share` of the pairs so far. It has `raced` pairs, unless a run is waiting for it.
  */
 const PORTION = { raced: 4, share: 0.15, tried: 60 };
 
 /** The candidates for one pair. */
 type Choice = readonly Candidate[];
+
+interface PortionOptions {
+  /** Gets a route that no longer replays, and says whether a new run may mend that. */
+  readonly onBreak: (route: string, why: string) => boolean;
+  /** Whether another run has nothing to race. */
+  readonly isAwaited: () => boolean;
+}
 
 const variantsIn = (choice: Choice): Variant[] => choice[0]?.map(({ variant }) => variant) ?? [];
 
@@ -60,21 +67,21 @@ export class PairSearch {
 
   /**
    * Adds the next portion of pairs to the plan.
-   * @param onBreak gets a route that no longer replays, and says whether a new run may mend that
    * @returns false if some pairs must be tried again in a new run
    * @throws StoreError
    */
-  async advance(
-    replayer: Replayer,
-    onBreak: (route: string, why: string) => boolean,
-  ): Promise<boolean> {
+  async advance(replayer: Replayer, { onBreak, isAwaited }: PortionOptions): Promise<boolean> {
     const finder = new PairFinder(replayer, this.plan);
     const fates = new Map<Choice, Fate>();
     const choicesWith = (wanted: Fate): Choice[] =>
       [...fates.keys()].filter((choice) => fates.get(choice) === wanted);
-    const size = Math.max(PORTION.raced, PORTION.share * this.#countOf('raced'));
     for (const choice of this.#waiting.slice(0, PORTION.tried)) {
-      if (choicesWith('raced').length < size) fates.set(choice, await finder.addAny(choice));
+      fates.set(choice, await finder.addAny(choice));
+      const size = Math.max(
+        isAwaited() ? 1 : PORTION.raced,
+        PORTION.share * this.#countOf('raced'),
+      );
+      if (choicesWith('raced').length >= size) break;
     }
     // A request whose token has expired works on no data at all. So if a pair has found no data,
     // check that its requests still work on their own.

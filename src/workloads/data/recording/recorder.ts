@@ -63,6 +63,7 @@ class Recorder {
   readonly #host: string;
   readonly #statuses = new Set<number | undefined>();
   #hasOtherProtocol = false;
+  #hasSeenJob = false;
 
   constructor(bed: DataBed, terminal: RecordingTerminal, jobs: JobFollower, host: string) {
     this.#host = host;
@@ -125,6 +126,7 @@ class Recorder {
     const unfit = whyUnfit(handled);
     const { hasWritten, unseen } = this.#writesOf(handled, tables);
     const why = this.#list.whySkipped(route, head) ?? unfit ?? unseen;
+    this.#hasSeenJob ||= sent.some((query) => isOfJob(query, repliedAt));
     this.#counts.requests += 1;
     this.#statuses.add(answer?.status);
     if (hasWritten && !(hasWaited && unfit)) {
@@ -223,10 +225,12 @@ class Recorder {
     if (this.#hasOtherProtocol) bed.warn(words.OTHER_PROTOCOL);
     for (const pattern of unusedPatterns)
       bed.warn(`No recorded request matches the route "${pattern}".`);
+    const hasIdleQueries = strays.length + this.#jobs.background.background.length > 0;
     return {
       requests,
       leftOut,
       strays,
+      hasOtherActivity: hasIdleQueries || this.#hasSeenJob || bed.workers.length > 0,
       end,
       counts: this.#counts,
       generators: await bed.stores.generators(),

@@ -39,6 +39,8 @@ export interface Recording {
   readonly leftOut: readonly RouteLeftOut[];
   /** The queries that came while no request was under way. */
   readonly strays: readonly Exchange[];
+  /** The application has workers, or has sent a query that no waiting client accounts for. */
+  readonly hasOtherActivity: boolean;
   /** The data and the id generators at its end. */
   readonly end: SavedData;
   readonly generators: Generators;

@@ -43,6 +43,7 @@ export class Recordings {
   readonly scope: RecordingScope;
   readonly #terminal: RecordingTerminal;
   readonly #ofRuns = new WeakMap<DataBed, RecordingOfRun>();
+  readonly #loadedRuns = new WeakSet<DataBed>();
   /**
    * The client runs only once at a time, because two of its processes may disturb each other, for
    * example by writing the same files.
@@ -85,12 +86,18 @@ export class Recordings {
     );
   }
 
+  /** Waits until the instances of a run have loaded the application. It does so once for each run. */
+  async awaitLoading(bed: DataBed): Promise<void> {
+    if (!this.#loadedRuns.has(bed)) await endOfLoadingAll(bed);
+    this.#loadedRuns.add(bed);
+  }
+
   async #provide(
     bed: DataBed,
     needsSessions: boolean,
     onClientEnd?: OnClientEnd,
   ): Promise<RecordingOfRun> {
-    await endOfLoadingAll(bed);
+    await this.awaitLoading(bed);
     using _ = await this.#turns.take();
     const recording = this.#usable;
     // Sessions in an instance's memory cannot be restored, so they need a new recording. But with

@@ -212,10 +212,10 @@ export class LiveRun {
    * Looks for further pairs of a recording, and returns the extended profile. Undefined if the run
    * has ended.
    */
-  async findPairs(): Promise<CallProfile | undefined> {
+  async findPairs(isAwaited: () => boolean): Promise<CallProfile | undefined> {
     const found =
       this.#end &&
-      (await this.#directed?.findPairs().catch((error: unknown) => this.#end?.(error)));
+      (await this.#directed?.findPairs(isAwaited).catch((error: unknown) => this.#end?.(error)));
     if (!found || found.spoilsRun) await this.close();
     return found ? found.profile : undefined;
   }

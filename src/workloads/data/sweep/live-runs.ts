@@ -142,7 +142,7 @@ export class LiveRuns implements AsyncDisposable {
    * @returns the extended profile, or undefined if the run has failed
    */
   async findPairs(run: LiveRun): Promise<CallProfile | undefined> {
-    const profile = await this.#upToDate(run).findPairs();
+    const profile = await this.#upToDate(run).findPairs(() => this.#idle.length > 0);
     this.#extendedProfile = profile ?? this.#extendedProfile;
     return profile;
   }
