@@ -5,6 +5,7 @@
  * as long as there are changed chunks.
  */
 
+import { memoized } from '../../../model/memoized.ts';
 import type { TableChanges, TableColumns } from '../../../model/table-changes.ts';
 import { nameInDatabase } from '../../other-databases.ts';
 import {
@@ -42,11 +43,15 @@ export type DatabaseState = ReadonlyMap<string, TableState>;
 export const pageOf = (ctid: string): number => Number.parseInt(ctid.slice(1), 10);
 const slotOf = (ctid: string): number => Number.parseInt(ctid.slice(ctid.indexOf(',') + 1), 10);
 
-export const rowCountOf = ({ chunks }: Pick<TableState, 'chunks'>): number =>
-  [...chunks.values()].reduce((sum, { size }) => sum + size, 0);
+export const rowCountOf = ({ chunks }: Pick<TableState, 'chunks'>): number => {
+  let count = 0;
+  for (const { size } of chunks.values()) count += size;
+  return count;
+};
 
-export const totalRowCountOf = (tables: DatabaseState): number =>
-  [...tables.values()].reduce((sum, table) => sum + rowCountOf(table), 0);
+export const totalRowCountOf = memoized((tables: DatabaseState): number =>
+  [...tables.values()].reduce((sum, table) => sum + rowCountOf(table), 0),
+);
 
 /** All rows, in the order in which a scan of the table finds them. */
 export const rowsOf = ({ chunks }: TableState): RowVersion[] =>

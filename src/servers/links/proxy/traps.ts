@@ -80,7 +80,10 @@ const covers = (
  */
 const countAndMatch = (trap: ActiveTrap, connection: ProxiedConnection, query: Query): boolean => {
   const { spec, matchedSession } = trap;
-  const session = sessionOf({ ...connection.name, ...query });
+  const session = sessionOf({
+    connection: connection.name.connection,
+    transactionId: query.transactionId,
+  });
   // The spec has its shapes and keys from the history, where long texts are cut, so these are cut
   // too.
   const shape = bounded(query.shape);

@@ -24,7 +24,8 @@ export class FinishedTrials {
   /** The traffic is complete from this time on. */
   completeSince: Nanos = 0;
   readonly #run: Pick<RunState, 'traffic' | 'entries'>;
-  readonly #exampleOfKind = new Map<string, Exchange>();
+  readonly #kinds = new Set<string>();
+  readonly #examples = new Set<Exchange>();
   /** When the first trial and the latest one began. Undefined before any trial. */
   #starts: { readonly from: Nanos; readonly to: Nanos } | undefined;
 
@@ -33,9 +34,12 @@ export class FinishedTrials {
   }
 
   #isExample(query: Exchange): boolean {
+    if (this.#examples.has(query)) return true;
     const kind = kindOf(query);
-    if (!this.#exampleOfKind.has(kind)) this.#exampleOfKind.set(kind, query);
-    return this.#exampleOfKind.get(kind) === query;
+    if (this.#kinds.has(kind)) return false;
+    this.#kinds.add(kind);
+    this.#examples.add(query);
+    return true;
   }
 
   /** Call it when a trial begins. */

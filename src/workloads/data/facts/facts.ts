@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { grouped } from '../../../model/grouped.ts';
+import { memoized } from '../../../model/memoized.ts';
 import { type TableRow, textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
 import {
@@ -43,15 +44,16 @@ export interface Agreement {
 }
 
 const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: ClockFacts) => {
-  const partOf = (wanted: Field['part']): TableRow =>
-    Object.fromEntries(
-      fields
-        .filter(({ part }) => part === wanted)
-        .flatMap((field) => {
-          const text = read(field, rules.ruleOf(field).reading, now);
-          return text === undefined ? [] : [[field.column, text]];
-        }),
-    );
+  const texts: Record<Field['part'], [string, string | null][]> = {
+    id: [],
+    values: [],
+    before: [],
+  };
+  for (const field of fields) {
+    const text = read(field, rules.ruleOf(field).reading, now);
+    if (text !== undefined) texts[field.part].push([field.column, text]);
+  }
+  const partOf = (part: Field['part']): TableRow => Object.fromEntries(texts[part]);
   const { kind, idColumn, values, references, isDocument } = change;
   return {
     table,
@@ -65,14 +67,10 @@ const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: Cloc
   };
 };
 
-const digests = new WeakMap<TableRow, string>();
-
 /** The digest is cached, because each of the thousands of leaves of a document may need it. */
-const digestOfRow = (row: TableRow): string => {
-  const digest = digests.get(row) ?? createHash('sha1').update(textOfRow(row)).digest('base64');
-  digests.set(row, digest);
-  return digest;
-};
+const digestOfRow = memoized((row: TableRow): string =>
+  createHash('sha1').update(textOfRow(row)).digest('base64'),
+);
 
 const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: ClockFacts): Facts => {
   const factsByRow = new Map(rows.map((row) => [row, factsOfRow(row, rules, now)]));

@@ -2,6 +2,7 @@
 
 import { isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
 import { grouped } from '../../../model/grouped.ts';
+import { memoized } from '../../../model/memoized.ts';
 import type { TableRow } from '../../../model/table-changes.ts';
 import { leavesOf } from './leaves.ts';
 import type { RowChange } from './row-changes.ts';
@@ -65,13 +66,21 @@ export const splitColumn = (column: string): { readonly root: string; readonly p
 const partsOfKey = (table: string): string[] =>
   isKeyName(table) ? table.slice(KEY_PREFIX.length).split(':') : [];
 
+/** The rows of a pair's samples are all read again whenever a sample is added. */
+const leavesIn = memoized((row: TableRow) =>
+  Object.entries(row).flatMap(([name, whole]) =>
+    leavesOf(whole).map(({ path, value }) => ({ name, path, value })),
+  ),
+);
+
+const pathPartsIn = memoized((row: TableRow) => leavesIn(row).flatMap(({ path }) => path));
+
 /** The parts of the names of all keys, and of the paths of all leaves. */
 export const namePartsIn = ({ changes, prepared = [] }: Effects): string[] =>
   [...changes, ...prepared].flatMap(({ table, values, before = {} }) => [
     ...partsOfKey(table),
-    ...[...Object.values(values), ...Object.values(before)].flatMap((value) =>
-      leavesOf(value).flatMap(({ path }) => path),
-    ),
+    ...pathPartsIn(values),
+    ...pathPartsIn(before),
   ]);
 
 /** What the stars stand for. For example, `task-7f` with the pattern `task-*` gives `7f`. */
@@ -81,13 +90,11 @@ const generatedIn = (parts: readonly string[], patterns: readonly string[]): str
     .join(':');
 
 const leavesByColumn = (values: TableRow, { patternOf }: Vocabulary): Map<string, Leaf[]> => {
-  const leaves = Object.entries(values).flatMap(([name, whole]) =>
-    leavesOf(whole).map(({ path, value }) => {
-      const patterns = path.map(patternOf);
-      const column = path.length > 0 ? name + INTO + patterns.join('.') : name;
-      return { column, index: generatedIn(path, patterns), value };
-    }),
-  );
+  const leaves = leavesIn(values).map(({ name, path, value }) => {
+    if (path.length === 0) return { column: name, index: '', value };
+    const patterns = path.map(patternOf);
+    return { column: name + INTO + patterns.join('.'), index: generatedIn(path, patterns), value };
+  });
   return grouped(leaves, ({ column }) => column);
 };
 
@@ -141,8 +148,13 @@ const rowsOf = ({ changes, prepared = [] }: Effects, vocabulary: Vocabulary): Ro
   ...prepared.map((change) => rowOf(change, 'prepared', vocabulary)),
 ];
 
-export const valuesIn = (fields: readonly Field[] = []): string[] =>
-  fields.flatMap(({ leaves }) => leaves.flatMap(({ value }) => value ?? []));
+export const valuesIn = (fields: readonly Field[] = []): string[] => {
+  const values: string[] = [];
+  for (const { leaves } of fields) {
+    for (const { value } of leaves) if (value !== null) values.push(value);
+  }
+  return values;
+};
 
 /** The rows of one playing, and their fields by place. */
 export interface Repeat {

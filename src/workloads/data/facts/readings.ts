@@ -84,6 +84,7 @@ const agree = (
   reading: Reading,
   now: ClockFacts,
 ): boolean => {
+  if (group.length === 1) return true;
   const lists = group.map(({ fields }) =>
     (fields.get(field.place) ?? []).flatMap((one) => {
       const text = read(one, reading, now);

@@ -120,9 +120,12 @@ export const mismatchOf = (
   samples: readonly Result[],
   clientOf: ClientOf,
 ): Mismatch | undefined => {
-  const fitting = fittingSamples(trial, samples, clientOf).map((sample) => compare(trial, sample));
-  const isExplained = fitting.some(({ differing }) => differing.length === 0);
-  if (isExplained) return undefined;
+  const fitting: Comparison[] = [];
+  for (const sample of fittingSamples(trial, samples, clientOf)) {
+    const comparison = compare(trial, sample);
+    if (comparison.differing.length === 0) return undefined;
+    fitting.push(comparison);
+  }
   const candidates = fitting.length > 0 ? fitting : compareIgnoringReplies(trial, samples);
   const [closest] = candidates.toSorted(closestFirst);
   if (!closest) return undefined;

@@ -6,6 +6,7 @@
 
 import { coversKey, isKeyName } from '../../../model/data-names.ts';
 import { grouped } from '../../../model/grouped.ts';
+import { memoized } from '../../../model/memoized.ts';
 import type { Result } from './comparison.ts';
 import type { ObservedCall } from './observation.ts';
 
@@ -14,7 +15,7 @@ type Column = string;
 
 export const nameOfColumn = (table: string, column: string): Column => `${table} ${column}`;
 
-export const cellsOf = ({ changes }: Result) =>
+export const cellsOf = memoized(({ changes }: Result) =>
   changes
     .filter(({ kind }) => kind !== 'removed')
     .flatMap((row) =>
@@ -29,7 +30,8 @@ export const cellsOf = ({ changes }: Result) =>
               old: row.before?.[column],
             },
       ),
-    );
+    ),
+);
 
 export type Cell = ReturnType<typeof cellsOf>[number];
 
@@ -40,9 +42,10 @@ export const isCounter = ({ row, column, value, old }: Cell): boolean =>
 /** Reads the one number in which texts such as `INV-2030-007` differ, or else their last number. */
 const numberReaderOf = (texts: readonly string[]): ((text: string) => number) | undefined => {
   const numbersIn = (text: string): string[] => text.match(/\d+/g) ?? [];
-  const [first = [], ...others] = [...new Set(texts)].map(numbersIn);
+  const distinct = [...new Set(texts)];
+  const [first = [], ...others] = distinct.map(numbersIn);
   const moving = [...first.keys()].filter((at) => others.some((other) => other[at] !== first[at]));
-  const forms = new Set(texts.map((text) => text.replaceAll(/\d+/g, '0')));
+  const forms = new Set(distinct.map((text) => text.replaceAll(/\d+/g, '0')));
   if (forms.size > 1 || first.length === 0 || moving.length > 1) return undefined;
   return (text) => Number(numbersIn(text).at(moving[0] ?? -1));
 };

@@ -43,12 +43,9 @@ export interface Effort {
 /** One way to get further samples. */
 type Experiment =
   /** Plays an order until it has `count` samples. */
-  | {
-      readonly kind: 'play';
-      readonly order: SerialOrder;
-      readonly count: number;
-      readonly variation?: Partial<SerialOrder>;
-    }
+  | { readonly kind: 'play'; readonly order: SerialOrder; readonly count: number }
+  /** The same, but the last sample is from a later second than the first. */
+  | { readonly kind: 'spread'; readonly order: SerialOrder; readonly count: number }
   /** Watches what the background jobs write while no request comes. */
   | { readonly kind: 'watch'; readonly idleFor: Millis };
 
@@ -121,9 +118,9 @@ export class Sampler {
   }
 
   #make(experiment: Experiment): Promise<void> {
-    return experiment.kind === 'watch'
-      ? this.#watchJobs(experiment.idleFor)
-      : this.#playUntil(experiment.count, experiment.order, experiment.variation);
+    if (experiment.kind === 'watch') return this.#watchJobs(experiment.idleFor);
+    const { kind, count, order } = experiment;
+    return kind === 'play' ? this.#playUntil(count, order) : this.#spreadSamples(count, order);
   }
 
   async #watchJobs(idleFor: Millis): Promise<void> {
@@ -181,19 +178,18 @@ export class Sampler {
     for (const order of this.#ordersOf(calls)) {
       const times = this.#options.samples.timesOf(order);
       if (Math.max(...times) - Math.min(...times) >= ANOTHER_SECOND) continue;
-      for (const repeat of this.#repeatsOf(order, times.length + 1)) await this.#make(repeat);
+      await this.#spreadSamples(times.length + 1, order);
     }
     await this.examineIrregularities();
   }
 
-  /** The repeats that give an order so many samples, of which the last is from a later second. */
-  *#repeatsOf(order: SerialOrder, count: number): Generator<Experiment> {
+  /** Gives an order so many samples, of which the last is from a later second. */
+  async #spreadSamples(count: number, order: SerialOrder): Promise<void> {
     const { samples, now } = this.#options;
-    for (let next = this.#countOf(order) + 1; next <= count; next += 1) {
-      const [firstAt = 0] = samples.timesOf(order);
-      const delay = next === count ? firstAt + ANOTHER_SECOND - now() : 0;
-      yield { kind: 'play', order, count: next, variation: delay > 0 ? { delay } : {} };
-    }
+    await this.#playUntil(count - 1, order);
+    const [firstAt = 0] = samples.timesOf(order);
+    const delay = firstAt + ANOTHER_SECOND - now();
+    await this.#playUntil(count, order, delay > 0 ? { delay } : {});
   }
 
   *#searchForRareValue(orders: readonly SerialOrder[], total: number): Generator<Experiment> {
@@ -248,7 +244,7 @@ export class Sampler {
     ];
     for (const order of interleaved) yield playOnce(order);
 
-    yield* this.#repeatsOf(nearest, repeats);
+    yield { kind: 'spread', order: nearest, count: repeats };
     yield* this.#searchForRareValue(orders, samples);
 
     const idleFor = effort.pauseFor || (mayBeSameSecond(mismatch) ? ANOTHER_SECOND : 0);

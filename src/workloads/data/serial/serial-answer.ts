@@ -7,6 +7,7 @@
 import type { AppRequest, Side } from '../../../model/app-request.ts';
 import { type DataFault, type InvariantReading, interruptsCall } from '../../../model/data.ts';
 import type { Difference } from '../../../model/duty.ts';
+import { memoized } from '../../../model/memoized.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import { differingFacts, within } from '../facts/facts.ts';
@@ -112,7 +113,7 @@ const lostStepOfRefusal = (evidence: Evidence): Mismatch | undefined => {
  * Undefined if a sample explains the trial, even a sample with interleaved HTTP requests. A fault
  * may rightly change a cache or a reply, so after a fault only the data is compared.
  */
-export const mismatchIn = (evidence: Evidence): Mismatch | undefined => {
+export const mismatchIn = memoized((evidence: Evidence): Mismatch | undefined => {
   const { trial, reference, fault } = evidence;
   return (
     mismatchInData(evidence, [...reference.serial, ...reference.interleaved]) ??
@@ -120,7 +121,7 @@ export const mismatchIn = (evidence: Evidence): Mismatch | undefined => {
       ? (lostStepOfRefusal(evidence) ?? mismatchBesideData(trial, reference))
       : undefined)
   );
-};
+});
 
 const differenceIn = (evidence: Evidence, mismatch: Mismatch): Difference => {
   const showsValues = evidence.options.showValues === true;
@@ -152,6 +153,7 @@ const answerIfUnjudged = (
 /** The trial passes, with a warning if only interleaved HTTP requests or a late job explain it. */
 const answerIfExplained = (evidence: Evidence): SerialAnswer => {
   const passed = { result: 'holds', output: words.AS_IN_TURN } as const;
+  if (evidence.reference.interleaved.length === 0) return passed;
   const mismatchWithWholeCalls = mismatchInData(evidence, evidence.reference.serial);
   if (!mismatchWithWholeCalls) return passed;
   const what = differenceInWords(mismatchWithWholeCalls);

@@ -16,6 +16,7 @@
  * serial-answer.ts then decides what the result means.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { polledTablesOf } from '../../../history/background.ts';
 import type { AppRequest, Pair, Side } from '../../../model/app-request.ts';
 import {
@@ -38,7 +39,7 @@ import { listOfFacts } from '../facts/facts.ts';
 import { withCommittedCalls } from './committed-calls.ts';
 import type { Mismatch } from './comparison.ts';
 import type { Observation, PlannedCall, PlayOrder } from './observation.ts';
-import type { KeyRules } from './reference.ts';
+import type { KeyRules, Reference } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
 import { type Effort, LONGEST_WATCH, Sampler } from './sampler.ts';
 import { Samples } from './samples.ts';
@@ -121,6 +122,11 @@ export class SerialCheck {
   readonly #harmCounts = new Map<string, number>();
   /** How many rounds have been judged for each pair. */
   readonly #roundCounts = new Map<string, number>();
+  /** The evidence of an observation stays the same until the samples of its pair change. */
+  readonly #evidence = new WeakMap<
+    Observation,
+    { referenceOfPair: Reference; evidence: Evidence }
+  >();
 
   constructor(options: ServiceOptions, keys: KeyRules, now: () => number) {
     this.#options = options;
@@ -169,10 +175,12 @@ export class SerialCheck {
     observation: Observation,
   ): Evidence {
     const referenceOfPair = this.#samples.referenceOf(pair);
+    const known = this.#evidence.get(observation);
+    if (known?.referenceOfPair === referenceOfPair) return known.evidence;
     const isData = (table: string): boolean =>
       referenceOfPair.isData(table) && (observation.keys !== undefined || !isKeyName(table));
     const reference = { ...referenceOfPair, isData };
-    return {
+    const evidence = {
       trial: withCommittedCalls(reference.resultOf(observation), reference.serial, fault),
       fault,
       worker,
@@ -182,6 +190,8 @@ export class SerialCheck {
       options: this.#options,
       queues: queuesIn(profile, pair),
     };
+    this.#evidence.set(observation, { referenceOfPair, evidence });
+    return evidence;
   }
 
   /**
@@ -239,8 +249,11 @@ export class SerialCheck {
     // mismatch has outlasted `--settle` before.
     if (!earlierSighting && !mismatch.tables.some(isReplyTable)) {
       await trial.settle(async () => {
-        latestObservation = await trial.observe();
-        return isExplained(latestObservation);
+        const observation = await trial.observe();
+        // Usually nothing changes, and that is much quicker to see than a mismatch.
+        if (isDeepStrictEqual(observation, latestObservation)) return false;
+        latestObservation = observation;
+        return isExplained(observation);
       });
     }
     const remaining = mismatchIn(evidenceOf(latestObservation));

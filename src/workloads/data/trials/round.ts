@@ -19,7 +19,7 @@ import {
   type JobFate,
   type RaceLine,
 } from '../../../model/data.ts';
-import { abortedAfter, pause } from '../../../model/deadline.ts';
+import { pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
@@ -443,12 +443,13 @@ export class Round implements Actions {
     const { invariants } = bed;
     // An instance that was killed may repair the data when it starts.
     await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
-    this.endedAt = bed.now;
+    const endedAt = bed.now;
+    this.endedAt = endedAt;
     if (after === 'trial') this.#recordRace();
     // An application that works in a loop stands still between calls. It can mend its data only if
     // we let it do more rounds.
-    const settleTime = abortedAfter(invariants.settle);
-    while (profile.loop && !settleTime.aborted && failureAmong(await invariants.ask())) {
+    const isSettling = (): boolean => bed.since(endedAt) < invariants.settle;
+    while (profile.loop && isSettling() && failureAmong(await invariants.ask())) {
       for (const instance of WEB_INSTANCES) await calls.make(this.#step, instance);
     }
     // A probe proves nothing, so it waits for `--settle` only if background work may mend the data.

@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { classifySql, type SqlClass } from '../../../../history/queries/classify-sql.ts';
 import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts';
+import { memoized } from '../../../../model/memoized.ts';
 import { type Condition, conditionOf, shortCondition } from '../../../../model/sql-condition.ts';
 import type { Query } from '../../../links/proxy/protocol.ts';
 import { RecentMap } from '../../../links/proxy/recent-map.ts';
@@ -182,7 +183,7 @@ export const shortenedSql = (sql: string): string => {
 const MAX_TABLES = 12;
 
 /** What the history records of a statement, on PostgreSQL and MySQL alike. */
-export const recordOf = (statement: SqlStatement): Omit<Query, 'id' | 'topic'> => {
+export const recordOf = memoized((statement: SqlStatement): Omit<Query, 'id' | 'topic'> => {
   const { sql, shape, traits, tables, commits } = statement;
   return {
     text: shortenedSql(sql) || shape,
@@ -192,4 +193,4 @@ export const recordOf = (statement: SqlStatement): Omit<Query, 'id' | 'topic'> =
     ...(tables.length > 1 && { tables: tables.slice(0, MAX_TABLES) }),
     ...(commits && { commits }),
   };
-};
+});
