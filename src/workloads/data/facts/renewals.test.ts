@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { agreementOf, differingFacts, listOfFacts } from './facts.ts';
+import { rowChangesOf } from './row-changes.ts';
 
 const START = Date.UTC(2030, 0, 1);
 const IN_A_WEEK = START + 7 * 86_400_000;
@@ -29,4 +30,26 @@ it.each([
     factsOf(movedBy(inTrial), now),
   );
   expect(listOfFacts(difference).length > 0).toBe(differs);
+});
+
+it.each([
+  ['00:00:10.123456', '00:00:10.123', ['renewal']],
+  ['00:00:10.120456+00', '00:00:10.12+00', ['renewal']],
+  ['00:00:10.000456', '00:00:10', ['renewal']],
+  ['00:00:10.123456', '00:00:10.123000', ['renewal']],
+  ['00:00:10.123456', '00:10:20.123', []],
+])('judges a change from %s to %s alike on young and old data', (old, written, missing) => {
+  const rowWith = (time: string) => [{ id: '1', updated_at: `2030-01-01 ${time}` }];
+  const setTo = (time: string) => ({
+    changes: rowChangesOf([
+      { table: 'users', key: ['id'], removed: rowWith(old), added: rowWith(time) },
+    ]),
+  });
+  const sample = setTo('00:10:01.500001');
+  for (const age of [20_000, 600_000]) {
+    const now = { from: START + age, to: START + 630_000 };
+    const { factsOf } = agreementOf([[sample, setTo('00:10:02.700002')]], now);
+    const difference = differingFacts(factsOf(sample, now), factsOf(setTo(written), now));
+    expect(listOfFacts(difference).map(({ kind }) => kind)).toEqual(missing);
+  }
 });

@@ -4,8 +4,10 @@
  * if they have the same row changes, in any order.
  */
 
+import { memoized } from '../../../model/memoized.ts';
 import { type TableChanges, type TableRow, textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
+import { isSameTimeInMillis } from './times.ts';
 
 export interface RowChange {
   readonly table: string;
@@ -29,14 +31,13 @@ export const columnsOf = (row: TableRow, isKept: (column: string) => boolean): T
   Object.fromEntries(Object.entries(row).filter(([column]) => isKept(column)));
 
 /** The texts are cached, because the rows of a sample are compared with every trial. */
-const texts = new WeakMap<RowChange, string>();
+export const textOfChange = memoized(
+  ({ table, kind, id, values }: RowChange): string =>
+    `${table} ${kind} ${textOfRow(id)} ${textOfRow(values)}`,
+);
 
-export const textOfChange = (change: RowChange): string => {
-  const { table, kind, id, values } = change;
-  const text = texts.get(change) ?? `${table} ${kind} ${textOfRow(id)} ${textOfRow(values)}`;
-  texts.set(change, text);
-  return text;
-};
+const differs = (value: string | null = null, oldValue: string | null = null): boolean =>
+  value !== oldValue && !isSameTimeInMillis(value, oldValue);
 
 const changesOfTable = (changes: TableChanges): RowChange[] => {
   const { table, key, added, removed, references, hasDocuments } = changes;
@@ -56,7 +57,7 @@ const changesOfTable = (changes: TableChanges): RowChange[] => {
       ...Object.fromEntries(Object.keys(before).map((name) => [name, null])),
       ...row,
     };
-    const values = columnsOf(after, (column) => after[column] !== (before[column] ?? null));
+    const values = columnsOf(after, (column) => differs(after[column], before[column]));
     return { table, kind: 'changed', id: idOf(row), values, before };
   });
   const gone = removed
@@ -70,13 +71,7 @@ const changesOfTable = (changes: TableChanges): RowChange[] => {
 };
 
 /** A pair's samples are all read again whenever one is added. */
-const knownChanges = new WeakMap<TableChanges, readonly RowChange[]>();
-
-const cachedChangesOf = (table: TableChanges): readonly RowChange[] => {
-  const changes = knownChanges.get(table) ?? changesOfTable(table);
-  knownChanges.set(table, changes);
-  return changes;
-};
+const cachedChangesOf = memoized(changesOfTable);
 
 /**
  * Drops the changed rows that have no changed column left, as after `--ignore` has removed them

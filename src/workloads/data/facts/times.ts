@@ -93,3 +93,18 @@ export const hasTime = (value: string | null, now: Period): boolean =>
 /** Whether it has fractions of a second, so that a later reading of the clock is another value. */
 export const isPrecise = (value: string | null): boolean =>
   /\.0*[1-9]|^\d{10}0*[1-9]/.test(value ?? '');
+
+/** Captures a time up to its milliseconds, and its zone. */
+const WITH_MICROS = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d\.\d{3})\d+(Z|[+-][\d:]+)?$/;
+
+/**
+ * Whether a time has only lost its microseconds. That happens when an application reads it into a
+ * `Date` of JavaScript or Java, and writes it back. On young data, the result would otherwise pass
+ * for a new reading of the clock, so that a verdict would depend on the speed of the test.
+ */
+export const isSameTimeInMillis = (value: string | null, oldValue: string | null): boolean => {
+  const [, millis, zone = ''] = WITH_MICROS.exec(oldValue ?? '') ?? [];
+  if (millis === undefined) return false;
+  // PostgreSQL leaves out the zeros at the end of a fraction, and MySQL prints six digits.
+  return [millis.replace(/\.?0*$/, ''), `${millis}000`].some((time) => value === time + zone);
+};
