@@ -1,5 +1,11 @@
 #!/usr/bin/env node
 /** The composition root: hands the scenarios of chaos/ to the command line. */
+import { setFlagsFromString } from 'node:v8';
+
+// By default, V8 lets garbage pile up to three times the live data before it collects it. A long
+// test would then take hundreds of megabytes from the application and its servers.
+setFlagsFromString('--heap-growing-percent=50');
+
 try {
   const { SCENARIOS } = await import('../chaos/catalogue.ts');
   const { main } = await import('../src/cli/main.ts');
