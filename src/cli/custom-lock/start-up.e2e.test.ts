@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readRecipe } from '../../run/conductor/recipe.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
-import { RunningCommand } from '../command.fixture.ts';
+import { leftBehind, RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
 
 const DAEMON = 'sleep 7533';
@@ -74,4 +74,5 @@ it.each([
   command.child.kill(signal);
   await command.finished;
   await expect.poll(daemons, { timeout: 60_000 }).toEqual([]);
+  await expect.poll(leftBehind, { timeout: 60_000 }).toEqual([]);
 });
