@@ -154,6 +154,7 @@ const ROUTES = {
   'GET /stamp': onceInInstance(() => sql("INSERT INTO posters VALUES ('stamp')")),
   'POST /jobs': () => sql('INSERT INTO jobs VALUES (DEFAULT)'),
   'POST /later': () => void setTimeout(150).then(countViewBadly),
+  'GET /slow-page': () => setTimeout(600),
 };
 
 const answerOn = async (request, response) => {

@@ -59,6 +59,7 @@ const JOURNEYS = {
   code: () => send('/codes/7'),
   job: () => send('/jobs'),
   later: () => send('/later'),
+  'slow-page': () => get('/slow-page'),
   fail: () => assert.fail('a check of the client'),
 };
 

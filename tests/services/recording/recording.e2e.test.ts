@@ -101,6 +101,16 @@ it.for([
   expect(failingPairs, said).toEqual([`${route} with itself`]);
 });
 
+it('finds the request whose job has run during a later turn', async () => {
+  const { failingPairs, recording, said } = await raced(
+    testOf('later slow-page'),
+    '--settle',
+    '1s',
+  );
+  expect(recording.routes, said).toEqual(['POST /later']);
+  expect(failingPairs, said).toEqual(['POST /later with itself']);
+});
+
 it('does not pass if a request is silently refused in its replay', async () => {
   const { code, recording, said } = await raced(testOf('code edit'));
   expect(code, said).toBe(3);

@@ -6,6 +6,7 @@ import { memoized } from '../../../model/memoized.ts';
 import type { TableRow } from '../../../model/table-changes.ts';
 import { leavesOf } from './leaves.ts';
 import type { RowChange } from './row-changes.ts';
+import { isSameTimeInMillis } from './times.ts';
 import type { Vocabulary } from './vocabulary.ts';
 
 /** It stands between a column and a path in its JSON, as in `cart->lines.*.sku`. */
@@ -118,6 +119,10 @@ const withPattern = (change: RowChange, { patternOf }: Vocabulary): RowChange =>
 const textOfLeaves = (leaves: readonly Leaf[]): string =>
   JSON.stringify(leaves.map(({ index, value }) => [index, value]).sort());
 
+const isUnchanged = (leaves: readonly Leaf[], old: readonly Leaf[]): boolean =>
+  textOfLeaves(old) === textOfLeaves(leaves) ||
+  (leaves.length === 1 && old.length === 1 && isSameTimeInMillis(leaves[0]?.value, old[0]?.value));
+
 const rowOf = (change: RowChange, kind: Row['kind'], vocabulary: Vocabulary): Row => {
   const { table, id, values, before = {} } = change;
   const row: Row = { table, kind, change, fields: [] };
@@ -138,7 +143,7 @@ const rowOf = (change: RowChange, kind: Row['kind'], vocabulary: Vocabulary): Ro
   for (const column of new Set([...newLeaves.keys(), ...rewritten])) {
     const leaves = newLeaves.get(column) ?? [];
     const old = kind === 'changed' ? (oldLeaves.get(column) ?? []) : undefined;
-    if (!old || textOfLeaves(old) !== textOfLeaves(leaves)) add('values', column, leaves, old);
+    if (!old || !isUnchanged(leaves, old)) add('values', column, leaves, old);
   }
   return row;
 };

@@ -7,7 +7,6 @@
 import { memoized } from '../../../model/memoized.ts';
 import { type TableChanges, type TableRow, textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
-import { isSameTimeInMillis } from './times.ts';
 
 export interface RowChange {
   readonly table: string;
@@ -36,9 +35,6 @@ export const textOfChange = memoized(
     `${table} ${kind} ${textOfRow(id)} ${textOfRow(values)}`,
 );
 
-const differs = (value: string | null = null, oldValue: string | null = null): boolean =>
-  value !== oldValue && !isSameTimeInMillis(value, oldValue);
-
 const changesOfTable = (changes: TableChanges): RowChange[] => {
   const { table, key, added, removed, references, hasDocuments } = changes;
   const idOf = (row: TableRow): TableRow => columnsOf(row, (column) => key.includes(column));
@@ -57,7 +53,7 @@ const changesOfTable = (changes: TableChanges): RowChange[] => {
       ...Object.fromEntries(Object.keys(before).map((name) => [name, null])),
       ...row,
     };
-    const values = columnsOf(after, (column) => differs(after[column], before[column]));
+    const values = columnsOf(after, (column) => after[column] !== (before[column] ?? null));
     return { table, kind: 'changed', id: idOf(row), values, before };
   });
   const gone = removed

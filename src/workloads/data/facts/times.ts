@@ -102,7 +102,10 @@ const WITH_MICROS = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d\.\d{3})\d+(Z|[+-][\d:]+
  * `Date` of JavaScript or Java, and writes it back. On young data, the result would otherwise pass
  * for a new reading of the clock, so that a verdict would depend on the speed of the test.
  */
-export const isSameTimeInMillis = (value: string | null, oldValue: string | null): boolean => {
+export const isSameTimeInMillis = (
+  value: string | null | undefined,
+  oldValue: string | null | undefined,
+): boolean => {
   const [, millis, zone = ''] = WITH_MICROS.exec(oldValue ?? '') ?? [];
   if (millis === undefined) return false;
   // PostgreSQL leaves out the zeros at the end of a fraction, and MySQL prints six digits.

@@ -12,7 +12,7 @@ import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
-import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import { RIVAL } from '../../../model/trial.ts';
 import { fillsCacheAlike, mayHaveFilledCache } from './cache-fill.ts';
 import { type Group, overlap } from './groups.ts';
 import { isOfJob } from './job-follower.ts';
@@ -28,6 +28,7 @@ import {
   type RequestOnData,
   type Variant,
 } from './replayer.ts';
+import { UnexplainedQueries } from './unexplained-queries.ts';
 import { essentialAmong, namesOfWrites, writtenIn } from './written-names.ts';
 
 interface Attempt extends RequestOnData {
@@ -53,20 +54,11 @@ export class ReplayCheck {
   readonly #replayer: Replayer;
   readonly #recording: Recording;
   readonly #attempts = new Map<Group, Attempt>();
-  /** The queries that replays have sent before their replies, as their recorded requests did. */
-  readonly #expectedQueries = new Set<Exchange>();
+  readonly #unexplained = new UnexplainedQueries();
 
   constructor(replayer: Replayer, recording: Recording) {
     this.#replayer = replayer;
     this.#recording = recording;
-  }
-
-  #expectQueriesOf(request: RecordedRequest, replay: Replay, instance: string): void {
-    const recorded = distinctShapesOf(request.sent);
-    for (const query of replay.sent) {
-      const isOwn = query.by === instance && query.at <= replay.returnedAt;
-      if (isOwn && recorded.includes(query.shape)) this.#expectedQueries.add(query);
-    }
   }
 
   async #attempt(group: Group, request: RecordedRequest, isWatched: boolean): Promise<Attempt> {
@@ -76,8 +68,15 @@ export class ReplayCheck {
       : { replay: await this.#replayer.replay(sending) };
     const attempt = { ...sending, ...result, writesLate: hasLateWrite(group, result.replay) };
     this.#attempts.set(group, attempt);
-    this.#expectQueriesOf(request, result.replay, VICTIM);
+    this.#unexplained.addReplay(group, result.replay);
     return attempt;
+  }
+
+  #attemptsOf(groups: readonly Group[]): [Group, Attempt][] {
+    return groups.flatMap((group) => {
+      const attempt = this.#attempts.get(group);
+      return attempt ? [[group, attempt] as const] : [];
+    });
   }
 
   #mayHaveCaused({ repliedAt }: RecordedRequest, at: Nanos): boolean {
@@ -133,38 +132,43 @@ export class ReplayCheck {
     };
   }
 
-  #whyBroken(attempt: Attempt, usual = this.#expectationOf(attempt)): string | undefined {
+  #whyBroken(attempt: Attempt, usual: Expectation): string | undefined {
     return usual.writes.length > 0
       ? this.#replayer.whyBroken(attempt, attempt.replay, usual)
       : undefined;
   }
 
-  /**
-   * Whether any query has come since the first replay that its requests do not account for. It
-   * waits until `--settle` has passed after these replays, so one wait serves them all.
-   */
-  async #hasSeenLateWork(suspects: readonly Attempt[], since: Nanos): Promise<boolean> {
-    const { bed } = this.#replayer;
-    const lastReply = Math.max(...suspects.map(({ replay }) => replay.returnedAt));
-    await pause(Math.max(0, bed.invariants.settle - bed.since(lastReply)), bed.signal);
-    return bed.queriesOf(bed.instances, since).some((query) => !this.#expectedQueries.has(query));
+  /** @returns the groups that the recording gives no reason to watch */
+  async #watchWhereNeeded(groups: readonly Group[]): Promise<Group[]> {
+    for (const group of groups) {
+      // One watch is enough to tell background jobs from the work of requests.
+      const showsBackground = group === groups[0] && this.#recording.hasOtherActivity;
+      if (showsBackground || this.#mayLeaveWork(group[0]))
+        await this.#attempt(group, group[0], true);
+    }
+    return groups.filter((group) => !this.#attempts.has(group));
   }
 
-  /** A missing write may be the late work of an earlier request, which only a watch can show. */
-  async #watchBeforeMissingWrites(replayedSince: Nanos): Promise<void> {
-    const moments = [...this.#attempts.values()]
-      .filter(
-        (attempt) =>
-          hasUsualAnswer(attempt.replay.reply, attempt.request) && this.#whyBroken(attempt),
-      )
-      .map(({ request }) => request.to);
-    const suspects = [...this.#attempts].filter(
-      ([group, { rhythm }]) =>
-        !rhythm && group.some((one) => moments.some((at) => this.#mayHaveCaused(one, at))),
+  /**
+   * A recorded write that no replay has repeated may be the late work of an earlier request. One
+   * wait for `--settle` shows whether the replays have left any work, and only then is each of
+   * those requests watched.
+   */
+  async #watchBeforeMissingWrites(
+    unwatched: readonly Group[],
+    replayedSince: Nanos,
+  ): Promise<void> {
+    const { bed, background } = this.#replayer;
+    const unexplainedAmong = (queries: readonly Exchange[]): Exchange[] =>
+      this.#unexplained.among(withoutBackground(queries, background));
+    const missing = unexplainedAmong(this.#recording.writes);
+    const suspects = this.#attemptsOf(unwatched).filter(([group]) =>
+      group.some((request) => missing.some(({ at }) => this.#mayHaveCaused(request, at))),
     );
     if (suspects.length === 0) return;
-    const attempts = suspects.map(([, attempt]) => attempt);
-    if (!(await this.#hasSeenLateWork(attempts, replayedSince))) return;
+    const lastReply = Math.max(...suspects.map(([, { replay }]) => replay.returnedAt));
+    await pause(Math.max(0, bed.invariants.settle - bed.since(lastReply)), bed.signal);
+    if (unexplainedAmong(bed.queriesOf(bed.instances, replayedSince)).length === 0) return;
     for (const [group, { request }] of suspects) await this.#attempt(group, request, true);
   }
 
@@ -224,12 +228,13 @@ export class ReplayCheck {
 
   /**
    * If the replay is broken, this tries the last request of the group. That one has the newest
-   * login token, and its session has not been replaced.
+   * login token, and its session has not been replaced. Even the same request may work now, if it
+   * needs a file that the replays of earlier requests have written.
    */
   async #learnAny(group: Group, attempt: Attempt): Promise<Variant | RouteLeftOut> {
     const result = await this.#learn(group, attempt);
     const last = group.at(-1) as RecordedRequest;
-    if (!('isBroken' in result) || last === attempt.request) return result;
+    if (!('isBroken' in result)) return result;
     return this.#learn(group, await this.#attempt(group, last, this.#mayLeaveWork(last)));
   }
 
@@ -237,14 +242,14 @@ export class ReplayCheck {
    * Takes the groups that have only filled a cache out of the attempts. Call it before the second
    * instance gets other requests, which may fill the same cache.
    */
-  async #leaveOutCacheFills(): Promise<RouteLeftOut[]> {
+  async #leaveOutCacheFills(groups: readonly Group[]): Promise<RouteLeftOut[]> {
     const leftOut: RouteLeftOut[] = [];
-    for (const [group, attempt] of this.#attempts) {
+    for (const [group, attempt] of this.#attemptsOf(groups)) {
       const { request, replay } = attempt;
       const recorded = this.#replayer.bed.stores.changesBetween(request.before, request.after);
       if (!mayHaveFilledCache(request, recorded, replay)) continue;
       const onOtherInstance = await this.#replayer.replay(attempt, RIVAL);
-      this.#expectQueriesOf(request, onOtherInstance, RIVAL);
+      this.#unexplained.addReplay(group, onOtherInstance);
       if (!fillsCacheAlike(request, recorded, onOtherInstance)) continue;
       this.#attempts.delete(group);
       leftOut.push({ route: group[0].route, why: words.fillsCache(request.tables) });
@@ -271,16 +276,14 @@ export class ReplayCheck {
   async check(
     groups: readonly Group[],
   ): Promise<{ replayed: ReplayedGroup[]; leftOut: RouteLeftOut[] }> {
+    const unwatched = await this.#watchWhereNeeded(groups);
     const began = this.#replayer.bed.now;
-    for (const group of groups) {
-      // One watch is enough to tell background jobs from the work of requests.
-      const showsBackground = group === groups[0] && this.#recording.hasOtherActivity;
-      await this.#attempt(group, group[0], showsBackground || this.#mayLeaveWork(group[0]));
-    }
-    const leftOut = await this.#leaveOutCacheFills();
-    await this.#watchBeforeMissingWrites(began);
+    // In the recorded order, a job could fall into the same turn again, and pass for a part of it.
+    for (const group of unwatched.toReversed()) await this.#attempt(group, group[0], false);
+    const leftOut = await this.#leaveOutCacheFills(groups);
+    await this.#watchBeforeMissingWrites(unwatched, began);
     const replayed: ReplayedGroup[] = [];
-    for (const [group, attempt] of [...this.#attempts]) {
+    for (const [group, attempt] of this.#attemptsOf(groups)) {
       const result = await this.#learnAny(group, attempt);
       if ('profile' in result) replayed.push({ requests: group, variant: result });
       else leftOut.push(result);

@@ -5,9 +5,10 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { withoutBackground } from '../../../history/background.ts';
-import { mayWrite } from '../../../history/call-effects.ts';
+import { lastingWrites, mayWrite } from '../../../history/call-effects.ts';
 import { usesRows } from '../../../history/call-queries.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
+import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import { messageOf, UsageError } from '../../../model/errors.ts';
 import { VICTIM } from '../../../model/trial.ts';
@@ -62,6 +63,7 @@ class Recorder {
   readonly #counts = { requests: 0, writing: 0 };
   readonly #host: string;
   readonly #statuses = new Set<number | undefined>();
+  readonly #writes: Exchange[] = [];
   #hasOtherProtocol = false;
   #hasSeenJob = false;
 
@@ -126,6 +128,7 @@ class Recorder {
     const unfit = whyUnfit(handled);
     const { hasWritten, unseen } = this.#writesOf(handled, tables);
     const why = this.#list.whySkipped(route, head) ?? unfit ?? unseen;
+    for (const write of lastingWrites(sent)) this.#writes.push(write);
     this.#hasSeenJob ||= sent.some((query) => isOfJob(query, repliedAt));
     this.#counts.requests += 1;
     this.#statuses.add(answer?.status);
@@ -230,6 +233,7 @@ class Recorder {
       requests,
       leftOut,
       strays,
+      writes: this.#writes,
       hasOtherActivity: hasIdleQueries || this.#hasSeenJob || bed.workers.length > 0,
       end,
       counts: this.#counts,

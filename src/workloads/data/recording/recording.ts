@@ -39,7 +39,9 @@ export interface Recording {
   readonly leftOut: readonly RouteLeftOut[];
   /** The queries that came while no request was under way. */
   readonly strays: readonly Exchange[];
-  /** The application has workers, or has sent a query that no waiting client accounts for. */
+  /** The lasting writes of all turns, even of requests that are left out. */
+  readonly writes: readonly Exchange[];
+  /** The application has workers, or has sent a query that no request was waiting for. */
   readonly hasOtherActivity: boolean;
   /** The data and the id generators at its end. */
   readonly end: SavedData;
