@@ -80,10 +80,7 @@ const covers = (
  */
 const countAndMatch = (trap: ActiveTrap, connection: ProxiedConnection, query: Query): boolean => {
   const { spec, matchedSession } = trap;
-  const session = sessionOf({
-    connection: connection.name.connection,
-    transactionId: query.transactionId,
-  });
+  const session = sessionOf({ ...connection.name, ...query });
   // The spec has its shapes and keys from the history, where long texts are cut, so these are cut
   // too.
   const shape = bounded(query.shape);
