@@ -572,3 +572,29 @@ it.each([
   expect(shop.played).toBe(2);
   expect(await shop.race()).toMatchObject({ result });
 });
+
+describe('the search for a rare value', () => {
+  /** Each status is that of the held request in one race. 0 passes, 200 fails, and 500 warns. */
+  const ordersPlayedFor = async (...statuses: number[]): Promise<number> => {
+    let status = 0;
+    const claim: Handler = function* claim({ read, update, insert }) {
+      const views = read('views');
+      yield;
+      const hasMetOther = read('views') !== views;
+      update({ views: read('views') + 1 });
+      if (hasMetOther && status !== 0) insert('orders');
+      return (hasMetOther && status) || 200;
+    };
+    const shop = new Application({ handlers: [claim] });
+    for (status of statuses) await shop.race();
+    return shop.played;
+  };
+
+  it('grows with the rounds between two failures', async () => {
+    expect(await ordersPlayedFor(200, 0, 0, 0, 0, 200)).toBeGreaterThanOrEqual(30);
+  });
+
+  it('does not count the rounds since a warning', async () => {
+    expect(await ordersPlayedFor(500, 0, 0, 0, 0, 200, 200)).toBeLessThan(20);
+  });
+});

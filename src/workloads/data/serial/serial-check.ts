@@ -111,7 +111,12 @@ export class SerialCheck {
   /** With a recorded client, this list grows as the search for pairs learns further variants. */
   #requests: readonly AppRequest[];
   /** The kinds of mismatch that no experiment has explained. */
-  readonly #unexplained = new Map<string, Sighting>();
+  readonly #unexplained = new Set<string>();
+  /**
+   * When each of those first failed a trial. A warning is not repeated, so the rounds that follow
+   * one say nothing about how rare its mismatch is.
+   */
+  readonly #firstFailures = new Map<string, Sighting>();
   /** The kinds of mismatch for which the slowest experiments have been made. */
   readonly #fullyExamined = new Set<string>();
   /**
@@ -243,11 +248,11 @@ export class SerialCheck {
       mismatch.tables.toSorted(),
       mismatch.hasOtherReplies,
     ].join(';');
-    const earlierSighting = this.#unexplained.get(kind);
+    const wasSeen = this.#unexplained.has(kind);
     let latestObservation = first;
     // Wait for late work, unless a reply differs, which cannot change any more, or the same
     // mismatch has outlasted `--settle` before.
-    if (!earlierSighting && !mismatch.tables.some(isReplyTable)) {
+    if (!wasSeen && !mismatch.tables.some(isReplyTable)) {
       await trial.settle(async () => {
         const observation = await trial.observe();
         // Usually nothing changes, and that is much quicker to see than a mismatch.
@@ -266,7 +271,7 @@ export class SerialCheck {
       ? effortForWarning(fault)
       : this.#effortFor(kind, trial, lasted, sighting);
     const sampler = this.#samplerOf(pair, profile, play);
-    const isKnownWarning = isWarning && earlierSighting !== undefined;
+    const isKnownWarning = isWarning && wasSeen;
     if (!isKnownWarning)
       await sampler.experiment(
         remaining,
@@ -275,18 +280,24 @@ export class SerialCheck {
       );
     await sampler.examineIrregularities();
     const explained = [first, latestObservation].find(isExplained);
-    if (!explained) this.#unexplained.set(kind, earlierSighting ?? sighting);
-    return answerOn(evidenceOf(explained ?? latestObservation));
+    if (explained) return answerOn(evidenceOf(explained));
+    const answer = answerOn(evidenceOf(latestObservation));
+    this.#unexplained.add(kind);
+    const isMereWarning = isWarning && answer.result !== 'broken';
+    if (!isMereWarning && !this.#firstFailures.has(kind)) this.#firstFailures.set(kind, sighting);
+    return answer;
   }
 
-  /** The slowest experiments are made once, when a mismatch shows for the second time. */
+  /** The slowest experiments are made once, when a mismatch fails a second trial. */
   #effortFor(
     kind: string,
     { fault, hasOnlyUsualWrites }: EndedTrial,
     lasted: Millis,
     latest: Sighting,
   ): Effort {
-    const earlierSighting = this.#fullyExamined.has(kind) ? undefined : this.#unexplained.get(kind);
+    const earlierSighting = this.#fullyExamined.has(kind)
+      ? undefined
+      : this.#firstFailures.get(kind);
     if (earlierSighting) this.#fullyExamined.add(kind);
     const samples = earlierSighting
       ? SAMPLES_PER_ROUND * (latest.round - earlierSighting.round)
