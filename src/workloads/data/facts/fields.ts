@@ -6,7 +6,7 @@ import { memoized } from '../../../model/memoized.ts';
 import type { TableRow } from '../../../model/table-changes.ts';
 import { leavesOf } from './leaves.ts';
 import type { RowChange } from './row-changes.ts';
-import { isSameTimeInMillis } from './times.ts';
+import { hasOnlyLostPrecision } from './times.ts';
 import type { Vocabulary } from './vocabulary.ts';
 
 /** It stands between a column and a path in its JSON, as in `cart->lines.*.sku`. */
@@ -119,9 +119,14 @@ const withPattern = (change: RowChange, { patternOf }: Vocabulary): RowChange =>
 const textOfLeaves = (leaves: readonly Leaf[]): string =>
   JSON.stringify(leaves.map(({ index, value }) => [index, value]).sort());
 
-const isUnchanged = (leaves: readonly Leaf[], old: readonly Leaf[]): boolean =>
-  textOfLeaves(old) === textOfLeaves(leaves) ||
-  (leaves.length === 1 && old.length === 1 && isSameTimeInMillis(leaves[0]?.value, old[0]?.value));
+const isUnchanged = (leaves: readonly Leaf[], old: readonly Leaf[]): boolean => {
+  const oldValues = new Map(old.map(({ index, value }) => [index, value]));
+  const restored = leaves.map(({ index, value }) => {
+    const oldValue = oldValues.get(index) ?? null;
+    return { index, value: hasOnlyLostPrecision(value, oldValue) ? oldValue : value };
+  });
+  return textOfLeaves(old) === textOfLeaves(restored);
+};
 
 const rowOf = (change: RowChange, kind: Row['kind'], vocabulary: Vocabulary): Row => {
   const { table, id, values, before = {} } = change;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isClockReading } from './times.ts';
+import { hasOnlyLostPrecision, isClockReading } from './times.ts';
 
 it.each([
   ['2030-01-01 00:00:00.123+00', true],
@@ -18,4 +18,19 @@ it.each([
 ])('takes %s for the present time: %s', (value, isClock) => {
   const now = Date.UTC(2030, 0, 1);
   expect(isClockReading(value, { from: now, to: now })).toBe(isClock);
+});
+
+it.each([
+  ['10:00:59.6789+00', '10:00:59.678+00', true],
+  ['10:00:59.6789+00', '10:00:59.679+00', true],
+  ['10:00:59.6789+00', '10:00:59+00', true],
+  ['10:00:59.6789+00', '10:01:00+00', true],
+  ['10:00:59.600123', '10:00:59.600000', true],
+  ['10:00:59.123456789Z', '10:00:59.123456Z', true],
+  ['10:00:59.6789+00', '10:00:59.68+00', false],
+  ['10:00:59.4+00', '10:01:00+00', false],
+  ['10:00:59', '10:01:00', false],
+  ['10:00:59.6789+00', '10:00:59.678+02', false],
+])('from %s to %s, a time has only lost precision: %s', (old, time, expected) => {
+  expect(hasOnlyLostPrecision(`2026-03-04 ${time}`, `2026-03-04 ${old}`)).toBe(expected);
 });

@@ -94,20 +94,31 @@ export const hasTime = (value: string | null, now: Period): boolean =>
 export const isPrecise = (value: string | null): boolean =>
   /\.0*[1-9]|^\d{10}0*[1-9]/.test(value ?? '');
 
-/** Captures a time up to its milliseconds, and its zone. */
-const WITH_MICROS = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d\.\d{3})\d+(Z|[+-][\d:]+)?$/;
+const PRECISE_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-][\d:]+)?$/;
+/** A second, a millisecond and a microsecond, in nanoseconds. */
+const PRECISIONS = [1e9, 1e6, 1e3];
+
+const preciseTimeIn = (value: string | null | undefined) => {
+  const [, date, time, fraction = '', zone] = PRECISE_TIME.exec(value ?? '') ?? [];
+  if (!date) return undefined;
+  const seconds = Date.parse(`${date}T${time}Z`) / 1_000;
+  return { seconds, nanos: Number(fraction.padEnd(9, '0')), zone };
+};
 
 /**
- * Whether a time has only lost its microseconds. That happens when an application reads it into a
- * `Date` of JavaScript or Java, and writes it back. On young data, the result would otherwise pass
- * for a new reading of the clock, so that a verdict would depend on the speed of the test.
+ * Whether a time has only been cut or rounded. That happens when an application reads it into a less
+ * precise type, such as a `Date` of JavaScript, and writes it back. On young data, the result would
+ * otherwise pass for a new reading of the clock, so that a verdict would depend on the test's speed.
  */
-export const isSameTimeInMillis = (
+export const hasOnlyLostPrecision = (
   value: string | null | undefined,
   oldValue: string | null | undefined,
 ): boolean => {
-  const [, millis, zone = ''] = WITH_MICROS.exec(oldValue ?? '') ?? [];
-  if (millis === undefined) return false;
-  // PostgreSQL leaves out the zeros at the end of a fraction, and MySQL prints six digits.
-  return [millis.replace(/\.?0*$/, ''), `${millis}000`].some((time) => value === time + zone);
+  const time = preciseTimeIn(value);
+  const old = preciseTimeIn(oldValue);
+  if (!time || !old || time.zone !== old.zone) return false;
+  const nanos = 1e9 * (time.seconds - old.seconds) + time.nanos;
+  return PRECISIONS.some((unit) =>
+    [Math.floor, Math.round].some((shorten) => unit * shorten(old.nanos / unit) === nanos),
+  );
 };
