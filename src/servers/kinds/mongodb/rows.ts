@@ -7,6 +7,7 @@
 import { createHash } from 'node:crypto';
 import { Binary, deserialize } from 'bson';
 import { isRecord } from '../../../model/is-record.ts';
+import { memoized } from '../../../model/memoized.ts';
 import type { TableChanges, TableColumns, TableRow } from '../../../model/table-changes.ts';
 import { netChanges } from '../../row-changes.ts';
 import {
@@ -75,18 +76,11 @@ export const columnsIn = (snapshot: Snapshot): TableColumns[] =>
     return { table: tableOf(collection, all), columns: [...new Set(rows.flatMap(Object.keys))] };
   });
 
-const checksums = new WeakMap<Collection, string>();
-
-const checksumOf = (collection: Collection): string => {
-  const known = checksums.get(collection);
-  if (known !== undefined) return known;
-  const { documents } = collection;
+const checksumOf = memoized(({ documents }: Collection): string => {
   const hash = createHash('sha1');
   for (const id of [...documents.keys()].sort()) hash.update(documents.get(id) ?? '', 'latin1');
-  const checksum = hash.digest('hex');
-  checksums.set(collection, checksum);
-  return checksum;
-};
+  return hash.digest('hex');
+});
 
 /** An empty collection is the same as none, since a restore only empties a new one. */
 export const fingerprintsOf = (snapshot: Snapshot): Map<string, string> =>

@@ -10,24 +10,18 @@
 import { plainName } from '../../../history/queries/sql-names.ts';
 import { type DataFault, interruptsCall } from '../../../model/data.ts';
 import { grouped } from '../../../model/grouped.ts';
+import { memoized } from '../../../model/memoized.ts';
 import { type Result, shapesOf } from './comparison.ts';
 import { type Cell, cellsOf, isCounter } from './drawn-numbers.ts';
 import type { ObservedCall } from './observation.ts';
 
-/** A cache, because every column of a trial is looked up in every sample. */
-const numbersByResult = new WeakMap<Result, ReadonlyMap<string, readonly [Cell, ...Cell[]]>>();
-
-/** The cells that have a whole number, by their column. */
-const numbersOf = (result: Result) => {
-  const numbers =
-    numbersByResult.get(result) ??
-    grouped(
-      cellsOf(result).filter(({ value }) => /^\d+$/.test(value)),
-      ({ name }) => name,
-    );
-  numbersByResult.set(result, numbers);
-  return numbers;
-};
+/** The cells that have a whole number, by their column. Each trial looks them up in every sample. */
+const numbersOf = memoized((result: Result) =>
+  grouped(
+    cellsOf(result).filter(({ value }) => /^\d+$/.test(value)),
+    ({ name }) => name,
+  ),
+);
 
 const cellsIn = (result: Result, column: string): readonly Cell[] =>
   numbersOf(result).get(column) ?? [];
