@@ -106,7 +106,7 @@ export class FakeRuns {
       },
       saveExcerpt: async (_, subject) => ({ ...PREFLIGHT, folder: this.#save(subject) }),
       adopt: (profile) => void this.adopted.set(number, profile),
-      findPairs: () => this.findPairs(() => false),
+      findPairs: (isAwaited) => this.findPairs(isAwaited),
       failQuery: async () => undefined,
       close,
       discard: close,

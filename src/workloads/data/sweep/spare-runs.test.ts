@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { setImmediate } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
 import { Slots } from '../../../testbed/slots.ts';
 import { caseOf } from '../plan/plan-data.ts';
 import { FakeRuns, PROFILE } from './fake-runs.fixture.ts';
@@ -13,9 +14,11 @@ const open = async (requests: number, { fails = false } = {}) => {
   const spares = new SpareRuns(
     () => (fails ? Promise.reject(new Error('no port')) : fakes.start()),
     2,
+    2,
   );
   spares.startFor(requests);
   spares.startFor(requests);
+  await setImmediate();
   const slots = new Slots(3);
   const spare = { runs: spares, profile: PROFILE };
   return {
@@ -54,4 +57,54 @@ it('starts an ordinary run if the spare one has failed', async () => {
   await runs.take(RACE);
   await (await runs.take(RACE)).play(RACE);
   expect(fakes.played).toMatchObject([{ run: 2 }]);
+});
+
+describe('with more spare runs than processors', () => {
+  const startThree = async () => {
+    const failStart: (() => void)[] = [];
+    const start = (_: number, signal: AbortSignal) =>
+      new Promise<never>((__, reject) => {
+        failStart.push(reject);
+        signal.addEventListener('abort', reject);
+      });
+    const spares = new SpareRuns(start, 3, 1);
+    spares.startUpTo(3);
+    await setImmediate();
+    return { spares, failStart };
+  };
+
+  it('starts the next when one start has ended', async () => {
+    const { failStart } = await startThree();
+    failStart[0]?.();
+    await setImmediate();
+    expect(failStart).toHaveLength(2);
+  });
+
+  it('starts all as soon as one is needed', async () => {
+    const { spares, failStart } = await startThree();
+    void spares.take();
+    await setImmediate();
+    expect(failStart).toHaveLength(3);
+  });
+
+  it('starts no further one once the test has ended', async () => {
+    const { spares, failStart } = await startThree();
+    await spares[Symbol.asyncDispose]();
+    expect(failStart).toHaveLength(1);
+  });
+});
+
+it('tells the search for pairs whether another run has nothing to race', async () => {
+  const { fakes, runs } = await open(4);
+  const searching = await runs.take(RACE);
+  const other = await runs.take(RACE);
+  const answers: boolean[] = [];
+  fakes.findPairs = async (isAwaited) => {
+    answers.push(isAwaited());
+    await runs.giveBack([other], true);
+    answers.push(isAwaited());
+    return undefined;
+  };
+  await runs.findPairs(searching);
+  expect(answers).toEqual([false, true]);
 });

@@ -3,6 +3,8 @@
  * request at a time and so leaves processors idle, and a real application takes long to start.
  */
 
+import { availableParallelism } from 'node:os';
+import pLimit, { type LimitFunction } from 'p-limit';
 import type { LiveRun } from './live-run.ts';
 
 /** Fewer pairs than this may be done before another run has paid for its start. */
@@ -19,9 +21,12 @@ export class SpareRuns implements AsyncDisposable {
   readonly #start: Start;
   readonly #most: number;
   readonly #spares: Spare[] = [];
+  /** More starts at once than there are processors would only slow the learning down. */
+  readonly #inTurn: LimitFunction;
   #started = 0;
 
-  constructor(start: Start, most: number) {
+  constructor(start: Start, most: number, processors = availableParallelism()) {
+    this.#inTurn = pLimit(processors);
     this.#start = start;
     this.#most = most;
   }
@@ -36,8 +41,10 @@ export class SpareRuns implements AsyncDisposable {
     while (this.#started < Math.min(this.#most, count)) {
       this.#started += 1;
       const unwanted = new AbortController();
+      const start = (number: number) =>
+        unwanted.signal.aborted ? undefined : this.#start(number, unwanted.signal);
       // If it cannot start, an ordinary run takes its place, and reports any error that persists.
-      const run = this.#start(this.#started, unwanted.signal).catch(() => undefined);
+      const run = this.#inTurn(start, this.#started).catch(() => undefined);
       this.#spares.push({ run, unwanted });
     }
   }
@@ -48,6 +55,8 @@ export class SpareRuns implements AsyncDisposable {
 
   /** Waits until the next run is up. The caller then owns it, and must give it the profile. */
   async take(): Promise<LiveRun | undefined> {
+    // The learning is over, so no start need wait any longer.
+    this.#inTurn.concurrency = Number.POSITIVE_INFINITY;
     return await this.#spares.shift()?.run;
   }
 
