@@ -14,25 +14,17 @@ import { haveSameItems } from './race-plan.ts';
 import { isSafeMethod, type RecordedRequest } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
 
-const onlyAddsKeyedRows = (changes: readonly TableChanges[]): boolean =>
+export const onlyAddsKeyedRows = (changes: readonly TableChanges[]): boolean =>
   changes.length > 0 && changes.every(({ key, removed }) => key.length > 0 && removed.length === 0);
 
 const addedRowsOf = (changes: readonly TableChanges[]): string[] =>
   changes.flatMap(({ table, added }) => added.map((row) => `${table} ${textOfRow(row)}`));
 
-/**
- * @param recorded what the request changed when it was recorded
- * @param replay a replay on the instance that served the client
- */
-export const mayHaveFilledCache = (
-  request: RecordedRequest,
-  recorded: readonly TableChanges[],
-  { reply, queries }: Replay,
-): boolean =>
+/** @param replay a replay on the instance that served the client */
+export const mayHaveFilledCache = (request: RecordedRequest, { reply, queries }: Replay): boolean =>
   isSafeMethod(request.message.head.method) &&
   hasUsualAnswer(reply, request) &&
-  lastingWrites(queries).length === 0 &&
-  onlyAddsKeyedRows(recorded);
+  lastingWrites(queries).length === 0;
 
 /**
  * Whether a replay on the second instance has added the recorded rows. It must have sent a write

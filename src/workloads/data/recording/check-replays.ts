@@ -13,7 +13,7 @@ import { pause } from '../../../model/deadline.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { RIVAL } from '../../../model/trial.ts';
-import { fillsCacheAlike, mayHaveFilledCache } from './cache-fill.ts';
+import { fillsCacheAlike, mayHaveFilledCache, onlyAddsKeyedRows } from './cache-fill.ts';
 import { type Group, overlap } from './groups.ts';
 import { isOfJob } from './job-follower.ts';
 import { haveSameItems } from './race-plan.ts';
@@ -235,7 +235,8 @@ export class ReplayCheck {
     const result = await this.#learn(group, attempt);
     const last = group.at(-1) as RecordedRequest;
     if (!('isBroken' in result)) return result;
-    return this.#learn(group, await this.#attempt(group, last, this.#mayLeaveWork(last)));
+    const isWatched = attempt.rhythm?.isAsync || this.#mayLeaveWork(last);
+    return this.#learn(group, await this.#attempt(group, last, isWatched));
   }
 
   /**
@@ -246,8 +247,9 @@ export class ReplayCheck {
     const leftOut: RouteLeftOut[] = [];
     for (const [group, attempt] of this.#attemptsOf(groups)) {
       const { request, replay } = attempt;
+      if (!mayHaveFilledCache(request, replay)) continue;
       const recorded = this.#replayer.bed.stores.changesBetween(request.before, request.after);
-      if (!mayHaveFilledCache(request, recorded, replay)) continue;
+      if (!onlyAddsKeyedRows(recorded)) continue;
       const onOtherInstance = await this.#replayer.replay(attempt, RIVAL);
       this.#unexplained.addReplay(group, onOtherInstance);
       if (!fillsCacheAlike(request, recorded, onOtherInstance)) continue;
