@@ -24,7 +24,7 @@ import {
   type State,
   type Variant,
 } from './replayer.ts';
-import { essentialAmong } from './written-names.ts';
+import { essentialAmong, writtenIn } from './written-names.ts';
 
 const TRIES_FOR_LIMIT = 4;
 
@@ -42,10 +42,6 @@ export type Fate = 'raced' | 'repeated' | 'unrelated' | 'without-data';
  * cannot share these, because the answers to queries can be compared only within one run.
  */
 const hostsByRun = new WeakMap<DataBed, Map<RecordedRequest, Working>>();
-
-/** The recording has shown already that such a request does not work on its own data. */
-const wasRefused = ({ request, variant }: Member): boolean =>
-  request.status >= 400 && request.status !== variant.profile.recorded.status;
 
 export class PairFinder {
   /** The variants whose latest replay has not done its work. */
@@ -114,6 +110,23 @@ export class PairFinder {
     const working = await this.#tryOn({ moment: 'before', request }, host);
     if (working) hostsByRun.set(bed, hosts.set(request, working));
     return working;
+  }
+
+  /**
+   * A request that did not do its work in the recording seldom does it on the same data later, and
+   * its guests then need no replays there. But the cause may have passed, as a rate limit does, so
+   * it gets one try.
+   */
+  async #isUnfitHost(host: Member): Promise<boolean> {
+    const { request, variant } = host;
+    const { status, writes } = variant.profile.recorded;
+    const written = writtenIn(request, this.#replayer.background);
+    if (request.status === status && written.some((name) => writes.includes(name))) return false;
+    const { unfitHosts } = this.#plan;
+    if (unfitHosts.get(variant)?.has(request)) return true;
+    if (await this.#tryAsHost(host)) return false;
+    unfitHosts.set(variant, new Set(unfitHosts.get(variant)).add(request));
+    return true;
   }
 
   /** On other data, a request may send other queries, and then needs a profile of its own. */
@@ -249,7 +262,7 @@ export class PairFinder {
       [earlier, later],
       [later, earlier],
     ] as const) {
-      if (wasRefused(host)) continue;
+      if (await this.#isUnfitHost(host)) continue;
       const working = await this.#tryOn({ moment: 'before', request: host.request }, guest);
       if (!working) continue;
       if (haveSameItems(working.writes, guest.variant.profile.recorded.writes))

@@ -97,6 +97,7 @@ export class PairSearch {
       if (why !== undefined && onBreak(variant.request.route, why)) stillReplays = false;
     }
     if (!stillReplays) {
+      this.plan.unfitHosts.clear();
       for (const choice of failed) fates.delete(choice);
     }
     this.#fates.push(...fates.values());

@@ -18,6 +18,8 @@ export class RacePlan {
   readonly variants: Variant[] = [];
   /** The digests of the pairs of two different requests. */
   readonly meetings = new Set<string>();
+  /** For each variant, the requests that do not do its work on their own data. */
+  readonly unfitHosts = new Map<Variant, ReadonlySet<RecordedRequest>>();
   readonly #pairs: RecordedPair[] = [];
   readonly #routine: readonly string[];
   /** By the route, the shapes of the aged writes that it has begun to make. */
