@@ -152,6 +152,10 @@ const ROUTES = {
   'GET /first-view': onceInInstance(countViewBadly),
   'GET /welcome': onceInInstance(() => sql('INSERT INTO letters VALUES (DEFAULT)')),
   'GET /stamp': onceInInstance(() => sql("INSERT INTO posters VALUES ('stamp')")),
+  /** Only a second click has the race. */
+  'POST /reprint': async () => {
+    if (!(await sql("INSERT INTO previews VALUES ('print') ON CONFLICT DO NOTHING"))) await countViewBadly();
+  },
   'POST /jobs': () => sql('INSERT INTO jobs VALUES (DEFAULT)'),
   'POST /later': () => void setTimeout(150).then(countViewBadly),
   'GET /slow-page': () => setTimeout(600),

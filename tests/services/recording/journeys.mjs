@@ -57,6 +57,7 @@ const JOURNEYS = {
   limit: () => send('/views/10').then(() => send('/views/80')),
   view: () => get('/shows/1'),
   code: () => send('/codes/7'),
+  reprint: () => send('/reprint'),
   job: () => send('/jobs'),
   later: () => send('/later'),
   'slow-page': () => get('/slow-page'),

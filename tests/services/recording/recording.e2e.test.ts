@@ -64,6 +64,11 @@ it('races the request of a route whose double click meets a limit', async () => 
   expect(failingPairs, said).toEqual(['POST /views/{id} with itself']);
 });
 
+it('races what a request does only when it is repeated', async () => {
+  const { failingPairs, said } = await raced(testOf('reprint'));
+  expect(failingPairs, said).toEqual(['POST /reprint with itself']);
+});
+
 it('races two users, and learns which pages are refusals', async () => {
   const { failingPairs, recording, said } = await raced(testOf('two-users edit'));
   expect(recording.routes).toEqual(['POST /front-row', 'POST /edit']);

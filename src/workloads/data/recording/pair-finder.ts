@@ -79,8 +79,15 @@ export class PairFinder {
     this.#plan.addAgedWrites(variant, shapes);
   }
 
-  /** Undefined if the request does not do its work on this data. */
-  async #tryOn(state: State, { request, variant }: Member): Promise<Working | undefined> {
+  /**
+   * Undefined if the request does not do its work on this data.
+   * @param isWork whether a write to this table or these keys counts as that work
+   */
+  async #tryOn(
+    state: State,
+    { request, variant }: Member,
+    isWork = (name: string) => variant.profile.recorded.writes.includes(name),
+  ): Promise<Working | undefined> {
     const { rhythm, writesLate, profile } = variant;
     const { recorded } = profile;
     const sending = { request, variant, state, rhythm, writesLate };
@@ -92,7 +99,7 @@ export class PairFinder {
       ({ shape }) => !this.#plan.sideWritesOf(variant).includes(shape),
     );
     const writes = essentialAmong(this.#replayer.writtenBy(working, replay));
-    const hasWritten = ofWork.length > 0 && writes.some((name) => recorded.writes.includes(name));
+    const hasWritten = ofWork.length > 0 && writes.some(isWork);
     if (!hasWritten || !hasUsualAnswer(replay.reply, recorded)) {
       this.failing.add(variant);
       return undefined;
@@ -155,12 +162,16 @@ export class PairFinder {
 
   /**
    * Learns the variant of a request that is sent a second time. The first click may insert a row,
-   * and only further ones update it.
+   * and only further ones update it, or count the duplicates in another table.
    */
   async addRepeat(variant: Variant): Promise<void> {
     const { request, profile } = variant;
     if (!profile.repeats || haveSameItems(profile.first, profile.second)) return;
-    const working = await this.#tryOn({ moment: 'after', request }, { request, variant });
+    const working = await this.#tryOn(
+      { moment: 'after', request },
+      { request, variant },
+      () => true,
+    );
     if (working) await this.#variantOf(working);
   }
 
