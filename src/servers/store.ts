@@ -70,8 +70,8 @@ export interface RowStore<Saved = unknown> extends Store<Saved> {
    */
   blockedStatements(): Promise<readonly string[] | undefined>;
   /**
-   * Aborts the transactions that have gone idle. Only for a server on which a transaction outlives
-   * its connection.
+   * Aborts the transactions whose connection has closed. Only for a server on which a transaction
+   * outlives its connection.
    */
   endAbandonedTransactions?(): Promise<void>;
   /**

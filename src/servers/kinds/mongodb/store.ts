@@ -7,9 +7,10 @@ import type { RowStore } from '../../store.ts';
 import { closeSession, openSession, type Session } from './client.ts';
 import { pairedCollections, type Snapshot } from './documents.ts';
 import { listCollections, Mirror } from './mirror.ts';
-import { blockedStatements, endAbandonedTransactions } from './operations.ts';
+import { blockedStatements } from './operations.ts';
 import { restoreCollection } from './restore.ts';
 import { changesBetween, columnsIn, fingerprintsOf } from './rows.ts';
+import { endAbandonedTransactions, endOpenTransactions } from './transactions.ts';
 
 /** It covers all databases, since an application may use any, whichever its URL names. */
 export const mongoStore = (
@@ -33,7 +34,7 @@ export const mongoStore = (
     save: read,
     restore: (saved, includes) =>
       connection.use(async (session) => {
-        await endAbandonedTransactions(session);
+        await endOpenTransactions(session);
         const restores = pairedCollections(saved, await mirror.read(session))
           .filter(({ name }) => includes(plainName(name)))
           .map(({ before: documents, after: current, ...collection }) =>
