@@ -43,7 +43,7 @@ export const idOf = (bytes: Uint8Array, bson: Bson): string => {
 };
 
 /** Keeps the types of numbers and of regular expressions. */
-export const EXACT_TYPES = { promoteValues: false, bsonRegExp: true } as const;
+const EXACT_TYPES = { promoteValues: false, bsonRegExp: true } as const;
 
 const EMBEDDED_DOCUMENT = 3;
 const ARRAY = 4;
@@ -56,11 +56,11 @@ const scalarOf = (field: Buffer, bson: Bson): unknown => {
   return Object.values(bson.deserialize(document, EXACT_TYPES))[0];
 };
 
-/**
- * A document that the driver serializes to these very bytes. A plain object would not do, since it
- * moves fields with names such as `2024` to its front.
- */
-export const fieldsOf = (bytes: Buffer, bson: Bson): Map<string, unknown> => {
+/** A plain object would not do, since it moves fields with names such as `2024` to its front. */
+export type Fields = ReadonlyMap<string, unknown>;
+
+/** A document that the driver serializes to these very bytes. */
+export const fieldsOf = (bytes: Buffer, bson: Bson): Fields => {
   const fields = new Map<string, unknown>();
   for (const [type, nameAt, nameLength, at, length] of bson.onDemand.parseToElements(bytes)) {
     const name = bytes.toString('utf8', nameAt, nameAt + nameLength);

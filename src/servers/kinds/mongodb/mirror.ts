@@ -35,7 +35,7 @@ export const listCollections = async ({
   return (await Promise.all(lists)).flat().filter(({ name }) => !name.startsWith('system.'));
 };
 
-const fetchDocuments = async (
+export const fetchDocuments = async (
   { client, bson }: Session,
   { database, name }: CollectionName,
   filter: Filter<object> = {},

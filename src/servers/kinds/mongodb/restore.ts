@@ -1,8 +1,9 @@
 /** Writes back the saved documents of one collection. Its indexes stay as they are. */
 
 import type { BSON } from 'mongodb';
-import { hasCode, type Session } from './client.ts';
-import { bytesOf, type Collection, type Documents, fieldsOf } from './documents.ts';
+import type { Session } from './client.ts';
+import { bytesOf, type Collection, type Documents, type Fields, fieldsOf } from './documents.ts';
+import { fetchDocuments } from './mirror.ts';
 
 /**
  * A query without a sort order returns documents in the order of their insertion. So the documents
@@ -11,9 +12,6 @@ import { bytesOf, type Collection, type Documents, fieldsOf } from './documents.
 const MOST_REINSERTED = 1_000;
 /** One command may have 16 MB. */
 const BATCH = { bytes: 4_000_000, documents: 10_000 };
-const DUPLICATE_KEY = 11_000;
-
-type Fields = Map<string, unknown>;
 
 /** For each command: the name of its list, and the entry that it has for a document. */
 const WRITES = {
@@ -38,7 +36,10 @@ const batchesOf = (documents: readonly string[]): string[][] => {
   return batches;
 };
 
-/** @throws an error with the server's code. Its message is left out, since it may quote values. */
+/** It has the server's code. The server's message is left out, since it may quote values. */
+class RefusedWrite extends Error {}
+
+/** @throws RefusedWrite */
 const write = async (
   { client, bson }: Session,
   { database, name }: Omit<Collection, 'documents'>,
@@ -56,17 +57,41 @@ const write = async (
       writeConcern: { w: 'majority' },
     });
     const code: number | undefined = reply['writeErrors']?.[0]?.code;
-    if (code === undefined) continue;
-    throw Object.assign(new Error(`error ${code} of ${command} in ${name}`), { code });
+    if (code !== undefined) throw new RefusedWrite(`error ${code} of ${command} in ${name}`);
   }
 };
 
-/** The ids of the documents that must be inserted. */
-const idsToInsert = (saved: Documents, current: Documents): Set<string> => {
+/** A capped collection drops its oldest document to make room, so its order is a part of its data. */
+const isCapped = async ({ client }: Session, { database, name }: Collection): Promise<boolean> => {
+  const listed = client.db(database).listCollections({ name }, { nameOnly: false });
+  const [collection] = await listed.toArray();
+  return collection?.options?.['capped'] === true;
+};
+
+/** Inserts the saved documents that `needsInsert` chooses by their ids, and replaces other changed ones. */
+const writeBack = async (
+  session: Session,
+  collection: Collection,
+  current: Documents,
+  needsInsert: (id: string) => boolean,
+): Promise<void> => {
+  const saved = collection.documents;
   const ids = [...saved.keys()];
-  const firstMissing = ids.findIndex((id) => !current.has(id));
-  const behind = firstMissing === -1 ? [] : ids.slice(firstMissing);
-  return new Set(behind.length > MOST_REINSERTED ? ids.filter((id) => !current.has(id)) : behind);
+  const first = ids.findIndex(needsInsert);
+  const behind = first === -1 ? [] : ids.slice(first);
+  const keepsOrder = behind.length <= MOST_REINSERTED || (await isCapped(session, collection));
+  const inserted = new Set(keepsOrder ? behind : behind.filter(needsInsert));
+  const removed: string[] = [];
+  const replaced: string[] = [];
+  for (const [id, document] of current) {
+    const original = saved.get(id);
+    if (original === undefined || inserted.has(id)) removed.push(document);
+    else if (original !== document) replaced.push(original);
+  }
+  await write(session, collection, 'delete', removed);
+  await write(session, collection, 'update', replaced);
+  const missing = [...inserted].map((id) => saved.get(id) as string);
+  await write(session, collection, 'insert', missing);
 };
 
 export const restoreCollection = async (
@@ -76,21 +101,13 @@ export const restoreCollection = async (
 ): Promise<void> => {
   const saved = collection.documents;
   if (saved === current) return;
-  const inserted = idsToInsert(saved, current);
-  const removed: string[] = [];
-  const replaced: string[] = [];
-  for (const [id, document] of current) {
-    const original = saved.get(id);
-    if (original === undefined || inserted.has(id)) removed.push(document);
-    else if (original !== document) replaced.push(original);
+  try {
+    await writeBack(session, collection, current, (id) => !current.has(id));
+  } catch (error) {
+    if (!(error instanceof RefusedWrite)) throw error;
+    // The server inserts documents that it refuses as replacements, such as two that have swapped
+    // the values of a unique index, or one with a field named `$price`.
+    const present = await fetchDocuments(session, collection);
+    await writeBack(session, collection, present, (id) => present.get(id) !== saved.get(id));
   }
-  await write(session, collection, 'delete', removed);
-  await write(session, collection, 'update', replaced).catch(async (error: unknown) => {
-    if (!hasCode(error, DUPLICATE_KEY)) throw error;
-    // Two documents may have swapped the values of a unique index.
-    await write(session, collection, 'delete', replaced);
-    await write(session, collection, 'insert', replaced);
-  });
-  const missing = [...inserted].map((id) => saved.get(id) as string);
-  await write(session, collection, 'insert', missing);
 };

@@ -1,3 +1,6 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { BSON } from 'mongodb';
 import { describe, expect, it } from 'vitest';
 import { until } from '../../../model/deadline.ts';
@@ -14,6 +17,9 @@ import { mongoStore } from './store.ts';
 
 const ALL = () => true;
 
+const bytesIn = async (collection: Awaited<ReturnType<typeof connectToMongo>>['items']) =>
+  (await collection.find<Uint8Array>({}, { raw: true }).toArray()).map((raw) => Buffer.from(raw));
+
 const start = (server: string, signal: AbortSignal) =>
   openTogether(async (open, close) => {
     const runtime = open(await openTestRuntime('local'));
@@ -27,7 +33,7 @@ const start = (server: string, signal: AbortSignal) =>
     const { client, items } = open(await connectToMongo(address));
     const store = mongoStore(address, 'app');
     open({ [Symbol.asyncDispose]: async () => store[Symbol.dispose]() });
-    return { client, items, store, [Symbol.asyncDispose]: close };
+    return { address, client, items, store, [Symbol.asyncDispose]: close };
   });
 
 describe.for([
@@ -55,9 +61,7 @@ describe.for([
         like: new BSONRegExp('a', 'x'),
       },
     ]);
-    const readBytes = async () =>
-      (await items.find<Uint8Array>({}, { raw: true }).toArray()).map((raw) => Buffer.from(raw));
-    const before = await readBytes();
+    const before = await bytesIn(items);
     const saved = await store.save();
     const fingerprints = await store.fingerprints();
 
@@ -65,7 +69,7 @@ describe.for([
     await items.updateOne({ _id: 'a' }, { $unset: { raw: 1 } });
     await client.db('other').collection('log').insertOne({});
     await store.restore(saved, ALL);
-    expect(await readBytes()).toEqual(before);
+    expect(await bytesIn(items)).toEqual(before);
     expect(await store.fingerprints()).toEqual(fingerprints);
 
     await items.updateOne({ _id: 'b' }, { $set: { rank: 9 } });
@@ -76,7 +80,47 @@ describe.for([
 
     await items.drop();
     await store.restore(saved, ALL);
-    expect(await readBytes()).toEqual(before);
+    expect(await bytesIn(items)).toEqual(before);
+  });
+
+  it.for([
+    {
+      what: 'an id whose fields are not sorted',
+      document: {
+        _id: new Map([
+          ['b', 1],
+          ['2', 1],
+        ]),
+      },
+    },
+    { what: 'a field whose name begins with $', document: { $price: 1 } },
+  ])('sees and restores a document with $what', async ({ document }, { signal }) => {
+    await using bed = await start(server, signal);
+    const { items, store } = bed;
+    await items.insertMany([{ ...document, count: 0 }, { last: true }] as never);
+    const before = await bytesIn(items);
+    const saved = await store.save();
+    for (const change of [
+      () => items.updateOne({ count: 0 }, { $inc: { count: 1 } }),
+      () => items.deleteOne({ count: 0 }),
+    ]) {
+      await change();
+      expect(store.changesBetween(saved, await store.save())).toHaveLength(1);
+      await store.restore(saved, ALL);
+      expect(await bytesIn(items)).toEqual(before);
+    }
+  });
+
+  it('restores the order of a large capped collection', async ({ signal }) => {
+    await using bed = await start(server, signal);
+    const max = 1_500;
+    const log = await bed.client.db().createCollection('log', { capped: true, size: 1e6, max });
+    await log.insertMany(Array.from({ length: max }, (_, number) => ({ number })));
+    const saved = await bed.store.save();
+    await log.insertOne({ number: max });
+    await bed.store.restore(saved, ALL);
+    const numbers = (await log.find().toArray()).map(({ number }) => number);
+    expect(numbers).toEqual([...Array(max).keys()]);
   });
 
   it('shows a changed document as a row, without the version of Mongoose', async ({ signal }) => {
@@ -101,7 +145,7 @@ describe.for([
   });
 });
 
-it('sees only what is committed, names a blocked write, and ends an abandoned transaction', async ({
+it('sees only what is committed, names a blocked write, and ends an idle transaction for a restore', async ({
   signal,
 }) => {
   await using bed = await start('mongodb', signal);
@@ -129,6 +173,54 @@ it('sees only what is committed, names a blocked write, and ends an abandoned tr
   await expect(session.commitTransaction()).rejects.toMatchObject({
     codeName: 'NoSuchTransaction',
   });
+  expect(await items.findOne()).toEqual({ _id: 1, count: 0 });
+});
+
+it('aborts the transaction of a client that is gone, and no other', async ({ signal }) => {
+  await using bed = await start('mongodb', signal);
+  const { items, store, client } = bed;
+  await items.insertMany([
+    { _id: 'dead', count: 0 },
+    { _id: 'alive', count: 0 },
+  ]);
+  const session = client.startSession();
+  session.startTransaction();
+  await items.updateOne({ _id: 'alive' }, { $inc: { count: 1 } }, { session });
+  const script = `
+    const client = await (await import('mongodb')).MongoClient.connect(process.argv[1]);
+    const session = client.startSession();
+    session.startTransaction();
+    await client.db().collection('items').updateOne({ _id: 'dead' }, { $inc: { count: 1 } }, { session });
+    process.kill(process.pid, 'SIGKILL');`;
+  const url = `mongodb://${bed.address.host}:${bed.address.port}/app?directConnection=true`;
+  const dying = spawn(process.execPath, ['--input-type=module', '--eval', script, url]);
+  expect(await once(dying, 'close')).toEqual([null, 'SIGKILL']);
+
+  // The server learns of the closed connection a moment after we do.
+  await until(10_000, 'the end of the abandoned transaction', async () => {
+    await store.endAbandonedTransactions?.();
+    const { transactions } = await client.db().admin().serverStatus();
+    return transactions.currentOpen < 2 || undefined;
+  });
+  await items.updateOne({ _id: 'dead' }, { $inc: { count: 10 } }, { maxTimeMS: 10_000 });
+  await session.commitTransaction();
+  expect((await items.find().toArray()).map(({ count }) => count)).toEqual([10, 1]);
+});
+
+it('lets a working transaction finish before a restore', async ({ signal }) => {
+  await using bed = await start('mongodb', signal);
+  const { items, store, client } = bed;
+  await items.insertOne({ _id: 1, count: 0 });
+  const saved = await store.save();
+  const session = client.startSession();
+  const countUp = () => items.updateOne({ _id: 1 }, { $inc: { count: 1 } }, { session });
+  session.startTransaction();
+  await countUp();
+  const restored = store.restore(saved, ALL);
+  // Together these pauses are longer than the time for which a restore waits for a command.
+  for (let step = 0; step < 40; step += 1) await sleep(50).then(countUp);
+  await session.commitTransaction();
+  await restored;
   expect(await items.findOne()).toEqual({ _id: 1, count: 0 });
 });
 
