@@ -7,6 +7,7 @@ import type { AppRequest } from './app-request.ts';
 import type { ApplicationTraits } from './application.ts';
 import type { Delivery } from './delivery.ts';
 import { UsageError } from './errors.ts';
+import { millisIn } from './length-of-time.ts';
 import type { Millis } from './time.ts';
 
 /**
@@ -220,8 +221,7 @@ export const serviceOutputOf = (instance: string): string => `${instance}.out`;
  */
 export const timeIn = (option: string, text: string | undefined): Millis | undefined => {
   if (text === undefined) return undefined;
-  const [, count, unit] = /^(\d+(?:\.\d+)?) ?([sm])$/.exec(text) ?? [];
-  const time = Math.round(Number(count) * (unit === 'm' ? 60_000 : 1_000));
+  const time = millisIn(text) ?? 0;
   if (time >= 1_000 && time <= 1_800_000) return time;
   throw new UsageError(`${option} ${text}: not a time between 1s and 30m`, {
     hint: `Such as ${option} 30s.`,

@@ -8,6 +8,7 @@ import { isIP } from 'node:net';
 import { extname } from 'node:path';
 import { LONGEST_SETTLE } from '../data.ts';
 import { UsageError } from '../errors.ts';
+import { millisIn } from '../length-of-time.ts';
 import { LONGEST_TIMEOUT } from '../long-wait.ts';
 import { type Millis, millisToNanos, type Nanos } from '../time.ts';
 import { isDatabaseAddress, isServerAddress } from './rules.ts';
@@ -120,26 +121,17 @@ export const shard = (text: string): { readonly index: number; readonly total: n
   );
 };
 
-const UNITS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const;
-
-/** Parses a time such as `90s`. Undefined unless it is a number with one of these units. */
-const timeIn = (text: string, ...units: readonly (keyof typeof UNITS)[]): Millis | undefined => {
-  const [, count, unit] = /^(\d{1,6}) ?(ms|s|m|h)$/.exec(text) ?? [];
-  const allowedUnit = units.find((allowed) => allowed === unit);
-  return allowedUnit && Number(count) * UNITS[allowedUnit];
-};
-
 /**
- * Parses a positive duration such as `90s`, `20m` or `1h`.
+ * Parses a positive duration such as `500ms`, `1m30s` or `1h`.
  * @throws UsageError
  */
 export const lengthOfTime =
   (option: string) =>
   (text: string): Millis => {
-    const time = timeIn(text, 's', 'm', 'h');
+    const time = millisIn(text);
     if (!time) {
       throw new UsageError(`${option} ${text}: not a length of time`, {
-        hint: 'Write a number with its unit, such as 90s, 20m or 1h.',
+        hint: 'Write a number with its unit, such as 500ms, 90s, 1m30s or 1h.',
       });
     }
     return time;
@@ -162,7 +154,7 @@ export const timeout =
  * @throws UsageError
  */
 export const settleTime = (text: string): Millis => {
-  const time = timeIn(text, 'ms', 's', 'm');
+  const time = millisIn(text);
   if (time === undefined || time > LONGEST_SETTLE) {
     throw new UsageError(`--settle ${text}: not a time of at most 5m`, {
       hint: 'Such as 500ms or 10s.',
@@ -176,7 +168,7 @@ export const settleTime = (text: string): Millis => {
  * @throws UsageError
  */
 export const clockError = (text: string): Nanos => {
-  const time = timeIn(text, 'ms', 's', 'm');
+  const time = millisIn(text);
   if (time === undefined) {
     throw new UsageError(`--clock-error ${text}: not a length of time`, {
       hint: 'Such as 10ms or 2s; 0ms where all times come from one machine.',
@@ -189,13 +181,13 @@ export const clockError = (text: string): Nanos => {
  * A lock that can renew its lease for ten minutes can do so for ever, so longer work tests nothing
  * new.
  */
-const LONGEST_WORK: Millis = 10 * UNITS.m;
+const LONGEST_WORK: Millis = 600_000;
 
 /** @throws UsageError if it is not a time, or longer than a test needs. */
 export const workTime = (text: string): Millis => {
   const work = lengthOfTime('--work')(text);
   if (work > LONGEST_WORK) {
-    throw new UsageError(`--work ${text}: that is more than ${LONGEST_WORK / UNITS.m} minutes`, {
+    throw new UsageError(`--work ${text}: that is more than ${LONGEST_WORK / 60_000} minutes`, {
       hint: 'Longer work shows nothing new. To outlast a long lease, test a shorter lease with shorter work.',
     });
   }
