@@ -59,6 +59,14 @@ it.each<[string, Build]>([
   ['in a file', { map: mapWith() }],
   ['that is inline', { script: outputText.replace('app.js.map', INLINE) }],
   ['without a comment', { map: mapWith(), script: outputText.replace(/\/\/#.*/, '') }],
+  [
+    'whose address has a query',
+    { map: mapWith(), script: outputText.replace('app.js.map', 'app.js.map?v=1') },
+  ],
+  [
+    'that is also on a CDN',
+    { map: mapWith(), script: outputText.replace('app.js.map', 'https://cdn.example/1f2e.map') },
+  ],
   ['of a large bundle', { map: mapWith({ sourcesContent: [' '.repeat(2 ** 21)] }) }],
   ['with a root', { map: mapWith({ sourceRoot: '../src', sources: ['app.ts'] }) }],
   ['with a root that is no folder', { map: mapWith({ sourceRoot: '/', sources: ['app.ts'] }) }],

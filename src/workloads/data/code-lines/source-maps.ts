@@ -9,6 +9,7 @@ import { decoded, type Frame, pathOfUrl } from './frames.ts';
 const JAVASCRIPT = /\.[cm]?js$/;
 const MAP_COMMENT = /\/\/[#@] sourceMappingURL=(\S+)\s*$/gm;
 const INLINE_MAP = /^data:[^,]*?(;base64)?,(.*)/;
+const QUERY = /[?#].*/;
 /** With `--enable-source-maps`, Node.js may put the bundle's folder in front of such a name. */
 const BUNDLER_URL = /(?:^|\/)(?:webpack|turbopack):\/+(.*?)(?:\?.*)?$/;
 
@@ -34,14 +35,13 @@ export class SourceMaps {
     return readFileSync(this.#files.locate(path), 'utf8');
   }
 
-  /** Undefined if the map is missing or broken. */
-  #load(path: string): LoadedMap | undefined {
+  /** The map at `url`, as the comment in the file `path` has it. Undefined if it is unusable. */
+  #loadFrom(url: string, path: string): LoadedMap | undefined {
     try {
-      // A build may leave out the comment, and still write the map next to the file.
-      const [, url = `${posix.basename(path)}.map`] =
-        [...this.#read(path).matchAll(MAP_COMMENT)].at(-1) ?? [];
       const [, base64, data] = INLINE_MAP.exec(url) ?? [];
-      const mapPath = data ? path : posix.join(posix.dirname(path), decoded(url));
+      const mapPath = data
+        ? path
+        : posix.join(posix.dirname(path), decoded(url.replace(QUERY, '')));
       const inline = data && Buffer.from(decoded(data), base64 ? 'base64' : 'utf8').toString();
       const payload = JSON.parse(inline ?? this.#read(mapPath));
       const sourceRoot = String(payload.sourceRoot ?? '');
@@ -49,6 +49,26 @@ export class SourceMaps {
     } catch {
       return undefined;
     }
+  }
+
+  /** The address in the last comment of this file that names a map. */
+  #mapUrlIn(path: string): string | undefined {
+    try {
+      return [...this.#read(path).matchAll(MAP_COMMENT)].at(-1)?.[1];
+    } catch {
+      return undefined;
+    }
+  }
+
+  /**
+   * A build may write the map next to its file, and still leave out the comment, or name the address
+   * of a CDN there.
+   */
+  #load(path: string): LoadedMap | undefined {
+    const url = this.#mapUrlIn(path);
+    const beside = `${encodeURIComponent(posix.basename(path))}.map`;
+    const named = url === undefined ? undefined : this.#loadFrom(url, path);
+    return named ?? this.#loadFrom(beside, path);
   }
 
   /**
