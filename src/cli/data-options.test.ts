@@ -18,23 +18,16 @@ it.each([
     { on: 'single', data: MONGO },
     { on: 'single', data: MONGO, infra: 'local' },
   ],
-  [{ data: 'mongodb' }, { server: ['mongodb'], env: expect.anything() }],
+  [{ data: 'mongodb' }, { server: ['mongodb'] }],
   [
     { on: 'postgresql', data: 'mongodb' },
     { on: 'postgresql', data: 'mongodb' },
   ],
   [
     { on: 'mysql', data: 'mongodb' },
-    { server: ['mysql'], data: 'mongodb', env: expect.anything() },
+    { server: ['mysql'], data: 'mongodb' },
   ],
   [{ data: MONGO }, { server: [`data=${MONGO}`] }],
-  [
-    { on: 'mysql', env: { DATABASE_URL: 'mine' } },
-    {
-      server: ['mysql'],
-      env: expect.objectContaining({ DATABASE_URL: 'mine', MYSQL_HOST: '{host}' }),
-    },
-  ],
 ])('starts the right servers for %j', (typed, meant) =>
   expect(withImpliedServers(typed)).toEqual(meant),
 );

@@ -5,28 +5,17 @@ import { UsageError } from '../model/errors.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
-type ServerChoice = Pick<
-  ParsedOptions,
-  'on' | 'data' | 'infra' | 'env' | 'server' | 'servers' | 'nodes'
->;
+type ServerChoice = Pick<ParsedOptions, 'on' | 'data' | 'infra' | 'server' | 'servers' | 'nodes'>;
 
 const hasOwnServers = ({ server, servers, nodes }: ServerChoice): boolean =>
   Boolean(server ?? servers ?? nodes);
 
-/**
- * Turns an option such as `--on mysql` into the special `--server mysql`, with variables such as
- * DATABASE_URL. `{host}` and `{port}` are filled in when the server starts.
- */
+/** Turns an option such as `--on mysql` into the special `--server mysql`. */
 const withDatabaseAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const { on, data, ...rest } = flags;
   const database = standaloneDatabaseIn(on);
   if (!database || hasOwnServers(flags)) return flags;
-  return {
-    ...rest,
-    ...(data && { data }),
-    server: [database],
-    env: { ...databaseVariables(database, '{host}', '{port}'), ...flags.env },
-  } as unknown as Flags;
+  return { ...rest, ...(data && { data }), server: [database] } as unknown as Flags;
 };
 
 /** Handles a `--data` that is a start command. Its server runs as a process of this machine. */

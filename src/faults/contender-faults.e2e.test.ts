@@ -21,7 +21,7 @@ import { withCluster } from '../servers/cluster.fixture.ts';
 import { procStat } from '../servers/runtime/proc-stat.ts';
 import { kill, processTable } from '../servers/runtime/process-table.ts';
 import { Contenders } from '../testbed/contenders.ts';
-import { assignCustomLock } from '../testbed/environment.ts';
+import { assignCustomLock, environmentOfPrograms } from '../testbed/environment.ts';
 import { Watch } from '../testbed/watch.ts';
 import { checkFault } from './catalogue.ts';
 import { isStopped } from './contender-fault.ts';
@@ -91,7 +91,6 @@ const withContender = (
           },
           cluster,
           {
-            environment: {},
             workLog: join(folder, 'work.jsonl'),
             lockName: 'orders',
           },
@@ -117,6 +116,7 @@ const withContender = (
             customLock: {
               ...customLock,
               ...(onlyKeepsRunning && { onlyKeepsRunning }),
+              environment: environmentOfPrograms(),
               resources: { variables: {}, files: {}, values: {}, fileFolder: folder },
             },
           }),

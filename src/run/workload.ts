@@ -9,7 +9,7 @@
  * 4. That `WorkloadRun` supplies the hooks for injecting faults, and finishes the work afterwards.
  */
 
-import type { CustomLockAssignment, LockTraits, Source } from '../model/custom-lock.ts';
+import type { LockTraits, Source } from '../model/custom-lock.ts';
 import type { Begin } from '../model/event.ts';
 import type { Expectation, Reference } from '../model/expectation.ts';
 import type { LockDefinition } from '../model/lock.ts';
@@ -19,7 +19,7 @@ import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { Trial } from '../model/trial.ts';
 import type { LockKeySpec } from '../servers/links/proxy/lock-keys.ts';
-import type { ProgramContext } from '../testbed/environment.ts';
+import type { ProgramContext, SharedAssignment } from '../testbed/environment.ts';
 import type { LiveHistory } from '../testbed/live-history.ts';
 import type { Testbed } from '../testbed/testbed.ts';
 import type { Overrides } from './planning/overrides.ts';
@@ -135,7 +135,7 @@ export interface WorkloadContext extends ProgramContext {
 /** The workload's part in one run. The run calls the methods in the order given here. */
 export interface WorkloadRun extends AsyncDisposable {
   /** Tells the contenders how to run the user's code. A built-in lock needs no such thing. */
-  readonly assignment?: Omit<CustomLockAssignment, 'resources'> | undefined;
+  readonly assignment?: SharedAssignment | undefined;
   /**
    * Waits until the story can begin, and returns the hooks through which its steps control the
    * workload.

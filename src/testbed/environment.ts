@@ -11,9 +11,7 @@ import type {
   LockTraits,
   OpenServer,
 } from '../model/custom-lock.ts';
-import { hasAbility, type TopologyKind } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
-import { postgresVariables } from '../servers/kinds/postgresql/clients.ts';
 import { clientsOf } from '../servers/kinds.ts';
 
 /**
@@ -75,29 +73,6 @@ export const environmentOfPrograms = (
   ...userVariables,
 });
 
-/** The variables that lead to the servers of `--on`. They replace those of `--env`. */
-export const addressVariablesOf = (on: TopologyKind): string[] => {
-  if (on.startsWith('postgresql')) return Object.keys(postgresVariables('', ''));
-  if (!hasAbility(on, 'redis')) return on === 'other' ? [] : [clientsOf(on)?.variable ?? []].flat();
-  const ofSentinel = on === 'sentinel' ? ['REDIS_SENTINELS', 'REDIS_SENTINEL_NAME'] : [];
-  return ['REDIS_URL', 'REDIS_URLS', ...ofSentinel];
-};
-
-/** A value that only spells out the test's own address loses nothing when it is replaced. */
-const OWN_ADDRESS = /^(?:redis:\/\/)?(?:\{server\}|\{host\}|\{port\}|\{host\}:\{port\})(?:\/0?)?$/;
-
-/** The warnings do not quote the values, since those may have passwords. */
-export const replacedVariablesInWords = (
-  on: TopologyKind,
-  userVariables: Readonly<Record<string, string>>,
-): string[] =>
-  Object.entries(userVariables)
-    .filter(([name, value]) => addressVariablesOf(on).includes(name) && !OWN_ADDRESS.test(value))
-    .map(
-      ([name]) =>
-        `The test replaces your value of ${name} with that for its own server. To pass yours on, use a variable with another name.`,
-    );
-
 /** The lock's servers with their direct addresses, which no fault affects. */
 const directServersOf = (cluster: Cluster): OpenServer[] =>
   cluster.lockNodes.flatMap(({ name, role }) => {
@@ -119,22 +94,20 @@ const traitsFor = (traits: LockTraits, on: CustomLock['on'], lockName: string): 
 };
 
 export interface ProgramContext {
-  readonly environment: Readonly<Record<string, string>>;
   /** The file in which a program may report its critical sections. */
   readonly workLog: string;
   /** The name of the lock, as the run calls it. */
   readonly lockName: string;
 }
 
-/**
- * What all contenders need to run the user's lock. The caller adds the folders and ports of each
- * instance.
- */
+/** What all contenders share. The test bed adds the variables, folders and ports of each. */
+export type SharedAssignment = Omit<CustomLockAssignment, 'environment' | 'resources'>;
+
 export const assignCustomLock = (
   { source, on, traits }: Omit<CustomLock, 'traits'> & { readonly traits?: LockTraits },
   cluster: Cluster,
-  { environment, workLog, lockName: name }: ProgramContext,
-): Omit<CustomLockAssignment, 'resources'> => {
+  { workLog, lockName: name }: ProgramContext,
+): SharedAssignment => {
   // Where the key decides which server stores it, that kind of server adapts the name.
   const lockName = clientsOf(on)?.keyName?.(name) ?? name;
   const servers = directServersOf(cluster);
@@ -144,7 +117,6 @@ export const assignCustomLock = (
     source,
     on,
     lockName,
-    environment: environmentOfPrograms(environment),
     workLog,
     quorum,
     servers,

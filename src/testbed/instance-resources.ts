@@ -10,10 +10,8 @@ import { chmodSync, mkdirSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import type { CustomLock, InstanceAssignment, Templates } from '../model/custom-lock.ts';
-import { DATA_NODE, DATABASES } from '../model/data.ts';
 import { InfrastructureError } from '../model/errors.ts';
 import { placeholderNamesIn } from '../model/placeholder.ts';
-import { databaseVariables } from '../servers/data-server.ts';
 import { makeShortPath, removeShortPath } from '../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../servers/runtime/temp-folder.ts';
 import { isFreePort, scriptsOf, templateTextsOf } from './drivers/placeholders.ts';
@@ -84,17 +82,8 @@ export class InstanceResources implements Disposable {
 
   /** @throws UsageError */
   constructor({ source, on, environment }: Omit<UsersProgram, 'lockName'>, project: string) {
-    const database = DATABASES.find((name) => name === source.data);
-    // With `--data postgresql` or `--data mysql`, variables such as DATABASE_URL lead to that
-    // server.
-    const databaseDefaults =
-      database && databaseVariables(database, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`);
     const hasUsersServers = on === 'other';
-    this.#templates = templatesWithPort(
-      source,
-      { ...databaseDefaults, ...environment },
-      hasUsersServers,
-    );
+    this.#templates = templatesWithPort(source, environment, hasUsersServers);
     // The user's options were checked before, but a replay may lack a port that `--load` uses,
     // since `--env` is not stored with a run.
     checkFreePorts(source, this.#templates);

@@ -6,14 +6,8 @@
 
 import { join } from 'node:path';
 import type { ClientTraffic } from '../model/client-traffic.ts';
-import {
-  type CustomLockAssignment,
-  type InstanceAssignment,
-  serviceOptionsOf,
-  setupLimitOf,
-} from '../model/custom-lock.ts';
+import { type InstanceAssignment, serviceOptionsOf, setupLimitOf } from '../model/custom-lock.ts';
 import type { BypassError, RedlockChaosError } from '../model/errors.ts';
-import { runsInContainers } from '../model/roles.ts';
 import { checksData } from '../model/service.ts';
 import type { Millis, Origin } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
@@ -35,9 +29,10 @@ import { OtherDatabases } from './database-guard/other-databases.ts';
 import { DockerGuard } from './docker-guard/docker-guard.ts';
 import { showStart } from './drivers/slow-start.ts';
 import { noteEmptyServers, shouldNoteEmptyServers } from './empty-servers.ts';
-import { replacedVariablesInWords } from './environment.ts';
+import { environmentOfPrograms, type SharedAssignment } from './environment.ts';
 import { InstanceResources, type UsersProgram } from './instance-resources.ts';
 import type { LiveHistory } from './live-history.ts';
+import { withServerVariables } from './server-variables.ts';
 import { setupOf } from './setup-command.ts';
 import { openShell, type Shell, withOwnAddresses, withoutLinks } from './shell.ts';
 import { checkNoContainer } from './unreached-instance.ts';
@@ -77,7 +72,7 @@ export interface TestbedOptions
 export interface LockTask
   extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload'> {
   /** How to run the user's lock. Absent for a built-in lock. */
-  readonly customLock?: Omit<CustomLockAssignment, 'resources'>;
+  readonly customLock?: SharedAssignment;
   /** Contenders that make no attempt until the scenario lets them. */
   readonly waiting: readonly string[];
   /** Replaces the lease that a contender asks for. */
@@ -185,6 +180,11 @@ export class Testbed implements AsyncDisposable {
     }
   }
 
+  /** The variables of `--env` and of the test's databases, with their placeholders. */
+  get variables(): UsersProgram['environment'] {
+    return this.#options.program?.environment ?? {};
+  }
+
   /** Names TLS as the cause of this failure of the run, if the proxy has seen that. */
   withTlsCause(error: unknown): unknown {
     return withTlsCause(error, 'your program', this.proxy.tlsSigns);
@@ -204,8 +204,22 @@ export class Testbed implements AsyncDisposable {
    * @throws InfrastructureError naming a server that did not start
    */
   static async open(options: TestbedOptions): Promise<Testbed> {
-    const { runtime, servers, history, origin, signal, doing, program } = options;
+    const { servers, program, otherDatabases = new OtherDatabases() } = options;
     const plan = withDataServer(servers, program?.source.data);
+    if (!program) return await Testbed.#start(options, plan, otherDatabases);
+    const { environment, warnings } = withServerVariables(program, plan);
+    for (const warning of warnings) otherDatabases.warn(warning);
+    const withVariables = { ...options, program: { ...program, environment } };
+    return await Testbed.#start(withVariables, plan, otherDatabases);
+  }
+
+  /** @param plan the servers, with that of `--data` */
+  static async #start(
+    options: TestbedOptions,
+    plan: ClusterPlan,
+    others: OtherDatabases,
+  ): Promise<Testbed> {
+    const { runtime, servers, history, origin, signal, doing, program } = options;
     const { writer, clock, watch } = history;
     const resources = program && new InstanceResources(program, runtime.project);
     let containers: Containers | undefined;
@@ -220,12 +234,6 @@ export class Testbed implements AsyncDisposable {
       clock,
       onWrite: () => watch.look(),
     });
-    const others = options.otherDatabases ?? new OtherDatabases();
-    if (program && !runsInContainers(program.source)) {
-      for (const warning of replacedVariablesInWords(program.on, program.environment)) {
-        others.warn(warning);
-      }
-    }
     const onRefusal = (error: BypassError): void => {
       options.onFailure(error);
       others.endCommand(error);
@@ -323,7 +331,7 @@ export class Testbed implements AsyncDisposable {
               resources: instance,
               environment: {
                 ...this.work.variablesOf(name),
-                ...customLock.environment,
+                ...environmentOfPrograms(this.variables),
               },
             },
           }

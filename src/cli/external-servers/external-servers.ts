@@ -124,9 +124,9 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
   } else {
     return ownRedisIn(flags);
   }
-  // A program learns the addresses only from placeholders. A module gets them as arguments.
-  const isProgram = lock.length === 0;
-  if (isProgram) checkNamesServer(placeholders(), serverNamesOf(usersServers));
+  // A module gets the addresses as arguments, and a database of ours has its usual variables.
+  const needsPlaceholder = lock.length === 0 && usersServers.kind !== 'database';
+  if (needsPlaceholder) checkNamesServer(placeholders(), serverNamesOf(usersServers));
   return usersServers;
 };
 

@@ -43,6 +43,17 @@ it.each([40, 96])('a full disk, of %i kB: exit 4, and says so', async (size) => 
   expect(code).toBe(4);
 });
 
+it('a full temporary folder: exit 4, and names it in place of the setup', async () => {
+  const script = `mkdir small && mount -t tmpfs -o size=64m none small && TMPDIR=$PWD/small exec "$@"`;
+  const setup = 'cat /dev/zero >"$TMPDIR/filler"';
+  const test = ['test', '--on', 'single', '--infra', 'local', '--setup', setup, '--', 'true'];
+  const unshare = ['unshare', process.getuid?.() === 0 ? '-m' : '-rm'];
+  using command = new RunningCommand(test, {}, {}, [...unshare, 'sh', '-c', script, 'sh']);
+  const { code, stderr } = await command.finished;
+  expect(stderr).toMatch(/the temporary folder \S+\/small is full.* set TMPDIR.*--setup failed/);
+  expect(code).toBe(4);
+});
+
 /** On a machine that has what local mode needs, and nothing more. */
 const onBareMachine = async (
   words: readonly string[],

@@ -10,7 +10,6 @@ import { list } from '../../model/phrases.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import type { StoredOptions } from '../../model/stored-options.ts';
 import { readRecipe } from '../../run/conductor/recipe.ts';
-import { databaseVariables } from '../../servers/data-server.ts';
 import { type RunFlags, SERVER_OPTIONS, setsUpAsProgram } from '../run-flags.ts';
 import { storedRunFolder } from './last-command.ts';
 import { isPlainVariable } from './secrets.ts';
@@ -20,16 +19,12 @@ type Variables = Readonly<Record<string, string>>;
 
 /**
  * The variables that the user gave with `--env` on the command line. `env` also has the variables
- * of the configuration file and of a standalone database.
+ * of the configuration file.
  */
-const typedVariables = ({ env = {}, server }: Flags, configured: Flags): Variables => {
-  const database = standaloneDatabaseIn(server);
-  const implied = database && databaseVariables(database, '{host}', '{port}');
-  const supplied: Variables = { ...implied, ...configured.env };
-  return Object.fromEntries(
-    Object.entries(env).filter(([name, value]) => supplied[name] !== value),
+const typedVariables = ({ env = {} }: Flags, configured: Flags): Variables =>
+  Object.fromEntries(
+    Object.entries(env).filter(([name, value]) => configured.env?.[name] !== value),
   );
-};
 
 /**
  * Only a value that is plainly no secret is stored. The other variables are stored by name: as
@@ -72,7 +67,7 @@ const restoredServers = ({ server, stack, setup }: StoredOptions, typed: Flags):
   const hasTypedServers = typed.on !== undefined || SERVER_OPTIONS.some((option) => typed[option]);
   if (hasTypedServers) return {};
   const database = standaloneDatabaseIn(server);
-  // `withDefaults` turns this back into a server and its variables.
+  // `withDefaults` turns this back into a server.
   if (database) return { on: database as string as NonNullable<RunFlags['on']> };
   return {
     ...(server && { server }),

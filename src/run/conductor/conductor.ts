@@ -43,6 +43,7 @@ import {
   type Deployment,
   withUsersServers,
 } from '../../testbed/deployment.ts';
+import { withEvidentCause } from '../../testbed/failure-causes.ts';
 import { type LockTask, Testbed } from '../../testbed/testbed.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import { clusterRequirements } from '../planning/cluster-requirements.ts';
@@ -171,7 +172,9 @@ export class Conductor implements Disposable {
       // A bypass and a repeated stall are usage errors. They take precedence over `error`, which
       // may only come from a wait that the abort has interrupted.
       if (reason instanceof UsageError) throw reason;
-      if (!(reason instanceof BlindProxyError)) throw this.#bed?.withTlsCause(error) ?? error;
+      if (!(reason instanceof BlindProxyError)) {
+        throw withEvidentCause(this.#bed?.withTlsCause(error) ?? error);
+      }
       // The history itself says why the run has ended, so it gets its `end` line. The empty map and
       // the 0 mean that neither the contenders nor the proxy have reported how many lines they
       // wrote.
@@ -181,7 +184,7 @@ export class Conductor implements Disposable {
   }
 
   async #conduct(runtime: Runtime): Promise<void> {
-    const { plan, clock, signal, progress, folder, environment } = this.#options;
+    const { plan, clock, signal, progress, folder } = this.#options;
     const began = clock.now();
     progress.doing('servers starting');
     await using bed = await this.#openTestbed(runtime);
@@ -203,7 +206,6 @@ export class Conductor implements Disposable {
       bed,
       history: this.#history,
       lockName: this.#names.lockName,
-      environment,
       workLog: folder.workLog,
       logs: folder.logs,
       progress: progress.doing,

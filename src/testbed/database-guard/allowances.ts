@@ -4,8 +4,8 @@ import { serviceOptionsOf } from '../../model/custom-lock.ts';
 import { appRequestsOf } from '../../model/service.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import { scriptsOf, templatesOf, templateTextsOf } from '../drivers/placeholders.ts';
-import { addressVariablesOf } from '../environment.ts';
 import type { UsersProgram } from '../instance-resources.ts';
+import { serverVariableNames } from '../server-variables.ts';
 import type { DatabaseAddress } from './database-address.ts';
 import { databaseUrlsIn, redisUrlsIn } from './database-urls.ts';
 import { ownMongoOf, ownRedisOf, ownSqlServerOf } from './own-servers.ts';
@@ -52,9 +52,10 @@ export const commandsOf = ({ source }: UsersProgram, { setupCommand }: ClusterPl
 
 export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowances => {
   const { source, on, environment } = program;
-  const replaced = addressVariablesOf(on);
+  // No value of these variables can stand for a second server.
+  const ofTest = serverVariableNames(on, plan);
   const variables = Object.fromEntries(
-    Object.entries(environment).filter(([name]) => !replaced.includes(name)),
+    Object.entries(environment).filter(([name]) => !ofTest.includes(name)),
   );
   const texts = [
     ...commandsOf(program, plan),

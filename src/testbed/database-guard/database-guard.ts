@@ -16,8 +16,8 @@ import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import { makeShortPath, removeShortPath } from '../../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { isFreePort } from '../drivers/placeholders.ts';
-import { addressVariablesOf } from '../environment.ts';
 import type { UsersProgram } from '../instance-resources.ts';
+import { serverVariableNames } from '../server-variables.ts';
 import { type Allowances, allowancesOf, commandsOf } from './allowances.ts';
 import {
   addressInWords,
@@ -119,7 +119,7 @@ export class DatabaseGuard implements Disposable {
         allowed: this.#allowances.passed,
         hasSqlServer: Boolean(this.#ownSqlServer),
         hasRedis: Boolean(this.#ownRedis),
-        variables: [...Object.keys(program.environment), ...addressVariablesOf(program.on)],
+        variables: [...Object.keys(program.environment), ...serverVariableNames(program.on, plan)],
         advice: this.advice,
       });
     }

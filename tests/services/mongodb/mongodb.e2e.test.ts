@@ -103,6 +103,14 @@ it('names TLS as the reason why the setup cannot connect', async () => {
   expect(said).toContain('speaks TLS to the server "mongodb", which does not');
 });
 
+it('says how to pass a URL to which the application appends its database', async () => {
+  const setup = `OWN_URL="$MONGODB_URL/shop" node ${WALLET} seed`;
+  const options = ['--on', 'mongodb', '--infra', 'local', '--setup', setup];
+  const { code, said } = await test([...options, '--', 'node', WALLET]);
+  expect(code, said).toBe(4);
+  expect(said).toMatch(/MongoParseError.*--env 'MONGODB_URI=mongodb:\/\/\{server\}'/);
+});
+
 it("stops the application before it uses the developer's own MongoDB", async () => {
   await using own = await ownMongo();
   const before = await own.dump();

@@ -61,9 +61,9 @@ const factsOf = (
   };
 };
 
-const checkUsesProxies = async ({ bed, name, settings, say }: PreflightSession): Promise<void> => {
+const checkUsesProxies = async ({ bed, name, say }: PreflightSession): Promise<void> => {
   await checkLinksAreUsed(bed, name, say);
-  checkBytesWereSent(bed, name, settings);
+  checkBytesWereSent(bed, name);
 };
 
 /**

@@ -94,7 +94,7 @@ export const onFreshServers = async <Result>(
   } catch (error) {
     const isRefusal = error instanceof RedlockChaosError && !(error instanceof StoppedWorkError);
     if (isRefusal && !signal.aborted) say(`Your program's output is in ${bed.keepLogs()}.`);
-    throw bed.withTlsCause(error);
+    throw bed.withCause(error);
   } finally {
     witness?.[Symbol.dispose]();
   }

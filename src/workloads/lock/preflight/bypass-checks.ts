@@ -5,7 +5,7 @@
 
 import { BypassError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
-import { FIRST_INSTANCE, type PreflightBed, type PreflightOptions } from './preflight-bed.ts';
+import { FIRST_INSTANCE, type PreflightBed } from './preflight-bed.ts';
 
 /**
  * Looks at the sockets that the first instance has open.
@@ -37,9 +37,8 @@ export const checkLinksAreUsed = async (
  * @throws BypassError if no link has carried a byte
  */
 export const checkBytesWereSent = (
-  { usedServers, blocked }: PreflightBed,
+  { usedServers, blocked, variableNames }: PreflightBed,
   name: string,
-  { environment }: PreflightOptions,
 ): void => {
   if (usedServers.size > 0) return;
   const closedLinksInWords =
@@ -47,7 +46,7 @@ export const checkBytesWereSent = (
   throw new BypassError(
     `${name} got its lock${closedLinksInWords} without sending a byte to the test's servers, so no fault would reach it`,
     {
-      hint: `Does it read ${list(Object.keys(environment)) || 'its addresses'}? Check the spelling, and that it falls back to no default address.`,
+      hint: `Does it read ${list(variableNames) || 'its addresses'}? Check the spelling, and that it falls back to no default address.`,
     },
   );
 };

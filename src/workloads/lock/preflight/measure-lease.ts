@@ -211,7 +211,7 @@ const findTraits = async (
   if (start.kind === 'application') return start;
   const { enter } = start;
   await checkLinksAreUsed(bed, name, say);
-  checkBytesWereSent(bed, name, options);
+  checkBytesWereSent(bed, name);
   if (isFromEventsFile(enter)) return APPLICATION_WITH_EVENTS;
   // A program that does not wait for the order to release gets the time to show that.
   await bed.rest(UNGATED_HOLD);

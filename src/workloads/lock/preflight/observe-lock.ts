@@ -70,8 +70,7 @@ export const observeLock = async (
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);
   const outcome = await observeOn(bed, source, on, options).catch(
-    (error: unknown) =>
-      ({ kind: 'failed', cause: bed.withTlsCause(bed.explained(error)) }) as const,
+    (error: unknown) => ({ kind: 'failed', cause: bed.withCause(bed.explained(error)) }) as const,
   );
   if (outcome.kind !== 'observed' && !options.signal.aborted) {
     // A program that calls the work address is an application, whatever else has happened.

@@ -41,6 +41,7 @@ import {
   withUsersServers,
 } from '../../../testbed/deployment.ts';
 import { assignCustomLock } from '../../../testbed/environment.ts';
+import { withEvidentCause } from '../../../testbed/failure-causes.ts';
 import { LiveHistory } from '../../../testbed/live-history.ts';
 import { Testbed } from '../../../testbed/testbed.ts';
 import type { TestbedPool } from '../../../testbed/testbed-pool.ts';
@@ -181,6 +182,11 @@ export class PreflightBed implements AsyncDisposable {
   get work(): WorkAddresses {
     if (!this.#testbed) throw new Error('not prepared');
     return this.#testbed.work;
+  }
+
+  /** The names of the variables of `--env`, and of those that lead to a database of ours. */
+  get variableNames(): string[] {
+    return Object.keys(this.#testbed?.variables ?? {});
   }
 
   /** Whether an instance has called its work address. */
@@ -333,7 +339,6 @@ export class PreflightBed implements AsyncDisposable {
       waiting: [SECOND_INSTANCE],
       ttlOf: (name) => (name === SECOND_INSTANCE ? this.#ttlOfSecondInstance : undefined),
       customLock: assignCustomLock({ source, on }, cluster, {
-        environment,
         workLog: this.#workLog,
         lockName,
       }),
@@ -354,8 +359,9 @@ export class PreflightBed implements AsyncDisposable {
     if (this.#options.commandSupport?.hasRefusals) throw new UsageError(symptom);
   }
 
-  withTlsCause(error: unknown): unknown {
-    return this.#testbed?.withTlsCause(error) ?? error;
+  /** Names TLS, a full disk or a spoiled URL as the cause of this failure, if that was seen. */
+  withCause(error: unknown): unknown {
+    return withEvidentCause(this.#testbed?.withTlsCause(error) ?? error);
   }
 
   /**

@@ -57,7 +57,7 @@ export const checkUnusedLinks = async (
     // A program that gets no lock has bypassed nothing.
     if (!enter) return;
     await endHold(bed, name, bed.lockName);
-    checkBytesWereSent(bed, name, options);
+    checkBytesWereSent(bed, name);
   });
   if (bed.usedServers.size === 0) {
     options.say(
