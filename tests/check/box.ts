@@ -3,10 +3,19 @@
  * temporary files and network, and a Docker engine if it needs one. Without boxes, files share the
  * machine and must run one at a time.
  */
-import { chmodSync, mkdirSync, mkdtempSync, rmdirSync, rmSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  rmdirSync,
+  rmSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { engineAnswers } from '../../src/servers/runtime/docker/engine.ts';
+import { SHORT_PATH_START } from '../../src/servers/runtime/short-path.ts';
 import { type CommandResult, runCommand } from './run-command.ts';
 
 const BOX = new URL('box.sh', import.meta.url).pathname;
@@ -16,6 +25,22 @@ const DIES_WITH_PARENT = ['setpriv', '--pdeathsig', 'KILL'];
  * TMPDIR says.
  */
 const CONSULS_FOLDER = '/tmp/consul-test';
+
+/** A box that is killed cannot remove the links of its runs, which lie outside its folder. */
+const removeShortPathsInto = (folder: string): void => {
+  const parent = dirname(SHORT_PATH_START);
+  const links = readdirSync(parent, { withFileTypes: true })
+    .filter((entry) => entry.isSymbolicLink())
+    .map(({ name }) => join(parent, name))
+    .filter((path) => path.startsWith(SHORT_PATH_START));
+  for (const link of links) {
+    try {
+      if (readlinkSync(link).startsWith(`${folder}/`)) rmSync(link);
+    } catch {
+      // It belongs to another command, which has just removed it.
+    }
+  }
+};
 
 export interface BoxNeeds {
   /** The machine's network, for example to reach a registry. */
@@ -88,6 +113,7 @@ export class Boxes implements Disposable {
 
   [Symbol.dispose](): void {
     rmSync(this.folder, { recursive: true, force: true });
+    removeShortPathsInto(this.folder);
     try {
       rmdirSync(CONSULS_FOLDER);
     } catch {

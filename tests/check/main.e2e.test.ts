@@ -7,6 +7,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   existsSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -152,8 +153,11 @@ it('leaves nothing in the temporary folder after a signal', async () => {
     undefined,
     20,
   );
+  const link = readFileSync(join(folder, 'other linked'), 'utf8');
+  expect(lstatSync(link).isSymbolicLink()).toBe(true);
   const ended = once(child, 'exit');
   child.kill('SIGTERM');
   expect(await ended).toEqual([143, null]);
   expect(readdirSync(temporary).filter((name) => name.startsWith('rlc-check-'))).toEqual([]);
+  expect(lstatSync(link, { throwIfNoEntry: false })).toBeUndefined();
 });

@@ -7,8 +7,11 @@ import { createHash } from 'node:crypto';
 import { readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 
+/** What the path of every link begins with. */
+export const SHORT_PATH_START = '/tmp/rlc-';
+
 const linkPathFor = (folder: string): string =>
-  `/tmp/rlc-${createHash('sha256').update(folder).digest('hex').slice(0, 10)}`;
+  `${SHORT_PATH_START}${createHash('sha256').update(folder).digest('hex').slice(0, 10)}`;
 
 /**
  * Creates the link, and returns its path. If /tmp is read-only or the name is taken, it returns the

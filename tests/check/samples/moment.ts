@@ -6,6 +6,6 @@ import { until } from '../../../src/model/deadline.ts';
 const path = (name: string): string => join(process.env['REDLOCK_CHAOS_SAMPLES'] ?? '', name);
 
 export const hasHappened = (name: string): boolean => existsSync(path(name));
-export const happen = (name: string): void => writeFileSync(path(name), '');
+export const happen = (name: string, detail = ''): void => writeFileSync(path(name), detail);
 export const waitFor = (name: string): Promise<true> =>
   until(50_000, name, async () => hasHappened(name) || undefined, undefined, 20);
