@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [code, stories, locks, package, cli, servers]
+        part: [code, stories, data, compose, services, locks, package, cli, servers]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7

@@ -24,6 +24,11 @@ import { Summary } from './summary.ts';
 import { hasTag, needsEngine } from './test-file.ts';
 
 const LEAST_FILES_AT_ONCE = availableParallelism() + 1;
+/**
+ * A whole nightly file runs up to three commands at once, each with several runs. More such files
+ * would add no speed, and would slow each test down until it meets its time limit.
+ */
+const LEAST_WHOLE_FILES_AT_ONCE = availableParallelism();
 const MOST_FILES_AT_ONCE = 4 * availableParallelism();
 /** More failures than these are not flakes, and their reruns would take too long. */
 const MOST_RERUNS = 20;
@@ -141,7 +146,8 @@ export class Check {
     await sideBySide(
       jobs.toSorted((one, other) => secondsOf(other) - secondsOf(one)),
       {
-        least: LEAST_FILES_AT_ONCE,
+        least:
+          this.#options.breadth === 'nightly' ? LEAST_WHOLE_FILES_AT_ONCE : LEAST_FILES_AT_ONCE,
         most: sharesMachine ? 1 : MOST_FILES_AT_ONCE,
         isIdle,
         isReady: (job) => preparations.areDoneFor(job),

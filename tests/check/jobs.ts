@@ -39,7 +39,10 @@ export const VITEST = [process.execPath, 'node_modules/vitest/vitest.mjs'];
 /** The end-to-end files of each part. A file belongs to the first part that matches. */
 const END_TO_END = {
   stories: /^tests\/scenarios\//,
-  locks: /^tests\/(libraries|other-servers|services)\/|^src\/cli\/(custom-lock|external-servers)\//,
+  data: /^tests\/services\/data\//,
+  compose: /^tests\/services\/compose\//,
+  services: /^tests\/services\//,
+  locks: /^tests\/(libraries|other-servers)\/|^src\/cli\/(custom-lock|external-servers)\//,
   package: /^tests\/(package|documentation|test-suite)\//,
   cli: /^src\/cli\/|^tests\//,
   servers: /./,
