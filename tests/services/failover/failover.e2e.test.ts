@@ -14,6 +14,17 @@ it.concurrent('finds a web service that never reconnects', async () => {
   expect(code).toBe(2);
 });
 
+// The limit ends the wait for a stuck instance, which would otherwise take 90 s.
+it.concurrent('sees the defaults of ioredis survive a killed primary, but not a demoted one', {
+  tags: ['quick'],
+}, async () => {
+  const options = [...ORDER, '--env', 'CLIENT=defaults', '--recover-within', '10s'];
+  const part = ['--shard', '1/3'];
+  const { code, outcomes, story } = await testRecovery('managed', [...options, ...part], 'web.mjs');
+  expect(outcomes, story).toEqual({ 'slow-election': 'recovered', demoted: 'late' });
+  expect(code).toBe(2);
+});
+
 // A part of `--shard` plays only some of the failovers, which keeps these tests light.
 it.concurrent.for([
   ['lock.mjs', 'sentinel', ['--shard', '3/3'], ['twice', 'frozen-with-sentinel']],
