@@ -404,7 +404,9 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     output: text,
     betweenRounds: optional(list(fields({ result: oneOf(...VERIFY_RESULTS), output: text }))),
     atWork: optional(list(text)),
-    warning: optional(fields({ id: text, title: text, query: optional(count) })),
+    warning: optional(
+      fields({ id: text, alias: optional(text), title: text, query: optional(count) }),
+    ),
     repeat: optional(fields({ route: text, effects: list(fields({ copy: text, at: number })) })),
     difference: optional(
       fields({

@@ -1,10 +1,22 @@
 /** The names by which reports and `--ignore` refer to keys of Redis, such as `key:price:*`. */
 
 import { ANY_LABEL } from './hidden-labels.ts';
+import { ID_PLACEHOLDER, type KeyPattern, PLACEHOLDERS, patternOfKey } from './key-pattern.ts';
 
 export const KEY_PREFIX = 'key:';
 
 export const isKeyName = (name: string): boolean => name.startsWith(KEY_PREFIX);
+
+/** Such as `key:price:*`. A family without any word keeps its placeholders, as in `key:{uuid}`. */
+export const nameOfFamily = ({ text, words }: KeyPattern): string =>
+  KEY_PREFIX + (words.length > 0 ? text.replaceAll(ID_PLACEHOLDER, '*') : text);
+
+/**
+ * The value of `--ignore` that leaves out one family and no other. Its name would not do, because
+ * `key:cache_*` also covers `cache_view/home`, and may cover every key of the application.
+ */
+export const ignoreValueOf = (family: string): string =>
+  family.replaceAll('*', ID_PLACEHOLDER).toLowerCase();
 
 /**
  * In a stored run, a label may hide the words that a pattern has kept, such as those of `sk_live_*`.
@@ -23,11 +35,7 @@ const withoutLabels = (key: string, pattern: string): string => {
     .join(':');
 };
 
-/**
- * Whether a name such as `key:price:*` matches a key such as `price:7`. Each `*` stands for any
- * text. Letter case does not count, as in all values of `--ignore`.
- */
-export const coversKey = (name: string, key: string): boolean => {
+const matchesStars = (name: string, key: string): boolean => {
   const text = withoutLabels(KEY_PREFIX + key, name).toLowerCase();
   const [start = '', ...pieces] = name.toLowerCase().split('*');
   const end = pieces.pop();
@@ -38,4 +46,50 @@ export const coversKey = (name: string, key: string): boolean => {
     position = text.indexOf(piece, position) + piece.length;
   }
   return isKeyName(name) && text.startsWith(start) && text.slice(position).endsWith(end);
+};
+
+/** It stands for a text that is known to be an id, and looks like Base64. */
+const SOME_ID = 'x0X';
+
+const coversPatternOf = (name: string, key: string): boolean => {
+  const texts = key.split(ANY_LABEL);
+  const { text } = patternOfKey(texts.map((part, at) => (at % 2 ? SOME_ID : part)).join(''));
+  // A label hides the form of its id.
+  const comparable = (pattern: string): string =>
+    texts.length > 1 ? pattern.replaceAll(PLACEHOLDERS, ID_PLACEHOLDER) : pattern;
+  return matchesStars(comparable(name), comparable(text));
+};
+
+/**
+ * Whether a name such as `key:price:*` matches a key such as `price:7`. Each `*` stands for any
+ * text, and a placeholder such as `{id}` only for an id. Letter case does not count, as in all
+ * values of `--ignore`.
+ */
+export const coversKey = (name: string, key: string): boolean =>
+  matchesStars(name, key) || (name.search(PLACEHOLDERS) !== -1 && coversPatternOf(name, key));
+
+const isHash = (text: string): boolean =>
+  /^\p{L}+$/u.test(text) && patternOfKey(text).words.length === 0;
+
+const isSamePart = (stored: string, part: string): boolean => {
+  const text = part.toLowerCase();
+  const start = stored.toLowerCase().replace(/\*$/, '');
+  if (stored.endsWith('*') ? text.startsWith(start) : text === start) return true;
+  const byLook = patternOfKey(stored.replaceAll('*', SOME_ID));
+  return nameOfFamily(byLook) === KEY_PREFIX + part || (part === '*' && isHash(stored));
+};
+
+/**
+ * Whether a name from a baseline or an earlier test stands for this column, table or family of keys.
+ * Earlier releases ended each part of a key's name at its first `*`, as in `key:user_*` for
+ * `key:user_*_cart`, and kept a hash that had only letters.
+ */
+export const standsFor = (stored: string, name: string): boolean => {
+  if (!isKeyName(stored) || !isKeyName(name)) return stored.toLowerCase() === name.toLowerCase();
+  const storedParts = stored.split(':');
+  const parts = name.split(':');
+  return (
+    storedParts.length === parts.length &&
+    storedParts.every((part, at) => isSamePart(part, parts[at] ?? ''))
+  );
 };

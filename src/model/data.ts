@@ -459,6 +459,8 @@ export interface VerifyLine extends InvariantReading {
   /** The result holds, but deserves this warning, which `output` explains. */
   readonly warning?: {
     readonly id: string;
+    /** Its id in earlier releases, if that was another. */
+    readonly alias?: string;
     readonly title: string;
     /** The query that has failed, if the warning is about one. */
     readonly query?: number;

@@ -52,6 +52,9 @@ export interface TrapSpec {
  * A query's first key, with `*` in place of its numbers and ids: `worker:17:alive` gives
  * `worker:*:alive`. A part of eight or more characters with a digit counts as an id. Empty if the
  * query has no key.
+ *
+ * It is coarser than `patternOfKey`, which names keys for the user. It must stay as it is, since it
+ * goes into the ids of bugs, and stored runs aim their traps with it.
  */
 export const keyFamilyOf = ({ keys }: { readonly keys?: readonly string[] | undefined }): string =>
   (keys?.[0] ?? '').replaceAll(/[^:]+/g, (part) =>

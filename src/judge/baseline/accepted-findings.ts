@@ -3,16 +3,15 @@
  * entry's `routes` name the pairs of requests in which its finding may occur.
  */
 
+import { standsFor } from '../../model/data-names.ts';
 import { grouped } from '../../model/grouped.ts';
 import { type AcceptedFinding, isSamePair, type Occurrence } from '../../model/occurrence.ts';
 import type { DataFacts } from '../../model/test-facts.ts';
 import type { BaselineChange } from './baseline.ts';
 
-const includesName = (names: readonly string[], name: string): boolean =>
-  names.some((known) => known.toLowerCase() === name.toLowerCase());
-
+/** @param known from a baseline or an earlier test, which an earlier release may have written */
 export const unknownColumns = (known: readonly string[], columns: readonly string[]): string[] =>
-  columns.filter((name) => !includesName(known, name));
+  columns.filter((name) => !known.some((stored) => standsFor(stored, name)));
 
 export const entriesOfPair = (
   entries: readonly AcceptedFinding[],
@@ -100,14 +99,15 @@ export const findingChanges = (
   const added = [...found]
     .filter(([id]) => !entries.some(({ finding }) => finding === id))
     .map(([finding, occurrences]) => {
-      const { alias } = occurrences[0];
+      // The alias of a warning only names its routes, which other families of keys share.
+      const { alias, level } = occurrences[0];
       const title = occurrences[0].breach.label?.title ?? '';
       return withOccurrences(
         {
           finding,
-          ...(alias && { alias }),
+          ...(alias && level !== 'warning' && { alias }),
           title,
-          ...(occurrences[0].level === 'warning' && { level: 'warning' }),
+          ...(level === 'warning' && { level: 'warning' }),
           routes: [],
           columns: [],
           reason,

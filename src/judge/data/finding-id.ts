@@ -35,6 +35,18 @@ export const idByRoutes = (kind: string, needsFault: boolean, race: RaceLine | u
   ]);
 
 /**
+ * A stale cache shows in many pairs of requests, so its warning is identified by the family of its
+ * keys. Earlier releases identified it by its routes, like any other warning.
+ */
+export const idsOfWarning = (
+  { kind, needsFault, family }: { kind: string; needsFault: boolean; family?: string },
+  race: RaceLine | undefined,
+): Pick<FindingLabel, 'id' | 'alias'> => {
+  const id = idByRoutes(kind, needsFault, race);
+  return family === undefined ? { id } : { id: idOf(needsFault, [kind, family]), alias: id };
+};
+
+/**
  * The ids of all races whose queries the proxy could not read, with and without a second query. A
  * baseline may have them from a release that did not know its store's protocol.
  */

@@ -2,6 +2,7 @@
 
 import { unknownColumns } from '../../judge/baseline/accepted-findings.ts';
 import { interruptsCall } from '../../model/data.ts';
+import { standsFor } from '../../model/data-names.ts';
 import { isSamePair, type Occurrence } from '../../model/occurrence.ts';
 import { list, plural } from '../../model/phrases.ts';
 import {
@@ -83,7 +84,7 @@ const lostRequests = (recheck: Recheck, { recording }: DataFacts): string[] =>
 const isListed = (byPair: NamesByPair | undefined, pair: string, column: string): boolean =>
   Object.entries(byPair ?? {})
     .flatMap(([name, names]) => (isSamePair(name, pair) ? names : []))
-    .some((name) => name === column || column.startsWith(`${name}.`));
+    .some((name) => standsFor(name, column) || column.startsWith(`${name}.`));
 
 /**
  * A conditional UPDATE whose condition is always false has no race either. An upsert turns a changed

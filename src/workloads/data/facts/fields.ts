@@ -1,6 +1,5 @@
 /** Splits row changes into fields, whose places have the same names in all repeats. */
 
-import { isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { memoized } from '../../../model/memoized.ts';
 import type { TableRow } from '../../../model/table-changes.ts';
@@ -11,13 +10,6 @@ import type { Vocabulary } from './vocabulary.ts';
 
 /** It stands between a column and a path in its JSON, as in `cart->lines.*.sku`. */
 const INTO = '->';
-/** The column that has the generated parts of a key's name. */
-export const KEY_ID = 'id';
-/**
- * If the first part of a key's name looks like this, as `cart` does, it is not generated. It is
- * never replaced by `*`, even if no repeat has it.
- */
-const NAMESPACE = /^[a-z]{3,}(?:[_.-][a-z]+)*$/;
 
 /** What one playing of some requests has done. */
 export interface Effects {
@@ -51,7 +43,7 @@ export interface Field {
 }
 
 export interface Row {
-  /** For a key, its pattern. */
+  /** For a key, the name of its family. */
   readonly table: string;
   readonly kind: RowChange['kind'] | 'prepared';
   readonly change: RowChange;
@@ -64,9 +56,6 @@ export const splitColumn = (column: string): { readonly root: string; readonly p
   return { root, path: path.join(INTO) };
 };
 
-const partsOfKey = (table: string): string[] =>
-  isKeyName(table) ? table.slice(KEY_PREFIX.length).split(':') : [];
-
 /** The rows of a pair's samples are all read again whenever a sample is added. */
 const leavesIn = memoized((row: TableRow) =>
   Object.entries(row).flatMap(([name, whole]) =>
@@ -76,10 +65,9 @@ const leavesIn = memoized((row: TableRow) =>
 
 const pathPartsIn = memoized((row: TableRow) => leavesIn(row).flatMap(({ path }) => path));
 
-/** The parts of the names of all keys, and of the paths of all leaves. */
+/** The parts of the paths of all leaves. */
 export const namePartsIn = ({ changes, prepared = [] }: Effects): string[] =>
-  [...changes, ...prepared].flatMap(({ table, values, before = {} }) => [
-    ...partsOfKey(table),
+  [...changes, ...prepared].flatMap(({ values, before = {} }) => [
     ...pathPartsIn(values),
     ...pathPartsIn(before),
   ]);
@@ -97,23 +85,6 @@ const leavesByColumn = (values: TableRow, { patternOf }: Vocabulary): Map<string
     return { column: name + INTO + patterns.join('.'), index: generatedIn(path, patterns), value };
   });
   return grouped(leaves, ({ column }) => column);
-};
-
-/**
- * The keys of one pattern form a table. For example, `cart:7f` becomes the row with the id `7f` in
- * the table for `cart:*`.
- */
-const withPattern = (change: RowChange, { patternOf }: Vocabulary): RowChange => {
-  const parts = partsOfKey(change.table);
-  const patterns = parts.map((part, at) =>
-    at === 0 && NAMESPACE.test(part) ? part : patternOf(part),
-  );
-  const id = { [KEY_ID]: generatedIn(parts, patterns) };
-  if (id[KEY_ID] === '') return change;
-  const table = KEY_PREFIX + patterns.join(':');
-  return change.kind === 'changed'
-    ? { ...change, table, id, before: { ...id, ...change.before } }
-    : { ...change, table, values: { ...id, ...change.values } };
 };
 
 const textOfLeaves = (leaves: readonly Leaf[]): string =>
@@ -154,7 +125,7 @@ const rowOf = (change: RowChange, kind: Row['kind'], vocabulary: Vocabulary): Ro
 };
 
 const rowsOf = ({ changes, prepared = [] }: Effects, vocabulary: Vocabulary): Row[] => [
-  ...changes.map((change) => rowOf(withPattern(change, vocabulary), change.kind, vocabulary)),
+  ...changes.map((change) => rowOf(change, change.kind, vocabulary)),
   ...prepared.map((change) => rowOf(change, 'prepared', vocabulary)),
 ];
 

@@ -1,7 +1,6 @@
 /**
- * Tells the fixed parts of a name from the generated ones. The name of a key, or the path of a leaf
- * in JSON, may contain an id or a token, as `session:x7Fq` does. Its *pattern* is `session:*`, which
- * is the same in all repeats.
+ * Tells the fixed parts of a path in JSON from the generated ones. A member may be named by an id or
+ * a token, as in `devices.x7Fq`. Its *pattern* is `devices.*`, which is the same in all repeats.
  */
 
 /** The whole part if it has only words, or else the words in front, such as `task-meta-`. */
@@ -22,7 +21,7 @@ const beginningsOf = (part: string): string[] => {
 
 /**
  * A word is fixed if repeats have it, and no repeat of the same order lacks it.
- * @param groups for each order and each of its repeats, the parts of all names
+ * @param groups for each order and each of its repeats, the parts of all paths
  */
 export const vocabularyOf = (groups: readonly (readonly (readonly string[])[])[]): Vocabulary => {
   const isFixed = new Map<string, boolean>();

@@ -9,11 +9,11 @@ import type { ColumnTraits, Counter } from '../../../model/duty.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { textOfRow } from '../../../model/table-changes.ts';
 import { differingFacts } from '../facts/facts.ts';
-import { KEY_ID, splitColumn } from '../facts/fields.ts';
+import { splitColumn } from '../facts/fields.ts';
 import { MOVED_BY, NOW } from '../facts/readings.ts';
 import type { Mismatch, Result } from './comparison.ts';
 import { differingNames, subjectOf } from './difference.ts';
-import { EXPIRES } from './key-rows.ts';
+import { EXPIRES, KEY_ID } from './key-rows.ts';
 import type { Reference } from './reference.ts';
 
 /** One column of one row, or one leaf of its JSON, that some calls have changed. */

@@ -5,7 +5,7 @@
  */
 
 import type { Side } from '../../../model/app-request.ts';
-import { isKeyName } from '../../../model/data-names.ts';
+import { ignoreValueOf, isKeyName } from '../../../model/data-names.ts';
 import {
   ALL_DIFFERENT,
   type Difference,
@@ -44,7 +44,7 @@ type Line = DifferenceRow & { readonly ignorable: string };
 export const subjectOf = (table: string, column?: string): Pick<Line, 'what' | 'ignorable'> => {
   const { root, path } = splitColumn(column ?? '');
   if (isReplyTable(table)) return { what: path ? `the field ${path}` : 'the body', ignorable: '' };
-  if (isKeyName(table)) return { what: table, ignorable: table.toLowerCase() };
+  if (isKeyName(table)) return { what: table, ignorable: ignoreValueOf(table) };
   if (column === undefined) return { what: table, ignorable: `table:${table}` };
   return { what: `${table}.${root}`, ignorable: `column:${table}.${root}`.toLowerCase() };
 };

@@ -7,7 +7,8 @@ import { mayWrite } from '../../../history/call-effects.ts';
 import { signatureOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { type CallProfile, profilesIn } from '../../../model/data.ts';
-import { KEY_PREFIX } from '../../../model/data-names.ts';
+import { nameOfFamily } from '../../../model/data-names.ts';
+import type { KeyPattern } from '../../../model/key-pattern.ts';
 import type { KeyChange, StoredKey, TableRow } from '../../../model/table-changes.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import type { RowChange } from '../facts/row-changes.ts';
@@ -54,6 +55,8 @@ export const patternAmong = (patterns: readonly string[], key: string): string |
   );
 };
 
+/** The column that has the ids in a key's name. */
+export const KEY_ID = 'id';
 export const EXPIRES = 'an expiry';
 
 const rowOf = ({ value, ttl }: StoredKey): TableRow => ({
@@ -61,11 +64,19 @@ const rowOf = ({ value, ttl }: StoredKey): TableRow => ({
   expiry: ttl === undefined ? 'no expiry' : EXPIRES,
 });
 
-export const rowChangeOfKey = ({ key, before, after }: KeyChange): RowChange => {
-  const change = { table: KEY_PREFIX + key, id: {} };
+/** A family of keys is a table. For example, `cart:7f` is the row with the id `7f` in `key:cart:*`. */
+export const rowChangeOfKey = ({ before, after }: KeyChange, family: KeyPattern): RowChange => {
+  const table = nameOfFamily(family);
+  const id: TableRow = family.ids.length > 0 ? { [KEY_ID]: family.ids.join(':') } : {};
   if (before && after) {
-    return { ...change, kind: 'changed', values: rowOf(after), before: rowOf(before) };
+    return {
+      table,
+      kind: 'changed',
+      id,
+      values: rowOf(after),
+      before: { ...id, ...rowOf(before) },
+    };
   }
-  const values = rowOf((before ?? after) as StoredKey);
-  return { ...change, kind: after ? 'new' : 'removed', values };
+  const values = { ...id, ...rowOf((before ?? after) as StoredKey) };
+  return { table, kind: after ? 'new' : 'removed', id: {}, values };
 };

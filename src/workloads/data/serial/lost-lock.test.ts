@@ -45,8 +45,8 @@ const verdictOn = (
   const reference = samples.referenceOf([0, 0]);
   const trial = withCommittedCalls(reference.resultOf(observed), reference.serial, fault);
   const evidence = { trial, reference, requests: [REQUEST, REQUEST], options, fault, queues: [] };
-  const { result, harm, warning } = answerOn(evidence);
-  return harm ? `bug in ${harm}` : (warning?.kind ?? result);
+  const { result, harm, warnings } = answerOn(evidence);
+  return harm ? `bug in ${harm}` : (warnings?.[0]?.kind ?? result);
 };
 
 describe('a request that does not succeed', () => {

@@ -5,7 +5,13 @@
  */
 
 import type { Pair } from '../../../model/app-request.ts';
-import { coversKey, isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
+import {
+  coversKey,
+  ignoreValueOf,
+  isKeyName,
+  KEY_PREFIX,
+  nameOfFamily,
+} from '../../../model/data-names.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { KeyChange } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -16,6 +22,7 @@ import { type RowChange, rowChangesOf, tablesOf, textOfChange } from '../facts/r
 import type { Period } from '../facts/times.ts';
 import { withoutJobsOf } from './background-rows.ts';
 import type { ClientOf, Result } from './comparison.ts';
+import { type FamilyOf, keyFamiliesIn } from './key-families.ts';
 import { patternAmong, rowChangeOfKey } from './key-rows.ts';
 import { refusalsLearnedFrom } from './learned-refusals.ts';
 import type { Observation, ObservedCall, SerialOrder } from './observation.ts';
@@ -134,7 +141,11 @@ const lockKeysIn = ({ calls, keys = [] }: Observation): string[] =>
     .filter((pattern) => !keys.some(({ key }) => patternAmong([pattern], key)));
 
 /** Returns a function that lists all that the calls of an observation have done themselves. */
-const effectsReader = (groups: readonly (readonly Sample[])[], setting: Setting) => {
+const effectsReader = (
+  groups: readonly (readonly Sample[])[],
+  setting: Setting,
+  familyOf: FamilyOf,
+) => {
   const { ignored, watches } = setting;
   const withoutJobs = withoutJobsOf(
     watches,
@@ -146,12 +157,16 @@ const effectsReader = (groups: readonly (readonly Sample[])[], setting: Setting)
     const { calls, changes, keys = [], prepared = [] } = observation;
     const patternOf = ({ key }: KeyChange) => patternAmong(patterns, key);
     const ownKeys = keys.filter((change) => patternOf(change) === undefined);
-    const comparedKeys = ownKeys.filter(({ key }) => !ignored.some((name) => coversKey(name, key)));
+    const keyRows = ownKeys
+      .filter(({ key }) => !ignored.some((name) => coversKey(name, key)))
+      .map((change) => rowChangeOfKey(change, familyOf(change.key)))
+      // `{id}` also stands for the ids that look like words, which only the family shows.
+      .filter(({ table }) => !ignored.includes(ignoreValueOf(table)));
     const smallTables = prepared.filter(({ added }) => added.length <= MOST_PREPARED_ROWS);
     return {
       changes: [
         ...withoutJobs(rowChangesOf(changes, ignored)),
-        ...comparedKeys.map(rowChangeOfKey),
+        ...keyRows,
         ...rowsOfReplies(calls, pair),
       ],
       prepared: withoutJobs(rowChangesOf(smallTables)).filter(({ kind }) => kind !== 'removed'),
@@ -164,15 +179,16 @@ const effectsReader = (groups: readonly (readonly Sample[])[], setting: Setting)
 const isDataPredicateFor = (
   samples: readonly Sample[],
   { areData }: KeyRules,
+  familyOf: FamilyOf,
 ): Reference['isData'] => {
   const keys = samples.flatMap(({ observation }) => observation.keys ?? []);
-  const briefKeys = keys.filter(
-    ({ before, after }) => Number((after ?? before)?.ttl) <= BRIEF_LIFE,
+  const briefFamilies = new Set(
+    keys
+      .filter(({ before, after }) => Number((after ?? before)?.ttl) <= BRIEF_LIFE)
+      .map(({ key }) => nameOfFamily(familyOf(key))),
   );
   return (table) =>
-    isKeyName(table)
-      ? areData && !briefKeys.some(({ key }) => coversKey(table, key))
-      : !isReplyTable(table);
+    isKeyName(table) ? areData && !briefFamilies.has(table) : !isReplyTable(table);
 };
 
 const nameOfColumn = ({ table, column }: { table: string; column: string }): string =>
@@ -192,7 +208,12 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
   const groups = [
     ...grouped(samples, ({ kind, observation }) => `${kind} ${outcomesOf(observation)}`).values(),
   ];
-  const effectsOf = effectsReader(groups, setting);
+  const familyOf = keyFamiliesIn(
+    [...groups, ...setting.borrowed].map((group) =>
+      group.map(({ observation }) => (observation.keys ?? []).map(({ key }) => key)),
+    ),
+  );
+  const effectsOf = effectsReader(groups, setting, familyOf);
   const repeats = groups.map((group) =>
     group.map((sample) => ({ ...sample, ...effectsOf(sample.observation) })),
   );
@@ -205,7 +226,7 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
     const { order, kind, observation } = repeat;
     return { order, kind, calls: observation.calls, ...factsOf(repeat) };
   });
-  const isData = isDataPredicateFor(samples, setting.keys);
+  const isData = isDataPredicateFor(samples, setting.keys, familyOf);
   const irregularities = [
     ...grouped(results.filter(isSerial), ({ kind }) => kind).values(),
   ].flatMap(irregularitiesIn);

@@ -51,7 +51,7 @@ const verdictOn = (
   const reference = samples.referenceOf([0, 0]);
   const trial = reference.resultOf(observe(atOnce, 70));
   const requests = [REQUEST, REQUEST];
-  const { result, harm, warning } = answerOn({
+  const { result, harm, warnings } = answerOn({
     trial,
     reference,
     requests,
@@ -59,7 +59,7 @@ const verdictOn = (
     fault: 'race',
     queues: [],
   });
-  return harm ? `bug in ${harm}` : (warning?.text ?? result);
+  return harm ? `bug in ${harm}` : (warnings?.map(({ text }) => text).join('\n') ?? result);
 };
 
 describe('a value that varies', () => {
@@ -270,7 +270,7 @@ describe('a key of Redis', () => {
   const price = (value: string, ttl = 60_000) => keys({ key: 'price:1', after: { value, ttl } });
 
   it.each([
-    ['a warning beside a database', {}, /stale cache.*--ignore 'key:price:\*'/],
+    ['a warning beside a database', {}, /stale cache.*--ignore 'key:price:\{id\}'/],
     ['a bug in the only store', { areData: true }, /^bug in key:price:\*$/],
     ['nothing if it is ignored', { areData: true, ignoredData: ['key:p*e:*'] }, /^holds$/],
     ['nothing in a queue', { areData: true, ofBackground: ['price:*'] }, /^holds$/],
@@ -280,6 +280,46 @@ describe('a key of Redis', () => {
 
   it('proves no bug if it may expire during any trial', () => {
     expect(verdictOn(price('7', 900), price('5', 900), { areData: true })).toContain('stale cache');
+  });
+
+  it('proves a bug, although a key with a longer name is short-lived', () => {
+    const withLimit = (value: string) =>
+      keys(
+        { key: 'price:1', after: { value } },
+        { key: 'price:1:reads', after: { value: '1', ttl: 900 } },
+      );
+    expect(verdictOn(withLimit('7'), withLimit('5'), { areData: true })).toBe('bug in key:price:*');
+  });
+
+  describe('that only a trial leaves', () => {
+    const valuesAdvisedFor = (names: string[], ignoredData: string[] = []) => {
+      const stale = keys(...names.map((key) => ({ key, after: { value: '1' } })));
+      return verdictOn(keys(), stale, { ignoredData }).match(
+        /(?<=--ignore '?)key:[^']+?(?='|\.$)/gm,
+      );
+    };
+
+    it('gets one warning for each family, which its advice silences alone', () => {
+      const names = ['app_cache_9fQk2Lp+Ab', 'app_cache_x/7Zr', 'app_cache_view/home', token(1)];
+      const advised = ['key:app_cache_{id}', 'key:app_cache_view/home', 'key:{hex}'];
+      expect(valuesAdvisedFor(names)).toEqual(advised);
+      for (const value of advised) {
+        expect(valuesAdvisedFor(names, [value])).toEqual(advised.filter((one) => one !== value));
+      }
+    });
+
+    it('shares its warning with many other keys that have no id', () => {
+      const names = ['tea', 'rum', 'gin', 'ale'].map((slug) => `drink:${slug}`);
+      expect(valuesAdvisedFor(names)).toEqual([names.map((name) => `key:${name}`).join()]);
+    });
+  });
+
+  it('is silenced by its advice, even if its id looks like a word', () => {
+    const invite =
+      (value: string): Playing =>
+      (id) => ({ keys: [{ key: `invite:${'stuvwxyz'[id / 10]}op`, after: { value } }] });
+    expect(verdictOn(invite('1'), invite('2'))).toContain("--ignore 'key:invite:{id}'");
+    expect(verdictOn(invite('1'), invite('2'), { ignoredData: ['key:invite:{id}'] })).toBe('holds');
   });
 
   it('may be missing from a cache', () => {

@@ -34,7 +34,7 @@ import { interleavingsOf, MOST_ORDERS } from './orders.ts';
 import { type Reference, THE_REPLIES } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
 import * as words from './serial-words.ts';
-import { mismatchBesideData } from './side-effects.ts';
+import { byFamily, mismatchBesideData } from './side-effects.ts';
 import { unfinishedWriterOf } from './unfinished-calls.ts';
 import { type Warning, type WarningText, warningFrom } from './warning.ts';
 
@@ -53,8 +53,8 @@ export interface SerialAnswer extends InvariantReading {
   readonly mayBeStray?: true;
   /** Two random values may have been equal, so only a trial that always fails proves a bug. */
   readonly mayBeChance?: true;
-  /** A difference that proves no bug. */
-  readonly warning?: Warning;
+  /** The differences that prove no bug. Only stale keys can make several, one for each family. */
+  readonly warnings?: readonly Warning[];
   /** A repeated call to the work address that is a bug. Otherwise `repeatWarning` reports it. */
   readonly repeat?: RepeatedCall;
   readonly repeatWarning?: Warning;
@@ -161,7 +161,7 @@ const answerIfExplained = (evidence: Evidence): SerialAnswer => {
   const inWords = hasSeveralSteps ? words.interleaves : words.overtakesJob;
   return {
     ...passed,
-    warning: withDifference(inWords(namesOf(evidence), what), evidence, mismatchWithWholeCalls),
+    warnings: [withDifference(inWords(namesOf(evidence), what), evidence, mismatchWithWholeCalls)],
   };
 };
 
@@ -255,13 +255,15 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
   if (unjudged) return unjudged;
 
   const warning = warningOn(evidence, mismatch);
-  if (warning !== undefined)
-    return {
-      result: 'holds',
-      output: warning.text,
-      warning: withDifference(warning, evidence, mismatch),
-      tables,
-    };
+  if (warning !== undefined) {
+    const warnings =
+      warning.kind === 'keys'
+        ? byFamily(mismatch).map((part) =>
+            withDifference(words.otherKeys(namesOf(evidence), part.tables), evidence, part),
+          )
+        : [withDifference(warning, evidence, mismatch)];
+    return { result: 'holds', output: warning.text, warnings, tables };
+  }
   const what = differenceInWords(mismatch);
   const hasSeveralSteps = trial.calls.some(({ steps }) => steps.length > 1);
   if (hasSeveralSteps && interleavingsOf(trial.calls).length > MOST_ORDERS) {

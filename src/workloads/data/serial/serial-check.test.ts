@@ -107,9 +107,11 @@ describe('a lost update', () => {
       await new Application({ handlers: [buying(true)] }).race({ fault: 'kill' }),
     ).toMatchObject({
       result: 'holds',
-      warning: expect.objectContaining({
-        text: expect.stringMatching(/^When an instance dies during "buy".*shop\.stock/),
-      }),
+      warnings: [
+        expect.objectContaining({
+          text: expect.stringMatching(/^When an instance dies during "buy".*shop\.stock/),
+        }),
+      ],
     });
   });
 });
@@ -151,9 +153,11 @@ describe('a request that meets a conflict', () => {
     const shop = new Application({ handlers: [claiming(() => 200)], method: 'DELETE' });
     expect(await shop.race()).toMatchObject({
       result: 'holds',
-      warning: expect.objectContaining({
-        text: expect.stringContaining('Two clients can both succeed'),
-      }),
+      warnings: [
+        expect.objectContaining({
+          text: expect.stringContaining('Two clients can both succeed'),
+        }),
+      ],
     });
   });
 
@@ -167,11 +171,13 @@ describe('a request that meets a conflict', () => {
     });
     expect(await raceOf(claim)).toMatchObject({
       result: 'holds',
-      warning: expect.objectContaining({
-        text: expect.stringContaining(
-          `can ${words} after some of its writes. That shows in orders`,
-        ),
-      }),
+      warnings: [
+        expect.objectContaining({
+          text: expect.stringContaining(
+            `can ${words} after some of its writes. That shows in orders`,
+          ),
+        }),
+      ],
     });
   });
 });
@@ -400,11 +406,13 @@ describe('a command with several HTTP requests', () => {
     };
     expect(await new Application({ handlers: [readThenWrite], areCommands: true }).race()).toEqual({
       ...PASSES,
-      warning: expect.objectContaining({
-        text: expect.stringMatching(
-          /HTTP requests of two clients alternate\. The difference is in shop\.stock/,
-        ),
-      }),
+      warnings: [
+        expect.objectContaining({
+          text: expect.stringMatching(
+            /HTTP requests of two clients alternate\. The difference is in shop\.stock/,
+          ),
+        }),
+      ],
     });
   });
 
@@ -499,7 +507,7 @@ it.each([
   ['jobs', 'lost, half done or done twice'],
 ])("words a difference in shop after a worker's death, if it polls %s", async (polled, words) => {
   const shop = new Application({ handlers: [buying(true)] });
-  expect((await shop.race({ fault: 'kill', polled })).warning?.text).toContain(words);
+  expect((await shop.race({ fault: 'kill', polled })).warnings?.[0]?.text).toContain(words);
 });
 
 describe('what other pairs have shown', () => {

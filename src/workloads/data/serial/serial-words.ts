@@ -4,7 +4,7 @@
  */
 
 import type { DataFault } from '../../../model/data.ts';
-import { isKeyName } from '../../../model/data-names.ts';
+import { ignoreValueOf, isKeyName } from '../../../model/data-names.ts';
 import { list } from '../../../model/phrases.ts';
 import { anInstanceOf } from '../../../model/question.ts';
 import { shellWords } from '../../../model/shell-words.ts';
@@ -23,6 +23,13 @@ const NO_BUG = 'This is only a warning, since no invariant forbids it.';
 export const pairInWords = (names: readonly string[]): string =>
   list([...new Set(names)].map((name) => `"${name}"`));
 
+const ignoreOptionFor = (tables: readonly string[]): string => {
+  const values = tables.map((table) =>
+    isKeyName(table) ? ignoreValueOf(table) : `table:${table}`,
+  );
+  return shellWords(['--ignore', values.join(',')]);
+};
+
 export const differs = (what: string): string => `it found a difference in ${what}`;
 
 export const doesNotRepeat = (
@@ -34,7 +41,7 @@ export const doesNotRepeat = (
   const parts = varying.map((what) => (what === THE_REPLIES ? what : `the rows of ${what}`));
   const remedy = varying.includes(THE_REPLIES)
     ? 'Look for state that the test does not restore, such as a rate limit in memory.'
-    : `If that is harmless, add --ignore ${tables.map((table) => (isKeyName(table) ? table : `table:${table}`)).join(',')}.`;
+    : `If that is harmless, add ${ignoreOptionFor(tables)}.`;
   return `Even one after the other, ${pairInWords(names)} did not end the same way each time: ${list(parts)} vary. ${remedy}`;
 };
 
@@ -116,7 +123,7 @@ export const otherBodies = (names: readonly string[], what: string): WarningText
 
 export const otherKeys = (names: readonly string[], keys: readonly string[]): WarningText => ({
   kind: 'keys',
-  text: `At once, ${pairInWords(names)} can leave Redis as no serial order does, as with a stale cache or a session that has come back. All other data is right. The difference is in ${list(keys)}. To make that a bug, print it with --state. To accept it, add ${shellWords(['--ignore', keys.join(',')])}.`,
+  text: `At once, ${pairInWords(names)} can leave Redis as no serial order does, as with a stale cache or a session that has come back. All other data is right. The difference is in ${list(keys)}. To make that a bug, print it with --state. To accept it, add ${ignoreOptionFor(keys)}.`,
 });
 
 export const deletedTwice = (names: readonly string[]): WarningText => ({

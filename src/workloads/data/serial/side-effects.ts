@@ -4,12 +4,16 @@
  */
 
 import { isKeyName } from '../../../model/data-names.ts';
+import { PLACEHOLDERS } from '../../../model/key-pattern.ts';
 import { without } from '../../../model/without.ts';
 import { differingFacts, listOfFacts, within } from '../facts/facts.ts';
 import { tablesOf, textOfChange } from '../facts/row-changes.ts';
 import { fittingSamples, type Mismatch, mismatchOf, type Result } from './comparison.ts';
 import type { Reference } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
+
+/** If more keys without an id differ at once, their names are probably ids, as slugs are. */
+const MOST_SINGLE_KEYS = 3;
 
 /**
  * A cache may lose any entry. It is harmed by a wrong entry, or by an entry that should have gone.
@@ -57,4 +61,27 @@ export const mismatchBesideData = (trial: Result, reference: Reference): Mismatc
   if (wrongKeys.length > 0) return mismatchAmong(wrongKeys);
   const hasAllReplies = trial.calls.every(({ outcome }) => outcome !== 'unknown');
   return hasAllReplies ? mismatchAmong(names.filter(isReplyTable)) : undefined;
+};
+
+/** Splits a mismatch in Redis into those that each get a warning: one for each family of keys. */
+export const byFamily = (mismatch: Mismatch): Mismatch[] => {
+  const hasId = (name: string): boolean => name.replaceAll(PLACEHOLDERS, '*').includes('*');
+  const singleKeys = mismatch.tables.filter((name) => !hasId(name));
+  const together = singleKeys.length > MOST_SINGLE_KEYS ? singleKeys : [];
+  const apart = mismatch.tables.filter((name) => !together.includes(name));
+  return [...apart.map((name) => [name]), ...(together.length > 0 ? [together] : [])].map(
+    (tables) => {
+      const partOf = (result: Result): Result => ({
+        ...result,
+        changes: result.changes.filter(({ table }) => tables.includes(table)),
+        relations: result.relations.filter(({ table }) => tables.includes(table)),
+      });
+      return {
+        ...mismatch,
+        tables,
+        trial: partOf(mismatch.trial),
+        nearest: partOf(mismatch.nearest),
+      };
+    },
+  );
 };

@@ -42,6 +42,8 @@ export interface Warning {
   /** The columns, tables and keys that differ. */
   readonly harm: readonly string[];
   readonly difference: Difference;
+  /** The family of the stale keys, if the warning is about any. */
+  readonly family?: string;
   /** The query that has failed, if the warning is about one. */
   readonly query?: Exchange | undefined;
 }
@@ -55,11 +57,15 @@ export const warningFrom = (
   { kind, text }: WarningText,
   harm: readonly string[],
   difference: Difference,
-): Warning => ({
-  kind,
-  needsFault: 'needsFault' in KINDS[kind] && difference.hasFault === true,
-  title: KINDS[kind].title(mainHarmOf(harm, difference)),
-  text,
-  harm,
-  difference: { ...difference, ignorable: [] },
-});
+): Warning => {
+  const mainHarm = mainHarmOf(harm, difference);
+  return {
+    kind,
+    needsFault: 'needsFault' in KINDS[kind] && difference.hasFault === true,
+    title: KINDS[kind].title(mainHarm),
+    text,
+    harm,
+    ...(kind === 'keys' && { family: mainHarm }),
+    difference: { ...difference, ignorable: [] },
+  };
+};

@@ -70,7 +70,8 @@ export class Occurrences {
   #asReported(warning: Occurrence): Occurrence {
     const entry = entriesOfPair(this.#acceptance.entries, warning.pair).find(
       ({ finding, columns }) =>
-        finding === warning.id && unknownColumns(columns, warning.columns).length === 0,
+        [warning.id, warning.alias].includes(finding) &&
+        unknownColumns(columns, warning.columns).length === 0,
     );
     return this.#withAcceptance(warning, entry);
   }
@@ -137,18 +138,23 @@ export class Occurrences {
     const entries = this.#entriesAbout(failure).filter((entry) =>
       proved.some((found) => entryAbout([entry], found)),
     );
-    const known = [...entries, ...proved].flatMap(({ columns }) => columns);
+    const provedHarm = proved.flatMap(({ columns }) => columns);
+    const accepted = entries.flatMap(({ columns }) => columns);
+    const newAmong = (names: readonly string[]): string[] =>
+      unknownColumns(accepted, names).filter((name) => !provedHarm.includes(name));
     // Within one instance the queries of two calls mix, and the wrong serial order may seem the
     // nearest. So it is enough that the difference from any one order is known.
     const isInOneInstance = race?.first === race?.rival;
-    if (isInOneInstance && harmByOrder.some((names) => unknownColumns(known, names).length === 0))
-      return [];
+    if (isInOneInstance && harmByOrder.some((names) => newAmong(names).length === 0)) return [];
     const hasHeldQuery = race?.request !== undefined;
-    if (hasHeldQuery) return unknownColumns(known, harm);
+    if (hasHeldQuery) return newAmong(harm);
     // Without a held query, the calls interleave by chance, and a known mistake can harm other
     // columns and replies. So only a new table counts.
     const tableOf = (name: string): string => name.replace(/\.\w+$/, '');
-    return harm.filter((name) => name !== REPLIES && !known.map(tableOf).includes(tableOf(name)));
+    const knownTables = [...accepted, ...provedHarm].map(tableOf);
+    return newAmong(harm).filter(
+      (name) => name !== REPLIES && !knownTables.includes(tableOf(name)),
+    );
   }
 
   addBug(proof: RunResult, failure: SeenHarm, notes: readonly string[]): void {

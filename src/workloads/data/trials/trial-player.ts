@@ -386,8 +386,10 @@ export class TrialPlayer {
       fault === 'race'
         ? failuresIn(round, this.#profile, (side) => check?.failsInTurn(pair, side))
         : [];
-    const ofData = serial?.warning && withLeftoverWrite(serial.warning, round, this.#profile);
-    const warnings = [serial?.repeatWarning, ofData, ...failures].flatMap((warning) =>
+    const ofData = (serial?.warnings ?? []).map((warning) =>
+      withLeftoverWrite(warning, round, this.#profile),
+    );
+    const warnings = [serial?.repeatWarning, ...ofData, ...failures].flatMap((warning) =>
       warning ? recordWarning(this.#bed, race, warning) : [],
     );
     return warnings.length > 0 ? { warnings } : {};

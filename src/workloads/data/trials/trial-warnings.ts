@@ -5,7 +5,7 @@
 import { isNamedIn, lastingWrites } from '../../../history/call-effects.ts';
 import { doesWorkOf, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import { idByRoutes } from '../../../judge/data/finding-id.ts';
+import { idsOfWarning } from '../../../judge/data/finding-id.ts';
 import { queryInWords } from '../../../judge/data/proof-lines.ts';
 import type { Side } from '../../../model/app-request.ts';
 import { type CallProfile, profilesIn, type RaceLine, SERIAL_CHECK } from '../../../model/data.ts';
@@ -168,8 +168,8 @@ export const recordWarning = (
   race: RaceLine,
   warning: BlamedWarning,
 ): TrialWarning => {
-  const { kind, needsFault, title, text, harm, difference, query, marked, failedCall } = warning;
-  const id = idByRoutes(kind, needsFault, race);
+  const { title, text, harm, difference, query, marked, failedCall } = warning;
+  const ids = idsOfWarning(warning, race);
   bed.write({
     type: 'verify',
     step: race.step,
@@ -178,7 +178,13 @@ export const recordWarning = (
     result: 'holds',
     output: text,
     difference,
-    warning: { id, title, ...(query && { query: query.id }) },
+    warning: { ...ids, title, ...(query && { query: query.id }) },
   });
-  return { id, text, harm, marked, locateError: failedCall && errorLocatorOf(bed, failedCall) };
+  return {
+    id: ids.id,
+    text,
+    harm,
+    marked,
+    locateError: failedCall && errorLocatorOf(bed, failedCall),
+  };
 };
