@@ -5,6 +5,7 @@ import { grouped } from '../../../model/grouped.ts';
 import { memoized } from '../../../model/memoized.ts';
 import { type TableRow, textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
+import { clockOf, type TimeChange, timeChangeOf } from './clock.ts';
 import {
   type Effects,
   type Field,
@@ -28,6 +29,8 @@ import { vocabularyOf } from './vocabulary.ts';
 export interface RowFacts extends RowChange {
   /** The id that a sequence has given to a new row. It is not compared. */
   readonly countedId?: number;
+  /** The columns of `values` that only get a time, and no new deadline. */
+  readonly times?: ReadonlyMap<string, TimeChange>;
 }
 
 export interface Facts {
@@ -43,7 +46,12 @@ export interface Agreement {
   readonly renewed: Agreement['varying'];
 }
 
-const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: ClockFacts) => {
+const factsOfRow = (
+  { table, change, fields }: Row,
+  rules: PlaceRules,
+  now: ClockFacts,
+  writtenAt: number,
+) => {
   const texts: Record<Field['part'], [string, string | null][]> = {
     id: [],
     values: [],
@@ -54,6 +62,12 @@ const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: Cloc
     if (text !== undefined) texts[field.part].push([field.column, text]);
   }
   const partOf = (part: Field['part']): TableRow => Object.fromEntries(texts[part]);
+  const times = new Map(
+    fields.flatMap((field) => {
+      const timeChange = field.part === 'values' && timeChangeOf(field, writtenAt);
+      return timeChange ? [[field.column, timeChange] as const] : [];
+    }),
+  );
   const { kind, idColumn, values, references, isDocument } = change;
   return {
     table,
@@ -62,6 +76,7 @@ const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: Cloc
     values: partOf('values'),
     before: partOf('before'),
     references,
+    ...(times.size > 0 && { times }),
     ...(isDocument && { isDocument }),
     ...(idColumn && { countedId: Number(values[idColumn]) }),
   };
@@ -72,8 +87,10 @@ const digestOfRow = memoized((row: TableRow): string =>
   createHash('sha1').update(textOfRow(row)).digest('base64'),
 );
 
-const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: ClockFacts): Facts => {
-  const factsByRow = new Map(rows.map((row) => [row, factsOfRow(row, rules, now)]));
+const factsIn = ({ rows, endedAt }: Repeat, rules: PlaceRules, now: ClockFacts): Facts => {
+  const factsByRow = new Map(
+    rows.map((row) => [row, factsOfRow(row, rules, now, endedAt ?? now.to)]),
+  );
   const rowFactsOf = (row: Row) => factsByRow.get(row) as ReturnType<typeof factsOfRow>;
   const originOf = (field: Field) => rules.ruleOf(field).origin;
   const ofKind = (wanted: Row['kind']): Row[] => rows.filter(({ kind }) => kind === wanted);
@@ -115,7 +132,7 @@ const renewedIn = (repeats: Groups, now: ClockFacts): Agreement['renewed'] => {
 export const agreementOf = (groups: readonly (readonly Effects[])[], period: Period): Agreement => {
   const vocabulary = vocabularyOf(groups.map((group) => group.map(namePartsIn)));
   const repeats = groups.map((group) => group.map((effects) => repeatOf(effects, vocabulary)));
-  const clock = { ...period, sliding: slidingPlacesIn(repeats, period) };
+  const clock = { ...clockOf(repeats, period), sliding: slidingPlacesIn(repeats, period) };
   const rules = placeRulesOf(repeats, clock);
   const facts = repeats.map((group) => group.map((repeat) => factsIn(repeat, rules, clock)));
   const disputed = disputedAmong(facts.map((group) => group.map(({ relations }) => relations)));

@@ -16,6 +16,8 @@ export interface Effects {
   readonly changes: readonly RowChange[];
   /** What the preparations had changed before. */
   readonly prepared?: readonly RowChange[];
+  /** When it was observed, in milliseconds since 1970. Only a sample has it. */
+  readonly endedAt?: number | undefined;
 }
 
 export interface Leaf {
@@ -87,16 +89,13 @@ const leavesByColumn = (values: TableRow, { patternOf }: Vocabulary): Map<string
   return grouped(leaves, ({ column }) => column);
 };
 
-const textOfLeaves = (leaves: readonly Leaf[]): string =>
-  JSON.stringify(leaves.map(({ index, value }) => [index, value]).sort());
-
 const isUnchanged = (leaves: readonly Leaf[], old: readonly Leaf[]): boolean => {
-  const oldValues = new Map(old.map(({ index, value }) => [index, value]));
-  const restored = leaves.map(({ index, value }) => {
-    const oldValue = oldValues.get(index) ?? null;
-    return { index, value: hasOnlyLostPrecision(value, oldValue) ? oldValue : value };
+  if (leaves.length !== old.length) return false;
+  const oldValues = grouped(old, ({ index }) => index);
+  return leaves.every(({ index, value }) => {
+    const oldValue = oldValues.get(index)?.shift()?.value;
+    return value === oldValue || hasOnlyLostPrecision(value, oldValue);
   });
-  return textOfLeaves(old) === textOfLeaves(restored);
 };
 
 const rowOf = (change: RowChange, kind: Row['kind'], vocabulary: Vocabulary): Row => {
@@ -138,7 +137,7 @@ export const valuesIn = (fields: readonly Field[] = []): string[] => {
 };
 
 /** The rows of one playing, and their fields by place. */
-export interface Repeat {
+export interface Repeat extends Pick<Effects, 'endedAt'> {
   readonly rows: readonly Row[];
   readonly fields: ReadonlyMap<string, readonly [Field, ...Field[]]>;
 }
@@ -146,7 +145,7 @@ export interface Repeat {
 export const repeatOf = (effects: Effects, vocabulary: Vocabulary): Repeat => {
   const rows = rowsOf(effects, vocabulary);
   const fields = rows.flatMap((row) => row.fields);
-  return { rows, fields: grouped(fields, ({ place }) => place) };
+  return { rows, fields: grouped(fields, ({ place }) => place), endedAt: effects.endedAt };
 };
 
 export type Groups = readonly (readonly Repeat[])[];

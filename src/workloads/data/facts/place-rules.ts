@@ -1,11 +1,12 @@
 /** Learns from the repeats how each field is read, and where its values come from. */
 
 import { grouped } from '../../../model/grouped.ts';
+import { type Clock, isFromClock } from './clock.ts';
 import { type Field, type Groups, placesIn, type Repeat, valuesIn } from './fields.ts';
 import { isCountedId, mayFollowNewIds, type Origin, originOf } from './origins.ts';
 import { type Reading, readingOf, steadyRowsAt } from './readings.ts';
 import { type ClockFacts, isRenewal } from './renewals.ts';
-import { isClockReading, isPrecise, isRefreshed, type Period } from './times.ts';
+import { isPrecise, isRefreshed, type Period } from './times.ts';
 
 export interface Rule {
   readonly reading: Reading;
@@ -42,9 +43,11 @@ const precomputedByRepeat = <T>(groups: Groups, derive: (fields: Field[]) => T) 
   return (repeat: Repeat): T => results.get(repeat) as T;
 };
 
-const hadNoRecentTime = (fields: readonly Field[], now: Period): boolean =>
-  fields.every(({ old = [] }) =>
-    old.every(({ value }) => !isClockReading(value, now) && !isRefreshed(value, value, now)),
+const hadNoRecentTime = (fields: readonly Field[], now: Clock): boolean =>
+  fields.every((field) =>
+    (field.old ?? []).every(
+      ({ value }) => !isFromClock(value, field, now) && !isRefreshed(value, value, now),
+    ),
   );
 
 const isVarying = ({ reading }: Place): boolean => reading !== 'exact' && reading !== 'unordered';
@@ -55,9 +58,9 @@ const isNewId = (field: Field): boolean => field.row.kind === 'new' && isCounted
 
 const hasClock = ({ fields }: Place, now: ClockFacts): boolean =>
   fields.some((field) => isRenewal(field, now)) ||
-  valuesIn(fields).some((value) => isClockReading(value, now));
+  valuesIn(fields).some((value) => isFromClock(value, fields[0], now));
 
-const showsEveryRenewal = ({ fields }: Place, now: Period): boolean =>
+const showsEveryRenewal = ({ fields }: Place, now: Clock): boolean =>
   valuesIn(fields).some(isPrecise) || hadNoRecentTime(fields, now);
 
 const belongsTo = (places: readonly Place[]): FieldTest => {

@@ -3,10 +3,11 @@
 import { grouped } from '../../../model/grouped.ts';
 import { textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
+import { type Clock, isFromClock } from './clock.ts';
 import { type Field, type Groups, type Leaf, type Repeat, valuesIn } from './fields.ts';
 import { mayBeReference } from './origins.ts';
 import { type ClockFacts, isRenewal } from './renewals.ts';
-import { amountIn, hasTime, hoursAhead, isClockReading, type Period } from './times.ts';
+import { amountIn, hasTime, hoursAhead } from './times.ts';
 
 /**
  * The prefix of a text that describes a value. It keeps that text from being equal to a real value.
@@ -27,18 +28,28 @@ export const NOW = `${DESCRIBED}the present time`;
 const READINGS = ['exact', 'unordered', 'step', 'hours', 'changed', 'present', 'none'] as const;
 export type Reading = (typeof READINGS)[number];
 
-const textOfValue = (value: string | null, reading: Reading, now: Period): string | null => {
+const textOfValue = (
+  value: string | null,
+  field: Field,
+  reading: Reading,
+  now: Clock,
+): string | null => {
   if (value === null) return null;
   if (reading === 'changed' || reading === 'present') return ANY_VALUE;
-  if (isClockReading(value, now)) return NOW;
+  if (isFromClock(value, field, now)) return NOW;
   if (reading !== 'hours') return value;
   const hours = hoursAhead(value, now);
   return hours === undefined ? ANY_VALUE : `${DESCRIBED}in ${hours} hours`;
 };
 
-const textOfLeaves = (leaves: readonly Leaf[], reading: Reading, now: Period): string | null => {
+const textOfLeaves = (
+  leaves: readonly Leaf[],
+  field: Field,
+  reading: Reading,
+  now: Clock,
+): string | null => {
   const texts = leaves.map(({ index, value }) => {
-    const text = textOfValue(value, reading, now);
+    const text = textOfValue(value, field, reading, now);
     return index && reading === 'exact' ? `${index}: ${text}` : text;
   });
   return texts.length > 1 ? texts.map(String).sort().join(', ') : (texts[0] ?? null);
@@ -61,9 +72,9 @@ export const read = (
   if (reading === 'none' || isRenewal(field, now)) return undefined;
   if (reading === 'step')
     return Number.isNaN(stepOf(field)) ? read(field, 'changed', now) : MOVED_BY + stepOf(field);
-  const text = textOfLeaves(field.leaves, reading, now);
+  const text = textOfLeaves(field.leaves, field, reading, now);
   const isUnchanged =
-    field.old && reading !== 'changed' && text === textOfLeaves(field.old, reading, now);
+    field.old && reading !== 'changed' && text === textOfLeaves(field.old, field, reading, now);
   return isUnchanged ? undefined : text;
 };
 

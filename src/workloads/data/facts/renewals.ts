@@ -1,10 +1,11 @@
 /** Recognises the times that have only moved with the clock. */
 
 import { grouped } from '../../../model/grouped.ts';
+import { type Clock, isFromClock } from './clock.ts';
 import { type Field, type Groups, placesIn } from './fields.ts';
-import { isClockReading, isRefreshed, mayHaveSlid, type Period } from './times.ts';
+import { isRefreshed, mayHaveSlid, type Period } from './times.ts';
 
-export interface ClockFacts extends Period {
+export interface ClockFacts extends Clock {
   /** The places of deadlines that each request sets anew from the clock, as a session's expiry. */
   readonly sliding: ReadonlySet<string>;
 }
@@ -25,7 +26,7 @@ export const isRenewal = (field: Field, now: ClockFacts): boolean =>
   hasOnlyMoved(
     field,
     (value, oldValue) =>
-      isClockReading(value, now) ||
+      isFromClock(value, field, now) ||
       isRefreshed(value, oldValue, now) ||
       (now.sliding.has(field.place) && mayHaveSlid(value, oldValue, now)),
   );

@@ -13,9 +13,12 @@ const writeOf = (verb: string, sets?: string[], keys?: string[]) =>
 
 const subjectAfter = (values: object, write = writeOf('UPDATE'), table = 'users') => {
   const before = { 'value->credit': '0', 'value->name': 'Ann' };
+  const times = new Map(
+    Object.entries(values).flatMap(([column, value]) => (value === NOW ? [[column, 'first']] : [])),
+  );
   const samples = [
     { calls: [{ side: 1 }], changes: [{ table, kind: 'changed', values: { other: '1' } }] },
-    { calls: [{ side: 2 }], changes: [{ table, kind: 'changed', values, before }] },
+    { calls: [{ side: 2 }], changes: [{ table, kind: 'changed', values, before, times }] },
   ] as unknown as Result[];
   return subjectOf({ write, harm: ['replies'], updated: fieldsUpdatedBy(2, samples) });
 };
@@ -55,7 +58,7 @@ it('tells an insert of wrong values from an insert too many, which keeps its for
 it('goes by the harm if no write is marked, and by the updates if only the replies differ', () => {
   const read = writeOf('SELECT');
   const subjectWith = (name: string, ...harm: string[]) => {
-    const updated = [{ name, member: '', isNew: false, isClock: false }];
+    const updated = [{ name, member: '', isNew: false, isTime: false }];
     return subjectOf({ read, write: read, harm, timestamps: ['users.seen'], updated });
   };
   expect(subjectWith('users.a', 'users.c', 'users.seen')).toBe(subjectWith('users.b', 'users.c'));

@@ -26,7 +26,7 @@ interface Evidence {
 /** @param hasNewMembers false for a document, since a new one has all members, whichever matters */
 const namesOf = (fields: readonly UpdatedField[], hasNewMembers = false): string[] =>
   // A time such as `updated_at` is only listed if it was null before, which depends on the data.
-  preferring(fields, ({ isClock }) => !isClock).flatMap(({ name, member, isNew }) => {
+  preferring(fields, ({ isTime }) => !isTime).flatMap(({ name, member, isNew }) => {
     const column = isKeyName(name) ? '' : name.split('.').at(-1)?.toLowerCase();
     return [column, (hasNewMembers || !isNew) && member].filter(Boolean).join('.') || [];
   });

@@ -46,6 +46,8 @@ export interface Sample {
   readonly order: SerialOrder;
   /** Equal for samples that should have the same result. */
   readonly kind: string;
+  /** In milliseconds since 1970. */
+  readonly endedAt: number;
   /** It is a copy of another sample, with the two sides swapped. */
   readonly isMirrored?: true;
 }
@@ -218,7 +220,10 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
     group.map((sample) => ({ ...sample, ...effectsOf(sample.observation) })),
   );
   const borrowed = setting.borrowed.map((group) =>
-    group.map(({ observation, order }) => effectsOf(observation, order.pair)),
+    group.map(({ observation, order, endedAt }) => ({
+      ...effectsOf(observation, order.pair),
+      endedAt,
+    })),
   );
   const agreement = agreementOf([...repeats, ...borrowed], setting.period());
   const factsOf = (effects: Effects): Facts => agreement.factsOf(effects, setting.period());

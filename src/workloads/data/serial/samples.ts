@@ -11,8 +11,6 @@ import type { Observation, PlannedCall, SerialOrder } from './observation.ts';
 import { type KeyRules, type Reference, referenceFrom, type Sample } from './reference.ts';
 import { SharedRepeats } from './shared-repeats.ts';
 
-type TimedSample = Sample & { readonly at: number };
-
 const withSidesSwapped = <Whole extends { readonly calls: readonly PlannedCall[] }>(
   whole: Whole,
 ): Whole => ({
@@ -27,7 +25,7 @@ export class Samples {
   readonly #now: () => number;
   readonly #began: number;
   /** By the pair. */
-  readonly #samples = new Map<string, TimedSample[]>();
+  readonly #samples = new Map<string, Sample[]>();
   readonly #shared = new SharedRepeats();
   /** By the pair, the repeats that it has taken over from other pairs. */
   readonly #borrowed = new Map<string, readonly (readonly Sample[])[]>();
@@ -71,7 +69,7 @@ export class Samples {
     return first === second && recordsClient(this.#options);
   }
 
-  #samplesOf(pair: Pair): TimedSample[] {
+  #samplesOf(pair: Pair): Sample[] {
     return this.#samples.get(pair.join()) ?? [];
   }
 
@@ -97,16 +95,16 @@ export class Samples {
     const kind = this.#kindOf(order, order.calls);
     return this.#samplesOf(order.pair)
       .filter((sample) => sample.kind === kind)
-      .map(({ at }) => at);
+      .map(({ endedAt }) => endedAt);
   }
 
   countOf(order: SerialOrder): number {
     return this.timesOf(order).length;
   }
 
-  #addSample(sample: Omit<Sample, 'kind'>): void {
+  #addSample(sample: Omit<Sample, 'kind' | 'endedAt'>): void {
     const { order, observation } = sample;
-    const timed = { ...sample, kind: this.#kindOf(order, observation.calls), at: this.#now() };
+    const timed = { ...sample, kind: this.#kindOf(order, observation.calls), endedAt: this.#now() };
     this.#samples.set(order.pair.join(), [...this.#samplesOf(order.pair), timed]);
   }
 

@@ -9,7 +9,6 @@ import { withoutIds } from '../../../model/occurrence.ts';
 import { textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
 import { splitColumn } from '../facts/fields.ts';
-import { NOW } from '../facts/readings.ts';
 import type { Result } from './comparison.ts';
 
 export interface UpdatedField {
@@ -19,8 +18,8 @@ export interface UpdatedField {
   readonly member: string;
   /** That member did not exist before. */
   readonly isNew: boolean;
-  /** It gets the present time, as `confirmed_at` does. */
-  readonly isClock: boolean;
+  /** It gets its first time, as `confirmed_at` does. */
+  readonly isTime: boolean;
 }
 
 const nameOf = (table: string, column: string): string =>
@@ -28,17 +27,22 @@ const nameOf = (table: string, column: string): string =>
 
 const memberOf = (column: string): string => splitColumn(column).path.split('.')[0] ?? '';
 
+/**
+ * A time that replaces another is left out, unless it is a new deadline. Whether it counts as a
+ * change or as a renewal can depend on the age of the data, and the id of a finding must not.
+ */
 export const fieldsUpdatedBy = (side: Side, samples: readonly Result[]): UpdatedField[] => {
   const alone = samples.find(({ calls }) => calls.length === 1 && calls[0]?.side === side);
   return (alone?.changes ?? [])
     .filter(({ kind, table }) => kind === 'changed' || (kind === 'new' && isKeyName(table)))
-    .flatMap(({ table, values, before = {} }) => {
+    .flatMap(({ table, values, before = {}, times }) => {
       const members = new Set(Object.keys(before).map(memberOf));
-      return Object.entries(values).map(([column, value]) => ({
+      const columns = Object.keys(values).filter((column) => times?.get(column) !== 'replaced');
+      return columns.map((column) => ({
         name: nameOf(table, column),
         member: withoutIds(memberOf(column)),
         isNew: !members.has(memberOf(column)),
-        isClock: value === NOW,
+        isTime: times?.has(column) === true,
       }));
     });
 };
