@@ -169,6 +169,11 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     advice: 'Read it with SELECT … FOR UPDATE',
     marks: [['UPDATE shows', 'its lock has ended']],
   },
+  'lease-ends-before-rival': {
+    title: STALE,
+    advice: 'Read it with SELECT … FOR UPDATE',
+    marks: [['UPDATE hotels', 'its lock has ended']],
+  },
   'ignored-row-count': {
     title: STALE,
     advice: 'Check how many rows that write has changed',

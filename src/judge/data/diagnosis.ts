@@ -6,6 +6,7 @@
 import { useOf } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
+import { namesKey } from '../../model/conversation.ts';
 import { interruptsCall } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
 import type { Diagnosis } from './call-mistake.ts';
@@ -24,14 +25,22 @@ import {
   repeatedWrite,
 } from './transaction-mistakes.ts';
 
-/** The expiry of a key that the first call had created like a lock, by SET NX or a script. */
-const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunState) => {
+/**
+ * The expiry of a key that the first call had created like a lock, by SET NX or a script. It matters
+ * only if the rival has asked for that key during the hold. A lease that the rival never needed may
+ * well have ended too, as on a slow machine, without being the cause of anything.
+ */
+const expiryOfLock = ({ releasedAt }: Race, { first, rival }: Interleaving, run: RunState) => {
   const changes = first
     .filter((query) => query.traits.takesLock === 'key' || useOf(query) === 'unknown')
     .flatMap((query) => query.changes);
+  const duringHold = rival.filter(({ at }) => at < releasedAt);
   return run.entries.all.find(
     ({ created, ended }) =>
-      changes.includes(created) && ended?.what === 'expired' && ended.at < releasedAt,
+      changes.includes(created) &&
+      duringHold.some((query) => namesKey(query, created.key)) &&
+      ended?.what === 'expired' &&
+      ended.at < releasedAt,
   )?.ended;
 };
 
@@ -66,14 +75,10 @@ const delayedCall = (
   run: RunState,
   harm: readonly string[],
 ): Diagnosis | undefined => {
-  const { fault, barrier, enteredAfter, isComplete: madeAllWrites } = race;
+  const { fault, enteredAfter, isComplete: madeAllWrites } = race;
   const expiry = expiryOfLock(race, calls, run);
-  // `barrier` is the server that refused the rival's first try. `enteredAfter` is set if a later
-  // try got in while the query was still held. The expiry of a key also counts as a lost lock, but
-  // under a fault only if the rival had been kept out.
-  const lostLock =
-    enteredAfter !== undefined ||
-    (expiry !== undefined && (fault === 'race' || barrier !== undefined));
+  // `enteredAfter` is set if the rival was kept out, and got in while the query was still held.
+  const lostLock = enteredAfter !== undefined || expiry !== undefined;
   const firstLateWrite = lateWrite(calls, held);
   if (lostLock && (firstLateWrite || madeAllWrites)) {
     return staleHolder(race, calls, { held, firstLateWrite, expiry, harm });
