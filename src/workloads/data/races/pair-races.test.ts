@@ -37,6 +37,8 @@ interface Script {
   readonly keptOut?: 'refused';
   /** The later queries that are answered while each query is held, by their numbers from 1. */
   readonly overtaking?: Readonly<Record<number, number[]>>;
+  /** The queries that another thread sends, so that the call goes on while one of them is held. */
+  readonly ofBackground?: readonly number[];
 }
 
 const same = (table: string): Query => sql(`SELECT ${table}`, { reply: { answer: 1 } });
@@ -52,7 +54,8 @@ const outcomeOf = (script: Script, profile: CallProfile, position: number): Tria
       : query,
   );
   const others = rival.map((query) => ({ ...query, by: 'c2', connection: 2 }));
-  const all = recorded(...own.slice(0, position + 1), ...others, ...own.slice(position + 1));
+  const sentBefore = script.ofBackground?.includes(position + 1) ? own.length : position + 1;
+  const all = recorded(...own.slice(0, sentBefore), ...others, ...own.slice(sentBefore));
   const [first = [], second = []] = ['c1', 'c2'].map((name) => all.filter(({ by }) => by === name));
   const releasedAt = (second.at(-1)?.at ?? 0) + 5;
   const calls = {
@@ -206,6 +209,12 @@ describe('the cause', () => {
     expect(searchOf({ held, rival: [insert], harm: { 2: ['stock'] } }).causes).toEqual([
       'stale-read 1, write 2',
     ]);
+  });
+
+  it('is not the poll of a queue that happened to come between two queries of the call', () => {
+    const held = [same('users'), redis('RPUSH', 'jobs'), redis('LPOP', 'jobs'), SALE];
+    const script = { held, rival: [SALE], harm: { 4: LOST }, ofBackground: [3] };
+    expect(searchOf(script).causes).toEqual(['exposure 2']);
   });
 
   it('is no stale read if the rival has written nothing that it reads', () => {

@@ -5,6 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { doneAt } from '../../../history/call-effects.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { Walk } from './walk.ts';
@@ -33,15 +34,25 @@ export const harmIn = (outcome: TrialOutcome | undefined): readonly string[] | u
   return outcome?.result === 'broken' && outcome.bug === 'data:race' ? outcome.harm : undefined;
 };
 
-/** The call did not send the query of that stop, or went on to write while that read was held. */
+/** Whether the call's next write, among those that are certainly its own, came before the release. */
+const hasWrittenMeanwhile = (walk: Played, stop: number): boolean => {
+  const { race, trace } = walk.outcomeAt(stop) ?? {};
+  const next = walk.stops.slice(stop + 1).find(({ place }) => place.writes && !place.isShared);
+  const write = trace?.queries.get(next?.position ?? -1);
+  return write !== undefined && race !== undefined && doneAt(write) < race.releasedAt;
+};
+
+/**
+ * Whether the race at this stop says nothing about the window. The call may not have sent that
+ * query, or may have gone on without waiting for it. The query then belongs to a parallel branch, or
+ * to background work such as the poll of a queue. Only a held write that did harm still counts then.
+ */
 const failedToHold = (walk: Played, stop: number): boolean => {
   const { result, trace } = walk.outcomeAt(stop) ?? {};
+  if (result === 'absent') return true;
+  if (walk.stops[stop]?.place.writes) return result === 'holds' && hasWrittenMeanwhile(walk, stop);
   const nextWrite = walk.stops.slice(stop + 1).find(({ place }) => place.writes);
-  const isRead = !walk.stops[stop]?.place.writes;
-  return (
-    result === 'absent' ||
-    (isRead && trace?.overtaking.includes(nextWrite?.position ?? -1) === true)
-  );
+  return trace?.overtaking.includes(nextWrite?.position ?? -1) === true;
 };
 
 /** Pairs each race that has an answer with the next such race. */
