@@ -69,7 +69,7 @@ export const coversKey = (name: string, key: string): boolean =>
   matchesStars(name, key) || (name.search(PLACEHOLDERS) !== -1 && coversPatternOf(name, key));
 
 const isHash = (text: string): boolean =>
-  /^\p{L}+$/u.test(text) && patternOfKey(text).words.length === 0;
+  /^[^*]+$/.test(text) && patternOfKey(text).words.length === 0;
 
 const isSamePart = (stored: string, part: string): boolean => {
   const text = part.toLowerCase();

@@ -63,6 +63,7 @@ it.each([
   ['key:*:*:*', 'key:laravel_cache_:*:name', true],
   ['key:flask_cache_Qa/*', 'key:flask_cache_*', true],
   ['key:page:OxzxCsyUrOsGSDrl', 'key:page:*', true],
+  ['key:page:OxzxCsy/UrOsGSDrlQW', 'key:page:*', true],
   ['key:OxzxCsyUrOsGSDrl', 'key:{id}', true],
   ['key:user:*', 'key:user:*:cart', false],
   ['key:user:admin', 'key:user:*', false],

@@ -27,6 +27,12 @@ it.each([
   ['that finding in another pair', { ...SPLIT, race: raceOf('cancel', 'cancel') }, {}, false],
   ['that finding with other harm', { ...SPLIT, harm: ['orders.sum'] }, {}, false],
   ['its harm by a wider write', SPLIT, { finding: 'race-2222', alias: 'race-7f3a' }, true],
+  [
+    'its harm, if a time was all that named it',
+    {},
+    { finding: 'race-2222', alias: 'race-7f3a' },
+    true,
+  ],
   ['a further column', { harm: ['orders.state', 'orders.sum'] }, {}, false],
   ['another pair', { race: raceOf('cancel', 'cancel') }, {}, false],
   ['the same harm after a fault', { bug: 'data:half-done', id: 'fault-0000' }, {}, false],
