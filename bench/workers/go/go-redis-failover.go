@@ -19,27 +19,13 @@ func connect(variant string) redis.UniversalClient {
 	switch variant {
 	case "address-defaults":
 		return redis.NewClient(&redis.Options{Addr: address})
-	case "address-settings":
-		client := redis.NewClient(&redis.Options{
-			Addr:        address,
-			ReadTimeout: 2 * time.Second,
-		})
-		return client
 	case "sentinel-defaults":
 		return redis.NewFailoverClient(&redis.FailoverOptions{MasterName: name, SentinelAddrs: sentinels})
-	case "sentinel-settings":
-		client := redis.NewFailoverClient(&redis.FailoverOptions{
-			MasterName:    name,
-			SentinelAddrs: sentinels,
-			ReadTimeout:   2 * time.Second,
-		})
-		return client
 	case "cluster-defaults":
 		return redis.NewClusterClient(&redis.ClusterOptions{Addrs: nodes})
 	case "cluster-settings":
 		client := redis.NewClusterClient(&redis.ClusterOptions{
 			Addrs:                      nodes,
-			ReadTimeout:                2 * time.Second,
 			ClusterStateReloadInterval: 3 * time.Second,
 		})
 		return client

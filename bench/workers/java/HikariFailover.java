@@ -23,7 +23,12 @@ public class HikariFailover {
     var pool = new HikariDataSource(config);
     OrderService.serve(() -> {
       try (var connection = pool.getConnection(); var statement = connection.createStatement()) {
-        return statement.executeUpdate("INSERT INTO orders DEFAULT VALUES");
+        // The pool rolls back a transaction that is still open when its connection comes back.
+        connection.setAutoCommit(false);
+        statement.executeUpdate("INSERT INTO orders DEFAULT VALUES");
+        statement.executeUpdate("INSERT INTO payments DEFAULT VALUES");
+        connection.commit();
+        return null;
       }
     });
   }

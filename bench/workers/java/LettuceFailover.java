@@ -31,11 +31,18 @@ public class LettuceFailover {
             }
           }).build();
         uri.setTimeout(Duration.ofSeconds(3));
-        var connection = RedisClient.create(resources, uri).connect();
+        var client = RedisClient.create(resources, uri);
+        client.setOptions(ClientOptions.builder().disconnectedBehavior(
+          ClientOptions.DisconnectedBehavior.REJECT_COMMANDS).build());
+        var connection = client.connect();
         resources.eventExecutorGroup().scheduleAtFixedRate(
-          () -> connection.async().del("probe").whenComplete(
-            (reply, error) -> { if (error != null) open.close(); }),
-          3, 3, TimeUnit.SECONDS);
+          () -> connection.async().del("myapp:failover-probe:unused")
+            .whenComplete((reply, error) -> {
+              if (error instanceof RedisReadOnlyException
+                || error instanceof RedisCommandTimeoutException) {
+                open.close();
+              }
+            }), 3, 3, TimeUnit.SECONDS);
         return connection.sync();
       }
       case "sentinel-defaults" -> {

@@ -29,29 +29,18 @@ public class RedissonFailover {
           }
         });
         var redisson = Redisson.create(config);
+        var probe = redisson.getBucket("myapp:failover-probe:unused");
         GlobalEventExecutor.INSTANCE.scheduleAtFixedRate(
-          () -> redisson.getBucket("probe").deleteAsync().whenComplete(
-            (reply, error) -> {
-              if (String.valueOf(error).contains("READONLY")) open.close();
-            }), 3, 3, TimeUnit.SECONDS);
+          () -> probe.deleteAsync().whenComplete((reply, error) -> {
+            if (String.valueOf(error).contains("READONLY")) open.close();
+          }), 3, 3, TimeUnit.SECONDS);
         return redisson;
       }
       case "sentinel-defaults" -> {
         config.useSentinelServers().setMasterName(name).addSentinelAddress(sentinels);
       }
-      case "sentinel-settings" -> {
-        config.useSentinelServers()
-          .setMasterName(name)
-          .addSentinelAddress(sentinels)
-          .setPingConnectionInterval(3000);
-      }
       case "cluster-defaults" -> {
         config.useClusterServers().addNodeAddress(nodes);
-      }
-      case "cluster-settings" -> {
-        config.useClusterServers()
-          .addNodeAddress(nodes)
-          .setScanInterval(1000);
       }
       default -> throw new IllegalArgumentException(variant);
     }

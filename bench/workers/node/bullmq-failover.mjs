@@ -16,36 +16,40 @@ const connect = (variant) => {
     case 'address-defaults':
       return new Redis(url, { maxRetriesPerRequest: null });
     case 'address-settings': {
-      const connection = new Redis(url, {
-        maxRetriesPerRequest: null,
-        socketTimeout: 12_000,
-        reconnectOnError: ({ message }) => /READONLY/.test(message) && 2,
-      });
-      return connection;
+      const newConnection = ({ isWorker }) =>
+        new Redis(url, {
+          maxRetriesPerRequest: isWorker ? null : 0,
+          socketTimeout: 12_000,
+          reconnectOnError: (error) => /READONLY/.test(error) && 2,
+        });
+      return newConnection({ isWorker: role === 'worker' });
     }
     case 'sentinel-defaults':
       return new Redis({ name, sentinels, maxRetriesPerRequest: null });
     case 'sentinel-settings': {
-      const connection = new Redis({
-        name,
-        sentinels,
-        maxRetriesPerRequest: null,
-        socketTimeout: 12_000,
-        sentinelCommandTimeout: 1000,
-      });
-      return connection;
+      const newConnection = ({ isWorker }) =>
+        new Redis({
+          name,
+          sentinels,
+          maxRetriesPerRequest: isWorker ? null : 0,
+          socketTimeout: 12_000,
+          sentinelCommandTimeout: 1000,
+        });
+      return newConnection({ isWorker: role === 'worker' });
     }
     case 'cluster-defaults':
       return new Cluster(nodes, { redisOptions: { maxRetriesPerRequest: null } });
     case 'cluster-settings': {
-      const connection = new Cluster(nodes, {
-        slotsRefreshInterval: 2000,
-        redisOptions: {
-          maxRetriesPerRequest: null,
-          socketTimeout: 12_000,
-        },
-      });
-      return connection;
+      const newConnection = ({ isWorker }) =>
+        new Cluster(nodes, {
+          slotsRefreshInterval: 2000,
+          retryDelayOnFailover: isWorker ? 100 : 0,
+          redisOptions: {
+            maxRetriesPerRequest: null,
+            socketTimeout: 12_000,
+          },
+        });
+      return newConnection({ isWorker: role === 'worker' });
     }
   }
 };

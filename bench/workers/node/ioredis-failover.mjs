@@ -14,6 +14,7 @@ const connect = (variant) => {
     case 'address-settings': {
       const redis = new Redis(url, {
         socketTimeout: 3000,
+        maxRetriesPerRequest: 0,
         reconnectOnError: (error) => error.message.includes('READONLY'),
       });
       return redis;
@@ -25,6 +26,7 @@ const connect = (variant) => {
         name,
         sentinels,
         socketTimeout: 3000,
+        maxRetriesPerRequest: 0,
         sentinelCommandTimeout: 1000,
       });
       return redis;
@@ -34,6 +36,7 @@ const connect = (variant) => {
     case 'cluster-settings': {
       const redis = new Cluster(nodes, {
         slotsRefreshInterval: 2000,
+        retryDelayOnFailover: 0,
         redisOptions: { socketTimeout: 3000 },
       });
       return redis;

@@ -18,12 +18,14 @@ const create = (variant) => {
         commandOptions: { timeout: 3000, rejectInFlight: true },
         socket: { socketTimeout: 5000, reconnectStrategy: 500 },
       });
-      const reconnect = () => {
-        if (!redis.isReady) return;
+      const reconnect = ({ message }) => {
+        const isStuck = /^READONLY|timed out/.test(message);
+        if (!isStuck || !redis.isReady) return;
         redis.destroy();
         redis.connect().catch(console.error);
       };
-      setInterval(() => redis.del('probe').catch(reconnect), 3000);
+      const probeKey = 'myapp:failover-probe:unused';
+      setInterval(() => redis.del(probeKey).catch(reconnect), 3000);
       return redis;
     }
     case 'sentinel-defaults':
@@ -52,8 +54,8 @@ const create = (variant) => {
         },
       });
       const probe = ({ client }) =>
-        client?.ping().catch(() => {
-          if (!client.isReady) return;
+        client?.ping().catch(({ message }) => {
+          if (!/timed out/.test(message) || !client.isReady) return;
           client.destroy();
           client.connect().catch(console.error);
         });

@@ -12,7 +12,6 @@ const connect = (variant) => {
       const pool = new Pool({
         connectionString,
         connectionTimeoutMillis: 3000,
-        query_timeout: 3000,
         maxLifetimeSeconds: 10,
       });
       pool.on('error', console.error);
@@ -23,12 +22,18 @@ const connect = (variant) => {
 };
 
 const pool = connect(process.argv[2]);
-// It checks a client out, as every transaction must. That is the harder case, because `pool.query`
-// discards its connection after any error.
+// This is the transaction of node-postgres' manual. It is the harder case, because it returns its
+// connection to the pool after an error, whereas `pool.query` discards it.
 serve(async () => {
   const client = await pool.connect();
   try {
+    await client.query('BEGIN');
     await client.query('INSERT INTO orders DEFAULT VALUES');
+    await client.query('INSERT INTO payments DEFAULT VALUES');
+    await client.query('COMMIT');
+  } catch (error) {
+    await client.query('ROLLBACK');
+    throw error;
   } finally {
     client.release();
   }

@@ -20,23 +20,30 @@ match sys.argv[1]:
     case "address-defaults":
         pass
     case "address-settings":
+        def fail_after_timeout(error, interval):
+            if isinstance(error, redis.TimeoutError):
+                raise error
+
+        app.conf.task_publish_retry_policy["errback"] = fail_after_timeout
         app.conf.broker_channel_error_retry = True
         app.conf.broker_transport_options = {
             "socket_timeout": 3,
             "socket_connect_timeout": 3,
-            "health_check_interval": 3,
         }
     case "sentinel-defaults":
         app.conf.broker_transport_options = {"master_name": name}
     case "sentinel-settings":
-        no_retry = redis.retry.Retry(redis.backoff.NoBackoff(), 0)
+        def fail_after_timeout(error, interval):
+            if isinstance(error, redis.TimeoutError):
+                raise error
+
+        app.conf.task_publish_retry_policy["errback"] = fail_after_timeout
         app.conf.broker_channel_error_retry = True
         app.conf.broker_transport_options = {
             "master_name": name,
             "socket_timeout": 3,
             "socket_connect_timeout": 3,
-            "health_check_interval": 3,
-            "sentinel_kwargs": {"socket_timeout": 1, "retry": no_retry},
+            "sentinel_kwargs": {"socket_timeout": 1},
         }
 
 if "worker" in sys.argv[2:]:

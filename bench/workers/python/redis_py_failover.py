@@ -16,20 +16,12 @@ match sys.argv[1]:
     case "address-settings":
         client = redis.Redis.from_url(
             url,
-            socket_timeout=3,
+            retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0),
             retry_on_error=[redis.ReadOnlyError],
         )
     case "sentinel-defaults":
         client = redis.Sentinel(sentinels).master_for(name)
-    case "sentinel-settings":
-        no_retry = redis.retry.Retry(redis.backoff.NoBackoff(), 0)
-        client = redis.Sentinel(
-            sentinels,
-            sentinel_kwargs={"socket_timeout": 1, "retry": no_retry},
-        ).master_for(name, socket_timeout=3)
     case "cluster-defaults":
         client = redis.RedisCluster(startup_nodes=nodes)
-    case "cluster-settings":
-        client = redis.RedisCluster(startup_nodes=nodes, socket_timeout=3)
 
 serve(lambda: client.incr("orders"))

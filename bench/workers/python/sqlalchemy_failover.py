@@ -25,6 +25,7 @@ match sys.argv[1]:
 def store_order():
     with engine.begin() as connection:
         connection.execute(text("INSERT INTO orders DEFAULT VALUES"))
+        connection.execute(text("INSERT INTO payments DEFAULT VALUES"))
 
 
 serve(store_order)
