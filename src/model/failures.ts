@@ -803,7 +803,7 @@ export const PRECAUTIONS = {
     title: 'It does not get past a connection that has gone silent',
     inShort: 'close a connection that stays silent, and open a new one',
     advice: () =>
-      'Close a connection that stays silent, and open a new one. If the client asks several servers for the primary, it must skip one that does not answer. The timeout must run in the client, and not on the server. One that fails the query but keeps its connection is not enough, and its error must not end the loop that asks for work.',
+      'Close a connection that stays silent, and open a new one. If the client asks several servers for the primary, it must skip one that does not answer. The timeout must run in the client, and not on the server. One that fails the query but keeps its connection is not enough, and its error must not end the loop that asks for work. Let the waiting queries fail, because a write that is sent again may run twice.',
   },
 } as const satisfies Readonly<Record<string, PrecautionRow>>;
 

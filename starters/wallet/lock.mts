@@ -7,7 +7,12 @@ export type Client = Redis | Cluster;
 const { REDIS_URL = '', REDIS_URLS = REDIS_URL, REDIS_SENTINELS, REDIS_SENTINEL_NAME } = process.env;
 const LEASE_MS = Number(process.env.LOCK_TTL_MS ?? 2000);
 
-/** By default, ioredis stays connected to a primary that has frozen or become a replica. */
+/**
+ * By default, ioredis stays connected to a primary that has frozen or become a replica. With these
+ * options, it sends the waiting commands again after each timeout. That is harmless for a lock and
+ * its fencing tokens. Add `maxRetriesPerRequest: 0`, or on Cluster `retryDelayOnFailover: 0`, before
+ * you use such a client for a write that must not run twice.
+ */
 const FOLLOW_FAILOVERS: RedisOptions = {
   socketTimeout: 3000,
   reconnectOnError: (error) => error.message.includes('READONLY'),

@@ -37,7 +37,7 @@ export const adviceOnLateness = ({ precaution, symptom, laggard }: Stuck): strin
   const advice =
     bugInWords(symptom, laggard).advice ??
     'Look for the part of its work that is missing. It may use another connection that was not replaced, or wait for a lock whose release was lost.';
-  return `${advice} Keep each timeout, and each pause between two attempts, well below your limit.`;
+  return `${advice} Keep each timeout, and each pause between two attempts, well below your limit. Make sure that a timeout fails a write, because one that is sent again may run twice.`;
 };
 
 export const unprovedInWords = (

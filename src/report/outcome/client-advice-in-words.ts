@@ -82,7 +82,7 @@ const clientParagraphsOf = (runs: readonly RunResult[]): AdviceParagraph[] => {
 };
 
 const KEEP_LIMIT =
-  'A client that recovers may still miss your limit. Keep each timeout, and each pause between two attempts, well below it.';
+  'A client that recovers may still miss your limit. Keep each timeout, and each pause between two attempts, well below it. Make sure that a timeout fails a write, because one that is sent again may run twice.';
 
 /** A late run has no box of a mistake, so its own advice stands here unless its client is at fault. */
 const latenessParagraphsOf = (runs: readonly RunResult[]): AdviceParagraph[] => {
