@@ -1,22 +1,38 @@
 /**
- * `npm run bench:failover-clients`: plays each failover against each client. It writes the tables
- * of `docs/guide-failover.md`, and the remedies that the product prints.
+ * `npm run bench:failover-clients`: plays each failover against each client, and checks what a stall
+ * does to its data. It writes the tables of `docs/guide-failover.md`, and the remedies that the
+ * product prints.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { choose, each, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
+import { Option } from 'commander';
+import { messageOf } from '../../src/model/errors.ts';
+import {
+  choose,
+  each,
+  exitOnError,
+  interruption,
+  programFor,
+  type SharedFlags,
+} from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
 import { identifyBuild, isSameBuild, ROOT } from '../harness/product.ts';
-import { storedIn, storeResult } from '../harness/results.ts';
+import { conditionsSince, storedIn, storeResult } from '../harness/results.ts';
+import { checkData, subjectOf } from './check-data.ts';
+import { type DataResult, dataResultOf } from './data-results.ts';
 import { measure, type Result } from './measure.ts';
-import { cellText, renderTables, withTables } from './page.ts';
+import { cellText, withTables } from './page.ts';
 import { renderMeasured, resultOf } from './remedies.ts';
-import { type Row, readPairs } from './rows.ts';
+import { hasDataCheck, type Row, readPairs, rowsOf, stallOf } from './rows.ts';
 
 const SUITE = 'failover-clients';
 const GUIDE = join(ROOT, 'docs', 'guide-failover.md');
 const MEASURED = join(ROOT, 'src', 'model', 'clients', 'measured.json');
+
+interface Flags extends SharedFlags {
+  readonly only?: 'recovery' | 'data';
+}
 
 const namesOf = ({ name, client, setup, form }: Row): string[] => [
   name,
@@ -27,16 +43,18 @@ const namesOf = ({ name, client, setup, form }: Row): string[] => [
   `${setup}.${form}`,
 ];
 
+const runsFolder = ({ out }: SharedFlags): string =>
+  resolve(out ?? join(ROOT, '.redlock-chaos', 'bench'), SUITE);
+
 const measureAll = async (rows: readonly Row[], file: string, flags: SharedFlags) => {
   const build = identifyBuild();
   const jobs = flags.jobs === undefined ? [] : ['--jobs', String(flags.jobs)];
   const options = ['--only', 'recovery', '--for', flags.for, '--infra', flags.infra, ...jobs];
-  const folder = resolve(flags.out ?? join(ROOT, '.redlock-chaos', 'bench'), SUITE);
   await each(rows, flags.parallel, async (row) => {
-    const stored = flags.again ? undefined : resultOf(row, storedIn(file));
+    const stored = flags.again ? undefined : resultOf(row, storedIn<Result>(file));
     const hasSameOptions = isDeepStrictEqual(stored?.options, options);
     if (stored && hasSameOptions && isSameBuild(stored.build, build)) return;
-    const result = await measure(row, { options, build }, folder);
+    const result = await measure(row, { options, build }, runsFolder(flags));
     if ('error' in result) {
       console.log(`${row.name}: ERROR ${result.error}`);
       process.exitCode = 1;
@@ -45,6 +63,36 @@ const measureAll = async (rows: readonly Row[], file: string, flags: SharedFlags
     storeResult(file, result);
     const cells = Object.entries(result.cells).map(([id, cell]) => `${id} ${cellText(cell)}`);
     console.log(`${row.name}, ${Math.round(result.took / 1_000)} s: ${cells.join('; ')}`);
+  });
+};
+
+const checkAllData = async (rows: readonly Row[], file: string, flags: SharedFlags) => {
+  const build = identifyBuild();
+  const { signal } = interruption;
+  const infra = flags.infra === 'docker' ? 'docker' : 'local';
+  await each(rows.filter(hasDataCheck), flags.parallel, async (row) => {
+    signal.throwIfAborted();
+    const stored = flags.again ? undefined : dataResultOf(row, storedIn(file));
+    if (stored && isSameBuild(stored.build, build)) return;
+    const start = performance.now();
+    const folder = join(runsFolder(flags), `${row.name}.data`);
+    try {
+      const tallies = await checkData(subjectOf(row), { infra, folder, signal });
+      const result: DataResult = {
+        subject: row.name,
+        digest: row.digest,
+        stallMillis: stallOf(row.client),
+        build,
+        ...conditionsSince(start),
+        tallies,
+      };
+      storeResult(file, result);
+      console.log(`${row.name}, ${Math.round(result.took / 1_000)} s: ${JSON.stringify(tallies)}`);
+    } catch (error) {
+      signal.throwIfAborted();
+      console.log(`${row.name}: ERROR ${messageOf(error)}`);
+      process.exitCode = 1;
+    }
   });
 };
 
@@ -57,28 +105,32 @@ const write = (original: string, text: string, { out }: SharedFlags): void => {
   console.log(`wrote ${path}`);
 };
 
-const main = async (names: readonly string[], flags: SharedFlags): Promise<void> => {
+const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const pairs = readPairs();
   const file = resolve(flags.out ?? join(ROOT, 'bench'), SUITE, 'results.jsonl');
+  const dataFile = join(dirname(file), 'data-results.jsonl');
   if (!flags.pageOnly) {
-    const chosen = choose(
-      pairs.flatMap(({ rows }) => Object.values(rows)),
-      names,
-      namesOf,
-    );
+    const chosen = choose(pairs.flatMap(rowsOf), names, namesOf);
     for (const { client } of chosen) buildWorker(client.worker, client.version);
     if (flags.buildOnly) return;
-    await measureAll(chosen, file, flags);
+    if (flags.only !== 'recovery') await checkAllData(chosen, dataFile, flags);
+    if (flags.only !== 'data') await measureAll(chosen, file, flags);
   }
   const results = storedIn<Result>(file);
   write(MEASURED, renderMeasured(pairs, results), flags);
-  write(GUIDE, withTables(readFileSync(GUIDE, 'utf8'), renderTables(pairs, results)), flags);
+  write(GUIDE, withTables(readFileSync(GUIDE, 'utf8'), pairs, results, storedIn(dataFile)), flags);
 };
 
 await exitOnError(
   programFor(SUITE, '10m')
     .description(
       'A name is a row (ioredis.cluster.defaults), or a part of that: ioredis, cluster, defaults, ioredis.cluster or cluster.defaults.',
+    )
+    .addOption(
+      new Option(
+        '--only <part>',
+        'measure only the failovers, or only the data after a stall',
+      ).choices(['recovery', 'data']),
     )
     .action(main)
     .parseAsync(),

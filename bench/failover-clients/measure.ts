@@ -12,6 +12,7 @@ import { buildWorker } from '../harness/build-worker.ts';
 import { invoke } from '../harness/product.ts';
 import { conditionsSince, type Method, type RunConditions } from '../harness/results.ts';
 import type { Row } from './rows.ts';
+import { CREATE_TABLES } from './tables.ts';
 
 /** How the instances of one row came through one failover. */
 export interface Cell {
@@ -47,14 +48,14 @@ export const cellOf = ({ outcome, isSlow, instances, text }: RecoveryResult): Ce
   text,
 });
 
-const CREATE_TABLE = ['--setup', 'psql -c "CREATE TABLE orders (id serial PRIMARY KEY)"'];
+const SETUP = ['--setup', shellWords(['psql', '-c', CREATE_TABLES.join('; ')])];
 
 const argumentsOf = ({ client, on, variant }: Row): string[] => {
   const program = [buildWorker(client.worker, client.version).path, variant];
   const asRole = (role: string) => ['--process', `${role}=${shellWords([...program, role])}`];
   return [
     ...['--on', on, '--request', 'POST /orders'],
-    ...(CLIENTS[client.id].product === 'postgresql' ? CREATE_TABLE : []),
+    ...(CLIENTS[client.id].product === 'postgresql' ? SETUP : []),
     ...(client.isQueue ? ['web', 'worker'].flatMap(asRole) : ['--', ...program]),
   ];
 };

@@ -4,9 +4,11 @@ import { FAILOVER_IDS } from '../../src/model/failovers.ts';
 import { grouped } from '../../src/model/grouped.ts';
 import { list } from '../../src/model/phrases.ts';
 import { methodOf, paragraphs, table, withResults } from '../harness/markdown.ts';
+import type { DataResult } from './data-results.ts';
+import { dataTableOf } from './data-table.ts';
 import type { Cell, Result } from './measure.ts';
 import { isSound, measuredOf, resultOf } from './remedies.ts';
-import { type Client, FORMS, type Mode, type Pair, plainVersion } from './rows.ts';
+import { type Client, type Mode, type Pair, plainVersion, rowsOf } from './rows.ts';
 
 const HEADINGS: Record<Setup, string> = {
   managed: 'A managed Redis',
@@ -34,12 +36,10 @@ export const cellText = (cell: Cell | undefined): string => {
 };
 
 const tableOf = (pairs: readonly Pair[], results: readonly Result[]): string => {
-  const lines = pairs.flatMap(({ client, rows }) =>
-    FORMS.map((form) => ({
-      label: form === 'defaults' ? titleOf(client) : '↳ our settings',
-      cells: resultOf(rows[form], results)?.cells ?? {},
-    })),
-  );
+  const lines = pairs.flatMap(rowsOf).map((row) => ({
+    label: row.form === 'defaults' ? titleOf(row.client) : '↳ our settings',
+    cells: resultOf(row, results)?.cells ?? {},
+  }));
   const failovers = FAILOVER_IDS.filter((id) => lines.some(({ cells }) => cells[id]));
   return table(
     ['client', ...failovers.map((id) => `\`${id}\``)],
@@ -58,26 +58,26 @@ const whereNoneHelps = (pairs: readonly Pair[], results: readonly Result[]): str
     })
     .join(' ');
 
+const adviceOf = ({ proposal }: Pair): string => {
+  if (!proposal) return 'The defaults recovered from every failover, so we propose no settings.';
+  const { language, lines, note } = proposal.settings;
+  return paragraphs([`\`\`\`${language}`, ...lines, '```'].join('\n'), note);
+};
+
 const settingsOf = (client: Client, pairs: readonly Pair[]): string => {
-  const byMode = new Map(pairs.map(({ mode, settings }) => [mode, settings]));
+  const byMode = new Map(pairs.map((pair) => [pair.mode, adviceOf(pair)]));
   const drivers = Object.entries(client.worker.with).map((pin) => pin.join(' '));
   return paragraphs(
     `<details><summary>${titleOf(client)}</summary>`,
     drivers.length > 0 ? `It ran with ${list(drivers)}.` : '',
-    ...[...byMode].flatMap(([mode, { language, lines, note }]) => [
-      byMode.size > 1 ? MODES[mode] : '',
-      [`\`\`\`${language}`, ...lines, '```'].join('\n'),
-      note,
-    ]),
+    ...[...byMode].flatMap(([mode, advice]) => [byMode.size > 1 ? MODES[mode] : '', advice]),
     '</details>',
   );
 };
 
-export const renderTables = (pairs: readonly Pair[], results: readonly Result[]): string =>
+const recoveryTablesOf = (pairs: readonly Pair[], results: readonly Result[]): string =>
   paragraphs(
-    methodOf(
-      pairs.flatMap(({ rows }) => FORMS.flatMap((form) => resultOf(rows[form], results) ?? [])),
-    ),
+    methodOf(pairs.flatMap(rowsOf).flatMap((row) => resultOf(row, results) ?? [])),
     ...Object.entries(HEADINGS).flatMap(([setup, heading]) => {
       const onSetup = pairs.filter((pair) => pair.setup === setup);
       return [`### ${heading}`, tableOf(onSetup, results), whereNoneHelps(onSetup, results)];
@@ -86,5 +86,14 @@ export const renderTables = (pairs: readonly Pair[], results: readonly Result[])
     ...[...grouped(pairs, ({ client }) => client)].map(([client, own]) => settingsOf(client, own)),
   );
 
-export const withTables = (page: string, tables: string): string =>
-  withResults(page, 'failover-clients', tables);
+export const withTables = (
+  page: string,
+  pairs: readonly Pair[],
+  results: readonly Result[],
+  dataResults: readonly DataResult[],
+): string =>
+  withResults(
+    withResults(page, 'failover-clients', recoveryTablesOf(pairs, results)),
+    'failover-clients -- --only data',
+    dataTableOf(pairs, dataResults),
+  );

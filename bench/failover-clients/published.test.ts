@@ -5,13 +5,15 @@ import { expect, it } from 'vitest';
 import { remedyFor } from '../../src/model/clients/remedy.ts';
 import { ROOT } from '../harness/product.ts';
 import { storedIn } from '../harness/results.ts';
+import { comparisonsOf, type DataResult, undeclaredHarms } from './data-results.ts';
 import type { Result } from './measure.ts';
-import { renderTables, withTables } from './page.ts';
-import { measuredOf, renderMeasured } from './remedies.ts';
-import { readPairs } from './rows.ts';
+import { withTables } from './page.ts';
+import { isSound, measuredOf, renderMeasured, resultOf } from './remedies.ts';
+import { type Pair, readPairs, rowsOf } from './rows.ts';
 
 const pairs = readPairs();
 const results = storedIn<Result>(join(import.meta.dirname, 'results.jsonl'));
+const dataResults = storedIn<DataResult>(join(import.meta.dirname, 'data-results.jsonl'));
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
 it("the product's remedies follow from the programs and the stored results", () => {
@@ -20,7 +22,35 @@ it("the product's remedies follow from the programs and the stored results", () 
 
 it("the guide's tables follow from the programs and the stored results", () => {
   const guide = read('docs/guide-failover.md');
-  expect(guide).toBe(withTables(guide, renderTables(pairs, results)));
+  expect(guide).toBe(withTables(guide, pairs, results, dataResults));
+});
+
+it('each row has a result of its present code', () => {
+  const unmeasured = pairs.flatMap(rowsOf).filter((row) => !resultOf(row, results));
+  expect(unmeasured.map(({ name }) => name)).toEqual([]);
+});
+
+it.each(
+  comparisonsOf(pairs, dataResults).map(
+    (comparison) =>
+      [comparison.pair.client.id, comparison.pair.mode, comparison.role, comparison] as const,
+  ),
+)(
+  '%s, %s, %s: the note declares each harm that the settings add',
+  (_id, _mode, _role, comparison) => {
+    expect(comparison.defaults).toBeDefined();
+    expect(comparison.settings !== undefined).toBe(comparison.pair.proposal !== undefined);
+    expect(undeclaredHarms(comparison)).toEqual([]);
+  },
+);
+
+it('a mode has settings only if its defaults have failed in some failover', () => {
+  const nameOf = ({ client, mode }: Pair) => `${client.id}.${mode}`;
+  const failing = pairs.filter(({ defaults }) =>
+    Object.values(resultOf(defaults, results)?.cells ?? {}).some((cell) => !isSound(cell)),
+  );
+  const withSettings = pairs.filter(({ proposal }) => proposal);
+  expect(new Set(withSettings.map(nameOf))).toEqual(new Set(failing.map(nameOf)));
 });
 
 it('results of other code give no remedy', () => {
@@ -29,7 +59,7 @@ it('results of other code give no remedy', () => {
 });
 
 it('each line of the settings fits a report of 80 columns', () => {
-  const lines = pairs.flatMap(({ settings }) => settings.lines);
+  const lines = pairs.flatMap(({ proposal }) => proposal?.settings.lines ?? []);
   expect(lines.filter((line) => line.length > 68)).toEqual([]);
 });
 
@@ -42,6 +72,7 @@ it('a remedy has the lines of its setup, and only for a failover that needs them
     kind: 'defaults-recover',
     version: expect.any(String),
   });
+  expect(remedyFor('go-redis', 'managed', 'frozen')).toMatchObject({ kind: 'defaults-recover' });
   expect(remedyFor('ioredis', 'cluster', 'demoted')).toEqual({ kind: 'unmeasured' });
   expect(remedyFor('celery', 'cluster', 'killed')).toEqual({ kind: 'unmeasured' });
 });

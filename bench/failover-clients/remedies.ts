@@ -5,7 +5,10 @@ import type { Cell, Result } from './measure.ts';
 import { type Pair, plainVersion, type Row } from './rows.ts';
 
 /** The newest result of the row. One that was measured with other code or packages is void. */
-export const resultOf = (row: Row, results: readonly Result[]): Result | undefined =>
+export const resultOf = <Stored extends Pick<Result, 'subject' | 'digest'>>(
+  row: Row,
+  results: readonly Stored[],
+): Stored | undefined =>
   results.findLast(({ subject, digest }) => subject === row.name && digest === row.digest);
 
 export const isSound = ({ outcome, isSlow, hasCrashed }: Cell): boolean =>
@@ -28,16 +31,17 @@ export const kindOf = (
 };
 
 export const measuredOf = (pair: Pair, results: readonly Result[]): MeasuredClient => {
-  const { client, setup, settings, rows } = pair;
-  const withDefaults = resultOf(rows.defaults, results)?.cells;
-  const withSettings = resultOf(rows.settings, results)?.cells;
+  const { client, setup, defaults, proposal } = pair;
+  const withDefaults = resultOf(defaults, results)?.cells;
+  const withSettings = proposal && resultOf(proposal.row, results)?.cells;
   const unmended = Object.values(withSettings ?? {}).flatMap(({ errors = [] }) => errors);
   const kinds = FAILOVER_IDS.map((id) => [
     id,
     kindOf(withDefaults?.[id], withSettings?.[id], unmended),
   ]);
   const failovers = Object.fromEntries(kinds.filter(([, kind]) => kind !== 'unmeasured'));
-  return { client: client.id, setup, version: plainVersion(client), settings, failovers };
+  const settings = proposal && { settings: proposal.settings };
+  return { client: client.id, setup, version: plainVersion(client), ...settings, failovers };
 };
 
 /** The text of src/model/clients/measured.json. */

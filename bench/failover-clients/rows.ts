@@ -5,12 +5,24 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { CLIENTS, type ClientId, type Setup } from '../../src/model/clients/clients.ts';
 import type { Settings } from '../../src/model/clients/remedy.ts';
+import type { Millis } from '../../src/model/time.ts';
+import type { TopologyKind } from '../../src/model/topology.ts';
 import { digestOf, recipeSchema, sourcePath } from '../harness/build-worker.ts';
+import { HARMS, type Harm } from './harms.ts';
 import { linesOf, onlyVariant } from './variants.ts';
 
 /** How a client finds the primary. */
 const modeSchema = z.enum(['address', 'sentinel', 'cluster']);
 export type Mode = z.output<typeof modeSchema>;
+
+const adviceSchema = z.union([
+  z.literal('no-settings'),
+  z.strictObject({
+    note: z.string(),
+    /** For each harm that the settings can do to the data, the sentences that end the note. */
+    harms: z.partialRecord(z.enum(HARMS), z.string().min(1)).default({}),
+  }),
+]);
 
 const clientSchema = z.strictObject({
   id: z.enum(Object.keys(CLIENTS) as ClientId[]),
@@ -19,14 +31,15 @@ const clientSchema = z.strictObject({
   /** Its program also runs as a worker beside the web service. */
   isQueue: z.boolean().default(false),
   worker: recipeSchema,
-  notes: z.partialRecord(modeSchema, z.string()),
+  stallSeconds: z.number().default(8),
+  modes: z.partialRecord(modeSchema, adviceSchema),
 });
 export type Client = z.output<typeof clientSchema>;
 
 interface Servers {
   readonly setup: Setup;
   /** The value of `--on`. */
-  readonly on: string;
+  readonly on: TopologyKind;
   readonly mode: Mode;
 }
 
@@ -43,8 +56,7 @@ const SERVERS: Record<'redis' | 'postgresql', readonly Servers[]> = {
   ],
 };
 
-export const FORMS = ['defaults', 'settings'] as const;
-export type Form = (typeof FORMS)[number];
+type Form = 'defaults' | 'settings';
 
 export interface Row extends Servers {
   /** Such as `ioredis.cluster.defaults`. */
@@ -57,29 +69,51 @@ export interface Row extends Servers {
   readonly digest: string;
 }
 
-/** The two rows of one client on one setup. */
-export interface Pair extends Servers {
-  readonly client: Client;
+/** Our settings for one mode of a client, with the row that measures them. */
+interface Proposal {
+  readonly row: Row;
   readonly settings: Required<Settings>;
-  readonly rows: Readonly<Record<Form, Row>>;
+  /** The harms to the data that its note admits. */
+  readonly declaredHarms: readonly Harm[];
 }
 
+/** One client on one setup, with its defaults and with our settings. */
+export interface Pair extends Servers {
+  readonly client: Client;
+  readonly defaults: Row;
+  /** Absent where the defaults recover from every failover. */
+  readonly proposal?: Proposal;
+}
+
+export const rowsOf = ({ defaults, proposal }: Pair): Row[] =>
+  proposal ? [defaults, proposal.row] : [defaults];
+
+/** A stall needs no replica, so one server stands for all setups that have a single address. */
+export const hasDataCheck = ({ mode, setup }: Servers): boolean =>
+  mode !== 'address' || setup === 'single';
+
+export const stallOf = ({ stallSeconds }: Client): Millis => stallSeconds * 1_000;
+
 const pairsOf = (client: Client): Pair[] => {
-  const { id, version, language, worker, notes } = client;
+  const { id, version, language, worker, modes } = client;
   const [program = '', ...imports] = worker.sources.map((source) =>
     readFileSync(sourcePath(source), 'utf8'),
   );
-  return SERVERS[CLIENTS[id].product].flatMap((servers) => {
-    const note = notes[servers.mode];
-    if (note === undefined) return [];
+  return SERVERS[CLIENTS[id].product].flatMap((servers): Pair[] => {
+    const advice = modes[servers.mode];
+    if (advice === undefined) return [];
     const rowOf = (form: Form): Row => {
       const variant = `${servers.mode}-${form}`;
       const digest = digestOf([version, worker.with, onlyVariant(program, variant), imports]);
       return { ...servers, name: `${id}.${servers.setup}.${form}`, client, form, variant, digest };
     };
-    const rows = { defaults: rowOf('defaults'), settings: rowOf('settings') };
-    const lines = linesOf(program, rows.settings.variant);
-    return { ...servers, client, rows, settings: { lines, language, note } };
+    const pair = { ...servers, client, defaults: rowOf('defaults') };
+    if (advice === 'no-settings') return [pair];
+    const row = rowOf('settings');
+    const note = [advice.note, ...Object.values(advice.harms)].join(' ');
+    const settings = { lines: linesOf(program, row.variant), language, note };
+    const declaredHarms = HARMS.filter((harm) => harm in advice.harms);
+    return [{ ...pair, proposal: { row, settings, declaredHarms } }];
   });
 };
 

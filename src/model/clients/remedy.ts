@@ -31,7 +31,8 @@ export interface MeasuredClient {
   readonly client: ClientId;
   readonly setup: Setup;
   readonly version: string;
-  readonly settings: Settings;
+  /** Absent if the defaults have recovered from every failover. */
+  readonly settings?: Settings;
   readonly failovers: Partial<Record<FailoverId, Remedy['kind']>>;
 }
 
@@ -42,5 +43,6 @@ export const remedyFor = (client: ClientId, setup: Setup, failover: FailoverId):
   const kind = entry?.failovers[failover] ?? 'unmeasured';
   if (entry === undefined || kind === 'unmeasured') return { kind: 'unmeasured' };
   const { version, settings } = entry;
-  return kind === 'settings' ? { kind, version, ...settings } : { kind, version };
+  if (kind !== 'settings') return { kind, version };
+  return settings ? { kind, version, ...settings } : { kind: 'unmeasured' };
 };
