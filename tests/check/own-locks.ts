@@ -88,8 +88,9 @@ const SAMPLES: Readonly<Record<string, string>> = {
   'tests/services/fastapi/': PIP,
   'tests/services/celery/': PIP,
   'tests/services/postgres/': PIP,
+  // npm writes that file last, so an install that was interrupted lacks it.
   'tests/services/express/':
-    '[ -e node_modules ] || npm install --no-package-lock --no-audit --no-fund',
+    '[ -e node_modules/.package-lock.json ] || npm install --no-package-lock --no-audit --no-fund',
   'tests/services/go/': '[ -e shop ] || go build -o shop .',
   'tests/services/own-database/': 'cd static && { [ -e migrate ] || go build -o migrate .; }',
   'tests/services/spring/':
