@@ -96,10 +96,12 @@
   modes:
     address: &bullmq
       note: Give each Worker a connection with isWorker, and each Queue one without. A Queue then fails a call whose connection closes, instead of adding its job again. socketTimeout must be longer than drainDelay, and than the 10 s for which a worker may wait for a delayed job. A job whose delivery times out waits for the check for stalled jobs, and counts towards maxStalledCount.
-      harms:
+      harms: &bullmq-harms
         unconfirmed: A call of add that has failed may still have added its job, so set a jobId if you repeat it.
     sentinel: *bullmq
-    cluster: *bullmq
+    cluster:
+      note: Give each Worker a connection with isWorker, and each Queue one without. A Queue then fails a call whose connection closes, instead of adding its job again. socketTimeout must be longer than drainDelay, and than the 10 s for which a worker may wait for a delayed job. A job whose delivery times out waits for the check for stalled jobs, and counts towards maxStalledCount. In two of our three runs with these lines, a worker stayed stuck after a primary was killed, and we do not know why. So also restart a worker that takes no jobs.
+      harms: *bullmq-harms
 
 - id: celery
   version: "5.7.0"
