@@ -143,13 +143,8 @@ describe('a second database', () => {
 
   it("does not stand in for the test's own", async () => {
     await using other = await ownPostgres();
-    const result = await testShop({}, [
-      ...SERVERS,
-      ...PRODUCTION,
-      ...ORDER,
-      '--env',
-      `DATABASE_URL=${other.url}`,
-    ]);
+    const allow = ['--allow-database', `localhost:${other.port}`];
+    const result = await testShop({ development: other.url }, [...SERVERS, ...ORDER, ...allow]);
     expect(result).toEqual({
       code: 64,
       said: expect.stringContaining('neither the setup nor the first request'),
