@@ -13,7 +13,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with: { node-version: 24 }
-      # For kube-apiserver.
+      # For Docker Compose, if the runner has no plugin.
       - uses: mamba-org/setup-micromamba@v3
       # sudo replaces the PATH, and `env` restores the one with this Node.
       - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/check

@@ -29,7 +29,7 @@ stories:
 
 const { isBuilt, env } = ownLock('python');
 
-it.runIf(isBuilt)("Python's starter for asyncio", { tags: ['quick'] }, async () => {
+it.runIf(isBuilt)("Python's starter for asyncio", async () => {
   const options = ['--on', 'single', '--infra', 'local', '--retries', '0', '--json'];
   const program = ['python3', starterFile('python', 'async_worker.py')];
   using command = new RunningCommand(['run', './askers.yaml', ...options, '--', ...program], env, {

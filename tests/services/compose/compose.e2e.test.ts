@@ -1,7 +1,7 @@
 /** An application in the containers of its own compose file. */
-// @module-tag docker
 // @module-tag long
 // @module-tag nightly
+// @sample finds the same race from a recorded client
 // @sample leaves nothing after SIGKILL
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -73,7 +73,7 @@ describe.skipIf(missing)(`a compose project${missing ? ` (it needs ${missing})` 
     expect(await leftBehind()).toEqual([]);
   });
 
-  it('finds the same race from a recorded client', { tags: ['quick'] }, async () => {
+  it('finds the same race from a recorded client', async () => {
     using command = start(
       SHOP,
       'test',

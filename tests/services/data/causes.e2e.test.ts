@@ -1,5 +1,6 @@
 /** Each race of the library gets the marks and the remedy of its true cause. */
 // @module-tag nightly
+// @sample blames the read of a deleted row
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind } from '../../../src/cli/command.fixture.ts';
 import { RACES, raced } from './library.fixture.ts';
@@ -11,9 +12,7 @@ const finding = (read: string, write: string, advice: string) => ({
   advice: expect.stringContaining(advice),
 });
 
-it.concurrent('blames the read of a deleted row, and shows no other read', {
-  tags: ['quick'],
-}, async () => {
+it.concurrent('blames the read of a deleted row, and shows no other read', async () => {
   const { findings, said } = await raced(RACES.orphan);
   expect(findings, said).toMatchObject([
     finding('SELECT id FROM books', 'DELETE FROM books', 'changed no row'),

@@ -1,6 +1,7 @@
 /** The test of the data, from the command line: a racy, a stale and a correct service. */
 // @module-tag long
 // @module-tag nightly
+// @sample proves a lost update, and its proof replays
 // @sample passes a service that locks the row
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
@@ -9,7 +10,7 @@ import { answerOf, proofOf, stopAtProof, testOf } from './hotel.fixture.ts';
 // The commands run side by side, so the check for leftovers waits until all have ended.
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
-it.concurrent('proves a lost update, and its proof replays', { tags: ['quick'] }, async () => {
+it.concurrent('proves a lost update, and its proof replays', async () => {
   using command = new RunningCommand(testOf('lost-update'));
   const { code, bugs, said } = await answerOf(command);
   expect({ code, bugs }, said).toEqual({ code: 1, bugs: ['data:race'] });

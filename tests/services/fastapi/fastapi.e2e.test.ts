@@ -1,6 +1,7 @@
 /** FastAPI with threads and redis-py, judged from its log. */
 // @module-tag prepared
 // @module-tag nightly
+// @sample has a bug if it deletes
 import { describe, expect, it } from 'vitest';
 import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
 import { isPrepared, MISTAKE, pathOf, pythonOf, runService, SHIP } from '../service.fixture.ts';
@@ -26,7 +27,7 @@ describe.skipIf(!isPrepared('fastapi/lib'))('a FastAPI shop', () => {
     expectRuns(runs, [{ verdict: 'holds' }]);
   });
 
-  it("has a bug if it deletes another holder's key", { tags: ['quick'] }, async () => {
+  it("has a bug if it deletes another holder's key", async () => {
     const { runs } = await runService(
       'delayed-release',
       '--on',
