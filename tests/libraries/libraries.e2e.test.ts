@@ -27,6 +27,7 @@ const conduct = async (
   lock: string,
   scenarios: readonly string[],
   environment: readonly string[],
+  options: readonly string[] = [],
 ): Promise<readonly RunResult[]> => {
   const names = scenarios.map((name) => (name.endsWith('.yaml') ? placeOf(name) : name));
   const environmentOptions = environment.flatMap((variable) => ['--env', variable]);
@@ -41,6 +42,7 @@ const conduct = async (
     '1',
     '--json',
     ...environmentOptions,
+    ...options,
   ]);
   const { stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
@@ -87,7 +89,10 @@ test('redis-semaphore skips a silent server if commands have a timeout, and rele
 });
 
 test('redlock-universal leaves keys on servers that did not answer', async () => {
-  expectRuns(await conduct('redlock-universal.mjs', ['ghost-acquire'], [LIMITED]), [STANDS_STILL]);
+  // The keys expire with the lease of 10 s, and a lock that recovers late passes without a limit.
+  const limit = ['--threshold', 'recovery.max < 5 s'];
+  const runs = await conduct('redlock-universal.mjs', ['ghost-acquire'], [LIMITED], limit);
+  expectRuns(runs, [STANDS_STILL]);
 });
 
 test('a Mutex of redis-semaphore 5.3.0 takes a lost lock again, and a later version notifies its holder', async () => {
