@@ -3,7 +3,8 @@
  * faults and remove its servers before it exits.
  */
 
-import { InternalError, InterruptedError } from '../../model/errors.ts';
+import { InfrastructureError, InternalError, InterruptedError } from '../../model/errors.ts';
+import { withEvidentCause } from '../../testbed/failure-causes.ts';
 
 const SIGNALS = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
@@ -32,6 +33,11 @@ export const listenForInterrupt = (
     controller.abort(new InterruptedError(name));
   };
   const onError = (cause: unknown): void => {
+    // A full disk also fails the writes that nobody awaits, and that is no bug of ours.
+    if (cause instanceof InfrastructureError) {
+      controller.abort(withEvidentCause(cause));
+      return;
+    }
     say(cause instanceof Error ? (cause.stack ?? cause.message) : String(cause));
     controller.abort(new InternalError(cause));
   };

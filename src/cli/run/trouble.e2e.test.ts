@@ -50,7 +50,8 @@ it('a full temporary folder: exit 4, and names it in place of the setup', async 
   const unshare = ['unshare', process.getuid?.() === 0 ? '-m' : '-rm'];
   using command = new RunningCommand(test, {}, {}, [...unshare, 'sh', '-c', script, 'sh']);
   const { code, stderr } = await command.finished;
-  expect(stderr).toMatch(/the temporary folder \S+\/small is full.* set TMPDIR.*--setup failed/);
+  expect(stderr).toMatch(/^redlock-chaos: .*the temporary folder \S+\/small is full.* TMPDIR/m);
+  expect(stderr).not.toMatch(/internal error| at writeLine/);
   expect(code).toBe(4);
 });
 
