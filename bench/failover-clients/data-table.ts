@@ -25,7 +25,7 @@ export const tallyText = (tally: Tally | undefined): string => {
   const counts = harmsIn(tally);
   const harms = HARMS.filter((harm) => counts[harm] > 0).map((harm) => {
     const text = `${counts[harm]} ${HARM_WORDS[harm]}`;
-    // The caller of an unconfirmed write has at least been told that something went wrong.
+    // An unconfirmed write is not bold, because its request has failed with a visible error.
     return harm === 'unconfirmed' ? text : `**${text}**`;
   });
   return [`${tally.sent} / ${tally.confirmed} / ${tally.stored}`, ...harms].join(', ');

@@ -34,7 +34,10 @@ export const harmIn = (outcome: TrialOutcome | undefined): readonly string[] | u
   return outcome?.result === 'broken' && outcome.bug === 'data:race' ? outcome.harm : undefined;
 };
 
-/** Whether the call's next write, among those that are certainly its own, came before the release. */
+/**
+ * Whether the server answered the call's next write while this stop's query was still held back.
+ * A write that background work sends too is skipped, since it may not belong to the call.
+ */
 const hasWrittenMeanwhile = (walk: Played, stop: number): boolean => {
   const { race, trace } = walk.outcomeAt(stop) ?? {};
   const next = walk.stops.slice(stop + 1).find(({ place }) => place.writes && !place.isShared);

@@ -63,7 +63,7 @@ export const mismatchBesideData = (trial: Result, reference: Reference): Mismatc
   return hasAllReplies ? mismatchAmong(names.filter(isReplyTable)) : undefined;
 };
 
-/** Splits a mismatch in Redis into those that each get a warning: one for each family of keys. */
+/** Splits a mismatch in Redis by family of keys, so that each family gets a warning of its own. */
 export const byFamily = (mismatch: Mismatch): Mismatch[] => {
   const hasId = (name: string): boolean => name.replaceAll(PLACEHOLDERS, '*').includes('*');
   const singleKeys = mismatch.tables.filter((name) => !hasId(name));

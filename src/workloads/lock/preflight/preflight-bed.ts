@@ -184,7 +184,7 @@ export class PreflightBed implements AsyncDisposable {
     return this.#testbed.work;
   }
 
-  /** The names of the variables of `--env`, and of those that lead to a database of ours. */
+  /** The program's variables from `--env`, and DATABASE_URL and its like for the test's database. */
   get variableNames(): string[] {
     return Object.keys(this.#testbed?.variables ?? {});
   }
