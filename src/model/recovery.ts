@@ -9,6 +9,7 @@ import type { RecoveryActivity } from './recovery-activity.ts';
 import type { RecoveryAdvice } from './recovery-advice.ts';
 import type { Millis, Nanos } from './time.ts';
 import type { Product } from './topology.ts';
+import type { WorkCount } from './work-count.ts';
 
 /** Reports name such a run with this prefix and the name of its failover. */
 export const RECOVERY_PREFIX = 'recovery/';
@@ -69,6 +70,8 @@ export interface RecoveryResult extends FailoverCase {
   /** The outcome as a clause, such as `works again after 400 ms; 31 requests failed`. */
   readonly text: string;
   readonly instances: readonly InstanceRecovery[];
+  /** Absent in the runs of earlier releases, and if the run has ended before its count. */
+  readonly work?: WorkCount;
   readonly activity?: RecoveryActivity;
   /** Absent unless an instance had the kind of trouble that a client's settings are about. */
   readonly clientAdvice?: readonly RecoveryAdvice[];

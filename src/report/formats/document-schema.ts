@@ -28,7 +28,7 @@ import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 import { recheckSchema } from './recheck-schema.ts';
 import { recordingSchema } from './recording-schema.ts';
-import { recoveryActivity, recoveryAdvice } from './recovery-schema.ts';
+import { recoveryActivity, recoveryAdvice, workCount } from './recovery-schema.ts';
 
 /**
  * The schema of a name from a fixed list. It accepts any string, because later versions may add
@@ -247,6 +247,7 @@ const recoveryResult = z.object({
       lastError: z.exactOptional(z.string()),
     }),
   ),
+  work: z.exactOptional(workCount),
   activity: z.exactOptional(recoveryActivity),
   clientAdvice: z.exactOptional(z.array(recoveryAdvice)),
 });

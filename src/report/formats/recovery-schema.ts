@@ -1,8 +1,37 @@
-/** The schemas of a failover's drawing and advice in the JSON document. */
+/** The schemas of a failover's count, drawing and advice in the JSON document. */
 
 import { z } from 'zod';
 import { ACTIVITY_STATES, type ActivityState, MOST_STEPS } from '../../model/recovery-activity.ts';
 import { CLIENT_NEEDS, type ClientNeed } from '../../model/recovery-advice.ts';
+
+const sentAndConfirmed = {
+  sent: z.number().describe('the requests or jobs that the test has sent'),
+  confirmed: z.number().describe('how many of them were accepted'),
+};
+
+const measure = z.object({
+  name: z.string().describe('such as "rows of orders"'),
+  stored: z.number().describe('how many pieces of work it shows'),
+  of: z.exactOptional(
+    z
+      .object({ request: z.string(), ...sentAndConfirmed })
+      .describe('present if only one of several requests moves it'),
+  ),
+});
+
+export const workCount = z
+  .union([
+    z.object({
+      kind: z.literal('counted'),
+      ...sentAndConfirmed,
+      measures: z.array(measure).describe('the furthest from the confirmed work comes first'),
+      overlapping: z.exactOptional(
+        z.number().describe('the requests that the fault has made overlap'),
+      ),
+    }),
+    z.object({ kind: z.literal('uncounted'), why: z.string() }),
+  ])
+  .describe('how much of the confirmed work is stored after the failover');
 
 const period = z.object({
   state: z.enum(Object.keys(ACTIVITY_STATES) as ActivityState[]),

@@ -60,6 +60,8 @@ export interface Answer extends QuestionRuns {
   readonly isAccepted: boolean;
   /** Set if only a caveat keeps the lock from "survives". */
   readonly hasOnlyCaveats?: true;
+  /** Set for a limit at which the servers lose confirmed work. It does not meet `--require`. */
+  readonly losesWork?: true;
   /** Set if the pass rests on the invariants, and not only on the checks of the lock. */
   readonly isOfData?: true;
   readonly colour: Colour | 'grey';

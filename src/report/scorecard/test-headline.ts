@@ -4,7 +4,7 @@ import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmOf } from '../../judge/verdict/mistakes.ts';
 import { EXIT } from '../../model/errors.ts';
 import { RISKS } from '../../model/failures.ts';
-import { list, plural } from '../../model/phrases.ts';
+import { anyOf, list, plural } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { Answer } from './answers.ts';
 import { isDataBug, isJobBug, uncomparedInWords, unconfirmedInWords } from './data-answers.ts';
@@ -56,6 +56,12 @@ const risksInWords = (results: TestResults): string[] => {
     ...(tested.length > 0 ? [survives] : []),
     ...(risks.length > 0 ? [`${canHappen} in other scenarios`] : []),
   ];
+};
+
+/** A lost job passes as a limit, but a reader of only the last line must still learn of it. */
+const lostWorkInWords = ({ situations }: TestResults): string[] => {
+  const questions = situations.flatMap(({ losesWork, question }) => (losesWork ? question : []));
+  return questions.length > 0 ? [`Confirmed work is lost if ${anyOf(questions)}`] : [];
 };
 
 const bugsInWords = (bugs: readonly ScoredRun[], { facts, subject }: TestResults): string => {
@@ -124,6 +130,7 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
         [
           `No bugs found${isPart ? ' in this part' : ''}${except}`,
           ...risksInWords(results),
+          ...lostWorkInWords(results),
           ...uncomparedInWords(facts.data),
           ...recoveryInHeadline(results.recovery),
         ].join('. '),

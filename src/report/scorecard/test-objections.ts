@@ -29,16 +29,17 @@ export const objectionInWords = ({ text, unfinished = [] }: TestObjection): stri
   unfinished.length === 0 ? text : `${text} ${NOT_FINISHED}: ${unfinished.join('; ')}.`;
 
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
-  answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
+  answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats, losesWork }) => {
     const isUntested = outcome === 'not-tested';
     const isMet = outcome === 'survives' || hasOnlyCaveats;
     // Another part of `--shard` may have tested the question.
     const isLeftToOtherParts = isUntested && isPart;
     if (!facts.required.includes(id) || isMet || isLeftToOtherParts) return [];
+    const exitCodeIfFailed = losesWork ? EXIT.violated : exitCodeOfFailures(runs);
     return {
       title: `${id} is required`,
       text: `--require ${id} is not met (${label}: ${effect}).`,
-      exitCode: isUntested ? EXIT.inconclusive : exitCodeOfFailures(runs),
+      exitCode: isUntested ? EXIT.inconclusive : exitCodeIfFailed,
     };
   });
 
