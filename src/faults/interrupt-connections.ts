@@ -9,7 +9,13 @@ import { list, plural } from '../model/phrases.ts';
 import type { Millis } from '../model/time.ts';
 import type { ConnectionChange } from '../model/trap.ts';
 import { acceptsConnections } from '../servers/kinds/other/knock.ts';
-import { type AimedFault, defineFault, type FaultContext, type Proof } from './fault.ts';
+import {
+  type AimableFault,
+  type AimedFault,
+  defineFault,
+  type FaultContext,
+  type Proof,
+} from './fault.ts';
 
 const CONNECT_LIMIT: Millis = 2_000;
 
@@ -75,4 +81,25 @@ export const silenceConnections = defineFault({
     'Let the open connections to a server go silent, while new ones work. The healing closes them.',
   parameters: z.strictObject({ kind: z.literal('silence-connections'), server }),
   aim: async (spec, context) => aimAtConnections('silent', spec.server, context),
+});
+
+/**
+ * Keeps a job waiting in its queue. The server forgets the blocking read of a silent connection, so
+ * it hands the job to nobody.
+ * @param pollers the instances that look for jobs without a blocking read
+ */
+export const silenceJobFetches = (pollers: readonly string[]): AimableFault => ({
+  kind: 'silence-connections',
+  async aim(context) {
+    const aimed = aimAtConnections('silent', undefined, context);
+    let count = 0;
+    return {
+      ...aimed,
+      words: 'keep the workers from fetching jobs',
+      async inject() {
+        count = await context.proxy.silenceJobFetches(aimed.nodes, pollers);
+      },
+      prove: async () => proveSilent({ count, addresses: [] }),
+    };
+  },
 });

@@ -40,7 +40,11 @@ export const withoutContenders = (
 ): FaultContext => ({
   cluster,
   contenders: NO_CONTENDERS,
-  proxy: { setTrap: throwNoContenders, switchConnections: throwNoContenders },
+  proxy: {
+    setTrap: throwNoContenders,
+    switchConnections: throwNoContenders,
+    silenceJobFetches: throwNoContenders,
+  },
   clock: clockFrom(newOrigin()),
   random: randomFrom(seed),
   signal,

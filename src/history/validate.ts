@@ -23,6 +23,7 @@ import {
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { FAILOVER_IDS } from '../model/failovers.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
+import { LOST_WRITE_HARMS } from '../model/lost-writes.ts';
 import { QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
@@ -392,6 +393,15 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     keptOut: optional(oneOf(...KEPT_OUT)),
     enteredAfter: optional(number),
     rivalHeld: optional(fields({ request: count, releasedAt: number })),
+    lostWrites: optional(
+      fields({
+        writes: list(count),
+        deciding: optional(count),
+        promotedAt: number,
+        harm: optional(oneOf(...LOST_WRITE_HARMS)),
+        waited: optional(number),
+      }),
+    ),
     pair: optional(list(count)),
     names: optional(list(text)),
     cause: optional((value) => value === 'unknown' || raceCauseSchema.safeParse(value).success),

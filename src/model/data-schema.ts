@@ -53,6 +53,8 @@ export const dataTrialSchema = z.strictObject({
   repairTime: time.optional(),
   holdsFor: time.optional(),
   jobDeadline: time.optional(),
+  laggingReplica: z.string().optional(),
+  afterJob: flag,
   rounds: z.number().int().min(1).optional(),
   inTurn: z.array(z.string()).optional(),
   sides: z.array(side).optional(),

@@ -5,6 +5,7 @@
 
 import type { Pair, Side } from './app-request.ts';
 import type { Difference } from './duty.ts';
+import type { LostWrites } from './lost-writes.ts';
 import type { QuestionId } from './question.ts';
 import type { RecordedCall, RecordedPair } from './recording.ts';
 import type { Millis, Nanos } from './time.ts';
@@ -41,8 +42,8 @@ export const DEFAULT_SETTLE: Millis = 3_000;
 export const LONGEST_SETTLE: Millis = 300_000;
 
 /**
- * The faults that a trial can inject while a query is held back. Each lists the questions of the
- * report that it answers. `race` injects no fault.
+ * The faults of the trials. Each lists the questions of the report that it answers. `race` injects
+ * no fault, and `lost-write` (see lost-writes.ts) holds no query back.
  */
 export const DATA_FAULTS = {
   race: [],
@@ -55,6 +56,7 @@ export const DATA_FAULTS = {
   'clock-jump': ['clock-jump'],
   failover: ['failover'],
   deploy: ['deploy'],
+  'lost-write': ['failover'],
 } as const satisfies Readonly<Record<string, readonly QuestionId[]>>;
 export type DataFault = keyof typeof DATA_FAULTS;
 export const DATA_FAULT_NAMES = Object.keys(DATA_FAULTS) as DataFault[];
@@ -201,6 +203,10 @@ export interface DataTrial {
    * be done again.
    */
   readonly jobDeadline?: Millis;
+  /** Only this replica lags, and it is the one that takes over. Default: all replicas lag. */
+  readonly laggingReplica?: string;
+  /** In a trial `lost-write`, the primary dies after the request's job, and not while that waits. */
+  readonly afterJob?: true;
   /** The trial is played this often, or until an invariant fails. Default: once. */
   readonly rounds?: number;
   /** The trial is a control: these instances each make a call, one after the other. */
@@ -413,6 +419,8 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly rivalHeld?: { readonly request: number; readonly releasedAt: Nanos };
   /** The names of the first call's `--request` and of the rival's. Absent with one `--load`. */
   readonly names?: readonly [string, string];
+  /** Present in a trial `lost-write`, whose rival is the client's retry. */
+  readonly lostWrites?: LostWrites;
   /** The first call has made all its writes. */
   readonly isComplete: boolean;
   /** Absent in the runs of older versions, which made no experiments on the cause. */

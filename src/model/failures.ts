@@ -719,6 +719,13 @@ export const BREACHES = {
       'A rollback does not undo a call to an API. Send an idempotency key that is derived from the order, such as its id, so that every try has the same key.',
     endsLock: false,
   },
+  'data:lost-write': {
+    duty: 'keep the data right',
+    title: 'A failover forgets a confirmed write, and the data goes wrong',
+    advice:
+      'A primary confirms a write before its replica has it. Keep what must not be forgotten in your database, in the same transaction as the work.',
+    endsLock: false,
+  },
   'data:in-turn': {
     duty: 'keep the data right',
     title: 'The invariant fails even when requests run one after the other',

@@ -12,6 +12,7 @@ import type { CoverageDemand, GateName, OperationKind } from './event.ts';
 import type { Expectation } from './expectation.ts';
 import type { FailoverId } from './failovers.ts';
 import { effectsOf, type FaultSpec } from './fault-kinds.ts';
+import { replicationCutOf } from './lost-writes.ts';
 import type { Millis } from './time.ts';
 import { type Ability, hasAbility, TOPOLOGY_KINDS, type TopologyKind } from './topology.ts';
 import type { Trial } from './trial.ts';
@@ -446,7 +447,10 @@ const faultsOfStep = (step: Step): FaultSpec[] => {
   if ('inject' in step) return [step.inject];
   // A trial's fault may also be a string, such as `late-reply`. The proxy applies that to one
   // query, and it has no `FaultSpec`.
-  return 'trial' in step && typeof step.trial.fault === 'object' ? [step.trial.fault] : [];
+  if (!('trial' in step) || typeof step.trial.fault !== 'object') return [];
+  // A replica that lags alone needs links of its own, which must be known when the servers start.
+  const { laggingReplica } = step.trial.data ?? {};
+  return [...(laggingReplica ? [replicationCutOf(laggingReplica)] : []), step.trial.fault];
 };
 
 /** All faults of a story: those that may be picked at random, and those of its steps. */

@@ -100,6 +100,8 @@ export interface DataFaultFacts {
   readonly warned?: number;
   /** In how many of the trials in `held` a call to the work address took effect again. */
   readonly repeated?: number;
+  /** In how many of the trials in `warned` a failover has lost confirmed work. */
+  readonly lost?: number;
   /** How many of the trials in `held` prove nothing, since their results could not be compared. */
   readonly unjudged?: number;
   /** A trial has broken an invariant, and did so again when it was repeated. */
@@ -139,6 +141,7 @@ export const sumOfTrials = (first: DataFaultFacts, second: DataFaultFacts): Data
   const provedBy = [...new Set([first, second].flatMap((share) => share.provedBy ?? []))].sort();
   const warned = (first.warned ?? 0) + (second.warned ?? 0);
   const repeated = (first.repeated ?? 0) + (second.repeated ?? 0);
+  const lost = (first.lost ?? 0) + (second.lost ?? 0);
   const unjudged = (first.unjudged ?? 0) + (second.unjudged ?? 0);
   const left = trialsLeftIn(first) + trialsLeftIn(second);
   const joined = {
@@ -147,6 +150,7 @@ export const sumOfTrials = (first: DataFaultFacts, second: DataFaultFacts): Data
     held: first.held + second.held,
     ...(warned > 0 && { warned }),
     ...(repeated > 0 && { repeated }),
+    ...(lost > 0 && { lost }),
     ...(unjudged > 0 && { unjudged }),
     ...(provedBy.length > 0 && { provedBy }),
   };

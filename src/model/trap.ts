@@ -146,6 +146,12 @@ export interface ConnectionChange {
 
 export interface ProxyControl {
   switchConnections(nodes: readonly string[], state: ConnectionState): Promise<ConnectionChange>;
+  /**
+   * Silences only the connections on which a worker fetches jobs: those whose last query is a
+   * blocking read, and all those of the `pollers`. The state `open` closes them.
+   * @returns how many those are
+   */
+  silenceJobFetches(nodes: readonly string[], pollers: readonly string[]): Promise<number>;
   /** Resolves when the trap is set. */
   setTrap(spec: TrapSpec): Promise<Trap>;
 }

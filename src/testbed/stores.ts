@@ -293,6 +293,32 @@ export class Stores implements AsyncDisposable {
     );
   }
 
+  /**
+   * Like `save`, but only for Redis.
+   * @throws StoreError
+   */
+  async saveKeys(): Promise<SavedData> {
+    const saved = this.#servers
+      .filter(isRedis)
+      .map(
+        async (server) =>
+          [server.name, await withStore(server, 'saving', (store) => store.save())] as const,
+      );
+    return new Map(await Promise.all(saved));
+  }
+
+  /**
+   * Like `restore`, but leaves the tables alone, whose names may equal those of keys.
+   * @throws StoreError
+   */
+  async restoreKeys(saved: SavedData, includes: (key: string) => boolean): Promise<void> {
+    for (const server of this.#servers.filter(isRedis)) {
+      await withStore(server, 'restoring', (store) =>
+        store.restore(saved.get(server.name), includes),
+      );
+    }
+  }
+
   /** The rows of the databases by which two saved states differ. */
   changesBetween(before: SavedData, after: SavedData): TableChanges[] {
     return this.#servers

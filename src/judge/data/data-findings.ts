@@ -30,6 +30,7 @@ import {
   interleavingOf,
   type Race,
 } from './interleaving.ts';
+import { failoverLines } from './lost-writes.ts';
 import { faultLines, QUERIES_SHOWN, queryLines } from './proof-lines.ts';
 import { titleOfRace, titleUnderFault } from './race-title.ts';
 import { repeatedCallDiagnosisOf } from './repeated-call.ts';
@@ -218,6 +219,11 @@ const labelOf = (
   ...(invariant === SERIAL_CHECK && harmsOnlyTimestamps(difference) && { isOnlyTimestamp: true }),
 });
 
+const linesOfFaults = (race: Race, calls: Interleaving, run: RunState): ProofLine[] =>
+  race.lostWrites
+    ? failoverLines(race, race.lostWrites, calls, run)
+    : faultLines(run, race.from, race.at);
+
 /** Keeps the proof, but makes the finding fail nothing. */
 export const asNotice = ({ breach, lines }: Finding, text: string): Finding => ({
   check: 'data',
@@ -228,7 +234,10 @@ export const asNotice = ({ breach, lines }: Finding, text: string): Finding => (
   ...(breach && { notice: breach }),
 });
 
-/** No experiment has looked for the cause of a warning, so its proof marks no query. */
+/**
+ * No experiment has looked for the cause of a warning, so its proof marks no query. Only what a
+ * failover has forgotten is known.
+ */
 export const warningFinding = (
   answer: WarningAnswer,
   race: Race,
@@ -237,7 +246,9 @@ export const warningFinding = (
 ): Finding => {
   const calls = interleavingOf(race, run, profile);
   const { query: queryId, ...label } = answer.warning;
-  const { name, happened } = diagnosisOf(race, calls, run, { invariant: '', inTurn: [] });
+  const diagnosis = diagnosisOf(race, calls, run, { invariant: '', inTurn: [] });
+  const { name, happened } = diagnosis;
+  const ofFailover: Partial<Diagnosis> = race.lostWrites ? diagnosis : {};
   const failedQuery = run.traffic.exchange(queryId);
   const queriesOnDifferingKeys = bothCalls(calls).filter((query) =>
     query.keys?.some((key) => answer.difference?.rows.some(({ what }) => coversKey(what, key))),
@@ -245,13 +256,15 @@ export const warningFinding = (
   const remarks: Remark[] = [
     ...queriesOnDifferingKeys.map((query): Remark => [query, '']),
     ...(failedQuery ? [[failedQuery, ''] as const] : []),
+    ...(ofFailover.remarks ?? []),
   ];
   const lines = [
     ...startLines(race, starts),
-    ...queryLines(bothCalls(calls), withRemarksOnHeld(remarks, race, run)),
-    ...faultLines(run, race.from, race.at),
+    ...queryLines(bothCalls(calls), withRemarksOnHeld(remarks, race, run), ofFailover),
+    ...linesOfFaults(race, calls, run),
   ];
-  const finding = findingFor(name, answer, happened, lines, { label, advice: '' });
+  const advice = (race.lostWrites?.harm === 'missing' && ofFailover.advice) || '';
+  const finding = findingFor(name, answer, happened, lines, { label, advice });
   return asNotice(withRoleNames(finding, run), `Warning: ${answer.output}`);
 };
 
@@ -267,9 +280,10 @@ export const raceFinding = (
   if (race.request !== undefined && !held) return undefined;
   const differing = answer.difference?.rows.filter((row) => row.inTurn !== row.atOnce) ?? [];
   const namesOfHarm = [answer.invariant, ...differing.map(({ what }) => what)].join(' ');
-  const diagnosis = answer.repeat
-    ? repeatedCallDiagnosisOf(answer.repeat, race, calls, run)
-    : diagnosisOf(race, calls, run, { invariant: namesOfHarm, inTurn });
+  const diagnosis =
+    answer.repeat && !race.lostWrites
+      ? repeatedCallDiagnosisOf(answer.repeat, race, calls, run)
+      : diagnosisOf(race, calls, run, { invariant: namesOfHarm, inTurn });
   const { name, happened, expiry, remarks: diagnosisRemarks = [], advice } = diagnosis;
   const title = titleOf(race, diagnosis);
   const remarks = withRemarksOnHeld(diagnosisRemarks, race, run);
@@ -277,7 +291,7 @@ export const raceFinding = (
   const lines = [
     ...startLines(race, starts),
     ...queryLines(queries, remarks, diagnosis),
-    ...faultLines(run, race.from, race.at),
+    ...linesOfFaults(race, calls, run),
     ...(expiry ? [changeLine(expiry, remarkOnExpiry(expiry, run))] : []),
   ];
   const wording = {

@@ -14,6 +14,7 @@ import { hasUsualConflict } from './conflict.ts';
 import { haveSameRequest, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { doubledJob, jobDiagnosisOf, missingJob, repeatedJob } from './job-mistakes.ts';
 import { lateWrite, mistakeOfLock } from './lock-mistakes.ts';
+import { lostWriteDiagnosisOf } from './lost-writes.ts';
 import { type ConflictEvidence, mistakeOfOlderRace } from './older-races.ts';
 import { queryInWords } from './proof-lines.ts';
 import { mistakeShownBy } from './race-cause.ts';
@@ -135,6 +136,7 @@ export const diagnosisOf = (
   run: RunState,
   evidence: ConflictEvidence,
 ): Diagnosis => {
+  if (race.lostWrites) return lostWriteDiagnosisOf(race.lostWrites, calls, run);
   const { held } = calls;
   const isFaultInWorker = race.home && race.fault !== 'race';
   const repeat = held && isFaultInWorker && repeatedJob(race, calls, held);

@@ -53,6 +53,7 @@ const dataFaults = z.record(
     warned: z.exactOptional(
       count.describe('those of them in which the serial check gave a warning'),
     ),
+    lost: z.exactOptional(count.describe('those in which a failover lost confirmed work')),
     repeated: z.exactOptional(
       count.describe('those with a warning that a call to the work address took effect again'),
     ),

@@ -32,6 +32,7 @@ import { type AnswerPart, joined, namesOf, saying, titled } from './answer-parts
 import { type Blame, blameAmong } from './blame.ts';
 import { dataSurvives, dataTrialsOf, isDataBug, whyDataIsOpen } from './data-answers.ts';
 import { effectOfPass, harmOfCaveat } from './effects.ts';
+import { withForgottenWrites } from './failover-answer.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
 import {
   type EvidenceIndex,
@@ -421,7 +422,7 @@ export const answersOf = (
   const results = { ...commandResults, runs, allRuns: runs, blame, subject };
   const index = indexEvidence(runs, skipped);
   const answers = QUESTION_IDS.map((id) => ({
-    ...answerTo(id, results, index),
+    ...withForgottenWrites(answerTo(id, results, index), results),
     ...answersOfRoles(id, results),
   }));
   const withoutQuestion = index.evidenceOf(undefined);

@@ -6,6 +6,7 @@
 
 import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../../model/data.ts';
 import { checkOf } from '../../model/failures.ts';
+import { LOST_WRITE, NO_LOCK_TO_BLAME } from '../../model/lost-writes.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import {
@@ -36,6 +37,21 @@ const hasHeld = (facts: DataFaultFacts | undefined): boolean =>
   facts.trials > 0 &&
   facts.held === facts.trials;
 
+const isInapplicable = ({ trials, skipped }: DataFaultFacts): boolean =>
+  trials === 0 && skipped !== undefined;
+
+/**
+ * A failover may lose a lock, and it may forget a write. An application need have only one of these
+ * to lose, and then the trials of that one answer alone.
+ */
+const applicableToFailover = ({ faults, showsNoLock }: DataFacts): DataFaultFacts[] => {
+  const { failover: ofLock, [LOST_WRITE]: ofWrites } = faults;
+  if (!ofWrites || isInapplicable(ofWrites)) return ofLock ? [ofLock] : [];
+  if (!ofLock) return [ofWrites];
+  const hasNoLock = isInapplicable(ofLock) && (showsNoLock || ofLock.skipped === NO_LOCK_TO_BLAME);
+  return hasNoLock ? [ofWrites] : [ofLock, ofWrites];
+};
+
 /**
  * Adds up the trials of all faults that answer a question. The sum counts as skipped if any of
  * those faults was.
@@ -45,9 +61,25 @@ export const dataTrialsOf = (
   question: QuestionId | undefined,
 ): DataFaultFacts | undefined => {
   // The report of an older version may lack a fault.
-  const [first, ...more] = faultsOf(question).flatMap((fault) => data?.faults[fault] ?? []);
+  const [first, ...more] =
+    data && question === 'failover'
+      ? applicableToFailover(data)
+      : faultsOf(question).flatMap((fault) => data?.faults[fault] ?? []);
   return first && more.reduce(sumOfTrials, first);
 };
+
+/** Whether a failover might forget a write of the application, and its trials have no answer yet. */
+export const hasOpenLostWrites = (data: DataFacts | undefined): boolean => {
+  const trials = data?.faults[LOST_WRITE];
+  return trials !== undefined && trialsLeftIn(trials) > 0;
+};
+
+/**
+ * Earlier releases played no trials `lost-write`. So that a green test stays green, only a bug
+ * among them counts, unless the user has asked about the failover.
+ */
+export const namesFailover = ({ required, only = [] }: TestFacts): boolean =>
+  [...required, ...only].includes('failover');
 
 /** Whether the serial check was unable to compare the results in every trial that passed. */
 const areAllUnjudged = (data: DataFacts | undefined, question: QuestionId | undefined): boolean => {
@@ -164,8 +196,10 @@ export const racesLeft = (data: DataFacts | undefined): number => {
   return races ? trialsLeftIn(races) : 0;
 };
 
-export const dataTrialsLeft = (data: DataFacts | undefined): number =>
-  Object.values(data?.faults ?? {}).reduce((sum, facts) => sum + trialsLeftIn(facts), 0);
+export const dataTrialsLeft = (facts: TestFacts): number =>
+  Object.entries(facts.data?.faults ?? {})
+    .filter(([fault]) => fault !== LOST_WRITE || namesFailover(facts))
+    .reduce((sum, [, trials]) => sum + trialsLeftIn(trials), 0);
 
 /**
  * Whether the run tested a whole application, and not a lock that the test drives. There are two

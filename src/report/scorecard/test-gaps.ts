@@ -5,6 +5,7 @@
 
 import { NO_LOCK_SEEN, RACE_FIRST } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
+import { LOST_WRITE, NOTHING_REPLICATED } from '../../model/lost-writes.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
 import { isOnlyRecovery } from '../../model/question.ts';
 import type { SubjectWords } from '../../model/subject.ts';
@@ -130,6 +131,11 @@ const uncompared = ({ serial }: DataFacts): Gaps => {
   ];
 };
 
+const gapOfLostWrites = ({ faults }: DataFacts): string | false => {
+  const { skipped = NOTHING_REPLICATED } = faults[LOST_WRITE] ?? {};
+  return skipped !== NOTHING_REPLICATED && `a failover that forgets confirmed writes (${skipped})`;
+};
+
 const gapsOfTrials = (data: DataFacts, { hasLock }: SubjectWords): Gaps => [
   data.serial && !data.hasInvariant && BUGS_WITHOUT_RACE,
   ...gapsOfRecording(data.recording),
@@ -142,6 +148,7 @@ const gapsOfTrials = (data: DataFacts, { hasLock }: SubjectWords): Gaps => [
   // For this long, no other instance took over the work that a killed one had claimed.
   data.claimKeptFor !== undefined &&
     `a retry of a dead instance's work after more than ${duration(data.claimKeptFor)} (state its timeout with --ttl, in milliseconds)`,
+  gapOfLostWrites(data),
   ...uncompared(data),
 ];
 

@@ -2,9 +2,10 @@
 
 import { basename } from 'node:path';
 import { EXIT } from '../../model/errors.ts';
+import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { list } from '../../model/phrases.ts';
 import { failureInWords, type TestFacts } from '../../model/test-facts.ts';
-import { whyUnjudged } from './data-answers.ts';
+import { namesFailover, whyUnjudged } from './data-answers.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
 import { brokenReplaysInWords } from './recording-in-words.ts';
 import { exitCodeOfFailures } from './test-exit-code.ts';
@@ -88,20 +89,22 @@ const nothingTested = ({
 };
 
 /** A failure that was seen keeps the test from passing, even if it could not be repeated. */
-const failuresSeenOnce = ({ data }: TestFacts): TestObjection[] =>
-  (data?.seenOnce ?? []).map(({ why, folder, ...sighting }) => {
-    const failure = failureInWords(sighting, ` in the trial ${sighting.trial}`);
-    return {
-      title: sighting.isSerial ? 'the serial check has not failed' : 'no invariant has failed',
-      text: `Seen once: ${failure}, but ${why}. Its evidence: npx redlock-chaos report .redlock-chaos/${basename(folder)}`,
-      exitCode: EXIT.inconclusive,
-    };
-  });
+const failuresSeenOnce = (facts: TestFacts): TestObjection[] =>
+  (facts.data?.seenOnce ?? [])
+    .filter(({ trial }) => !trial.startsWith(LOST_WRITE) || namesFailover(facts))
+    .map(({ why, folder, ...sighting }) => {
+      const failure = failureInWords(sighting, ` in the trial ${sighting.trial}`);
+      return {
+        title: sighting.isSerial ? 'the serial check has not failed' : 'no invariant has failed',
+        text: `Seen once: ${failure}, but ${why}. Its evidence: npx redlock-chaos report .redlock-chaos/${basename(folder)}`,
+        exitCode: EXIT.inconclusive,
+      };
+    });
 
 export const forbiddenWarnings = (facts: TestFacts): TestObjection[] => {
-  const ids = findingsOfTest(facts).flatMap((finding) =>
-    isOpen(finding) && finding.level === 'warning' ? finding.id : [],
-  );
+  const ids = findingsOfTest(facts)
+    .filter(({ fault }) => fault !== LOST_WRITE || facts.required.includes('failover'))
+    .flatMap((finding) => (isOpen(finding) && finding.level === 'warning' ? finding.id : []));
   if (!facts.failsOnWarnings || ids.length === 0) return [];
   const text = `With --fail-on-warnings, the test fails because of ${list(ids)}.`;
   return [{ title: 'there is no warning', text, exitCode: EXIT.violated }];

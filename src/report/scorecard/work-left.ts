@@ -48,7 +48,7 @@ export const workLeftOf = (
 ): WorkLeft | undefined => {
   const { isOutOfTime, endedBy, data, sweep, unfinished } = facts;
   const races = unfinishedRaces(data);
-  const trialCount = dataTrialsLeft(data) - racesLeft(data);
+  const trialCount = dataTrialsLeft(facts) - racesLeft(data);
   const trials = trialCount > 0 ? [`${plural(trialCount, 'trial')} of the data`] : [];
   const trialsAndScenarios = [...trials, ...scenariosLeft(facts)];
   if (races.length + trialsAndScenarios.length + sweepTrialsLeft(facts).length === 0)
@@ -76,6 +76,6 @@ export const workLeftOf = (
     };
   }
   if (isOutOfTime) return { reason: outOfTimeInWords(facts, subject), unfinished: left };
-  const doubt = (dataTrialsLeft(data) > 0 ? data?.doubt : sweep.doubt) ?? '';
+  const doubt = (dataTrialsLeft(facts) > 0 ? data?.doubt : sweep.doubt) ?? '';
   return { reason: `A part of the test got no result. ${doubt}`.trim(), unfinished: left };
 };

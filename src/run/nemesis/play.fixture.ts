@@ -128,7 +128,11 @@ export class Play implements AsyncDisposable {
     const { clock } = stage;
     const next: TriggerContext['next'] = (wanted, limit) => watch.next(wanted, limit, abort.signal);
     return {
-      proxy: { setTrap: withoutProxy, switchConnections: withoutProxy },
+      proxy: {
+        setTrap: withoutProxy,
+        switchConnections: withoutProxy,
+        silenceJobFetches: withoutProxy,
+      },
       cluster: NO_CLUSTER,
       contenders,
       clock,

@@ -53,6 +53,7 @@ export interface ProxyCalls {
   /** Tells the proxy how to treat new connections over a link that goes down or comes back. */
   switchLink(link: string, state: LinkState): Promise<void>;
   switchConnections: ProxyControl['switchConnections'];
+  silenceJobFetches: ProxyControl['silenceJobFetches'];
   /** Adds keys to those whose changes on the servers are recorded. */
   watchKeys(keys: readonly string[]): Promise<void>;
   /** Writes the changes that the servers have made so far. */

@@ -88,6 +88,7 @@ export class ProxiedConnection {
   #isOpen = true;
   #isConnected = false;
   #isSilent = false;
+  #lastQuery: Query | undefined;
 
   constructor({
     name,
@@ -149,6 +150,7 @@ export class ProxiedConnection {
         const queued = { bytes, message };
         this.#lanes.client.add(queued);
         if (!message) return traps.onContinuation(this, queued);
+        this.#lastQuery = message;
         log.add({ type: 'request', ...name, ...message });
         traps.onQuery(this, queued, message);
       },
@@ -378,6 +380,12 @@ export class ProxiedConnection {
   /** Whether the query's implicit commit is still to come, even if it has been answered. */
   awaitsCommit(query: Query | undefined): boolean {
     return query !== undefined && this.#protocol.awaitsCommit?.(query) === true;
+  }
+
+  /** Whether its last query is a blocking read, such as BRPOP. A subscription fetches no jobs. */
+  get awaitsJobs(): boolean {
+    const { listens, shape = '' } = this.#lastQuery ?? {};
+    return listens === true && !/SUBSCRIBE|TRACKING|LISTEN/.test(shape);
   }
 
   get isSilent(): boolean {

@@ -224,6 +224,15 @@ class ProxyHost implements ProxyCalls {
     return { count: connections.length, addresses: listeners.map(({ address }) => address) };
   }
 
+  async silenceJobFetches(nodes: readonly string[], pollers: readonly string[]): Promise<number> {
+    const connections = [...this.#connections].filter(
+      ({ name, awaitsJobs }) =>
+        nodes.includes(name.node) && (awaitsJobs || pollers.includes(name.by)),
+    );
+    for (const connection of connections) connection.silence();
+    return connections.length;
+  }
+
   async watchKeys(keys: readonly string[]): Promise<void> {
     await within(
       ATTACH_LIMIT,

@@ -224,6 +224,10 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     return this.#call('switchConnections', nodes, state);
   }
 
+  silenceJobFetches(nodes: readonly string[], pollers: readonly string[]): Promise<number> {
+    return this.#call('silenceJobFetches', nodes, pollers);
+  }
+
   watchKeys(keys: readonly string[]): Promise<void> {
     return this.#callIfOpen('watchKeys', keys);
   }

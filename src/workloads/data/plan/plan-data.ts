@@ -12,6 +12,7 @@ import {
 } from '../../../model/data.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { instancesOf } from '../../../model/roles.ts';
 import type { Story } from '../../../model/scenario.ts';
 import { type TopologyKind, topologiesLike } from '../../../model/topology.ts';
@@ -41,6 +42,32 @@ export const PAIR_SEARCH: DataCase = {
 
 export const isPairSearch = ({ name }: DataCase): boolean => name === PAIR_SEARCH.name;
 
+const needsOf = (fault: string | undefined) =>
+  fault === LOST_WRITE ? 'replicas' : lockLossNamed(fault)?.needs;
+
+/** One of the two replicas under Sentinel. */
+const LAGGING_REPLICA = 'redis-7';
+/** Sentinel prefers the replica with the lowest priority, whatever it has received. */
+const PREFERRED = { 'replica-priority': '10' };
+
+export const sendsWait = ({ requests: places }: CallProfile): boolean =>
+  places.some(({ shape }) => /^WAIT(?:AOF)?$/.test(shape));
+
+/**
+ * WAIT for one replica refuses a request while all replicas lag, and so would look safe. But the
+ * one that takes over may be the only one that lags.
+ */
+export const laggingReplicaOf = (
+  profile: CallProfile,
+  on: TopologyKind,
+): Pick<DataTrial, 'laggingReplica'> =>
+  on === 'sentinel' && sendsWait(profile) ? { laggingReplica: LAGGING_REPLICA } : {};
+
+const serversOfCases = (cases: readonly PlannedTrial[]): Pick<Story, 'servers'> => {
+  const [replica] = cases.flatMap(({ trial }) => trial.data?.laggingReplica ?? []);
+  return replica ? { servers: { nodes: { [replica]: PREFERRED } } } : {};
+};
+
 /**
  * Only a failover needs all the servers of `--on`. Other trials run on a single server of that
  * kind, if there is such a topology.
@@ -49,9 +76,7 @@ export const topologyOfCases = (
   cases: readonly PlannedTrial[],
   { on }: DataService,
 ): TopologyKind => {
-  const needsReplicas = cases.some(
-    ({ trial }) => lockLossNamed(trial.data?.fault)?.needs === 'replicas',
-  );
+  const needsReplicas = cases.some(({ trial }) => needsOf(trial.data?.fault) === 'replicas');
   // The list has the full topology first and the smallest last, as in `['etcd', 'etcd-single']`.
   return topologiesLike(on).at(needsReplicas ? 0 : -1) as TopologyKind;
 };
@@ -70,6 +95,7 @@ export const storyOfCases = (
     waiting: instancesOf(source),
     ...(cases.some(({ isCold }) => isCold) && { cold: true }),
   },
+  ...serversOfCases(cases),
   steps: cases.map(({ name, trial }) => ({ name, when: { on: 'previous' }, trial })),
   // Only the invariants count. No lock need be granted afterwards, or be held during a fault.
   recovery: { grants: 0, within: 1_000 },
@@ -88,7 +114,7 @@ export const slugOf = ({ shape, followedBy = shape }: CallQuery): string =>
 
 /** A query's number in its call makes the name unique, as in `race-at-3-update-stock`. */
 const nameOf = (
-  { fault, at, beforeCommit, beforeReply, oneInstance, jobDeadline }: DataTrial,
+  { fault, at, beforeCommit, beforeReply, oneInstance, jobDeadline, afterJob }: DataTrial,
   { requests: places }: CallProfile,
 ): string =>
   [
@@ -98,6 +124,7 @@ const nameOf = (
     jobDeadline !== undefined && !interruptsCall(fault) && 'past-its-job-timeout',
     beforeCommit && 'before-its-commit',
     beforeReply && 'before-its-reply',
+    afterJob && 'after-its-job',
     oneInstance && 'in-one-instance',
   ]
     .filter(Boolean)
@@ -111,7 +138,7 @@ export const caseOf = (
 ): DataCase => {
   // Without a restore, a warm-up would change the data before the trial.
   const isCold = !profile.restores || data.at?.isFirstOnly;
-  const needs = lockLossNamed(data.fault)?.needs;
+  const needs = needsOf(data.fault);
   return {
     name: nameOf(data, profile),
     trial: { phase: 'working', data, ...(spec && { fault: spec }) },
@@ -134,11 +161,14 @@ export const ON_FRESH_SERVERS: DataCase = {
 
 /** The same fault between two calls, which shows whether it destroys data by itself. */
 export const faultControlOf = ({ name, trial, ...serverNeeds }: DataCase): DataCase => {
-  const { fault, pair } = trial.data;
+  const { fault, pair, laggingReplica } = trial.data;
   return {
     ...serverNeeds,
     name: `${name}-control`,
-    trial: { ...trial, data: { fault, ...(pair && { pair }) } },
+    trial: {
+      ...trial,
+      data: { fault, ...(pair && { pair }), ...(laggingReplica && { laggingReplica }) },
+    },
   };
 };
 

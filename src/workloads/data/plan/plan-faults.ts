@@ -21,6 +21,7 @@ import {
   RACE_FIRST,
   type RaceLine,
 } from '../../../model/data.ts';
+import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { wellPast } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
@@ -32,6 +33,7 @@ import {
   type DataCase,
   effectsIn,
   killPlacesIn,
+  laggingReplicaOf,
   ofRole,
   stalePlacesIn,
 } from './plan-data.ts';
@@ -39,9 +41,12 @@ import { jobDeadlineOf, ownWorkFirst } from './plan-jobs.ts';
 
 /**
  * Only an application with roles gets deploys here. Any other gets them in the test of its lock.
+ * The trials `lost-write` hold no query back, and have a planner of their own.
  */
 export const injectedFaultsOf = ({ source }: DataService): DataFault[] =>
-  DATA_FAULT_NAMES.filter((fault) => fault !== 'race' && (fault !== 'deploy' || source.roles));
+  DATA_FAULT_NAMES.filter(
+    (fault) => fault !== 'race' && fault !== LOST_WRITE && (fault !== 'deploy' || source.roles),
+  );
 
 /**
  * How many places of a call get each fault, at most. Pauses and kills find most bugs. The remaining
@@ -49,6 +54,7 @@ export const injectedFaultsOf = ({ source }: DataService): DataFault[] =>
  */
 const MOST_PLACES: Readonly<Record<DataFault, number>> = {
   race: 0,
+  [LOST_WRITE]: 0,
   pause: 24,
   kill: 24,
   'lost-reply': 12,
@@ -294,8 +300,9 @@ const interruptionPolicy = (fault: DataFault): AimPolicy => {
  * only at the last, since it differs from a delay only in stopping the call's heartbeats too.
  */
 const AIM_POLICIES: Readonly<Record<DataFault, AimPolicy>> = {
-  // Races are planned in plan-races.ts.
+  // These two have planners of their own.
   race: { usual: () => [] },
+  [LOST_WRITE]: { usual: () => [] },
   pause: {
     usual: (planning) => [
       ...aimsAtStalledJob(planning).slice(0, 2),
@@ -348,9 +355,10 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
   const aims = aimsOf(planning).filter(({ at }) => planning.onlyAt?.includes(at) ?? true);
   if (aims.length === 0) return skip(whyNoAim(fault, hasRace));
 
+  const lag = fault === 'failover' && laggingReplicaOf(profile, planning.service.on);
   const cases = aims
     .slice(0, mostPlacesOf(fault, planning.isMain))
-    .map((aim) => caseOf({ fault, ...aim }, profile, spec));
+    .map((aim) => caseOf({ fault, ...aim, ...lag }, profile, spec));
   const plan = { cases, leftOut: aims.length - cases.length };
   // A fault of a server takes the lock away. A pause, a delay or a cut must wait for it to end.
   const mustOutlastLock = !interruptsCall(fault) && !isServerFault(fault);

@@ -30,6 +30,7 @@ const hasNewKeyEachTime = ({ effects }: Repeat): boolean =>
 
 const situationOf = (fault: DataFault, hitsWork: boolean): string => {
   if (fault === 'race') return 'two requests overlap';
+  if (fault === 'lost-write') return 'a client retries after a failover has forgotten a write';
   if (fault === 'kill') return "an instance dies after the API's answer";
   if (fault === 'deploy') return "a deploy stops an instance after the API's answer";
   if (fault !== 'lost-reply') return 'an instance is delayed';

@@ -15,7 +15,7 @@ import type { ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
-import type { Observation, PlayOrder, SerialOrder } from './observation.ts';
+import type { Observation, PlannedCall, PlayOrder, SerialOrder } from './observation.ts';
 import { MOST_ORDERS, ordersOf, withoutRepeatedRefusals } from './orders.ts';
 import {
   effectsAmong,
@@ -54,6 +54,13 @@ interface Sample {
   readonly order: SerialOrder;
 }
 
+const clientOf = ({ side, instance }: PlannedCall): string => `${side} ${instance}`;
+
+const ordersOfCalls = (pair: Pair, calls: readonly PlannedCall[]): SerialOrder[] =>
+  ordersOf(calls, clientOf)
+    .slice(0, MOST_ORDERS)
+    .map((order) => ({ pair, calls: order }));
+
 export class RepeatCheck {
   readonly #options: ServiceOptions;
   readonly #profile: CallProfile;
@@ -81,6 +88,24 @@ export class RepeatCheck {
       .map((workCall) => (countsReads ? { ...workCall, isEffect: true } : workCall));
   }
 
+  get #isIgnored(): boolean {
+    return this.#options.ignoredData?.includes(`table:${WORK_NODE}`) === true;
+  }
+
+  /** The further playings with which these orders have enough samples. */
+  #repeatsOf(
+    orders: readonly SerialOrder[],
+    samples: readonly Sample[],
+    isCold: boolean,
+  ): SerialOrder[] {
+    const countOf = (order: SerialOrder): number =>
+      samples.filter(({ order: played }) => isDeepStrictEqual(played, order)).length;
+    const rounds = isCold ? 1 : Math.ceil(LEAST_SAMPLES / orders.length);
+    return Array.from({ length: rounds }, (_, round) =>
+      orders.filter((order) => countOf(order) <= round),
+    ).flat();
+  }
+
   /** The orders that may yet explain the trial, the cheapest first. */
   #ordersToPlay(
     trial: CountedTrial,
@@ -88,12 +113,6 @@ export class RepeatCheck {
     samples: readonly Sample[],
   ): SerialOrder[] {
     const { fault, lasted, isCold } = trial;
-    const countOf = (order: SerialOrder): number =>
-      samples.filter(({ order: played }) => isDeepStrictEqual(played, order)).length;
-    const rounds = isCold ? 1 : Math.ceil(LEAST_SAMPLES / orders.length);
-    const ordersWithoutPause = Array.from({ length: rounds }, (_, round) =>
-      orders.filter((order) => countOf(order) <= round),
-    ).flat();
     // Whole seconds let similar trials share their samples.
     const idleFor = Math.min(1_000 * Math.ceil(lasted / 1_000), LONGEST_PAUSE);
     const needsPause =
@@ -102,7 +121,7 @@ export class RepeatCheck {
       trial.observation.calls.length > 1 &&
       !samples.some(({ order }) => (order.idleFor ?? 0) >= idleFor);
     return [
-      ...ordersWithoutPause,
+      ...this.#repeatsOf(orders, samples, isCold),
       ...(needsPause ? orders.slice(0, 1).map((order) => ({ ...order, idleFor })) : []),
     ];
   }
@@ -112,9 +131,8 @@ export class RepeatCheck {
     const { pair, observation } = trial;
     const workCalls = this.#countedCallsOf(observation);
     const routes = effectsAmong(workCalls).map(({ route }) => route);
-    const isIgnored = this.#options.ignoredData?.includes(`table:${WORK_NODE}`);
     const isEachRouteCalledOnce = new Set(routes).size === routes.length;
-    if (isIgnored || isEachRouteCalledOnce) return undefined;
+    if (this.#isIgnored || isEachRouteCalledOnce) return undefined;
 
     // A refused request may have called the API too, and must then stay in the orders.
     const withoutRefusals = withoutRepeatedRefusals(observation.calls);
@@ -124,27 +142,55 @@ export class RepeatCheck {
           withoutRefusals.includes(call) || call.writes.some(({ table }) => table === WORK_NODE),
       )
       .map(({ side, instance }) => ({ side, instance }));
-    const clientOf = ({ side, instance }: (typeof calls)[number]): string => `${side} ${instance}`;
-    const orders = ordersOf(calls, clientOf)
-      .slice(0, MOST_ORDERS)
-      .map((order) => ({ pair, calls: order }));
-    const kind = [pair, calls.map(clientOf).toSorted()].join(';');
-    const samples = this.#samples.get(kind) ?? [];
-    this.#samples.set(kind, samples);
-
+    const samples = this.#samplesOf(pair, calls);
+    const orders = ordersOfCalls(pair, calls);
     const callsInTurn = () => samples.map((sample) => this.#countedCallsOf(sample.observation));
     for (const order of this.#ordersToPlay(trial, orders, samples)) {
       if (samples.length > 0 && !surplusIn(workCalls, callsInTurn())) return undefined;
       const finalObservation = (await play(order)).at(-1);
       if (finalObservation) samples.push({ observation: finalObservation, order });
     }
-    const surplus = surplusIn(workCalls, callsInTurn());
+    return this.repeatIn(pair, calls, observation);
+  }
+
+  #samplesOf(pair: Pair, calls: readonly PlannedCall[]): Sample[] {
+    const kind = [pair, calls.map(clientOf).toSorted()].join(';');
+    const samples = this.#samples.get(kind) ?? [];
+    this.#samples.set(kind, samples);
+    return samples;
+  }
+
+  /** Plays the orders of these calls ahead, for a trial after which none can be played. */
+  async sample(
+    pair: Pair,
+    calls: readonly PlannedCall[],
+    isCold: boolean,
+    play: PlayOrder,
+  ): Promise<void> {
+    const samples = this.#samplesOf(pair, calls);
+    for (const order of this.#repeatsOf(ordersOfCalls(pair, calls), samples, isCold)) {
+      const observation = (await play(order)).at(-1);
+      if (observation) samples.push({ observation, order });
+    }
+  }
+
+  /** Compares with the samples of these calls so far. Undefined if no call was repeated. */
+  repeatIn(
+    pair: Pair,
+    calls: readonly PlannedCall[],
+    observation: Observation,
+  ): Repeat | undefined {
+    if (this.#isIgnored) return undefined;
+    const samples = this.#samplesOf(pair, calls);
+    const workCalls = this.#countedCallsOf(observation);
+    const callsInTurn = samples.map((sample) => this.#countedCallsOf(sample.observation));
+    const surplus = surplusIn(workCalls, callsInTurn);
     if (!surplus) return undefined;
     const countIn = (sample: Observation): number =>
       effectsAmong(this.#countedCallsOf(sample)).length;
     const nearest = samples
       .map((sample) => sample.observation)
       .reduce((one, other) => (countIn(other) > countIn(one) ? other : one));
-    return { ...surplus, nearest, precaution: precautionIn(surplus, workCalls, callsInTurn()) };
+    return { ...surplus, nearest, precaution: precautionIn(surplus, workCalls, callsInTurn) };
   }
 }

@@ -123,7 +123,7 @@ export const mismatchIn = memoized((evidence: Evidence): Mismatch | undefined =>
   );
 });
 
-const differenceIn = (evidence: Evidence, mismatch: Mismatch): Difference => {
+export const differenceIn = (evidence: Evidence, mismatch: Mismatch): Difference => {
   const showsValues = evidence.options.showValues === true;
   const hasFault = evidence.fault !== 'race';
   // After a fault, a missing change may also be that of a request which did not finish.
@@ -135,8 +135,11 @@ const differenceIn = (evidence: Evidence, mismatch: Mismatch): Difference => {
   };
 };
 
-const withDifference = (text: WarningText, evidence: Evidence, mismatch: Mismatch): Warning =>
-  warningFrom(text, harmOf(mismatch), differenceIn(evidence, mismatch));
+export const withDifference = (
+  text: WarningText,
+  evidence: Evidence,
+  mismatch: Mismatch,
+): Warning => warningFrom(text, harmOf(mismatch), differenceIn(evidence, mismatch));
 
 /** The answer if the serial orders are too irregular to judge by. Undefined if they are not. */
 const answerIfUnjudged = (

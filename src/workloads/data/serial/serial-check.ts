@@ -174,8 +174,9 @@ export class SerialCheck {
     this.#roundCounts.delete(pair.join());
   }
 
-  #evidenceOf(
-    { pair, fault, worker, hitsWork }: EndedTrial,
+  /** Sets an observation beside the samples so far. Call it after `prepare`. */
+  evidenceOf(
+    { pair, fault, worker, hitsWork }: Pick<EndedTrial, 'pair' | 'fault' | 'worker' | 'hitsWork'>,
     profile: CallProfile,
     observation: Observation,
   ): Evidence {
@@ -205,7 +206,7 @@ export class SerialCheck {
   async judge(trial: EndedTrial, profile: CallProfile, play: PlayOrder): Promise<SerialAnswer> {
     const { pair, fault, isProbe } = trial;
     const first = await trial.observe();
-    const evidence = this.#evidenceOf(trial, profile, first);
+    const evidence = this.evidenceOf(trial, profile, first);
     const atFirstSight = answerOn(evidence);
     // A probe only narrows down the cause of a confirmed failure, and needs no experiments.
     if (isProbe) return atFirstSight;
@@ -220,7 +221,7 @@ export class SerialCheck {
     if (harm.length > 0 && harm.every((name) => trial.provedHarm?.includes(name))) {
       // Probes follow, and are judged at first sight. So the samples must show what varies.
       await this.#samplerOf(pair, profile, play).complete(first.calls);
-      return answerOn(this.#evidenceOf(trial, profile, first));
+      return answerOn(this.evidenceOf(trial, profile, first));
     }
     const answer = await this.#examine(trial, { first, mismatch }, profile, play);
     for (const name of harmKeysOf(answer)) {
@@ -238,7 +239,7 @@ export class SerialCheck {
   ): Promise<SerialAnswer> {
     const { pair, fault, beganAt } = trial;
     const sighting = { at: beganAt, round: this.#roundCounts.get(pair.join()) ?? 0 };
-    const evidenceOf = (observation: Observation) => this.#evidenceOf(trial, profile, observation);
+    const evidenceOf = (observation: Observation) => this.evidenceOf(trial, profile, observation);
     const isExplained = (observation: Observation): boolean => !mismatchIn(evidenceOf(observation));
     const lasted = this.#now() - beganAt;
     const kind = [

@@ -18,7 +18,7 @@ export const UNFINISHED =
   'the work after a reply did not come to an end, so its rows could not be compared';
 
 /** The sentence also fits a test that has no invariants. */
-const NO_BUG = 'This is only a warning, since no invariant forbids it.';
+export const NO_BUG = 'This is only a warning, since no invariant forbids it.';
 
 export const pairInWords = (names: readonly string[]): string =>
   list([...new Set(names)].map((name) => `"${name}"`));

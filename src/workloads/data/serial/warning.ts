@@ -22,6 +22,12 @@ const KINDS = {
   'late-job': { title: (what) => `A late job changes ${what}` },
   'repeated-call': { title: (what) => `The call ${what} takes effect twice`, needsFault: true },
   'half-done': { title: (what) => `An interruption leaves ${what} half done`, needsFault: true },
+  'lost-work': { title: (what) => `A failover loses confirmed work in ${what}`, needsFault: true },
+  'lost-throttle': {
+    title: (what) => `A failover forgets a throttle, and ${what} differs`,
+    needsFault: true,
+  },
+  'after-failover': { title: (what) => `A failover changes ${what}`, needsFault: true },
   'around-call': {
     title: (what) => `A fault at a call to the API changes ${what}`,
     needsFault: true,

@@ -17,11 +17,13 @@ import {
   profilesIn,
 } from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
+import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { isChosen, type QuestionId } from '../../../model/question.ts';
 import { isRechecked, type Recheck } from '../../../model/recheck.ts';
 import { sum } from '../../../model/sum.ts';
 import type { DataFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
+import { hasAbility } from '../../../model/topology.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
 import { withProfile } from '../data-service.ts';
@@ -59,6 +61,8 @@ export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentProfil
   readonly isRacesOnly?: boolean | undefined;
   /** The situations of `--only`. The races run in any case, since they show where faults matter. */
   readonly only?: readonly string[] | undefined;
+  /** The user has asked for a standby of PostgreSQL that lags. */
+  readonly mayStandbyLag?: boolean | undefined;
   readonly onInternalError: OnInternalError;
 }
 
@@ -66,8 +70,10 @@ export class DataSweep {
   #options: DataSweepOptions;
   readonly #rules: DataSearchRules;
   readonly #search: Search<DataCase, DataSuspicion, PlayedBatch>;
-  /** The faults that follow the races. */
+  /** The faults that follow the races, and hold a query back. */
   readonly #faults: readonly DataFault[];
+  /** Those, and last `lost-write` if the servers have a replica that can lag. */
+  readonly #allFaults: readonly DataFault[];
   /** The pairs that this machine tests. */
   readonly #pairs: PairSweep[];
   readonly #whyNoAnswerByTrial = new Map<string, string | undefined>();
@@ -98,6 +104,8 @@ export class DataSweep {
           DATA_FAULTS[fault].some((id) => isChosen(id, options.only)),
         );
 
+    const losesWrites = this.#faults.includes('failover') && hasAbility(service.on, 'replication');
+    this.#allFaults = losesWrites ? [...this.#faults, LOST_WRITE] : this.#faults;
     // `--shard` divides the pairs among the machines. If there is only one request, every machine
     // keeps its pair, and the trials are divided instead.
     this.#pairs = this.#sweepsOf(pairsOf(profile, options.recheck !== undefined).raced).filter(
@@ -135,7 +143,7 @@ export class DataSweep {
       service,
       profile,
       outcomes,
-      faults: this.#faults,
+      faults: this.#allFaults,
       shard: profile.others ? undefined : shard,
     });
   }
@@ -163,7 +171,7 @@ export class DataSweep {
   get progress(): DataWork[] {
     return progressOfSweep({
       pairs: this.#pairs,
-      faults: this.#faults,
+      faults: this.#allFaults,
       search: this.#search,
       outcomes: this.#rules.outcomes,
       areDeploysPlanned: this.#areDeploysPlanned,
@@ -307,12 +315,26 @@ export class DataSweep {
     // Kills answer their question only if each lock was taken over. Correct data says nothing about
     // a lock that stays with its dead holder.
     const isTakenOver = [...this.#takeovers.values()].every(({ kind }) => kind === 'after');
-    return this.#faultsBeforeDeploys.flatMap((fault) => {
+    const answered = this.#faultsBeforeDeploys.flatMap((fault) => {
       const isPlanned = workersAmong(this.#pairs)
         .map((worker) => this.#planFault({ fault, worker }))
         .every(Boolean);
       return isPlanned && (fault !== 'kill' || isTakenOver) ? DATA_FAULTS[fault] : [];
     });
+    // Those trials take no lock away, so a service with a lock still needs its scenario.
+    const isFailoverAnswered = this.#planLostWrites() && !this.showsLock;
+    return isFailoverAnswered ? [...new Set([...answered, 'failover' as const])] : answered;
+  }
+
+  /** @returns whether there is any such trial */
+  #planLostWrites(): boolean {
+    if (!this.#allFaults.includes(LOST_WRITE)) return false;
+    const plans = this.#pairs.map((pair) => {
+      const plan = pair.planLostWrites(this.#options.mayStandbyLag === true);
+      pair.tally.setPlan(LOST_WRITE, plan);
+      return plan;
+    });
+    return plans.some(hasTrials);
   }
 
   /** A deploy may end in a kill, so it is planned when the kills have their answers. */
@@ -409,6 +431,8 @@ export class DataSweep {
     }
     for (const pair of this.#pairs) pair.aimAtUnsafePlaces(this.#takeoverOf);
     await this.#inject(this.#faults, { isLast: true });
+    // These come last, so that they take no time from the trials that earlier releases played.
+    if (!this.#options.signal.aborted) await this.#inject([LOST_WRITE], { isLast: true });
   }
 
   async #inject(faults: readonly DataFault[], { isLast }: { isLast: boolean }): Promise<void> {

@@ -4,6 +4,7 @@
  */
 
 import { type DataFault, type DataTrial, RACE_FIRST } from '../../../model/data.ts';
+import { NO_LOCK_TO_BLAME } from '../../../model/lost-writes.ts';
 import { DATA_PREFIX, type DataFacts, type DataFaultFacts } from '../../../model/test-facts.ts';
 import { without } from '../../../model/without.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
@@ -137,7 +138,12 @@ export class DataTally {
     // that the fault does not count as passed.
     if (!plan) return { trials: 1, held: 0 };
     if (this.#destructiveFaults.has(fault) && !this.#proofs.has(fault)) {
-      return { trials: 0, held: 0, skipped: DESTROYS_DATA };
+      // The trials `lost-write` answer for the harm that a failover does by itself.
+      return {
+        trials: 0,
+        held: 0,
+        skipped: fault === 'failover' ? NO_LOCK_TO_BLAME : DESTROYS_DATA,
+      };
     }
     const cases = this.#countedCasesOf(fault, plan);
     // A trial does not count if its query turned out not to be the call's (`absent`). But some
@@ -154,10 +160,11 @@ export class DataTally {
     if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
 
     const held = names.filter((name) => this.#hasPassed(name)).length;
-    const countWith = (mark: 'warnings' | 'hasRepeat'): number =>
+    const countWith = (mark: 'warnings' | 'hasRepeat' | 'losesWork'): number =>
       names.filter((name) => mark in (this.#outcomes.get(name) ?? {})).length;
     const warned = countWith('warnings');
     const repeated = countWith('hasRepeat');
+    const lost = countWith('losesWork');
     const unjudged = names.filter((name) => this.#hasPassed(name) && this.#isUnjudged(name)).length;
     const proofs = this.#proofs.get(fault);
     const counts = {
@@ -166,6 +173,7 @@ export class DataTally {
       ...(proofs && { provedBy: [...proofs].sort() }),
       ...(warned > 0 && { warned }),
       ...(repeated > 0 && { repeated }),
+      ...(lost > 0 && { lost }),
       ...(unjudged > 0 && { unjudged }),
       ...(unfinishedJob && { unfinishedJob }),
     };

@@ -13,11 +13,13 @@ import {
   type JobFate,
   profilesOfTrial,
 } from '../../../model/data.ts';
+import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { pairOf } from '../../../model/occurrence.ts';
 import { rolesOf } from '../../../model/roles.ts';
 import { appRequestsOf } from '../../../model/service.ts';
 import { type DataFaultFacts, trialsLeftIn } from '../../../model/test-facts.ts';
 import type { ShardPart } from '../../../search/planned-trial.ts';
+import { planLostWrites } from '../lost-writes/plan-lost-writes.ts';
 import { aimedAtPair, pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
 import {
@@ -74,10 +76,11 @@ export class PairSweep {
     const workers = rolesOf(service.source).filter(({ name }) =>
       places.some(({ worker }) => worker === name),
     );
+    const faultsOfWorker = faults.filter((fault) => fault !== LOST_WRITE);
     this.tallies = new Map<string | undefined, DataTally>([
       [undefined, this.tally],
       ...workers.map(
-        ({ name }) => [name, new DataTally(outcomes, shard, faults, this.tally)] as const,
+        ({ name }) => [name, new DataTally(outcomes, shard, faultsOfWorker, this.tally)] as const,
       ),
     ]);
     this.tally.setPlan('race', this.races);
@@ -238,6 +241,14 @@ export class PairSweep {
       .toSorted(([position], [other]) => position - other)
       .map(([, dataCase]) => dataCase);
     return { cases, ...choice };
+  }
+
+  /** A request needs no other to lose its writes, so a pair of two different ones gets no trial. */
+  planLostWrites(mayStandbyLag: boolean): FaultPlan {
+    if (!this.isSelf) return { cases: [] };
+    if (this.isSticky) return { cases: [], skipped: NEEDS_OTHER_INSTANCE };
+    const plan = planLostWrites(this.profile, this.#options.service.on, mayStandbyLag);
+    return { ...plan, cases: plan.cases.map((dataCase) => this.aimed(dataCase)) };
   }
 
   /**

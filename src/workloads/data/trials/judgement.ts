@@ -50,7 +50,7 @@ export const judgementOf = (
     name: bug,
     staleRead,
     remarks,
-  } = isRepeatedCall
+  } = isRepeatedCall && !race.lostWrites
     ? { name: bugOfRepeat(race.fault), staleRead: undefined, remarks: [] }
     : diagnosisOf(ended, interleavingOf(ended, run, profile), run, evidence);
   const [staleWrite] = remarks?.find(([, , mark]) => mark === 'write') ?? [];

@@ -11,6 +11,7 @@ import {
   profilesOfTrial,
   type RaceLine,
 } from '../../../model/data.ts';
+import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import type { ReadChanges } from '../../../model/table-changes.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
@@ -150,7 +151,8 @@ export class RoundStarter {
     const { comparedData } = this.#bed;
     const prepared = (this.calls.hasPreparation && (await this.#readSinceSetup?.())) || [];
     const readChanges = await comparedData.watch();
-    const needsKeys = fault === 'race' || comparedData.comparesKeysAfterFaults;
+    const needsKeys =
+      fault === 'race' || fault === LOST_WRITE || comparedData.comparesKeysAfterFaults;
     const readKeys = needsKeys ? await comparedData.watchKeys() : undefined;
     return async () => ({ changes: await readChanges(), keys: await readKeys?.(), prepared });
   }

@@ -22,6 +22,7 @@ import {
 import { pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import type { LostWrites } from '../../../model/lost-writes.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
@@ -93,6 +94,8 @@ export class Round implements Actions {
   trace: RaceTrace | undefined;
   /** Where a further trial should hold the rival back too. */
   rivalPlaces: CallQuery[] = [];
+  /** A trial `lost-write` sets this before the step `check`. */
+  lostWrites: LostWrites | undefined;
   /** When its calls had ended. */
   endedAt: Nanos | undefined;
   /** The invariant that did not hold at the end, if any. */
@@ -430,6 +433,7 @@ export class Round implements Actions {
       releasedAt: this.#releasedAt ?? this.#began,
       ...this.#rival?.facts,
       ...(this.#rivalHold?.record && { rivalHeld: this.#rivalHold.record }),
+      ...(this.lostWrites && { lostWrites: this.lostWrites }),
       ...(this.#hasRivalEnded && { hasRivalEnded: true }),
       isComplete: !this.#isKilled && doesWorkOf(profile.first, first.signatures()),
     };

@@ -20,6 +20,7 @@ import {
   isServerFault,
 } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import { LOST_WRITE, replicationCutOf } from '../../../model/lost-writes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { TrapSpec } from '../../../model/trap.ts';
@@ -112,6 +113,12 @@ const OBSERVE = { do: 'observe' } as const;
 
 const callsInTurn = (calls: readonly PlannedCall[], ...afterEach: Script): Script =>
   calls.flatMap(({ instance: on, side }) => [{ do: 'start', on, side }, FINISH, ...afterEach]);
+
+/** The calls of a trial `lost-write`: a client's request, and its retry at the other instance. */
+export const REQUEST_AND_RETRY: readonly [PlannedCall, PlannedCall] = [
+  { side: 1, instance: VICTIM },
+  { side: 1, instance: RIVAL },
+];
 
 /** The call that is held back. */
 const firstCall = ({ heldSide: side = 1 }: DataTrial, hold: Hold): ScriptStep => ({
@@ -284,6 +291,8 @@ const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
       .map((call, index) => ({ ...call, side: sides[index] ?? call.side }));
     return [...callsInTurn(calls), CHECK_CONTROL];
   }
+  // This is what that trial is compared with. Its own steps depend on what it sees on the way.
+  if (fault === LOST_WRITE) return callsInTurn(REQUEST_AND_RETRY);
   if (!at) return fault === 'race' ? plainRace(trial) : faultBetweenCalls(trial);
   if (fault === 'kill') return kill(trial, at);
   if (fault === 'lost-reply') return lostReply(trial, at);
@@ -301,7 +310,14 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
   const steps = mainSteps({ ...data, spec }, context);
   const preparation = serverFailureOn(data.fault, context.topology, spec)?.preparation;
   return preparation
-    ? [{ do: 'inject', name: preparation.name, fault: preparation.inject }, ...steps]
+    ? [
+        {
+          do: 'inject',
+          name: preparation.name,
+          fault: data.laggingReplica ? replicationCutOf(data.laggingReplica) : preparation.inject,
+        },
+        ...steps,
+      ]
     : steps;
 };
 

@@ -21,6 +21,8 @@ export type TrialOutcome = {
       readonly warnings?: readonly TrialWarning[];
       /** One of the warnings is about a call to the work address which has taken effect again. */
       readonly hasRepeat?: true;
+      /** One of the warnings is about confirmed work that a failover has lost. */
+      readonly losesWork?: true;
       /** Where a further trial should hold the rival back too. */
       readonly rivalPlaces?: readonly CallQuery[];
     }

@@ -18,6 +18,7 @@ import {
   SERIAL_CHECK,
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
+import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { pairOf } from '../../../model/occurrence.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
@@ -27,6 +28,8 @@ import type { DataBed } from '../calls/data-bed.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import { QueryFailer } from '../code-lines/query-failer.ts';
 import type { Learned } from '../learn/learn-calls.ts';
+import { LostWriteTrial } from '../lost-writes/lost-write-trial.ts';
+import { sendsWait } from '../plan/plan-data.ts';
 import { StateError } from '../serial/compared-data.ts';
 import { backgroundKeysOf } from '../serial/key-rows.ts';
 import type { Observation, PlannedCall, PlayOrder, SerialOrder } from '../serial/observation.ts';
@@ -77,6 +80,8 @@ interface ActiveTrial {
 interface EndedRound {
   readonly round: Round;
   readonly serial: SerialAnswer | undefined;
+  /** Only a trial `lost-write` says by itself why correct data would prove nothing. */
+  readonly whyUntested?: string | undefined;
 }
 
 /** The outcome if the query to hold back did not come. */
@@ -86,6 +91,12 @@ const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
   const mayBeMissing = at?.isShared || at?.isQueue || at?.role === 'read' || at?.role === 'other';
   const why = `the request sent no ${at?.followedBy ?? at?.shape}`;
   return { result: mayBeMissing ? 'absent' : 'open', why };
+};
+
+const whyUntestedIn = ({ round, whyUntested }: EndedRound): string | undefined => {
+  if (round.hasCaughtBackground) return 'the test held back a request of background work';
+  if (round.hasPrefetched) return PREFETCHED;
+  return whyUntested ?? (round.lostWrites ? undefined : round.whyVacuous);
 };
 
 const isPlainPass = (outcome: TrialOutcome): boolean =>
@@ -244,7 +255,7 @@ export class TrialPlayer {
     let whyWasted = '';
     for (let wastedRounds = 0; wastedRounds < MOST_WASTED_ROUNDS; wastedRounds += 1) {
       const ended = await this.#playWithoutStrays(playing);
-      if (!ended) return outcomeWithout(playing.data.at);
+      if (!ended) return this.#outcomeWithoutQuery(playing.data);
       const outcome = {
         ...this.#outcomeOf(ended),
         trace: ended.round.trace,
@@ -263,12 +274,23 @@ export class TrialPlayer {
     return { result: 'absent', why: whyWasted };
   }
 
+  /** A request that waits for its replicas gives up while they lag, and so has no lock to lose. */
+  #outcomeWithoutQuery(data: ActiveTrial['data']): TrialOutcome {
+    const [call] = this.#currentRound?.made ?? [];
+    const hasGivenUp =
+      data.fault === 'failover' &&
+      sendsWait(profilesOfTrial(this.#profile, data).held) &&
+      call?.returned()?.reply.outcome !== 'accepted';
+    return hasGivenUp ? { result: 'holds' } : outcomeWithout(data.at);
+  }
+
   /**
    * Plays a round, and records the answer of the serial check. If a rare background job may have
    * caused a difference, a second round decides.
    */
   async #playWithoutStrays(playing: ActiveTrial): Promise<EndedRound | undefined> {
-    let ended = await this.#playRound(playing);
+    const isLostWrite = playing.data.fault === LOST_WRITE;
+    let ended = await (isLostWrite ? this.#playLostWrite(playing) : this.#playRound(playing));
     if (playing.data.isProbe) return ended;
     // A trial with a `cause` repeats a race that has failed already, so it needs no second round.
     const unconfirmedAnswer = playing.data.cause ? undefined : ended?.serial;
@@ -279,6 +301,19 @@ export class TrialPlayer {
     }
     if (ended) this.#recordSerialAnswer(playing, ended);
     return ended;
+  }
+
+  #playLostWrite({ step, data, script, check }: ActiveTrial): Promise<EndedRound> {
+    const context = {
+      bed: this.#bed,
+      starter: this.#starter,
+      nemesis: this.#nemesis,
+      profile: this.#profile,
+      check,
+      repeatCheck: this.#repeatCheck,
+      playOrder: (order: SerialOrder) => this.#playOrder(step, order),
+    };
+    return new LostWriteTrial(context, step, data, script).play();
   }
 
   #recordSerialAnswer({ step, data }: ActiveTrial, ended: EndedRound): void {
@@ -395,8 +430,9 @@ export class TrialPlayer {
     return warnings.length > 0 ? { warnings } : {};
   }
 
-  #outcomeOf({ round, serial }: EndedRound): TrialOutcome {
-    const { race, failure, made, hasCaughtBackground } = round;
+  #outcomeOf(ended: EndedRound): TrialOutcome {
+    const { round, serial } = ended;
+    const { race, failure, made } = round;
     const calls = [
       ...this.#earlierCalls,
       ...made.map(({ instance, side }) => ({ instance, side })),
@@ -439,15 +475,14 @@ export class TrialPlayer {
     if (serial?.result === 'error' && serial.unjudged === undefined) {
       return { result: 'open', race, why: serial.output };
     }
-    const why = hasCaughtBackground
-      ? 'the test held back a request of background work'
-      : (round.hasPrefetched && PREFETCHED) || round.whyVacuous;
+    const why = whyUntestedIn(ended);
     return why === undefined
       ? {
           result: 'holds',
           race,
           rivalPlaces: round.rivalPlaces,
           ...(serial?.repeatWarning !== undefined && { hasRepeat: true }),
+          ...(serial?.warnings?.some(({ kind }) => kind === 'lost-work') && { losesWork: true }),
         }
       : { result: 'open', race, why, isVacuous: true };
   }

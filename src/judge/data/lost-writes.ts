@@ -1,0 +1,136 @@
+/**
+ * Explains a trial in which a failover has forgotten writes that its primary had confirmed. For
+ * example, `SET idempotency:7 NX` succeeds, the replica never gets it, and the client's retry pays
+ * a second time.
+ */
+
+import { lastingWrites } from '../../history/call-effects.ts';
+import { usesRows } from '../../history/call-queries.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { ProofLine } from '../../model/duty.ts';
+import type { LostWriteHarm, LostWrites } from '../../model/lost-writes.ts';
+import { duration, list } from '../../model/phrases.ts';
+import { WORK_NODE } from '../../model/work-route.ts';
+import { WEB_INSTANCES } from '../../model/workers.ts';
+import type { Diagnosis, Remark } from './call-mistake.ts';
+import { bothCalls, type Interleaving, type Race } from './interleaving.ts';
+import { faultLines, queryInWords } from './proof-lines.ts';
+
+const WAIT_FOR_ALL =
+  'Or follow the write with WAIT for all replicas, and fail the request if one is missing. That refuses work for as long as a replica lags or is down, and WAIT for fewer replicas does not help.';
+
+const SYNCHRONOUS_STANDBY =
+  'Make the standby synchronous, with synchronous_standby_names. Each commit then waits for it, and none succeeds while it is down.';
+
+const REMEDIES = {
+  repeated:
+    'Store the key in your database, in the same transaction as the work and under a unique index. That costs one more row or column for each request.',
+  call: 'Send the API an idempotency key that is derived from the order, so that every try has the same key.',
+  number:
+    'Draw the number from a sequence of your database, which may leave gaps. A unique index alone would refuse the second request.',
+  job: 'Store the job in your database, in the same transaction as the request, and enqueue it again until it is done (an outbox). That needs a periodic task, and a job that can run twice. If your application already does that, give it more time with --job-deadline.',
+  missing: 'Keep this data in your database, which costs a commit for each request.',
+} as const;
+
+const TITLES: Readonly<Record<LostWriteHarm, string>> = {
+  missing: 'A failover loses confirmed work',
+  repeated: 'A confirmed request takes effect again after a failover',
+  number: 'A number is given out twice after a failover',
+};
+
+const FAILS_HALFWAY: Omit<Diagnosis, 'happened'> = {
+  name: 'data:half-done',
+  title: 'A request that fails while a replica lags leaves its work half done',
+  advice:
+    'Let a failure of Redis undo the earlier writes of the request, or store the rest of its work in the same transaction, so that a periodic task can finish it (an outbox).',
+};
+
+const remedyOf = (
+  harm: LostWriteHarm,
+  forgotten: readonly Exchange[],
+  repeats: readonly Exchange[],
+  { profile }: Interleaving,
+): string => {
+  const isOnlyCall = repeats.length > 0 && repeats.every(({ node }) => node === WORK_NODE);
+  if (forgotten.some(usesRows)) {
+    return isOnlyCall ? `${SYNCHRONOUS_STANDBY} Or: ${REMEDIES.call}` : SYNCHRONOUS_STANDBY;
+  }
+  const remedyOfLoss = profile?.isAsync ? REMEDIES.job : REMEDIES.missing;
+  const remedyOfSurplus = isOnlyCall ? REMEDIES.call : REMEDIES[harm];
+  return `${harm === 'missing' ? remedyOfLoss : remedyOfSurplus} ${WAIT_FOR_ALL}`;
+};
+
+export const lostWriteDiagnosisOf = (
+  { writes, deciding, isConfirmed, promotedAt, harm, waited }: LostWrites,
+  calls: Interleaving,
+  { traffic }: RunState,
+): Diagnosis => {
+  const forgotten = writes.flatMap((id) => traffic.exchange(id) ?? []);
+  const blamed = forgotten.filter(({ id }) => id === (deciding ?? id));
+  const queries = bothCalls(calls);
+  const isLikeBlamed = ({ shape }: Exchange): boolean => blamed.some((one) => one.shape === shape);
+  const kept = lastingWrites(queries).filter(
+    (write) =>
+      !forgotten.some(({ shape }) => shape === write.shape) && write.traits.verb !== 'WAIT',
+  );
+  const repeats = kept.filter(
+    ({ at, shape }) =>
+      at > promotedAt && kept.some((one) => one.at < promotedAt && one.shape === shape),
+  );
+  const isSurplus = harm === 'repeated' || harm === 'number';
+  const commentOn = (write: Exchange): string => {
+    if (!isSurplus || !repeats.includes(write)) return '';
+    return harm === 'repeated' ? 'takes effect again' : '';
+  };
+  const remarks = [
+    ...queries
+      .filter(
+        (query) => query.traits.verb === 'WAIT' || (query.at > promotedAt && isLikeBlamed(query)),
+      )
+      .map((query): Remark => [query, '']),
+    ...kept.map((write): Remark => [write, commentOn(write)]),
+    ...blamed.map((write): Remark => {
+      const comment = 'but the replica never got it';
+      return write.id === deciding ? [write, comment, 'write'] : [write, comment];
+    }),
+  ];
+  const proof = { remarks, isWholeProof: true } as const;
+
+  if (!isConfirmed) {
+    const happened =
+      'The request did not succeed while a replica lagged, and then the primary died.';
+    return { ...FAILS_HALFWAY, happened, ...proof };
+  }
+  const what = list([...new Set(blamed.map(queryInWords))].slice(0, 2));
+  const stillMissing = waited ? ` The work was still missing after ${duration(waited)}.` : '';
+  return {
+    name: 'data:lost-write',
+    happened: `The primary confirmed ${what}, and died before its replica had that.${stillMissing}`,
+    ...(harm && { title: TITLES[harm], advice: remedyOf(harm, blamed, repeats, calls) }),
+    ...proof,
+  };
+};
+
+/** The test's part in the trial. It began before the first request, with the cut. */
+export const failoverLines = (
+  { from, at }: Race,
+  { promotedAt }: LostWrites,
+  calls: Interleaving,
+  run: RunState,
+): ProofLine[] => {
+  const cut = run.faults.all.findLast(
+    ({ kind, injectAt }) => kind === 'cut-replication' && injectAt <= from,
+  );
+  const faults = faultLines(run, cut?.injectAt ?? from, at);
+  const hasRetry = bothCalls(calls).some(
+    (query) => query.at > promotedAt && WEB_INSTANCES.includes(query.by),
+  );
+  const promotion = {
+    at: promotedAt,
+    line: faults.findLast((fault) => fault.at <= promotedAt)?.line ?? 0,
+    actor: 'test',
+    text: `the replica takes over${hasRetry ? ', and the client sends its request again' : ''}`,
+  };
+  return [...faults, promotion];
+};

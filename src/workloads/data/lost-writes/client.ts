@@ -1,0 +1,67 @@
+/** Plays the client of the trial `lost-write`, which waits for its reply and then tries again. */
+
+import { lastingWrites } from '../../../history/call-effects.ts';
+import type { CallProfile } from '../../../model/data.ts';
+import type { Millis } from '../../../model/time.ts';
+import { type AppCall, quietTimeOf } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import type { PlannedCall } from '../serial/observation.ts';
+import type { Round } from '../trials/round.ts';
+import { isReplicated } from './plan-lost-writes.ts';
+
+/** A request may wait for a replica, or for a new primary, until a timeout of its own has passed. */
+const REPLY_LIMIT: Millis = 12_000;
+/** Sentinel needs about ten seconds to make a restarted primary a replica. */
+const RETRY_LIMIT: Millis = 40_000;
+const RETRY_PAUSE: Millis = 500;
+
+const hasReturned = (call: AppCall): boolean => call.returned() !== undefined;
+
+/** Whether the call has written anything that a failover cannot forget. */
+export const hasChangedData = (call: AppCall): boolean =>
+  !lastingWrites(call.queries()).every(isReplicated);
+
+export const awaitOrGiveUp = async (bed: DataBed, call: AppCall): Promise<void> => {
+  if (await bed.until(() => hasReturned(call), REPLY_LIMIT)) return;
+  call.abandon();
+  await bed.until(() => hasReturned(call), REPLY_LIMIT);
+};
+
+/**
+ * Waits for the reply, and for what follows it as long as no job is needed for that.
+ * @param hasEnqueued is waited for too, since the relay of an outbox enqueues after the reply
+ */
+export const awaitConfirmation = async (
+  bed: DataBed,
+  call: AppCall,
+  profile: CallProfile,
+  hasEnqueued: () => boolean,
+): Promise<void> => {
+  const isInTime = await bed.until(
+    () => hasReturned(call),
+    REPLY_LIMIT + 2 * (profile.duration ?? 0),
+  );
+  if (!isInTime || !profile.isAsync) return;
+  const isAccepted = call.returned()?.reply.outcome === 'accepted';
+  const isQuiet = (): boolean =>
+    bed.since(call.queries().at(-1)?.at ?? 0) > quietTimeOf({ gap: 0 });
+  await bed.until(
+    () => (!isAccepted || hasEnqueued()) && isQuiet(),
+    bed.invariants.settle + quietTimeOf(profile),
+  );
+};
+
+/**
+ * Sends the request until it no longer fails, or until a failed try has changed the data.
+ * @returns false if every try has failed without any effect
+ */
+export const resend = (bed: DataBed, round: Round, retry: PlannedCall): Promise<boolean> => {
+  const hasArrived = async (): Promise<boolean> => {
+    await round.start(retry);
+    const call = round.made.at(-1) as AppCall;
+    await awaitOrGiveUp(bed, call);
+    await round.finish();
+    return call.returned()?.reply.outcome !== 'unknown' || hasChangedData(call);
+  };
+  return bed.until(hasArrived, RETRY_LIMIT, RETRY_PAUSE);
+};

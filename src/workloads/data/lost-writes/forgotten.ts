@@ -1,0 +1,58 @@
+/** Describes what the old primary had confirmed when it died, for the comparison and the history. */
+
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { usesRows } from '../../../history/call-queries.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile } from '../../../model/data.ts';
+import { coversKey } from '../../../model/data-names.ts';
+import type { AppCall } from '../calls/calls.ts';
+import {
+  familiesOfWrite,
+  familyOfKey,
+  isShortLived,
+  type KeyFamily,
+  keysOfWrite,
+} from './forgotten-keys.ts';
+import type { Loss } from './harm.ts';
+import { isReplicated } from './plan-lost-writes.ts';
+
+export interface Forgotten {
+  readonly writes: readonly Exchange[];
+  readonly families: readonly KeyFamily[];
+  /** The families that an experiment has found to do the harm, or else all of them. */
+  readonly blamed: readonly KeyFamily[];
+  readonly isConfirmed: boolean;
+  /** The request's job was done by then, although it should have waited. */
+  readonly hasJobEscaped: boolean;
+}
+
+export const replicatedWritesOf = (call: AppCall): Exchange[] =>
+  lastingWrites(call.possibleQueries()).filter(
+    (write) => isReplicated(write) && (usesRows(write) || keysOfWrite(write).length > 0),
+  );
+
+/** A cache or a short-lived key is no work, even if Redis is the application's only store. */
+export const lossOf = (
+  { writes, families }: Forgotten,
+  { requests: places }: CallProfile,
+): Loss => {
+  const caches = places.flatMap(({ role, touches = [] }) => (role === 'cache' ? touches : []));
+  const work = families.filter((family) => !isShortLived(family) && !caches.includes(family.name));
+  const keys = writes
+    .flatMap(keysOfWrite)
+    .filter((key) => work.some(({ name }) => name === familyOfKey(key)));
+  const tables = writes.flatMap(({ traits }) => traits.writes ?? []);
+  return {
+    shapes: writes.map(({ shape }) => shape),
+    hasForgotten: (table) =>
+      keys.some((key) => coversKey(table, key)) ||
+      table.split('.').some((name) => tables.includes(name)),
+  };
+};
+
+/** The first write to the one family that is to blame. Undefined if several may be. */
+export const decidingWriteOf = ({ writes, blamed }: Forgotten): Exchange | undefined => {
+  const [family, ...others] = blamed;
+  if (!family || others.length > 0) return undefined;
+  return writes.find((write) => familiesOfWrite(write).includes(family.name));
+};

@@ -1,0 +1,51 @@
+/** Tells who fetches a request's job from a server with a replica, in the trial `lost-write`. */
+
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile } from '../../../model/data.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { namesIn } from '../../../workloads/data/learn/data-access.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { isReplicated } from './plan-lost-writes.ts';
+
+const sentToReplicated = (bed: DataBed, instance: string, from: Nanos): Exchange[] =>
+  bed.sentBy(instance, from).filter(isReplicated);
+
+const blockingReadsOf = (bed: DataBed, instance: string): Exchange[] =>
+  sentToReplicated(bed, instance, 0).filter(({ listens }) => listens);
+
+/** The workers that manage a queue on such a server, and never wait for a job in a blocking read. */
+export const pollersAmong = (bed: DataBed, { requests: places }: CallProfile): string[] =>
+  bed.workers.filter(
+    (instance) =>
+      blockingReadsOf(bed, instance).length === 0 &&
+      places.some(
+        (place) => place.isQueue && isReplicated(place) && place.worker === bed.workerOf(instance),
+      ),
+  );
+
+/** Whether one of these writes is to a key or table in which an idle instance looks for work. */
+export const enqueuesJob = (
+  bed: DataBed,
+  writes: readonly Exchange[],
+  { queues = [], idleKeys = [] }: CallProfile,
+): boolean => {
+  const awaited = bed.instances.flatMap((instance) => blockingReadsOf(bed, instance));
+  const watched = [...queues, ...idleKeys, ...awaited.flatMap(namesIn)];
+  return writes.flatMap(namesIn).some((name) => watched.includes(name));
+};
+
+/** Whether each role that has a part in the request's job has turned to the new primary. */
+export const haveWorkersReturned = (
+  bed: DataBed,
+  { requests: places }: CallProfile,
+  promotedAt: Nanos,
+): boolean => {
+  const usesServer = (role: string, since: Nanos): boolean =>
+    bed.workers
+      .filter((instance) => bed.workerOf(instance) === role)
+      .flatMap((instance) => sentToReplicated(bed, instance, since))
+      .some(({ listens, reply, traits }) => traits.use !== 'chatter' && (listens || reply));
+  return places.every(
+    ({ worker }) => !worker || !usesServer(worker, 0) || usesServer(worker, promotedAt),
+  );
+};
