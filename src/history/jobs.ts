@@ -6,8 +6,8 @@ import { effectsOf } from '../model/fault-kinds.ts';
 import { grouped } from '../model/grouped.ts';
 import { millisToNanos, type Nanos } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
+import { arrangementOf, canRestartLoseWrites } from '../model/topology.ts';
 import type { FaultSpan } from './fault-spans.ts';
-import { isRedis } from './quorum.ts';
 import type { RunState } from './run-state.ts';
 import { type Moment, NEVER, type TimeSpan } from './time-span.ts';
 import { type JobAttempt, withEffect } from './work-record.ts';
@@ -45,18 +45,18 @@ export const dataLossIn = (
   from: Nanos,
   to: Nanos,
   { faults, begin, servers }: RunState,
-): FaultSpan | undefined =>
-  faults.all.find(({ kind, injectAt, healedAt }) => {
+): FaultSpan | undefined => {
+  const { failover } = arrangementOf(begin.topology) ?? {};
+  const isVolatile = canRestartLoseWrites(begin.topology);
+  const newPrimaryMayLag = servers.promotions.length > 0 && failover?.loses !== 'nothing';
+  return faults.all.find(({ kind, injectAt, healedAt }) => {
     const { losesKeys: restartsServer, deposesPrimary, handsOver } = effectsOf(kind);
-    // A restart may lose data in Redis, and in servers of an unknown kind (`other`).
-    const isVolatile = isRedis(begin) || begin.topology === 'other';
-    // A promoted replica may lack the latest writes, unless the servers replicate by majority.
-    const newPrimaryMayLag = servers.promotions.length > 0 && !servers.isReplicatedQuorum;
     const causesFailover = deposesPrimary || handsOver;
     const mayLoseData = (restartsServer && isVolatile) || (causesFailover && newPrimaryMayLag);
     // On a busy machine, the effect may come a little after the fault has ended.
     return mayLoseData && injectAt <= to && healedAt + BUSY_DELAY >= from;
   });
+};
 
 /**
  * Whether the job's own timeout may have ended the attempt, because the test or a busy machine has

@@ -8,7 +8,8 @@ import type { Begin } from '../model/event.ts';
 import type { RunSubject } from '../model/run-subject.ts';
 import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { BACKOFF, leastRemaining, nearlyAll } from '../model/tolerances.ts';
-import { arrangementOf, isRedis } from './quorum.ts';
+import { arrangementOf } from '../model/topology.ts';
+import { isRedis } from './quorum.ts';
 
 /**
  * What the history records about the lock.

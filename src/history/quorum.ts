@@ -5,15 +5,9 @@
  */
 
 import type { Begin } from '../model/event.ts';
-import { ARRANGEMENTS, type Arrangement, type QuorumRule } from '../model/topology.ts';
+import { arrangementOf, type QuorumRule } from '../model/topology.ts';
 
 export type ServersOfHistory = Pick<Begin, 'topology' | 'deciding'>;
-
-/** Undefined for a topology that this version does not know. */
-export const arrangementOf = (topology: string): Arrangement | undefined =>
-  Object.hasOwn(ARRANGEMENTS, topology)
-    ? ARRANGEMENTS[topology as keyof typeof ARRANGEMENTS]
-    : undefined;
 
 /** The quorum rule. Undefined if the history is damaged. */
 export const decidingOf = ({ topology, deciding }: ServersOfHistory): QuorumRule | undefined =>

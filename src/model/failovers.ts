@@ -4,7 +4,7 @@
  */
 
 import { DATA_NODE } from './data.ts';
-import { PRODUCT_NAMES, type Product } from './topology.ts';
+import { arrangementOf, PRODUCT_NAMES, type Product } from './topology.ts';
 
 /** Each text follows "What if". They are in the order of a report. */
 export const FAILOVERS = {
@@ -33,6 +33,22 @@ export const INTERRUPTION_IDS = ['closed', 'silent'] as const satisfies readonly
 
 export const isInterruption = (id: FailoverId | undefined): boolean =>
   INTERRUPTION_IDS.some((interruption) => interruption === id);
+
+/** In these kinds the primary is healthy, and is asked to hand over. */
+const HANDOVER_IDS: readonly FailoverId[] = ['planned', 'demoted'];
+
+/**
+ * Whether this kind of failover, as the situation `recovery` plays it, keeps every write that the
+ * server has confirmed. False if that is not known.
+ * @param topology as the first line of a history names it
+ */
+export const keepsAllWrites = (topology: string, failover: FailoverId): boolean => {
+  if (isInterruption(failover)) return true;
+  const { loses, keepsWritesWith } = arrangementOf(topology)?.failover ?? {};
+  if (keepsWritesWith === 'handover') return HANDOVER_IDS.includes(failover);
+  // The situation `recovery` starts a synchronous standby wherever the servers can have one.
+  return loses === 'nothing' || keepsWritesWith === 'synchronous';
+};
 
 /** One run of the situation `recovery`. */
 export interface FailoverCase {

@@ -66,6 +66,41 @@ export type Ability =
   /** Locks commonly keep their waiters in a queue on the servers. */
   | 'queues';
 
+/**
+ * What a server lacks after it was killed and started again.
+ * - `sessions`: its data is on disk, but a lock that belongs to a connection ends.
+ * - `memory`: all data, unless it was told to write an append-only file.
+ * - `unknown`: the user supplies the server, so it may lose anything.
+ */
+export type RestartLoss = 'nothing' | 'sessions' | 'memory' | 'unknown';
+
+/** What it means to clients that another server takes the place of the primary or leader. */
+export interface FailoverTraits {
+  /** Who may serve clients afterwards. A follower of etcd forwards their writes, for example. */
+  readonly servedBy: 'primary' | 'any-server';
+  /** With `latest-writes`, the new primary may lack writes that the old one has confirmed. */
+  readonly loses: 'nothing' | 'latest-writes';
+  /**
+   * When even the latest writes are kept.
+   * - `handover`: a planned failover pauses writes until the replica has caught up.
+   * - `synchronous`: the servers were started so that each commit waits for the standby.
+   */
+  readonly keepsWritesWith?: 'handover' | 'synchronous';
+}
+
+/**
+ * The errors with which a server tells a client that it has missed a failover, by their names in
+ * Redis. Any other error may be the application's own, such as that of a script which refuses an
+ * order.
+ */
+export type FailoverError = 'READONLY' | 'NOSCRIPT' | 'MOVED';
+
+export interface FailoverErrorText {
+  readonly error: FailoverError;
+  /** Matches the text that the proxy records for such a reply. */
+  readonly pattern: RegExp;
+}
+
 export interface Arrangement<Role extends string = string> extends QuorumRule {
   /** Its name in reports. */
   readonly words: string;
@@ -73,6 +108,9 @@ export interface Arrangement<Role extends string = string> extends QuorumRule {
   /** Of the compose file's servers with this role, only the first is started. */
   readonly onlyOne?: Role;
   readonly abilities: readonly Ability[];
+  readonly restartLoses: RestartLoss;
+  /** Present if, and only if, it has the ability `succession`. */
+  readonly failover?: FailoverTraits;
   /**
    * Each server has its own links to the others, so that a fault can cut off any of them. This
    * takes longer to start.
@@ -92,6 +130,7 @@ export interface Layout<Role extends string = string, Topology extends string = 
   readonly roles: Readonly<Record<Role, NodeRoleDefinition>>;
   /** By the name that `--on` and scenarios use. */
   readonly arrangements: Readonly<Record<Topology, Arrangement<NoInfer<Role>>>>;
+  readonly failoverErrors?: readonly FailoverErrorText[];
   /** Where to download programs that distributions do not package. */
   readonly downloads?: Readonly<Record<string, string>>;
 }

@@ -4,7 +4,7 @@
  */
 
 import { LAYOUTS } from '../servers/layouts.ts';
-import type { Ability, Arrangement, NodeRoleDefinition } from './layout.ts';
+import type { Ability, Arrangement, FailoverErrorText, NodeRoleDefinition } from './layout.ts';
 
 export type { Ability, Arrangement, QuorumRule } from './layout.ts';
 
@@ -34,6 +34,20 @@ export const ARRANGEMENTS: Readonly<Record<TopologyKind, Arrangement<NodeRole>>>
   ...LAYOUTS.map(({ arrangements }) => arrangements),
 );
 export const TOPOLOGY_KINDS = Object.keys(ARRANGEMENTS) as readonly TopologyKind[];
+
+/** Undefined for a topology that this version does not know, which a history may name. */
+export const arrangementOf = (topology: string): Arrangement | undefined =>
+  Object.hasOwn(ARRANGEMENTS, topology) ? ARRANGEMENTS[topology as TopologyKind] : undefined;
+
+export const canRestartLoseWrites = (topology: string): boolean => {
+  const loss = arrangementOf(topology)?.restartLoses;
+  return loss === 'memory' || loss === 'unknown';
+};
+
+/** Those of all kinds of server, since the user's own servers may be of any kind. */
+export const FAILOVER_ERRORS: readonly FailoverErrorText[] = LAYOUTS.flatMap(
+  ({ failoverErrors = [] }) => failoverErrors,
+);
 
 export const hasAbility = (topology: TopologyKind, ability: Ability): boolean =>
   ARRANGEMENTS[topology].abilities.includes(ability);
@@ -85,8 +99,7 @@ export interface KnownServer extends Pick<Credentials, 'username' | 'password'> 
 }
 
 /** The name of a topology in reports. An unknown kind is returned unchanged. */
-export const topologyInWords = (kind: string): string =>
-  Object.hasOwn(ARRANGEMENTS, kind) ? ARRANGEMENTS[kind as TopologyKind].words : kind;
+export const topologyInWords = (kind: string): string => arrangementOf(kind)?.words ?? kind;
 
 /** The servers as a lock sees them, through its contender's own links. */
 export interface LockServers {

@@ -5,7 +5,12 @@
 
 import type { FaultSpec, Step } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { hasAbility, type TopologyKind } from '../../model/topology.ts';
+import {
+  ARRANGEMENTS,
+  canRestartLoseWrites,
+  hasAbility,
+  type TopologyKind,
+} from '../../model/topology.ts';
 import type { NotPlayed } from './failover.ts';
 import { HAND_OVER, heal, inject, KILL_PRIMARY, promotion } from './steps.ts';
 
@@ -29,6 +34,8 @@ export interface ServerFailure {
   /** The steps after which the servers work again. */
   readonly ending: readonly Step[];
   readonly loss: Loss;
+  /** Whether the user's data is at risk too, if the same server stores it. */
+  readonly canLoseWrites: boolean;
   /** The form of this failure that loses no data, for a server that stores the user's rows too. */
   readonly lossless?: ServerFailure;
 }
@@ -43,19 +50,17 @@ interface LockLoss {
   on(topology: TopologyKind, lease?: Millis): ServerFailure | NotPlayed;
 }
 
-/** Servers that agree by consensus keep their locks. Any other may lose them, even an unknown one. */
-const lossOn = (topology: TopologyKind, whyLost: string): Loss =>
-  /^(?:etcd|zookeeper|consul|kubernetes)/.test(topology)
-    ? { of: 'nothing', whyKept: 'the servers keep their locks on disk' }
-    : { of: 'locks', whyLost };
+const KEPT_ON_DISK: Loss = { of: 'nothing', whyKept: 'the servers keep their locks on disk' };
 
 const lossInRestart = (topology: TopologyKind, hasAppendOnlyFile: boolean): Loss => {
+  const { restartLoses, failover } = ARRANGEMENTS[topology];
   const whyLost = 'the server restarted without the lock';
-  if (topology.startsWith('postgresql')) {
+  if (restartLoses === 'nothing') return KEPT_ON_DISK;
+  if (restartLoses === 'sessions') {
     return { of: 'sessions', whyKept: 'PostgreSQL keeps its rows', whyLost };
   }
-  const isUnreplicatedRedis = hasAbility(topology, 'redis') && !hasAbility(topology, 'succession');
-  if (!isUnreplicatedRedis) return lossOn(topology, whyLost);
+  // A replica that has the lock may take over meanwhile.
+  if (restartLoses === 'unknown' || failover) return { of: 'locks', whyLost };
   return hasAppendOnlyFile
     ? { of: 'nothing', whyKept: 'the server restarted with its append-only file' }
     : { of: 'everything', whyLost };
@@ -67,6 +72,7 @@ export const restartOn = (topology: TopologyKind, hasAppendOnlyFile = false): Se
   fault: { name: 'crash', inject: hasAbility(topology, 'succession') ? KILL_PRIMARY : KILL_ALL },
   ending: [heal('back', 'crash')],
   loss: lossInRestart(topology, hasAppendOnlyFile),
+  canLoseWrites: canRestartLoseWrites(topology) && !hasAppendOnlyFile,
 });
 
 const SHORTEST_JUMP: Millis = 60_000;
@@ -78,10 +84,14 @@ const clockJumpOn: LockLoss['on'] = (topology, lease = 0) => {
   const nodesIfNoPrimary = topology === 'independent' ? 'majority' : 'all';
   const nodes = hasAbility(topology, 'succession') ? 'primary' : nodesIfNoPrimary;
   const by = Math.max(SHORTEST_JUMP, 2 * lease);
+  const keepsLocks = ARRANGEMENTS[topology].restartLoses === 'nothing';
   return {
     fault: { name: 'jump', inject: { kind: 'step-clock', nodes, by } },
     ending: [],
-    loss: lossOn(topology, "a lease ends by the server's wall clock"),
+    loss: keepsLocks
+      ? KEPT_ON_DISK
+      : { of: 'locks', whyLost: "a lease ends by the server's wall clock" },
+    canLoseWrites: false,
   };
 };
 
@@ -101,21 +111,23 @@ const POSTGRESQL_HANDOVER: ServerFailure = {
     whyKept: 'every row was replicated',
     whyLost: 'sessions are not replicated',
   },
+  canLoseWrites: false,
 };
 
 const lossyFailoverOn: LockLoss['on'] = (topology) => {
-  if (!hasAbility(topology, 'succession')) {
-    return { whyNot: 'these servers have no replica that could take over' };
-  }
+  const { failover } = ARRANGEMENTS[topology];
+  if (!failover) return { whyNot: 'these servers have no replica that could take over' };
   const fault = { name: 'crash', inject: KILL_PRIMARY };
-  const loss = lossOn(topology, 'the promoted replica lacks the lock');
-  if (!hasAbility(topology, 'replication')) return { fault, ending: [promotion()], loss };
+  if (failover.loses === 'nothing') {
+    return { fault, ending: [promotion()], loss: KEPT_ON_DISK, canLoseWrites: false };
+  }
   return {
     // A failover loses the lock only if the replicas have not received it.
     preparation: { name: 'cut', inject: { kind: 'cut-replication' } },
     fault,
     ending: TAKEOVER_STEPS,
-    loss,
+    loss: { of: 'locks', whyLost: 'the promoted replica lacks the lock' },
+    canLoseWrites: true,
     ...(topology === 'postgresql' && { lossless: POSTGRESQL_HANDOVER }),
   };
 };
@@ -127,6 +139,7 @@ export const nearestToFailoverOn = (topology: TopologyKind): ServerFailure | Not
         fault: { name: 'crash', inject: { kind: 'kill', nodes: 'minority' } },
         ending: [],
         loss: { of: 'nothing', whyKept: 'a majority still has the key' },
+        canLoseWrites: true,
       }
     : lossyFailoverOn(topology);
 

@@ -25,7 +25,7 @@ export class Comeback {
   readonly #signsOfRound = new Set<string>();
   #steadySince: Nanos | undefined;
 
-  /** @param shards for each shard that it needs, the nodes that have been its primary */
+  /** @param shards for each shard that it needs, the nodes that may serve it, with its primary last */
   constructor(routine: Routine, shards: readonly (readonly string[])[]) {
     this.routine = routine;
     this.#unreachedShards = shards;

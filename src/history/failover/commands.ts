@@ -1,23 +1,12 @@
 /** Tells what a recorded command and its reply show about a client during a failover. */
 
 import type { Begin } from '../../model/event.ts';
+import type { FailoverError } from '../../model/layout.ts';
+import { FAILOVER_ERRORS } from '../../model/topology.ts';
 import type { Exchange } from '../traffic.ts';
 
-/**
- * The errors with which a server tells a client that it has missed a failover. Any other error may
- * be the application's own, such as that of a script which refuses an order.
- */
-const FAILOVER_ERRORS = ['READONLY', 'NOSCRIPT', 'MOVED'] as const;
-export type FailoverError = (typeof FAILOVER_ERRORS)[number];
-
-/** PostgreSQL's code for what Redis calls READONLY. */
-const READ_ONLY_TRANSACTION = '25006 ';
-
-export const failoverErrorOf = ({ reply }: Exchange): FailoverError | undefined => {
-  if (!reply?.error) return undefined;
-  if (reply.text.startsWith(READ_ONLY_TRANSACTION)) return 'READONLY';
-  return FAILOVER_ERRORS.find((code) => reply.text.includes(code));
-};
+export const failoverErrorOf = ({ reply }: Exchange): FailoverError | undefined =>
+  reply?.error ? FAILOVER_ERRORS.find(({ pattern }) => pattern.test(reply.text))?.error : undefined;
 
 /**
  * Whether it works with the data on the failing servers. A handshake, a PING or a question to a

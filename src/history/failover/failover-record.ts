@@ -15,6 +15,7 @@ import type { RunSubject } from '../../model/run-subject.ts';
 import { sum } from '../../model/sum.ts';
 import type { Nanos } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
+import { arrangementOf } from '../../model/topology.ts';
 import { instanceInWords } from '../../model/workers.ts';
 import { hasSucceeded } from '../call-queries.ts';
 import { isGrant } from '../is-grant.ts';
@@ -208,10 +209,20 @@ export class FailoverRecord {
     if (hasDied || hasServiceEnded) this.exits.push({ instance, at: event.at, line });
   }
 
+  /** An instance has reconnected once a node of each group that it uses has served it. */
+  get #servingGroups(): (readonly string[])[] {
+    const { failover, nodes, topology } = this.begin;
+    if (isInterruption(failover)) return [nodes];
+    if (arrangementOf(topology)?.failover?.servedBy !== 'any-server') return this.#shards;
+    // The new leader stays last, since a report names the last node of a group.
+    return this.#shards.map((leaders) => [...nodes, ...leaders]);
+  }
+
   #comebackOf(instance: string): Comeback {
     const routine = routineOf(instance, this.calm);
-    const shards = isInterruption(this.begin.failover) ? [this.begin.nodes] : this.#shards;
-    const used = shards.filter((shard) => shard.some((node) => routine.nodes.has(node)));
+    const used = this.#servingGroups.filter((shard) =>
+      shard.some((node) => routine.nodes.has(node)),
+    );
     return new Comeback(routine, used);
   }
 

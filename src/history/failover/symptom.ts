@@ -4,12 +4,13 @@
  */
 
 import { effectsOf } from '../../model/fault-kinds.ts';
+import type { FailoverError } from '../../model/layout.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { FaultSpan } from '../fault-spans.ts';
 import type { TimeSpan } from '../time-span.ts';
 import type { Exchange } from '../traffic.ts';
 import type { Comeback } from './comeback.ts';
-import { type FailoverError, failoverErrorOf } from './commands.ts';
+import { failoverErrorOf } from './commands.ts';
 import type { FailoverRecord } from './failover-record.ts';
 import { HOLD } from './routine.ts';
 import { endsSubscription, SUBSCRIBES, UNSUBSCRIBES } from './subscriptions.ts';

@@ -7,7 +7,7 @@
 
 import type { Entry } from '../../history/entries.ts';
 import { endedWithoutQuery, lastWrite, STORE, storesOf } from '../../history/entries.ts';
-import { arrangementOf, isPostgres } from '../../history/quorum.ts';
+import { isPostgres } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
@@ -17,6 +17,7 @@ import { hasOneHolder } from '../../model/contract.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
+import { arrangementOf } from '../../model/topology.ts';
 import { earliestArrival, isRecordedUntil, isWatched, mayHideGrant } from './allowances.ts';
 import { enterOnlyWithRoom, lostPlace } from './enter-with-room.ts';
 import {

@@ -1,7 +1,6 @@
 /** Names the client that has kept an instance from working, and what the benchmark knows of it. */
 
 import type { RunState } from '../../history/run-state.ts';
-import type { Setup } from '../../model/clients/clients.ts';
 import { remedyFor } from '../../model/clients/remedy.ts';
 import { isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -11,7 +10,6 @@ import { type NeedyInstance, needyInstancesIn } from './client-need.ts';
 import { troubleOf } from './command-trouble.ts';
 import { type Candidate, recogniseClient } from './recognise-client.ts';
 
-const SETUPS_WITH_REPLICA: readonly Setup[] = ['managed', 'sentinel', 'cluster', 'postgresql'];
 const UNMEASURED = { kind: 'unmeasured' } as const;
 
 /** The connections that still fail or hang at the end, or that have stayed open since they did. */
@@ -54,9 +52,7 @@ const clientsOf = (instance: NeedyInstance, product: string | undefined): Candid
 export const adviceOn = (run: RunState, recovery: RecoveryResult): RecoveryAdvice[] => {
   const record = run.rollCall.afterFailover;
   if (!record || record.blindness || recovery.instances.length === 0) return [];
-  const setup = isInterruption(recovery.failover)
-    ? 'single'
-    : SETUPS_WITH_REPLICA.find((name) => name === run.begin.topology);
+  const setup = isInterruption(recovery.failover) ? 'single' : run.begin.topology;
   const advice = needyInstancesIn(run, record, recovery).flatMap((instance): RecoveryAdvice[] => {
     const { need } = instance;
     const clients = clientsOf(instance, recovery.product);
@@ -64,7 +60,7 @@ export const adviceOn = (run: RunState, recovery: RecoveryResult): RecoveryAdvic
     return clients.map(({ id, ...client }) => ({
       need,
       client,
-      remedy: id && setup ? remedyFor(id, setup, recovery.failover) : UNMEASURED,
+      remedy: id ? remedyFor(id, setup, recovery.failover) : UNMEASURED,
     }));
   });
   return [...grouped(advice, ({ need, client }) => `${need} ${client?.name}`).values()].map(

@@ -36,7 +36,8 @@ export interface MeasuredClient {
   readonly failovers: Partial<Record<FailoverId, Remedy['kind']>>;
 }
 
-export const remedyFor = (client: ClientId, setup: Setup, failover: FailoverId): Remedy => {
+/** @param setup a topology, which the benchmark may not have measured */
+export const remedyFor = (client: ClientId, setup: string, failover: FailoverId): Remedy => {
   const entry = (measured as readonly MeasuredClient[]).find(
     (candidate) => candidate.client === client && candidate.setup === setup,
   );

@@ -12,6 +12,8 @@ export const etcd = defineLayout({
       roles: ['member'],
       abilities: ['protocol', 'succession', 'handover', 'server-links', 'consensus', 'queues'],
       hasOwnLinks: true, // so that any member can be cut off
+      restartLoses: 'nothing',
+      failover: { servedBy: 'any-server', loses: 'nothing' },
       grants: 'one',
       needs: 'majority',
     },
@@ -19,6 +21,7 @@ export const etcd = defineLayout({
       words: 'one etcd',
       roles: ['lone-member'],
       abilities: ['protocol', 'server-links', 'sole-server', 'queues'],
+      restartLoses: 'nothing',
       grants: 'one',
       needs: 'one',
     },

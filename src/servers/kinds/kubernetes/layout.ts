@@ -14,6 +14,7 @@ export const kubernetes = defineLayout({
       words: 'Kubernetes',
       roles: ['api-server', 'api-store'],
       abilities: ['protocol', 'sole-server'],
+      restartLoses: 'nothing',
       grants: 'one',
       needs: 'one',
     },

@@ -13,6 +13,7 @@ export const other = defineLayout({
       words: 'your server',
       roles: ['other'],
       abilities: ['erasure', 'sole-server', 'connection-locks'],
+      restartLoses: 'unknown',
       grants: 'one',
       needs: 'one',
     },

@@ -23,6 +23,8 @@ export const postgresql = defineLayout({
         'server-links',
         'connection-locks',
       ],
+      restartLoses: 'sessions',
+      failover: { servedBy: 'primary', loses: 'latest-writes', keepsWritesWith: 'synchronous' },
       grants: 'one',
       needs: 'primary',
     },
@@ -30,6 +32,7 @@ export const postgresql = defineLayout({
       words: 'one PostgreSQL',
       roles: ['database'],
       abilities: ['protocol', 'server-links', 'sole-server', 'connection-locks'],
+      restartLoses: 'sessions',
       grants: 'one',
       needs: 'one',
     },
@@ -37,8 +40,11 @@ export const postgresql = defineLayout({
       words: 'PostgreSQL behind PgBouncer',
       roles: ['pooled', 'pooler'],
       abilities: ['protocol', 'server-links', 'connection-locks'],
+      restartLoses: 'sessions',
       grants: 'one',
       needs: 'one',
     },
   },
+  // 25006 is the SQLSTATE `read_only_sql_transaction`.
+  failoverErrors: [{ error: 'READONLY', pattern: /^25006 / }],
 });

@@ -19,8 +19,12 @@ export const redisCluster = defineLayout({
       words: 'Redis Cluster',
       roles: ['shard', 'shard-replica', 'other-shard'],
       abilities: ['protocol', 'redis', 'erasure', 'replication', 'succession', 'handover'],
+      restartLoses: 'memory',
+      // A handover pauses writes, but is forced without that if the primary seems to be gone.
+      failover: { servedBy: 'primary', loses: 'latest-writes' },
       grants: 'one',
       needs: 'primary',
     },
   },
+  failoverErrors: [{ error: 'MOVED', pattern: /MOVED/ }],
 });

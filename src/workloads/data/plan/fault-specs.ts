@@ -54,7 +54,7 @@ export const faultFor = (
   const failure = lockLoss.on(targets.service.on, targets.profile.lease);
   if ('whyNot' in failure) return failure.whyNot;
   const harmsData =
-    losesData(failure, lockServer, targets) && !hasDataElsewhere(lockServer, targets);
+    needsDataElsewhere(failure, lockServer, targets) && !hasDataElsewhere(lockServer, targets);
   const inject = (harmsData ? failure.lossless : failure)?.fault.inject;
   if (!inject) return WOULD_LOSE_DATA;
   return lockLoss.needs === 'replicas'
@@ -73,15 +73,15 @@ const hasDataElsewhere = (lockServer: string, { service, profile }: FaultTargets
   (service.on === 'other' &&
     profile.requests.some(({ node, writes }) => writes && node !== lockServer));
 
-/** An SQL server keeps its rows, unless a replica that lacks them takes its place. */
-const losesData = (
-  { fault, loss, preparation }: ServerFailure,
+const needsDataElsewhere = (
+  { fault, loss, canLoseWrites }: ServerFailure,
   lockServer: string,
-  { profile }: FaultTargets,
+  { service, profile }: FaultTargets,
 ): boolean => {
-  const isDurable =
-    loss.of === 'sessions' || (!preparation && profile.sqlServers?.includes(lockServer));
-  return fault.inject.kind === 'kill' && !isDurable;
+  // The layout knows nothing of the user's own servers, but one that speaks SQL keeps its rows.
+  if (service.on === 'other' && profile.sqlServers?.includes(lockServer)) return false;
+  // Servers such as etcd lose nothing, but the test cannot read or restore data that they store.
+  return canLoseWrites || (fault.inject.kind === 'kill' && loss.of === 'nothing');
 };
 
 /**
