@@ -20,7 +20,7 @@ it.each([
   [{ exact: ['a'] }, '36'],
   [{ exact: ['a'], patterns: ['b'] }, '2356'],
   [{ exact: [], patterns: ['order:{*}'] }, '123456'],
-  [{ exact: ['a'], watchesFailover: true }, '123456'],
+  [{ exact: ['a'], mode: 'recovery' as const }, '123456'],
 ])('finds the shards of %j', (keys, numbers) => {
   expect(lockNodesOf(PLAN, keys)).toEqual([...numbers].map((number) => `cluster-${number}`));
 });

@@ -11,7 +11,7 @@ import type { ClusterPlan } from './runtime/plan.ts';
 export const lockNodesOf = (plan: ClusterPlan, keys: LockKeySpec | undefined): string[] => {
   const unrelatedNodes = shardsOf(plan.nodes).flatMap((shard, index) => {
     const isRelated = keys
-      ? keys.watchesFailover || keys.isLockUnknown || mayStore(shard, keys)
+      ? keys.mode === 'recovery' || keys.isLockUnknown || mayStore(shard, keys)
       : index === 0;
     return isRelated ? [] : shard.nodes;
   });

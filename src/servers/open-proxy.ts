@@ -81,7 +81,7 @@ export const openProxy = async (
       ...(admin && { admin: { ...admin, ...(password && { password }) } }),
     };
   });
-  if (options.keys.watchesFailover) {
+  if (options.keys.mode === 'recovery') {
     for (const link of cluster.links) link.refuseWhileDead();
     servers.push(...cluster.withRole('sentinel').map(({ name, role }) => ({ name, role })));
   }
@@ -93,11 +93,12 @@ export const openProxy = async (
         : new InfrastructureError(`the proxy: ${messageOf(crash)}`, { cause: crash }),
     );
   const links = [...cluster.clientLinks];
-  // The server of `--data` keeps the application's data. It is proxied only in a test of that data
-  // (`recordsAll`), and in a run that interrupts its connections.
+  // The server of `--data` keeps the application's data. It is proxied only in a test of that data,
+  // and in a run that interrupts its connections.
   // All contenders get the same address for it, so `serversFor` gets an empty name.
-  const { recordsAll, failingServer } = options.keys;
-  const dataAddress = (recordsAll || failingServer === DATA_NODE) && cluster.serversFor('').data;
+  const { mode, failingServer } = options.keys;
+  const dataAddress =
+    (mode === 'data' || failingServer === DATA_NODE) && cluster.serversFor('').data;
   if (dataAddress) {
     servers.push({ name: DATA_NODE, role: 'other', isInStack: isInStack(DATA_NODE) });
     links.push({

@@ -66,7 +66,7 @@ export const withProxiedData = async (
     history,
     origin: newOrigin(),
     contenders: ['c1', 'c2'],
-    keys: { exact: [], recordsAll: true },
+    keys: { exact: [], mode: 'data', concernsAllKeys: false },
     onWrite: () => {},
     onFailure: assert.ifError,
   });

@@ -13,6 +13,7 @@ import { openRedisProxy } from './kinds/redis/proxy/redis-proxy.ts';
 import { isMongoGreeting } from './links/mongodb-greeting.ts';
 import { isMysqlGreeting } from './links/mysql-greeting.ts';
 import { bursts } from './links/proxy/bursts.ts';
+import { readsAllQueries } from './links/proxy/lock-keys.ts';
 import type {
   ConnectionContext,
   KindProxy,
@@ -52,12 +53,12 @@ const productOfClient = (firstChunk: Buffer): Product | undefined => {
 };
 
 export const openRecognisedProxy: OpenKindProxy = (context) => {
-  const { recordsAll, watchesFailover } = context.keys;
+  const { mode } = context.keys;
   const mysqlTls = new MysqlTls();
   const kinds: Readonly<Partial<Record<Product, KindProxy>>> = {
     // Its proxy has work to do even where it records only bursts.
     mongodb: openMongoProxy(context),
-    ...((recordsAll || watchesFailover) && {
+    ...(readsAllQueries(mode) && {
       redis: openRedisProxy(context),
       postgresql: openPostgresProxy(context),
       mysql: { protocol: (connection) => mysqlProtocol(connection, context.clock, mysqlTls) },
@@ -70,7 +71,7 @@ export const openRecognisedProxy: OpenKindProxy = (context) => {
       const parserOf = (product: Product | undefined): Protocol =>
         (product &&
           kinds[product]?.protocol?.(
-            watchesFailover ? labelled(connection, product) : connection,
+            mode === 'recovery' ? labelled(connection, product) : connection,
           )) ??
         bursts(connection, context.clock);
       // The first chunk, from either side, chooses the parser for the whole connection.

@@ -280,7 +280,7 @@ export class Testbed implements AsyncDisposable {
         ...options.proxy,
         onFailure: options.onFailure,
         onRefusals: (refusals) => {
-          if (options.proxy.keys.watchesFailover) contenders.setRefusals(refusals);
+          if (options.proxy.keys.mode === 'recovery') contenders.setRefusals(refusals);
         },
         onCommandSign: (sign) => commandSupport?.add(sign, redis),
         onLocalhost: resources?.needsLocalhost,
@@ -309,7 +309,7 @@ export class Testbed implements AsyncDisposable {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => ({
       ...this.proxy.proxied(name, linksFor(name)),
-      ...(this.#options.proxy.keys.watchesFailover && { refusesWhileDead: true }),
+      ...(this.#options.proxy.keys.mode === 'recovery' && { refusesWhileDead: true }),
     });
     // The next run may reuse a contender's process, unless its clock was replaced or it has run a
     // user's lock. A module would stay loaded, with all that it remembers.

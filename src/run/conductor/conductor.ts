@@ -122,8 +122,10 @@ export class Conductor implements Disposable {
     this.#names = { resource, keyPrefix, lockName: `${keyPrefix}${resource}` };
     const keys = plan.workload.keysIn(plan, this.#names);
     const { failover, server: failingServer } = plan.story.recovery;
-    const watchesFailover = failover !== undefined;
-    this.#keys = { ...keys, proxied: { ...keys.proxied, watchesFailover, failingServer } };
+    this.#keys = {
+      ...keys,
+      proxied: { ...keys.proxied, ...(failover && { mode: 'recovery' }), failingServer },
+    };
     const servers = withUsersServers(
       planCluster(compose, clusterRequirements(plan)),
       deployment,
@@ -158,7 +160,7 @@ export class Conductor implements Disposable {
       // the trials of the data.
       const hasLostHolds =
         isBlindness(event) && hidesHolds(event, this.#history.watch.run.subject.witness);
-      const hasLostTrials = event.type === 'tap-full' && this.#keys.proxied.recordsAll;
+      const hasLostTrials = event.type === 'tap-full' && this.#keys.proxied.mode === 'data';
       if (hasLostHolds || hasLostTrials) {
         this.#earlyEnd.abort(
           new BlindProxyError(
@@ -414,7 +416,7 @@ export class Conductor implements Disposable {
       proxy: {
         contenders,
         keys: this.#keys.proxied,
-        mostBytes: this.#keys.proxied.recordsAll ? MOST_PROXY_BYTES_OF_DATA : undefined,
+        mostBytes: this.#keys.proxied.mode === 'data' ? MOST_PROXY_BYTES_OF_DATA : undefined,
       },
       onFailure: (error) => this.#earlyEnd.abort(error),
       program: workload.program && {

@@ -33,7 +33,7 @@ import { Nemesis } from './nemesis.ts';
 import { NemesisLog } from './nemesis-log.ts';
 import { Overtime } from './overtime.ts';
 
-const KEYS = { exact: [], patterns: ['*'], isPreflight: true, watchesFailover: true };
+const KEYS = { exact: [], patterns: ['*'], mode: 'recovery', concernsAllKeys: true } as const;
 
 interface Case {
   readonly on: 'sentinel' | 'cluster';

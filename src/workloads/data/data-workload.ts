@@ -28,15 +28,11 @@ import { openDataStage, type RunCompany } from './data-stage.ts';
  */
 const TRIAL_LIMIT: Millis = 4 * LONGEST_SETTLE;
 
-/**
- * Any query may matter to the data, so the proxy records all. `isPreflight` is set in every run,
- * because it makes the proxy store keys without their values. No lock is known, so the other lists
- * are empty.
- */
+/** Any query may matter to the data. No lock is known, so the other lists are empty. */
 const KEYS: WorkloadKeys = {
   contended: [],
   toRemove: [],
-  proxied: { exact: [], patterns: ['*'], isPreflight: true, recordsAll: true },
+  proxied: { exact: [], patterns: ['*'], mode: 'data' },
   watchesQueue: false,
 };
 

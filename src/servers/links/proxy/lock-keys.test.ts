@@ -8,7 +8,7 @@ it('matches patterns only at their stars', () => {
 });
 
 it('shows no value in a preflight', () => {
-  const keys = new LockKeys({ exact: ['orders'], patterns: ['*'], isPreflight: true });
+  const keys = new LockKeys({ exact: ['orders'], patterns: ['*'], mode: 'preflight' });
   keys.noteQuery('SET NX', ['customer']);
   keys.created('SET NX', 'customer');
   expect([

@@ -12,6 +12,16 @@
  */
 import { RecentMap } from './recent-map.ts';
 
+/**
+ * What the proxy records, by the kind of run.
+ * - `lock`: all queries of the lock, and a sample of the others.
+ * - `preflight`: a sample of all queries, since the lock has yet to be found.
+ * - `data`: every query to every server, including that of `--data`.
+ * - `recovery`: all traffic, with its repeats thinned out by `failover-sample.ts`. The sentinels are
+ *   proxied too, and an error's text is its code.
+ */
+export type ProxyMode = 'lock' | 'preflight' | 'data' | 'recovery';
+
 export interface LockKeySpec {
   readonly exact: readonly string[];
   /** `*` stands for any text: `order:*`, or `*` for every key. */
@@ -22,15 +32,13 @@ export interface LockKeySpec {
    * pattern other than `*`.
    */
   readonly acquires?: readonly string[] | undefined;
-  /** True in the preflight, which has yet to find the lock. No value is recorded. */
-  readonly isPreflight?: boolean;
-  /** True in a test of the application's data, where every query to every server is recorded. */
-  readonly recordsAll?: boolean;
+  /** Default: `lock`. */
+  readonly mode?: ProxyMode;
   /**
-   * True in a test of the recovery from a failover. The sentinels are proxied too, an error's text
-   * is its code, and repeated traffic is thinned out by `failover-sample.ts`.
+   * No lock is known, so a query of any key counts as one of the lock, and no value is recorded. By
+   * default that is so in the modes `preflight` and `data`. In `recovery` it depends on the workload.
    */
-  readonly watchesFailover?: boolean;
+  readonly concernsAllKeys?: boolean;
   /** The one server that this failover hits, if the program has several. */
   readonly failingServer?: string | undefined;
   /** True for an application in which no lock was found. Its keys may then be on any server. */
@@ -43,6 +51,12 @@ export interface LockKeySpec {
    */
   readonly name?: string;
 }
+
+export const concernsAllKeys = (spec: Pick<LockKeySpec, 'mode' | 'concernsAllKeys'>): boolean =>
+  spec.concernsAllKeys ?? (spec.mode === 'preflight' || spec.mode === 'data');
+
+/** Whether the proxy must read every query, and may not skip those that do not concern the lock. */
+export const readsAllQueries = (mode: ProxyMode): boolean => mode === 'data' || mode === 'recovery';
 
 /** The test's own writes use these keys, so no pattern matches them. */
 export const WRITE_TEST_PREFIX = 'redlock-chaos:write-test:';
@@ -73,9 +87,8 @@ const matches = (parts: readonly string[], key: string): boolean => {
 export class LockKeys {
   readonly exact: readonly string[];
   readonly patterns: readonly string[];
-  readonly isPreflight: boolean;
-  readonly recordsAll: boolean;
-  readonly watchesFailover: boolean;
+  readonly mode: ProxyMode;
+  readonly concernsAllKeys: boolean;
   /** The patterns other than `*`, split at their stars. */
   readonly #narrowPatterns: readonly (readonly string[])[];
   /** For each exact key, the text that another key or channel must contain to be named after it. */
@@ -88,20 +101,11 @@ export class LockKeys {
   readonly #hidesValues: boolean;
   readonly #listeners: ((key: string) => void)[] = [];
 
-  constructor({
-    exact,
-    patterns = [],
-    acquires,
-    isPreflight = false,
-    recordsAll = false,
-    watchesFailover = false,
-    hidesValues = isPreflight,
-    name,
-  }: LockKeySpec) {
-    this.#hidesValues = hidesValues;
-    this.isPreflight = isPreflight;
-    this.recordsAll = recordsAll;
-    this.watchesFailover = watchesFailover;
+  constructor(spec: LockKeySpec) {
+    const { exact, patterns = [], acquires, mode = 'lock', name } = spec;
+    this.mode = mode;
+    this.concernsAllKeys = concernsAllKeys(spec);
+    this.#hidesValues = spec.hidesValues ?? this.concernsAllKeys;
     this.#acquireShapes = acquires;
     this.exact = exact.filter((key) => key !== '');
     this.patterns = patterns;
@@ -126,7 +130,7 @@ export class LockKeys {
   follows(key: string): boolean {
     // The preflight looks for the shapes that acquire, and later runs get them as `acquires`. A run
     // with neither follows every matching key.
-    const followsEveryMatch = !this.isPreflight && !this.#acquireShapes;
+    const followsEveryMatch = !this.concernsAllKeys && !this.#acquireShapes;
     if (followsEveryMatch) return this.has(key);
     // `patterns.includes` is for a query that names the pattern itself, such as `order:*`.
     return this.#followed.has(key) || this.exact.includes(key) || this.patterns.includes(key);
@@ -150,11 +154,11 @@ export class LockKeys {
   }
 
   /**
-   * Whether a query that names this key or channel counts as a query of the lock. In the preflight
-   * all do, since the lock is not known yet.
+   * Whether a query that names this key or channel counts as a query of the lock. While no lock
+   * is known, all do.
    */
   concerns(name: string): boolean {
-    return this.isPreflight || this.follows(name) || this.isNamedAfterLock(name);
+    return this.concernsAllKeys || this.follows(name) || this.isNamedAfterLock(name);
   }
 
   /** Whether queries of this shape were seen to acquire. */
@@ -165,7 +169,9 @@ export class LockKeys {
   /** Whether a query of this shape makes its keys followed. */
   mayLock(shape: string): boolean {
     return (
-      CONDITIONAL.test(shape) || this.isAcquire(shape) || (this.isPreflight && REMOVAL.test(shape))
+      CONDITIONAL.test(shape) ||
+      this.isAcquire(shape) ||
+      (this.concernsAllKeys && REMOVAL.test(shape))
     );
   }
 

@@ -75,7 +75,7 @@ class ProxyHost implements ProxyCalls {
     this.#log = log;
     this.#clock = clock;
     this.#servers = plan.servers;
-    if (plan.keys.recordsAll) this.#answers = new Answers();
+    if (plan.keys.mode === 'data') this.#answers = new Answers();
     const protocols = this.#openKinds(plan, log, clock);
     for (const route of plan.routes) {
       const protocol = route.isEncrypted ? undefined : protocols.get(route.node);

@@ -20,7 +20,7 @@ import type { QueryTraits } from '../../../model/query-traits.ts';
 import { every } from '../../../model/ticks.ts';
 import { type Clock, type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { FailoverSample } from './failover-sample.ts';
-import type { LockKeySpec } from './lock-keys.ts';
+import { concernsAllKeys, type LockKeySpec } from './lock-keys.ts';
 import { Overload } from './overload.ts';
 
 const MAX_BYTES = MOST_PROXY_MEGABYTES * 1_024 * 1_024;
@@ -98,7 +98,7 @@ export interface ProxyLogOptions {
   /** Called at most once in each tick, if lines were written. */
   readonly onWrite: () => void;
   readonly onFailure: (error: unknown) => void;
-  readonly keys?: Pick<LockKeySpec, 'watchesFailover' | 'isPreflight' | 'recordsAll'>;
+  readonly keys?: Pick<LockKeySpec, 'mode' | 'concernsAllKeys'>;
   readonly mostBytes?: number | undefined;
 }
 
@@ -122,14 +122,14 @@ export class ProxyLog {
     this.#fd = openSync(options.file, 'a');
     this.#lastActive = options.clock.now();
     this.#overload = new Overload(this.#lastActive);
-    if (options.keys?.watchesFailover) {
+    if (options.keys?.mode === 'recovery') {
       this.#sample = new FailoverSample({
         clock: options.clock,
-        isLockKnown: !options.keys.isPreflight,
+        isLockKnown: !concernsAllKeys(options.keys),
         write: (line) => this.#record(line),
       });
     }
-    const tick = options.keys?.recordsAll && !this.#sample ? TICK_IN_TRIALS : TICK;
+    const tick = options.keys?.mode === 'data' ? TICK_IN_TRIALS : TICK;
     this.#longestPause = millisToNanos(tick + STALL_MARGIN);
     this.#timer = every(tick, () => this.#tick());
   }

@@ -42,7 +42,7 @@ export const streamWorkload = (service: DataService): Workload => {
     keysIn(plan, names) {
       const keys = workload.keysIn(plan, names);
       // The stream lasts for minutes, and a sample of its queries is enough.
-      return { ...keys, proxied: { ...keys.proxied, recordsAll: false } };
+      return { ...keys, proxied: { ...keys.proxied, mode: 'recovery', concernsAllKeys: true } };
     },
     open: async (context) => serviceRunOf(service, context, openStreamStage),
   };

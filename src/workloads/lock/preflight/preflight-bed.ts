@@ -282,7 +282,7 @@ export class PreflightBed implements AsyncDisposable {
       contenders: [FIRST_INSTANCE],
       proxy: {
         contenders: [FIRST_INSTANCE, SECOND_INSTANCE],
-        keys: { exact: [lockName], patterns: ['*'], isPreflight: true },
+        keys: { exact: [lockName], patterns: ['*'], mode: 'preflight' },
       },
       onFailure: (error) => {
         this.#testbedFailure = error;

@@ -3,6 +3,7 @@
 import type { Clock } from '../../../../model/time.ts';
 import type { Address } from '../../../../model/topology.ts';
 import { bursts } from '../../../links/proxy/bursts.ts';
+import { readsAllQueries } from '../../../links/proxy/lock-keys.ts';
 import type { ConnectionContext, OpenKindProxy, Protocol } from '../../../links/proxy/protocol.ts';
 import { helloEditor } from './hello.ts';
 import { MongoProtocol } from './mongo-protocol.ts';
@@ -31,7 +32,7 @@ export const openMongoProxy: OpenKindProxy = ({ servers, keys, clock }) => {
     protocol(connection) {
       const server = servers.find(({ name }) => name === connection.node);
       const announced = server?.isInStack ? undefined : connection.address;
-      return keys.recordsAll || keys.watchesFailover
+      return readsAllQueries(keys.mode)
         ? new MongoProtocol(connection, sessions, announced)
         : editingBursts(connection, clock, announced);
     },

@@ -57,7 +57,9 @@ export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }
       // locks. (A server of the user has no `admin`, and is never watched.) Only the preflight,
       // which is still searching, may watch just some.
       const isWatched =
-        admin && watchable.length > 0 && (keys.isPreflight || watchable.length === locks.length);
+        admin &&
+        watchable.length > 0 &&
+        (keys.concernsAllKeys || watchable.length === locks.length);
       if (!isWatched) return [];
       const sessions = sessionsOn.get(node) as Sessions;
       return [new ServerWatch({ node, admin, locks: watchable, sessions, clock, write })];
@@ -82,7 +84,7 @@ export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }
     protocol: (connection) =>
       new PostgresProtocol(connection, {
         sessions: sessionsOn.get(connection.node) as Sessions,
-        watchesFailover: keys.watchesFailover,
+        watchesFailover: keys.mode === 'recovery',
         ...shared,
       }),
     watch: {

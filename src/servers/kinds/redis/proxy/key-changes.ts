@@ -207,7 +207,7 @@ export class KeyChanges {
     if (entries.size === 0) this.#tracked.get(db)?.delete(key);
     // The preflight records a sample of all queries under the topic `lock`, and needs their effects
     // on any key.
-    const isSampled = keys.isPreflight && cause?.sent?.query.topic === 'lock';
+    const isSampled = keys.concernsAllKeys && cause?.sent?.query.topic === 'lock';
     const endsReportedKey = entries.size === 0 && this.#reported.has(tracked);
     const belongsInHistory = keys.follows(key) || isSampled || endsReportedKey;
     if (!belongsInHistory) return;

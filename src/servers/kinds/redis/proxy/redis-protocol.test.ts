@@ -129,7 +129,7 @@ it.each([
 
 describe.each([
   { exact: ['orders'] },
-  { exact: ['orders'], patterns: ['*'], isPreflight: true },
+  { exact: ['orders'], patterns: ['*'], mode: 'preflight' as const },
   { exact: [], patterns: ['orders*'], acquires: ['SET NX'] },
 ])('with the keys %j', (keys) => {
   it.each([
@@ -206,7 +206,7 @@ it('records a sample of the queries for other keys, and counts the rest', () => 
 });
 
 it('records every query of a preflight that may belong to a lock, beside a busy cache', () => {
-  const { seen, send } = open({}, { exact: [], patterns: ['*'], isPreflight: true });
+  const { seen, send } = open({}, { exact: [], patterns: ['*'], mode: 'preflight' });
   send(
     ...Array.from({ length: 1_000 }, (_, page) => [
       `SET page:${page} x`,

@@ -108,14 +108,14 @@ const replyTo = (
   { command, sent }: AwaitedReply,
   value: RespValue,
   content: ReplyContent | undefined,
-  { watchesFailover }: LockKeys,
+  { mode }: LockKeys,
 ): Reply => {
   const facts = replyFacts(value, command);
   return {
     request: sent.query.id,
     text: textOfReply(value, command),
     ...facts,
-    ...(watchesFailover && failoverErrorIn(value)),
+    ...(mode === 'recovery' && failoverErrorIn(value)),
     // The result of a queued command comes with the reply to EXEC.
     ...(!facts.deferred && content?.finish(command.shape)),
   };
@@ -188,7 +188,7 @@ export class RedisProtocol implements Protocol {
     const parsed = parseCommand(words);
     const { name, shape, keys: namedKeys = [] } = parsed;
     keys.noteQuery(shape, namedKeys); // begins to follow the keys that this query may lock
-    const isTreatedAsUnrelated = keys.isPreflight && this.#isLeftOutOfSample(parsed);
+    const isTreatedAsUnrelated = keys.concernsAllKeys && this.#isLeftOutOfSample(parsed);
     const command = describeCommand(words, isTreatedAsUnrelated ? undefined : keys, parsed);
     // A job queue's script may compute the names of its lock keys, instead of getting them as
     // arguments. Then only its effects show that it concerns them.
@@ -225,7 +225,7 @@ export class RedisProtocol implements Protocol {
   }
 
   #clientOf(words: readonly string[]): Pick<Query, 'client'> {
-    const client = this.#options.keys.watchesFailover && clientClueIn(words);
+    const client = this.#options.keys.mode === 'recovery' && clientClueIn(words);
     return client ? { client } : {};
   }
 
@@ -290,11 +290,11 @@ export class RedisProtocol implements Protocol {
     if (this.#subscriptions.isPush(value, awaited?.command.name)) {
       const queryId = this.#confirm(value, awaited);
       const text = describePush(value, keys);
-      // The text has a space if it names a channel or key that concerns the lock. In a preflight
-      // all of them do, so pushes are sampled there.
+      // The text has a space if it names a channel or key that concerns the lock. While no lock
+      // is known all of them do, so pushes are sampled then.
       const isRecorded =
         queryId !== undefined ||
-        (text.includes(' ') && !keys.isPreflight) ||
+        (text.includes(' ') && !keys.concernsAllKeys) ||
         sampler.admit(`${by} push`) !== undefined;
       toClient(
         bytes,
@@ -335,8 +335,8 @@ export class RedisProtocol implements Protocol {
   #onAnswered({ command, sent }: AwaitedReply, value: RespValue): void {
     const { name, shape, isInTransaction } = command;
     const { keys, onReply } = this.#options;
-    // In these two kinds of run, every key has the topic of the lock.
-    const isAboutLock = command.topic === 'lock' && !keys.isPreflight && !keys.recordsAll;
+    // While no lock is known, every key has the topic of the lock.
+    const isAboutLock = command.topic === 'lock' && !keys.concernsAllKeys;
     onReply?.({ name, shape, words: sent.words, isAboutLock }, value);
     // A command in a transaction is only queued, and runs later.
     sent.isAnswered = !isInTransaction;

@@ -4,7 +4,7 @@
  * change. They share what is learnt about each shape, such as whether it writes.
  */
 
-import { LockKeys } from '../../../links/proxy/lock-keys.ts';
+import { LockKeys, readsAllQueries } from '../../../links/proxy/lock-keys.ts';
 import type { OpenKindProxy } from '../../../links/proxy/protocol.ts';
 import { Sampler } from '../../../links/proxy/sampler.ts';
 import type { Purpose } from './describe-command.ts';
@@ -16,7 +16,7 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write, onC
   // A test of the application's data records every query, and a test of a failover chooses its
   // sample later, when it knows the replies. Other runs sample the unrelated ones.
   // `admit` returns how many queries were left out before this one, so 0 leaves none out.
-  const sampler = keys.recordsAll || keys.watchesFailover ? { admit: () => 0 } : new Sampler(clock);
+  const sampler = readsAllQueries(keys.mode) ? { admit: () => 0 } : new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
   const purposes = new Map<string, Purpose>();
   const refusals = onCommandSign && new RefusalWatch(purposes, onCommandSign);
@@ -76,5 +76,5 @@ export const openSentinelProxy: OpenKindProxy = (context) =>
     ...context,
     // A sentinel refuses most commands in every version.
     onCommandSign: undefined,
-    keys: new LockKeys({ exact: [], watchesFailover: context.keys.watchesFailover }),
+    keys: new LockKeys({ exact: [], mode: context.keys.mode, concernsAllKeys: false }),
   });
