@@ -11,7 +11,9 @@ import { BypassDetector } from '../nemesis/bypass-detector.ts';
 import { InjectedFaults } from '../nemesis/injected-faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import { NemesisLog } from '../nemesis/nemesis-log.ts';
-import { RecoveryPhase } from './recovery-phase.ts';
+import { FailoverRecovery } from './failover-recovery.ts';
+import { LockRecovery } from './lock-recovery.ts';
+import type { RecoveryPhase } from './recovery-phase.ts';
 import type { StoryContext } from './story-context.ts';
 
 const STOP_ATTEMPTS_LIMIT: Millis = 1_000;
@@ -25,7 +27,9 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
   const { begin, watch } = history;
   const log = new NemesisLog(history.nemesisWriter, clock, () => watch.look());
   const injectedFaults = new InjectedFaults(log);
-  const recovery = new RecoveryPhase(context, log, injectedFaults);
+  const recovery: RecoveryPhase = story.recovery.failover
+    ? new FailoverRecovery(context, log, injectedFaults)
+    : new LockRecovery(context, log, injectedFaults);
   const nemesis = new Nemesis({
     ...context,
     begin,
@@ -51,12 +55,13 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
   const mustRecoverDuringFaults = story.recovery.unhealed;
   let healed = false;
   try {
-    const isComplete = (await recovery.beforeSteps()) && (await nemesis.run(start));
+    const isWorthPlaying = (await recovery.beforeSteps?.()) ?? true;
+    const isComplete = isWorthPlaying && (await nemesis.run(start));
     if (isComplete && mustRecoverDuringFaults) {
       await recovery.observe();
       // The experiment kills instances. No kill may come before the user's invariants are checked,
       // which happens only after the healing.
-      if (watch.run.subject.checkedData === 'none') await recovery.examineIdle();
+      if (watch.run.subject.checkedData === 'none') await recovery.examineIdle?.();
       // Attempts after the healing say nothing about the lock during the fault.
       await contenders.stopAttempts(STOP_ATTEMPTS_LIMIT);
     }
@@ -70,6 +75,6 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
   const recoversNow = healed && !mustRecoverDuringFaults;
   if (recoversNow) await recovery.observe();
   await afterStory();
-  if (recoversNow) await recovery.examineIdle();
+  if (recoversNow) await recovery.examineIdle?.();
   return start;
 };
