@@ -275,6 +275,20 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     isIndirect: optional(isTrue),
     isCutOff: optional(isTrue),
   }),
+  count: fields({
+    work: (value) =>
+      fields({ kind: oneOf('uncounted'), why: text })(value) ||
+      fields({
+        kind: oneOf('counted'),
+        sent: count,
+        confirmed: count,
+        measures: (measures) =>
+          list(fields({ name: text, stored: number }))(measures) && (measures as []).length > 0,
+      })(value),
+    requests: count,
+    falseInvariant: optional(fields({ invariant: text, output: text })),
+    waited: optional(number),
+  }),
   dependencies: fields({
     instance: text,
     clients: list(fields({ name: text, product: text, file: text })),

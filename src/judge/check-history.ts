@@ -39,6 +39,7 @@ import {
   resultOfRecovery,
   withRecovery,
 } from './recovery/recovery-check.ts';
+import { checksOfStoredWork } from './recovery/stored-work.ts';
 import { BlindSpot } from './verdict/blind-spot.ts';
 import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
@@ -153,7 +154,10 @@ export const checkHistory = async (
       findings: check.findings.map((finding) => withTiming(diagnose(finding, facts), facts.run)),
     };
   });
-  const checks = withRecovery(checksOfCheckers, recovery).map((check) => ({
+  const checks = [
+    ...withRecovery(checksOfCheckers, recovery),
+    ...checksOfStoredWork(facts.run),
+  ].map((check) => ({
     ...check,
     decides: CHECKS[check.name].decides,
   }));

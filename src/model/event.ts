@@ -23,6 +23,7 @@ import type { Witness } from './service.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
 import type { QuorumRule } from './topology.ts';
 import type { RoundKind } from './trial.ts';
+import type { CountLine } from './work-count.ts';
 
 export const HISTORY_VERSION = 1;
 
@@ -691,6 +692,7 @@ export type Body =
   | OvertimeLine
   | RollCallLine
   | LoadLine
+  | CountLine
   | DependenciesLine
   | Observed
   | ClockMoved

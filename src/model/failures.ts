@@ -726,6 +726,13 @@ export const BREACHES = {
       'A primary confirms a write before its replica has it. Keep what must not be forgotten in your database, in the same transaction as the work.',
     endsLock: false,
   },
+  'data:after-failover': {
+    duty: 'keep the data right',
+    title: 'An invariant is false after a failover',
+    advice:
+      'Look for an error of the server that is caught while the client is still told of a success, for work that stops halfway, and for a write that is sent twice. If your application repairs this by itself later, give it more time with --job-deadline.',
+    endsLock: false,
+  },
   'data:in-turn': {
     duty: 'keep the data right',
     title: 'The invariant fails even when requests run one after the other',

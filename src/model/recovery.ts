@@ -9,7 +9,7 @@ import type { RecoveryActivity } from './recovery-activity.ts';
 import type { RecoveryAdvice } from './recovery-advice.ts';
 import type { Millis, Nanos } from './time.ts';
 import type { Product } from './topology.ts';
-import type { WorkCount } from './work-count.ts';
+import type { FalseInvariant, WorkCount } from './work-count.ts';
 
 /** Reports name such a run with this prefix and the name of its failover. */
 export const RECOVERY_PREFIX = 'recovery/';
@@ -72,6 +72,14 @@ export interface RecoveryResult extends FailoverCase {
   readonly instances: readonly InstanceRecovery[];
   /** Absent in the runs of earlier releases, and if the run has ended before its count. */
   readonly work?: WorkCount;
+  /** The user's invariants were checked after the failover, and held. */
+  readonly keepsInvariants?: true;
+  readonly falseInvariant?: Pick<FalseInvariant, 'invariant' | 'output'> & {
+    /** How many requests had been sent by then. */
+    readonly requests: number;
+    /** It proves no bug. The facts of the test say why. */
+    readonly isUnconfirmed?: true;
+  };
   readonly activity?: RecoveryActivity;
   /** Absent unless an instance had the kind of trouble that a client's settings are about. */
   readonly clientAdvice?: readonly RecoveryAdvice[];
@@ -83,6 +91,8 @@ export interface RecoveryFacts {
   readonly planned: readonly FailoverName[];
   /** Only under `--shard`: the failovers that all parts together were to play. */
   readonly ofAllParts?: readonly FailoverName[];
+  /** The failovers after which an invariant was false without proving a bug, each with the reason. */
+  readonly unconfirmed?: readonly { readonly failover: FailoverName; readonly why: string }[];
   /** The failovers that do not apply, each with the reason as a clause. */
   readonly untried: readonly { readonly failover: FailoverName; readonly why: string }[];
 }

@@ -3,6 +3,8 @@
  * stored after the failover. It has numbers and names, and none of the user's values.
  */
 
+import type { Millis } from './time.ts';
+
 /** Something that each piece of work moves by the same step, such as the rows of a table. */
 export interface Measure {
   /** Such as `rows of orders`, or `the sum of accounts.balance`. */
@@ -28,3 +30,60 @@ export type WorkCount =
   | CountedWork
   /** `why` is a clause. */
   | { readonly kind: 'uncounted'; readonly why: string };
+
+export interface FalseInvariant {
+  /** Its text, or the option `--delivery` with its value. */
+  readonly invariant: string;
+  readonly output: string;
+  /** It is the promise of `--delivery`, which a server that has lost a write cannot let anyone keep. */
+  readonly isDelivery?: true;
+}
+
+/** What a web service has stored after the roll call of a failover. */
+export interface CountLine {
+  readonly type: 'count';
+  readonly work: WorkCount;
+  /** How many requests the stream has sent, also if nothing could be counted. */
+  readonly requests: number;
+  /** The user's invariants held before the fault, and were checked again. */
+  readonly checksInvariants?: true;
+  readonly falseInvariant?: FalseInvariant;
+  /** How long the test has waited in vain for missing work, or for an invariant. */
+  readonly waited?: Millis;
+}
+
+type Bounds = Pick<CountedWork, 'sent' | 'confirmed'>;
+
+/**
+ * By how much a measure lies below the confirmed work (negative), or above all that was sent. It is
+ * 0 in between, since a request that has failed may or may not have had its effect.
+ */
+export const deviationOf = ({ stored, of }: Measure, all: Bounds): number => {
+  const { sent, confirmed } = of ?? all;
+  return Math.min(0, stored - confirmed) + Math.max(0, stored - sent);
+};
+
+/** Undefined if the count is right, or if there is none. */
+export const miscountOf = (work: WorkCount | undefined): 'lost' | 'repeated' | undefined => {
+  if (work?.kind !== 'counted') return undefined;
+  const deviations = work.measures.map((measure) => deviationOf(measure, work));
+  if (deviations.some((deviation) => deviation < 0)) return 'lost';
+  return deviations.some((deviation) => deviation > 0) ? 'repeated' : undefined;
+};
+
+/** Such as `200 confirmed, 136 stored (rows of orders)`. */
+export const countInWords = (work: WorkCount): string => {
+  if (work.kind === 'uncounted') return `the work was not counted, since ${work.why}`;
+  const [measure] = work.measures as [Measure];
+  const { name, stored, of } = measure;
+  const { sent, confirmed } = of ?? work;
+  const deviation = deviationOf(measure, work);
+  const figures = [
+    ...(stored > confirmed ? [`${sent} sent`] : []),
+    `${confirmed} confirmed`,
+    `${stored} stored`,
+  ].join(', ');
+  const mayBeRace = deviation < 0 && -deviation <= (work.overlapping ?? 0);
+  const doubt = mayBeRace ? ', which may be a race, since the fault made requests overlap' : '';
+  return `${figures} (${name}${of ? `, for ${of.request}` : ''})${doubt}`;
+};

@@ -40,6 +40,10 @@ export interface Stage {
    * once". The run then does not wait for each of them.
    */
   readonly whyNoRollCall?: string | undefined;
+  /** Kills an instance for the roll call, at a moment at which that loses no work. */
+  whileAtRest?(kill: () => Promise<void>): Promise<void>;
+  /** Called after the roll call of a run of `recovery`, before the faults are healed. */
+  afterRollCall?(): Promise<void>;
   /** Called when the contenders have been told to begin, before the first step. */
   go?(): Promise<void>;
   /**

@@ -8,7 +8,6 @@ import { LEFT_OUT_BY_ONLY } from '../../model/test-facts.ts';
 import { stackInWords } from '../../servers/runtime/stack/stack.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { DEFAULT_TTL } from '../../workloads/data/data-service.ts';
-import { streamWorkload } from '../../workloads/data/stream/stream-workload.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
@@ -28,8 +27,7 @@ export const beginRecoveryOfService = (
 ): void => {
   const options = serviceOptionsOf(service.source);
   if (recordsClient(options)) recovery.leaveOut(service.on, NEEDS_WRITTEN_REQUEST);
-  else if (!isSelfDriven(options))
-    recovery.begin(streamWorkload(service), service.on, { deployment });
+  else if (!isSelfDriven(options)) recovery.beginStream(service, { deployment });
 };
 
 /**
@@ -57,7 +55,7 @@ export const beginRecoveryAlone = async (
     const on = usersServers
       ? 'other'
       : await serversFor(source, env, CUSTOM_LOCK_SERVERS, flags.on);
-    return recovery.begin(streamWorkload({ source, on, ttl }), on, { isUntried: true });
+    return recovery.beginStream({ source, on, ttl }, { isUntried: true });
   }
   const lock = await preflightOf(source, [], context, signal);
   recovery.begin(workloadOf(customLockDefinition(lock)), lock.on);

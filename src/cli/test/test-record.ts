@@ -212,6 +212,16 @@ export class TestRecord {
     };
   }
 
+  leaveUnconfirmed(failover: FailoverName, why: string): void {
+    const { unconfirmed = [] } = this.#recovery ?? {};
+    this.#recovery &&= { ...this.#recovery, unconfirmed: [...unconfirmed, { failover, why }] };
+  }
+
+  /** Whether two requests at once are known to break the data, even if the user accepts that. */
+  get hasRace(): boolean {
+    return this.#readTrials?.().faults['race']?.isBroken === true;
+  }
+
   /** A run that the end of the command has cut short is kept if it can say how long it waited. */
   addRecovery(failover: FailoverName, result: RunResult, isStopping: boolean): void {
     const { instances = [] } = result.recovery ?? {};

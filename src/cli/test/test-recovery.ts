@@ -20,19 +20,23 @@ import { isChosen } from '../../model/question.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import type { CountLine } from '../../model/work-count.ts';
 import type { CountedRun } from '../../report/terminal/batch-progress.ts';
-import { type ExecuteOptions, execute } from '../../run/conductor/execute.ts';
+import { type ExecuteOptions, execute, type RunHandle } from '../../run/conductor/execute.ts';
 import { planRun, type RunPlan } from '../../run/planning/plan-run.ts';
 import { recoveryScenario, steadyWorkOf } from '../../run/planning/recovery-scenario.ts';
 import type { Workload } from '../../run/workload.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import type { UsersServers } from '../../testbed/users-servers.ts';
+import type { DataService } from '../../workloads/data/data-service.ts';
+import { streamWorkload } from '../../workloads/data/stream/stream-workload.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { executionOf } from '../run/data-preflight.ts';
 import { concurrencyOf, retriesOf } from '../run-flags.ts';
 import { seedIn } from '../selection/cells.ts';
 import { overridesOf } from '../selection/selection.ts';
 import { chooseFailovers } from './choose-failovers.ts';
+import { FalseInvariants } from './false-invariants.ts';
 import type { TestContext } from './test-context.ts';
 
 const USUAL_TIME: Millis = 25_000;
@@ -76,13 +80,17 @@ export class RecoveryTest implements AsyncDisposable {
   readonly #test: TestContext;
   readonly #end = new AbortController();
   readonly #signal: AbortSignal;
+  readonly #falseInvariants: FalseInvariants;
   #runs: Promise<void> | undefined;
+  /** Undefined unless the program is a web service. */
+  #service: DataService | undefined;
 
   /** @param signal also aborts at the time limit */
   constructor(source: Source, test: TestContext, signal: AbortSignal) {
     this.#source = source;
     this.#test = test;
     this.#signal = AbortSignal.any([signal, this.#end.signal, test.record.signal]);
+    this.#falseInvariants = new FalseInvariants(this.#signal);
     const { only, racesOnly } = test.context.flags;
     if (!isChosen('recovery', only) || racesOnly) this.#runs = Promise.resolve();
   }
@@ -92,6 +100,12 @@ export class RecoveryTest implements AsyncDisposable {
     this.#runs ??= this.#runAll(workload, on, start);
     // `finished` throws the error.
     this.#runs.catch(() => {});
+  }
+
+  /** Like `begin`, for a web service. It gets a stream of its requests. */
+  beginStream(service: DataService, start: Start): void {
+    this.#service = service;
+    this.begin(streamWorkload(service), service.on, start);
   }
 
   /** Records why the failovers that these servers allow are not played. */
@@ -214,8 +228,12 @@ export class RecoveryTest implements AsyncDisposable {
   ): Promise<RunResult | undefined> {
     const { record, context } = this.#test;
     let hasFaultBegun = false;
+    let handle: RunHandle | undefined;
+    const onBegin = (begun: RunHandle): void => {
+      handle = begun;
+    };
     const play = () =>
-      this.#play(planned, execution, () => {
+      this.#play(planned, { ...execution, ...(this.#service && { onBegin }) }, () => {
         hasFaultBegun = true;
         onFault?.();
       });
@@ -236,10 +254,49 @@ export class RecoveryTest implements AsyncDisposable {
       record.leaveOutFailover(planned.id, whyNot);
       rmSync(result.folder, { recursive: true, force: true });
     } else if (result) {
-      record.addRecovery(planned.id, result, this.#signal.aborted);
+      const judged = handle ? await this.#confirmed(result, handle, planned, execution) : result;
+      record.addRecovery(planned.id, judged, this.#signal.aborted);
     }
     planned.counted.finish(whyNot === undefined ? result : undefined);
     return result;
+  }
+
+  /** Plays a run whose folder nobody needs. */
+  async #playAside(planned: PlannedFailover, execution: Execution): Promise<RunResult | undefined> {
+    const result = await this.#play(planned, execution, () => {});
+    if (result) rmSync(result.folder, { recursive: true, force: true });
+    return result;
+  }
+
+  /** If an invariant was false and that proves no bug, a copy of the run that says so replaces it. */
+  async #confirmed(
+    result: RunResult,
+    handle: RunHandle,
+    planned: PlannedFailover,
+    execution: Execution,
+  ): Promise<RunResult> {
+    const { record } = this.#test;
+    const service = this.#service;
+    const { falseInvariant, work } = result.recovery ?? {};
+    if (!falseInvariant || !service) return result;
+    const playControl = async (requests: number): Promise<CountLine | undefined> => {
+      const counts: CountLine[] = [];
+      const workload = streamWorkload(service, { requests, onCount: (line) => counts.push(line) });
+      await this.#playAside({ ...planned, plan: { ...planned.plan, workload } }, execution);
+      return counts[0];
+    };
+    const playAgain = async () =>
+      (await this.#playAside(planned, execution))?.recovery?.falseInvariant;
+
+    const mayBeKnownRace = work?.kind === 'counted' && work.overlapping && record.hasRace;
+    const why = mayBeKnownRace
+      ? 'the fault made requests overlap, and those have a race without it'
+      : await this.#falseInvariants.whyUnconfirmed(falseInvariant, { playControl, playAgain });
+    if (why === undefined) return result;
+    record.leaveUnconfirmed(planned.id, why);
+    const copy = await handle.saveExcerpt(planned.plan, { isUnconfirmed: true });
+    rmSync(result.folder, { recursive: true, force: true });
+    return copy;
   }
 
   async #play(

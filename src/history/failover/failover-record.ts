@@ -60,6 +60,10 @@ export class FailoverRecord {
    * shows just its election.
    */
   readonly leaders = new Map<string, string>();
+  /** What a web service has stored in the end. */
+  count: (EventOf<'count'> & Moment) | undefined;
+  /** The test could not confirm that the false invariant of `count` is a bug. */
+  isUnconfirmed: true | undefined;
   /** The first sign that the proxy has not recorded every command. */
   blindness: Blindness | undefined;
   readonly silenced: SilencedConnections;
@@ -154,6 +158,7 @@ export class FailoverRecord {
     const comeback = this.freshComebacks.get(instance) ?? this.comebacks.get(instance);
     const roundsBefore = comeback?.roundCount;
     const moment = { at: event.at, line };
+    this.#seeCount(event, line);
     if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
     if (event.type === 'reply') this.#seeReply(event, moment, comeback);
     if (isGrant(event, this.subject)) {
@@ -179,6 +184,11 @@ export class FailoverRecord {
       if (event.step === 'begin') this.comebacks.set(name, this.#comebackOf(name));
       if (event.step === 'fresh') this.freshComebacks.set(name, this.#comebackOf(name));
     }
+  }
+
+  #seeCount(event: HistoryEvent, line: number): void {
+    if (event.type === 'count') this.count = { ...event, line };
+    if (event.type === 'end') this.isUnconfirmed = event.isUnconfirmed;
   }
 
   #seeElection(event: HistoryEvent): void {

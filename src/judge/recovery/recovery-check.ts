@@ -6,10 +6,12 @@ import { blindnessInWords } from '../../model/conversation.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
 import type { CheckResult, RunResult } from '../../model/verdict.ts';
+import { countInWords } from '../../model/work-count.ts';
 import { activityOf } from './activity.ts';
 import { adviceOn } from './client-advice.ts';
 import { recoveryTimeOf } from './instance-figures.ts';
 import { type JudgedRecovery, judgeRecovery, openRecovery } from './recovery.ts';
+import { storedWorkIn } from './stored-work.ts';
 
 interface Doubts {
   readonly unproved: readonly string[];
@@ -106,6 +108,12 @@ const withActivityAndAdvice = (result: RecoveryResult, run: RunState): RecoveryR
   };
 };
 
+const storedWorkInWords = ({ work, keepsInvariants, falseInvariant }: RecoveryResult): string[] => [
+  ...(work ? [countInWords(work)] : []),
+  ...(keepsInvariants ? ['your invariants held'] : []),
+  ...(falseInvariant ? ['an invariant was false afterwards'] : []),
+];
+
 export const resultOfRecovery = (
   recovery: JudgedRecovery | undefined,
   run: RunState,
@@ -122,6 +130,11 @@ export const resultOfRecovery = (
     ...(limitMillis && { limitMillis }),
     ...(rollCall.step('skipped')?.isUnused && { isUnused: true }),
     ...result,
+    ...storedWorkIn(run),
   };
-  return { recovery: withActivityAndAdvice(judged, run), outcome: [sentenceOf(recovery)] };
+  const text = [judged.text, ...storedWorkInWords(judged)].join('; ');
+  return {
+    recovery: withActivityAndAdvice({ ...judged, text }, run),
+    outcome: [sentenceOf({ ...recovery, text })],
+  };
 };

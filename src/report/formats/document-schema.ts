@@ -249,6 +249,15 @@ const recoveryResult = z.object({
     }),
   ),
   work: z.exactOptional(workCount),
+  keepsInvariants: z.exactOptional(z.literal(true).describe('your invariants held afterwards')),
+  falseInvariant: z.exactOptional(
+    z.object({
+      invariant: z.string(),
+      output: z.string(),
+      requests: z.number().describe('how many requests had been sent by then'),
+      isUnconfirmed: z.exactOptional(z.literal(true).describe('it proves no bug')),
+    }),
+  ),
   activity: z.exactOptional(recoveryActivity),
   clientAdvice: z.exactOptional(z.array(recoveryAdvice)),
 });
@@ -266,6 +275,9 @@ export const testFactsSchema = z.object({
         .describe('the failovers to play; one without a run is unfinished'),
       ofAllParts: z.exactOptional(
         z.array(failoverName).describe('the failovers of all parts of --shard'),
+      ),
+      unconfirmed: z.exactOptional(
+        z.array(z.object({ failover: failoverName, why: z.string() })).describe('why an invariant that was false after a failover proves no bug'),
       ),
       untried: z.array(z.object({ failover: failoverName, why: z.string() })),
     }),

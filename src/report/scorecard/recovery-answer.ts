@@ -19,6 +19,7 @@ import { SLOW } from '../../model/verdict.ts';
 import { saying } from './answer-parts.ts';
 import type { Answer, QuestionAnswer } from './answers.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
+import { storedWorkInHeadline, withStoredWork } from './stored-work.ts';
 
 export interface RecoveryAnswer extends QuestionAnswer {
   readonly rows: readonly Answer[];
@@ -142,7 +143,9 @@ export const recoveryAnswerOf = (
   const runs = [...new Set(played.map(failoverNameOf))].flatMap((name) => runOf(name) ?? []);
   // A run that names no instance has not got as far as its roll call.
   const rows = runs.flatMap((run) =>
-    run.result.recovery?.instances.length ? rowOf(run, run.result.recovery) : [],
+    run.result.recovery?.instances.length
+      ? withStoredWork(rowOf(run, run.result.recovery), run, run.result.recovery, facts)
+      : [],
   );
   const unplayed = facts.planned.flatMap((failover) => {
     const { recovery, failure } = runOf(failover)?.result ?? {};
@@ -170,9 +173,7 @@ export const recoveryAnswerOf = (
   };
 };
 
-/** The sentence for the headline of a test that passes. Empty if no failover has a result. */
-export const recoveryInHeadline = (answer: RecoveryAnswer | undefined): string[] => {
-  if (!answer || answer.rows.length === 0) return [];
+const instancesInHeadline = (answer: RecoveryAnswer): string[] => {
   const { outcome, effect, rows } = answer;
   if (outcome === 'precaution') return [`A precaution is missing: ${effect}`];
   if (outcome === 'not-tested')
@@ -182,3 +183,7 @@ export const recoveryInHeadline = (answer: RecoveryAnswer | undefined): string[]
     outcome === 'survives' && slow.length > 0 ? `, but slowly ${whenInWords(slow)}` : '';
   return [`${effect.replace(/^./, (letter) => letter.toUpperCase())}${slowNote}`];
 };
+
+/** The sentences for the headline of a test that passes. Empty if no failover has a result. */
+export const recoveryInHeadline = (answer: RecoveryAnswer | undefined): string[] =>
+  answer?.rows.length ? [...instancesInHeadline(answer), ...storedWorkInHeadline(answer.rows)] : [];

@@ -230,7 +230,7 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
 const gapsOfChosen = (coverage: Coverage): Gaps =>
   isOnlyRecovery(coverage.facts.only)
     ? [
-        'whether a failover loses a lock or data, and all other situations (`test` without --only tries them)',
+        'whether a failover with a lagging replica loses a lock or data, and all other situations (`test` without --only tries them)',
       ]
     : [
         'all other situations (`test` without --only tries them)',

@@ -11,6 +11,7 @@ import { HOW_TRIALS_WORK } from '../scorecard/data-answers.ts';
 import { isOpen } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, testedInWords } from '../scorecard/scorecard.ts';
+import { replicaInWords } from '../scorecard/stored-work.ts';
 import { isUsualGap } from '../scorecard/test-gaps.ts';
 import { NOT_FINISHED, objectionInWords } from '../scorecard/test-objections.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
@@ -187,6 +188,7 @@ export const renderTestAnswer = (
       : [
           ...table,
           ...[
+            ...replicaInWords(card.recovery?.rows ?? []),
             ...noteOnOtherScenarios(card),
             ...bugs.note,
             // How trials work is the same in every test, so the short answer leaves it out.

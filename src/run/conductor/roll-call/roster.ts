@@ -19,7 +19,7 @@ import type { Stage } from '../../stage.ts';
 const TIME_TO_FINISH: Millis = 1_000 + USUAL_WORK;
 
 export interface RosterOptions {
-  readonly stage: Pick<Stage, 'askToWork' | 'whyNoRollCall'>;
+  readonly stage: Pick<Stage, 'askToWork' | 'whileAtRest' | 'whyNoRollCall'>;
   readonly contenders: Pick<ContenderControl, 'alive' | 'gate' | 'kill' | 'restart'>;
   readonly watch: Watch;
   readonly log: Pick<NemesisLog, 'rollCall'>;
@@ -90,14 +90,15 @@ export class Roster {
    * another would have to wait for.
    */
   async kill(name: string): Promise<void> {
-    const { contenders, signal } = this.#options;
+    const { stage, contenders, signal } = this.#options;
     await this.askToWork(name, false);
     if (this.isInside(name) && !this.run.subject.leadership.showsOnlyElections) {
       await this.until(() => !this.isInside(name), TIME_TO_FINISH);
     }
     // Let the release arrive, which the instance sends only after its work has ended.
     await pause(nanosToMillis(ROUND_TRIP), signal);
-    await contenders.kill(name, 'an idle instance is to work alone');
+    const kill = () => contenders.kill(name, 'an idle instance is to work alone');
+    await (stage.whileAtRest?.(kill) ?? kill());
     this.#killed.add(name);
   }
 

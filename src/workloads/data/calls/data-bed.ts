@@ -24,6 +24,7 @@ import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { Trap, TrapSpec } from '../../../model/trap.ts';
 import { VICTIM } from '../../../model/trial.ts';
+import type { CountLine } from '../../../model/work-count.ts';
 import { instanceInWords, type RoleNames, workerOf } from '../../../model/workers.ts';
 import { OutputTail } from '../../../testbed/drivers/output-tail.ts';
 import { showStart } from '../../../testbed/drivers/slow-start.ts';
@@ -246,7 +247,7 @@ export class DataBed implements AsyncDisposable {
   }
 
   /** Appends a line to the history, and passes it to the listeners. */
-  write(line: DataLine | LoadLine | Gap): void {
+  write(line: DataLine | LoadLine | CountLine | Gap): void {
     this.#history.writer.append(line, this.now);
     this.#history.watch.look();
   }

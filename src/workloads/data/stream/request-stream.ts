@@ -3,7 +3,7 @@
  *
  * The requests go out one at a time, to the instances in turn. So they never compete for a lock,
  * and a failure can only come from the fault. If a request hangs, the stream goes on without it, as
- * further clients would, and gives it up later.
+ * further clients would, and gives it up later. Only then can requests overlap.
  */
 
 import { SIDES, type Side } from '../../../model/app-request.ts';
@@ -11,6 +11,7 @@ import { abortedAfter, pause } from '../../../model/deadline.ts';
 import type { Gap } from '../../../model/event.ts';
 import type { LoadLine } from '../../../model/recovery.ts';
 import { appRequestsOf, startLimitOf } from '../../../model/service.ts';
+import { sum } from '../../../model/sum.ts';
 import { every } from '../../../model/ticks.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Caller } from '../calls/callers.ts';
@@ -18,6 +19,7 @@ import type { DataBed } from '../calls/data-bed.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
 import { HOMES, type Sessions } from '../clients/clients.ts';
 import { type CallReply, noReply } from '../clients/reply.ts';
+import type { Tally } from './measures.ts';
 
 const PAUSE: Millis = 100;
 /** A request hangs if it takes this long, and three times as long as it did without a fault. */
@@ -40,6 +42,10 @@ export class RequestStream implements AsyncDisposable {
   readonly #unaskedInstances = new Set<string>();
   readonly #sentCounts = new Map<string, number>();
   readonly #openRequests = new Set<Promise<void>>();
+  readonly #tally = new Map<string, { sent: number; confirmed: number }>();
+  /** How many requests have begun while another was still open. */
+  overlapping = 0;
+  #isPaused = false;
   #hangTime = SHORTEST_HANG;
   #flow: Promise<void> | undefined;
   #error: unknown;
@@ -67,6 +73,7 @@ export class RequestStream implements AsyncDisposable {
       }
       this.#hangTime = Math.max(this.#hangTime, Math.ceil(3 * longest));
       this.#requests.push(request);
+      this.#tally.set(name, { sent: 0, confirmed: 0 });
     }
     return undefined;
   }
@@ -87,6 +94,50 @@ export class RequestStream implements AsyncDisposable {
 
   start(): void {
     if (this.#requests.length > 0) this.#flow = this.#sendUntilStopped();
+  }
+
+  get requestNames(): string[] {
+    return this.#requests.map(({ name }) => name);
+  }
+
+  /** What the stream has sent so far. */
+  get tally(): Tally {
+    return structuredClone(this.#tally);
+  }
+
+  get sentCount(): number {
+    return sum([...this.#tally.values()].map(({ sent }) => sent));
+  }
+
+  get hasEnded(): boolean {
+    return this.#stop.signal.aborted;
+  }
+
+  /**
+   * Sends a request several times outside the stream, to the instances in turn.
+   * @returns how often it was accepted
+   */
+  async sendApart(name: string, count: number): Promise<number> {
+    const request = this.#requests.find((candidate) => candidate.name === name) as PreparedRequest;
+    const sides = SIDES.filter((side) => !this.#unaskedInstances.has(HOMES[side]));
+    let accepted = 0;
+    for (let sent = 0; sent < count; sent += 1) {
+      const side = sides[sent % sides.length] ?? 1;
+      const { outcome } = await this.#send(request, side, MOST_OPEN_REQUESTS * this.#hangTime);
+      if (outcome === 'accepted') accepted += 1;
+    }
+    return accepted;
+  }
+
+  /** Resolves when the open requests have ended or hang. Disposing of the result resumes the stream. */
+  async pause(): Promise<Disposable> {
+    this.#isPaused = true;
+    await this.#bed.until(() => this.#openRequests.size === 0, this.#hangTime);
+    return {
+      [Symbol.dispose]: () => {
+        this.#isPaused = false;
+      },
+    };
   }
 
   askToWork(instance: string, isAsked: boolean): void {
@@ -120,14 +171,15 @@ export class RequestStream implements AsyncDisposable {
     const turns = this.#requests.flatMap((request) => SIDES.map((side) => ({ request, side })));
     while (!signal.aborted) {
       for (const { request, side } of turns) {
-        const isAsked = !signal.aborted && !this.#unaskedInstances.has(HOMES[side]);
-        if (isAsked) await this.#sendUnlessItHangs(request, side);
+        const isAsked = !this.#isPaused && !this.#unaskedInstances.has(HOMES[side]);
+        if (isAsked && !signal.aborted) await this.#sendUnlessItHangs(request, side);
         await pause(PAUSE, signal).catch(() => {});
       }
     }
   }
 
   async #sendUnlessItHangs(request: PreparedRequest, side: Side): Promise<void> {
+    if (this.#openRequests.size > 0) this.overlapping += 1;
     const ended = new AbortController();
     const sending = this.#sendAndRecord(request, side)
       .catch((error: unknown) => {
@@ -147,8 +199,11 @@ export class RequestStream implements AsyncDisposable {
     const instance = HOMES[side];
     const number = (this.#sentCounts.get(instance) ?? 0) + 1;
     this.#sentCounts.set(instance, number);
+    const counts = this.#tally.get(request.name) ?? { sent: 0, confirmed: 0 };
+    counts.sent += 1;
     const from = bed.now;
     const reply = await this.#send(request, side, MOST_OPEN_REQUESTS * this.#hangTime);
+    if (reply.outcome === 'accepted') counts.confirmed += 1;
     const isEnding = this.#stop.signal.aborted || bed.signal.aborted;
     if (isEnding && bed.since(from) < this.#hangTime) return;
     this.#record({

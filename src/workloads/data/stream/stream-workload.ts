@@ -1,9 +1,10 @@
 /**
- * The data's workload as the situation `recovery` needs it. The service only gets a stream of its
- * requests, so nothing is learned, restored or compared.
+ * The data's workload as the situation `recovery` needs it. The service gets a stream of its
+ * requests, and the test counts what they have stored. No data is restored, and no query held back.
  */
 
 import { openTogether } from '../../../model/open-together.ts';
+import type { CountLine } from '../../../model/work-count.ts';
 import type { Stage } from '../../../run/stage.ts';
 import type { Workload, WorkloadContext } from '../../../run/workload.ts';
 import { requestCaller, startInstances } from '../calls/callers.ts';
@@ -12,28 +13,71 @@ import type { DataService } from '../data-service.ts';
 import { dataWorkload, serviceRunOf } from '../data-workload.ts';
 import { storyOfCases } from '../plan/plan-data.ts';
 import { RequestStream } from './request-stream.ts';
+import { WorkCounter } from './work-counter.ts';
+
+/** Makes a run a control, which sends the same stream and injects no fault. */
+export interface StreamControl {
+  readonly requests: number;
+  readonly onCount: (count: CountLine) => void;
+}
+
+const playControl = async (
+  stream: RequestStream,
+  counter: WorkCounter,
+  { requests, onCount }: StreamControl,
+  bed: DataBed,
+): Promise<Stage> => {
+  stream.start();
+  await bed.until(() => stream.sentCount >= requests || stream.hasEnded, Number.POSITIVE_INFINITY);
+  onCount(await counter.count());
+  return { whyNoRollCall: 'this run is a control without a fault' };
+};
+
+const stageOf = (stream: RequestStream, counter: WorkCounter, bed: DataBed): Stage => ({
+  go: async () => stream.start(),
+  askToWork: (instance, isAsked) => stream.askToWork(instance, isAsked),
+  whileAtRest: (kill) => counter.whileAtRest(kill),
+  async afterRollCall() {
+    const { rollCall } = bed.run;
+    // The work of an instance that is still stuck is only waiting.
+    const haveAllAnswered = rollCall.afterFailover && rollCall.idle.size === 0;
+    if (!haveAllAnswered || rollCall.step('skipped')) return;
+    bed.showStep('counting the stored work');
+    // A later line replaces this one, unless the time of `--for` ends first.
+    const work = { kind: 'uncounted', why: 'the test ended while it was waiting for that' } as const;
+    bed.write({ type: 'count', work, requests: stream.sentCount });
+    bed.write(await counter.count());
+  },
+});
 
 const openStreamStage = (
   { source, on }: DataService,
   context: WorkloadContext,
+  control: StreamControl | undefined,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
     const bed = open(await DataBed.open({ ...context, source, on }));
     // With the serial check, the test sees the status of each HTTP request of a `--load`.
     bed.options = { ...bed.options, verifySerial: true };
-    context.bed.work.onCall = (call) => call.answer(bed.options.callAnswer ?? '{}');
+    context.bed.work.onCall = (call) => {
+      bed.workCalls.add(call.instance, call, bed.now);
+      call.answer(bed.options.callAnswer ?? '{}');
+    };
     const caller = open(await requestCaller(bed));
     await startInstances(bed, caller);
     const stream = open(new RequestStream(bed, caller, (line) => bed.write(line)));
-    return {
-      whyNoRollCall: await stream.prepare(),
-      go: async () => stream.start(),
-      askToWork: (instance, isAsked) => stream.askToWork(instance, isAsked),
-      [Symbol.asyncDispose]: close,
-    };
+    const whyNoRollCall = await stream.prepare();
+    if (whyNoRollCall !== undefined) return { whyNoRollCall, [Symbol.asyncDispose]: close };
+
+    const counter = new WorkCounter(bed, stream);
+    await counter.learn();
+    const stage = control
+      ? await playControl(stream, counter, control, bed)
+      : stageOf(stream, counter, bed);
+    return { ...stage, [Symbol.asyncDispose]: close };
   });
 
-export const streamWorkload = (service: DataService): Workload => {
+export const streamWorkload = (service: DataService, control?: StreamControl): Workload => {
   const workload = dataWorkload(service);
   const story = storyOfCases([], service);
   return {
@@ -44,6 +88,7 @@ export const streamWorkload = (service: DataService): Workload => {
       // The stream lasts for minutes, and a sample of its queries is enough.
       return { ...keys, proxied: { ...keys.proxied, mode: 'recovery', concernsAllKeys: true } };
     },
-    open: async (context) => serviceRunOf(service, context, openStreamStage),
+    open: async (context) =>
+      serviceRunOf(service, context, (onTopology) => openStreamStage(onTopology, context, control)),
   };
 };

@@ -1,0 +1,57 @@
+/**
+ * Decides whether an invariant that is false after a failover proves a bug. It must hold after the
+ * same stream of requests without a fault, and must be false after a second failover too.
+ */
+
+import type { RecoveryResult } from '../../model/recovery.ts';
+import type { CountLine } from '../../model/work-count.ts';
+
+/** The control sends more requests than the first failing run, so that it serves later ones too. */
+const MARGIN = 1.3;
+
+const ENDED = 'the test ended before it could confirm that';
+
+type Sighting = NonNullable<RecoveryResult['falseInvariant']>;
+
+export interface Experiments {
+  /** Undefined if the run has not got as far as its count. */
+  readonly playControl: (requests: number) => Promise<CountLine | undefined>;
+  /** Plays the same kind of failover again. */
+  readonly playAgain: () => Promise<Sighting | undefined>;
+}
+
+export class FalseInvariants {
+  readonly #signal: AbortSignal;
+  /** By the invariant: in how many runs it was false. */
+  readonly #sightings = new Map<string, number>();
+  #control:
+    | { readonly requests: number; readonly count: Promise<CountLine | undefined> }
+    | undefined;
+
+  constructor(signal: AbortSignal) {
+    this.#signal = signal;
+  }
+
+  #note({ invariant }: Sighting): void {
+    this.#sightings.set(invariant, (this.#sightings.get(invariant) ?? 0) + 1);
+  }
+
+  /** @returns why it proves no bug, as a clause. Undefined if it does. */
+  async whyUnconfirmed(sighting: Sighting, experiments: Experiments): Promise<string | undefined> {
+    this.#note(sighting);
+    if (!this.#control || this.#control.requests < sighting.requests) {
+      const requests = Math.ceil(MARGIN * sighting.requests);
+      this.#control = { requests, count: experiments.playControl(requests) };
+    }
+    const control = await this.#control.count;
+    if (!control)
+      return this.#signal.aborted ? ENDED : 'the same requests gave no answer without a fault';
+    if (control.falseInvariant) return 'as many requests make it false without a fault too';
+
+    const hasRecurred = (): boolean => Number(this.#sightings.get(sighting.invariant)) > 1;
+    const repeat = hasRecurred() ? undefined : await experiments.playAgain();
+    if (repeat) this.#note(repeat);
+    if (hasRecurred()) return undefined;
+    return this.#signal.aborted ? ENDED : 'not again when the failover was repeated';
+  }
+}

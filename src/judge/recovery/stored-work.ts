@@ -1,0 +1,88 @@
+/** Judges what a web service has stored after a failover: its count, and the user's invariants. */
+
+import type { RunState } from '../../history/run-state.ts';
+import { keepsAllWrites } from '../../model/failovers.ts';
+import { BREACHES, breachClassOf } from '../../model/failures.ts';
+import { duration, plural } from '../../model/phrases.ts';
+import type { RecoveryResult } from '../../model/recovery.ts';
+import type { CheckResult, Finding } from '../../model/verdict.ts';
+import { countInWords, type FalseInvariant } from '../../model/work-count.ts';
+import { asNotice } from '../data/data-findings.ts';
+import { faultLines } from '../data/proof-lines.ts';
+
+const NAME = 'data:after-failover';
+
+const falseInvariantIn = ({ begin, rollCall }: RunState): FalseInvariant | undefined => {
+  const found = rollCall.failover?.count?.falseInvariant;
+  const mayHaveLostWrites = !begin.failover || !keepsAllWrites(begin.topology, begin.failover);
+  return found?.isDelivery && mayHaveLostWrites ? undefined : found;
+};
+
+/** The stream's queries are only sampled, so the proof has no query, and names no cause. */
+const findingOf = ({ invariant, output }: FalseInvariant, run: RunState): Finding | undefined => {
+  const record = run.rollCall.failover;
+  if (!record?.count) return undefined;
+  const { at, line, work, requests, waited } = record.count;
+  const text = invariant.replaceAll(/\s+/g, ' ');
+  const test = { actor: 'test', line };
+  const proof = [
+    ...faultLines(run, record.faultAt, at),
+    { ...test, at, text: `has sent ${plural(requests, 'request')}`, outcome: countInWords(work) },
+    {
+      ...test,
+      at,
+      text: `checks ${text}`,
+      outcome: `it is violated${waited ? `, also after ${duration(waited)}` : ''} (result: ${output})`,
+    },
+  ];
+  const summary = 'Requests kept coming during the failover, and every instance worked again.';
+  return {
+    check: 'data',
+    class: breachClassOf(NAME),
+    text: `${summary} Then the invariant failed: ${text} (${output}).`,
+    contenders: [],
+    from: record.faultAt,
+    to: at,
+    lines: [...new Set(proof.map((proofLine) => proofLine.line))],
+    counts: true,
+    breach: { name: NAME, summary, advice: BREACHES[NAME].advice, proof, zero: record.faultAt },
+  };
+};
+
+/** Empty unless an invariant is false. One that is not confirmed fails nothing. */
+export const checksOfStoredWork = (run: RunState): CheckResult[] => {
+  const falseInvariant = falseInvariantIn(run);
+  const finding = falseInvariant && findingOf(falseInvariant, run);
+  if (!finding) return [];
+  const { isUnconfirmed } = run.rollCall.failover ?? {};
+  return [
+    {
+      name: 'data',
+      verdict: isUnconfirmed ? 'info' : 'fail',
+      measured: { what: 'checks of the data', value: '0 of 1 passed' },
+      values: { asked: 1, broken: 1, trials: 0 },
+      findings: [isUnconfirmed ? asNotice(finding, `Seen once: ${finding.text}`) : finding],
+    },
+  ];
+};
+
+/** Empty unless the run has counted the work of a web service. */
+export const storedWorkIn = (
+  run: RunState,
+): Pick<RecoveryResult, 'work' | 'keepsInvariants' | 'falseInvariant'> => {
+  const { count, isUnconfirmed } = run.rollCall.failover ?? {};
+  if (!count) return {};
+  const found = falseInvariantIn(run);
+  return {
+    work: count.work,
+    ...(count.checksInvariants && !count.falseInvariant && { keepsInvariants: true }),
+    ...(found && {
+      falseInvariant: {
+        invariant: found.invariant,
+        output: found.output,
+        requests: count.requests,
+        ...(isUnconfirmed && { isUnconfirmed }),
+      },
+    }),
+  };
+};

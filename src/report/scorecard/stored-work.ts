@@ -1,0 +1,74 @@
+/** Adds what a failover has done to the stored work to the rows of the situation `recovery`. */
+
+import { type FailoverName, failoverNameOf, isInterruption } from '../../model/failovers.ts';
+import { anyOf } from '../../model/phrases.ts';
+import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
+import { countInWords, miscountOf } from '../../model/work-count.ts';
+import { saying } from './answer-parts.ts';
+import type { Answer } from './answers.ts';
+import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
+
+const WARNINGS = { lost: 'work is lost', repeated: 'work is repeated' } as const;
+const UNCONFIRMED = 'seen once';
+
+const whyUnconfirmed = (name: FailoverName, { unconfirmed = [] }: RecoveryFacts): string =>
+  unconfirmed.find(({ failover }) => failover === name)?.why ?? 'that is not confirmed';
+
+/**
+ * A wrong count is only a warning, and meets `--require recovery`. Whether a client repeats a write
+ * in such a run is a matter of timing, which must not make a CI job flaky.
+ */
+export const withStoredWork = (
+  row: Answer,
+  run: ScoredRun,
+  recovery: RecoveryResult,
+  facts: RecoveryFacts,
+): Answer => {
+  const { falseInvariant, work } = recovery;
+  if (falseInvariant && !falseInvariant.isUnconfirmed) {
+    const bug = run.isIgnored
+      ? ({ colour: 'yellow', label: `${CLASS_LABELS.bug}, ignored` } as const)
+      : ({ colour: 'red', label: CLASS_LABELS.bug, bugRuns: [run] } as const);
+    return { ...row, ...bug };
+  }
+  if (row.outcome !== 'survives') return row;
+  if (falseInvariant) {
+    const text = `${row.effect}, but ${whyUnconfirmed(failoverNameOf(recovery), facts)}`;
+    return { ...row, colour: 'yellow', label: UNCONFIRMED, ...saying(text) };
+  }
+  const miscount = miscountOf(work);
+  return miscount ? { ...row, colour: 'yellow', label: WARNINGS[miscount] } : row;
+};
+
+const recoveryOf = ({ runs: [run] }: Answer): RecoveryResult | undefined => run?.result.recovery;
+
+/** The sentences for the headline of a test that passes. */
+export const storedWorkInHeadline = (rows: readonly Answer[]): string[] => {
+  const whenOf = (chosen: readonly Answer[]): string =>
+    anyOf(chosen.map(({ question }) => question));
+  const miscounts = (['lost', 'repeated'] as const).flatMap((miscount) => {
+    const wrong = rows.filter((row) => miscountOf(recoveryOf(row)?.work) === miscount);
+    const work = wrong[0] && recoveryOf(wrong[0])?.work;
+    if (!work) return [];
+    const figures = wrong.length === 1 ? `: ${countInWords(work)}` : '';
+    const subject = miscount === 'lost' ? 'Confirmed work is lost' : 'Work is repeated';
+    return `${subject} if ${whenOf(wrong)}${figures}`;
+  });
+  const unconfirmed = rows.filter(({ label }) => label === UNCONFIRMED);
+  return [
+    ...miscounts,
+    ...(unconfirmed.length > 0 ? [`An invariant was false once if ${whenOf(unconfirmed)}`] : []),
+  ];
+};
+
+/** Says which replica the counted failovers had. Empty if none was counted. */
+export const replicaInWords = (rows: readonly Answer[]): string[] => {
+  const counted = rows.find((row) => {
+    const recovery = recoveryOf(row);
+    return recovery?.work && !isInterruption(recovery.failover);
+  });
+  if (!counted) return [];
+  return counted.runs[0]?.result.topology === 'postgresql'
+    ? ['In these failovers, the standby was synchronous.']
+    : ['In these failovers, the test did not make the replica lag. The situation failover does.'];
+};
