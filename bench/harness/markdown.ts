@@ -51,6 +51,7 @@ const END = '<!-- end of results -->';
 const OTHER_PAGES: Readonly<Record<string, string>> = {
   performance: 'docs/performance.md',
   lesson: 'docs/which-lock.md',
+  'lost-writes': 'docs/which-lock.md',
   applications: 'bench/applications.md',
   production: 'bench/real-bugs/README.md',
   'real-bugs': 'bench/real-bugs/README.md',

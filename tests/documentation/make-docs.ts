@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { writeSection } from '../../bench/harness/markdown.ts';
 import { renderResults, storedResults } from '../../bench/lesson/page.ts';
+import * as lostWrites from '../../bench/lost-writes/page.ts';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { renderScenariosPage } from '../../src/report/scenarios/scenarios-page.ts';
 import { PAGE_WITH_BUGS, withBugs } from './bug-table.ts';
@@ -15,3 +16,4 @@ for (const path of PAGES_WITH_OUTCOMES) {
   writeFileSync(path, withOutcomes(readFileSync(path, 'utf8')));
 }
 writeSection('lesson', renderResults(storedResults()));
+writeSection('lost-writes', lostWrites.renderResults(lostWrites.storedResults()));
