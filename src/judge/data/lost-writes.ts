@@ -18,7 +18,7 @@ import { bothCalls, type Interleaving, type Race } from './interleaving.ts';
 import { faultLines, queryInWords } from './proof-lines.ts';
 
 const WAIT_FOR_ALL =
-  'Or follow the write with WAIT for all replicas, and fail the request if one is missing. That refuses work for as long as a replica lags or is down, and WAIT for fewer replicas does not help.';
+  'Or follow the write with WAIT for all replicas. If one is missing, delete a new key again, and fail the request. That refuses work for as long as a replica lags or is down, and WAIT for fewer replicas does not help.';
 
 const SYNCHRONOUS_STANDBY =
   'Make the standby synchronous, with synchronous_standby_names. Each commit then waits for it, and none succeeds while it is down.';
@@ -49,7 +49,7 @@ const FAILS_HALFWAY: Omit<Diagnosis, 'happened'> = {
 const remedyOf = (
   harm: LostWriteHarm,
   forgotten: readonly Exchange[],
-  repeats: readonly Exchange[],
+  { repeats, hasStoredRows }: { repeats: readonly Exchange[]; hasStoredRows: boolean },
   { profile }: Interleaving,
 ): string => {
   const isOnlyCall = repeats.length > 0 && repeats.every(({ node }) => node === WORK_NODE);
@@ -58,7 +58,9 @@ const remedyOf = (
   }
   const remedyOfLoss = profile?.isAsync ? REMEDIES.job : REMEDIES.missing;
   const remedyOfSurplus = isOnlyCall ? REMEDIES.call : REMEDIES[harm];
-  return `${harm === 'missing' ? remedyOfLoss : remedyOfSurplus} ${WAIT_FOR_ALL}`;
+  if (harm !== 'missing') return `${remedyOfSurplus} ${WAIT_FOR_ALL}`;
+  // A request that fails at WAIT would leave its earlier rows behind, without their job.
+  return hasStoredRows ? remedyOfLoss : `${remedyOfLoss} ${WAIT_FOR_ALL}`;
 };
 
 export const lostWriteDiagnosisOf = (
@@ -103,11 +105,15 @@ export const lostWriteDiagnosisOf = (
     return { ...FAILS_HALFWAY, happened, ...proof };
   }
   const what = list([...new Set(blamed.map(queryInWords))].slice(0, 2));
+  const hasStoredRows = kept.some((write) => write.at < promotedAt && usesRows(write));
   const stillMissing = waited ? ` The work was still missing after ${duration(waited)}.` : '';
   return {
     name: 'data:lost-write',
     happened: `The primary confirmed ${what}, and died before its replica had that.${stillMissing}`,
-    ...(harm && { title: TITLES[harm], advice: remedyOf(harm, blamed, repeats, calls) }),
+    ...(harm && {
+      title: TITLES[harm],
+      advice: remedyOf(harm, blamed, { repeats, hasStoredRows }, calls),
+    }),
     ...proof,
   };
 };

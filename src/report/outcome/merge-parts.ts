@@ -203,8 +203,10 @@ const FORMER_FAILOVERS = FAILOVER_IDS.filter((id) => !isInterruption(id));
 const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFacts => {
   const byFailover = grouped([...first.untried, ...second.untried], ({ failover }) => failover);
   const ofAllParts = first.ofAllParts ?? second.ofAllParts;
+  const unconfirmed = [first, second].flatMap((part) => part.unconfirmed ?? []);
   return {
     ...(ofAllParts && { ofAllParts }),
+    ...(unconfirmed.length > 0 && { unconfirmed }),
     planned: (ofAllParts ?? FORMER_FAILOVERS).filter((name) => !byFailover.has(name)),
     untried: [...byFailover.values()].map(([entry]) => entry),
   };

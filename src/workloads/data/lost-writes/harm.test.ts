@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest';
+import type { RowChange } from '../facts/row-changes.ts';
+import { mismatchOf, type Result } from '../serial/comparison.ts';
+import { harmIn, type Loss } from './harm.ts';
+
+const added = (table: string, values = {}): RowChange => ({ table, kind: 'new', id: {}, values });
+const changed = (table: string, values = {}): RowChange => ({
+  table,
+  kind: 'changed',
+  id: {},
+  values,
+});
+
+/** @param tables for each call, the tables that it has written */
+const resultOf = (changes: RowChange[], ...tables: string[][]): Result => ({
+  changes,
+  relations: [],
+  calls: tables.map((written) => ({
+    side: 1,
+    instance: 'c1',
+    outcome: 'accepted',
+    inShort: '200',
+    steps: [],
+    reads: [],
+    writes: written.map((table) => ({ shape: `WRITE ${table}`, table })),
+  })),
+});
+
+const NO_LOSS: Loss = { shapes: [], hasForgotten: () => false };
+
+const harmOf = (trial: Result, sample: Result, loss = NO_LOSS) => {
+  const mismatch = mismatchOf(trial, [sample], () => 'client');
+  if (!mismatch) throw new Error('the two results are equal');
+  return harmIn(mismatch, [sample], loss);
+};
+
+it('sees a balance that was lowered twice, where a second request changes nothing', () => {
+  const trial = resultOf([changed('wallets', { cents: '40' })], ['wallets'], ['wallets']);
+  const sample = resultOf([changed('wallets', { cents: '70' })], ['wallets'], []);
+  expect(harmOf(trial, sample)).toBe('repeated');
+});
+
+it('sees a number that two new rows share', () => {
+  const rows = (...numbers: string[]) => numbers.map((number) => added('orders', { number }));
+  const calls = [['orders'], ['orders']];
+  expect(
+    harmOf(resultOf(rows('A-1', 'A-1'), ...calls), resultOf(rows('A-1', 'A-2'), ...calls)),
+  ).toBe('number');
+});
+
+it('takes a job that has not changed its row for missing work, and not for a surplus', () => {
+  const rows = (...states: string[]) => states.map((billed) => added('orders', { billed }));
+  const trial = resultOf(rows('false', 'true'), ['orders'], ['orders', 'orders']);
+  const sample = resultOf(rows('true', 'true'), ['orders', 'orders'], ['orders', 'orders']);
+  expect(harmOf(trial, sample)).toBe('missing');
+});
+
+it('names no harm if only a fencing token is lower', () => {
+  const calls = [['wallets'], ['wallets']];
+  const wallet = (fence: string) => [changed('wallets', { cents: '40', fence })];
+  expect(harmOf(resultOf(wallet('1'), ...calls), resultOf(wallet('2'), ...calls))).toBeUndefined();
+});
+
+it('counts no write that the failover has forgotten', () => {
+  const trial = resultOf([changed('bills', { tries: '1' })], ['bills'], ['bills']);
+  const sample = resultOf([changed('bills', { tries: '2' })], ['bills'], []);
+  const loss = { shapes: ['WRITE bills'], hasForgotten: (table: string) => table === 'bills' };
+  expect(harmOf(trial, sample, loss)).toBe('missing');
+});

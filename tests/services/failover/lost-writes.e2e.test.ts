@@ -1,0 +1,99 @@
+// @module-tag nightly
+// @sample names the idempotency key
+// @sample counts the parcels
+/** What a failover loses or repeats, from the command line, on the routes of checkout.mjs. */
+import { expect, it } from 'vitest';
+import { redlockChaos } from '../../../src/cli/command.fixture.ts';
+import type { TestFacts } from '../../../src/model/test-facts.ts';
+import type { RunResult } from '../../../src/model/verdict.ts';
+import { miscountOf } from '../../../src/model/work-count.ts';
+import { checkoutOptions } from './checkout.fixture.ts';
+
+const LIMIT = { timeout: 300_000 };
+const FAILOVER = ['--only', 'failover'];
+const REQUIRED = [...FAILOVER, '--require', 'failover'];
+
+const answerOf = async (...options: readonly string[]) => {
+  const { stdout, stderr, code } = await redlockChaos(
+    ...['test', '--json', '--retries', '0', '--infra', 'local', ...options],
+  );
+  if (stdout === '') throw new Error(stderr);
+  const { test, runs }: { test: TestFacts; runs: RunResult[] } = JSON.parse(stdout);
+  const findings = (test.data?.occurrences ?? []).filter(({ fault }) => fault === 'lost-write');
+  return { code, findings, runs, trials: test.data?.faults['lost-write'] };
+};
+
+it('names the idempotency key among the keys that a failover forgets', LIMIT, async () => {
+  const { code, findings } = await answerOf(
+    ...FAILOVER,
+    ...checkoutOptions('/payments', 'managed'),
+  );
+  expect(findings).toMatchObject([{ level: 'bug', breach: { name: 'data:lost-write' } }]);
+  const marked = findings[0]?.breach.proof.filter(({ decides }) => decides);
+  expect(marked).toMatchObject([{ text: expect.stringContaining('paid') }]);
+  expect(code).toBe(1);
+});
+
+it('finds that WAIT for one of two replicas gives out a number twice', LIMIT, async () => {
+  const options = checkoutOptions('/orders', 'sentinel', 'wait-1');
+  const { code, findings } = await answerOf(...FAILOVER, ...options);
+  expect(findings).toMatchObject([
+    { breach: { title: expect.stringContaining('given out twice') } },
+  ]);
+  expect(code).toBe(1);
+});
+
+it('calls a lost job a limit, which fails only --require failover', LIMIT, async () => {
+  const options = ['--job-deadline', '3s', ...checkoutOptions('/invoices', 'cluster')];
+  const { code, findings, trials } = await answerOf(...REQUIRED, ...options);
+  expect(findings).toMatchObject([{ level: 'warning' }]);
+  expect(trials).toMatchObject({ trials: 1, lost: 1 });
+  expect(code).toBe(1);
+});
+
+it.for([
+  ['/invoices', 'database'],
+  ['/payments', 'wait-1'],
+  ['/quotes', 'none'],
+] as const)('passes %s with the remedy %s', LIMIT, async ([route, remedy]) => {
+  const options = checkoutOptions(route, 'managed', remedy);
+  const { code, findings, trials } = await answerOf(...REQUIRED, ...options);
+  expect({ code, findings, trials }).toEqual({
+    code: 0,
+    findings: [],
+    trials: { trials: 1, held: 1 },
+  });
+});
+
+it('only warns of a forgotten throttle, although a session is forgotten too', LIMIT, async () => {
+  const { code, findings } = await answerOf(
+    ...REQUIRED,
+    ...checkoutOptions('/reminders', 'managed'),
+  );
+  expect(findings).toMatchObject([
+    { level: 'warning', notes: [expect.stringContaining('throttle')] },
+  ]);
+  expect(code).toBe(0);
+});
+
+const KILLED = ['--only', 'recovery/killed', '--job-deadline', '2s'];
+
+it('counts the parcels that were confirmed and never labelled', LIMIT, async () => {
+  const { code, runs } = await answerOf(...KILLED, ...checkoutOptions('/parcels', 'managed'));
+  const work = runs[0]?.recovery?.work;
+  expect(work).toMatchObject({
+    measures: [{ name: 'parcels.labelled' }, { name: 'rows of parcels' }],
+  });
+  expect([miscountOf(work), code]).toEqual(['lost', 0]);
+});
+
+it.for([
+  ['SELECT bool_and(labelled) IS NOT FALSE FROM parcels', 1],
+  // The stream makes this one false without any fault.
+  ['SELECT count(*) < 30 FROM parcels', 0],
+] as const)('judges the invariant %s after a failover', LIMIT, async ([invariant, exitCode]) => {
+  const options = ['--verify-sql', invariant, ...checkoutOptions('/parcels', 'managed')];
+  const { code, runs } = await answerOf(...KILLED, ...options);
+  expect(runs[0]?.recovery?.falseInvariant).toMatchObject({ invariant });
+  expect(code).toBe(exitCode);
+});
