@@ -27,6 +27,16 @@ interface AdjustedFlags extends ServiceFlags, ContractFlags {
   readonly lastFailed?: readonly { readonly scenario: string; readonly lock: string }[];
   /** What the earlier test knew of the finding of `--recheck`. */
   readonly rechecked?: Recheck;
+  /** `withChosenSituations` derives this and the next three from `only`, `require` and `skip`. */
+  readonly namedKinds?: readonly string[];
+  readonly skippedSituations?: readonly string[];
+  /** Without `only`, no kind of `recovery` is left out but the skipped ones. */
+  readonly recoveryKinds?: {
+    readonly only?: readonly string[];
+    readonly skipped: readonly string[];
+  };
+  /** The three options with their kinds, on which all parts of `--shard` must agree. */
+  readonly typedNames?: Pick<ParsedOptions, 'only' | 'require' | 'skip'>;
   readonly infra: Infra;
   readonly lockOption: Readonly<Record<string, string>>;
   /** When to leave the servers running. A bare `--keep` gives `true`, which means always. */

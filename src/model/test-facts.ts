@@ -27,6 +27,10 @@ export interface TestFacts {
   readonly isRacesOnly?: true;
   /** The situations of `--only`. The others are no part of the test. */
   readonly only?: readonly string[];
+  /** The kinds in `--only` and `--require`, such as `recovery/demoted`. */
+  readonly namedKinds?: readonly string[];
+  /** The whole situations of `--skip`. Its kinds are among `recovery.untried`. */
+  readonly skippedSituations?: readonly string[];
   /** Absent if the test does not ask for the recovery from failovers, as in earlier releases. */
   readonly recovery?: RecoveryFacts;
   /** The value of `--recover-within`. */
@@ -395,8 +399,6 @@ export const ENDED_EARLY = 'the test ended early';
 
 /** Why a situation that needs a fault has no result, if the user has asked for the races alone. */
 export const RACES_ONLY = 'the test tried no faults, because of --races-only';
-
-export const LEFT_OUT_BY_ONLY = '--only leaves that out';
 
 export const hasEndedEarly = (facts: TestFacts | undefined): boolean =>
   facts?.isOutOfTime === true || facts?.endedBy !== undefined;

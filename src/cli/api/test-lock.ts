@@ -8,8 +8,8 @@ import { UsageError } from '../../model/errors.ts';
 import type { ApiMethod } from '../../model/options/option.ts';
 import { isNames } from '../../model/options/rules.ts';
 import { ONLY_OF_TEST, OPTIONS } from '../../model/options/table.ts';
-import type { SituationId } from '../../model/question.ts';
 import { hasInvariant } from '../../model/service.ts';
+import type { SituationName } from '../../model/situation-names.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -104,9 +104,14 @@ export interface SurvivesOptions {
 
 export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'> {
   /** The situations that the lock must survive, such as `['long-work', 'holder-dies']`. */
-  readonly require?: readonly SituationId[];
-  /** Tests only these situations, such as `['recovery']`. Default: all. */
-  readonly only?: readonly SituationId[];
+  readonly require?: readonly SituationName[];
+  /** Tests only these situations or kinds, such as `['recovery/demoted']`. Default: all. */
+  readonly only?: readonly SituationName[];
+  /**
+   * Leaves out these situations, kinds of failover or scenarios, such as `['recovery/silent']`.
+   * `'failover'` means the scenario of that name, and `'failover/all'` the whole situation.
+   */
+  readonly skip?: readonly (SituationName | (string & {}))[];
   /** Fails unless each instance works again within so many milliseconds after a failover. */
   readonly recoverWithin?: number;
   /**

@@ -7,6 +7,7 @@ import { UsageError } from '../../model/errors.ts';
 import { flagOf, optionsWhere } from '../../model/options/table.ts';
 import { FAILOVER_SITUATIONS } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { situationIn } from '../../model/situation-names.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { say } from '../output/output.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -45,7 +46,7 @@ export const testFailoverOfWebService = (
     });
   }
   if (racesOnly) say('Left out `races-only` of the configuration, since a failover is a fault.');
-  const require = required.filter((id) => FAILOVER_SITUATIONS.includes(id));
+  const require = required.filter((name) => FAILOVER_SITUATIONS.includes(situationIn(name)));
   return runTestCommand(
     { ...typed, only: FAILOVER_SITUATIONS },
     { ...configuration, ofTest: { ...ofTest, require } },

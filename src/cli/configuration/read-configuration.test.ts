@@ -225,3 +225,11 @@ it.each(['local', 'auto'] as const)('keeps the command of a server with --infra 
   const merged = withConfiguration({ flags: { infra }, command: [] }, { flags, command: ['./a'] });
   expect(merged.flags).toEqual({ ...flags, infra });
 });
+
+it('keeps the skipped situations and kinds from `run`, which has none', () => {
+  writeFileSync('redlock-chaos.yaml', 'skip: [latency, recovery/silent, holder-dies]');
+  expect(read()).toMatchObject({
+    flags: { skip: ['latency'] },
+    ofTest: { skip: ['latency', 'recovery/silent', 'holder-dies'] },
+  });
+});

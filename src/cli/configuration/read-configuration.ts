@@ -16,6 +16,7 @@ import { isModule } from '../../model/options/parsers.ts';
 import { ONLY_OF_TEST, OPTIONS, type OptionName } from '../../model/options/table.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { skipsSituation } from '../../model/situation-names.ts';
 import { parseThreshold } from '../../model/threshold.ts';
 import { readJson, readUserText, readYamlFile } from '../../model/user-file.ts';
 import { findByName, similarName } from '../../run/planning/find-by-name.ts';
@@ -25,6 +26,7 @@ import { readHeaders } from '../requests/read-headers.ts';
 import { checkedPattern, readRequests } from '../requests/read-requests.ts';
 import { withNames } from '../requests/request-names.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
+import { checkSkippedNames } from '../test/choose-situations.ts';
 import { checkNoBlank } from './blanks.ts';
 import {
   COMMAND,
@@ -257,11 +259,16 @@ const commandOf = (value: unknown): readonly string[] => {
   return words;
 };
 
-const checkSkippedNames = (
-  { skip = [] }: Partial<RunFlags>,
-  scenarios: readonly Scenario[],
-): void => {
-  for (const name of skip) findByName('scenario', name, scenarios);
+/** `run` has no situations, so only `test` gets those of `skip`. */
+const withSkipOfTest = (configuration: Configuration): Configuration => {
+  const { flags, ofTest } = configuration;
+  const { skip } = flags;
+  if (!skip?.some(skipsSituation)) return configuration;
+  return {
+    ...configuration,
+    flags: { ...flags, skip: skip.filter((name) => !skipsSituation(name)) },
+    ofTest: { ...ofTest, skip },
+  };
 };
 
 /**
@@ -300,14 +307,14 @@ const configurationOf = (
       const flag: Partial<RunFlags> = { [option]: value };
       checkValues(flag, scenarios);
       // `skip` may also name scenarios of the user's own file, which is not loaded yet.
-      if (!hasScenarioFile) checkSkippedNames(flag, scenarios);
+      if (!hasScenarioFile) checkSkippedNames(flag.skip ?? [], scenarios);
       const section = ONLY_OF_TEST.includes(option) ? 'ofTest' : 'flags';
       configuration = { ...configuration, [section]: { ...configuration[section], ...flag } };
     } catch (cause) {
       throw withPlace(entry, cause);
     }
   }
-  return configuration;
+  return withSkipOfTest(configuration);
 };
 
 /**

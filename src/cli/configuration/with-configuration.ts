@@ -8,6 +8,7 @@ import { isModule } from '../../model/options/parsers.ts';
 import { namesData } from '../../model/options/run-options.ts';
 import { optionsWhere, SERVICE_FLAGS } from '../../model/options/table.ts';
 import { hasInvariant, recordsClient } from '../../model/service.ts';
+import { covers, situationNamed, skipsSituation } from '../../model/situation-names.ts';
 import { isServerCommand } from '../../servers/kinds/other/server-command.ts';
 import { readHeaders } from '../requests/read-headers.ts';
 import {
@@ -55,6 +56,15 @@ const dropContradictedScenarios = (remaining: MutableFlags, typed: Flags): void 
   if (remaining.scenario) {
     remaining.scenario = remaining.scenario.filter((name) => !typed.skip?.includes(name));
   }
+};
+
+/** A situation or kind in a typed `--only` or `--require` is tested even if the file skips it. */
+const dropContradictedSituations = (remaining: MutableFlags, typed: Flags): void => {
+  const typedNames = [...(typed.only ?? []), ...(typed.require ?? [])];
+  const isTyped = (skipped: string): boolean =>
+    skipsSituation(skipped) &&
+    typedNames.some((name) => covers(situationNamed('--skip')(skipped), name));
+  if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !isTyped(name));
 };
 
 /**
@@ -150,6 +160,7 @@ export const withConfiguration = (
   }
   const remaining: MutableFlags = { ...flags };
   dropContradictedScenarios(remaining, typed.flags);
+  dropContradictedSituations(remaining, typed.flags);
   dropReplacedLock(remaining, typed);
   dropReplacedRequests(remaining, typed.flags);
   dropReplacedServers(remaining, typed.flags);

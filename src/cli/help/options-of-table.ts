@@ -21,11 +21,12 @@ export const withChoices = (spec: OptionSpec, scenarios: readonly Scenario[] = [
     reports: Object.keys(REPORTS),
     causes: CAUSE_NAMES,
   }[spec.choices];
+  const ownValues = spec.parse && 'values' in spec.parse ? (spec.parse.values as string[]) : [];
   const listed = choices.map((name) => `\`${name}\``).join(', ');
   return {
     ...spec,
     description: spec.description.replace('{choices}', listed),
-    parse: offering(choices, spec.parse ?? anyText),
+    parse: offering([...ownValues, ...choices], spec.parse ?? anyText),
   };
 };
 

@@ -69,9 +69,10 @@ const recordOf = (name: OptionName, value: unknown): unknown => {
 
 /** `source` is the user's program or module, if the command has one. */
 export const shardOptionsOf = (flags: RunFlags, source: Source | undefined): Shard['options'] => {
+  const typed = { ...flags, ...flags.typedNames };
   const options = optionsWhere(({ changesVerdict }) => changesVerdict)
-    .filter((name) => flags[name] !== undefined)
-    .map((name) => [name, textOf(recordOf(name, flags[name]))])
+    .filter((name) => typed[name] !== undefined)
+    .map((name) => [name, textOf(recordOf(name, typed[name]))])
     .filter(([, text]) => text !== '' && text !== '{}');
   return {
     ...Object.fromEntries(options),

@@ -4,7 +4,7 @@ import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { checksData, isSelfDriven, recordsClient } from '../../model/service.ts';
-import { LEFT_OUT_BY_ONLY } from '../../model/test-facts.ts';
+import { LEFT_OUT_BY_ONLY } from '../../model/situation-names.ts';
 import { stackInWords } from '../../servers/runtime/stack/stack.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { DEFAULT_TTL } from '../../workloads/data/data-service.ts';

@@ -3,6 +3,14 @@
 import { failoversOf, type ListedFailover } from '../../faults/server-failures/catalogue.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { DATA_NODE } from '../../model/data.ts';
+import { UsageError } from '../../model/errors.ts';
+import {
+  covers,
+  kindNameOf,
+  LEFT_OUT_BY_ONLY,
+  LEFT_OUT_BY_SKIP,
+  situationIn,
+} from '../../model/situation-names.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { serverNamesOf, sharesLinks, type UsersServers } from '../../testbed/users-servers.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -10,11 +18,14 @@ import type { RunFlags } from '../run-flags.ts';
 const ON_REQUEST = 'that takes long; add --only recovery or --require recovery';
 const PAST_THE_PROXY = "with {announce}, the clients' connections do not pass the test's proxy";
 
-export const chooseFailovers = (
+type Choice = Pick<RunFlags, 'only' | 'require' | 'namedKinds' | 'recoveryKinds'>;
+
+const isPlayed = (listed: ListedFailover): boolean => !('whyNot' in listed);
+
+const failoversOn = (
   { data }: Pick<Source, 'data'>,
   on: TopologyKind,
   usersServers: UsersServers | undefined,
-  { only = [], require: required = [] }: Pick<RunFlags, 'only' | 'require'>,
 ): ListedFailover[] => {
   const names = serverNamesOf(usersServers);
   // If the Redis of a stack is tested as `single`, its database takes the place of `--data`.
@@ -22,12 +33,55 @@ export const chooseFailovers = (
     on === 'other'
       ? { on, names, hasDataServer: data !== undefined }
       : { on, names: [], hasDataServer: data !== undefined || names.length > 1 };
-  const isAskedFor = [...only, ...required].includes('recovery');
-  return failoversOf(servers).map((listed) => {
-    if ('whyNot' in listed) return listed;
-    if (sharesLinks(usersServers) && listed.server !== DATA_NODE) {
-      return { ...listed, whyNot: PAST_THE_PROXY };
-    }
-    return listed.failover === 'silent' && !isAskedFor ? { ...listed, whyNot: ON_REQUEST } : listed;
+  return failoversOf(servers).map((listed) =>
+    isPlayed(listed) && sharesLinks(usersServers) && listed.server !== DATA_NODE
+      ? { ...listed, whyNot: PAST_THE_PROXY }
+      : listed,
+  );
+};
+
+const checkPossible = (flag: string, name: string, all: readonly ListedFailover[]): void => {
+  const named = all.filter((listed) => covers(name, kindNameOf(listed)));
+  if (named.some(isPlayed)) return;
+  const [why = 'these servers have no such kind of failover'] = named.flatMap((listed) =>
+    'whyNot' in listed ? listed.whyNot : [],
+  );
+  const possible = all.filter(isPlayed).map(kindNameOf);
+  throw new UsageError(`${flag} ${name}: ${why}`, {
+    ...(possible.length > 0 && { hint: `These servers have ${possible.join(', ')}.` }),
   });
+};
+
+/** @throws UsageError if the user names a kind that these servers cannot have, or skips them all */
+export const chooseFailovers = (
+  source: Pick<Source, 'data'>,
+  on: TopologyKind,
+  usersServers: UsersServers | undefined,
+  { only = [], require: required = [], namedKinds = [], recoveryKinds }: Choice,
+): ListedFailover[] => {
+  const all = failoversOn(source, on, usersServers);
+  const { only: chosen, skipped = [] } = recoveryKinds ?? {};
+  for (const name of namedKinds.filter((kind) => situationIn(kind) === 'recovery')) {
+    checkPossible(chosen?.includes(name) ? '--only' : '--require', name, all);
+  }
+  for (const name of skipped) checkPossible('--skip', name, all);
+  const isAskedFor = [...only, ...required].includes('recovery');
+  const whyOmitted = (listed: ListedFailover): string | undefined => {
+    const isAmong = (names: readonly string[]): boolean =>
+      names.some((name) => covers(name, kindNameOf(listed)));
+    // One reason for all that is left out gives one entry in the answer.
+    if (chosen) return isAmong(chosen) && !isAmong(skipped) ? undefined : LEFT_OUT_BY_ONLY;
+    if (isAmong(skipped)) return LEFT_OUT_BY_SKIP;
+    return isPlayed(listed) && listed.failover === 'silent' && !isAskedFor ? ON_REQUEST : undefined;
+  };
+  const failovers = all.map((listed) => {
+    const whyNot = whyOmitted(listed);
+    return whyNot === undefined ? listed : { ...listed, whyNot };
+  });
+  if (isAskedFor && skipped.length > 0 && !failovers.some(isPlayed)) {
+    throw new UsageError(`--skip ${skipped.join()} leaves no kind of recovery to test`, {
+      hint: 'Skip fewer kinds, or leave recovery out of --only and --require.',
+    });
+  }
+  return failovers;
 };

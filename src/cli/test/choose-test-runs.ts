@@ -8,8 +8,9 @@ import { applicationOf, type CustomLock } from '../../model/custom-lock.ts';
 import type { CallProfile } from '../../model/data.ts';
 import { RedlockChaosError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { FAILOVER_SITUATIONS, isChosen, type QuestionId } from '../../model/question.ts';
+import { FAILOVER_SITUATIONS, type QuestionId } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import type { Millis } from '../../model/time.ts';
 import { hasAbility } from '../../model/topology.ts';
 import { figureIn } from '../../model/verdict.ts';
@@ -136,7 +137,7 @@ export const chooseTestRuns = async (
   );
   const getsFaultAtEachQuery = whyNoSweep(lock, flags) === undefined;
   const isLeftOut = (plan: RunPlan): boolean => {
-    if (!isChosen(plan.workload.traitsIn(plan).asked?.question, flags.only)) return true;
+    if (whyLeftOut(plan.workload.traitsIn(plan).asked?.question, flags)) return true;
     const isBuiltIn = catalogue.includes(plan.scenario);
     if (!isBuiltIn) return false;
     // A built-in speed threshold measures the machine as much as the lock, so missing it is no bug.

@@ -1,9 +1,12 @@
 /** Implements `test --only`, which chooses the situations to test. */
 
+import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { FAILOVER_SITUATIONS, isChosen } from '../../model/question.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import { hasAbility, topologyInWords } from '../../model/topology.ts';
-import type { RunFlags } from '../run-flags.ts';
+import { type RunFlags, SERVER_OPTIONS } from '../run-flags.ts';
+import { chooseFailovers } from './choose-failovers.ts';
 
 /** @throws UsageError if another option asks for something that `--only` leaves out */
 export const checkOnly = ({ only, on, racesOnly, require: required = [] }: RunFlags): void => {
@@ -31,13 +34,26 @@ export const checkOnly = ({ only, on, racesOnly, require: required = [] }: RunFl
 };
 
 /** @throws UsageError if no failover would check the limit of `--recover-within` */
-export const checkRecoverWithin = ({ recoverWithin, only, racesOnly }: RunFlags): void => {
-  if (recoverWithin === undefined || (isChosen('recovery', only) && !racesOnly)) return;
-  const option = racesOnly ? '--races-only' : `--only ${only?.join()}`;
+export const checkRecoverWithin = (flags: RunFlags): void => {
+  const { recoverWithin, only, racesOnly } = flags;
+  if (recoverWithin === undefined || (!whyLeftOut('recovery', flags) && !racesOnly)) return;
+  const choice = isChosen('recovery', only) ? '--skip recovery' : `--only ${only?.join()}`;
+  const option = racesOnly ? '--races-only' : choice;
   throw new UsageError(
     `--recover-within needs the situation recovery, and ${option} leaves it out`,
     {
       hint: 'Leave out one of them. If the limit is in redlock-chaos.yaml, move it to the command of your full test.',
     },
   );
+};
+
+/**
+ * With `--on`, the servers are known before anything starts. Otherwise the kinds are checked when
+ * their runs are planned.
+ * @throws UsageError if a named kind of failover is impossible
+ */
+export const checkKindsEarly = (source: Source, flags: RunFlags): void => {
+  const hasOwnServers = SERVER_OPTIONS.some((option) => flags[option]);
+  if (!flags.on || hasOwnServers || flags.racesOnly || whyLeftOut('recovery', flags)) return;
+  chooseFailovers(source, flags.on, undefined, flags);
 };

@@ -7,6 +7,12 @@ import { withId } from '../../model/occurrence.ts';
 import { flagOf, valuesOf } from '../../model/options/table.ts';
 import { isChosen } from '../../model/question.ts';
 import { isRechecked, type Recheck, recheckedAmong } from '../../model/recheck.ts';
+import {
+  isKindNamed,
+  LAGGING_STANDBY,
+  situationIn,
+  skipsSituation,
+} from '../../model/situation-names.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -55,10 +61,14 @@ export const withEarlierTest = (typed: Configuration, configured: Flags): Config
  */
 export const withRulesOfRecheck = (flags: Flags): Flags => {
   if (!flags.rechecked) return flags;
-  const { baseline, require, recoverWithin, racesOnly, shard, only, ...kept } = flags;
+  const { baseline, require, recoverWithin, racesOnly, shard, only, skip, ...others } = flags;
+  const kept = { ...others, ...(skip && { skip: skip.filter((name) => !skipsSituation(name)) }) };
   if (!flags.rechecked.occurrences.some(({ fault }) => fault)) return { ...kept, racesOnly: true };
   const situations = [...new Set(Object.values(DATA_FAULTS).flat())];
-  return { ...kept, only: situations.filter((id) => isChosen(id, only)) };
+  const chosen = situations.filter((id) => isChosen(id, only?.map(situationIn)));
+  // The finding may need this kind, which is played only if it is named.
+  const kinds = isKindNamed(LAGGING_STANDBY, flags) ? [LAGGING_STANDBY] : [];
+  return { ...kept, only: [...chosen, ...kinds] };
 };
 
 /**

@@ -5,9 +5,10 @@
  */
 
 import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
-import { bugNamed, situationOf } from '../../model/options/run-options.ts';
+import { bugNamed } from '../../model/options/run-options.ts';
 import { dataServerIn } from '../../model/options/server-options.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { situationNamed } from '../../model/situation-names.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { openFindingOf } from '../../report/outcome/open-finding.ts';
 import { narrativeOf, titleOf } from '../../report/outcome/run-in-words.ts';
@@ -69,8 +70,8 @@ export const runForTest = async (
   if (!order.scenarios) {
     // Validates the names, as `--require` and `--ignore` do.
     const rules = {
-      require: (flags.require ?? []).map(situationOf('--require')),
-      ...(flags.only && { only: flags.only.map(situationOf('--only')) }),
+      require: (flags.require ?? []).map(situationNamed('--require')),
+      ...(flags.only && { only: flags.only.map(situationNamed('--only')) }),
       ignore: (flags.ignore ?? []).map(bugNamed),
     };
     const exitCode = await testAll({ ...flags, ...rules }, scenarios, command, {

@@ -32,8 +32,9 @@ import { Scheduler } from '../scheduling/scheduler.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { beginRecoveryAlone, beginRecoveryOfService } from './begin-recovery.ts';
+import { withChosenSituations } from './choose-situations.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
-import { checkOnly, checkRecoverWithin } from './only.ts';
+import { checkKindsEarly, checkOnly, checkRecoverWithin } from './only.ts';
 import { withRecheckedRequests } from './recheck.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
@@ -89,11 +90,12 @@ interface TestAllOptions extends RunAllOptions {
  * @returns the exit code
  */
 export const testAll = async (
-  flags: RunFlags,
+  givenFlags: RunFlags,
   scenarios: readonly Scenario[],
   command: readonly string[],
   options: TestAllOptions,
 ): Promise<number> => {
+  const flags = withChosenSituations(givenFlags, scenarios);
   const retries = retriesOf(flags);
   const concurrencyFor = concurrencyOf(flags);
   const timeLimit = timeLimitOf(flags);
@@ -101,6 +103,7 @@ export const testAll = async (
   checkRacesOnly(flags);
   checkOnly(flags);
   checkRecoverWithin(flags);
+  checkKindsEarly(source, flags);
   const baseline = baselineFor(source, flags);
   const clientWarnings = await checkClient(flags, flags.allowServer ?? []);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });

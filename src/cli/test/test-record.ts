@@ -12,8 +12,9 @@ import type { FailoverName } from '../../model/failovers.ts';
 import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { duration } from '../../model/phrases.ts';
-import { isChosen, type QuestionId } from '../../model/question.ts';
+import type { QuestionId } from '../../model/question.ts';
 import { RECOVERY_PREFIX, type RecoveryFacts } from '../../model/recovery.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import {
   ALL_SCENARIOS,
   DATA_PREFIX,
@@ -57,7 +58,15 @@ export class TestRecord {
   /** The options that decide what passes. */
   readonly rules: Pick<
     TestFacts,
-    'required' | 'ignored' | 'only' | 'isRacesOnly' | 'failsOnWarnings' | 'baseline' | 'recheck'
+    | 'required'
+    | 'ignored'
+    | 'only'
+    | 'namedKinds'
+    | 'skippedSituations'
+    | 'isRacesOnly'
+    | 'failsOnWarnings'
+    | 'baseline'
+    | 'recheck'
   >;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   readonly #timeLimit: Millis;
@@ -99,6 +108,8 @@ export class TestRecord {
       require: required = [],
       ignore: ignored = [],
       only,
+      namedKinds,
+      skippedSituations,
       racesOnly,
       recoverWithin,
       failOnWarnings,
@@ -113,6 +124,8 @@ export class TestRecord {
       required,
       ignored: withNarrowerNames(ignored),
       ...(only && { only }),
+      ...(namedKinds && { namedKinds }),
+      ...(skippedSituations && { skippedSituations }),
       ...(racesOnly && { isRacesOnly: true }),
       ...(recoverWithin && { recoverWithin }),
       ...(failOnWarnings && { failsOnWarnings: true }),
@@ -120,7 +133,8 @@ export class TestRecord {
       ...(rechecked && { recheck: rechecked }),
     };
     this.#context = context;
-    if (isChosen('recovery', only) && !racesOnly) this.#recovery = { planned: [], untried: [] };
+    if (!whyLeftOut('recovery', this.rules) && !racesOnly)
+      this.#recovery = { planned: [], untried: [] };
   }
 
   /** Notes the scenarios that are to run, so that the report can name any unfinished ones. */
@@ -190,7 +204,7 @@ export class TestRecord {
       .filter(({ asked }) => asked?.question === situation)
       .flatMap(bugsOf)
       .some(({ name }) => name === bug || this.failingBugs.has(name));
-    return !isAnswered && isChosen(situation, this.rules.only);
+    return !isAnswered && !whyLeftOut(situation, this.rules);
   }
 
   #storeFind(run: RunResult, isAccepted = false): void {

@@ -16,7 +16,7 @@ import {
   failoverNameOf,
   isInterruption,
 } from '../../model/failovers.ts';
-import { isChosen } from '../../model/question.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -91,15 +91,18 @@ export class RecoveryTest implements AsyncDisposable {
     this.#test = test;
     this.#signal = AbortSignal.any([signal, this.#end.signal, test.record.signal]);
     this.#falseInvariants = new FalseInvariants(this.#signal);
-    const { only, racesOnly } = test.context.flags;
-    if (!isChosen('recovery', only) || racesOnly) this.#runs = Promise.resolve();
+    const { flags } = test.context;
+    if (whyLeftOut('recovery', flags) || flags.racesOnly) this.#runs = Promise.resolve();
   }
 
   /** Starts the runs. Only the first call of `begin` or `leaveOut` counts. */
   begin(workload: Workload, on: TopologyKind, start: Start = {}): void {
-    this.#runs ??= this.#runAll(workload, on, start);
+    if (this.#runs) return;
+    this.#runs = this.#runAll(workload, on, start);
     // `finished` throws the error.
     this.#runs.catch(() => {});
+    // A kind that these servers cannot have must end the test now, and not after its other parts.
+    this.#failoversOn(on, start.deployment ? start.deployment.usersServers : this.#usersServers());
   }
 
   /** Like `begin`, for a web service. It gets a stream of its requests. */

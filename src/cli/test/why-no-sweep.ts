@@ -7,8 +7,7 @@ import { startsWithStory } from '../../model/application.ts';
 import { applicationOf } from '../../model/custom-lock.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
-import { isChosen } from '../../model/question.ts';
-import { LEFT_OUT_BY_ONLY } from '../../model/test-facts.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import type { RunFlags } from '../run-flags.ts';
 
 /**
@@ -19,10 +18,11 @@ export const ONLY_HEARTBEATS = 'the test saw no query during the work, except fo
 /** The reason, which the report puts in parentheses. Undefined if the lock can be swept. */
 export const whyNoSweep = (
   { customLock, contract }: LockDefinition,
-  { nodes: ownRedis, only }: Pick<RunFlags, 'nodes' | 'only'>,
+  { nodes: ownRedis, ...choice }: Pick<RunFlags, 'nodes' | 'only' | 'skippedSituations'>,
 ): string | undefined => {
   const application = applicationOf(customLock?.traits);
-  if (!isChosen('slow-request', only)) return LEFT_OUT_BY_ONLY;
+  const whyNotChosen = whyLeftOut('slow-request', choice);
+  if (whyNotChosen) return whyNotChosen;
   if (ownRedis)
     return 'the test does that only on servers that it has started, and not with --own-redis';
   if (customLock?.traits.sharesLinks) {

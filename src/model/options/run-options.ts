@@ -1,7 +1,9 @@
 /** The options that choose the runs of a command, spread them over time, and say what passes. */
+
 import { UsageError } from '../errors.ts';
 import { BREACH_NAMES, VIOLATIONS } from '../failures.ts';
 import { SITUATION_IDS } from '../question.ts';
+import { SITUATION_NAMES, SKIPPABLE_NAMES, situationNamed } from '../situation-names.ts';
 import type { OptionTable } from './option.ts';
 import {
   acceptance,
@@ -26,12 +28,6 @@ export const namesData = (ignored: string): boolean => /^(?:column|table|key):/.
 
 /** What `--ignore` accepts: the names of the breaches and of the violations that reports show. */
 const BUG_NAMES: readonly string[] = [...BREACH_NAMES, ...Object.keys(VIOLATIONS)];
-
-/** @throws UsageError */
-export const situationOf =
-  (flag: '--require' | '--only') =>
-  (name: string): string =>
-    oneOf(flag, SITUATION_IDS)(name.trim().toLowerCase());
 
 /** The names of a table and of a column may contain further dots, as in `shop.orders.views`. */
 const DATA_NAME = /^(?:key:.+|table:[^.\s].*(?<!\.)|column:[^.\s].*\..*[^.])$/;
@@ -128,8 +124,8 @@ export const RUN_OPTIONS = {
   },
   require: {
     flags: '--require <situations>',
-    description: `Fail the test unless your application survives these situations, even where a failure would count only as a limit or a missing precaution. Put commas between them. They are ${SITUATION_IDS.map((id) => `\`${id}\``).join(', ')}.`,
-    parse: eachName(SITUATION_IDS, situationOf('--require')),
+    description: `Fail the test unless your application survives these situations, even where a failure would count only as a limit or a missing precaution. Put commas between them. They are ${SITUATION_IDS.map((id) => `\`${id}\``).join(', ')}. \`failover/lagging-standby\` requires \`failover\`, and lets the standby of PostgreSQL lag.`,
+    parse: eachName(SITUATION_NAMES, situationNamed('--require')),
     groups: { test: 'passes' },
     api: listOf("a list of situations, such as ['long-work']"),
     apiMethods: ['test'],
@@ -139,9 +135,9 @@ export const RUN_OPTIONS = {
   only: {
     flags: '--only <situations>',
     description:
-      'Test only these situations, and skip the experiments that they do not need. They have the same names as for `--require`. For example, `--only recovery` asks only whether each instance works again after a failover.',
+      'Test only these situations, and skip the experiments that they do not need. They have the same names as for `--require`. For example, `--only recovery` asks only whether each instance works again after a failover, and `--only recovery/demoted` plays just that kind of failover.',
     byDefault: 'all situations',
-    parse: eachName(SITUATION_IDS, situationOf('--only')),
+    parse: eachName(SITUATION_NAMES, situationNamed('--only')),
     variants: {
       hunt: {
         flags: '--only <part>',
@@ -332,7 +328,16 @@ export const RUN_OPTIONS = {
       'Leave out these scenarios, with commas between them. To see their names, run `npx redlock-chaos list`.',
     parse: names,
     choices: 'scenarios',
+    variants: {
+      test: {
+        description:
+          'Leave out these situations, kinds of failover or scenarios, with commas between them, such as `recovery/silent`. A name that a scenario shares with a situation means the scenario, so write `failover/all` for that whole situation.',
+        parse: offering(SKIPPABLE_NAMES, names),
+      },
+    },
     groups: { test: 'passes', run: 'repeat' },
+    api: listOf("a list of situations, kinds or scenarios, such as ['recovery/silent']"),
+    apiMethods: ['test'],
     stored: 'last command',
     changesVerdict: 'as a set',
   },

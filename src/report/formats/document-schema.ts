@@ -268,6 +268,8 @@ export const testFactsSchema = z.object({
   ignored: names('the names of known bugs, which do not fail the test'),
   isRacesOnly: z.exactOptional(z.literal(true).describe('--races-only: no fault was to be tried')),
   only: z.exactOptional(names('--only: the ids of the situations that were to be tested')),
+  namedKinds: z.exactOptional(names('the kinds in --only and --require, such as recovery/demoted')),
+  skippedSituations: z.exactOptional(names('--skip: the ids of the situations that were left out')),
   recovery: z.exactOptional(
     z.object({
       planned: z

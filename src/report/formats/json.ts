@@ -119,6 +119,7 @@ const rowsByLock = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>) => 
         isIncomplete: failure !== undefined || hasEndedEarly(test),
         data: test?.data,
         only: test?.only,
+        skippedSituations: test?.skippedSituations,
       }),
       recovery: recoveryAnswerOf(ownRuns, test?.recovery),
     }));

@@ -10,20 +10,15 @@ import { BREACHES, CHECKS } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import {
-  isChosen,
   QUESTION_IDS,
   type QuestionId,
   questionOfRole,
   type SituationId,
 } from '../../model/question.ts';
 import { bugOfRepeatedStall } from '../../model/repeated-stall.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
-import {
-  type DataFacts,
-  type DataFaultFacts,
-  LEFT_OUT_BY_ONLY,
-  RACES_ONLY,
-} from '../../model/test-facts.ts';
+import { type DataFacts, type DataFaultFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
@@ -284,6 +279,7 @@ interface CommandResults {
   readonly isIncomplete: boolean;
   readonly data?: DataFacts | undefined;
   readonly only?: readonly string[] | undefined;
+  readonly skippedSituations?: readonly string[] | undefined;
 }
 
 interface BlamedResults extends CommandResults {
@@ -324,7 +320,8 @@ const answerTo = (id: QuestionId, results: BlamedResults, index: EvidenceIndex):
   if (trials?.isBroken)
     return { ...row, ...withDataBug(failureOfRuns, dataBugIn(allRuns, trials)) };
   if (failureOfRuns) return { ...row, ...failureOfRuns };
-  if (!isChosen(id, results.only)) return { ...row, ...NOT_TESTED, ...saying(LEFT_OUT_BY_ONLY) };
+  const whyNotChosen = whyLeftOut(id, results);
+  if (whyNotChosen) return { ...row, ...NOT_TESTED, ...saying(whyNotChosen) };
   if (unrelated.length > 0) return { ...row, ...leftOpenBy(unrelated, results) };
   // A run that was ended during a stall has proved nothing, but no pass may hide it.
   const stall = evidence.skipped.find(({ reason }) => bugOfRepeatedStall(reason) !== undefined);

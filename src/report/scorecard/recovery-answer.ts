@@ -14,6 +14,7 @@ import {
 import { grouped } from '../../model/grouped.ts';
 import { anyOf, plural } from '../../model/phrases.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
+import { LEFT_OUT_BY_ONLY, LEFT_OUT_BY_SKIP } from '../../model/situation-names.ts';
 import { ENDED_EARLY } from '../../model/test-facts.ts';
 import { SLOW } from '../../model/verdict.ts';
 import { saying } from './answer-parts.ts';
@@ -68,9 +69,15 @@ const rowOf = (run: ScoredRun, recovery: RecoveryResult): Answer => {
   };
 };
 
+const MOST_NAMED = 3;
+
 /** @param isAll no failover has a result */
 const gapsOf = (untried: RecoveryFacts['untried'], isAll: boolean): string[] =>
   [...grouped(untried, ({ why }) => why)].map(([why, alike]) => {
+    const isChoice = why === LEFT_OUT_BY_ONLY || why === LEFT_OUT_BY_SKIP;
+    if (isChoice && alike.length > MOST_NAMED) {
+      return `whether each instance works again after the other kinds of failover (${why})`;
+    }
     const cases = alike.map(({ failover }) => failoverCaseOf(failover)).sort(byReportOrder);
     const when =
       isAll && alike.length === untried.length
@@ -88,8 +95,6 @@ const hasSilence = (row: Answer): boolean => ['frozen', 'silent'].includes(failo
 
 const rowsWith = (rows: readonly Answer[], wanted: Answer['outcome']): Answer[] =>
   rows.filter(({ outcome }) => outcome === wanted);
-
-const MOST_NAMED = 3;
 
 /** Such as `if the primary freezes`, or `after 5 kinds of failover`. */
 const whenInWords = (rows: readonly Answer[]): string =>
@@ -157,7 +162,9 @@ export const recoveryAnswerOf = (
     open.length > 0
       ? `the test could not tell what happens ${whenInWords(open)}`
       : unplayed[0]?.why;
-  const whyNoRow = rows.length === 0 ? (facts.untried.at(-1)?.why ?? ENDED_EARLY) : undefined;
+  const ofChosen = facts.untried.filter(({ why }) => why !== LEFT_OUT_BY_ONLY);
+  const whyNoRow =
+    rows.length === 0 ? ((ofChosen.at(-1) ?? facts.untried.at(-1))?.why ?? ENDED_EARLY) : undefined;
   return {
     ...NO_SCENARIOS,
     id: 'recovery',

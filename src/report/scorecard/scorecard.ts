@@ -184,6 +184,7 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
         isIncomplete: isIncomplete || hasEndedEarly(testFacts),
         data: testFacts?.data,
         only: testFacts?.only,
+        skippedSituations: testFacts?.skippedSituations,
       })
     : { answers: [] };
   const { answers, race } = rows;

@@ -8,13 +8,9 @@ import { grouped } from '../../model/grouped.ts';
 import { LOST_WRITE, NOTHING_REPLICATED } from '../../model/lost-writes.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
 import { isOnlyRecovery } from '../../model/question.ts';
+import { LEFT_OUT_BY_ONLY, LEFT_OUT_BY_SKIP, whyLeftOut } from '../../model/situation-names.ts';
 import type { SubjectWords } from '../../model/subject.ts';
-import {
-  type DataFacts,
-  LEFT_OUT_BY_ONLY,
-  RACES_ONLY,
-  type TestFacts,
-} from '../../model/test-facts.ts';
+import { type DataFacts, RACES_ONLY, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Answer } from './answers.ts';
 import { hasUncheckedData, keptInvariants, racesLeft } from './data-answers.ts';
@@ -204,6 +200,8 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
       : row;
   return [
     ...untestedSituations(rows.map(withoutSweptPart)),
+    whyLeftOut('recovery', facts) === LEFT_OUT_BY_SKIP &&
+      `whether each instance works again after a failover (${LEFT_OUT_BY_SKIP})`,
     !hasRestartRow && subject.blindSpot,
     unverified.length > 0 &&
       `your data ${unverified.length > SITUATIONS_NAMED ? `in ${unverified.length} of the situations above` : `when ${unverified.join(' or ')}`}`,

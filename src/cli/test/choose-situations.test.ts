@@ -1,0 +1,112 @@
+import { describe, expect, it } from 'vitest';
+import { SCENARIOS } from '../../../chaos/catalogue.ts';
+import { failoverNameOf } from '../../model/failovers.ts';
+import { SITUATION_IDS } from '../../model/question.ts';
+import {
+  ALSO_SCENARIOS,
+  isKindNamed,
+  LAGGING_STANDBY,
+  remainingSituations,
+  situationNamed,
+} from '../../model/situation-names.ts';
+import { recoveryAnswerOf } from '../../report/scorecard/recovery-answer.ts';
+import { withConfiguration } from '../configuration/with-configuration.ts';
+import { type RunFlags, withDefaults } from '../run-flags.ts';
+import { shardOptionsOf } from '../selection/shard-options.ts';
+import { chooseFailovers } from './choose-failovers.ts';
+import { withChosenSituations } from './choose-situations.ts';
+import { checkOnly, checkRecoverWithin } from './only.ts';
+
+type Flags = Partial<RunFlags>;
+
+const decoded = (flags: Flags): RunFlags => withChosenSituations(withDefaults(flags), SCENARIOS);
+
+const failoversWith = (given: Flags) => {
+  const flags = decoded(given);
+  checkOnly(flags);
+  checkRecoverWithin(flags);
+  return chooseFailovers({ data: 'postgresql' }, flags.on ?? 'single', undefined, flags);
+};
+
+describe('the kinds of recovery', () => {
+  it.each<[Flags, string]>([
+    [{ on: 'managed', only: ['recovery/demoted'] }, 'demoted'],
+    [{ only: ['recovery/silent'] }, 'silent silent-data'],
+    [{ only: ['recovery/closed-data'], require: ['recovery/closed-data'] }, 'closed-data'],
+    [{ only: ['recovery/closed'], skip: ['recovery/closed-data'] }, 'closed'],
+    [{ only: ['recovery', 'recovery/closed'] }, 'closed silent closed-data silent-data'],
+    [{ require: ['recovery'], skip: ['recovery/silent'] }, 'closed closed-data'],
+    [{ on: 'sentinel', only: ['recovery/frozen'] }, 'frozen'],
+    [{ skip: ['recovery/closed'] }, ''],
+  ])('with %j are "%s"', (flags, kinds) => {
+    const played = failoversWith(flags).filter((listed) => !('whyNot' in listed));
+    expect(played.map(failoverNameOf).join(' ')).toBe(kinds);
+  });
+
+  it('that are left out share one entry', () => {
+    const untried = failoversWith({ on: 'managed', only: ['recovery/demoted'] }).flatMap(
+      (listed) =>
+        'whyNot' in listed ? { failover: failoverNameOf(listed), why: listed.whyNot } : [],
+    );
+    expect(recoveryAnswerOf([], { planned: [], untried })?.gaps).toEqual([
+      'whether each instance works again after the other kinds of failover (--only leaves that out)',
+    ]);
+  });
+});
+
+it.each<[Flags, string]>([
+  [{ skip: ['recovery/silnet'] }, '--skip recovery/silnet: not known'],
+  [{ skip: ['recovry'] }, '--skip recovry: not known'],
+  [{ skip: ['latencyy'] }, 'no scenario is called "latencyy"'],
+  [{ only: ['recovery/closed-dta'] }, 'these servers have no such kind'],
+  [{ on: 'sentinel', only: ['recovery/demoted'] }, '--only recovery/demoted: Sentinel closes'],
+  [{ skip: ['recovery/killed'] }, '--skip recovery/killed: there is no replica'],
+  [{ only: ['recovery/closed-data'], skip: ['recovery/closed'] }, 'asks for what --skip'],
+  [{ require: ['failover'], skip: ['failover/all'] }, '--require failover asks for what'],
+  [{ only: ['recovery'], skip: ['recovery/closed', 'recovery/silent'] }, 'leaves no kind'],
+  [{ only: ['recovery/closed'], require: ['recovery/silent'] }, 'is not among --only'],
+  [{ require: ['recovery/closed'] }, 'only all the kinds of recovery that it plays'],
+  [{ skip: ['recovery'], recoverWithin: 5_000 }, '--skip recovery leaves it out'],
+  [{ on: 'managed', require: [LAGGING_STANDBY] }, 'needs PostgreSQL with a standby'],
+])('refuses %j', (flags, message) => {
+  expect(() => failoversWith(flags)).toThrow(message);
+});
+
+it.each(['recovery/', 'recovery/closed-', 'recovery/killed-data', 'deploy/closed-db', 'closed-db'])(
+  'does not know the name %s',
+  (name) => expect(() => situationNamed('--only')(name)).toThrow('not known'),
+);
+
+it('turns the lagging standby on only by its own name', () => {
+  const flags = decoded({ on: 'postgresql', require: [LAGGING_STANDBY] });
+  expect([flags.require, isKindNamed(LAGGING_STANDBY, flags)]).toEqual([['failover'], true]);
+  expect(isKindNamed(LAGGING_STANDBY, decoded({ only: ['failover'] }))).toBe(false);
+});
+
+it('takes a name that is both for the scenario', () => {
+  const shared = SITUATION_IDS.filter((id) => SCENARIOS.some(({ name }) => name === id));
+  expect(ALSO_SCENARIOS).toEqual(shared);
+  const flags = decoded({ skip: ['failover', 'deploy/all', 'holder-dies'] });
+  expect(flags.skip).toEqual(['failover']);
+  expect(SITUATION_IDS.filter((id) => !remainingSituations(flags)?.includes(id))).toEqual([
+    'holder-dies',
+    'deploy',
+  ]);
+});
+
+it('lets `merge` compare the kinds', () => {
+  const flags = decoded({ only: ['recovery/closed'], skip: ['recovery/closed-data'] });
+  expect(flags.only).toEqual(['recovery']);
+  expect(shardOptionsOf(flags, undefined)).toMatchObject({
+    only: 'recovery/closed',
+    skip: 'recovery/closed-data',
+  });
+});
+
+it('lets a typed kind win over a skip of the configuration', () => {
+  const { flags } = withConfiguration(
+    { flags: { only: ['recovery/silent'] }, command: [] },
+    { flags: { skip: ['recovery/all', 'recovery/closed', 'latency'] }, command: [] },
+  );
+  expect(flags.skip).toEqual(['recovery/closed', 'latency']);
+});
