@@ -21,7 +21,7 @@ const WAIT_FOR_ALL =
   'Or follow the write with WAIT for all replicas. If one is missing, delete a new key again, and fail the request. That refuses work for as long as a replica lags or is down, and WAIT for fewer replicas does not help.';
 
 const SYNCHRONOUS_STANDBY =
-  'Make the standby synchronous, with synchronous_standby_names. Each commit then waits for it, and none succeeds while it is down.';
+  'To keep every commit, make the standby synchronous with synchronous_standby_names. Each commit then waits for it, and none succeeds while it is down.';
 
 const REMEDIES = {
   repeated:
@@ -52,13 +52,14 @@ const remedyOf = (
   { repeats, hasStoredRows }: { repeats: readonly Exchange[]; hasStoredRows: boolean },
   { profile }: Interleaving,
 ): string => {
-  const isOnlyCall = repeats.length > 0 && repeats.every(({ node }) => node === WORK_NODE);
-  if (forgotten.some(usesRows)) {
-    return isOnlyCall ? `${SYNCHRONOUS_STANDBY} Or: ${REMEDIES.call}` : SYNCHRONOUS_STANDBY;
+  const calls = repeats.filter(({ node }) => node === WORK_NODE);
+  const forCalls = calls.length > 0 ? [REMEDIES.call] : [];
+  if (forgotten.some(usesRows)) return [...forCalls, SYNCHRONOUS_STANDBY].join(' ');
+  if (harm !== 'missing') {
+    const forRows = calls.length < repeats.length || calls.length === 0 ? [REMEDIES[harm]] : [];
+    return [...forRows, ...forCalls, WAIT_FOR_ALL].join(' ');
   }
   const remedyOfLoss = profile?.isAsync ? REMEDIES.job : REMEDIES.missing;
-  const remedyOfSurplus = isOnlyCall ? REMEDIES.call : REMEDIES[harm];
-  if (harm !== 'missing') return `${remedyOfSurplus} ${WAIT_FOR_ALL}`;
   // A request that fails at WAIT would leave its earlier rows behind, without their job.
   return hasStoredRows ? remedyOfLoss : `${remedyOfLoss} ${WAIT_FOR_ALL}`;
 };

@@ -17,7 +17,7 @@ import {
   profilesIn,
 } from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
-import { LOST_WRITE } from '../../../model/lost-writes.ts';
+import { LOST_WRITE, NO_LOCK_TO_BLAME } from '../../../model/lost-writes.ts';
 import { isChosen, type QuestionId } from '../../../model/question.ts';
 import { isRechecked, type Recheck } from '../../../model/recheck.ts';
 import { sum } from '../../../model/sum.ts';
@@ -419,8 +419,25 @@ export class DataSweep {
     return talliesOf(this.#pairs).flatMap((tally) => tally.casesToRun(fault));
   }
 
+  /**
+   * A marker such as an idempotency key keeps the rival out as a lock does, so it gets the slow
+   * trials of a lost lock. They can show nothing new if forgetting it does harm even without a rival.
+   */
+  async #loseMarkersFirst(): Promise<void> {
+    const pairs = this.#selfPairs.filter(
+      ({ showsLease, tally }) => !showsLease && tally.casesToRun('failover').length > 0,
+    );
+    const cases = pairs.flatMap(({ tally }) => tally.casesToRun(LOST_WRITE));
+    if (cases.length === 0) return;
+    await this.#tryAll(cases, { mostRuns: mostRunsFor('faults') });
+    for (const { tally } of pairs.filter(({ tally }) => tally.faults[LOST_WRITE]?.isBroken)) {
+      tally.setPlan('failover', { cases: [], skipped: NO_LOCK_TO_BLAME });
+    }
+  }
+
   /** Call it after `planFaults`. */
   async injectFaults(): Promise<void> {
+    await this.#loseMarkersFirst();
     const leading = this.#leadingFaults;
     const remaining = this.#faults.filter((fault) => !leading.includes(fault));
     await this.#inject(leading, { isLast: remaining.length === 0 });
