@@ -29,6 +29,7 @@ import {
 } from '../servers/runtime/preload.ts';
 import { makeTempFolder } from '../servers/runtime/temp-folder.ts';
 import type { Assignment } from './contender/protocol.ts';
+import { isGuard } from './database-guard/guard-program.ts';
 
 /** A process that has just started loads the library within this time. */
 const LOADING_LIMIT: Millis = 1_000;
@@ -115,10 +116,10 @@ export class ContenderClocks implements Disposable {
     if (process.platform !== 'linux') {
       throw new UsageError('a program can get another clock only on Linux');
     }
-    // The group's leader is a shell of ours, and is skipped.
+    // The group's leader and the guard are our own processes, and need no other clock.
     const allFollow = async () =>
       [...membersOf([group]).keys()].every(
-        (pid) => pid === group || followsClock(pid, this.fileOf(name)),
+        (pid) => pid === group || followsClock(pid, this.fileOf(name)) || isGuard(pid),
       ) || undefined;
     await until(LOADING_LIMIT, `the clock of ${name}`, allFollow).catch((cause: unknown) => {
       throw new UsageError('this program cannot get another clock', {

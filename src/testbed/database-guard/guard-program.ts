@@ -4,7 +4,15 @@
  */
 
 import { type ExecFileException, execFile } from 'node:child_process';
-import { accessSync, chmodSync, constants, copyFileSync, existsSync } from 'node:fs';
+import {
+  accessSync,
+  chmodSync,
+  constants,
+  copyFileSync,
+  existsSync,
+  readFileSync,
+  statSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { guardPath } from '../../servers/runtime/package-root.ts';
 import { OWN_ARCHITECTURE } from '../../servers/runtime/preload.ts';
@@ -30,6 +38,18 @@ export const guardProgramIn = (folder: string): string => {
     copyFileSync(program, copy);
     chmodSync(copy, 0o700);
     return copy;
+  }
+};
+
+/** Whether the process runs the guard's executable, or a copy of it. */
+export const isGuard = (pid: number): boolean => {
+  const executable = `/proc/${pid}/exe`;
+  const program = guardPath(OWN_ARCHITECTURE);
+  try {
+    const hasSameSize = statSync(executable).size === statSync(program).size;
+    return hasSameSize && readFileSync(executable).equals(readFileSync(program));
+  } catch {
+    return false;
   }
 };
 
