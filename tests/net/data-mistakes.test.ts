@@ -205,7 +205,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
   },
   'resent-command': {
     title: 'POST /vote: a write is repeated when its reply is lost',
-    advice: 'Store an id of the request',
+    advice: "your Redis client's own retry",
     marks: [
       ['INCR votes', 'the server has carried it out'],
       ['INCR votes', 'the same write again'],

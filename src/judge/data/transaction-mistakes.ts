@@ -19,6 +19,7 @@ import type { CallMistake } from './call-mistake.ts';
 import { CONDITION_IN_FILTER } from './document-remedies.ts';
 import { bothCalls, countOfShape, type Interleaving, isUsual, type Race } from './interleaving.ts';
 import { remedyInWords } from './remedies.ts';
+import { adviceOnResentCommand, isToRedis } from './resent-command.ts';
 
 /** One connection got a second BEGIN while its transaction was still open. */
 export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake | undefined => {
@@ -151,6 +152,7 @@ export const repeatedWrite = ({ first, held, usual }: Interleaving): CallMistake
   const repeat = alike.find(({ line }) => line > held.line);
   if (!repeat || usualCount === 0 || alike.length <= usualCount) return undefined;
   return {
+    ...(isToRedis(write) && { advice: adviceOnResentCommand(write, repeat) }),
     remarks: [
       [write, ''],
       [repeat, 'the same write again', 'write'],
