@@ -23,6 +23,7 @@ import {
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { FAILOVER_IDS } from '../model/failovers.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
+import { JOB_TRIALS } from '../model/job-trials.ts';
 import { QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
@@ -133,7 +134,11 @@ const begin = z.object({
     })
     .optional(),
   jobs: z
-    .object({ promise: z.enum(DELIVERIES).optional(), deadline: z.number().positive() })
+    .object({
+      promise: z.enum(DELIVERIES).optional(),
+      deadline: z.number().positive(),
+      trial: z.enum(JOB_TRIALS).optional(),
+    })
     .optional(),
   foundLock: foundLockSchema.optional(),
   data: z
@@ -219,6 +224,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   'late-report': fields({ key: text, said: oneOf('lost', 'renewed') }),
   discovery: fields({}),
   submit: fields({ job: text }),
+  offer: fields({ job: text, state: oneOf('begun', 'failed') }),
   rerun: fields({ code: optional(count) }),
   printed: fields({ instance: text, text }),
   standstill: fields({

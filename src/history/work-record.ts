@@ -39,10 +39,20 @@ export interface WorkFailure extends Moment {
   readonly key?: string;
 }
 
+/** One run of `--load` with a new job. Histories of earlier releases have none. */
+export interface JobOffer {
+  readonly job: string;
+  readonly instance: string;
+  readonly began: Moment;
+  ended?: Moment;
+  outcome: 'open' | 'confirmed' | 'failed';
+}
+
 export class WorkRecord {
   /** All attempts, in the order of their `enter` lines. */
   readonly attempts: JobAttempt[] = [];
   readonly submissions: (Moment & { readonly job: string })[] = [];
+  readonly offers: JobOffer[] = [];
   readonly failures: WorkFailure[] = [];
   /** When the test stopped waiting for jobs. */
   drained: Moment | undefined;
@@ -82,6 +92,9 @@ export class WorkRecord {
       this.#exit(event, moment);
     } else if (event.type === 'submit') {
       this.submissions.push({ ...moment, job: event.job });
+      this.#endOffer(event.job, 'confirmed', moment);
+    } else if (event.type === 'offer') {
+      this.#seeOffer(event, moment);
     } else if (event.type === 'milestone' && event.what === 'drained') {
       this.drained = moment;
     } else if (event.type === 'reply' && event.injected && this.#isWorkBeingFailed()) {
@@ -90,6 +103,16 @@ export class WorkRecord {
     } else if (event.type === 'death') {
       this.#interruptAllOf(event.contender, moment);
     }
+  }
+
+  #seeOffer({ job, state, writer }: EventOf<'offer'>, moment: Moment): void {
+    if (state === 'failed') this.#endOffer(job, 'failed', moment);
+    else this.offers.push({ job, instance: processOf(writer), began: moment, outcome: 'open' });
+  }
+
+  #endOffer(job: string, outcome: JobOffer['outcome'], ended: Moment): void {
+    const offer = this.offers.findLast((candidate) => candidate.job === job);
+    if (offer) Object.assign(offer, { outcome, ended });
   }
 
   /**

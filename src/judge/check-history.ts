@@ -33,6 +33,7 @@ import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
 import { PassFacts } from './explain/pass-facts.ts';
 import { type Explanation, explainOverlap, explainWithoutOverlap } from './explain/why.ts';
+import { jobTrialCheckers } from './jobs/job-trial.ts';
 import {
   recoveryIn,
   remedyOfRecovery,
@@ -60,14 +61,15 @@ export interface Judged
 }
 
 /**
- * A run that plays trials of the data does not record who holds the lock, and a run of `recovery`
- * does not ask for that.
+ * A run that plays trials of the data does not record who holds the lock, and neither a run of
+ * `recovery` nor a job trial asks for that.
  */
 const judgesLock = ({ subject, begin }: RunState): boolean =>
-  subject.kind !== 'data' && !begin.failover;
+  subject.kind !== 'data' && !begin.failover && !subject.jobs?.trial;
 
 const checkersOf = (run: RunState): Checker[] => [
   ...(judgesLock(run) ? createCheckers(run, run.subject.jobs && [new DeliveryCheck(run)]) : []),
+  ...jobTrialCheckers(run),
   ...(run.subject.checkedData !== 'none' && !run.begin.failover ? [new DataCheck(run)] : []),
 ];
 

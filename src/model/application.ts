@@ -64,6 +64,8 @@ export interface ApplicationTraits {
    * user has stated one.
    */
   readonly jobs?: { readonly promise?: Delivery; readonly deadline?: Millis };
+  /** The test submits its jobs, with `{job}` in `--load`. */
+  readonly submitsJobs?: true;
   /** The value of `--grace`: the time between SIGTERM and SIGKILL. */
   readonly grace?: Millis;
   /** The shape of a statement that its work sends to PostgreSQL under the lock. */

@@ -16,6 +16,7 @@ import type { CodeLocation } from './duty.ts';
 import type { Expectation, Reference } from './expectation.ts';
 import type { FailoverId } from './failovers.ts';
 import type { FoundLock } from './found-lock.ts';
+import type { JobTrial } from './job-trials.ts';
 import type { Asked } from './question.ts';
 import type { LoadLine } from './recovery.ts';
 import type { DependenciesLine } from './recovery-advice.ts';
@@ -130,8 +131,15 @@ export interface Begin {
     readonly leads?: true;
     readonly unkept?: true;
   };
-  /** Each key of its work is a job. `deadline`: how long a job may wait for its next try. */
-  readonly jobs?: { readonly promise?: Delivery; readonly deadline: Millis };
+  /**
+   * Each key of its work is a job. `deadline`: how long a job may wait for its next try. `trial`:
+   * the run plays this scenario, and is judged only by what becomes of the jobs.
+   */
+  readonly jobs?: {
+    readonly promise?: Delivery;
+    readonly deadline: Millis;
+    readonly trial?: JobTrial;
+  };
   /**
    * The lock behind an application's holds. The judge then infers its attempts and releases from
    * its queries.
@@ -369,6 +377,13 @@ interface Discovery {
 export interface Submit {
   readonly type: 'submit';
   readonly job: string;
+}
+
+/** `--load` has been started for this job, or has ended with another code than 0. */
+export interface Offer {
+  readonly type: 'offer';
+  readonly job: string;
+  readonly state: 'begun' | 'failed';
 }
 
 /** The command of an application has ended, and its contender starts it again. */
@@ -675,6 +690,7 @@ export type Body =
   | Rerun
   | Discovery
   | Submit
+  | Offer
   | Standstill
   | Printed
   | LateReport

@@ -46,6 +46,8 @@ export interface Behaviour {
    * time.
    */
   readonly connects?: 'late';
+  /** It is an instance whose program is not started, so that only its `--load` runs. */
+  readonly onlySubmits?: true;
   /** It is a reader of a read-write lock. */
   readonly shared?: true;
   /** It takes a lock of another name. */

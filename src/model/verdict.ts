@@ -87,6 +87,8 @@ export interface Finding {
    * is a label for the summary, such as `job overdue`.
    */
   readonly caveat?: string;
+  /** The caveat is that the servers have lost a confirmed job, which does not meet `--require`. */
+  readonly losesWork?: true;
   /**
    * No fault excuses it: it happened before the first one or would have happened without any, or
    * the program treated an error as a grant.

@@ -8,6 +8,7 @@
 
 import { askedBy } from '../../model/asked-by.ts';
 import { type RedlockChaosError, UsageError } from '../../model/errors.ts';
+import { askedByJobTrial } from '../../model/job-trials.ts';
 import { UnfitError } from '../../model/objection.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
@@ -57,7 +58,7 @@ export const skippedRunOf = ({
   const { message, hint } = error;
   // The report lists the scenario's situation as untested. `asked` has that situation, from the
   // first story that tests one.
-  const [asked] = TOPOLOGY_KINDS.flatMap(
+  const [asked = askedByJobTrial(name)] = TOPOLOGY_KINDS.flatMap(
     (topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? [],
   );
   return {

@@ -21,6 +21,7 @@ import { readBuiltInServers } from '../../servers/runtime/compose/built-in-serve
 import { modeFor } from '../../testbed/deployment.ts';
 import { slowInstanceScenarios } from '../../workloads/application/stories/slow-instance.ts';
 import { unansweredWorkScenarios } from '../../workloads/application/stories/unanswered-work.ts';
+import { waitingJobScenarios } from '../../workloads/application/stories/waiting-job.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { recordSelection } from '../run/choose-runs.ts';
@@ -128,6 +129,7 @@ export const chooseTestRuns = async (
     ...(findsRepeatedWork ? [] : unansweredWorkScenarios(application)),
     // For a migration or a periodic job, these delay one instance just before it takes the lock.
     ...slowInstanceScenarios(application),
+    ...waitingJobScenarios(application),
   ];
   const candidates = await cellsOf(
     flags,

@@ -6,6 +6,7 @@
 import { applicationOf } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import type { OnInternalError } from '../../model/errors.ts';
+import { isJobTrial } from '../../model/job-trials.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { SILENT } from '../../model/run-progress.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
@@ -123,7 +124,7 @@ export const makeTestRuns = async (
   const planRecorded = report(() => record.expect(cells));
   const tasks = cells.map((cell) => ({
     ...trialTask(cell, ONLY_REPETITION, scenarioOptions),
-    isUrgent: startsFirst(cell.plan.story),
+    isUrgent: startsFirst(cell.plan.story) && !isJobTrial(cell.plan.scenario.name),
   }));
   // All trials of the sweep wait for its first run. The pause lets that run reach the scheduler
   // before the scenarios do.

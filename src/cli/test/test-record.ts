@@ -7,9 +7,11 @@
 import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
+import { UsageError } from '../../model/errors.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
 import type { FailoverName } from '../../model/failovers.ts';
 import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
+import { isJobTrial } from '../../model/job-trials.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { duration } from '../../model/phrases.ts';
 import { isChosen, type QuestionId } from '../../model/question.ts';
@@ -18,6 +20,7 @@ import {
   ALL_SCENARIOS,
   DATA_PREFIX,
   type DataFacts,
+  ENDED_EARLY,
   SWEEP_PREFIX,
   type TestFacts,
   type TimeNeeded,
@@ -34,7 +37,7 @@ import type { CommandRuns } from '../output/run-output.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import type { RunFlags } from '../run-flags.ts';
 import type { Cell } from '../selection/selection.ts';
-import { skippedRunOf, unfitPairOf } from '../selection/unfit-pairs.ts';
+import { pairOf, skippedRunOf, unfitPairOf } from '../selection/unfit-pairs.ts';
 import { bugsOf, classified, showsBugWithoutFault, spoiledRuns } from './bug-without-fault.ts';
 
 /** Whether the run broke off (`failure`) before it showed a bug, so that it says nothing. */
@@ -305,12 +308,20 @@ export class TestRecord {
     });
     const namesOf = (fits: (cell: Cell) => boolean) =>
       this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
+    // A job trial that the time has cut off leaves a gap in its row, and fails only a `--require`.
+    const isCutOff = (cell: Cell): boolean =>
+      !this.#finished.has(cell) && isJobTrial(cell.plan.scenario.name);
+    const cutOff = (isOutOfTime ? (this.#cells ?? []) : [])
+      .filter(isCutOff)
+      .map((cell) => skippedRunOf({ ...pairOf(cell), error: new UsageError(ENDED_EARLY) }));
+    const isUnfinished = (cell: Cell): boolean =>
+      !this.#finished.has(cell) && !(isOutOfTime && isCutOff(cell));
     const test = {
       ...this.rules,
       // The scenarios that even a correct lock of this kind fails in some runs.
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
       ...(isOutOfTime && { timeLimit: this.#timeLimit, ...this.#times }),
-      unfinished: namesOf((cell) => !this.#finished.has(cell)) ?? [ALL_SCENARIOS],
+      unfinished: namesOf(isUnfinished) ?? [ALL_SCENARIOS],
       isOutOfTime,
       ...(this.refusedCommands !== undefined && { refusedCommands: this.refusedCommands }),
       ...(this.#data && { data: { ...this.#data, ...this.#readTrials?.() } }),
@@ -321,7 +332,7 @@ export class TestRecord {
     return {
       ...rest,
       runs: allRuns.filter((run) => whyUnanswered(run) === undefined),
-      skipped: [...skipped, ...unanswered],
+      skipped: [...skipped, ...unanswered, ...cutOff],
       test,
     };
   }

@@ -13,6 +13,7 @@ import { breachBehind } from '../cause/breach.ts';
 import type { DiagnosedOverlap } from '../cause/cause.ts';
 import { skewBehind } from '../cause/clock-skew.ts';
 import { isLoss } from '../checkers/hold-findings.ts';
+import { describeJobTrial } from '../jobs/job-trial.ts';
 import type { Judgement } from '../verdict/judge.ts';
 import { describeLostLock } from './key-loss.ts';
 import type { Narrator } from './narrator.ts';
@@ -149,6 +150,8 @@ export const explainWithoutOverlap = (
   if (verdict === 'holds' && narrator.facts.run.subject.kind === 'data') {
     return ['The data was correct after every request.'];
   }
+  if (verdict === 'holds' && narrator.facts.run.subject.jobs?.trial)
+    return describeJobTrial(checks);
   if (verdict === 'holds') return describePass(checks, passFacts, narrator);
   // One kind of inconclusive run can be explained: a holder lost its lock, but no other client
   // happened to enter.

@@ -476,6 +476,7 @@ const finding = z.looseObject({
       .string()
       .describe('a label, such as `job overdue`, if it fails nothing and yet rules out "survives"'),
   ),
+  losesWork: z.exactOptional(z.literal(true).describe('the servers have lost a confirmed job')),
   withoutFault: z.exactOptional(z.literal(true).describe('no fault brought it about')),
   timing: z.exactOptional(
     nameOf<FaultTiming>('if no fault acted while it came about: before-faults or after-faults'),

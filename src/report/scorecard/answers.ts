@@ -33,6 +33,7 @@ import { type Blame, blameAmong } from './blame.ts';
 import { dataSurvives, dataTrialsOf, isDataBug, whyDataIsOpen } from './data-answers.ts';
 import { effectOfPass, harmOfCaveat } from './effects.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
+import { withLostJobs } from './lost-jobs.ts';
 import {
   type EvidenceIndex,
   hasPassed,
@@ -62,6 +63,8 @@ export interface Answer extends QuestionRuns {
   readonly hasOnlyCaveats?: true;
   /** Set for a limit at which the servers lose confirmed work. It does not meet `--require`. */
   readonly losesWork?: true;
+  /** Set if it is not tested only because one scenario has no answer, while the others passed. */
+  readonly isPartlyTested?: true;
   /** Set if the pass rests on the invariants, and not only on the checks of the lock. */
   readonly isOfData?: true;
   readonly colour: Colour | 'grey';
@@ -439,7 +442,7 @@ export const answersOf = (
   const withoutFault = faultlessAnswer(blame.withoutFault);
   const others = otherScenarios({ ...withoutQuestion, runs: otherRuns }, subject);
   return {
-    answers: answers.map(withJobNotes),
+    answers: answers.map((answer) => withLostJobs(withJobNotes(answer), skipped)),
     ...(race && { race }),
     ...(withoutFault && { withoutFault }),
     ...(others && { others: withJobNotes(others) }),

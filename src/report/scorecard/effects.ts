@@ -33,7 +33,9 @@ export const harmOfCaveat = (caveat = ''): Harm => CAVEAT_HARMS[caveat] ?? UNPRO
 /** What can happen to the work according to these runs, as words that follow "Work can". */
 export const risksOf = (runs: readonly ScoredRun[]): Risk[] => [
   ...runs.flatMap((run) => (run.failureClass ? harmOf(run.result).risk : [])),
-  ...caveatsOf(runs).map(({ caveat }) => harmOfCaveat(caveat).risk),
+  ...caveatsOf(runs).map(({ caveat, losesWork }) =>
+    losesWork ? 'be lost' : harmOfCaveat(caveat).risk,
+  ),
 ];
 
 const takeoverIn = (runs: readonly ScoredRun[]): string | undefined => {

@@ -10,6 +10,7 @@
 import { basename } from 'node:path';
 import { type FailureClass, isUnprovedOverlap } from '../../judge/verdict/failure-class.ts';
 import { type Mistake, mistakesOf } from '../../judge/verdict/mistakes.ts';
+import { isJobTrial } from '../../model/job-trials.ts';
 import { plural } from '../../model/phrases.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
@@ -179,7 +180,10 @@ const rescoreForTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
   // An unfinished failover keeps the test from passing only if the user has named `recovery`, and
   // an objection says so then.
   const isUnfinishedRecovery = result.recovery !== undefined && run.failureClass === undefined;
-  const status = isAnsweredByData || isUnfinishedRecovery ? 'passed' : statusInTest(run, test);
+  // Likewise, a job trial without an answer fails only a `--require` for its situation.
+  const isOpenJobTrial = isJobTrial(result.scenario) && run.failureClass === undefined;
+  const isExcused = isAnsweredByData || isUnfinishedRecovery || isOpenJobTrial;
+  const status = isExcused ? 'passed' : statusInTest(run, test);
   // A bug that the user has not accepted can have passed only through `--ignore`.
   const isIgnored =
     run.failureClass === 'bug' && status === 'passed' && result.accepted === undefined;

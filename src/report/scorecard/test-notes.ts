@@ -12,6 +12,7 @@ import { limitInWords } from '../outcome/limits.ts';
 import type { Answer } from './answers.ts';
 import { risksOf } from './effects.ts';
 import { caveatInWords, caveatsOf } from './job-notes.ts';
+import { lostJobNotesOf } from './lost-jobs.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 const IDEMPOTENCY_ADVICE =
@@ -28,10 +29,12 @@ const UUID = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g;
 /** Picks one caveat to mention, with its situation. Empty if none is worth a note. */
 const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string[] => {
   const notes = runs.flatMap((run) =>
-    caveatsOf([run]).map((finding) => ({
-      finding,
-      row: rows.find((row) => row.runs.includes(run)),
-    })),
+    caveatsOf([run])
+      .filter(({ losesWork }) => !losesWork)
+      .map((finding) => ({
+        finding,
+        row: rows.find((row) => row.runs.includes(run)),
+      })),
   );
   // Most caveats, such as `job overdue`, call for action. `limit` and `job repeated` do not.
   const actionable = notes.find(
@@ -118,6 +121,7 @@ export const remediesOf = (
     ...warningsOf(facts),
     ...baselineNotesOf(facts),
     ...jobNoteOf(runs, rows),
+    ...lostJobNotesOf(rows),
     ...(slowest ? [`Slow, but no bug: ${slowest.text}`] : []),
     ...toleratedNotesOf(runs.filter(isTolerated), subject),
     ...idempotencyNoteOf(runs, facts),

@@ -49,7 +49,9 @@ const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjecti
  */
 const untestedChoices = ({ facts, answers, recovery, isPart }: TestResults): TestObjection[] => {
   const chosen = answers.filter(({ id }) => facts.only?.includes(id));
-  const untested = chosen.filter(({ outcome }) => outcome === 'not-tested');
+  const untested = chosen.filter(
+    ({ outcome, isPartlyTested }) => outcome === 'not-tested' && !isPartlyTested,
+  );
   const hasLimit = facts.recoverWithin !== undefined;
   const isLimitUnchecked = hasLimit && !isPart && recovery?.outcome === 'not-tested';
   const whyUnfinished = isLimitUnchecked ? recovery.effect : recovery?.whyUnfinished;

@@ -107,6 +107,7 @@ const service = z.object({
       hasSeveralKeys: flag,
       runsOnce: flag,
       worksOnce: flag,
+      submitsJobs: flag,
       jobs: z
         .object({ promise: z.enum(DELIVERIES), deadline: z.number() })
         .partial()

@@ -68,7 +68,8 @@ export const runContender = async (original: Assignment, run: Run): Promise<void
       whenUnpaused: run.suspension.over,
       ready,
       rerun: (code) => run.record({ type: 'rerun', ...(code !== undefined && { code }) }),
-      submitted: (job) => run.record({ type: 'submit', job }),
+      onJob: (job, state) =>
+        run.record(state === 'confirmed' ? { type: 'submit', job } : { type: 'offer', job, state }),
       onDiscovery: () => run.record({ type: 'discovery' }),
       started: run.started,
       stop: run.stop.signal,

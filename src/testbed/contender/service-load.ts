@@ -11,7 +11,7 @@ import { JOB } from '../../model/delivery.ts';
 import { hasPlaceholder } from '../../model/placeholder.ts';
 import type { Millis } from '../../model/time.ts';
 import type { ProgramHost } from '../drivers/contender-context.ts';
-import type { ServiceProcess } from '../drivers/service-process.ts';
+import type { JobListener, ServiceProcess } from '../drivers/service-process.ts';
 import type { Gates } from './gates.ts';
 import type { Assignment } from './protocol.ts';
 
@@ -40,8 +40,7 @@ export interface LoadContext {
   readonly host: ProgramHost;
   readonly gates: Gates;
   readonly whenUnpaused: () => Promise<void>;
-  /** Reports that `--load` has submitted a job. */
-  readonly submitted: (job: string) => void;
+  readonly onJob: JobListener;
   /** Resolves when the scenario begins. */
   readonly started: Promise<void>;
   readonly stop: AbortSignal;
@@ -58,7 +57,7 @@ interface LoadPace {
 export const sendLoad = async (
   service: ServiceProcess,
   { rest, burst }: LoadPace,
-  { host, gates, whenUnpaused, started, stop, submitted }: LoadContext,
+  { host, gates, whenUnpaused, started, stop, onJob }: LoadContext,
 ): Promise<never> => {
   await started;
   await service.listening(stop);
@@ -68,7 +67,9 @@ export const sendLoad = async (
     await gates.pass('acquire');
     stop.throwIfAborted();
     const [outcome] = await Promise.all(
-      Array.from({ length: commands }, () => service.load((job) => stop.aborted || submitted(job))),
+      Array.from({ length: commands }, () =>
+        service.load((job, state) => stop.aborted || onJob(job, state)),
+      ),
     );
     if (outcome !== undefined && outcome !== loggedOutcome) host.log(`${outcome}\n`);
     loggedOutcome = outcome;

@@ -21,6 +21,9 @@ const LISTEN_INTERVAL: Millis = 25;
 /** How much is kept from the end of the output of `--load`. */
 const QUOTED_BYTES = 2_000;
 
+/** Hears that `--load` has been started for a job, and then how it has ended. */
+export type JobListener = (job: string, state: 'begun' | 'confirmed' | 'failed') => void;
+
 export interface ServiceProcessOptions {
   readonly command: readonly string[];
   /**
@@ -29,6 +32,8 @@ export interface ServiceProcessOptions {
    */
   readonly containerDefaults?: Readonly<Record<string, string>> | undefined;
   readonly load: string | undefined;
+  /** The program is not started, so there is only `load`. */
+  readonly onlySubmits?: boolean;
   /** The test sends it requests, so it must listen even without `load`. */
   readonly getsRequests?: boolean;
   /** The value of `{listen}`, if it has one. */
@@ -72,6 +77,10 @@ export class ServiceProcess implements AsyncDisposable {
     options: ServiceProcessOptions,
   ): Promise<ServiceProcess> {
     const output = openSync(options.output, 'a+');
+    if (options.onlySubmits) {
+      const noProgram = { ended: new Promise<never>(() => {}) };
+      return new ServiceProcess(family, noProgram, output, { ...options, port: undefined });
+    }
     const starting = options.containerDefaults
       ? family.startContainer(options.containerDefaults)
       : family.start({ ...options, output });
@@ -132,14 +141,16 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   /**
-   * Runs `--load` once. `onSubmit` gets the value of `{job}` if the command has one, and succeeds.
+   * Runs `--load` once. `onJob` is called only if the command has `{job}`.
    * @returns its exit code and its last line, in words; undefined without `--load`
    */
-  async load(onSubmit: (job: string) => void = () => {}): Promise<string | undefined> {
+  async load(onJob: JobListener = () => {}): Promise<string | undefined> {
     const { load } = this.#options;
     if (load === undefined) return undefined;
     const job = newJobNumber();
+    const hasJob = hasPlaceholder(load, JOB);
     const child = await this.#family.startCommand(withPlaceholder(load, JOB, job), this.#options);
+    if (hasJob) onJob(job, 'begun');
     let printed = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (chunk: Buffer) => {
@@ -147,7 +158,7 @@ export class ServiceProcess implements AsyncDisposable {
       });
     }
     const [code, signal] = await once(child, 'close');
-    if (code === 0 && hasPlaceholder(load, JOB)) onSubmit(job);
+    if (hasJob) onJob(job, code === 0 ? 'confirmed' : 'failed');
     const lastLine = lastLineIn(printed);
     return `--load ended with ${signal ?? `code ${code}`}${lastLine === undefined ? '' : `, and printed: ${lastLine}`}`;
   }
@@ -158,7 +169,7 @@ export class ServiceProcess implements AsyncDisposable {
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#family.end();
-    await this.ended.catch(() => {});
+    if (!this.#options.onlySubmits) await this.ended.catch(() => {});
     closeSync(this.#outputDescriptor);
   }
 }

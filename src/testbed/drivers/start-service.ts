@@ -45,6 +45,7 @@ export const startService = (
           ? { ...Object.fromEntries(portableVariables), PYTHONUNBUFFERED: '1' }
           : undefined,
         load: source.service?.load && fill(source.service.load),
+        onlySubmits: workload.roles?.[name]?.onlySubmits === true,
         getsRequests: source.service?.requests !== undefined,
         port: resources.values['listen'],
         startLimit: startLimitOf(source.service ?? {}),

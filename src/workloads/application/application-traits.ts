@@ -6,6 +6,7 @@
 import { type ApplicationTraits, WORK_LIMIT } from '../../model/application.ts';
 import { askedBy } from '../../model/asked-by.ts';
 import { applicationOf, isLockVisibleOnServers, type LockTraits } from '../../model/custom-lock.ts';
+import { isJobTrial } from '../../model/job-trials.ts';
 import { decodeLease, hasLease } from '../../model/lease.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { hasTrials, type Story } from '../../model/scenario.ts';
@@ -51,7 +52,7 @@ const traitsFromExperiments = (
   traits: LockTraits,
   service: ServiceTraits,
   { interval, backOff, isLeaseSeen, hangsUpAfter, jobs }: ApplicationTraits,
-  { topology, story }: ScenarioPlan,
+  { scenario, topology, story }: ScenarioPlan,
 ): WorkloadTraits => {
   // `asked` is the situation that this run tests. It is read from this run's story, because a
   // measured application does not get the scenario's usual one.
@@ -59,6 +60,7 @@ const traitsFromExperiments = (
   const keepsHolders = keepsHoldersInside(story, service);
   // How long a job may stay undone, unless the user has stated a deadline in `jobs`.
   const jobDeadline = applicationOf(traits)?.takeoverLimit ?? WORK_LIMIT;
+  const trial = !scenario.isFromFile && isJobTrial(scenario.name) ? scenario.name : undefined;
   return {
     ...(asked && { asked }),
     // The experiments do not depend on seeing the lock on the servers, so the judge must not
@@ -76,7 +78,7 @@ const traitsFromExperiments = (
       ...(service.log?.leader && { leads: true }),
       ...(!keepsHolders && { unkept: true }),
     },
-    ...(jobs && { jobs: { deadline: jobDeadline, ...jobs } }),
+    ...(jobs && { jobs: { deadline: jobDeadline, ...jobs, ...(trial && { trial }) } }),
     ...(!keepsHolders && lockPerKey(traits)),
   };
 };

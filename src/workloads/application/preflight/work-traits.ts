@@ -127,6 +127,9 @@ const waiterTraitsOf = (run: RunState): Partial<ApplicationTraits> => ({
   ...(new Set(run.turns.held.map(({ key }) => key)).size > 1 && { hasSeveralKeys: true }),
 });
 
+const submissionTraitsOf = ({ work }: RunState): Partial<ApplicationTraits> =>
+  work.submissions.length > 0 ? { submitsJobs: true } : {};
+
 /** @throws UsageError if the jobs of `--load` cannot be recognised in its work */
 export const workTraitsOf = (
   { worksOnce, pace, period, seenLock }: ExperimentResults,
@@ -165,6 +168,7 @@ export const workTraitsOf = (
   const isPeriodic = !worksOnce && period !== undefined;
   return {
     ...(hasJobs ? { jobs } : waiterTraitsOf(run)),
+    ...submissionTraitsOf(run),
     ...(grace && { grace }),
     ...(workStatement && { workStatement }),
     ...((worksOnce || isPeriodic) && { approach: approachOf(run, events, isPeriodic) }),

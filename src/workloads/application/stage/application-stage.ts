@@ -129,7 +129,9 @@ export const applicationStage = ({
         settle,
         prolong: witness.prolong,
         failWork: witness.failWork,
-        whyNoRollCall: application && whyNoRollCall(application, log?.leader !== undefined),
+        whyNoRollCall: watch.run.subject.jobs?.trial
+          ? 'only its jobs are judged'
+          : application && whyNoRollCall(application, log?.leader !== undefined),
       };
     },
     async noteStandstill() {

@@ -44,9 +44,10 @@ export const openServiceRun = async (
     logs,
     quorum: grantsNeeded(begin),
   });
-  // The `waiting` instances are started later, by a step.
+  // The `waiting` instances are started later, by a step, and one that only submits never is.
+  const { waiting = [], roles } = story.workload;
   const instances = begin.contenders.filter(
-    (instance) => !story.workload.waiting?.includes(instance),
+    (instance) => !waiting.includes(instance) && !roles?.[instance]?.onlySubmits,
   );
   const isPeriodic = begin.contract?.oncePer !== undefined;
   if (service.application) {
@@ -109,7 +110,7 @@ export const openServiceRun = async (
         // `gates.watch` shows the holds of one key only. A trial may hit any key and must see all
         // events.
         watch: hasTrials(story) ? history.watch : gates.watch,
-        go: () => gates.go(story.workload.waiting ?? []),
+        go: () => gates.go(waiting),
       };
     },
     [Symbol.dispose]: close,

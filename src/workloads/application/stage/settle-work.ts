@@ -15,6 +15,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import { forbidsLoss } from '../../../model/delivery.ts';
+import { WAITING_JOB } from '../../../model/job-trials.ts';
 import { patienceOf } from '../../../model/takeover-waits.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, nearlyAll } from '../../../model/tolerances.ts';
@@ -44,7 +45,9 @@ const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState):
   // Undefined once the job is done, and while a try is running.
   const wait = hasOutcome(job, 'done') ? undefined : waitOf(job, now, run);
   if (!wait) return false;
-  const mayBeLostByServers = dataLossIn(job.known.at, now, run);
+  // An outbox may take the whole deadline to enqueue a lost job again.
+  const asksForRepair = run.subject.jobs?.trial === WAITING_JOB;
+  const mayBeLostByServers = !asksForRepair && dataLossIn(job.known.at, now, run);
   const limit = mayBeLostByServers
     ? Math.max(BACKOFF, millisToNanos(patience))
     : millisToNanos(run.subject.jobs?.deadline ?? 0);

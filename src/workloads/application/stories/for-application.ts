@@ -21,6 +21,7 @@ import { APPLICATION_STORIES } from './application-stories.ts';
 import { slowInstanceStory } from './slow-instance.ts';
 import { unansweredWorkStory } from './unanswered-work.ts';
 import { waiterStoryOfReadLock } from './waiter-story.ts';
+import { waitingJobStory } from './waiting-job.ts';
 
 interface ApplicationStory {
   readonly topology: TopologyKind;
@@ -51,7 +52,8 @@ const ownStoryOf = (
     const story = application
       ? (APPLICATION_STORIES[name]?.(application, topology) ??
         slowInstanceStory(name, application) ??
-        unansweredWorkStory(name, application))
+        unansweredWorkStory(name, application) ??
+        waitingJobStory(name, application, topology))
       : storyOfReadLock;
     if (story !== undefined) return 'why' in story ? story : { topology, story };
   }
