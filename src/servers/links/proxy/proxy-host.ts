@@ -75,7 +75,7 @@ class ProxyHost implements ProxyCalls {
     this.#log = log;
     this.#clock = clock;
     this.#servers = plan.servers;
-    if (plan.keys.recordsAll) this.#answers = new Answers();
+    if (plan.keys.mode === 'data') this.#answers = new Answers();
     const protocols = this.#openKinds(plan, log, clock);
     for (const route of plan.routes) {
       const protocol = route.isEncrypted ? undefined : protocols.get(route.node);
@@ -222,6 +222,15 @@ class ProxyHost implements ProxyCalls {
       else connection.close();
     }
     return { count: connections.length, addresses: listeners.map(({ address }) => address) };
+  }
+
+  async silenceJobFetches(nodes: readonly string[], pollers: readonly string[]): Promise<number> {
+    const connections = [...this.#connections].filter(
+      ({ name, awaitsJobs }) =>
+        nodes.includes(name.node) && (awaitsJobs || pollers.includes(name.by)),
+    );
+    for (const connection of connections) connection.silence();
+    return connections.length;
   }
 
   async watchKeys(keys: readonly string[]): Promise<void> {
