@@ -4,6 +4,7 @@
 
 import { effectsOf } from '../model/fault-kinds.ts';
 import { grouped } from '../model/grouped.ts';
+import { RESTART_WITH_DATA } from '../model/job-trials.ts';
 import { millisToNanos, type Nanos } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import { arrangementOf, canRestartLoseWrites } from '../model/topology.ts';
@@ -40,14 +41,18 @@ export const jobsOf = ({ work: { attempts, submissions } }: RunState): QueuedJob
 export const hasOutcome = ({ tries }: QueuedJob, wanted: JobAttempt['outcome']): boolean =>
   tries.some(({ outcome }) => outcome === wanted);
 
+/** Whether the run's Redis has synced every write to its disk before it replied. */
+const keepsDataInRestart = ({ jobs }: RunState['subject']): boolean =>
+  jobs?.trial === RESTART_WITH_DATA;
+
 /** A fault after which the servers may lack what was written between `from` and `to`, if any. */
 export const dataLossIn = (
   from: Nanos,
   to: Nanos,
-  { faults, begin, servers }: RunState,
+  { faults, begin, servers, subject }: RunState,
 ): FaultSpan | undefined => {
   const { failover } = arrangementOf(begin.topology) ?? {};
-  const isVolatile = canRestartLoseWrites(begin.topology);
+  const isVolatile = canRestartLoseWrites(begin.topology) && !keepsDataInRestart(subject);
   const newPrimaryMayLag = servers.promotions.length > 0 && failover?.loses !== 'nothing';
   return faults.all.find(({ kind, injectAt, healedAt }) => {
     const { losesKeys: restartsServer, deposesPrimary, handsOver } = effectsOf(kind);

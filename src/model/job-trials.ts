@@ -8,7 +8,10 @@ import type { Asked } from './question.ts';
 /** A job is confirmed while the replica lags, and still waits when the primary dies. */
 export const WAITING_JOB = 'failover-waiting-job';
 
-export const JOB_TRIALS = [WAITING_JOB] as const;
+/** Redis syncs every write to its disk, so that it loses nothing when it is killed. */
+export const RESTART_WITH_DATA = 'restart-with-data';
+
+export const JOB_TRIALS = [WAITING_JOB, RESTART_WITH_DATA] as const;
 export type JobTrial = (typeof JOB_TRIALS)[number];
 
 export const isJobTrial = (scenario: string): scenario is JobTrial =>
@@ -16,6 +19,7 @@ export const isJobTrial = (scenario: string): scenario is JobTrial =>
 
 const QUESTIONS: Readonly<Record<JobTrial, Asked>> = {
   [WAITING_JOB]: { question: 'failover' },
+  [RESTART_WITH_DATA]: { question: 'server-restart', mild: true },
 };
 
 /** For a trial that was skipped, and so has no story. Undefined for any other scenario. */

@@ -19,6 +19,7 @@ import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { modeFor } from '../../testbed/deployment.ts';
+import { restartWithDataScenarios } from '../../workloads/application/stories/restart-with-data.ts';
 import { slowInstanceScenarios } from '../../workloads/application/stories/slow-instance.ts';
 import { unansweredWorkScenarios } from '../../workloads/application/stories/unanswered-work.ts';
 import { waitingJobScenarios } from '../../workloads/application/stories/waiting-job.ts';
@@ -130,6 +131,7 @@ export const chooseTestRuns = async (
     // For a migration or a periodic job, these delay one instance just before it takes the lock.
     ...slowInstanceScenarios(application),
     ...waitingJobScenarios(application),
+    ...restartWithDataScenarios(application),
   ];
   const candidates = await cellsOf(
     flags,

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Delivery, Safeguards } from '../../model/delivery.ts';
 import type { Exit } from '../../model/event.ts';
+import { RESTART_WITH_DATA } from '../../model/job-trials.ts';
 import { callTokensCheck } from '../checkers/safety/safeguards.ts';
 import { DeliveryCheck } from './delivery.ts';
 import { Talk } from './talk.fixture.ts';
@@ -63,6 +64,17 @@ it.each([
     expect(queue.brokenOff().wait(11_000).findings).toEqual([finding]);
   },
 );
+
+it('excuses a lost job in a restart only if Redis has not kept its data', () => {
+  const losing = () => new Queue('at-least-once').submit('1', '2').job('c1', '1').restartServer();
+  const forgetful = losing().wait(11_000);
+  expect(forgetful.findings).toEqual(['limit']);
+  expect(new DeliveryCheck(forgetful.run).conclude().findings[0]?.losesWork).toBe(true);
+  const durable = losing();
+  const jobs = { promise: 'at-least-once', deadline: 10_000, trial: RESTART_WITH_DATA };
+  Object.assign(durable.events[0] ?? {}, { jobs });
+  expect(durable.wait(11_000).findings).toEqual(['delivery:overdue']);
+});
 
 it('blames a worker that drops its job at SIGTERM, however late it exits', () => {
   const drop = (queue: Queue) => queue.job('c1', 'a', {}, { left: true });

@@ -230,7 +230,10 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
   const { breach: _breach, class: _class, ...plainFinding } = finding;
   if (dataLoss) {
     const why = 'the servers may have lost data in a restart or failover';
-    return [{ ...plainFinding, counts: false, why, caveat: 'limit' }];
+    const losesWork = name === 'delivery:overdue' && !isAllowedByPromise;
+    return [
+      { ...plainFinding, counts: false, why, caveat: 'limit', ...(losesWork && { losesWork }) },
+    ];
   }
   if (mayHaveFailed) {
     const why = 'its worker lived on, so the job may have failed by its own timeout';

@@ -4,11 +4,15 @@ import type { RunState } from '../../history/run-state.ts';
 import { WAITING_JOB } from '../../model/job-trials.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import type { Checker } from '../checkers/checker.ts';
+import { DeliveryCheck } from '../duties/delivery.ts';
 import { WaitingJobCheck } from './waiting-job-check.ts';
 
 /** Empty for any other run. */
-export const jobTrialCheckers = (run: RunState): Checker[] =>
-  run.subject.jobs?.trial === WAITING_JOB ? [new WaitingJobCheck(run)] : [];
+export const jobTrialCheckers = (run: RunState): Checker[] => {
+  const trial = run.subject.jobs?.trial;
+  if (trial === undefined) return [];
+  return [trial === WAITING_JOB ? new WaitingJobCheck(run) : new DeliveryCheck(run)];
+};
 
 export const describeJobTrial = (checks: readonly CheckResult[]): string[] =>
   checks.flatMap(({ name, measured: { what, value } }) =>

@@ -32,14 +32,18 @@ const run = (scenario: string, more: Partial<RunResult> = {}): RunResult =>
     ...more,
   });
 
-/** The row of the failover, and the exit codes without and with `--require failover`. */
-const answerAfter = (trials: readonly RunResult[], skipped: readonly SkippedRun[] = []) => {
-  const outcomes = [[], ['failover'] as const].map((required) => {
-    const facts = { only: ['failover'], required, ignored: [] } as unknown as TestFacts;
+/** The row of a situation, and the exit codes without and with `--require` for it. */
+const answerAfter = (
+  trials: readonly RunResult[],
+  skipped: readonly SkippedRun[] = [],
+  situation = 'failover',
+) => {
+  const outcomes = [[], [situation]].map((required) => {
+    const facts = { only: [situation], required, ignored: [] } as unknown as TestFacts;
     const runs = scoredRunsOf({ runs: [run('failover'), ...trials], test: facts });
     const { answers } = answersOf({ runs, skipped, isIncomplete: false });
     const results = { facts, runs, answers } as unknown as TestResults;
-    const row = answers.find(({ id }) => id === 'failover');
+    const row = answers.find(({ id }) => id === situation);
     return { row, exitCode: exitCodeOfTest(results, objectionsOf(results, undefined)) };
   });
   const { label, effect } = outcomes[0]?.row ?? {};
@@ -49,6 +53,16 @@ const answerAfter = (trials: readonly RunResult[], skipped: readonly SkippedRun[
 it('fails only --require for a lost job', () => {
   const checks = [{ ...check('delivery', 'info', '', ''), findings: [LOSS] }];
   expect(answerAfter([run(WAITING_JOB, { checks })])).toEqual([
+    'limit: a confirmed job is lost',
+    0,
+    1,
+  ]);
+});
+
+it('fails --require server-restart if the restart loses a job', () => {
+  const checks = [{ ...check('delivery', 'info', '', ''), findings: [LOSS] }];
+  const restart = run('crash-restart', { checks, asked: { question: 'server-restart' } });
+  expect(answerAfter([restart], [], 'server-restart')).toEqual([
     'limit: a confirmed job is lost',
     0,
     1,

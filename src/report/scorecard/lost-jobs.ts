@@ -5,6 +5,7 @@
  */
 
 import { WAITING_JOB } from '../../model/job-trials.ts';
+import type { SituationId } from '../../model/question.ts';
 import { caveatsIn, type Finding } from '../../model/verdict.ts';
 import type { SkippedRun } from '../report.ts';
 import { joined, saying } from './answer-parts.ts';
@@ -18,6 +19,13 @@ const OUTBOX =
   'store each job in your database, in the transaction that causes it, and enqueue it again until it is marked as done (an outbox). That costs a table and a periodic task, and a job may then run twice';
 
 const FAILOVER_REMEDY = `To lose no job in a failover, ${OUTBOX}. Or let the producer send WAIT for all replicas on the connection that enqueued the job, and fail unless all have it. That refuses new jobs while a replica lags or is down.`;
+
+const RESTART_REMEDY = `To lose no job in a restart, let the server keep its data, which in Redis takes \`appendonly yes\` and \`appendfsync always\`, and slows its writes. Or ${OUTBOX}. If you have an outbox, state with --job-deadline how long it needs.`;
+
+const REMEDIES: Partial<Record<SituationId, string>> = {
+  failover: FAILOVER_REMEDY,
+  'server-restart': RESTART_REMEDY,
+};
 
 const isWaitingJobRun = ({ result }: ScoredRun): boolean => result.scenario === WAITING_JOB;
 
@@ -65,10 +73,12 @@ export const withLostJobs = (
   answer: QuestionAnswer,
   skipped: readonly SkippedRun[],
 ): QuestionAnswer => {
-  if (answer.runs.some(lossOf)) return withLoss(answer);
-  if (answer.id !== 'failover') return answer;
   const trial = answer.runs.find(isWaitingJobRun);
-  if (trial && hasPassed(trial)) {
+  // That scenario decides, since the others do not give an outbox its whole deadline.
+  const losesNoJob = trial !== undefined && hasPassed(trial) && !lossOf(trial);
+  if (!losesNoJob && answer.runs.some(lossOf)) return withLoss(answer);
+  if (answer.id !== 'failover') return answer;
+  if (losesNoJob) {
     const effect = `${answer.effect}; ${summaryOf(trial)}`;
     return answer.outcome === 'survives' ? { ...answer, effect } : answer;
   }
@@ -79,8 +89,12 @@ export const withLostJobs = (
 
 /** For each row that loses jobs: the forgotten job, and then the remedies. */
 export const lostJobNotesOf = (rows: readonly Answer[]): string[] =>
-  rows.flatMap(({ losesWork, question, runs }) => {
-    const [loss] = runs.flatMap((run) => lossOf(run) ?? []);
-    if (!losesWork || !loss) return [];
-    return [`When ${question}: ${loss.text} That is no bug: ${loss.why}.`, FAILOVER_REMEDY];
+  rows.flatMap(({ question, runs }) => {
+    // Only the scenario with a waiting job can show the write that was forgotten.
+    const losing = runs.filter(lossOf);
+    const run = losing.find(isWaitingJobRun) ?? losing[0];
+    const loss = run && lossOf(run);
+    if (!loss) return [];
+    const remedy = run.result.asked && REMEDIES[run.result.asked.question];
+    return [`When ${question}: ${loss.text} That is no bug: ${loss.why}.`, remedy ?? []].flat();
   });

@@ -117,7 +117,13 @@ export const applicationStage = ({
       }
       const settle = async (): Promise<void> => {
         if (watch.run.subject.jobs) showProgress('waiting for unfinished jobs');
-        await settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
+        await settleWork({
+          history: { watch, clock, writer },
+          contenders,
+          isTrial,
+          statedDeadline: application?.jobs?.deadline,
+          signal,
+        });
         // The roll call may kill a leader next, so the history must first record that it has led
         // until now.
         witness.confirmLeaders();

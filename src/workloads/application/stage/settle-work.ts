@@ -30,6 +30,8 @@ interface SettleOptions {
   readonly contenders: ContenderControl;
   /** The run consists of trials. */
   readonly isTrial: boolean;
+  /** The value of `--job-deadline`. */
+  readonly statedDeadline?: Millis | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -71,6 +73,7 @@ export const settleWork = async ({
   history: { watch, clock, writer },
   contenders,
   isTrial,
+  statedDeadline = 0,
   signal,
 }: SettleOptions): Promise<void> => {
   const { run } = watch;
@@ -116,9 +119,13 @@ export const settleWork = async ({
   // Only the jobs known so far are awaited. Otherwise ever new ones could keep the run from ending.
   const keys = new Set(jobsOf(run).map(({ key }) => key));
   const end = clock.now() + millisToNanos(jobs.deadline + Math.max(jobs.deadline, WORK_LIMIT));
+  // A user who states a deadline may have an outbox, which needs that time to repair a loss.
+  const timeToRepair = isTrial
+    ? patience
+    : Math.max(patience, Math.min(statedDeadline, WORK_LIMIT));
   while (
     clock.now() < end &&
-    jobsOf(run).some((job) => keys.has(job.key) && isAwaited(job, clock.now(), patience, run))
+    jobsOf(run).some((job) => keys.has(job.key) && isAwaited(job, clock.now(), timeToRepair, run))
   ) {
     await pause(LOOK_INTERVAL, signal);
   }

@@ -18,6 +18,7 @@ import { referenceOf } from '../../lock/planning/expected-outcome.ts';
 import { checkServers } from '../../lock/planning/fit/fit.ts';
 import { lockOn } from '../../lock/planning/plan-lock-run.ts';
 import { APPLICATION_STORIES } from './application-stories.ts';
+import { restartWithDataStory } from './restart-with-data.ts';
 import { slowInstanceStory } from './slow-instance.ts';
 import { unansweredWorkStory } from './unanswered-work.ts';
 import { waiterStoryOfReadLock } from './waiter-story.ts';
@@ -53,7 +54,8 @@ const ownStoryOf = (
       ? (APPLICATION_STORIES[name]?.(application, topology) ??
         slowInstanceStory(name, application) ??
         unansweredWorkStory(name, application) ??
-        waitingJobStory(name, application, topology))
+        waitingJobStory(name, application, topology) ??
+        restartWithDataStory(name, application, topology))
       : storyOfReadLock;
     if (story !== undefined) return 'why' in story ? story : { topology, story };
   }
