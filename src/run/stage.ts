@@ -47,4 +47,6 @@ export interface Stage {
    * the lock to be granted again.
    */
   settle?(): Promise<void>;
+  /** Called in a run of `recovery`, after its roll call and before the faults are healed. */
+  afterRollCall?(): Promise<void>;
 }

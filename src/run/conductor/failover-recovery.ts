@@ -10,10 +10,12 @@ import type { StoryContext } from './story-context.ts';
 
 export class FailoverRecovery implements RecoveryPhase {
   readonly overtime: Overtime;
+  readonly #stage: StoryContext['stage'];
   readonly #rollCall: FailoverRollCall | undefined;
 
   constructor(context: StoryContext, log: NemesisLog, faults: InjectedFaults) {
     const { failover } = context.history.watch.run.rollCall;
+    this.#stage = context.stage;
     this.overtime = overtimeOf(context, log);
     if (context.hasRollCall && failover) {
       this.#rollCall = new FailoverRollCall(rollCallOptionsOf(context, log, faults), failover);
@@ -31,5 +33,6 @@ export class FailoverRecovery implements RecoveryPhase {
     if (!rollCall) return;
     await rollCall.begin();
     if (!(await rollCall.awaitAnswers())) await rollCall.experiment();
+    await this.#stage.afterRollCall?.();
   }
 }
