@@ -24,6 +24,7 @@ const FIELDS = [
   'withoutFault',
   'timing',
   'caveat',
+  'losesWork',
   'breach',
   'notice',
   'evidence',

@@ -16,5 +16,5 @@ export const jobTrialCheckers = (run: RunState): Checker[] => {
 
 export const describeJobTrial = (checks: readonly CheckResult[]): string[] =>
   checks.flatMap(({ name, measured: { what, value } }) =>
-    name === 'delivery' ? `Of the ${what}: ${value}.` : [],
+    name === 'delivery' ? `The test followed ${what}: ${value}.` : [],
   );

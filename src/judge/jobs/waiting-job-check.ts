@@ -81,7 +81,7 @@ export class WaitingJobCheck implements Checker {
     return {
       name: this.name,
       verdict,
-      measured: { what: 'waiting jobs', value },
+      measured: { what: 'the waiting jobs', value },
       values: {
         ...new DeliveryCheck(this.#run).conclude().values,
         overdue: outcome.kind === 'lost' ? outcome.jobs.length : 0,
