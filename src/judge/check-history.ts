@@ -40,6 +40,7 @@ import {
   resultOfRecovery,
   withRecovery,
 } from './recovery/recovery-check.ts';
+import { checksOfStoredWork } from './recovery/stored-work.ts';
 import { BlindSpot } from './verdict/blind-spot.ts';
 import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
@@ -155,7 +156,10 @@ export const checkHistory = async (
       findings: check.findings.map((finding) => withTiming(diagnose(finding, facts), facts.run)),
     };
   });
-  const checks = withRecovery(checksOfCheckers, recovery).map((check) => ({
+  const checks = [
+    ...withRecovery(checksOfCheckers, recovery),
+    ...checksOfStoredWork(facts.run),
+  ].map((check) => ({
     ...check,
     decides: CHECKS[check.name].decides,
   }));

@@ -14,8 +14,9 @@ import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
 import { isJobTrial } from '../../model/job-trials.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { duration } from '../../model/phrases.ts';
-import { isChosen, type QuestionId } from '../../model/question.ts';
+import type { QuestionId } from '../../model/question.ts';
 import { RECOVERY_PREFIX, type RecoveryFacts } from '../../model/recovery.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import {
   ALL_SCENARIOS,
   DATA_PREFIX,
@@ -60,7 +61,15 @@ export class TestRecord {
   /** The options that decide what passes. */
   readonly rules: Pick<
     TestFacts,
-    'required' | 'ignored' | 'only' | 'isRacesOnly' | 'failsOnWarnings' | 'baseline' | 'recheck'
+    | 'required'
+    | 'ignored'
+    | 'only'
+    | 'namedKinds'
+    | 'skippedSituations'
+    | 'isRacesOnly'
+    | 'failsOnWarnings'
+    | 'baseline'
+    | 'recheck'
   >;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   readonly #timeLimit: Millis;
@@ -102,6 +111,8 @@ export class TestRecord {
       require: required = [],
       ignore: ignored = [],
       only,
+      namedKinds,
+      skippedSituations,
       racesOnly,
       recoverWithin,
       failOnWarnings,
@@ -116,6 +127,8 @@ export class TestRecord {
       required,
       ignored: withNarrowerNames(ignored),
       ...(only && { only }),
+      ...(namedKinds && { namedKinds }),
+      ...(skippedSituations && { skippedSituations }),
       ...(racesOnly && { isRacesOnly: true }),
       ...(recoverWithin && { recoverWithin }),
       ...(failOnWarnings && { failsOnWarnings: true }),
@@ -123,7 +136,8 @@ export class TestRecord {
       ...(rechecked && { recheck: rechecked }),
     };
     this.#context = context;
-    if (isChosen('recovery', only) && !racesOnly) this.#recovery = { planned: [], untried: [] };
+    if (!whyLeftOut('recovery', this.rules) && !racesOnly)
+      this.#recovery = { planned: [], untried: [] };
   }
 
   /** Notes the scenarios that are to run, so that the report can name any unfinished ones. */
@@ -193,7 +207,7 @@ export class TestRecord {
       .filter(({ asked }) => asked?.question === situation)
       .flatMap(bugsOf)
       .some(({ name }) => name === bug || this.failingBugs.has(name));
-    return !isAnswered && isChosen(situation, this.rules.only);
+    return !isAnswered && !whyLeftOut(situation, this.rules);
   }
 
   #storeFind(run: RunResult, isAccepted = false): void {
@@ -213,6 +227,16 @@ export class TestRecord {
       planned: planned.filter((id) => id !== failover),
       untried: [...untried, { failover, why }],
     };
+  }
+
+  leaveUnconfirmed(failover: FailoverName, why: string): void {
+    const { unconfirmed = [] } = this.#recovery ?? {};
+    this.#recovery &&= { ...this.#recovery, unconfirmed: [...unconfirmed, { failover, why }] };
+  }
+
+  /** Whether two requests at once are known to break the data, even if the user accepts that. */
+  get hasRace(): boolean {
+    return this.#readTrials?.().faults['race']?.isBroken === true;
   }
 
   /** A run that the end of the command has cut short is kept if it can say how long it waited. */

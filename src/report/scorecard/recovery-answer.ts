@@ -14,11 +14,13 @@ import {
 import { grouped } from '../../model/grouped.ts';
 import { anyOf, plural } from '../../model/phrases.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
+import { LEFT_OUT_BY_ONLY, LEFT_OUT_BY_SKIP } from '../../model/situation-names.ts';
 import { ENDED_EARLY } from '../../model/test-facts.ts';
 import { SLOW } from '../../model/verdict.ts';
 import { saying } from './answer-parts.ts';
 import type { Answer, QuestionAnswer } from './answers.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
+import { storedWorkInHeadline, withStoredWork } from './stored-work.ts';
 
 export interface RecoveryAnswer extends QuestionAnswer {
   readonly rows: readonly Answer[];
@@ -67,9 +69,15 @@ const rowOf = (run: ScoredRun, recovery: RecoveryResult): Answer => {
   };
 };
 
+const MOST_NAMED = 3;
+
 /** @param isAll no failover has a result */
 const gapsOf = (untried: RecoveryFacts['untried'], isAll: boolean): string[] =>
   [...grouped(untried, ({ why }) => why)].map(([why, alike]) => {
+    const isChoice = why === LEFT_OUT_BY_ONLY || why === LEFT_OUT_BY_SKIP;
+    if (isChoice && alike.length > MOST_NAMED) {
+      return `whether each instance works again after the other kinds of failover (${why})`;
+    }
     const cases = alike.map(({ failover }) => failoverCaseOf(failover)).sort(byReportOrder);
     const when =
       isAll && alike.length === untried.length
@@ -87,8 +95,6 @@ const hasSilence = (row: Answer): boolean => ['frozen', 'silent'].includes(failo
 
 const rowsWith = (rows: readonly Answer[], wanted: Answer['outcome']): Answer[] =>
   rows.filter(({ outcome }) => outcome === wanted);
-
-const MOST_NAMED = 3;
 
 /** Such as `if the primary freezes`, or `after 5 kinds of failover`. */
 const whenInWords = (rows: readonly Answer[]): string =>
@@ -142,7 +148,9 @@ export const recoveryAnswerOf = (
   const runs = [...new Set(played.map(failoverNameOf))].flatMap((name) => runOf(name) ?? []);
   // A run that names no instance has not got as far as its roll call.
   const rows = runs.flatMap((run) =>
-    run.result.recovery?.instances.length ? rowOf(run, run.result.recovery) : [],
+    run.result.recovery?.instances.length
+      ? withStoredWork(rowOf(run, run.result.recovery), run, run.result.recovery, facts)
+      : [],
   );
   const unplayed = facts.planned.flatMap((failover) => {
     const { recovery, failure } = runOf(failover)?.result ?? {};
@@ -154,7 +162,9 @@ export const recoveryAnswerOf = (
     open.length > 0
       ? `the test could not tell what happens ${whenInWords(open)}`
       : unplayed[0]?.why;
-  const whyNoRow = rows.length === 0 ? (facts.untried.at(-1)?.why ?? ENDED_EARLY) : undefined;
+  const ofChosen = facts.untried.filter(({ why }) => why !== LEFT_OUT_BY_ONLY);
+  const whyNoRow =
+    rows.length === 0 ? ((ofChosen.at(-1) ?? facts.untried.at(-1))?.why ?? ENDED_EARLY) : undefined;
   return {
     ...NO_SCENARIOS,
     id: 'recovery',
@@ -170,9 +180,7 @@ export const recoveryAnswerOf = (
   };
 };
 
-/** The sentence for the headline of a test that passes. Empty if no failover has a result. */
-export const recoveryInHeadline = (answer: RecoveryAnswer | undefined): string[] => {
-  if (!answer || answer.rows.length === 0) return [];
+const instancesInHeadline = (answer: RecoveryAnswer): string[] => {
   const { outcome, effect, rows } = answer;
   if (outcome === 'precaution') return [`A precaution is missing: ${effect}`];
   if (outcome === 'not-tested')
@@ -182,3 +190,7 @@ export const recoveryInHeadline = (answer: RecoveryAnswer | undefined): string[]
     outcome === 'survives' && slow.length > 0 ? `, but slowly ${whenInWords(slow)}` : '';
   return [`${effect.replace(/^./, (letter) => letter.toUpperCase())}${slowNote}`];
 };
+
+/** The sentences for the headline of a test that passes. Empty if no failover has a result. */
+export const recoveryInHeadline = (answer: RecoveryAnswer | undefined): string[] =>
+  answer?.rows.length ? [...instancesInHeadline(answer), ...storedWorkInHeadline(answer.rows)] : [];
