@@ -41,6 +41,8 @@ import {
   withRecovery,
 } from './recovery/recovery-check.ts';
 import { checksOfStoredWork } from './recovery/stored-work.ts';
+import { WholeRunReader } from './recovery/whole-run.ts';
+import { withLockAndJobs } from './recovery/with-lock-and-jobs.ts';
 import { BlindSpot } from './verdict/blind-spot.ts';
 import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
@@ -62,8 +64,8 @@ export interface Judged
 }
 
 /**
- * A run that plays trials of the data does not record who holds the lock, and neither a run of
- * `recovery` nor a job trial asks for that.
+ * A run that plays trials of the data does not record who holds the lock, and a job trial does
+ * not ask for that. In a run of `recovery`, recovery/lock-in-recovery.ts judges the lock.
  */
 const judgesLock = ({ subject, begin }: RunState): boolean =>
   subject.kind !== 'data' && !begin.failover && !subject.jobs?.trial;
@@ -113,11 +115,14 @@ export const checkHistory = async (
   let profile: CallProfile | undefined;
   // These observers take any lines that come before `begin`, and are replaced when it arrives.
   let observers = observersOf(undefined);
+  let wholeRun: WholeRunReader | undefined;
   await reader.read((event, line) => {
     if (event.type === 'begin' && !begin) {
       begin = event;
       observers = observersOf(begin);
+      wholeRun = WholeRunReader.of(begin);
     }
+    wholeRun?.see(event, line);
     if (event.type === 'call-profile') profile = event.profile;
     // The experiment of the roll call kills instances, which is no part of the scenario. So its
     // lines are evidence for the roll call alone. Replies and output are also kept for the report,
@@ -193,8 +198,7 @@ export const checkHistory = async (
     evidence
       .addTo(findings, narrator.start, isExplained)
       .map((finding) => published(finding, narrator));
-  return {
-    ...(begin && { begin, subject: subjectOfHistory(facts.run.subject, profile) }),
+  const result = {
     ...judged,
     checks: checks.map((check) => ({
       ...check,
@@ -209,6 +213,10 @@ export const checkHistory = async (
         ({ text, why }) => `${text} That does not count: ${why}.`,
       ),
     ],
+  };
+  return {
+    ...(begin && { begin, subject: subjectOfHistory(facts.run.subject, profile) }),
+    ...withLockAndJobs(result, isWhole ? wholeRun?.conclude(reader.count) : undefined, publish),
     damage: reader.damage,
     events: reader.count,
   };

@@ -58,6 +58,16 @@ export interface InstanceRecovery {
   readonly lastError?: string;
 }
 
+export const OVERLAP_VERDICTS = ['bug', 'cause-unknown', 'precaution', 'limit'] as const;
+
+/** Two holders were at work at once in a run of `recovery`. Only a bug fails the test. */
+export interface RecoveryOverlap {
+  readonly class: (typeof OVERLAP_VERDICTS)[number];
+  /** A clause, such as `c1 and c2 worked on orders at once, for 200 ms`. */
+  readonly text: string;
+  readonly advice?: string;
+}
+
 export interface RecoveryResult extends FailoverCase {
   /** The kind of server that has failed. Absent for any other kind. */
   readonly product?: Product;
@@ -80,6 +90,7 @@ export interface RecoveryResult extends FailoverCase {
     /** It proves no bug. The facts of the test say why. */
     readonly isUnconfirmed?: true;
   };
+  readonly overlap?: RecoveryOverlap;
   readonly activity?: RecoveryActivity;
   /** Absent unless an instance had the kind of trouble that a client's settings are about. */
   readonly clientAdvice?: readonly RecoveryAdvice[];

@@ -106,10 +106,22 @@ export class FailoverHistory {
     this.write('conductor', { type: 'load', ...line });
   }
 
-  hold(instance: string): void {
+  hold(instance: string, name?: string): void {
     const op = this.#next('hold');
     for (const type of ['enter', 'exit'])
-      this.write(`${instance}/1`, { type, op, key: `job-${op}` });
+      this.write(`${instance}/1`, { type, op, key: name ?? `job-${op}` });
+  }
+
+  /** The two instances, which may be the same, work on one key at once for a second. */
+  overlap(first: string, second: string): void {
+    const holds = [`${first}/1`, `${second}/2`].map((writer) => ({
+      writer,
+      op: this.#next('hold'),
+    }));
+    for (const type of ['enter', 'exit']) {
+      for (const { writer, op } of holds) this.write(writer, { type, op, key: 'report' });
+      this.seconds += 1;
+    }
   }
 
   #inject(fault: FaultKind): void {

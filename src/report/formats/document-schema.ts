@@ -28,7 +28,7 @@ import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 import { recheckSchema } from './recheck-schema.ts';
 import { recordingSchema } from './recording-schema.ts';
-import { recoveryActivity, recoveryAdvice, workCount } from './recovery-schema.ts';
+import { recoveryActivity, recoveryAdvice, recoveryOverlap, workCount } from './recovery-schema.ts';
 
 /**
  * The schema of a name from a fixed list. It accepts any string, because later versions may add
@@ -258,6 +258,7 @@ const recoveryResult = z.object({
       isUnconfirmed: z.exactOptional(z.literal(true).describe('it proves no bug')),
     }),
   ),
+  overlap: z.exactOptional(recoveryOverlap),
   activity: z.exactOptional(recoveryActivity),
   clientAdvice: z.exactOptional(z.array(recoveryAdvice)),
 });
@@ -279,7 +280,9 @@ export const testFactsSchema = z.object({
         z.array(failoverName).describe('the failovers of all parts of --shard'),
       ),
       unconfirmed: z.exactOptional(
-        z.array(z.object({ failover: failoverName, why: z.string() })).describe('why an invariant that was false after a failover proves no bug'),
+        z
+          .array(z.object({ failover: failoverName, why: z.string() }))
+          .describe('why an invariant that was false after a failover proves no bug'),
       ),
       untried: z.array(z.object({ failover: failoverName, why: z.string() })),
     }),

@@ -1,6 +1,7 @@
 /** The schemas of a failover's count, drawing and advice in the JSON document. */
 
 import { z } from 'zod';
+import { OVERLAP_VERDICTS } from '../../model/recovery.ts';
 import { ACTIVITY_STATES, type ActivityState, MOST_STEPS } from '../../model/recovery-activity.ts';
 import { CLIENT_NEEDS, type ClientNeed } from '../../model/recovery-advice.ts';
 
@@ -77,3 +78,11 @@ export const recoveryAdvice = z.object({
     z.object({ kind: z.literal('unmeasured') }),
   ]),
 });
+
+export const recoveryOverlap = z
+  .object({
+    class: z.enum(OVERLAP_VERDICTS).describe('only a bug fails the test'),
+    text: z.string(),
+    advice: z.exactOptional(z.string()),
+  })
+  .describe('two holders were at work at once');

@@ -19,6 +19,7 @@ import { ENDED_EARLY } from '../../model/test-facts.ts';
 import { SLOW } from '../../model/verdict.ts';
 import { saying } from './answer-parts.ts';
 import type { Answer, QuestionAnswer } from './answers.ts';
+import { withOverlap } from './recovery-overlaps.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 import { storedWorkInHeadline, withStoredWork } from './stored-work.ts';
 
@@ -172,7 +173,7 @@ export const recoveryAnswerOf = (
     runs,
     ...summaryOf(rows, whyUnfinished ?? whyNoRow),
     whyUnfinished,
-    rows,
+    rows: rows.map(withOverlap),
     gaps: [
       ...gapsOf([...unplayed, ...facts.untried], rows.length === 0),
       ...(rows.some(hasSilence) ? [NO_PACKET_LOSS] : []),

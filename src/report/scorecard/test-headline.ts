@@ -12,6 +12,7 @@ import { risksOf } from './effects.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
 import type { Headline } from './headline.ts';
 import { recoveryInHeadline } from './recovery-answer.ts';
+import { overlapsInHeadline } from './recovery-overlaps.ts';
 import type { ScoredRun } from './scored-run.ts';
 import { exitCodeOfFailures } from './test-exit-code.ts';
 import { withoutInvariants } from './test-gaps.ts';
@@ -133,6 +134,7 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
           ...lostWorkInWords(results),
           ...uncomparedInWords(facts.data),
           ...recoveryInHeadline(results.recovery),
+          ...overlapsInHeadline(results.recovery),
         ].join('. '),
       ],
     };

@@ -13,6 +13,7 @@ import type { Answer } from './answers.ts';
 import { risksOf } from './effects.ts';
 import { caveatInWords, caveatsOf } from './job-notes.ts';
 import { lostJobNotesOf } from './lost-jobs.ts';
+import { overlapNotesOf } from './recovery-overlaps.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 const IDEMPOTENCY_ADVICE =
@@ -122,6 +123,7 @@ export const remediesOf = (
     ...baselineNotesOf(facts),
     ...jobNoteOf(runs, rows),
     ...lostJobNotesOf(rows),
+    ...overlapNotesOf(runs),
     ...(slowest ? [`Slow, but no bug: ${slowest.text}`] : []),
     ...toleratedNotesOf(runs.filter(isTolerated), subject),
     ...idempotencyNoteOf(runs, facts),

@@ -18,6 +18,7 @@ import type { LiveHistory } from '../../../testbed/live-history.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { ApplicationDetention } from './application-detention.ts';
+import { awaitJobs } from './await-jobs.ts';
 import { commonestLine, linesPrintedBy } from './commonest-line.ts';
 import { BACKLOG_TIME, Readiness } from './readiness.ts';
 import type { ServiceRun } from './service-stage.ts';
@@ -133,6 +134,7 @@ export const applicationStage = ({
         key: '',
         detainer,
         settle,
+        afterRollCall: () => awaitJobs({ watch, clock, writer }, contenders, signal),
         prolong: witness.prolong,
         failWork: witness.failWork,
         whyNoRollCall: watch.run.subject.jobs?.trial
