@@ -29,7 +29,7 @@ const extensionInWords = ({ every, onRefusal }: Extension): string =>
 
 const behaviourInWords = (
   name: string,
-  { hold, think, retry, attempts, extend, connects, askers }: Behaviour,
+  { hold, think, retry, attempts, extend, connects, onlySubmits, askers }: Behaviour,
 ): string =>
   `${name} ${[
     ...(askers ? [`has ${plural(askers, 'asker')}`] : []),
@@ -39,6 +39,7 @@ const behaviourInWords = (
     ...(attempts ? [`makes ${attempts === 1 ? 'one attempt' : `${attempts} attempts`}`] : []),
     ...(extend ? [extensionInWords(extend)] : []),
     ...(connects ? ['connects only when it is let in'] : []),
+    ...(onlySubmits ? ['only submits jobs'] : []),
   ].join(', ')}`;
 
 /**

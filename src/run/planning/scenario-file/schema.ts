@@ -89,6 +89,10 @@ const behaviour = z.strictObject({
     .optional()
     .describe('With a period: it attempts once in each, so many milliseconds after its start.'),
   connects: z.literal('late').optional().describe('Its lock connects only when a step lets it in.'),
+  onlySubmits: z
+    .literal(true)
+    .optional()
+    .describe('Of an application: only its --load runs, and its program is not started.'),
   askers: z
     .number()
     .int()
