@@ -76,6 +76,17 @@ it('excuses a lost job in a restart only if Redis has not kept its data', () => 
   expect(durable.wait(11_000).findings).toEqual(['delivery:overdue']);
 });
 
+it('points to the producer of a lost job that was confirmed while its server was down', () => {
+  const queue = new Queue().submit('1').job('c1', '1');
+  const jobs = { promise: 'at-least-once', deadline: 10_000, trial: RESTART_WITH_DATA };
+  Object.assign(queue.events[0] ?? {}, { jobs });
+  const submit = () =>
+    queue.wait(1).line('c1', { type: 'offer', job: '2', state: 'begun' }).submit('2').wait(1);
+  expect(queue.during('redis-1', submit, 'kill').wait(11_000).findings).toHaveLength(1);
+  const [finding] = new DeliveryCheck(queue.run).conclude().findings;
+  expect(finding?.breach?.advice).toContain('Let the producer');
+});
+
 it('blames a worker that drops its job at SIGTERM, however late it exits', () => {
   const drop = (queue: Queue) => queue.job('c1', 'a', {}, { left: true });
   const queue = new Queue('at-least-once').during('c1', drop, 'terminate-contender');

@@ -59,6 +59,9 @@ const RESENT_ADVICE =
 const STANDSTILL_ADVICE =
   'No instance took any job for a long time, so this job may not be lost. Find out first why the workers stood still: look for the last errors in their output.';
 
+const PRODUCER_ADVICE =
+  'The job was submitted while its server was down, so it may never have been stored. Let the producer wait for the reply to its write, and fail if that write fails.';
+
 const OUTCOME_VERBS = {
   open: 'works on',
   done: 'finishes',
@@ -76,6 +79,17 @@ export const attemptLines = (attempt: JobAttempt, noun = 'job'): ProofLine[] => 
     { ...began, actor, text: `begins ${noun} ${key}` },
     ...(ended ? [{ ...ended, actor, text }] : []),
   ];
+};
+
+/** Empty unless the job never began, and was submitted while a server was down. */
+const adviceForProducer = ({ key, tries }: QueuedJob, { work, faults }: RunState) => {
+  const { began, ended } = work.offers.find(({ job }) => job === key) ?? {};
+  if (tries.length > 0 || !began || !ended) return {};
+  const isInOutage = faults.all.some(
+    ({ kind, injectAt, healAt }) =>
+      effectsOf(kind).losesKeys && injectAt < ended.at && began.at < healAt,
+  );
+  return isInOutage ? { advice: PRODUCER_ADVICE } : {};
 };
 
 /**
@@ -120,6 +134,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
       key,
       contenders: [lastTry?.instance ?? begin.contenders[0] ?? ''],
       text: `${fate} within ${limit}, while ${plural(jobsDoneMeanwhile.length, 'other')} ran.`,
+      ...adviceForProducer(job, run),
       ...deathInMaintenanceBefore(lastTry, run),
       ...(run.stallWaits.gaveUpDuring(wait) && { advice: STANDSTILL_ADVICE }),
       proof: [
