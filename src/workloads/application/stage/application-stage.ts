@@ -18,6 +18,7 @@ import type { LiveHistory } from '../../../testbed/live-history.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { ApplicationDetention } from './application-detention.ts';
+import { awaitJobs } from './await-jobs.ts';
 import { commonestLine, linesPrintedBy } from './commonest-line.ts';
 import { BACKLOG_TIME, Readiness } from './readiness.ts';
 import type { ServiceRun } from './service-stage.ts';
@@ -117,7 +118,13 @@ export const applicationStage = ({
       }
       const settle = async (): Promise<void> => {
         if (watch.run.subject.jobs) showProgress('waiting for unfinished jobs');
-        await settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
+        await settleWork({
+          history: { watch, clock, writer },
+          contenders,
+          isTrial,
+          statedDeadline: application?.jobs?.deadline,
+          signal,
+        });
         // The roll call may kill a leader next, so the history must first record that it has led
         // until now.
         witness.confirmLeaders();
@@ -127,9 +134,12 @@ export const applicationStage = ({
         key: '',
         detainer,
         settle,
+        afterRollCall: () => awaitJobs({ watch, clock, writer }, contenders, signal),
         prolong: witness.prolong,
         failWork: witness.failWork,
-        whyNoRollCall: application && whyNoRollCall(application, log?.leader !== undefined),
+        whyNoRollCall: watch.run.subject.jobs?.trial
+          ? 'only its jobs are judged'
+          : application && whyNoRollCall(application, log?.leader !== undefined),
       };
     },
     async noteStandstill() {

@@ -15,6 +15,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import { forbidsLoss } from '../../../model/delivery.ts';
+import { WAITING_JOB } from '../../../model/job-trials.ts';
 import { patienceOf } from '../../../model/takeover-waits.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, nearlyAll } from '../../../model/tolerances.ts';
@@ -29,6 +30,8 @@ interface SettleOptions {
   readonly contenders: ContenderControl;
   /** The run consists of trials. */
   readonly isTrial: boolean;
+  /** The value of `--job-deadline`. */
+  readonly statedDeadline?: Millis | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -44,7 +47,9 @@ const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState):
   // Undefined once the job is done, and while a try is running.
   const wait = hasOutcome(job, 'done') ? undefined : waitOf(job, now, run);
   if (!wait) return false;
-  const mayBeLostByServers = dataLossIn(job.known.at, now, run);
+  // An outbox may take the whole deadline to enqueue a lost job again.
+  const asksForRepair = run.subject.jobs?.trial === WAITING_JOB;
+  const mayBeLostByServers = !asksForRepair && dataLossIn(job.known.at, now, run);
   const limit = mayBeLostByServers
     ? Math.max(BACKOFF, millisToNanos(patience))
     : millisToNanos(run.subject.jobs?.deadline ?? 0);
@@ -68,6 +73,7 @@ export const settleWork = async ({
   history: { watch, clock, writer },
   contenders,
   isTrial,
+  statedDeadline = 0,
   signal,
 }: SettleOptions): Promise<void> => {
   const { run } = watch;
@@ -113,9 +119,13 @@ export const settleWork = async ({
   // Only the jobs known so far are awaited. Otherwise ever new ones could keep the run from ending.
   const keys = new Set(jobsOf(run).map(({ key }) => key));
   const end = clock.now() + millisToNanos(jobs.deadline + Math.max(jobs.deadline, WORK_LIMIT));
+  // A user who states a deadline may have an outbox, which needs that time to repair a loss.
+  const timeToRepair = isTrial
+    ? patience
+    : Math.max(patience, Math.min(statedDeadline, WORK_LIMIT));
   while (
     clock.now() < end &&
-    jobsOf(run).some((job) => keys.has(job.key) && isAwaited(job, clock.now(), patience, run))
+    jobsOf(run).some((job) => keys.has(job.key) && isAwaited(job, clock.now(), timeToRepair, run))
   ) {
     await pause(LOOK_INTERVAL, signal);
   }

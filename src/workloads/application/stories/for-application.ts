@@ -18,9 +18,11 @@ import { referenceOf } from '../../lock/planning/expected-outcome.ts';
 import { checkServers } from '../../lock/planning/fit/fit.ts';
 import { lockOn } from '../../lock/planning/plan-lock-run.ts';
 import { APPLICATION_STORIES } from './application-stories.ts';
+import { restartWithDataStory } from './restart-with-data.ts';
 import { slowInstanceStory } from './slow-instance.ts';
 import { unansweredWorkStory } from './unanswered-work.ts';
 import { waiterStoryOfReadLock } from './waiter-story.ts';
+import { waitingJobStory } from './waiting-job.ts';
 
 interface ApplicationStory {
   readonly topology: TopologyKind;
@@ -51,7 +53,9 @@ const ownStoryOf = (
     const story = application
       ? (APPLICATION_STORIES[name]?.(application, topology) ??
         slowInstanceStory(name, application) ??
-        unansweredWorkStory(name, application))
+        unansweredWorkStory(name, application) ??
+        waitingJobStory(name, application, topology) ??
+        restartWithDataStory(name, application, topology))
       : storyOfReadLock;
     if (story !== undefined) return 'why' in story ? story : { topology, story };
   }
