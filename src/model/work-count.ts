@@ -74,16 +74,19 @@ export const miscountOf = (work: WorkCount | undefined): 'lost' | 'repeated' | u
 /** Such as `200 confirmed, 136 stored (rows of orders)`. */
 export const countInWords = (work: WorkCount): string => {
   if (work.kind === 'uncounted') return `the work was not counted, since ${work.why}`;
-  const [measure] = work.measures as [Measure];
+  const [measure, ...others] = work.measures as [Measure, ...Measure[]];
   const { name, stored, of } = measure;
   const { sent, confirmed } = of ?? work;
   const deviation = deviationOf(measure, work);
+  // Two measures that disagree show work that has stopped halfway.
+  const unlike = others.find((one) => one.stored !== stored && one.of?.request === of?.request);
   const figures = [
-    ...(stored > confirmed ? [`${sent} sent`] : []),
+    ...(Math.max(stored, unlike?.stored ?? 0) > confirmed ? [`${sent} sent`] : []),
     `${confirmed} confirmed`,
     `${stored} stored`,
   ].join(', ');
   const mayBeRace = deviation < 0 && -deviation <= (work.overlapping ?? 0);
   const doubt = mayBeRace ? ', which may be a race, since the fault made requests overlap' : '';
-  return `${figures} (${name}${of ? `, for ${of.request}` : ''})${doubt}`;
+  const contrast = unlike ? `, but ${unlike.stored} (${unlike.name})` : '';
+  return `${figures} (${name}${of ? `, for ${of.request}` : ''})${contrast}${doubt}`;
 };

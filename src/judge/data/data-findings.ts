@@ -214,7 +214,8 @@ const labelOf = (
         ofRival: lastingWrites(calls.rival),
         names: race.names,
       })
-    : titleUnderFault(difference, title ?? BREACHES[name].title)),
+    : // The title of a forgotten write already says what goes wrong.
+      titleUnderFault(race.lostWrites ? undefined : difference, title ?? BREACHES[name].title)),
   // A timestamp matters if the user's own invariant depends on it.
   ...(invariant === SERIAL_CHECK && harmsOnlyTimestamps(difference) && { isOnlyTimestamp: true }),
 });

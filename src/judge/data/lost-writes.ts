@@ -5,7 +5,7 @@
  */
 
 import { lastingWrites } from '../../history/call-effects.ts';
-import { usesRows } from '../../history/call-queries.ts';
+import { useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
@@ -73,19 +73,19 @@ export const lostWriteDiagnosisOf = (
   const blamed = forgotten.filter(({ id }) => id === (deciding ?? id));
   const queries = bothCalls(calls);
   const isLikeBlamed = ({ shape }: Exchange): boolean => blamed.some((one) => one.shape === shape);
-  const kept = lastingWrites(queries).filter(
-    (write) =>
-      !forgotten.some(({ shape }) => shape === write.shape) && write.traits.verb !== 'WAIT',
-  );
+  // A worker's scripts manage its queue, and run just the same without a job.
+  const isOfWork = (write: Exchange): boolean =>
+    useOf(write) === 'write' || usesRows(write) || WEB_INSTANCES.includes(write.by);
+  const kept = lastingWrites(queries)
+    .filter(isOfWork)
+    .filter(({ traits }) => traits.verb !== 'WAIT')
+    .filter((write) => !forgotten.some(({ shape }) => shape === write.shape));
   const repeats = kept.filter(
     ({ at, shape }) =>
       at > promotedAt && kept.some((one) => one.at < promotedAt && one.shape === shape),
   );
-  const isSurplus = harm === 'repeated' || harm === 'number';
-  const commentOn = (write: Exchange): string => {
-    if (!isSurplus || !repeats.includes(write)) return '';
-    return harm === 'repeated' ? 'takes effect again' : '';
-  };
+  const commentOn = (write: Exchange): string =>
+    harm === 'repeated' && repeats.includes(write) ? 'takes effect again' : '';
   const remarks = [
     ...queries
       .filter(
