@@ -39,6 +39,9 @@ export interface FalseInvariant {
   readonly isDelivery?: true;
 }
 
+/** Why a false invariant is not confirmed, as a clause. */
+export const OUT_OF_TIME = 'the test ended before it could confirm that';
+
 /** What a web service has stored after the roll call of a failover. */
 export interface CountLine {
   readonly type: 'count';

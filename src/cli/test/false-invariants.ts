@@ -4,12 +4,10 @@
  */
 
 import type { RecoveryResult } from '../../model/recovery.ts';
-import type { CountLine } from '../../model/work-count.ts';
+import { type CountLine, OUT_OF_TIME } from '../../model/work-count.ts';
 
 /** The control sends more requests than the first failing run, so that it serves later ones too. */
 const MARGIN = 1.3;
-
-const ENDED = 'the test ended before it could confirm that';
 
 type Sighting = NonNullable<RecoveryResult['falseInvariant']>;
 
@@ -45,13 +43,15 @@ export class FalseInvariants {
     }
     const control = await this.#control.count;
     if (!control)
-      return this.#signal.aborted ? ENDED : 'the same requests gave no answer without a fault';
+      return this.#signal.aborted
+        ? OUT_OF_TIME
+        : 'the same requests gave no answer without a fault';
     if (control.falseInvariant) return 'as many requests make it false without a fault too';
 
     const hasRecurred = (): boolean => Number(this.#sightings.get(sighting.invariant)) > 1;
     const repeat = hasRecurred() ? undefined : await experiments.playAgain();
     if (repeat) this.#note(repeat);
     if (hasRecurred()) return undefined;
-    return this.#signal.aborted ? ENDED : 'not again when the failover was repeated';
+    return this.#signal.aborted ? OUT_OF_TIME : 'not again when the failover was repeated';
   }
 }

@@ -19,6 +19,7 @@ import { ENDED_EARLY } from '../../model/test-facts.ts';
 import { SLOW } from '../../model/verdict.ts';
 import { saying } from './answer-parts.ts';
 import type { Answer, QuestionAnswer } from './answers.ts';
+import { MOST_NAMED, whenInWords } from './failovers-in-words.ts';
 import { withOverlap } from './recovery-overlaps.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 import { storedWorkInHeadline, withStoredWork } from './stored-work.ts';
@@ -70,8 +71,6 @@ const rowOf = (run: ScoredRun, recovery: RecoveryResult): Answer => {
   };
 };
 
-const MOST_NAMED = 3;
-
 /** @param isAll no failover has a result */
 const gapsOf = (untried: RecoveryFacts['untried'], isAll: boolean): string[] =>
   [...grouped(untried, ({ why }) => why)].map(([why, alike]) => {
@@ -96,12 +95,6 @@ const hasSilence = (row: Answer): boolean => ['frozen', 'silent'].includes(failo
 
 const rowsWith = (rows: readonly Answer[], wanted: Answer['outcome']): Answer[] =>
   rows.filter(({ outcome }) => outcome === wanted);
-
-/** Such as `if the primary freezes`, or `after 5 kinds of failover`. */
-const whenInWords = (rows: readonly Answer[]): string =>
-  rows.length > MOST_NAMED
-    ? `after ${rows.length} kinds of failover`
-    : `if ${anyOf(rows.map(({ question }) => question))}`;
 
 /** The worst row decides. A pass needs a result for every failover that was planned. */
 const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) => {

@@ -5,9 +5,9 @@
  */
 
 import { failoverInWords } from '../../model/failovers.ts';
-import { anyOf } from '../../model/phrases.ts';
 import { saying } from './answer-parts.ts';
 import type { Answer } from './answers.ts';
+import { whenInWords } from './failovers-in-words.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 
 export const withOverlap = (row: Answer): Answer => {
@@ -34,10 +34,10 @@ export const withOverlap = (row: Answer): Answer => {
 export const overlapsInHeadline = (
   answer: { readonly rows: readonly Answer[] } | undefined,
 ): string[] => {
-  const questions = (answer?.rows ?? []).flatMap(({ question, runs }) =>
-    runs.some(({ result }) => result.recovery?.overlap) ? question : [],
+  const rows = (answer?.rows ?? []).filter(({ runs }) =>
+    runs.some(({ result }) => result.recovery?.overlap),
   );
-  return questions.length > 0 ? [`Work can run twice at once if ${anyOf(questions)}`] : [];
+  return rows.length > 0 ? [`Work can run twice at once ${whenInWords(rows)}`] : [];
 };
 
 /** The advice on each overlap that is no bug, since a bug has its advice with its proof. */

@@ -1,11 +1,11 @@
 /** Adds what a failover has done to the stored work to the rows of the situation `recovery`. */
 
 import { type FailoverName, failoverNameOf, isInterruption } from '../../model/failovers.ts';
-import { anyOf } from '../../model/phrases.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
 import { countInWords, miscountOf } from '../../model/work-count.ts';
 import { saying } from './answer-parts.ts';
 import type { Answer } from './answers.ts';
+import { whenInWords } from './failovers-in-words.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 
 const WARNINGS = { lost: 'work is lost', repeated: 'work is repeated' } as const;
@@ -44,20 +44,20 @@ const recoveryOf = ({ runs: [run] }: Answer): RecoveryResult | undefined => run?
 
 /** The sentences for the headline of a test that passes. */
 export const storedWorkInHeadline = (rows: readonly Answer[]): string[] => {
-  const whenOf = (chosen: readonly Answer[]): string =>
-    anyOf(chosen.map(({ question }) => question));
   const miscounts = (['lost', 'repeated'] as const).flatMap((miscount) => {
     const wrong = rows.filter((row) => miscountOf(recoveryOf(row)?.work) === miscount);
     const work = wrong[0] && recoveryOf(wrong[0])?.work;
     if (!work) return [];
     const figures = wrong.length === 1 ? `: ${countInWords(work)}` : '';
     const subject = miscount === 'lost' ? 'Confirmed work is lost' : 'Work is repeated';
-    return `${subject} if ${whenOf(wrong)}${figures}`;
+    return `${subject} ${whenInWords(wrong)}${figures}`;
   });
   const unconfirmed = rows.filter(({ label }) => label === UNCONFIRMED);
   return [
     ...miscounts,
-    ...(unconfirmed.length > 0 ? [`An invariant was false once if ${whenOf(unconfirmed)}`] : []),
+    ...(unconfirmed.length > 0
+      ? [`An invariant was false ${whenInWords(unconfirmed)}, which is not confirmed`]
+      : []),
   ];
 };
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TestFacts } from '../../model/test-facts.ts';
+import { OUT_OF_TIME } from '../../model/work-count.ts';
 import { objectionsOf } from './test-objections.ts';
 import type { TestResults } from './test-results.ts';
 
@@ -19,4 +20,15 @@ it('does not pass a test for whose chosen situation no scenario has run', () => 
 
 it('leaves that situation to the other parts of --shard', () => {
   expect(objectionsWithoutRuns(true)).toEqual([]);
+});
+
+it.for([
+  [['recovery'], OUT_OF_TIME, [3]],
+  [undefined, OUT_OF_TIME, []],
+  [['recovery'], 'as many requests make it false without a fault too', []],
+] as const)('objects to a false invariant under --only %s if %s', ([only, why, exitCodes]) => {
+  const recovery = { planned: [], untried: [], unconfirmed: [{ failover: 'killed', why }] };
+  const results = { facts: { only, required: [], recovery }, runs: [], answers: [], isPart: true };
+  const objections = objectionsOf(results as unknown as TestResults, undefined);
+  expect(objections.map(({ exitCode }) => exitCode)).toEqual(exitCodes);
 });

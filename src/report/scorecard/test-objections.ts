@@ -5,6 +5,7 @@ import { EXIT } from '../../model/errors.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { list } from '../../model/phrases.ts';
 import { failureInWords, type TestFacts } from '../../model/test-facts.ts';
+import { OUT_OF_TIME } from '../../model/work-count.ts';
 import { namesFailover, whyUnjudged } from './data-answers.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
 import { brokenReplaysInWords } from './recording-in-words.ts';
@@ -103,6 +104,14 @@ const failuresSeenOnce = (facts: TestFacts): TestObjection[] =>
       };
     });
 
+/** Whoever has chosen `recovery` gets no pass while one of its false invariants is undecided. */
+const undecidedInvariants = ({ only, recovery }: TestFacts): TestObjection[] => {
+  const isUndecided = recovery?.unconfirmed?.some(({ why }) => why === OUT_OF_TIME);
+  if (!isUndecided || !only?.includes('recovery')) return [];
+  const text = `An invariant was false after a failover, but ${OUT_OF_TIME}. Give the test more time with --for.`;
+  return [{ title: 'no invariant is false after a failover', text, exitCode: EXIT.inconclusive }];
+};
+
 export const forbiddenWarnings = (facts: TestFacts): TestObjection[] => {
   const ids = findingsOfTest(facts)
     .filter(({ fault }) => fault !== LOST_WRITE || facts.required.includes('failover'))
@@ -138,6 +147,7 @@ export const objectionsOf = (
   workLeft: WorkLeft | undefined,
 ): TestObjection[] => [
   ...failuresSeenOnce(results.facts),
+  ...undecidedInvariants(results.facts),
   ...unjudgedRequests(results.facts),
   ...brokenReplays(results.facts),
   ...forbiddenWarnings(results.facts),

@@ -1,0 +1,10 @@
+import { anyOf } from '../../model/phrases.ts';
+import type { Answer } from './answers.ts';
+
+export const MOST_NAMED = 3;
+
+/** Names some rows of `recovery`, as in `if the primary freezes`, or `after 5 kinds of failover`. */
+export const whenInWords = (rows: readonly Answer[]): string =>
+  rows.length > MOST_NAMED
+    ? `after ${rows.length} kinds of failover`
+    : `if ${anyOf(rows.map(({ question }) => question))}`;
