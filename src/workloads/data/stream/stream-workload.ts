@@ -44,7 +44,10 @@ const stageOf = (stream: RequestStream, counter: WorkCounter, bed: DataBed): Sta
     if (!haveAllAnswered || rollCall.step('skipped')) return;
     bed.showStep('counting the stored work');
     // A later line replaces this one, unless the time of `--for` ends first.
-    const work = { kind: 'uncounted', why: 'the test ended while it was waiting for that' } as const;
+    const work = {
+      kind: 'uncounted',
+      why: 'the test ended while it was waiting for that',
+    } as const;
     bed.write({ type: 'count', work, requests: stream.sentCount });
     bed.write(await counter.count());
   },
