@@ -24,11 +24,13 @@ const LEVELS = {
   'src/judge': [
     ['checkers'],
     ['duties'],
-    ['data', 'recovery'],
+    ['data'],
     ['cause'],
     ['verdict'],
     ['baseline'],
     ['explain'],
+    // A run of `recovery` is also judged for its lock and its data, with all the rules above.
+    ['recovery'],
   ],
   'src/testbed': [['drivers'], ['contender']],
   'src/run': [['nemesis'], ['planning'], ['conductor']],

@@ -64,14 +64,19 @@ const remedyOf = (
   return hasStoredRows ? remedyOfLoss : `${remedyOfLoss} ${WAIT_FOR_ALL}`;
 };
 
+/** Work was found missing before the client's retry, which therefore has no part in that proof. */
+const queriesInProof = ({ harm, promotedAt }: LostWrites, calls: Interleaving): Exchange[] =>
+  bothCalls(calls).filter(({ at }) => harm !== 'missing' || at < promotedAt);
+
 export const lostWriteDiagnosisOf = (
-  { writes, deciding, isConfirmed, promotedAt, harm, waited }: LostWrites,
+  lostWrites: LostWrites,
   calls: Interleaving,
   { traffic }: RunState,
 ): Diagnosis => {
+  const { writes, deciding, isConfirmed, promotedAt, harm, waited } = lostWrites;
   const forgotten = writes.flatMap((id) => traffic.exchange(id) ?? []);
   const blamed = forgotten.filter(({ id }) => id === (deciding ?? id));
-  const queries = bothCalls(calls);
+  const queries = queriesInProof(lostWrites, calls);
   const isLikeBlamed = ({ shape }: Exchange): boolean => blamed.some((one) => one.shape === shape);
   // A worker's scripts manage its queue, and run just the same without a job.
   const isOfWork = (write: Exchange): boolean =>
@@ -122,15 +127,16 @@ export const lostWriteDiagnosisOf = (
 /** The test's part in the trial. It began before the first request, with the cut. */
 export const failoverLines = (
   { from, at }: Race,
-  { promotedAt }: LostWrites,
+  lostWrites: LostWrites,
   calls: Interleaving,
   run: RunState,
 ): ProofLine[] => {
+  const { promotedAt } = lostWrites;
   const cut = run.faults.all.findLast(
     ({ kind, injectAt }) => kind === 'cut-replication' && injectAt <= from,
   );
   const faults = faultLines(run, cut?.injectAt ?? from, at);
-  const hasRetry = bothCalls(calls).some(
+  const hasRetry = queriesInProof(lostWrites, calls).some(
     (query) => query.at > promotedAt && WEB_INSTANCES.includes(query.by),
   );
   const promotion = {
