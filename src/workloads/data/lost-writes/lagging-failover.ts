@@ -3,7 +3,7 @@
 import { checkFault } from '../../../faults/catalogue.ts';
 import type { AimableFault } from '../../../faults/fault.ts';
 import { silenceJobFetches } from '../../../faults/interrupt-connections.ts';
-import { HAND_OVER, KILL_PRIMARY } from '../../../faults/server-failures/steps.ts';
+import { KILL_PRIMARY } from '../../../faults/server-failures/steps.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import { replicationCutOf } from '../../../model/lost-writes.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -70,7 +70,6 @@ export class LaggingFailover {
     if (primary === undefined) throw new UnprovedError('the servers had no primary');
     await this.#inject(`kill-${primary}`, checkFault({ ...KILL_PRIMARY, nodes: primary }));
     this.formerPrimaries.push(primary);
-    if (succession.needsOperator) await this.#inject('takeover', checkFault(HAND_OVER));
 
     const isReplaced = async (): Promise<boolean> => {
       const successor = await succession.primary(primary);
