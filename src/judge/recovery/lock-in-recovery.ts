@@ -13,6 +13,7 @@ import { processOf } from '../../model/incarnation.ts';
 import { keyInProse, plural, span } from '../../model/phrases.ts';
 import type { RecoveryOverlap } from '../../model/recovery.ts';
 import { millisToNanos, type Nanos } from '../../model/time.ts';
+import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { type DiagnosedOverlap, isDiagnosed } from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
@@ -35,6 +36,9 @@ export interface JudgedLock {
 
 const TWO_LOOPS =
   'A leader that is elected again may have started a second loop of work. Stop the work of one term before the next begins, and ignore the events of a campaign that has ended.';
+
+const ERROR_AS_GRANT =
+  'No replica had taken over by then. Check that your lock takes no error or timeout for a grant.';
 
 const firstFaultAt = ({ faults }: RunState): Nanos => faults.all[0]?.injectAt ?? NEVER;
 
@@ -113,6 +117,18 @@ const isUnexplained = (finding: Finding, run: RunState): boolean => {
   );
 };
 
+/** Until a replica takes over, no second server can have granted the lock. */
+const judgeUnexplained = ({ from = 0 }: Finding, text: string, run: RunState): RecoveryOverlap => {
+  const { begin, servers } = run;
+  if (isInterruption(begin.failover)) {
+    return { class: mayLoseLock(run) ? 'limit' : 'cause-unknown', text };
+  }
+  // A promotion is seen a little late.
+  return servers.promotions.some(({ at }) => at - BUSY_DELAY <= from)
+    ? { class: 'limit', text }
+    : { class: 'cause-unknown', text, advice: ERROR_AS_GRANT };
+};
+
 const judgeDiagnosed = (
   decisive: DiagnosedOverlap,
   check: CheckResult,
@@ -155,5 +171,5 @@ export const judgeLock = ({ facts, exclusion }: WholeRun): JudgedLock | undefine
     return { overlap: { class: 'cause-unknown', text, advice: TWO_LOOPS } };
   }
   if (isDiagnosed(decisive)) return judgeDiagnosed(decisive, check, text, facts);
-  return { overlap: { class: mayLoseLock(run) ? 'limit' : 'cause-unknown', text } };
+  return { overlap: judgeUnexplained(decisive, text, run) };
 };
