@@ -5,7 +5,7 @@
  */
 
 import { lastingWrites } from '../../history/call-effects.ts';
-import { usesRows } from '../../history/call-queries.ts';
+import { useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
@@ -21,7 +21,7 @@ const WAIT_FOR_ALL =
   'Or follow the write with WAIT for all replicas. If one is missing, delete a new key again, and fail the request. That refuses work for as long as a replica lags or is down, and WAIT for fewer replicas does not help.';
 
 const SYNCHRONOUS_STANDBY =
-  'Make the standby synchronous, with synchronous_standby_names. Each commit then waits for it, and none succeeds while it is down.';
+  'To keep every commit, make the standby synchronous with synchronous_standby_names. Each commit then waits for it, and none succeeds while it is down.';
 
 const REMEDIES = {
   repeated:
@@ -52,13 +52,14 @@ const remedyOf = (
   { repeats, hasStoredRows }: { repeats: readonly Exchange[]; hasStoredRows: boolean },
   { profile }: Interleaving,
 ): string => {
-  const isOnlyCall = repeats.length > 0 && repeats.every(({ node }) => node === WORK_NODE);
-  if (forgotten.some(usesRows)) {
-    return isOnlyCall ? `${SYNCHRONOUS_STANDBY} Or: ${REMEDIES.call}` : SYNCHRONOUS_STANDBY;
+  const calls = repeats.filter(({ node }) => node === WORK_NODE);
+  const forCalls = calls.length > 0 ? [REMEDIES.call] : [];
+  if (forgotten.some(usesRows)) return [...forCalls, SYNCHRONOUS_STANDBY].join(' ');
+  if (harm !== 'missing') {
+    const forRows = calls.length < repeats.length || calls.length === 0 ? [REMEDIES[harm]] : [];
+    return [...forRows, ...forCalls, WAIT_FOR_ALL].join(' ');
   }
   const remedyOfLoss = profile?.isAsync ? REMEDIES.job : REMEDIES.missing;
-  const remedyOfSurplus = isOnlyCall ? REMEDIES.call : REMEDIES[harm];
-  if (harm !== 'missing') return `${remedyOfSurplus} ${WAIT_FOR_ALL}`;
   // A request that fails at WAIT would leave its earlier rows behind, without their job.
   return hasStoredRows ? remedyOfLoss : `${remedyOfLoss} ${WAIT_FOR_ALL}`;
 };
@@ -72,19 +73,19 @@ export const lostWriteDiagnosisOf = (
   const blamed = forgotten.filter(({ id }) => id === (deciding ?? id));
   const queries = bothCalls(calls);
   const isLikeBlamed = ({ shape }: Exchange): boolean => blamed.some((one) => one.shape === shape);
-  const kept = lastingWrites(queries).filter(
-    (write) =>
-      !forgotten.some(({ shape }) => shape === write.shape) && write.traits.verb !== 'WAIT',
-  );
+  // A worker's scripts manage its queue, and run just the same without a job.
+  const isOfWork = (write: Exchange): boolean =>
+    useOf(write) === 'write' || usesRows(write) || WEB_INSTANCES.includes(write.by);
+  const kept = lastingWrites(queries)
+    .filter(isOfWork)
+    .filter(({ traits }) => traits.verb !== 'WAIT')
+    .filter((write) => !forgotten.some(({ shape }) => shape === write.shape));
   const repeats = kept.filter(
     ({ at, shape }) =>
       at > promotedAt && kept.some((one) => one.at < promotedAt && one.shape === shape),
   );
-  const isSurplus = harm === 'repeated' || harm === 'number';
-  const commentOn = (write: Exchange): string => {
-    if (!isSurplus || !repeats.includes(write)) return '';
-    return harm === 'repeated' ? 'takes effect again' : '';
-  };
+  const commentOn = (write: Exchange): string =>
+    harm === 'repeated' && repeats.includes(write) ? 'takes effect again' : '';
   const remarks = [
     ...queries
       .filter(
