@@ -29,7 +29,7 @@ import { dataSurvives, dataTrialsOf, isDataBug, whyDataIsOpen } from './data-ans
 import { effectOfPass, harmOfCaveat } from './effects.ts';
 import { withForgottenWrites } from './failover-answer.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
-import { withLostJobs } from './lost-jobs.ts';
+import { correctionForJobs } from './lost-jobs.ts';
 import {
   type EvidenceIndex,
   hasPassed,
@@ -273,6 +273,12 @@ const withJobNotes = <Row extends Answer>(answer: Row): Row => {
     effect: harmOfCaveat(label).text,
     parts: joined([...notes, ['Scenarios: ', ...answer.parts]], '. '),
   };
+};
+
+const withLostJobs = (answer: QuestionAnswer, skipped: readonly SkippedRun[]): QuestionAnswer => {
+  const correction = correctionForJobs(answer, skipped);
+  const { hasOnlyCaveats: _, ...withoutCaveats } = answer;
+  return { ...(correction.outcome ? withoutCaveats : answer), ...correction };
 };
 
 interface CommandResults {
