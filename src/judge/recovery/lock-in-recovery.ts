@@ -18,6 +18,7 @@ import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { type DiagnosedOverlap, isDiagnosed } from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
 import { diagnose } from '../cause/without-fault.ts';
+import { MOST_FINDINGS } from '../checkers/first-findings.ts';
 import { isOverlap } from '../checkers/hold-findings.ts';
 import { absorptionOf } from '../checkers/safety/safeguards.ts';
 import { findingOf } from '../duties/proof.ts';
@@ -83,6 +84,8 @@ const overlapInWords = (overlap: Finding, count: number, run: RunState): string 
     ? `${first} and ${second} worked on ${key} at once`
     : `${first} worked on ${key} twice at once`;
   const what = isLeaderBesideItself(overlap, run) ? `the leader ${who}` : who;
+  // The check keeps no more findings than that.
+  if (count >= MOST_FINDINGS) return `${what}, at least ${MOST_FINDINGS} times`;
   return count > 1 ? `${what}, ${plural(count, 'time')}` : `${what}, for ${length}`;
 };
 

@@ -19,6 +19,7 @@ import { unlessLate } from '../../../testbed/unless-late.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { ApplicationDetention } from './application-detention.ts';
 import { awaitJobs } from './await-jobs.ts';
+import { awaitStepDown } from './await-step-down.ts';
 import { commonestLine, linesPrintedBy } from './commonest-line.ts';
 import { BACKLOG_TIME, Readiness } from './readiness.ts';
 import type { ServiceRun } from './service-stage.ts';
@@ -134,7 +135,11 @@ export const applicationStage = ({
         key: '',
         detainer,
         settle,
-        afterRollCall: () => awaitJobs({ watch, clock, writer }, contenders, signal),
+        async afterRollCall() {
+          await awaitStepDown({ watch, clock }, witness, signal);
+          witness.confirmLeaders();
+          await awaitJobs({ watch, clock, writer }, contenders, signal);
+        },
         prolong: witness.prolong,
         failWork: witness.failWork,
         whyNoRollCall: watch.run.subject.jobs?.trial
