@@ -13,10 +13,12 @@ import { processOf } from '../../model/incarnation.ts';
 import { keyInProse, plural, span } from '../../model/phrases.ts';
 import type { RecoveryOverlap } from '../../model/recovery.ts';
 import { millisToNanos, type Nanos } from '../../model/time.ts';
+import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { type DiagnosedOverlap, isDiagnosed } from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
 import { diagnose } from '../cause/without-fault.ts';
+import { MOST_FINDINGS } from '../checkers/first-findings.ts';
 import { isOverlap } from '../checkers/hold-findings.ts';
 import { absorptionOf } from '../checkers/safety/safeguards.ts';
 import { findingOf } from '../duties/proof.ts';
@@ -35,6 +37,9 @@ export interface JudgedLock {
 
 const TWO_LOOPS =
   'A leader that is elected again may have started a second loop of work. Stop the work of one term before the next begins, and ignore the events of a campaign that has ended.';
+
+const ERROR_AS_GRANT =
+  'No replica had taken over by then. Check that your lock takes no error or timeout for a grant.';
 
 const firstFaultAt = ({ faults }: RunState): Nanos => faults.all[0]?.injectAt ?? NEVER;
 
@@ -79,6 +84,8 @@ const overlapInWords = (overlap: Finding, count: number, run: RunState): string 
     ? `${first} and ${second} worked on ${key} at once`
     : `${first} worked on ${key} twice at once`;
   const what = isLeaderBesideItself(overlap, run) ? `the leader ${who}` : who;
+  // The check keeps no more findings than that.
+  if (count >= MOST_FINDINGS) return `${what}, at least ${MOST_FINDINGS} times`;
   return count > 1 ? `${what}, ${plural(count, 'time')}` : `${what}, for ${length}`;
 };
 
@@ -111,6 +118,18 @@ const isUnexplained = (finding: Finding, run: RunState): boolean => {
     absorptionOf([earlier, later], run) === undefined &&
     pause < millisToNanos(SHORTEST_LEASE)
   );
+};
+
+/** Until a replica takes over, no second server can have granted the lock. */
+const judgeUnexplained = ({ from = 0 }: Finding, text: string, run: RunState): RecoveryOverlap => {
+  const { begin, servers } = run;
+  if (isInterruption(begin.failover)) {
+    return { class: mayLoseLock(run) ? 'limit' : 'cause-unknown', text };
+  }
+  // A promotion is seen a little late.
+  return servers.promotions.some(({ at }) => at - BUSY_DELAY <= from)
+    ? { class: 'limit', text }
+    : { class: 'cause-unknown', text, advice: ERROR_AS_GRANT };
 };
 
 const judgeDiagnosed = (
@@ -155,5 +174,5 @@ export const judgeLock = ({ facts, exclusion }: WholeRun): JudgedLock | undefine
     return { overlap: { class: 'cause-unknown', text, advice: TWO_LOOPS } };
   }
   if (isDiagnosed(decisive)) return judgeDiagnosed(decisive, check, text, facts);
-  return { overlap: { class: mayLoseLock(run) ? 'limit' : 'cause-unknown', text } };
+  return { overlap: judgeUnexplained(decisive, text, run) };
 };
