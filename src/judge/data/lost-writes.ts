@@ -112,7 +112,8 @@ export const lostWriteDiagnosisOf = (
   }
   const what = list([...new Set(blamed.map(queryInWords))].slice(0, 2));
   const hasStoredRows = kept.some((write) => write.at < promotedAt && usesRows(write));
-  const stillMissing = waited ? ` The work was still missing after ${duration(waited)}.` : '';
+  const stillMissing =
+    waited && harm === 'missing' ? ` The work was still missing after ${duration(waited)}.` : '';
   return {
     name: 'data:lost-write',
     happened: `The primary confirmed ${what}, and died before its replica had that.${stillMissing}`,
