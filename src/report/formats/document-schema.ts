@@ -24,7 +24,7 @@ import { SUBJECTS, type Subject } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { PRODUCTS } from '../../model/topology.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
-import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
+import { type AnswerOutcome, OUTCOMES } from '../scorecard/answer.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 import { recheckSchema } from './recheck-schema.ts';
 import { recordingSchema } from './recording-schema.ts';

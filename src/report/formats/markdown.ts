@@ -20,7 +20,7 @@ import { narrativeOf, runNameOf, shortTitleOf } from '../outcome/run-in-words.ts
 import { durationOf } from '../outcome/trials.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
-import type { Answer } from '../scorecard/answers.ts';
+import type { Answer } from '../scorecard/answer.ts';
 import type { ScorecardEntry, SharedMistake } from '../scorecard/entries.ts';
 import {
   acceptanceInWords,

@@ -9,27 +9,23 @@ import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { BREACHES, CHECKS } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
-import {
-  QUESTION_IDS,
-  type QuestionId,
-  questionOfRole,
-  type SituationId,
-} from '../../model/question.ts';
+import { QUESTION_IDS, type QuestionId, questionOfRole } from '../../model/question.ts';
 import { bugOfRepeatedStall } from '../../model/repeated-stall.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
 import { type DataFacts, type DataFaultFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
-import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
+import { isToleratedMistake } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
+import { type Answer, LABELS, type QuestionAnswer } from './answer.ts';
 import { type AnswerPart, joined, namesOf, saying, titled } from './answer-parts.ts';
 import { type Blame, blameAmong } from './blame.ts';
 import { dataSurvives, dataTrialsOf, isDataBug, whyDataIsOpen } from './data-answers.ts';
 import { effectOfPass, harmOfCaveat } from './effects.ts';
 import { withForgottenWrites } from './failover-answer.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
-import { correctionForJobs } from './lost-jobs.ts';
+import { withLostJobs } from './lost-jobs.ts';
 import {
   type EvidenceIndex,
   hasPassed,
@@ -37,49 +33,8 @@ import {
   type QuestionRuns,
   survives,
 } from './question-evidence.ts';
-import { ACCEPTED_BUG, CLASS_LABELS, PASS_LABELS, type ScoredRun } from './scored-run.ts';
+import { ACCEPTED_BUG, PASS_LABELS, type ScoredRun } from './scored-run.ts';
 import { gapsIn, whyUntested } from './why-untested.ts';
-
-export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
-export type AnswerOutcome = (typeof OUTCOMES)[number];
-
-export const LABELS: Readonly<Record<AnswerOutcome, string>> = {
-  ...CLASS_LABELS,
-  survives: 'survives',
-  'not-tested': 'not tested',
-};
-
-export interface Answer extends QuestionRuns {
-  readonly question: string;
-  /** The worst failure decides, if there are several. */
-  readonly outcome: AnswerOutcome;
-  /** Whether every failure was accepted by the user, or expected by its scenario. */
-  readonly isAccepted: boolean;
-  /** Set if only a caveat keeps the lock from "survives". */
-  readonly hasOnlyCaveats?: true;
-  /** Set for a limit at which the servers lose confirmed work. It does not meet `--require`. */
-  readonly losesWork?: true;
-  /** Set if it is not tested only because one scenario has no answer, while the others passed. */
-  readonly isPartlyTested?: true;
-  /** Set if the pass rests on the invariants, and not only on the checks of the lock. */
-  readonly isOfData?: true;
-  readonly colour: Colour | 'grey';
-  /** The outcome in words. */
-  readonly label: string;
-  /** What happens to the user's work, or why that is not known. */
-  readonly effect: string;
-  /** The evidence, with the names of the scenarios. */
-  readonly parts: readonly AnswerPart[];
-  /**
-   * The runs whose bugs show in this situation. The test proves each bug of the data once, so such
-   * a run may belong to another situation. Absent if the row has no bug.
-   */
-  readonly bugRuns?: readonly ScoredRun[];
-  /** The answer for each role of an application with workers. A table shows these in its place. */
-  readonly ofRoles?: readonly (Answer & { readonly role: string })[];
-}
-
-export type QuestionAnswer = Answer & { readonly id: SituationId };
 
 export const rowsOfAnswers = (answers: readonly Answer[]): Answer[] =>
   answers.flatMap((answer) => answer.ofRoles ?? answer);
@@ -273,12 +228,6 @@ const withJobNotes = <Row extends Answer>(answer: Row): Row => {
     effect: harmOfCaveat(label).text,
     parts: joined([...notes, ['Scenarios: ', ...answer.parts]], '. '),
   };
-};
-
-const withLostJobs = (answer: QuestionAnswer, skipped: readonly SkippedRun[]): QuestionAnswer => {
-  const correction = correctionForJobs(answer, skipped);
-  const { hasOnlyCaveats: _, ...withoutCaveats } = answer;
-  return { ...(correction.outcome ? withoutCaveats : answer), ...correction };
 };
 
 interface CommandResults {

@@ -3,8 +3,8 @@
 import { LOST_WRITE, STANDBY_ON_REQUEST } from '../../model/lost-writes.ts';
 import { plural } from '../../model/phrases.ts';
 import type { DataFacts } from '../../model/test-facts.ts';
+import type { QuestionAnswer } from './answer.ts';
 import { joined, saying } from './answer-parts.ts';
-import type { QuestionAnswer } from './answers.ts';
 import { hasOpenLostWrites, whyDataIsOpen } from './data-answers.ts';
 import { CLASS_LABELS } from './scored-run.ts';
 

@@ -1,5 +1,5 @@
 import { anyOf } from '../../model/phrases.ts';
-import type { Answer } from './answers.ts';
+import type { Answer } from './answer.ts';
 
 export const MOST_NAMED = 3;
 

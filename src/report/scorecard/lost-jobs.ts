@@ -8,7 +8,8 @@ import { WAITING_JOB } from '../../model/job-trials.ts';
 import type { SituationId } from '../../model/question.ts';
 import { caveatsIn, type Finding } from '../../model/verdict.ts';
 import type { SkippedRun } from '../report.ts';
-import { type Explanation, joined, saying } from './answer-parts.ts';
+import type { Answer, QuestionAnswer } from './answer.ts';
+import { joined, saying } from './answer-parts.ts';
 import { hasPassed } from './question-evidence.ts';
 import type { ScoredRun } from './scored-run.ts';
 
@@ -35,42 +36,29 @@ const lossOf = ({ result }: ScoredRun): Finding | undefined =>
 const summaryOf = ({ result }: ScoredRun): string =>
   result.failure ?? result.checks.find(({ name }) => name === 'delivery')?.measured.value ?? '';
 
-/** What this file reads of a row. */
-interface Row extends Explanation {
-  readonly id: SituationId;
-  readonly runs: readonly ScoredRun[];
-  readonly outcome: string;
-  readonly hasOnlyCaveats?: true;
-}
-
-/** The fields that replace those of a row. With a new `outcome`, it has more than caveats. */
-interface Correction extends Partial<Explanation> {
-  readonly outcome?: 'limit' | 'not-tested';
-  readonly colour?: 'yellow' | 'grey';
-  readonly label?: string;
-  readonly losesWork?: true;
-  readonly isPartlyTested?: true;
-}
-
-const forLoss = ({ outcome, effect, hasOnlyCaveats }: Row): Correction => {
+const withLoss = (answer: QuestionAnswer): QuestionAnswer => {
+  const { hasOnlyCaveats, ...row } = answer;
   // A worse failure keeps its label.
-  if (outcome !== 'limit' && outcome !== 'not-tested') return { losesWork: true };
-  const hasOtherLimit = outcome === 'limit' && !hasOnlyCaveats;
+  if (row.outcome !== 'limit' && row.outcome !== 'not-tested') return { ...row, losesWork: true };
+  const hasOtherLimit = row.outcome === 'limit' && !hasOnlyCaveats;
   return {
+    ...row,
     outcome: 'limit',
     colour: 'yellow',
     label: 'limit',
-    effect: hasOtherLimit ? `${JOB_IS_LOST}, and ${effect}` : JOB_IS_LOST,
+    effect: hasOtherLimit ? `${JOB_IS_LOST}, and ${row.effect}` : JOB_IS_LOST,
     losesWork: true,
   };
 };
 
-const forNoWaitingJob = (row: Row, why: string): Correction => {
-  const hasFailure = row.outcome !== 'survives' && !row.hasOnlyCaveats;
+const withoutWaitingJob = (answer: QuestionAnswer, why: string): QuestionAnswer => {
+  const { hasOnlyCaveats, ...row } = answer;
+  const hasFailure = row.outcome !== 'survives' && !hasOnlyCaveats;
   const isOnlyGap = row.runs.some((run) => !isWaitingJobRun(run) && hasPassed(run));
-  if (hasFailure && !(row.outcome === 'not-tested' && isOnlyGap)) return {};
+  if (hasFailure && !(row.outcome === 'not-tested' && isOnlyGap)) return answer;
   const { effect, parts } = saying(`it is not known whether a waiting job is lost: ${why}`);
   return {
+    ...row,
     outcome: 'not-tested',
     colour: 'grey',
     label: 'not tested',
@@ -81,24 +69,26 @@ const forNoWaitingJob = (row: Row, why: string): Correction => {
 };
 
 /** @param skipped all skipped scenarios of the command */
-export const correctionForJobs = (row: Row, skipped: readonly SkippedRun[]): Correction => {
-  const trial = row.runs.find(isWaitingJobRun);
+export const withLostJobs = (
+  answer: QuestionAnswer,
+  skipped: readonly SkippedRun[],
+): QuestionAnswer => {
+  const trial = answer.runs.find(isWaitingJobRun);
   // That scenario decides, since the others do not give an outbox its whole deadline.
   const losesNoJob = trial !== undefined && hasPassed(trial) && !lossOf(trial);
-  if (!losesNoJob && row.runs.some(lossOf)) return forLoss(row);
-  if (row.id !== 'failover') return {};
+  if (!losesNoJob && answer.runs.some(lossOf)) return withLoss(answer);
+  if (answer.id !== 'failover') return answer;
   if (losesNoJob) {
-    return row.outcome === 'survives' ? { effect: `${row.effect}; ${summaryOf(trial)}` } : {};
+    const effect = `${answer.effect}; ${summaryOf(trial)}`;
+    return answer.outcome === 'survives' ? { ...answer, effect } : answer;
   }
   const skip = skipped.find(({ scenario }) => scenario === WAITING_JOB);
   const why = trial ? summaryOf(trial) : (skip?.inShort ?? skip?.reason);
-  return why === undefined ? {} : forNoWaitingJob(row, why);
+  return why === undefined ? answer : withoutWaitingJob(answer, why);
 };
 
 /** For each row that loses jobs: the forgotten job, and then the remedies. */
-export const lostJobNotesOf = (
-  rows: readonly (Pick<Row, 'runs'> & { readonly question: string })[],
-): string[] =>
+export const lostJobNotesOf = (rows: readonly Answer[]): string[] =>
   rows.flatMap(({ question, runs }) => {
     // Only the scenario with a waiting job can show the write that was forgotten.
     const losing = runs.filter(lossOf);

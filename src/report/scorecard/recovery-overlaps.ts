@@ -5,8 +5,8 @@
  */
 
 import { failoverInWords } from '../../model/failovers.ts';
+import type { Answer } from './answer.ts';
 import { saying } from './answer-parts.ts';
-import type { Answer } from './answers.ts';
 import { whenInWords } from './failovers-in-words.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 

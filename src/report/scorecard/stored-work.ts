@@ -3,8 +3,8 @@
 import { type FailoverName, failoverNameOf, isInterruption } from '../../model/failovers.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
 import { countInWords, miscountOf } from '../../model/work-count.ts';
+import type { Answer } from './answer.ts';
 import { saying } from './answer-parts.ts';
-import type { Answer } from './answers.ts';
 import { whenInWords } from './failovers-in-words.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 

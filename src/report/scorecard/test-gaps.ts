@@ -12,7 +12,7 @@ import { LEFT_OUT_BY_ONLY, LEFT_OUT_BY_SKIP, whyLeftOut } from '../../model/situ
 import type { SubjectWords } from '../../model/subject.ts';
 import { type DataFacts, RACES_ONLY, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import type { Answer } from './answers.ts';
+import type { Answer } from './answer.ts';
 import { hasUncheckedData, keptInvariants, racesLeft } from './data-answers.ts';
 import { firstNames } from './first-names.ts';
 import { gapsOfRecording } from './recording-in-words.ts';

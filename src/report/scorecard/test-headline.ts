@@ -6,7 +6,7 @@ import { EXIT } from '../../model/errors.ts';
 import { RISKS } from '../../model/failures.ts';
 import { anyOf, list, plural } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
-import type { Answer } from './answers.ts';
+import type { Answer } from './answer.ts';
 import { isDataBug, isJobBug, uncomparedInWords, unconfirmedInWords } from './data-answers.ts';
 import { risksOf } from './effects.ts';
 import { findingsOfTest, isOpen } from './findings.ts';

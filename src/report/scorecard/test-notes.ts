@@ -9,7 +9,7 @@ import { PRECAUTIONS } from '../../model/failures.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { limitInWords } from '../outcome/limits.ts';
-import type { Answer } from './answers.ts';
+import type { Answer } from './answer.ts';
 import { risksOf } from './effects.ts';
 import { caveatInWords, caveatsOf } from './job-notes.ts';
 import { lostJobNotesOf } from './lost-jobs.ts';

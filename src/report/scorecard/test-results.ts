@@ -2,7 +2,7 @@
 
 import type { SubjectWords } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
-import type { Answer, QuestionAnswer } from './answers.ts';
+import type { Answer, QuestionAnswer } from './answer.ts';
 import type { RecoveryAnswer } from './recovery-answer.ts';
 import type { ScoredRun } from './scored-run.ts';
 

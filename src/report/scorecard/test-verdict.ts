@@ -10,7 +10,7 @@ import { plural } from '../../model/phrases.ts';
 import type { RecheckOutcome } from '../../model/recheck.ts';
 import { DATA_PREFIX, ENDED_EARLY, type TestFacts } from '../../model/test-facts.ts';
 import { replayCommand } from '../outcome/run-in-words.ts';
-import type { Answer, QuestionAnswer } from './answers.ts';
+import type { Answer, QuestionAnswer } from './answer.ts';
 import { dataInWords } from './data-answers.ts';
 import { commandsOfFinding, countsInWords } from './finding-in-words.ts';
 import { findingsOfTest, isOpen, type TestFinding } from './findings.ts';

@@ -7,7 +7,7 @@ import { CALLS_IN_TURN } from '../../model/data.ts';
 import { plural } from '../../model/phrases.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import { ALL_SCENARIOS, type TestFacts } from '../../model/test-facts.ts';
-import type { Answer } from './answers.ts';
+import type { Answer } from './answer.ts';
 import { dataTrialsLeft, racesLeft } from './data-answers.ts';
 import { outOfTimeInWords } from './out-of-time.ts';
 import { situationsInWords, unfinishedRaces } from './test-gaps.ts';

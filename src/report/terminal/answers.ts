@@ -1,6 +1,7 @@
 /** Draws the "What if" table in the terminal. */
+
+import type { Answer } from '../scorecard/answer.ts';
 import type { AnswerPart } from '../scorecard/answer-parts.ts';
-import type { Answer } from '../scorecard/answers.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { padTo } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';

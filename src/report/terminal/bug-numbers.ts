@@ -9,7 +9,7 @@
  */
 
 import { list } from '../../model/phrases.ts';
-import type { Answer } from '../scorecard/answers.ts';
+import type { Answer } from '../scorecard/answer.ts';
 import type { ScorecardEntry } from '../scorecard/entries.ts';
 import { isOpen, isProofOf, type TestFinding } from '../scorecard/findings.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';

@@ -6,7 +6,8 @@
 
 import { QUESTION_IDS } from '../../model/question.ts';
 import { SUBJECT_WORDS, type Subject } from '../../model/subject.ts';
-import { type Answer, OTHER_SCENARIOS } from '../scorecard/answers.ts';
+import type { Answer } from '../scorecard/answer.ts';
+import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import type { PartName, TestPart, TestWork } from './test-progress.ts';
 

@@ -6,7 +6,8 @@
 
 import { processOf } from '../../model/incarnation.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
-import { type Answer, OTHER_SCENARIOS } from '../scorecard/answers.ts';
+import type { Answer } from '../scorecard/answer.ts';
+import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
 import { HOW_TRIALS_WORK } from '../scorecard/data-answers.ts';
 import { isOpen } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
