@@ -3,6 +3,7 @@
  * stored after the failover. It has numbers and names, and none of the user's values.
  */
 
+import { duration } from './phrases.ts';
 import type { Millis } from './time.ts';
 
 /** Something that each piece of work moves by the same step, such as the rows of a table. */
@@ -24,6 +25,8 @@ export interface CountedWork {
   readonly measures: readonly Measure[];
   /** How many requests were under way together with another, because the fault had stalled them. */
   readonly overlapping?: number;
+  /** How long the test has waited for missing work, which may still be done later. */
+  readonly waitedMillis?: Millis;
 }
 
 export type WorkCount =
@@ -90,6 +93,7 @@ export const countInWords = (work: WorkCount): string => {
   ].join(', ');
   const mayBeRace = deviation < 0 && -deviation <= (work.overlapping ?? 0);
   const doubt = mayBeRace ? ', which may be a race, since the fault made requests overlap' : '';
+  const wait = deviation < 0 && work.waitedMillis ? ` after ${duration(work.waitedMillis)}` : '';
   const contrast = unlike ? `, but ${unlike.stored} (${unlike.name})` : '';
-  return `${figures} (${name}${of ? `, for ${of.request}` : ''})${contrast}${doubt}`;
+  return `${figures} (${name}${of ? `, for ${of.request}` : ''})${contrast}${wait}${doubt}`;
 };

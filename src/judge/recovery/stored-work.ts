@@ -72,9 +72,10 @@ export const storedWorkIn = (
 ): Pick<RecoveryResult, 'work' | 'keepsInvariants' | 'falseInvariant'> => {
   const { count, isUnconfirmed } = run.rollCall.failover ?? {};
   if (!count) return {};
+  const { work, waited } = count;
   const found = falseInvariantIn(run);
   return {
-    work: count.work,
+    work: work.kind === 'counted' && waited ? { ...work, waitedMillis: waited } : work,
     ...(count.checksInvariants && !count.falseInvariant && { keepsInvariants: true }),
     ...(found && {
       falseInvariant: {

@@ -29,6 +29,7 @@ export const workCount = z
       overlapping: z.exactOptional(
         z.number().describe('the requests that the fault has made overlap'),
       ),
+      waitedMillis: z.exactOptional(z.number().describe('the wait for missing work')),
     }),
     z.object({ kind: z.literal('uncounted'), why: z.string() }),
   ])

@@ -49,7 +49,8 @@ export const storedWorkInHeadline = (rows: readonly Answer[]): string[] => {
     const work = wrong[0] && recoveryOf(wrong[0])?.work;
     if (!work) return [];
     const figures = wrong.length === 1 ? `: ${countInWords(work)}` : '';
-    const subject = miscount === 'lost' ? 'Confirmed work is lost' : 'Work is repeated';
+    const subject =
+      miscount === 'lost' ? 'Less work is stored than was confirmed' : 'Work is repeated';
     return `${subject} ${whenInWords(wrong)}${figures}`;
   });
   const unconfirmed = rows.filter(({ label }) => label === UNCONFIRMED);
