@@ -225,6 +225,7 @@ export const testData = async (
   const whyLockIsUntestable = whyLockIsLeftOut ?? missingLoadReason;
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
+  if (flags.only?.includes('failover')) await sweep.loseWritesFirst();
   await sweep.race();
   phases.beginFaults();
   const coveredSituations = await sweep.planFaults();

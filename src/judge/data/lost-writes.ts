@@ -4,7 +4,7 @@
  * a second time.
  */
 
-import { lastingWrites } from '../../history/call-effects.ts';
+import { lastingWrites, targetOf } from '../../history/call-effects.ts';
 import { useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -77,7 +77,8 @@ export const lostWriteDiagnosisOf = (
   const forgotten = writes.flatMap((id) => traffic.exchange(id) ?? []);
   const blamed = forgotten.filter(({ id }) => id === (deciding ?? id));
   const queries = queriesInProof(lostWrites, calls);
-  const isLikeBlamed = ({ shape }: Exchange): boolean => blamed.some((one) => one.shape === shape);
+  const isLikeBlamed = (query: Exchange): boolean =>
+    blamed.some((one) => one.shape === query.shape && targetOf(one) === targetOf(query));
   // A worker's scripts manage its queue, and run just the same without a job.
   const isOfWork = (write: Exchange): boolean =>
     useOf(write) === 'write' || usesRows(write) || WEB_INSTANCES.includes(write.by);

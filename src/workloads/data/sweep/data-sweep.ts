@@ -326,6 +326,16 @@ export class DataSweep {
     return isFailoverAnswered ? [...new Set([...answered, 'failover' as const])] : answered;
   }
 
+  /**
+   * For a user who has asked about the failover, and should not wait for the races of a large
+   * application. These trials need no result of them.
+   */
+  async loseWritesFirst(): Promise<void> {
+    // Recorded requests may depend on sessions in the first run, which such a trial would end.
+    if (this.#options.profile.recordedPairs || !this.#planLostWrites()) return;
+    await this.#inject([LOST_WRITE], { isLast: false });
+  }
+
   /** @returns whether there is any such trial */
   #planLostWrites(): boolean {
     if (!this.#allFaults.includes(LOST_WRITE)) return false;
@@ -428,8 +438,7 @@ export class DataSweep {
       ({ showsLease, tally }) => !showsLease && tally.casesToRun('failover').length > 0,
     );
     const cases = pairs.flatMap(({ tally }) => tally.casesToRun(LOST_WRITE));
-    if (cases.length === 0) return;
-    await this.#tryAll(cases, { mostRuns: mostRunsFor('faults') });
+    if (cases.length > 0) await this.#tryAll(cases, { mostRuns: mostRunsFor('faults') });
     for (const { tally } of pairs.filter(({ tally }) => tally.faults[LOST_WRITE]?.isBroken)) {
       tally.setPlan('failover', { cases: [], skipped: NO_LOCK_TO_BLAME });
     }
