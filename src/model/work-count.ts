@@ -95,5 +95,5 @@ export const countInWords = (work: WorkCount): string => {
   const doubt = mayBeRace ? ', which may be a race, since the fault made requests overlap' : '';
   const wait = deviation < 0 && work.waitedMillis ? ` after ${duration(work.waitedMillis)}` : '';
   const contrast = unlike ? `, but ${unlike.stored} (${unlike.name})` : '';
-  return `${figures} (${name}${of ? `, for ${of.request}` : ''})${contrast}${wait}${doubt}`;
+  return `${figures} (${name}${of ? `, for ${of.request}` : ''})${wait}${contrast}${doubt}`;
 };

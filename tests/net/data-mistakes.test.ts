@@ -29,6 +29,19 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
       ['UPDATE hotels', 'the conflicting write'],
     ],
   },
+  'forgotten-key': {
+    title: 'POST /payments: a confirmed request takes effect again after a failover',
+    advice: 'under a unique index',
+    marks: [
+      ['SET NX {shop}:paid:7', 'but the replica never got it'],
+      ['INSERT INTO payments', 'takes effect again'],
+    ],
+  },
+  'forgotten-counter': {
+    title: 'POST /orders: a number is given out twice after a failover',
+    advice: 'from a sequence',
+    marks: [['INCR {shop}:order-number', 'but the replica never got it']],
+  },
   'race-before-locked-jobs': {
     title: 'POST /v1/orders/1/cancel races with itself',
     advice: 'Read it with SELECT … FOR UPDATE',

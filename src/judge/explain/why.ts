@@ -148,7 +148,8 @@ export const explainWithoutOverlap = (
   }
   if (checks.length === 0) return ['Nothing could be checked; the doubts say why.'];
   if (verdict === 'holds' && narrator.facts.run.subject.kind === 'data') {
-    return ['The data was correct after every request.'];
+    const notices = checks.flatMap(({ name, findings }) => (name === 'data' ? findings : []));
+    return [notices[0]?.text ?? 'The data was correct after every request.'];
   }
   if (verdict === 'holds' && narrator.facts.run.subject.jobs?.trial)
     return describeJobTrial(checks);
