@@ -47,7 +47,9 @@ it('counts the rows in a state, which is all that a worker changes, and shows no
       table('orders', [...rows(billed, { state: 'billed' }), ...rows(open, { state: 'new' })]),
     ]);
   const work = countOf(orders, orders(136, 64), 200, 200);
-  expect(countInWords(work)).toBe('200 confirmed, 136 stored (orders.state)');
+  expect(countInWords(work)).toBe(
+    '200 confirmed, 136 stored (orders.state), but 200 (rows of orders)',
+  );
   expect(JSON.stringify(work)).not.toContain('billed');
   expect(miscountOf(work)).toBe('lost');
 });
