@@ -134,7 +134,9 @@ export const lastingWrites = (queries: readonly Exchange[], unanswered?: Exchang
   const hasWorked = (query: Exchange): boolean =>
     query === unanswered || (hasTakenEffect(query) && query.reply?.text !== 'ROLLBACK');
   return queries.filter((query) => {
-    if (!mayWrite(query) || !hasWorked(query) || lockQueries.includes(query)) return false;
+    const onlyWaits = query.traits.verb === 'WAIT';
+    if (!mayWrite(query) || onlyWaits || !hasWorked(query) || lockQueries.includes(query))
+      return false;
     const commit = commitAfter(query, queries);
     return commit ? hasWorked(commit) : !query.reply?.deferred;
   });

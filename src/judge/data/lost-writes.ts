@@ -5,7 +5,7 @@
  */
 
 import { lastingWrites, targetOf } from '../../history/call-effects.ts';
-import { useOf, usesRows } from '../../history/call-queries.ts';
+import { deletesKeys, useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
@@ -17,8 +17,17 @@ import type { Diagnosis, Remark } from './call-mistake.ts';
 import { bothCalls, type Interleaving, type Race } from './interleaving.ts';
 import { faultLines, queryInWords } from './proof-lines.ts';
 
-const WAIT_FOR_ALL =
-  'Or follow the write with WAIT for all replicas. If one is missing, delete a new key again, and fail the request. That refuses work for as long as a replica lags or is down, and WAIT for fewer replicas does not help.';
+const ON_MISSING_REPLICA: Readonly<Record<LostWriteHarm, string>> = {
+  repeated:
+    'undo that write and fail the request. Until then, a duplicate must be told to try again, and not that it has succeeded',
+  number: 'fail the request, and leave its number unused',
+  missing: 'fail the request, whose write may still take effect',
+};
+
+const waitForAll = (harm: LostWriteHarm): string =>
+  `Or follow the write with WAIT for all replicas. If one is missing, ${ON_MISSING_REPLICA[harm]}. That refuses work for as long as a replica lags or is down, and WAIT for fewer replicas does not help.`;
+
+const IF_HARMLESS = 'If the difference does no harm, as in a log, pass its table to --ignore.';
 
 const SYNCHRONOUS_STANDBY =
   'To keep every commit, make the standby synchronous with synchronous_standby_names. Each commit then waits for it, and none succeeds while it is down.';
@@ -26,6 +35,8 @@ const SYNCHRONOUS_STANDBY =
 const REMEDIES = {
   repeated:
     'Store the key in your database, in the same transaction as the work and under a unique index. That costs one more row or column for each request.',
+  consumed:
+    'Keep the token in your database, and mark it as used in the same transaction as the work, with an UPDATE that changes it only once. That costs a row for each token.',
   call: 'Send the API an idempotency key that is derived from the order, so that every try has the same key.',
   number:
     'Draw the number from a sequence of your database, which may leave gaps. A unique index alone would refuse the second request.',
@@ -46,22 +57,45 @@ const FAILS_HALFWAY: Omit<Diagnosis, 'happened'> = {
     'Let a failure of Redis undo the earlier writes of the request, or store the rest of its work in the same transaction, so that a periodic task can finish it (an outbox).',
 };
 
+const isCall = ({ node }: Exchange): boolean => node === WORK_NODE;
+
+const removesKeys = (write: Exchange): boolean =>
+  deletesKeys(write) ||
+  write.traits.verb === 'GETDEL' ||
+  (write.changes.length > 0 && write.changes.every(({ what }) => what === 'deleted'));
+
+const remedyOfSurplus = (
+  harm: 'repeated' | 'number',
+  forgotten: readonly Exchange[],
+  repeats: readonly Exchange[],
+): string => {
+  const calls = repeats.filter(isCall);
+  const isOfRows = calls.length < repeats.length || calls.length === 0;
+  // A request that has deleted a token, and then fails at WAIT, would have destroyed it.
+  const isConsumed = harm === 'repeated' && forgotten.every(removesKeys);
+  return [
+    isOfRows && REMEDIES[isConsumed ? 'consumed' : harm],
+    calls.length > 0 && REMEDIES.call,
+    !isConsumed && waitForAll(harm),
+    isOfRows && IF_HARMLESS,
+  ]
+    .filter(Boolean)
+    .join(' ');
+};
+
 const remedyOf = (
   harm: LostWriteHarm,
   forgotten: readonly Exchange[],
   { repeats, hasStoredRows }: { repeats: readonly Exchange[]; hasStoredRows: boolean },
   { profile }: Interleaving,
 ): string => {
-  const calls = repeats.filter(({ node }) => node === WORK_NODE);
-  const forCalls = calls.length > 0 ? [REMEDIES.call] : [];
-  if (forgotten.some(usesRows)) return [...forCalls, SYNCHRONOUS_STANDBY].join(' ');
-  if (harm !== 'missing') {
-    const forRows = calls.length < repeats.length || calls.length === 0 ? [REMEDIES[harm]] : [];
-    return [...forRows, ...forCalls, WAIT_FOR_ALL].join(' ');
+  if (forgotten.some(usesRows)) {
+    return repeats.some(isCall) ? `${REMEDIES.call} ${SYNCHRONOUS_STANDBY}` : SYNCHRONOUS_STANDBY;
   }
+  if (harm !== 'missing') return remedyOfSurplus(harm, forgotten, repeats);
   const remedyOfLoss = profile?.isAsync ? REMEDIES.job : REMEDIES.missing;
   // A request that fails at WAIT would leave its earlier rows behind, without their job.
-  return hasStoredRows ? remedyOfLoss : `${remedyOfLoss} ${WAIT_FOR_ALL}`;
+  return hasStoredRows ? remedyOfLoss : `${remedyOfLoss} ${waitForAll(harm)}`;
 };
 
 /** Work was found missing before the client's retry, which therefore has no part in that proof. */
@@ -84,7 +118,6 @@ export const lostWriteDiagnosisOf = (
     useOf(write) === 'write' || usesRows(write) || WEB_INSTANCES.includes(write.by);
   const kept = lastingWrites(queries)
     .filter(isOfWork)
-    .filter(({ traits }) => traits.verb !== 'WAIT')
     .filter((write) => !forgotten.some(({ shape }) => shape === write.shape));
   const repeats = kept.filter(
     ({ at, shape }) =>
@@ -101,7 +134,7 @@ export const lostWriteDiagnosisOf = (
     ...kept.map((write): Remark => [write, commentOn(write)]),
     ...blamed.map((write): Remark => {
       const comment = 'but the replica never got it';
-      return write.id === deciding ? [write, comment, 'write'] : [write, comment];
+      return harm && write.id === deciding ? [write, comment, 'write'] : [write, comment];
     }),
   ];
   const proof = { remarks, isWholeProof: true } as const;

@@ -76,6 +76,15 @@ it('only warns of a forgotten throttle, although a session is forgotten too', LI
   expect(code).toBe(0);
 });
 
+it('warns of a forgotten key that never expires, but not of a session', LIMIT, async () => {
+  const options = ['--ignore', 'column:orders.number', ...checkoutOptions('/orders', 'managed')];
+  const { code, findings } = await answerOf(...REQUIRED, ...options);
+  expect(findings).toMatchObject([
+    { level: 'warning', notes: [expect.stringContaining('order-number, which never expires')] },
+  ]);
+  expect(code).toBe(0);
+});
+
 const KILLED = ['--only', 'recovery/killed', '--job-deadline', '2s'];
 
 it('counts the parcels that were confirmed and never labelled', LIMIT, async () => {

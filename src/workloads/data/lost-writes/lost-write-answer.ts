@@ -1,8 +1,9 @@
 /** Decides what the comparison of the data means for a trial `lost-write`. */
 
-import { isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
+import { coversKey, isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
 import type { LostWriteHarm } from '../../../model/lost-writes.ts';
 import { duration, list } from '../../../model/phrases.ts';
+import { shellWords } from '../../../model/shell-words.ts';
 import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { type Mismatch, mayBeChance } from '../serial/comparison.ts';
@@ -33,6 +34,10 @@ export interface LostWriteFacts {
   /** The keys that have done the harm, or else all forgotten ones. */
   readonly blamed: readonly KeyFamily[];
   readonly forgotten: readonly KeyFamily[];
+  /** The request has a job, so its queue may be among the forgotten keys. */
+  readonly isAsync: boolean;
+  /** The values of `--ignore`. */
+  readonly ignored: readonly string[];
   /** How long the test has waited for missing work. */
   readonly waited: Millis | undefined;
 }
@@ -58,7 +63,7 @@ const lostWork =
 
 const lostThrottle = (name: string, what: string): WarningText => ({
   kind: 'lost-throttle',
-  text: `After a failover, ${name} can take effect once more than usual, which shows in ${what}. The forgotten key seems only to throttle, since it lives for less than an hour or leads to status 429. ${NO_BUG}`,
+  text: `After a failover, ${name} can take effect once more than usual, which shows in ${what}. That is only a warning, since the forgotten key lives for less than an hour or leads to status 429, as a throttle does. If it is an idempotency key, store it in your database under a unique index. To fail the test on this, state an invariant.`,
 });
 
 const halfDone = (name: string, what: string): WarningText => ({
@@ -71,17 +76,48 @@ const otherResult = (name: string, what: string): WarningText => ({
   text: `After a failover has forgotten its writes, ${name} can end differently than usual. That shows in ${what}. ${NO_BUG}`,
 });
 
-/** A cache may lose any entry, but is harmed by one that should have gone. */
-const staleKeysIn = ({ afterFailover: { evidence }, forgotten }: LostWriteFacts): Warning[] =>
+const warningOnKey = (text: WarningText, what: string, inTurn: string, atOnce: string): Warning =>
+  warningFrom(text, [what], {
+    rows: [{ what, inTurn, atOnce }],
+    order: [],
+    ignorable: [],
+    hasFault: true,
+  });
+
+/** The forgotten keys that the comparison does not judge, since the data is in a database. */
+const unjudgedKeysIn = ({ afterFailover: { evidence }, forgotten, ignored }: LostWriteFacts) =>
   forgotten
-    .filter(({ name, isRemoved }) => isRemoved && !evidence.reference.isData(KEY_PREFIX + name))
-    .map(({ name }) => {
-      const what = KEY_PREFIX + name;
-      const text = `A failover can bring back ${what}, which ${nameOf(evidence)} has deleted, as with a stale cache or a session after its logout. ${NO_BUG}`;
-      const rows = [{ what, inTurn: 'deleted', atOnce: 'still there' }];
-      const difference = { rows, order: [], ignorable: [], hasFault: true } as const;
-      return warningFrom({ kind: 'keys', text }, [what], difference);
+    .map((family) => ({ ...family, what: KEY_PREFIX + family.name }))
+    .filter(({ what }) => !evidence.reference.isData(what))
+    .filter(({ name }) => !ignored.some((value) => coversKey(value, name.replaceAll('*', '1'))));
+
+/** A cache may lose any entry, but is harmed by one that should have gone. */
+const staleKeysIn = (facts: LostWriteFacts): Warning[] =>
+  unjudgedKeysIn(facts)
+    .filter(({ isRemoved }) => isRemoved)
+    .map(({ what }) => {
+      const name = nameOf(facts.afterFailover.evidence);
+      const text = `A failover can bring back ${what}, which ${name} has deleted, as with a stale cache or a session after its logout. ${NO_BUG}`;
+      return warningOnKey({ kind: 'keys', text }, what, 'deleted', 'still there');
     });
+
+/**
+ * A session or a rate limit expires. A key that does not may be a stock as well as a count of
+ * visits, and two requests cannot show which.
+ */
+const permanentKeysIn = (facts: LostWriteFacts): Warning[] => {
+  const { evidence } = facts.afterFailover;
+  // The comparison leaves the keys of a queue out, and the job's own result speaks for those.
+  const isCompared = (what: string): boolean =>
+    evidence.reference.serial.some(({ changes }) => changes.some(({ table }) => table === what));
+  return unjudgedKeysIn(facts)
+    .filter(({ lifetime, isRemoved }) => lifetime === Number.POSITIVE_INFINITY && !isRemoved)
+    .filter(({ what }) => !facts.isAsync || isCompared(what))
+    .map(({ what }) => {
+      const text = `A failover can forget what ${nameOf(evidence)} has written to ${what}, which never expires. The test cannot tell whether that does harm. It does for a stock, a balance or a job for later, which belong in your database. To fail the test on this, state an invariant. To accept it, add --ignore ${shellWords([what])}.`;
+      return warningOnKey({ kind: 'forgotten-key', text }, what, 'written', 'as before');
+    });
+};
 
 const onlyThrottles = ({ blamed, afterFailover: { evidence } }: LostWriteFacts): boolean =>
   (blamed.length > 0 && blamed.every(isShortLived)) ||
@@ -134,5 +170,6 @@ export const answerOnLostWrites = (facts: LostWriteFacts): SerialAnswer => {
     ...(hasSurplus(last) ? warningOn(last, lostThrottle) : []),
     ...(hasOtherResult ? warningOn(last, otherResult) : []),
     ...staleKeysIn(facts),
+    ...(hasSurplus(last) ? [] : permanentKeysIn(facts)),
   ]);
 };

@@ -280,6 +280,8 @@ export class LostWriteTrial {
       isConfirmed,
       blamed,
       forgotten: families,
+      isAsync: this.#request.isAsync === true,
+      ignored: this.#context.bed.options.ignoredData ?? [],
     };
     return this.#answerOn(round, facts, repeated);
   }

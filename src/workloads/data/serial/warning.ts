@@ -24,9 +24,10 @@ const KINDS = {
   'half-done': { title: (what) => `An interruption leaves ${what} half done`, needsFault: true },
   'lost-work': { title: (what) => `A failover loses confirmed work in ${what}`, needsFault: true },
   'lost-throttle': {
-    title: (what) => `A failover forgets a throttle, and ${what} differs`,
+    title: (what) => `A failover forgets a short-lived key, and ${what} differs`,
     needsFault: true,
   },
+  'forgotten-key': { title: (what) => `A failover forgets a write to ${what}`, needsFault: true },
   'after-failover': { title: (what) => `A failover changes ${what}`, needsFault: true },
   'around-call': {
     title: (what) => `A fault at a call to the API changes ${what}`,
