@@ -1,17 +1,21 @@
 /** Tells who fetches a request's job from a server with a replica, in the trial `lost-write`. */
 
+import { SUBSCRIBES } from '../../../history/failover/subscriptions.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
-import { namesIn } from '../../../workloads/data/learn/data-access.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { namesIn } from '../learn/data-access.ts';
 import { isReplicated } from './plan-lost-writes.ts';
 
 const sentToReplicated = (bed: DataBed, instance: string, from: Nanos): Exchange[] =>
   bed.sentBy(instance, from).filter(isReplicated);
 
+/** A subscription is none: a worker may listen for cancellations, and still poll for its jobs. */
 const blockingReadsOf = (bed: DataBed, instance: string): Exchange[] =>
-  sentToReplicated(bed, instance, 0).filter(({ listens }) => listens);
+  sentToReplicated(bed, instance, 0).filter(
+    ({ listens, traits }) => listens && !SUBSCRIBES.test(traits.verb),
+  );
 
 /** The workers that manage a queue on such a server, and never wait for a job in a blocking read. */
 export const pollersAmong = (bed: DataBed, { requests: places }: CallProfile): string[] =>
