@@ -1,7 +1,8 @@
 /** Plays the client of the trial `lost-write`, which waits for its reply and then tries again. */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import type { CallProfile } from '../../../model/data.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import { type AppCall, quietTimeOf } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
@@ -20,6 +21,22 @@ const hasReturned = (call: AppCall): boolean => call.returned() !== undefined;
 /** Whether the call has written anything that a failover cannot forget. */
 export const hasChangedData = (call: AppCall): boolean =>
   !lastingWrites(call.queries()).every(isReplicated);
+
+/**
+ * Whether the call has stopped short of its usual writes, although no server has told it of the lag.
+ * A rate limit or an expired login does that, and then there was nothing to forget.
+ */
+export const hasStoppedForOtherReason = (
+  queries: readonly Exchange[],
+  { requests: places }: CallProfile,
+): boolean => {
+  const hasMetLag = queries
+    .filter(isReplicated)
+    .some(({ shape, reply }) => shape.startsWith('WAIT') || !reply || reply.error !== undefined);
+  const isMissing = (place: CallQuery): boolean =>
+    !place.worker && place.writes === true && !queries.some(({ shape }) => shape === place.shape);
+  return !hasMetLag && places.some(isMissing);
+};
 
 export const awaitOrGiveUp = async (bed: DataBed, call: AppCall): Promise<void> => {
   if (await bed.until(() => hasReturned(call), REPLY_LIMIT)) return;

@@ -22,6 +22,8 @@ export interface Forgotten {
   /** The families that an experiment has found to do the harm, or else all of them. */
   readonly blamed: readonly KeyFamily[];
   readonly isConfirmed: boolean;
+  /** The request was refused or has failed, and the lag was not the reason. */
+  readonly isRefusedAnyway: boolean;
   /** The request's job was done by then, although it should have waited. */
   readonly hasJobEscaped: boolean;
 }

@@ -20,7 +20,13 @@ import type { SerialCheck } from '../serial/serial-check.ts';
 import type { Round } from '../trials/round.ts';
 import type { RoundStarter } from '../trials/round-starter.ts';
 import { REQUEST_AND_RETRY, type Script, type StoredTrial } from '../trials/script.ts';
-import { awaitConfirmation, awaitOrGiveUp, hasChangedData, resend } from './client.ts';
+import {
+  awaitConfirmation,
+  awaitOrGiveUp,
+  hasChangedData,
+  hasStoppedForOtherReason,
+  resend,
+} from './client.ts';
 import { decidingWriteOf, type Forgotten, lossOf, replicatedWritesOf } from './forgotten.ts';
 import {
   familiesChangedBy,
@@ -42,6 +48,8 @@ import { enqueuesJob, haveWorkersReturned, pollersAmong } from './workers.ts';
 const JOB_WAS_DONE = 'the test could not keep the job waiting until the primary had died';
 const WORKERS_ARE_AWAY =
   'no worker came back after the failover, so its job may only be waiting; see the situation recovery';
+const REFUSED_ANYWAY =
+  'the request was refused before its writes, as by a rate limit, so there was nothing to forget';
 const RETRY_FAILED = 'the request kept failing after the failover; see the situation recovery';
 
 const NO_LOSS: Loss = { shapes: [], hasForgotten: () => false };
@@ -87,6 +95,7 @@ const harmOf = ({ afterRetry, waited }: Aftermath): LostWriteHarm | undefined =>
 
 const whyUntested = (forgotten: Forgotten, aftermath: Aftermath): string | undefined => {
   if (aftermath.waited !== undefined) return undefined;
+  if (forgotten.isRefusedAnyway) return REFUSED_ANYWAY;
   if (aftermath.hasRetryFailed) return RETRY_FAILED;
   return forgotten.hasJobEscaped ? JOB_WAS_DONE : undefined;
 };
@@ -197,11 +206,13 @@ export class LostWriteTrial {
 
     const writes = replicatedWritesOf(call);
     const families = familiesChangedBy(writes, await readKeys());
+    const isConfirmed = call.returned()?.reply.outcome === 'accepted';
     return {
       writes,
       families,
       blamed: deciding.length > 0 ? deciding : families,
-      isConfirmed: call.returned()?.reply.outcome === 'accepted',
+      isConfirmed,
+      isRefusedAnyway: !isConfirmed && hasStoppedForOtherReason(call.queries(), request),
       hasJobEscaped:
         holdsJob &&
         enqueuesJob(bed, writes, request) &&

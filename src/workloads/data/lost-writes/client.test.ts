@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile } from '../../../model/data.ts';
+import { hasStoppedForOtherReason } from './client.ts';
+
+const PROFILE = {
+  requests: [
+    { shape: 'INCR', writes: true },
+    { shape: 'LPUSH', writes: true },
+    { shape: 'INSERT', writes: true, worker: 'worker' },
+  ],
+} as unknown as CallProfile;
+
+const query = (shape: string, reply: object | null = {}) =>
+  ({ node: 'redis-6', shape, ...(reply && { reply }) }) as unknown as Exchange;
+
+it.for([
+  ['only its rate limit', [query('INCR')], true],
+  ['all its usual writes', [query('INCR'), query('LPUSH')], false],
+  ['a WAIT', [query('INCR'), query('WAIT')], false],
+  ['a write that the server refused', [query('INCR', { error: 'NOREPLICAS' })], false],
+  ['a write without a reply', [query('INCR', null)], false],
+] as const)('says why a refused request that sent %s has stopped', ([, queries, expected]) => {
+  expect(hasStoppedForOtherReason(queries, PROFILE)).toBe(expected);
+});
