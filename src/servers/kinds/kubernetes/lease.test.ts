@@ -60,3 +60,10 @@ it.for([
     `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/orders`,
   );
 });
+
+it('dates a Lease by the last look at it, if its holder has a wrong clock and erases the record', () => {
+  const spec = { holderIdentity: 'c1', leaseDurationSeconds: 3, renewTime: at('11:50:20') };
+  const clocks = { ...CLOCKS, unwrittenAt: CLOCKS.here - 500 };
+  const lease = { metadata: {}, spec } as Lease;
+  expect(observeLease(lease, clocks)).toMatchObject({ pttl: 2_500 });
+});

@@ -38,6 +38,8 @@ interface Clocks {
   readonly here: Millis;
   /** The clock of the API server, rounded down to a second. */
   readonly server: Millis;
+  /** By the clock `here`: when the Lease was last seen in an earlier version. */
+  readonly unwrittenAt?: Millis | undefined;
 }
 
 /**
@@ -45,17 +47,18 @@ interface Clocks {
  *
  * The holder writes `renewTime` before it sends its query. That time is too old if the query was
  * delayed, since waiting clients count from the write. It is also wrong if the holder has confused
- * time zones. So the server's own record of the write gives an upper limit.
+ * time zones. So the server's own record of the write gives an upper limit. A client may erase
+ * that record, and then only the test's last look at an earlier version does.
  */
 const ageOf = (
   { metadata: { managedFields = [] }, spec: { renewTime = '' } }: Lease,
-  { here, server }: Clocks,
+  { here, server, unwrittenAt = Number.NEGATIVE_INFINITY }: Clocks,
 ): Millis => {
   const writtenAt = Math.max(
     ...managedFields.flatMap(({ time }) => (time === undefined ? [] : Date.parse(time))),
   );
   // The server's clock was rounded down, so its true time may be up to a second later.
-  const ageByServer = Math.max(0, server + SECOND - writtenAt);
+  const ageByServer = Math.min(Math.max(0, server + SECOND - writtenAt), here - unwrittenAt);
   const ageByHolder = here - Date.parse(renewTime);
   // A `renewTime` in the future is useless, and so is a missing one, which gives NaN.
   return ageByHolder >= 0 ? Math.min(ageByHolder, ageByServer) : ageByServer;

@@ -30,8 +30,17 @@ export const KUBERNETES_API: MetricsApi = {
 const ALL_LEASES =
   '/apis/coordination.k8s.io/v1/leases?labelSelector=!apiserver.kubernetes.io/identity';
 
+interface Look {
+  readonly version: string | undefined;
+  readonly askedAt: number;
+  /** When the test last asked for the Lease, and got an earlier version than this one. */
+  readonly unwrittenAt: number | undefined;
+}
+
 export class ApiServer extends MetricsServer implements Server {
   readonly #clock = clockFrom(newOrigin());
+  /** By the key. */
+  readonly #lastLooks = new Map<string, Look>();
 
   constructor(name: string, address: Address) {
     super(name, address, KUBERNETES_API);
@@ -53,10 +62,14 @@ export class ApiServer extends MetricsServer implements Server {
   }
 
   async observe(key: string): Promise<ObservedKey> {
+    const askedAt = this.#clock.date().getTime();
     const { found, date } = await this.#get<Lease>(leasePathOf(key));
-    return (
-      found && observeLease(found, { here: this.#clock.date().getTime(), server: Date.parse(date) })
-    );
+    const version = found?.metadata.resourceVersion;
+    const last = this.#lastLooks.get(key);
+    const unwrittenAt = last?.version === version ? last?.unwrittenAt : last?.askedAt;
+    this.#lastLooks.set(key, { version, askedAt, unwrittenAt });
+    const here = this.#clock.date().getTime();
+    return found && observeLease(found, { here, server: Date.parse(date), unwrittenAt });
   }
 
   async keys(): Promise<readonly string[]> {
