@@ -18,13 +18,17 @@ export interface Experiments {
   readonly playAgain: () => Promise<Sighting | undefined>;
 }
 
+interface Control {
+  readonly requests: number;
+  readonly count: Promise<CountLine | undefined>;
+}
+
 export class FalseInvariants {
   readonly #signal: AbortSignal;
   /** By the invariant: in how many runs it was false. */
   readonly #sightings = new Map<string, number>();
-  #control:
-    | { readonly requests: number; readonly count: Promise<CountLine | undefined> }
-    | undefined;
+  /** From the shortest to the longest. */
+  readonly #controls: Control[] = [];
 
   constructor(signal: AbortSignal) {
     this.#signal = signal;
@@ -34,14 +38,23 @@ export class FalseInvariants {
     this.#sightings.set(invariant, (this.#sightings.get(invariant) ?? 0) + 1);
   }
 
+  /**
+   * Starts a control unless a long enough one exists. A run calls it as soon as an invariant is
+   * false, so that the control plays while that run still waits for late work.
+   */
+  controlFor(sent: number, playControl: Experiments['playControl']): Control['count'] {
+    const known = this.#controls.find(({ requests }) => requests >= sent);
+    if (known) return known.count;
+    const requests = Math.ceil(MARGIN * sent);
+    const count = playControl(requests);
+    this.#controls.push({ requests, count });
+    return count;
+  }
+
   /** @returns why it proves no bug, as a clause. Undefined if it does. */
   async whyUnconfirmed(sighting: Sighting, experiments: Experiments): Promise<string | undefined> {
     this.#note(sighting);
-    if (!this.#control || this.#control.requests < sighting.requests) {
-      const requests = Math.ceil(MARGIN * sighting.requests);
-      this.#control = { requests, count: experiments.playControl(requests) };
-    }
-    const control = await this.#control.count;
+    const control = await this.controlFor(sighting.requests, experiments.playControl);
     if (!control)
       return this.#signal.aborted
         ? OUT_OF_TIME

@@ -29,7 +29,7 @@ import type { Workload } from '../../run/workload.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import type { UsersServers } from '../../testbed/users-servers.ts';
 import type { DataService } from '../../workloads/data/data-service.ts';
-import { streamWorkload } from '../../workloads/data/stream/stream-workload.ts';
+import { type StreamOptions, streamWorkload } from '../../workloads/data/stream/stream-workload.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { executionOf } from '../run/data-preflight.ts';
 import { concurrencyOf, retriesOf } from '../run-flags.ts';
@@ -81,6 +81,8 @@ export class RecoveryTest implements AsyncDisposable {
   readonly #end = new AbortController();
   readonly #signal: AbortSignal;
   readonly #falseInvariants: FalseInvariants;
+  /** Late work may make them needless, and then the end of the test stops them. */
+  readonly #earlyControls: Promise<unknown>[] = [];
   #runs: Promise<void> | undefined;
   /** Undefined unless the program is a web service. */
   #service: DataService | undefined;
@@ -124,6 +126,7 @@ export class RecoveryTest implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#end.abort(new Error('the test has ended'));
     await this.#runs?.catch(() => {});
+    await Promise.all(this.#earlyControls);
   }
 
   #usersServers(): UsersServers | undefined {
@@ -235,11 +238,21 @@ export class RecoveryTest implements AsyncDisposable {
     const onBegin = (begun: RunHandle): void => {
       handle = begun;
     };
+    const onDoubt = (sent: number): void => {
+      const playControl = (requests: number) => this.#playControl(requests, planned, execution);
+      const control = this.#falseInvariants.controlFor(sent, playControl);
+      // `#confirmed` throws its error, if it needs the control.
+      this.#earlyControls.push(control.catch(() => {}));
+    };
     const play = () =>
-      this.#play(planned, { ...execution, ...(this.#service && { onBegin }) }, () => {
-        hasFaultBegun = true;
-        onFault?.();
-      });
+      this.#play(
+        this.#withStream(planned, { onDoubt }),
+        { ...execution, ...(this.#service && { onBegin }) },
+        () => {
+          hasFaultBegun = true;
+          onFault?.();
+        },
+      );
     let result = await play();
     for (let retries = retriesOf(context.flags); retries > 0; retries -= 1) {
       const hasNoRollCall = hasFaultBegun && result?.recovery?.instances.length === 0;
@@ -271,6 +284,24 @@ export class RecoveryTest implements AsyncDisposable {
     return result;
   }
 
+  /** The same run with other options for its stream. A program without one stays as it is. */
+  #withStream(planned: PlannedFailover, options: StreamOptions): PlannedFailover {
+    if (!this.#service) return planned;
+    const workload = streamWorkload(this.#service, options);
+    return { ...planned, plan: { ...planned.plan, workload } };
+  }
+
+  async #playControl(
+    requests: number,
+    planned: PlannedFailover,
+    execution: Execution,
+  ): Promise<CountLine | undefined> {
+    const counts: CountLine[] = [];
+    const control = { requests, onCount: (line: CountLine) => counts.push(line) };
+    await this.#playAside(this.#withStream(planned, { control }), execution);
+    return counts[0];
+  }
+
   /** If an invariant was false and that proves no bug, a copy of the run that says so replaces it. */
   async #confirmed(
     result: RunResult,
@@ -279,15 +310,9 @@ export class RecoveryTest implements AsyncDisposable {
     execution: Execution,
   ): Promise<RunResult> {
     const { record } = this.#test;
-    const service = this.#service;
     const { falseInvariant, work } = result.recovery ?? {};
-    if (!falseInvariant || !service) return result;
-    const playControl = async (requests: number): Promise<CountLine | undefined> => {
-      const counts: CountLine[] = [];
-      const workload = streamWorkload(service, { requests, onCount: (line) => counts.push(line) });
-      await this.#playAside({ ...planned, plan: { ...planned.plan, workload } }, execution);
-      return counts[0];
-    };
+    if (!falseInvariant) return result;
+    const playControl = (requests: number) => this.#playControl(requests, planned, execution);
     const playAgain = async () =>
       (await this.#playAside(planned, execution))?.recovery?.falseInvariant;
 

@@ -21,6 +21,12 @@ export interface StreamControl {
   readonly onCount: (count: CountLine) => void;
 }
 
+export interface StreamOptions {
+  readonly control?: StreamControl;
+  /** An invariant is false after so many requests, unless late work mends it. */
+  readonly onDoubt?: (requests: number) => void;
+}
+
 const playControl = async (
   stream: RequestStream,
   counter: WorkCounter,
@@ -33,7 +39,12 @@ const playControl = async (
   return { whyNoRollCall: 'this run is a control without a fault' };
 };
 
-const stageOf = (stream: RequestStream, counter: WorkCounter, bed: DataBed): Stage => ({
+const stageOf = (
+  stream: RequestStream,
+  counter: WorkCounter,
+  bed: DataBed,
+  onDoubt: StreamOptions['onDoubt'],
+): Stage => ({
   go: async () => stream.start(),
   askToWork: (instance, isAsked) => stream.askToWork(instance, isAsked),
   whileAtRest: (kill) => counter.whileAtRest(kill),
@@ -49,14 +60,14 @@ const stageOf = (stream: RequestStream, counter: WorkCounter, bed: DataBed): Sta
       why: 'the test ended while it was waiting for that',
     } as const;
     bed.write({ type: 'count', work, requests: stream.sentCount });
-    bed.write(await counter.count());
+    bed.write(await counter.count(onDoubt));
   },
 });
 
 const openStreamStage = (
   { source, on }: DataService,
   context: WorkloadContext,
-  control: StreamControl | undefined,
+  { control, onDoubt }: StreamOptions,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
     const bed = open(await DataBed.open({ ...context, source, on }));
@@ -76,11 +87,11 @@ const openStreamStage = (
     await counter.learn();
     const stage = control
       ? await playControl(stream, counter, control, bed)
-      : stageOf(stream, counter, bed);
+      : stageOf(stream, counter, bed, onDoubt);
     return { ...stage, [Symbol.asyncDispose]: close };
   });
 
-export const streamWorkload = (service: DataService, control?: StreamControl): Workload => {
+export const streamWorkload = (service: DataService, options: StreamOptions = {}): Workload => {
   const workload = dataWorkload(service);
   const story = storyOfCases([], service);
   return {
@@ -92,6 +103,6 @@ export const streamWorkload = (service: DataService, control?: StreamControl): W
       return { ...keys, proxied: { ...keys.proxied, mode: 'recovery', concernsAllKeys: true } };
     },
     open: async (context) =>
-      serviceRunOf(service, context, (onTopology) => openStreamStage(onTopology, context, control)),
+      serviceRunOf(service, context, (onTopology) => openStreamStage(onTopology, context, options)),
   };
 };

@@ -218,10 +218,14 @@ export class WorkCounter {
     });
   }
 
-  /** Ends the stream, and says what it has left. */
-  async count(): Promise<CountLine> {
+  /**
+   * Ends the stream, and says what it has left.
+   * @param onDoubt is called before the wait for late work, if an invariant is false by then
+   */
+  async count(onDoubt?: (requests: number) => void): Promise<CountLine> {
     await this.#stream.pause();
     await this.#awaitRest().catch(whyUnreadable);
+    if (onDoubt && (await this.#falseInvariant())) onDoubt(this.#stream.sentCount);
     const waited = await this.#awaitMissingWork();
     const brokenInvariant = waited === undefined ? undefined : await this.#falseInvariant();
     const reading = await this.#reading();
