@@ -85,7 +85,8 @@ export class RollCallRecord {
 
   /** When the wait after a failover ended, or else the last moment of the history. */
   get waitedUntil(): Nanos {
-    return (this.step('overdue') ?? this.step('end'))?.at ?? this.failover?.lastAt ?? 0;
+    const lastStep = this.step('overdue') ?? this.step('end') ?? this.step('cut-short');
+    return lastStep?.at ?? this.failover?.lastAt ?? 0;
   }
 
   /** Whether the experiment has begun. That stays true after its end. */
@@ -122,7 +123,8 @@ export class RollCallRecord {
     const instanceWithRound = this.failover?.see(event, line);
     if (event.type === 'roll-call') {
       this.steps.push({ ...event, line });
-      if (event.step === 'begin') for (const name of event.instances) this.idle.add(name);
+      const namesIdle = event.step === 'begin' || event.step === 'relapse';
+      if (namesIdle) for (const name of event.instances) this.idle.add(name);
     } else if (this.afterFailover) {
       this.#trackComebacks(event, line, instanceWithRound);
     } else if (this.steps.length > 0) {
@@ -143,9 +145,10 @@ export class RollCallRecord {
     if (event.type === 'kill' && this.idle.delete(event.contender)) {
       this.killedIdle.add(event.contender);
     }
-    if (instance === undefined) return;
-    this.work.push({ instance, at: event.at, line });
-    if (this.failover?.comebacks.get(instance)?.workedAt !== undefined) this.idle.delete(instance);
+    if (instance !== undefined) this.work.push({ instance, at: event.at, line });
+    for (const name of this.idle) {
+      if (this.failover?.comebacks.get(name)?.workedAt !== undefined) this.idle.delete(name);
+    }
   }
 
   #trackIdleInstances(event: HistoryEvent, line: number): void {

@@ -270,6 +270,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     why: optional(text),
     isUnused: optional(isTrue),
     afterFailover: optional(isTrue),
+    partPeriod: optional(number),
   }),
   load: fields({
     instance: text,
@@ -321,6 +322,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     shape: text,
     keys: optional(list(text)),
     tables: optional(list(text)),
+    families: optional(list(number)),
     product: optional(oneOf(...PRODUCTS)),
     traits: optional(
       fields({

@@ -70,6 +70,11 @@ export interface QueryLine extends OnConnection {
    * are listed, and only if there are several, since `shape` has the first.
    */
   readonly tables?: readonly string[];
+  /**
+   * Only in a run of `recovery` on Redis: a number for the family of its first key, or for that of
+   * each channel of a subscription. `order:7` and `order:8` get the same one, and 0 means unknown.
+   */
+  readonly families?: readonly number[];
   /** Only in a run of `recovery`, for a server whose kind its protocol has shown. */
   readonly product?: Product;
   /** It waits until this many replicas have the earlier writes of its connection. */

@@ -573,24 +573,30 @@ interface OvertimeLine {
 
 /**
  * The steps of the roll call.
- * - `calm`: from now until the fault, these instances show how they usually work.
+ * - `calm`: from now on, these instances show how they usually work.
+ * - `aim`: that is over, and the test may hold their commands back until the fault meets them.
  * - `begin`: from now on, these instances must work or exit.
+ * - `relapse`: these had seemed to work, but a former primary has rejected a write of theirs.
  * - `skipped`: the workload cannot be made to work again, for the reason in `why`.
  * - `experiment`: these are still idle. The following lines are evidence for the roll call only.
  * - `alone`: all other instances have been killed.
  * - `overdue`: the wait after a failover is over. These are idle, although their servers work.
  * - `fresh`: a new process of this instance is started.
  * - `end`: the experiment is over.
+ * - `cut-short`: the test is ending early. What happens to the instances from now on is its doing.
  */
 export const ROLL_CALL_STEPS = [
   'calm',
+  'aim',
   'begin',
+  'relapse',
   'skipped',
   'experiment',
   'alone',
   'overdue',
   'fresh',
   'end',
+  'cut-short',
 ] as const;
 
 export interface RollCallLine {
@@ -602,6 +608,8 @@ export interface RollCallLine {
   readonly isUnused?: true;
   /** begin: the servers work again for the test itself, and the instances must follow. */
   readonly afterFailover?: true;
+  /** calm: the longest period of a part of their work that the test will wait for. */
+  readonly partPeriod?: Millis;
 }
 
 /** A reading of the lock's key on every node, taken over the test's own connections. */

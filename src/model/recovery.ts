@@ -50,6 +50,8 @@ export interface InstanceRecovery {
   readonly isStandby?: true;
   /** Absent unless it is a web service. */
   readonly failedRequests?: number;
+  /** The parts of its work that did not come back, such as `ZRANGEBYSCORE schedule:*`. */
+  readonly stoppedParts?: readonly string[];
   /** How often it exited after the fault. */
   readonly crashes: number;
   /** The last error that it printed before its first crash. */
@@ -77,6 +79,8 @@ export interface RecoveryResult extends FailoverCase {
   readonly isUnused?: true;
   readonly outcome: RecoveryOutcome;
   readonly isSlow?: true;
+  /** An instance works, but still uses a connection to the former primary on which it has written. */
+  readonly usesFormerPrimary?: true;
   /** The outcome as a clause, such as `works again after 400 ms; 31 requests failed`. */
   readonly text: string;
   readonly instances: readonly InstanceRecovery[];
@@ -96,6 +100,15 @@ export interface RecoveryResult extends FailoverCase {
   readonly clientAdvice?: readonly RecoveryAdvice[];
 }
 
+/** A failover has gone wrong after other ones on the same processes, and not when played alone. */
+export interface TroubleInChain {
+  readonly failover: FailoverName;
+  /** A clause, such as `an invariant was false`. */
+  readonly text: string;
+  /** The run's folder, if what it shows deserves a warning. */
+  readonly folder?: string;
+}
+
 /** What `test` knows about the recovery beside its runs. */
 export interface RecoveryFacts {
   /** The failovers that this command was to play. Those without a run are unfinished. */
@@ -104,6 +117,7 @@ export interface RecoveryFacts {
   readonly ofAllParts?: readonly FailoverName[];
   /** The failovers after which an invariant was false without proving a bug, each with the reason. */
   readonly unconfirmed?: readonly { readonly failover: FailoverName; readonly why: string }[];
+  readonly troubleInChains?: readonly TroubleInChain[];
   /** The failovers that do not apply, each with the reason as a clause. */
   readonly untried: readonly { readonly failover: FailoverName; readonly why: string }[];
 }

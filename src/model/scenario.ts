@@ -329,6 +329,8 @@ export interface Recovery {
   readonly server?: string;
   /** Each instance must work this soon after `failover`. */
   readonly limit?: Millis;
+  /** Work that comes as rarely as this must go on after `failover` too. */
+  readonly period?: Millis;
 }
 
 /**

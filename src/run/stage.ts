@@ -44,6 +44,8 @@ export interface Stage {
   whileAtRest?(kill: () => Promise<void>): Promise<void>;
   /** Called after the roll call of a run of `recovery`, before the faults are healed. */
   afterRollCall?(): Promise<void>;
+  /** Gets ready for a further failover of a chain. Without this, a run plays only one. */
+  beginLap?(): Promise<void>;
   /** Called when the contenders have been told to begin, before the first step. */
   go?(): Promise<void>;
   /**

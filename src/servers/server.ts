@@ -100,6 +100,8 @@ export interface Server extends Connection {
   /** Makes the server refuse writes from its next start on. It must be dead. */
   makeReadOnly?(runtime: Runtime, node: string): Promise<void>;
   readonly replication?: Replication;
+  /** Empties its cache of scripts. */
+  forgetScripts?(): Promise<void>;
   /** Whether it is a replica. */
   follows?(): Promise<boolean>;
   /** The keys of all locks that are held. */
@@ -181,6 +183,8 @@ export interface Succession {
   readonly needsOperator?: true;
   /** Whether all running servers know this primary, and serve their clients again. */
   isSettledOn?(primary: string): Promise<boolean>;
+  /** Changes how long the primary must be down before it is replaced. Undefined is the default. */
+  promoteAfter?(time: Millis | undefined): void;
   /** Gives a restarted node the settings for elections that it has forgotten. */
   rejoin?(node: string): Promise<void>;
   /**

@@ -25,7 +25,7 @@ export class Watch {
    * The run so far, such as who holds the lock. It is updated with each event before any listener
    * is called.
    */
-  readonly run: RunState;
+  run: RunState;
   #lineCount = 0;
   readonly #read: () => HistoryEvent[];
   readonly #listeners = new Set<Listener>();
@@ -43,6 +43,14 @@ export class Watch {
   constructor(read: () => HistoryEvent[], begin?: Begin) {
     this.#read = read;
     this.run = new RunState(begin);
+  }
+
+  /** From now on, `run` knows only these earlier events. The listeners stay. */
+  beginAnew(begin: Begin, events: readonly HistoryEvent[]): void {
+    this.run = new RunState(begin);
+    this.#sinceMark = [];
+    this.#lineCount = 0;
+    for (const event of events) this.run.observe(event, ++this.#lineCount);
   }
 
   /** Reads new events. Must be called whenever a writer reports that it has written. */

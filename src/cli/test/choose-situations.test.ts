@@ -13,9 +13,9 @@ import { recoveryAnswerOf } from '../../report/scorecard/recovery-answer.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { type RunFlags, withDefaults } from '../run-flags.ts';
 import { shardOptionsOf } from '../selection/shard-options.ts';
-import { chooseFailovers } from './choose-failovers.ts';
 import { withChosenSituations } from './choose-situations.ts';
 import { checkOnly, checkRecoverWithin } from './only.ts';
+import { chooseFailovers } from './recovery/choose-failovers.ts';
 
 type Flags = Partial<RunFlags>;
 

@@ -6,7 +6,7 @@ import { FAILOVER_SITUATIONS, isChosen } from '../../model/question.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import { hasAbility, topologyInWords } from '../../model/topology.ts';
 import { type RunFlags, SERVER_OPTIONS } from '../run-flags.ts';
-import { chooseFailovers } from './choose-failovers.ts';
+import { chooseFailovers } from './recovery/choose-failovers.ts';
 
 /** @throws UsageError if another option asks for something that `--only` leaves out */
 export const checkOnly = ({ only, on, racesOnly, require: required = [] }: RunFlags): void => {

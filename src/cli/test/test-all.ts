@@ -31,18 +31,18 @@ import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
-import { beginRecoveryAlone, beginRecoveryOfService } from './begin-recovery.ts';
 import { withChosenSituations } from './choose-situations.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
 import { checkKindsEarly, checkOnly, checkRecoverWithin } from './only.ts';
 import { withRecheckedRequests } from './recheck.ts';
+import { beginRecoveryAlone, beginRecoveryOfService } from './recovery/begin-recovery.ts';
+import { RecoveryTest } from './recovery/test-recovery.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
 import { TestDisplay } from './test-display.ts';
 import { type LockTestSettings, testLock } from './test-lock.ts';
 import { TestPhases } from './test-phases.ts';
 import { TestRecord } from './test-record.ts';
-import { RecoveryTest } from './test-recovery.ts';
 import { TimeLimit } from './time-limit.ts';
 
 /** @throws UsageError unless exactly one program or module is named */

@@ -15,8 +15,8 @@ import { chooseScenarios } from '../selection/choose-scenarios.ts';
 import { chooseTestRuns, type DataTestCoverage } from './choose-test-runs.ts';
 import { type Start, withHeadStart } from './head-start.ts';
 import { makeTestRuns } from './make-test-runs.ts';
+import type { RecoveryTest } from './recovery/test-recovery.ts';
 import type { TestContext } from './test-context.ts';
-import type { RecoveryTest } from './test-recovery.ts';
 
 export interface LockTestSettings {
   readonly recovery: RecoveryTest;

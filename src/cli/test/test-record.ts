@@ -15,7 +15,7 @@ import { isJobTrial } from '../../model/job-trials.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { duration } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
-import { RECOVERY_PREFIX, type RecoveryFacts } from '../../model/recovery.ts';
+import { RECOVERY_PREFIX, type RecoveryFacts, type TroubleInChain } from '../../model/recovery.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import {
   ALL_SCENARIOS,
@@ -232,6 +232,11 @@ export class TestRecord {
   leaveUnconfirmed(failover: FailoverName, why: string): void {
     const { unconfirmed = [] } = this.#recovery ?? {};
     this.#recovery &&= { ...this.#recovery, unconfirmed: [...unconfirmed, { failover, why }] };
+  }
+
+  noteTroubleInChain(trouble: TroubleInChain): void {
+    const { troubleInChains = [] } = this.#recovery ?? {};
+    this.#recovery &&= { ...this.#recovery, troubleInChains: [...troubleInChains, trouble] };
   }
 
   /** Whether two requests at once are known to break the data, even if the user accepts that. */

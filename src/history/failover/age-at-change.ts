@@ -14,10 +14,12 @@ export const ageAtChangeOf = (name: string, record: FailoverRecord, overdueAt: N
   const [firstCommand] = traffic.sentBy(name, 0, faultAt);
   const failures = failedLoads.filter(({ instance, at }) => instance === name && at <= overdueAt);
   const firstOfLastKind = failures.find(({ reply }) => reply === failures.at(-1)?.reply);
-  const lastSigns = [...(comebacks.get(name)?.lastSeen.values() ?? [])];
-  const endsOfSigns = lastSigns.filter((at) => at < overdueAt - latelyIn(record.begin));
-  // Signs are followed only from the roll call on, so one may also have ended during the failover.
-  const hasReconnected = comebacks.get(name)?.reconnectedAt !== undefined;
+  const comeback = comebacks.get(name);
+  const endsOfParts = (comeback?.parts ?? [])
+    .map(({ id }) => comeback?.lastSeenAt(id, overdueAt) ?? 0)
+    .filter((at) => at < overdueAt - latelyIn(record.begin));
+  // Parts are followed only from the roll call on, so one may also have ended during the failover.
+  const hasReconnected = comeback?.reconnectedAt !== undefined;
   const earliest = hasReconnected ? (record.promotions.at(-1)?.at ?? record.readyAt) : faultAt;
-  return Math.max(earliest, firstOfLastKind?.from ?? 0, ...endsOfSigns) - (firstCommand?.at ?? 0);
+  return Math.max(earliest, firstOfLastKind?.from ?? 0, ...endsOfParts) - (firstCommand?.at ?? 0);
 };

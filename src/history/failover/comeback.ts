@@ -3,32 +3,78 @@
  *
  * One piece of work would prove too little. A worker may have fetched that job before the fault,
  * and a pool may still have broken connections beside a good one. So the instance must first have
- * been served by each new primary that it needs. It must then keep completing *rounds*, in which it
- * shows every sign of its routine, without a failed request or an error such as READONLY.
+ * been served by each new primary that it needs. Then each part of its work must come back, and go
+ * on for a while without a failed request or an error such as READONLY.
  */
 
 import type { Nanos } from '../../model/time.ts';
-import { STEADY_WORK } from '../../model/tolerances.ts';
-import type { Moment } from '../time-span.ts';
-import { HOLD, type Routine } from './routine.ts';
+import { BUSY_DELAY, STEADY_WORK } from '../../model/tolerances.ts';
+import { NEVER } from '../time-span.ts';
+import { isSlow, type Part, type Routine } from './routine.ts';
+import { isState } from './sightings.ts';
+
+/** A frequent part is back when it has been seen for this long. */
+const REPEATS_FOR: Nanos = STEADY_WORK / 2;
+
+interface ComebackOptions {
+  readonly routine: Routine;
+  /** For each shard that it needs, the nodes that may serve it, with its primary last. */
+  readonly shards: readonly (readonly string[])[];
+  readonly since: Nanos;
+  /** It is 0 for the election of a leader whose log shows nothing after that. */
+  readonly steadyTime: Nanos;
+  /** Whether it has this subscription now, or waits in this blocking read. */
+  readonly isListening: (part: Part, isOwedByRole: boolean) => boolean;
+}
 
 export class Comeback {
   readonly routine: Routine;
+  /** Counts how often it has shown all of its work. */
   roundCount = 0;
   /** When the last of the servers that it needs had served it. */
   reconnectedAt: Nanos | undefined;
   /** When its steady work began. */
   workedAt: Nanos | undefined;
-  /** When it last showed each sign, even without having reconnected. */
-  readonly lastSeen = new Map<string, Nanos>();
+  /** When that had gone on for long enough to count. */
+  provedAt: Nanos | undefined;
+  /** By id: when it has shown each part, even without having reconnected. */
+  readonly #sightings = new Map<string, Nanos[]>();
+  readonly #options: ComebackOptions;
   #unreachedShards: readonly (readonly string[])[];
-  readonly #signsOfRound = new Set<string>();
-  #steadySince: Nanos | undefined;
+  #ownParts: readonly Part[];
+  #roleParts: readonly Part[];
+  #partsById = new Map<string, Part>();
+  /** By id: when each part was first seen after the last failure. */
+  readonly #backSince = new Map<string, Nanos>();
+  readonly #idsOfRound = new Set<string>();
 
-  /** @param shards for each shard that it needs, the nodes that may serve it, with its primary last */
-  constructor(routine: Routine, shards: readonly (readonly string[])[]) {
-    this.routine = routine;
-    this.#unreachedShards = shards;
+  constructor(options: ComebackOptions) {
+    this.#options = options;
+    this.routine = options.routine;
+    this.#unreachedShards = options.shards;
+    this.#ownParts = options.routine.parts;
+    this.#roleParts = [];
+    this.roleParts = options.routine.roleParts;
+  }
+
+  /** All that it owes now. */
+  get parts(): Part[] {
+    return [...this.#partsById.values()];
+  }
+
+  get roleParts(): readonly Part[] {
+    return this.#roleParts;
+  }
+
+  set roleParts(parts: readonly Part[]) {
+    for (const { id } of parts) this.#backSince.delete(id);
+    this.#roleParts = parts;
+    this.#partsById = new Map([...this.#ownParts, ...parts].map((part) => [part.id, part]));
+  }
+
+  /** It is 0 if the part was not seen between the start of the roll call and `until`. */
+  lastSeenAt(id: string, until: Nanos = NEVER): Nanos {
+    return this.#sightings.get(id)?.findLast((at) => at <= until) ?? 0;
   }
 
   /** The new primaries that it needs, and that have not served it. */
@@ -41,25 +87,81 @@ export class Comeback {
     if (this.#unreachedShards.length === 0) this.reconnectedAt ??= at;
   }
 
-  /** @param steadyTime is 0 for the election of a leader whose log shows nothing after that */
-  show(sign: string, moment: Moment, steadyTime = STEADY_WORK): void {
-    if (!this.routine.signs.has(sign)) return;
-    this.lastSeen.set(sign, moment.at);
+  /** @param id may name something that it does not owe */
+  show(id: string, at: Nanos): void {
+    const part = this.#partsById.get(id);
+    if (!part) return;
+    this.#note(id, at);
     // A hold may be for a job from before the fault. But a service that answers from its cache
     // meanwhile is not slow for asking Redis late.
-    if (this.reconnectedAt === undefined && sign === HOLD) return;
-    this.#signsOfRound.add(sign);
-    if (this.#signsOfRound.size < this.routine.signs.size) return;
-    this.#signsOfRound.clear();
-    this.#steadySince ??= moment.at;
+    if (this.reconnectedAt === undefined && part.kind === 'hold') return;
+    if (!this.#backSince.has(id)) this.#backSince.set(id, at);
+    this.#idsOfRound.add(id);
+    this.#checkStates(at);
     if (this.reconnectedAt === undefined) return;
-    this.roundCount += 1;
-    if (moment.at - Math.max(this.#steadySince, this.reconnectedAt) >= steadyTime)
-      this.workedAt ??= this.#steadySince;
+    this.#countRound(at);
+    if (this.workedAt === undefined) this.#conclude(at, this.reconnectedAt);
   }
 
+  /** What comes only rarely has not failed with it, and need not be awaited once more. */
   fail(): void {
-    this.#signsOfRound.clear();
-    this.#steadySince = undefined;
+    this.#idsOfRound.clear();
+    for (const part of this.parts) if (!isSlow(part)) this.#backSince.delete(part.id);
+  }
+
+  /** It had seemed to work, but these commands have failed since. It now owes them too. */
+  relapse(failed: readonly Part[]): void {
+    this.#ownParts = [...this.#ownParts, ...failed];
+    this.roleParts = this.#roleParts;
+    this.#backSince.clear();
+    this.workedAt = undefined;
+    this.provedAt = undefined;
+  }
+
+  #note(id: string, at: Nanos): void {
+    const times = this.#sightings.get(id);
+    if (times) times.push(at);
+    else this.#sightings.set(id, [at]);
+  }
+
+  #checkStates(at: Nanos): void {
+    for (const part of this.parts.filter(isState)) {
+      const { id, kind } = part;
+      if (this.#options.isListening(part, this.#roleParts.includes(part))) {
+        this.#note(id, at);
+        if (!this.#backSince.has(id)) this.#backSince.set(id, at);
+      }
+      // A worker leaves its blocking read for each job, whereas a subscription must last.
+      const mayBeAway = kind === 'wait' ? REPEATS_FOR : 0;
+      if (at - this.lastSeenAt(id) > mayBeAway) this.#backSince.delete(id);
+    }
+  }
+
+  #countRound(at: Nanos): void {
+    const isInRound = (part: Part): boolean => {
+      if (!this.#backSince.has(part.id)) return false;
+      if (isSlow(part)) return at - this.lastSeenAt(part.id) <= 2 * part.pause + BUSY_DELAY;
+      return isState(part) || this.#idsOfRound.has(part.id);
+    };
+    if (!this.parts.every(isInRound)) return;
+    this.#idsOfRound.clear();
+    this.roundCount += 1;
+  }
+
+  #conclude(now: Nanos, reconnectedAt: Nanos): void {
+    const { since, steadyTime } = this.#options;
+    let workedAt = since;
+    for (const part of this.#partsById.values()) {
+      const backSince = this.#backSince.get(part.id);
+      if (backSince === undefined) return;
+      const seenFor = this.lastSeenAt(part.id) - backSince;
+      if (part.mustRepeat && seenFor < Math.min(steadyTime, REPEATS_FOR)) return;
+      // A job that runs every five seconds is not late until it has missed its turn.
+      workedAt = Math.max(workedAt, isSlow(part) ? backSince - part.pause : backSince);
+    }
+    const hasOnlySlowParts = this.parts.every((part) => isSlow(part) || isState(part));
+    if (!hasOnlySlowParts && now - Math.max(workedAt, reconnectedAt) < steadyTime) return;
+    this.workedAt = workedAt;
+    this.provedAt = now;
   }
 }

@@ -13,7 +13,7 @@ import { isInterruption } from '../../model/failovers.ts';
 import { processOf } from '../../model/incarnation.ts';
 import type { RunSubject } from '../../model/run-subject.ts';
 import { sum } from '../../model/sum.ts';
-import type { Nanos } from '../../model/time.ts';
+import type { Millis, Nanos } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
 import { arrangementOf } from '../../model/topology.ts';
 import { instanceInWords } from '../../model/workers.ts';
@@ -23,10 +23,13 @@ import type { RunDescription, RunSettings } from '../run-description.ts';
 import { type Moment, NEVER, type TimeSpan } from '../time-span.ts';
 import { type Exchange, Traffic } from '../traffic.ts';
 import { Comeback } from './comeback.ts';
+import { Comebacks } from './comebacks.ts';
 import { failoverErrorOf, isDataCommand, keepsSession, wasServed } from './commands.ts';
-import { type Calm, HOLD, MESSAGE, routineOf, SUBSCRIPTION, signOfCommand } from './routine.ts';
+import { Listening } from './listening.ts';
+import { rejectedWritesOf } from './old-connections.ts';
+import { type Calm, type Part, routineOf } from './routine.ts';
+import { HOLD, MESSAGE, sightingOfCommand, sightingOfKey, sightingOfRequest } from './sightings.ts';
 import { SilencedConnections } from './silenced-connections.ts';
-import { Subscriptions } from './subscriptions.ts';
 
 export type Load = EventOf<'load'> & Moment;
 type Promotion = EventOf<'milestone'> & Moment;
@@ -51,10 +54,6 @@ export class FailoverRecord {
   readonly dependencies = new Map<string, EventOf<'dependencies'>['clients']>();
   readonly printed: (EventOf<'printed'> & Moment)[] = [];
   readonly promotions: Promotion[] = [];
-  /** The instances that were connected before the fault. Empty until the roll call begins. */
-  readonly comebacks = new Map<string, Comeback>();
-  /** The latest fresh instance of each name, which the roll call has started for a comparison. */
-  readonly freshComebacks = new Map<string, Comeback>();
   /**
    * By key: the instance that was elected last, while it leads. Only kept for a leader whose log
    * shows just its election.
@@ -70,10 +69,17 @@ export class FailoverRecord {
   faultAt: Nanos = NEVER;
   /** When the servers worked again, and the roll call began. */
   readyAt: Nanos = NEVER;
+  /** When the test began to heal the servers or to stop the instances, which may fail requests too. */
+  endedAt: Nanos = NEVER;
   lastAt: Nanos = 0;
+  readonly listening: Listening;
+  readonly #comebacks: Comebacks;
   #calmSince: Nanos = 0;
-  readonly #subscriptions: Subscriptions;
-  #subscribers: readonly string[] = [];
+  #calmUntil: Nanos = NEVER;
+  #partPeriod: Millis | undefined;
+  #listeningInCalm: Calm['listening'] = new Map();
+  /** By connection: the write that a former primary has rejected there, and that is still owed. */
+  readonly #rejectedWrites = new Map<number, Part>();
   readonly #stalls: TimeSpan[] = [];
   readonly #killed = new Set<string>();
   readonly #lastLoadNumbers = new Map<string, number>();
@@ -82,15 +88,27 @@ export class FailoverRecord {
     this.begin = begin;
     this.subject = subject;
     this.silenced = new SilencedConnections(begin.nodes);
-    this.#subscriptions = new Subscriptions(begin.nodes, this.silenced);
+    this.listening = new Listening(begin.nodes, this.silenced);
+    this.#comebacks = new Comebacks(subject);
+  }
+
+  /** The instances that were connected before the fault. Empty until the roll call begins. */
+  get comebacks(): ReadonlyMap<string, Comeback> {
+    return this.#comebacks.survivors;
+  }
+
+  /** The latest fresh instance of each name, which the roll call has started for a comparison. */
+  get freshComebacks(): ReadonlyMap<string, Comeback> {
+    return this.#comebacks.fresh;
   }
 
   get calm(): Calm {
     const { begin, subject, traffic } = this;
     const from = this.#calmSince;
-    const to = Math.min(this.faultAt, this.lastAt);
+    const to = Math.min(this.#calmUntil, this.lastAt);
     const loads = this.loads.filter(({ at }) => from <= at && at <= to);
-    return { begin, subject, traffic, loads, from, to, subscribers: this.#subscribers };
+    const listening = this.#listeningInCalm;
+    return { begin, subject, traffic, loads, from, to, listening, partPeriod: this.#partPeriod };
   }
 
   /** The nodes that have been replaced, and are no primary now. */
@@ -150,20 +168,20 @@ export class FailoverRecord {
     this.traffic.see(event, line);
     if (isBlindness(event) && event.type !== 'tap-overloaded') this.blindness ??= event;
     this.#seeTest(event, line);
-    this.#subscriptions.see(event);
+    this.listening.see(event);
     this.silenced.see(event);
     this.#seeProcess(event, line);
     if (this.subject.leadership.showsOnlyElections) this.#seeElection(event);
     const instance = instanceIn(event);
-    const comeback = this.freshComebacks.get(instance) ?? this.comebacks.get(instance);
+    const comeback = this.#comebacks.of(instance);
     const roundsBefore = comeback?.roundCount;
-    const moment = { at: event.at, line };
     this.#seeCount(event, line);
     if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
-    if (event.type === 'reply') this.#seeReply(event, moment, comeback);
+    if (event.type === 'reply') this.#seeReply(event, line, comeback);
+    if (event.type === 'connection' && event.state === 'closed') this.#seeClosing(event);
     if (isGrant(event, this.subject)) {
-      this.holds.push({ instance, ...moment });
-      comeback?.show(HOLD, moment, this.subject.leadership.showsOnlyElections ? 0 : STEADY_WORK);
+      this.holds.push({ instance, at: event.at, line });
+      this.#comebacks.show(instance, HOLD, event.at);
     }
     return comeback?.roundCount === roundsBefore ? undefined : instance;
   }
@@ -171,19 +189,55 @@ export class FailoverRecord {
   #seeTest(event: HistoryEvent, line: number): void {
     if (event.type === 'fault' && this.faultAt === NEVER) {
       this.faultAt = event.at;
-      this.#subscribers = this.#subscriptions.steadySince(event.at - STEADY_WORK);
+      this.#endCalm(event.at);
     }
+    const isHealing = event.type === 'fault' && event.phase === 'heal' && event.at > this.readyAt;
+    if (isHealing) this.endedAt = Math.min(this.endedAt, event.at);
     if (event.type === 'milestone' && event.what === 'promoted') {
       this.promotions.push({ ...event, line });
     }
     if (event.type === 'gap' && event.writer === 'conductor') this.#stalls.push(event);
-    if (event.type !== 'roll-call') return;
-    if (event.step === 'calm') this.#calmSince = event.at;
-    if (event.step === 'begin') this.readyAt = event.at;
-    for (const name of event.instances) {
-      if (event.step === 'begin') this.comebacks.set(name, this.#comebackOf(name));
-      if (event.step === 'fresh') this.freshComebacks.set(name, this.#comebackOf(name));
+    if (event.type === 'roll-call') this.#seeStep(event);
+  }
+
+  #endCalm(at: Nanos): void {
+    if (this.#calmUntil !== NEVER) return;
+    this.#calmUntil = at;
+    this.#listeningInCalm = this.listening.steadySince(at - STEADY_WORK);
+  }
+
+  #seeStep({ step, at, instances, partPeriod }: EventOf<'roll-call'>): void {
+    const { survivors, fresh, killed, restarted } = this.#comebacks;
+    if (step === 'calm') {
+      this.#calmSince = at;
+      this.#partPeriod = partPeriod;
     }
+    if (step === 'aim') this.#endCalm(at);
+    if (step === 'begin') this.readyAt = at;
+    if (step === 'cut-short') this.endedAt = Math.min(this.endedAt, at);
+    for (const name of instances) {
+      if (step === 'begin') survivors.set(name, this.#comebackOf(name, at));
+      if (step === 'relapse') this.#relapse(name, at);
+      if (step !== 'fresh') continue;
+      fresh.set(name, this.#comebackOf(name, at));
+      killed.delete(name);
+      restarted.add(name);
+    }
+  }
+
+  #relapse(instance: string, at: Nanos): void {
+    const parts = rejectedWritesOf(instance, this, at).map((command) => {
+      const part = { ...sightingOfKey(command), pause: 2 * STEADY_WORK, mustRepeat: false };
+      this.#rejectedWrites.set(command.connection, part);
+      return part;
+    });
+    this.comebacks.get(instance)?.relapse(parts);
+  }
+
+  /** An instance that leaves the former primary need not repeat the write that has failed there. */
+  #seeClosing({ connection, by, at }: EventOf<'connection'>): void {
+    const write = this.#rejectedWrites.get(connection);
+    if (write) this.comebacks.get(by)?.show(write.id, at);
   }
 
   #seeCount(event: HistoryEvent, line: number): void {
@@ -207,6 +261,7 @@ export class FailoverRecord {
     if (event.type === 'dependencies') this.dependencies.set(event.instance, event.clients);
     if (event.type === 'kill') {
       this.#killed.add(event.contender);
+      this.#comebacks.killed.add(event.contender);
       this.kills.push({ instance: event.contender, at: event.at, line });
     }
     // Each thread of a lock program has a line for its death, and the first stands for all.
@@ -216,7 +271,9 @@ export class FailoverRecord {
       event.contender === instance;
     // Any other program that is rerun is a command, which ends after each piece of work.
     const hasServiceEnded = event.type === 'rerun' && this.subject.kind === 'data';
-    if (hasDied || hasServiceEnded) this.exits.push({ instance, at: event.at, line });
+    if (!hasDied && !hasServiceEnded) return;
+    this.exits.push({ instance, at: event.at, line });
+    if (event.at > this.faultAt) this.#comebacks.restarted.add(instance);
   }
 
   /** An instance has reconnected once a node of each group that it uses has served it. */
@@ -228,18 +285,30 @@ export class FailoverRecord {
     return this.#shards.map((leaders) => [...nodes, ...leaders]);
   }
 
-  #comebackOf(instance: string): Comeback {
+  #comebackOf(instance: string, since: Nanos): Comeback {
     const routine = routineOf(instance, this.calm);
-    const used = this.#servingGroups.filter((shard) =>
+    const shards = this.#servingGroups.filter((shard) =>
       shard.some((node) => routine.nodes.has(node)),
     );
-    return new Comeback(routine, used);
+    const isListening = ({ id, group }: Part, isOwedByRole: boolean): boolean =>
+      [instance, ...(isOwedByRole ? this.#comebacks.peersOf(instance) : [])].some((name) => {
+        const mayBeRenamed = this.#comebacks.restarted.has(name);
+        return this.listening
+          .of(name)
+          .some((other) => other.id === id || (mayBeRenamed && other.group === group));
+      });
+    const steadyTime = this.subject.leadership.showsOnlyElections ? 0 : STEADY_WORK;
+    const comeback = new Comeback({ routine, shards, since, steadyTime, isListening });
+    // A web process may only enqueue jobs, and then owes the database nothing.
+    if (this.subject.kind === 'data' && shards.length === 0) comeback.reconnectedAt = since;
+    return comeback;
   }
 
-  #seeReply(reply: EventOf<'reply'>, moment: Moment, comeback: Comeback | undefined): void {
+  #seeReply(reply: EventOf<'reply'>, line: number, comeback: Comeback | undefined): void {
+    const { by, at } = reply;
     if (reply.request === undefined && !reply.error && this.begin.nodes.includes(reply.node)) {
-      comeback?.servedBy(reply.node, reply.at);
-      comeback?.show(MESSAGE, moment);
+      comeback?.servedBy(reply.node, at);
+      this.#comebacks.show(by, MESSAGE, at);
     }
     const command = this.traffic.exchange(reply.request);
     if (!command) return;
@@ -254,10 +323,11 @@ export class FailoverRecord {
     if (error && error !== 'MOVED' && !comeback?.routine.failingShapes.has(command.shape)) {
       comeback?.fail();
     }
-    const sign = keepsOffice ? HOLD : signOfCommand(command, this.begin);
-    if (sign === undefined) return;
-    if (isLeader) this.leaderCommands.push({ instance: reply.by, ...moment });
-    comeback?.show(isLeader ? HOLD : sign, moment);
+    const sighting = keepsOffice ? HOLD : sightingOfCommand(command, this.begin);
+    if (!sighting) return;
+    const standsForHold = keepsOffice || (isLeader && !reply.refused);
+    if (standsForHold) this.leaderCommands.push({ instance: by, at, line });
+    this.#comebacks.show(by, standsForHold ? HOLD : sighting, at);
   }
 
   #seeLoad(load: Load, comeback: Comeback | undefined): void {
@@ -271,16 +341,12 @@ export class FailoverRecord {
     this.#lastLoadNumbers.set(instance, number);
     if (hasFailed || number > lastNumber + 1) comeback?.fail();
     if (hasFailed || !comeback) return;
-    for (const sign of this.#signsIn(load, comeback)) comeback.show(sign, load);
-  }
-
-  /** A request that is rightly refused does not need the commands of an accepted one. */
-  #signsIn({ instance, request, outcome, from, at }: Load, { routine }: Comeback): string[] {
-    const served = this.commandsOf(instance, from, at).filter(wasServed);
-    const commands = (routine.commandsOfRequests.get(request) ?? []).filter(
-      (usual) => outcome === 'refused' || served.some(({ shape }) => shape === usual),
+    // A request that is rightly refused does not need the commands of an accepted one.
+    const excused = comeback.parts.filter(
+      ({ request }) => load.outcome === 'refused' && request === load.request,
     );
-    return [...commands, ...(this.#subscriptions.has(instance) ? [SUBSCRIPTION] : []), request];
+    for (const { id } of excused) comeback.show(id, load.at);
+    this.#comebacks.show(instance, sightingOfRequest(load.request), load.at);
   }
 
   /**

@@ -5,7 +5,7 @@ import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../mod
 import { LATELY, STEADY_WORK } from '../../model/tolerances.ts';
 import type { RunSettings } from '../run-description.ts';
 import type { FailoverRecord } from './failover-record.ts';
-import { HOLD, sightingsOf } from './routine.ts';
+import { isSlow, type Part } from './routine.ts';
 
 /** How recent a symptom must be to count as ongoing. It is a third of the wait. */
 export const latelyIn = ({ recoverWithin }: RunSettings): Nanos =>
@@ -14,25 +14,38 @@ export const latelyIn = ({ recoverWithin }: RunSettings): Nanos =>
     : Math.min(LATELY, Math.max(STEADY_WORK, millisToNanos(recoverWithin) / 3));
 
 /**
- * The longest time for which a sign of the instance's work stayed away before the fault. A worker
- * that gets a job every five seconds may show its recovery only that much later.
+ * The longest time for which a frequent part of the instance's work stayed away before the fault. A
+ * worker that gets a job every two seconds may show its recovery only that much later. A rare part
+ * has its pause taken off already.
  */
 export const usualPauseOf = (name: string, record: FailoverRecord): Nanos => {
-  const { begin, traffic, loads, from, to } = record.calm;
+  const { loads, from, to } = record.calm;
   const isOwn = ({ instance, at }: { instance: string; at: Nanos }): boolean =>
     instance === name && from <= at && at <= to;
-  const seen = [
-    ...loads.filter(isOwn).map(({ request, at }) => ({ sign: request, at })),
-    ...record.holds.filter(isOwn).map(({ at }) => ({ sign: HOLD, at })),
-    ...sightingsOf(traffic.sentBy(name, from, to), begin),
+  const timesOfMainParts = [
+    ...grouped(loads.filter(isOwn), ({ request }) => request).values(),
+    record.holds.filter(isOwn),
+  ].map((moments) => moments.map(({ at }) => at));
+  const pauses = [
+    ...timesOfMainParts.flatMap((times) =>
+      times.length > 0 ? [...times, to].map((at, index) => at - (times[index - 1] ?? from)) : [],
+    ),
+    ...partsOf(name, record).flatMap((part) => (part.pause > 0 && !isSlow(part) ? part.pause : [])),
   ];
-  const bySign = grouped(seen, ({ sign }) => sign);
-  const pauses = [...(record.comebacks.get(name)?.routine.signs ?? [])].flatMap((sign) => {
-    const times = bySign.get(sign)?.map(({ at }) => at);
-    return times ? [...times, to].map((at, index) => at - (times[index - 1] ?? from)) : [];
-  });
   return pauses.length > 0 ? Math.max(...pauses) : to - from;
 };
+
+const partsOf = (name: string, { comebacks }: FailoverRecord): Part[] =>
+  comebacks.get(name)?.parts ?? [];
+
+/** How long a healthy instance may take to show the rarest part of its work. */
+export const rarestPauseIn = (record: FailoverRecord): Nanos =>
+  Math.max(
+    0,
+    ...[...record.comebacks.keys()]
+      .flatMap((name) => partsOf(name, record))
+      .map(({ pause }) => pause),
+  );
 
 /**
  * How long to wait after the failover, so that an instance that just meets the limit can show
@@ -42,5 +55,5 @@ export const waitUnderLimit = (record: FailoverRecord): Millis | undefined => {
   const { recoverWithin } = record.begin;
   if (recoverWithin === undefined) return undefined;
   const pause = Math.max(...[...record.comebacks.keys()].map((name) => usualPauseOf(name, record)));
-  return recoverWithin + nanosToMillis(STEADY_WORK + 2 * pause);
+  return recoverWithin + nanosToMillis(STEADY_WORK + 2 * Math.max(pause, rarestPauseIn(record)));
 };

@@ -1,38 +1,46 @@
 /**
  * Learns what an instance does while it is healthy, so that it can be expected to do the same after
- * a failover. Each recurring thing is a *sign of work*, and they make up its *routine*.
+ * a failover. Its *routine* has the parts of its work (see sightings.ts) that it did regularly.
  *
- * A lock program has one sign: a hold. An application also has the SQL writes of its jobs. The
- * routine of a web service has each of its requests, the commands that they cause, and what it
- * keeps doing between them. For example, a service with a worker inside may have `POST /orders`,
- * `LPUSH` and `BRPOP`. If only the first two come back, its worker is stuck.
+ * A part that both instances of a role did is owed by each. One that only a single instance did, or
+ * that they took turns with, is owed by the role: a leader's work may pass to its peer.
  */
 
 import type { EventOf } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { RunSubject } from '../../model/run-subject.ts';
-import type { Nanos } from '../../model/time.ts';
-import { WORK_NODE } from '../../model/work-route.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
+import { PART_PERIOD, STEADY_WORK } from '../../model/tolerances.ts';
 import { workerOf } from '../../model/workers.ts';
-import { hasSucceeded, usesRows } from '../call-queries.ts';
 import type { RunSettings } from '../run-description.ts';
-import type { TimeSpan } from '../time-span.ts';
 import type { Exchange, Traffic } from '../traffic.ts';
-import { failoverErrorOf, isDataCommand, wasServed } from './commands.ts';
-
-/** Signs are also shown to the user. */
-export const HOLD = 'its work';
-export const MESSAGE = 'the messages of its subscription';
-export const SUBSCRIPTION = 'its subscription';
-const WORK_CALL = 'its calls to the work address';
+import { failoverErrorOf, isDataCommand } from './commands.ts';
+import { SUBSCRIBES } from './listening.ts';
+import { occasionsIn, rhythmOf, type WatchedTime } from './rhythm.ts';
+import { HOLD, MESSAGE, type Sighting, sightingOfCommand, sightingOfRequest } from './sightings.ts';
 
 /** Something that happens less often may belong to the instance's start. */
 const FEWEST_REPEATS = 3;
+/** With fewer keys or routes than this that come once each, they may be so many rare chores. */
+const FEWEST_STRAYS = 6;
+
+export interface Part extends Sighting {
+  /** The longest time for which it stayed away before the fault. */
+  readonly pause: Nanos;
+  /** Whether it must be seen again and again after the fault, and not just once. */
+  readonly mustRepeat: boolean;
+  /** Set if it came only while this request was under way, and was accepted. */
+  readonly request?: string | undefined;
+}
 
 export interface Routine {
-  readonly signs: ReadonlySet<string>;
-  /** By request: the commands that it causes whenever it is accepted. They are signs too. */
-  readonly commandsOfRequests: ReadonlyMap<string, readonly string[]>;
+  /** What it must do again itself. */
+  readonly parts: readonly Part[];
+  /** Its share of what its role owes. */
+  readonly roleParts: readonly Part[];
+  /** The ids of all that its role was seen to do, whether regularly or not. */
+  readonly knownIds: ReadonlySet<string>;
   /** The servers on which it keeps using data. */
   readonly nodes: ReadonlySet<string>;
   /** The shapes of the commands that keep getting an error such as NOSCRIPT even without a fault. */
@@ -40,24 +48,28 @@ export interface Routine {
 }
 
 /** The time before the fault, in which all instances were at work. */
-export interface Calm extends TimeSpan {
+export interface Calm extends WatchedTime {
   readonly begin: RunSettings;
   readonly subject: RunSubject;
   readonly traffic: Traffic;
   readonly loads: readonly EventOf<'load'>[];
-  /** The instances with a lasting subscription. */
-  readonly subscribers: readonly string[];
+  /** By instance: its lasting subscriptions and blocking reads at the end of this time. */
+  readonly listening: ReadonlyMap<string, readonly Sighting[]>;
+}
+
+export interface DatedSighting extends Sighting {
+  readonly instance: string;
+  readonly at: Nanos;
 }
 
 /** Whether two instances have the same role, and so can take work away from each other. */
 export const arePeers = (one: string, other: string, { roles }: RunSubject): boolean =>
   workerOf(roles, one) === workerOf(roles, other);
 
-/** Undefined for a poll that has found nothing, since that shows no work. */
-export const signOfCommand = (command: Exchange, begin: RunSettings): string | undefined => {
-  if (command.node === WORK_NODE) return WORK_CALL;
-  return isDataCommand(command, begin) && hasSucceeded(command) ? command.shape : undefined;
-};
+export const isSlow = ({ pause }: Part): boolean => pause > STEADY_WORK;
+
+/** The part that stands for a command on keys whose ids look like words, and so never recur. */
+export const strayIdOf = ({ group }: Pick<Sighting, 'group'>): string => `${group} on other keys`;
 
 const recurring = (items: readonly string[]): Set<string> =>
   new Set(
@@ -73,100 +85,170 @@ const commandsIn = (instance: string, { begin, traffic, from, to }: Calm): Excha
 export const usesServer = (instance: string, calm: Calm): boolean =>
   commandsIn(instance, calm).length > 1;
 
-const directLoadsOf = (instance: string, { loads }: Calm): EventOf<'load'>[] =>
-  loads.filter((load) => load.instance === instance && !load.isIndirect);
+/** The commands of a lock program are the test's orders, and a logged leader has no other work. */
+export const hasCommandParts = ({ kind, leadership }: RunSubject): boolean =>
+  kind === 'data' || (kind === 'measured-application' && !leadership.isLogged);
 
 /**
- * A service may swallow the errors of one of its clients, and still answer 200. The first command on
- * each connection is enough to notice that, and later ones tend to depend on the data.
+ * The commands of a known lock depend on its rivals, and a hold stands for them. So it does for a
+ * call to the work address, unless the test sends requests.
  */
-const commandsOfRequestsOf = (instance: string, calm: Calm): Map<string, string[]> => {
-  const firstShapesIn = ({ from, at }: EventOf<'load'>): string[] => {
-    const commands = calm.traffic
-      .sentBy(instance, from, at)
-      .filter(
-        (command) => isDataCommand(command, calm.begin) && wasServed(command) && !command.listens,
-      );
-    const byConnection = grouped(commands, ({ connection }) => connection);
-    return [...byConnection.values()].flatMap(([first]) => first?.shape ?? []);
-  };
-  const commonShapesOf = (loads: readonly EventOf<'load'>[]): string[] => {
-    const [first = [], ...others] = loads.length >= FEWEST_REPEATS ? loads.map(firstShapesIn) : [];
-    return first.filter((shape) => others.every((shapes) => shapes.includes(shape)));
-  };
-  const accepted = directLoadsOf(instance, calm).filter(({ outcome }) => outcome === 'accepted');
-  const byRequest = [...grouped(accepted, ({ request }) => request)];
-  return new Map(byRequest.map(([request, loads]) => [request, commonShapesOf(loads)]));
+const mayBePart = (command: Exchange, { kind }: Sighting, { subject }: Calm): boolean => {
+  if (SUBSCRIBES.test(command.shape)) return false;
+  const isAboutLock = command.topic === 'lock' && subject.foundLock !== undefined;
+  return subject.kind === 'data' || (kind === 'command' && !isAboutLock);
 };
 
-interface Sighting {
-  readonly sign: string;
-  readonly at: Nanos;
+const loadAround = ({ instance, at }: Pick<DatedSighting, 'instance' | 'at'>, { loads }: Calm) =>
+  loads.find((load) => load.instance === instance && load.from <= at && at <= load.at);
+
+const messagesTo = (instance: string, calm: Calm): DatedSighting[] => {
+  const { begin, traffic, from, to, subject } = calm;
+  if (subject.kind !== 'data') return [];
+  // In a protocol that the proxy cannot read, the rest of a long reply looks like a message.
+  const isReadable = !commandsIn(instance, calm).some(({ topic }) => topic === 'burst');
+  return traffic
+    .notificationsTo(instance, from, to)
+    .filter(({ node }) => begin.nodes.includes(node))
+    .map(({ at }) => ({ ...MESSAGE, instance, at }))
+    .filter((message) => isReadable || !loadAround(message, calm));
+};
+
+const sightingsBy = (instance: string, calm: Calm): DatedSighting[] => [
+  ...calm.traffic.sentBy(instance, calm.from, calm.to).flatMap((command) => {
+    const sighting = sightingOfCommand(command, calm.begin);
+    const counts = sighting && mayBePart(command, sighting, calm);
+    return counts ? { ...sighting, instance, at: command.at } : [];
+  }),
+  ...messagesTo(instance, calm),
+];
+
+const timesOf = (sightings: readonly DatedSighting[]): Nanos[] => sightings.map(({ at }) => at);
+
+/** The sightings of these instances, in order, with one list for each thing that they did. */
+const candidatesOf = (peers: readonly string[], calm: Calm): DatedSighting[][] => {
+  if (!hasCommandParts(calm.subject)) return [];
+  const byTime = (one: DatedSighting, other: DatedSighting): number => one.at - other.at;
+  const sightings = peers.flatMap((peer) => sightingsBy(peer, calm)).sort(byTime);
+  const candidates = [...grouped(sightings, ({ id }) => id).values()];
+  const once = candidates.filter((ofOne) => occasionsIn(timesOf(ofOne)).length === 1);
+  const strays = [...grouped(once, ([first]) => first.group).values()].filter(
+    ({ length }) => length >= FEWEST_STRAYS,
+  );
+  const pooled = new Set(strays.flat());
+  const asStray = (sighting: DatedSighting) => ({
+    ...sighting,
+    id: strayIdOf(sighting),
+    key: undefined,
+  });
+  return [
+    ...candidates.filter((candidate) => !pooled.has(candidate)),
+    ...strays.map((ofGroup) => ofGroup.flat().sort(byTime).map(asStray)),
+  ];
+};
+
+const requestBehind = (sightings: readonly DatedSighting[], calm: Calm): string | undefined => {
+  const request = sightings[0] && loadAround(sightings[0], calm)?.request;
+  const isInRequest = (sighting: DatedSighting): boolean => {
+    const load = loadAround(sighting, calm);
+    return load?.outcome === 'accepted' && load.request === request;
+  };
+  return sightings.every(isInRequest) ? request : undefined;
+};
+
+const partOf = (sightings: readonly DatedSighting[], calm: Calm): Part | undefined => {
+  const rhythm = rhythmOf(timesOf(sightings), calm);
+  if (rhythm.kind !== 'regular') return undefined;
+  const { kind, id, group, key } = sightings[0] as DatedSighting;
+  const pause = rhythm.longestPause;
+  const mustRepeat = pause <= STEADY_WORK && calm.partPeriod !== undefined;
+  return { kind, id, group, key, pause, mustRepeat, request: requestBehind(sightings, calm) };
+};
+
+interface SharedPart {
+  readonly part: Part;
+  /** Undefined if each instance owes it. */
+  readonly doer: string | undefined;
 }
 
-export const sightingsOf = (commands: readonly Exchange[], begin: RunSettings): Sighting[] =>
-  commands.flatMap((command) => {
-    const sign = signOfCommand(command, begin);
-    return sign === undefined ? [] : { sign, at: command.at };
+const regularPartsOf = (
+  instance: string,
+  peers: readonly string[],
+  candidates: readonly DatedSighting[][],
+  calm: Calm,
+): SharedPart[] =>
+  candidates.flatMap((sightings): SharedPart | [] => {
+    const ofEach = peers.map((peer) => sightings.filter((seen) => seen.instance === peer));
+    const parts = ofEach.map((own) => partOf(own, calm));
+    const own = parts[peers.indexOf(instance)];
+    if (own && parts.every(Boolean)) return { part: own, doer: undefined };
+    const part = partOf(sightings, calm);
+    const most = Math.max(...ofEach.map(({ length }) => length));
+    return part ? { part, doer: peers[ofEach.findIndex(({ length }) => length === most)] } : [];
   });
 
-/** A burst of commands in the first half of the calm may be the end of a worker's start. */
-const ongoing = (sightings: readonly Sighting[], { from, to }: Calm): string[] =>
-  [...recurring(sightings.map(({ sign }) => sign))].filter((recurringSign) =>
-    sightings.some(({ sign, at }) => sign === recurringSign && at > (from + to) / 2),
-  );
-
-const sightingsBetweenRequests = (instance: string, calm: Calm): Sighting[] => {
-  const { begin, traffic, loads, from, to } = calm;
-  const isReadable = !commandsIn(instance, calm).some(({ topic }) => topic === 'burst');
-  const belongsToRequest = ({ at, listens }: Pick<Exchange, 'at' | 'listens'>): boolean =>
-    !listens &&
-    loads.some((load) => load.instance === instance && load.from <= at && at <= load.at);
-  const commands = traffic
-    .sentBy(instance, from, to)
-    .filter((command) => !belongsToRequest(command));
-  return [
-    ...sightingsOf(commands, begin),
-    ...traffic
-      .notificationsTo(instance, from, to)
-      // In a protocol that the proxy cannot read, the rest of a long reply looks like a message.
-      .filter((message) => isReadable || !belongsToRequest(message))
-      .flatMap(({ node, at }) => (begin.nodes.includes(node) ? { sign: MESSAGE, at } : [])),
-  ];
+const listeningPartsOf = (peers: readonly string[], { listening, subject }: Calm): SharedPart[] => {
+  if (!hasCommandParts(subject)) return [];
+  const all = peers.flatMap((peer) => (listening.get(peer) ?? []).map((one) => ({ one, peer })));
+  return [...grouped(all, ({ one }) => one.id).values()].map((alike) => ({
+    part: { ...alike[0].one, pause: 0, mustRepeat: false },
+    doer: new Set(alike.map(({ peer }) => peer)).size < peers.length ? alike[0].peer : undefined,
+  }));
 };
 
-/** A job may begin as usual, and then fail to store its result. A leader's work is not followed. */
-const signsOfJobs = (calm: Calm): string[] => {
-  const { begin, subject } = calm;
-  if (subject.kind !== 'measured-application' || subject.leadership.isLogged) return [];
-  const writes = begin.contenders
-    .flatMap((instance) => commandsIn(instance, calm))
-    .filter((command) => usesRows(command) && command.traits.use === 'write');
-  return ongoing(sightingsOf(writes, begin), calm);
+/** What the test asks of the instance, or sees it do without looking at its commands. */
+const mainPartsOf = (instance: string, { subject, loads, partPeriod = 0 }: Calm): Part[] => {
+  if (subject.kind !== 'data') {
+    const isRare = partPeriod > PART_PERIOD;
+    return [{ ...HOLD, pause: isRare ? millisToNanos(partPeriod) : 0, mustRepeat: !isRare }];
+  }
+  const own = loads.filter((load) => load.instance === instance && !load.isIndirect);
+  return [...new Set(own.map(({ request }) => request))].map((request) => ({
+    ...sightingOfRequest(request),
+    pause: 0,
+    mustRepeat: true,
+  }));
 };
 
-/** One worker may have got all jobs so far, so the instances of a role share their routine. */
-const signsUnderStream = (instance: string, calm: Calm): string[] => {
-  const peers = calm.begin.contenders.filter((other) => arePeers(instance, other, calm.subject));
-  const requests = directLoadsOf(instance, calm).map(({ request }) => request);
-  return [
-    ...requests,
-    // A subscription alone is no work, so it does not make an instance one that is judged.
-    ...(requests.length > 0 && calm.subscribers.includes(instance) ? [SUBSCRIPTION] : []),
-    ...peers.flatMap((peer) => ongoing(sightingsBetweenRequests(peer, calm), calm)),
-  ];
-};
+const instancesIn = ({ begin }: Calm): string[] => [...new Set(begin.contenders.map(processOf))];
+
+const peersOf = (instance: string, calm: Calm): string[] =>
+  instancesIn(calm).filter((other) => arePeers(instance, other, calm.subject));
 
 export const routineOf = (instance: string, calm: Calm): Routine => {
-  const { subject } = calm;
+  const peers = peersOf(instance, calm);
+  const candidates = candidatesOf(peers, calm);
+  const regular = regularPartsOf(instance, peers, candidates, calm);
+  const listening = listeningPartsOf(peers, calm).filter(
+    ({ part }) => !regular.some((other) => other.part.id === part.id),
+  );
+  const mainParts = mainPartsOf(instance, calm);
+  // One worker may have got all jobs so far. The other must then show that it can do them too.
+  const hasIdlePeer =
+    mainParts.length === 0 &&
+    peers.some((peer) => !regular.some(({ doer = peer }) => doer === peer));
+  const partsOf = (owner: string | undefined): Part[] => [
+    ...regular.flatMap(({ part, doer }) =>
+      (hasIdlePeer ? undefined : doer) === owner ? part : [],
+    ),
+    // An instance that only listens shows no work, so it is not judged.
+    ...listening.flatMap(({ part, doer }) =>
+      doer === owner && mainParts.length + regular.length > 0 ? part : [],
+    ),
+  ];
   const commands = commandsIn(instance, calm);
-  const commandsOfRequests = commandsOfRequestsOf(instance, calm);
-  const signs =
-    subject.kind === 'data' ? signsUnderStream(instance, calm) : [HOLD, ...signsOfJobs(calm)];
   return {
-    signs: new Set([signs, ...commandsOfRequests.values()].flat()),
-    commandsOfRequests,
+    parts: [...mainParts, ...partsOf(undefined)],
+    roleParts: partsOf(instance),
+    knownIds: new Set(candidates.flatMap(([first]) => first?.id ?? [])),
     nodes: recurring(commands.map(({ node }) => node)),
     failingShapes: recurring(commands.filter(failoverErrorOf).map(({ shape }) => shape)),
   };
 };
+
+/** Whether an instance, alone or with its peer, has done something that may turn out to be regular. */
+export const hasUndecidedWork = (calm: Calm): boolean =>
+  [...grouped(instancesIn(calm), (instance) => peersOf(instance, calm).join()).values()]
+    .flatMap((peers) => candidatesOf(peers, calm))
+    .flatMap((sightings) => [sightings, ...grouped(sightings, ({ instance }) => instance).values()])
+    .some((sightings) => rhythmOf(timesOf(sightings), calm).kind === 'undecided');

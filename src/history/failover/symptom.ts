@@ -6,14 +6,15 @@
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { FailoverError } from '../../model/layout.ts';
 import type { Nanos } from '../../model/time.ts';
+import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { FaultSpan } from '../fault-spans.ts';
 import type { TimeSpan } from '../time-span.ts';
 import type { Exchange } from '../traffic.ts';
 import type { Comeback } from './comeback.ts';
 import { failoverErrorOf } from './commands.ts';
 import type { FailoverRecord } from './failover-record.ts';
-import { HOLD } from './routine.ts';
-import { endsSubscription, SUBSCRIBES, UNSUBSCRIBES } from './subscriptions.ts';
+import { endsSubscription, SUBSCRIBES, UNSUBSCRIBES } from './listening.ts';
+import type { Part } from './routine.ts';
 
 /** Fewer errors than this are an ordinary retry. */
 const FEWEST_ERRORS = 3;
@@ -31,7 +32,7 @@ export type Symptom = { readonly command: Exchange | undefined } & (
   | { readonly kind: 'lost-subscription' }
   | { readonly kind: 'stays-on-former-primary' }
   | { readonly kind: 'never-reconnected' }
-  | { readonly kind: 'idle'; readonly missingSigns: readonly string[] }
+  | { readonly kind: 'idle' }
 );
 
 /** An instance that has not worked again in this time, which begins when the servers were ready. */
@@ -137,17 +138,23 @@ const lostSubscription = (laggard: Laggard): Symptom | undefined => {
   return wasActive && isLost ? { kind: 'lost-subscription', command } : undefined;
 };
 
-const missingSignsOf = ({ comeback: { routine, lastSeen }, from, latelyFrom }: Laggard): string[] =>
-  [...routine.signs].filter((sign) => (lastSeen.get(sign) ?? 0) < Math.max(from, latelyFrom));
+/** The parts that it has not shown lately, with the most frequent first. */
+export const missingPartsOf = ({ comeback, from, latelyFrom, to }: Laggard): Part[] =>
+  comeback.parts
+    .filter(({ id, pause }) => {
+      const since = Math.min(latelyFrom, to - pause - BUSY_DELAY);
+      return comeback.lastSeenAt(id, to) < Math.max(from, since);
+    })
+    .sort((one, other) => one.pause - other.pause);
 
 const worksWithoutServer = (laggard: Laggard): Symptom | undefined => {
   const { name, comeback, record, latelyFrom, to } = laggard;
-  // The signs of an instance that has recovered since then say nothing about that time.
+  // The parts of an instance that has recovered since then say nothing about that time.
   if (comeback.workedAt !== undefined) return undefined;
   const hasFailedRequests = record.failedLoads.some(
     ({ instance, at }) => instance === name && latelyFrom < at && at <= to,
   );
-  const works = missingSignsOf(laggard).length === 0 && !hasFailedRequests;
+  const works = missingPartsOf(laggard).length === 0 && !hasFailedRequests;
   return works && !hasReconnected(laggard)
     ? { kind: 'works-without-server', command: undefined }
     : undefined;
@@ -176,8 +183,7 @@ export const symptomOf = (laggard: Laggard): Symptom => {
   if (specific) return specific;
   const command = record.commandsOf(name, 0, to).at(-1);
   if (!hasReconnected(laggard)) return { kind: 'never-reconnected', command };
-  const missingSigns = missingSignsOf(laggard).filter((sign) => sign !== HOLD);
-  return lostSubscription(laggard) ?? { kind: 'idle', missingSigns, command };
+  return lostSubscription(laggard) ?? { kind: 'idle', command };
 };
 
 /** Whether a lock or a schedule could explain why it is idle, so that it needs a second chance. */

@@ -16,12 +16,9 @@ import {
   TIME_BEFORE_FAULT,
 } from '../../model/recovery-activity.ts';
 import { type Nanos, nanosToMillis } from '../../model/time.ts';
-import { STEADY_WORK } from '../../model/tolerances.ts';
 import { type DrawnInstance, type WorkMark, workMarksOf } from './work-marks.ts';
 
-/** When the instance had worked for long enough to count as recovered. */
-const provedAt = ({ workedAt = NEVER, reconnectedAt = 0 }: DrawnInstance['comeback']): Nanos =>
-  Math.max(workedAt, reconnectedAt) + STEADY_WORK;
+const provedAt = (comeback: DrawnInstance['comeback']): Nanos => comeback.provedAt ?? NEVER;
 
 /**
  * One step begins exactly with the fault. The last ends with the wait, since the restarts after it
@@ -51,8 +48,9 @@ const stateIn = (step: TimeSpan, marks: readonly WorkMark[]): ActivityState => {
   return (['partly', 'fails', 'waits'] as const).find((state) => states.has(state)) ?? 'idle';
 };
 
-/** The test gives a recovered instance no more work while it waits for a peer. */
+/** The test gives a recovered instance no more work while it waits for a peer, unless it sends requests. */
 const heldBackAt = ({ name, comeback, record }: DrawnInstance): Nanos => {
+  if (record.subject.kind === 'data' && record.calm.partPeriod !== undefined) return NEVER;
   const hasSlowerPeer = [...record.comebacks].some(
     ([other, theirs]) =>
       arePeers(name, other, record.subject) && provedAt(theirs) > provedAt(comeback),

@@ -1,11 +1,13 @@
 /** Words the result of a failover after which an instance is stuck, late or still idle. */
 
+import { arePeers } from '../../history/failover/routine.ts';
 import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
 import { duration, list } from '../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
-import type { Stuck } from './stuck-instances.ts';
+import { stoppedPartsInWords, stoppedPartsOf } from './parts-in-words.ts';
+import { namesOf, type Stuck } from './stuck-instances.ts';
 import { bugInWords, symptomInWords } from './symptom-in-words.ts';
 
 const namesInWords = (names: readonly string[], { record }: Laggard): string =>
@@ -14,12 +16,37 @@ const namesInWords = (names: readonly string[], { record }: Laggard): string =>
 const waitInWords = ({ from, to }: Laggard): string =>
   `${Math.round(nanosToMillis(to - from) / 1_000)} s`;
 
-export const stuckInWords = ({ laggard, names, symptom }: Stuck): string => {
-  const [verb, pronoun] = names.length > 1 ? ['are', 'each'] : ['is', 'it'];
-  return `${namesInWords(names, laggard)} ${verb} still stuck after ${waitInWords(laggard)}: ${pronoun} ${symptomInWords(symptom, laggard)}`;
+/** For one stuck instance of each role: what it lacks, unless its symptom says that already. */
+const lackInWords = ({ laggard, alike, symptom }: Stuck): string[] => {
+  const { subject } = laggard.record;
+  const isFirstOfRole = (one: Laggard, index: number): boolean =>
+    alike.findIndex((other) => arePeers(one.name, other.name, subject)) === index;
+  return alike.filter(isFirstOfRole).flatMap((one) => {
+    const stopped = symptom.kind === 'idle' && one === laggard ? [] : stoppedPartsOf(one);
+    if (stopped.length === 0) return [];
+    return `${namesInWords([one.name], one)} ${stoppedPartsInWords(stopped, one)}`;
+  });
 };
 
-export const lateInWords = ({ laggard, names, symptom }: Stuck, limit: Millis): string => {
+export const stuckInWords = (stuck: Stuck): string => {
+  const { laggard, alike, symptom } = stuck;
+  const [verb, pronoun] = alike.length > 1 ? ['are', 'each'] : ['is', 'it'];
+  const names = namesInWords(namesOf(stuck), laggard);
+  const state = `${names} ${verb} still stuck after ${waitInWords(laggard)}: ${pronoun} ${symptomInWords(symptom, laggard)}`;
+  return [state, ...lackInWords(stuck)].join('; ');
+};
+
+const latenessInWords = ({ laggard, symptom, lateRequest }: Stuck): string => {
+  if (!lateRequest) return symptomInWords(symptom, laggard);
+  const { request, reply, from } = lateRequest;
+  const sentAfter = duration(nanosToMillis(from - laggard.from));
+  const failure = `ended "${request}" with ${reply}, although that was sent after ${sentAfter}`;
+  return symptom.kind === 'idle' ? failure : `${symptomInWords(symptom, laggard)}, and ${failure}`;
+};
+
+export const lateInWords = (stuck: Stuck, limit: Millis): string => {
+  const { laggard } = stuck;
+  const names = namesOf(stuck);
   const { name, comeback, record, from, to } = laggard;
   const end =
     comeback.workedAt === undefined
@@ -29,7 +56,7 @@ export const lateInWords = ({ laggard, names, symptom }: Stuck, limit: Millis): 
   const hasCrashed = record.exits.some(
     ({ instance, at }) => instance === name && record.faultAt < at && at < to,
   );
-  return `${namesInWords(names, laggard)} ${names.length > 1 ? 'miss' : 'misses'} the limit of ${duration(limit)}: ${subject} ${hasCrashed ? 'has crashed and was restarted, and ' : ''}${symptomInWords(symptom, laggard)}. ${end}`;
+  return `${namesInWords(names, laggard)} ${names.length > 1 ? 'miss' : 'misses'} the limit of ${duration(limit)}: ${subject} ${hasCrashed ? 'has crashed and was restarted, and ' : ''}${latenessInWords(stuck)}. ${end}`;
 };
 
 export const adviceOnLateness = ({ precaution, symptom, laggard }: Stuck): string => {

@@ -3,6 +3,7 @@
 import type { Comeback } from '../../history/failover/comeback.ts';
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { arePeers } from '../../history/failover/routine.ts';
+import type { Laggard } from '../../history/failover/symptom.ts';
 import type { RollCallRecord } from '../../history/roll-call.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
@@ -10,6 +11,7 @@ import type { InstanceRecovery } from '../../model/recovery.ts';
 import { sum } from '../../model/sum.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP } from '../../model/tolerances.ts';
+import { partInWords, stoppedPartsOf } from './parts-in-words.ts';
 
 /** Whether it had nothing to do until the roll call had killed its rivals. */
 export const isStandby = (
@@ -32,7 +34,11 @@ const errorAt = (exitAt: Nanos, printed: FailoverRecord['printed']): string | un
     printed.find(({ at }) => at <= exitAt + BUSY_DELAY)
   )?.text;
 
-export const figuresOf = (record: FailoverRecord, rollCall: RollCallRecord): InstanceRecovery[] =>
+export const figuresOf = (
+  record: FailoverRecord,
+  rollCall: RollCallRecord,
+  laggards: readonly Laggard[],
+): InstanceRecovery[] =>
   [...record.comebacks].map(([name, comeback]) => {
     const { workedAt } = comeback;
     const { readyAt } = record;
@@ -51,11 +57,16 @@ export const figuresOf = (record: FailoverRecord, rollCall: RollCallRecord): Ins
     const exits = own(record.exits).filter(({ at }) => at < (workedAt ?? waitedUntil));
     const crashes = exitsAnyway ? [] : exits.filter(sinceFault);
     const crashError = crashes[0] && errorAt(crashes[0].at, own(record.printed).filter(sinceFault));
+    const stoppedParts = laggards
+      .filter((laggard) => laggard.name === name)
+      .flatMap(stoppedPartsOf)
+      .map(partInWords);
     return {
       name: record.shownName(name),
       ...(workedAt !== undefined && { afterMillis: Math.round(nanosToMillis(workedAt - readyAt)) }),
       ...(isStandby(name, comeback, record, rollCall) && { isStandby: true }),
       ...(own(record.loads).length > 0 && { failedRequests: failedLoads.length }),
+      ...(stoppedParts.length > 0 && { stoppedParts: [...new Set(stoppedParts)] }),
       crashes: crashes.length,
       ...(crashError !== undefined && { crashError }),
       ...(lastError !== undefined && { lastError }),

@@ -4,9 +4,10 @@
  */
 
 import { laggardsAt } from '../../history/failover/laggards.ts';
+import { oldWritersOf } from '../../history/failover/old-connections.ts';
 import { isOpen, isSilent, type Laggard } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
-import { plural } from '../../model/phrases.ts';
+import { list, plural } from '../../model/phrases.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
 
 const hangingConnectionsOf = (instance: Laggard): number[] => {
@@ -24,17 +25,48 @@ const usesOnlyFormerPrimary = ({ name, record, from, to }: Laggard): boolean => 
   return commands.length > 0 && commands.every(({ node }) => formerPrimaries.includes(node));
 };
 
+/**
+ * The instances that still had a connection to a former primary when the test stopped watching, on
+ * which they had written. Earlier releases did not wait for a next write, so their runs have none.
+ */
+export const oldWritersIn = (run: RunState): Record<'inUse' | 'idle', string[]> => {
+  const record = run.rollCall.afterFailover;
+  const writers = { inUse: [] as string[], idle: [] as string[] };
+  if (record?.calm.partPeriod === undefined) return writers;
+  const to = Math.min(record.endedAt, record.lastAt);
+  for (const { name, frozenNodes } of laggardsAt(to, [...record.comebacks.keys()], run)) {
+    const lastCommands = oldWritersOf(name, record, to).flatMap(
+      (commands) => commands.at(-1) ?? [],
+    );
+    if (frozenNodes.length > 0 || lastCommands.length === 0) continue;
+    const isInUse = lastCommands.some(({ at }) => at > (record.readyAt + to) / 2);
+    writers[isInUse ? 'inUse' : 'idle'].push(record.shownName(name));
+  }
+  return writers;
+};
+
+const oldWritersInWords = (run: RunState): string[] => {
+  const { inUse, idle } = oldWritersIn(run);
+  if (inUse.length > 0) {
+    return [
+      `${list(inUse)} still ${inUse.length > 1 ? 'read' : 'reads'} from the former primary, on a connection that has carried writes before, and the next write there would fail`,
+    ];
+  }
+  return idle.length > 0 ? ['an unused connection to the former primary is still open'] : [];
+};
+
 export const oldConnectionsInWords = (run: RunState): string[] => {
   const instances = [...(run.rollCall.afterFailover?.comebacks ?? [])].flatMap(
     ([name, { workedAt = 0 }]) => laggardsAt(workedAt + STEADY_WORK, [name], run),
   );
+  const writers = oldWritersInWords(run);
   const { size } = new Set(instances.flatMap(hangingConnectionsOf));
   return [
     ...(size > 0
       ? [`${plural(size, 'old connection')} still waited for a reply, which can use up a busy pool`]
       : []),
-    ...(instances.some(usesOnlyFormerPrimary)
+    ...(writers.length === 0 && instances.some(usesOnlyFormerPrimary)
       ? ['its work only reads, and still goes to the former primary']
-      : []),
+      : writers),
   ];
 };

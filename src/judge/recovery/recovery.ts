@@ -17,7 +17,7 @@ import {
 } from './failure-in-words.ts';
 import { crashesInWords, figuresOf, recoveryInWords, recoveryTimeOf } from './instance-figures.ts';
 import { lateAmong } from './late-instances.ts';
-import { oldConnectionsInWords } from './old-connections.ts';
+import { oldConnectionsInWords, oldWritersIn } from './old-connections.ts';
 import { stuckFinding } from './stuck-finding.ts';
 import { type Stuck, stuckAmong } from './stuck-instances.ts';
 
@@ -80,10 +80,10 @@ const successOf = (
 
 /** @param record the run's record, whose roll call has begun */
 export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedRecovery => {
-  const instances = figuresOf(record, run.rollCall);
+  const laggards = laggardsIn(run);
+  const instances = figuresOf(record, run.rollCall, laggards);
   if (instances.length === 0)
     return openRecovery('the test saw no work of the instances themselves');
-  const laggards = laggardsIn(run);
   const stuck = stuckAmong(laggards, run) ?? lateAmong(record, run);
   if (stuck) return { ...failureOf(stuck, run), instances };
   const [laggard] = laggards;
@@ -92,5 +92,7 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
     const text = [unprovedInWords(laggard, names, run), ...crashesInWords(instances)].join('; ');
     return { outcome: 'open', text, instances };
   }
-  return { ...successOf(instances, record, run), instances };
+  const success = successOf(instances, record, run);
+  const isAtRisk = success.outcome === 'recovered' && oldWritersIn(run).inUse.length > 0;
+  return { ...success, ...(isAtRisk && { usesFormerPrimary: true }), instances };
 };

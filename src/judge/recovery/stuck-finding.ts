@@ -1,6 +1,7 @@
 /** Makes the finding for a stuck instance, with the lines of the history that prove it. */
 
 import { failingServerInWords } from '../../history/failover/failing-server.ts';
+import { sightingOfKey } from '../../history/failover/sightings.ts';
 import type { Laggard } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Moment } from '../../history/time-span.ts';
@@ -9,16 +10,17 @@ import { isInterruption } from '../../model/failovers.ts';
 import { span } from '../../model/phrases.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { exchangeLine, faultLine, findingOf } from '../duties/proof.ts';
-import type { Stuck } from './stuck-instances.ts';
+import { stoppedPartsOf } from './parts-in-words.ts';
+import { namesOf, type Stuck } from './stuck-instances.ts';
 import { bugInWords } from './symptom-in-words.ts';
 
 const lineAt = (moment: Moment | undefined, actor: string, text: string): ProofLine[] =>
   moment ? [{ at: moment.at, line: moment.line, actor, text }] : [];
 
-const lastWordsOf = ({ name, record, to }: Laggard): ProofLine[] => {
+const lastWordsOf = ({ laggard: { name, record, to }, lateRequest }: Stuck): ProofLine[] => {
   const isOwn = ({ instance, at }: { instance: string; at: number }): boolean =>
     instance === name && record.faultAt < at && at <= to;
-  const load = record.failedLoads.findLast(isOwn);
+  const load = lateRequest ?? record.failedLoads.findLast(isOwn);
   const printed = record.printed.findLast(isOwn);
   return [
     ...lineAt(load, name, `ends "${load?.request}" with ${load?.reply}`),
@@ -28,6 +30,11 @@ const lastWordsOf = ({ name, record, to }: Laggard): ProofLine[] => {
 
 /** A frozen server answers when the run heals it, which is no part of the proof. */
 const commandLineOf = ({ symptom: { command, kind }, laggard }: Stuck): ProofLine[] => {
+  const [stopped] = kind === 'idle' ? stoppedPartsOf(laggard) : [];
+  const lastOfPart = laggard.record
+    .commandsOf(laggard.name, 0, laggard.to)
+    .findLast((sent) => sightingOfKey(sent).id === stopped?.id);
+  if (lastOfPart) return [exchangeLine(lastOfPart, 'for the last time')];
   if (!command) return [];
   const { reply, ...unanswered } = command;
   const isLastCommand = kind === 'never-reconnected' || kind === 'idle';
@@ -68,7 +75,7 @@ const proofOf = (stuck: Stuck, run: RunState): ProofLine[] => {
     ...run.faults.all.map(faultLine),
     ...record.promotions.flatMap((step) => lineAt(step, step.node ?? '', 'becomes the primary')),
     ...commandLineOf(stuck),
-    ...lastWordsOf(laggard),
+    ...lastWordsOf(stuck),
     ...serverCheckLinesOf(laggard, run),
     ...restartLinesOf(stuck),
   ].map((line) => ({ ...line, actor: record.shownName(line.actor) }));
@@ -88,12 +95,12 @@ const asOutage = ({ breach, class: _, ...outage }: Finding): Finding => ({
 
 /** @param clause says who is stuck, and how */
 export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Finding => {
-  const { laggard, names, symptom, precaution } = stuck;
+  const { laggard, symptom, precaution } = stuck;
   const { name } = laggard;
   const finding = findingOf(
     {
       name: 'liveness:hung-instance',
-      contenders: [name, ...names.filter((other) => other !== name)],
+      contenders: [name, ...namesOf(stuck).filter((other) => other !== name)],
       key: run.begin.keys[0] ?? '',
       text: textOf(stuck, clause),
       ...bugInWords(symptom, laggard),

@@ -1,5 +1,6 @@
 /** Decides whether an instance that has not worked again after a failover is proved to be stuck. */
 
+import type { Load } from '../../history/failover/failover-record.ts';
 import {
   isOpen,
   isSeenTrying,
@@ -23,13 +24,17 @@ export interface Stuck {
   /** The instance of the proof. */
   readonly laggard: Laggard;
   /** It and the other instances that are proved to be stuck in the same way. */
-  readonly names: readonly string[];
+  readonly alike: readonly Laggard[];
   readonly symptom: Symptom;
   /** Undefined if the proxy's record is proof enough. */
   readonly restart: Restart | undefined;
   /** Undefined for a bug. */
   readonly precaution: PrecautionName | undefined;
+  /** A request that was sent to it after the limit of `--recover-within`, and has failed. */
+  readonly lateRequest?: Load | undefined;
 }
+
+export const namesOf = ({ alike }: Stuck): string[] => alike.map(({ name }) => name);
 
 /** The restart of the laggard, if its successor has shown that there was work to do. */
 const curingRestartOf = (laggard: Laggard, run: RunState): Restart | undefined => {
@@ -82,7 +87,7 @@ export const stuckAmong = (laggards: readonly Laggard[], run: RunState): Stuck |
     other === laggard || (symptom.kind !== 'idle' && isSameSymptom(symptomOf(other), symptom));
   return {
     laggard,
-    names: laggards.filter(isAlike).map(({ name }) => name),
+    alike: laggards.filter(isAlike),
     symptom,
     restart: curingRestartOf(laggard, run),
     precaution: precautionAgainst(symptom, laggard),

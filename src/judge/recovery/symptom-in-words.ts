@@ -5,10 +5,10 @@ import {
   failingServerInWords,
   serverInWords,
 } from '../../history/failover/failing-server.ts';
-import type { Laggard, Symptom } from '../../history/failover/symptom.ts';
+import { type Laggard, missingPartsOf, type Symptom } from '../../history/failover/symptom.ts';
 import { isInterruption } from '../../model/failovers.ts';
-import { list, plural } from '../../model/phrases.ts';
-import { scriptInWords } from '../evidence/exchange-in-words.ts';
+import { plural } from '../../model/phrases.ts';
+import { stoppedPartsInWords, stoppedPartsOf } from './parts-in-words.ts';
 
 const nodeInWords = (node: string, { record, frozenNodes }: Laggard): string => {
   if (frozenNodes.includes(node)) return `the frozen ${node}`;
@@ -38,6 +38,14 @@ const errorInWords = ({ error, command }: Symptom & { kind: 'keeps-failing' }): 
   return text.includes(error) ? error : text;
 };
 
+const idleInWords = (laggard: Laggard): string => {
+  const stopped = stoppedPartsOf(laggard);
+  if (stopped.length > 0) return stoppedPartsInWords(stopped, laggard);
+  const requests = missingPartsOf(laggard).filter(({ kind }) => kind === 'request');
+  const lack = requests.length > 0 ? stoppedPartsInWords(requests, laggard) : 'does no steady work';
+  return `has reached ${workingServerInWords(laggard)}, but ${lack}`;
+};
+
 /** Follows "it" or "each". */
 export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
   const node = nodeInWords(symptom.command?.node ?? '', laggard);
@@ -61,9 +69,7 @@ export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
     case 'never-reconnected':
       return unservedInWords(laggard);
     case 'idle':
-      return symptom.missingSigns.length > 0
-        ? `has reached ${workingServerInWords(laggard)}, but no longer succeeds with ${list(symptom.missingSigns.map(scriptInWords))}`
-        : `has reached ${workingServerInWords(laggard)}, but does no steady work`;
+      return idleInWords(laggard);
   }
 };
 
@@ -72,11 +78,15 @@ const RECONNECT =
 const FIND_PRIMARY =
   'Let the client connect again for as long as it takes, and look up the primary anew before each attempt. If it gives up, let the process exit, so that it is restarted.';
 
+const STOPPED_PART =
+  'Find the code that sends this command. Its client may have given up connecting, or an error may have ended its loop. Let both go on for as long as it takes, or let the process exit, so that it is restarted.';
+
 /** Empty where the usual title and advice of a hung instance are all that is known. */
 export const bugInWords = (
   symptom: Symptom,
-  { record: { begin, traffic } }: Laggard,
+  laggard: Laggard,
 ): { title?: string; advice?: string } => {
+  const { begin, traffic } = laggard.record;
   const isRedisFailover =
     failingProductOf(begin, traffic) === 'redis' && !isInterruption(begin.failover);
   switch (symptom.kind) {
@@ -104,6 +114,13 @@ export const bugInWords = (
         title: 'An instance never gets back to work after a failover',
         advice: isRedisFailover ? FIND_PRIMARY : RECONNECT,
       };
+    case 'idle':
+      return stoppedPartsOf(laggard).length > 0
+        ? {
+            title: "A part of an instance's work stops for good after a failover",
+            advice: STOPPED_PART,
+          }
+        : {};
     default:
       return {};
   }

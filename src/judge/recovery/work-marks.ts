@@ -1,17 +1,24 @@
 /**
- * Lists when the work of an instance succeeded, failed or waited. Success means the signs of its
+ * Lists when the work of an instance succeeded, failed or waited. Success means the parts of its
  * routine, as in the verdict, so the heartbeats of a stuck instance are not drawn as work.
  */
 
 import type { Comeback } from '../../history/failover/comeback.ts';
 import { wasServed } from '../../history/failover/commands.ts';
 import type { Load } from '../../history/failover/failover-record.ts';
-import { HOLD, MESSAGE, SUBSCRIPTION, signOfCommand } from '../../history/failover/routine.ts';
+import { isSlow, type Part, strayIdOf } from '../../history/failover/routine.ts';
+import {
+  isState,
+  MESSAGE,
+  sightingOfCommand,
+  sightingOfKey,
+} from '../../history/failover/sightings.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { median } from '../../model/median.ts';
 import { SHORTEST_WAIT } from '../../model/recovery-activity.ts';
 import type { Nanos } from '../../model/time.ts';
+import { BUSY_DELAY } from '../../model/tolerances.ts';
 import { troubleOf, type WatchedInstance } from './command-trouble.ts';
 
 export interface WorkMark extends TimeSpan {
@@ -27,14 +34,20 @@ const SLOWDOWN = 2;
 
 const markAt = (state: WorkMark['state'], at: Nanos): WorkMark => ({ state, from: at, to: at });
 
+const isPart = (command: Exchange, { id, group }: Part): boolean =>
+  sightingOfKey(command).id === id || (command.shape === group && id === strayIdOf({ group }));
+
 /** A service may swallow the errors of its client, or lose its subscription, and still answer 200. */
 const isIncomplete = (load: Load, { name, record, comeback }: DrawnInstance): boolean => {
-  const { routine, lastSeen, workedAt = NEVER } = comeback;
+  const { parts, workedAt = NEVER } = comeback;
   if (load.at < record.faultAt || load.at >= workedAt) return false;
-  if (routine.signs.has(SUBSCRIPTION) && (lastSeen.get(SUBSCRIPTION) ?? 0) < load.at) return true;
+  const isUnsubscribed = ({ kind, id }: Part): boolean =>
+    kind === 'subscription' && comeback.lastSeenAt(id, load.at) < load.from;
+  if (load.at > record.readyAt && parts.some(isUnsubscribed)) return true;
   const served = record.commandsOf(name, load.from, load.at).filter(wasServed);
-  const usualShapes = routine.commandsOfRequests.get(load.request) ?? [];
-  const lacksCommand = usualShapes.some((usual) => !served.some(({ shape }) => shape === usual));
+  const lacksCommand = parts
+    .filter((part) => part.request === load.request && part.kind === 'command' && !isSlow(part))
+    .some((part) => !served.some((command) => isPart(command, part)));
   return load.outcome === 'accepted' && lacksCommand;
 };
 
@@ -57,25 +70,37 @@ const marksOfRequests = (loads: readonly Load[], instance: DrawnInstance): WorkM
   });
 };
 
-/** A mark for each time by which the instance has shown all of these signs once more. */
-const marksOfRounds = (signs: ReadonlySet<string>, { name, record }: DrawnInstance): WorkMark[] => {
-  const { traffic, begin } = record;
+/**
+ * A mark for each time by which the instance has shown all of these parts once more. A rare part
+ * would leave gaps in the lane of a healthy instance, so it only must not be overdue.
+ */
+const marksOfRounds = (parts: readonly Part[], { name, record }: DrawnInstance): WorkMark[] => {
+  const { traffic, begin, faultAt } = record;
   const sightings = [
     ...traffic.sentBy(name, 0, NEVER).map((command) => ({
-      sign: signOfCommand(command, begin),
+      sighting: sightingOfCommand(command, begin),
       at: (command.reply ?? command).at,
     })),
     ...traffic
       .notificationsTo(name, 0, NEVER)
       .filter(({ error, node }) => !error && begin.nodes.includes(node))
-      .map(({ at }) => ({ sign: MESSAGE, at })),
+      .map(({ at }) => ({ sighting: MESSAGE, at })),
   ].sort((one, other) => one.at - other.at);
+  const ids = new Set(parts.map(({ id }) => id));
+  const frequent = parts.filter((part) => !isSlow(part));
+  const lastSeen = new Map<string, Nanos>();
   const marks: WorkMark[] = [];
   const shown = new Set<string>();
-  for (const { sign, at } of sightings) {
-    if (sign === undefined || !signs.has(sign) || shown.add(sign).size < signs.size) continue;
+  for (const { sighting, at } of sightings) {
+    const id = sighting && [sighting.id, strayIdOf(sighting)].find((known) => ids.has(known));
+    if (id === undefined) continue;
+    lastSeen.set(id, at);
+    shown.add(id);
+    if (!frequent.every((part) => shown.has(part.id))) continue;
     shown.clear();
-    marks.push(markAt('works', at));
+    const isOverdue = (part: Part): boolean =>
+      at > faultAt && at - (lastSeen.get(part.id) ?? 0) > part.pause + BUSY_DELAY;
+    marks.push(markAt(parts.some(isOverdue) ? 'partly' : 'works', at));
   }
   return marks;
 };
@@ -91,25 +116,32 @@ export const workMarksOf = (
 ): { main: WorkMark[]; background?: WorkMark[] } => {
   const { name, record, comeback } = instance;
   const trouble = troubleOf(instance);
+  // What its role owes may pass to its peer, so that is drawn only if it has no other work.
+  const { parts, roleParts } = comeback.routine;
+  const isCommand = (part: Part): boolean =>
+    !isState(part) && part.kind !== 'hold' && part.kind !== 'request';
+  const commands = parts.filter(isCommand);
   if (record.subject.kind !== 'data') {
-    const writes = new Set([...comeback.routine.signs].filter((sign) => sign !== HOLD));
-    const work = writes.size > 0 ? marksOfRounds(writes, instance) : marksOfHolds(instance);
-    return { main: [...work, ...trouble] };
+    const holds = marksOfHolds(instance);
+    const gaps = marksOfRounds(commands, instance).filter(({ state }) => state === 'partly');
+    return { main: [...holds, ...gaps, ...trouble] };
   }
 
   const loads = record.loads.filter((load) => load.instance === name);
   const requests = marksOfRequests(loads, instance);
-  const { signs, commandsOfRequests } = comeback.routine;
-  const requestNames = loads.map(({ request }) => request).filter((request) => signs.has(request));
-  const ofRequests = new Set([SUBSCRIPTION, requestNames, ...commandsOfRequests.values()].flat());
-  const otherSigns = new Set([...signs].filter((sign) => !ofRequests.has(sign)));
-  if (otherSigns.size === 0) return { main: requests };
-
-  const rounds = marksOfRounds(otherSigns, instance);
-  if (requestNames.length === 0) return { main: [...requests, ...rounds, ...trouble] };
-  const isBackground = ({ listens, shape }: Exchange) => listens || otherSigns.has(shape);
+  if (!parts.some(({ kind }) => kind === 'request')) {
+    const drawn = commands.length > 0 ? commands : roleParts.filter(isCommand);
+    return { main: [...requests, ...marksOfRounds(drawn, instance), ...trouble] };
+  }
+  const background = commands.filter(({ request }) => request === undefined);
+  if (background.length === 0) return { main: requests };
+  const isBackground = (command: Exchange): boolean =>
+    command.listens === true || background.some((part) => isPart(command, part));
   return {
     main: requests,
-    background: [...rounds, ...trouble.filter(({ command }) => isBackground(command))],
+    background: [
+      ...marksOfRounds(background, instance),
+      ...trouble.filter(({ command }) => isBackground(command)),
+    ],
   };
 };

@@ -234,6 +234,11 @@ const recoveryResult = z.object({
     .enum(RECOVERY_OUTCOMES)
     .describe('stuck is a bug, unprepared a missing precaution, and late a missed limit'),
   isSlow: z.exactOptional(z.literal(true)),
+  usesFormerPrimary: z.exactOptional(
+    z
+      .literal(true)
+      .describe('an instance works, but its next write would go to the former primary'),
+  ),
   text: z.string(),
   instances: z.array(
     z.object({
@@ -245,6 +250,7 @@ const recoveryResult = z.object({
       failedRequests: z.exactOptional(z.number()),
       crashes: z.number(),
       crashError: z.exactOptional(z.string()),
+      stoppedParts: z.exactOptional(names('the parts of its work that did not come back')),
       lastError: z.exactOptional(z.string()),
     }),
   ),
@@ -283,6 +289,17 @@ export const testFactsSchema = z.object({
         z
           .array(z.object({ failover: failoverName, why: z.string() }))
           .describe('why an invariant that was false after a failover proves no bug'),
+      ),
+      troubleInChains: z.exactOptional(
+        z
+          .array(
+            z.object({
+              failover: failoverName,
+              text: z.string(),
+              folder: z.exactOptional(z.string()),
+            }),
+          )
+          .describe('what went wrong after other failovers on the same processes, but not alone'),
       ),
       untried: z.array(z.object({ failover: failoverName, why: z.string() })),
     }),

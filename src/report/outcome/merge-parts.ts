@@ -204,7 +204,9 @@ const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFa
   const byFailover = grouped([...first.untried, ...second.untried], ({ failover }) => failover);
   const ofAllParts = first.ofAllParts ?? second.ofAllParts;
   const unconfirmed = [first, second].flatMap((part) => part.unconfirmed ?? []);
+  const troubleInChains = [first, second].flatMap((part) => part.troubleInChains ?? []);
   return {
+    ...(troubleInChains.length > 0 && { troubleInChains }),
     ...(ofAllParts && { ofAllParts }),
     ...(unconfirmed.length > 0 && { unconfirmed }),
     planned: (ofAllParts ?? FORMER_FAILOVERS).filter((name) => !byFailover.has(name)),

@@ -13,16 +13,16 @@ import {
 } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { anyOf, plural } from '../../model/phrases.ts';
-import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
+import { RECOVERY_PREFIX, type RecoveryFacts, type RecoveryResult } from '../../model/recovery.ts';
 import { LEFT_OUT_BY_ONLY, LEFT_OUT_BY_SKIP } from '../../model/situation-names.ts';
 import { ENDED_EARLY } from '../../model/test-facts.ts';
-import { SLOW } from '../../model/verdict.ts';
+import { type RunResult, SLOW } from '../../model/verdict.ts';
 import type { Answer, QuestionAnswer } from './answer.ts';
 import { saying } from './answer-parts.ts';
 import { MOST_NAMED, whenInWords } from './failovers-in-words.ts';
 import { withOverlap } from './recovery-overlaps.ts';
-import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
-import { storedWorkInHeadline, withStoredWork } from './stored-work.ts';
+import { CLASS_LABELS, type ScoredRun, scoredRun } from './scored-run.ts';
+import { storedWorkInHeadline, UNCONFIRMED, withStoredWork } from './stored-work.ts';
 
 export interface RecoveryAnswer extends QuestionAnswer {
   readonly rows: readonly Answer[];
@@ -33,14 +33,16 @@ export interface RecoveryAnswer extends QuestionAnswer {
 }
 
 const QUESTION = 'each instance must work again after a failover';
+const SO_FAR = 'works so far';
 const NO_SCENARIOS = { skipped: [], notRun: [], isAccepted: false } as const;
 
 const conclusionOf = (
   run: ScoredRun,
-  { outcome, isSlow }: RecoveryResult,
+  { outcome, isSlow, usesFormerPrimary }: RecoveryResult,
 ): Pick<Answer, 'outcome' | 'colour' | 'label' | 'bugRuns'> => {
   switch (outcome) {
     case 'recovered':
+      if (usesFormerPrimary) return { outcome: 'survives', colour: 'yellow', label: SO_FAR };
       return isSlow
         ? { outcome: 'survives', colour: 'yellow', label: SLOW }
         : { outcome: 'survives', colour: 'green', label: 'survives' };
@@ -69,6 +71,32 @@ const rowOf = (run: ScoredRun, recovery: RecoveryResult): Answer => {
     ...conclusionOf(run, recovery),
     ...saying(showsError ? `${text}. The last error: ${lastError}` : text),
   };
+};
+
+const withTroubleInChain = (row: Answer, name: FailoverName, facts: RecoveryFacts): Answer => {
+  const { text, folder } = facts.troubleInChains?.find(({ failover }) => failover === name) ?? {};
+  if (text === undefined) return row;
+  const effect = `${row.effect}. When it followed other failovers of the same processes, ${text}`;
+  return folder === undefined
+    ? { ...row, ...saying(effect) }
+    : { ...row, colour: 'yellow', label: UNCONFIRMED, ...saying(`${effect} (see ${folder})`) };
+};
+
+const wholeRowOf = (run: ScoredRun, recovery: RecoveryResult, facts: RecoveryFacts): Answer =>
+  withTroubleInChain(
+    withStoredWork(rowOf(run, recovery), run, recovery, facts),
+    failoverNameOf(recovery),
+    facts,
+  );
+
+/** The line that the test prints as soon as a failover has its result. Undefined without one. */
+export const failoverInProgress = (result: RunResult): string | undefined => {
+  const { recovery } = result;
+  if (!recovery?.instances.length) return undefined;
+  const row = withOverlap(wholeRowOf(scoredRun(result, 0), recovery, { planned: [], untried: [] }));
+  // The answer will have the details. A failure gets them now, since the user can act on it.
+  const details = row.outcome === 'survives' ? '' : `: ${recovery.text}`;
+  return `${RECOVERY_PREFIX}${failoverNameOf(recovery)}: ${row.label}${details}`;
 };
 
 /** @param isAll no failover has a result */
@@ -142,9 +170,7 @@ export const recoveryAnswerOf = (
   const runs = [...new Set(played.map(failoverNameOf))].flatMap((name) => runOf(name) ?? []);
   // A run that names no instance has not got as far as its roll call.
   const rows = runs.flatMap((run) =>
-    run.result.recovery?.instances.length
-      ? withStoredWork(rowOf(run, run.result.recovery), run, run.result.recovery, facts)
-      : [],
+    run.result.recovery?.instances.length ? wholeRowOf(run, run.result.recovery, facts) : [],
   );
   const unplayed = facts.planned.flatMap((failover) => {
     const { recovery, failure } = runOf(failover)?.result ?? {};
@@ -182,7 +208,15 @@ const instancesInHeadline = (answer: RecoveryAnswer): string[] => {
   const slow = rows.filter(({ label }) => label === SLOW);
   const slowNote =
     outcome === 'survives' && slow.length > 0 ? `, but slowly ${whenInWords(slow)}` : '';
-  return [`${effect.replace(/^./, (letter) => letter.toUpperCase())}${slowNote}`];
+  const atRisk = rows.filter(({ label }) => label === SO_FAR);
+  return [
+    `${effect.replace(/^./, (letter) => letter.toUpperCase())}${slowNote}`,
+    ...(atRisk.length > 0
+      ? [
+          `An instance stays on the former primary ${whenInWords(atRisk)}, where its next write would fail`,
+        ]
+      : []),
+  ];
 };
 
 /** The sentences for the headline of a test that passes. Empty if no failover has a result. */

@@ -9,7 +9,7 @@ import { whenInWords } from './failovers-in-words.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 
 const WARNINGS = { lost: 'work is lost', repeated: 'work is repeated' } as const;
-const UNCONFIRMED = 'seen once';
+export const UNCONFIRMED = 'seen once';
 
 const whyUnconfirmed = (name: FailoverName, { unconfirmed = [] }: RecoveryFacts): string =>
   unconfirmed.find(({ failover }) => failover === name)?.why ?? 'that is not confirmed';

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { eventsBetween } from '../../history/tail.ts';
 import { hidesHolds, isBlindness, MOST_PROXY_BYTES_OF_DATA } from '../../model/conversation.ts';
 import { BlindProxyError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
+import type { Begin } from '../../model/event.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { runSubjectOf } from '../../model/run-subject.ts';
@@ -50,12 +51,15 @@ import { clusterRequirements } from '../planning/cluster-requirements.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import type { KeyNames, WorkloadKeys, WorkloadRun } from '../workload.ts';
 import { beginLineOf } from './begin-line.ts';
+import type { Chain } from './chain/chain.ts';
+import { type FinishedLap, Laps } from './chain/laps.ts';
 import { clusterInWords } from './cluster-in-words.ts';
 import type { RunFolder } from './folder.ts';
 import { HistoryIndex } from './history-index.ts';
+import { withoutQuotedValues } from './last-error.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
-import { watchPrintedErrors, withoutQuotedValues } from './printed-errors.ts';
+import { watchPrintedErrors } from './printed-errors.ts';
 import { awaitRepeatedStall } from './repeated-stall.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory } from './run-story.ts';
@@ -82,6 +86,9 @@ export interface ConductorOptions extends Pick<StoryContext, 'isWanted'> {
   readonly environment: Readonly<Record<string, string>>;
   readonly pool: TestbedPool | undefined;
   readonly knownBugs?: ReadonlySet<string> | undefined;
+  readonly chain?: Chain | undefined;
+  /** Gets each lap of a chain but the last. The run goes on when this has resolved. */
+  readonly onLap: (lap: FinishedLap) => Promise<void>;
   /** Called when servers run and all contenders have connected. */
   readonly onStarted: () => void;
 }
@@ -106,6 +113,8 @@ export class Conductor implements Disposable {
    * a stall that is already known.
    */
   readonly #earlyEnd = new AbortController();
+  readonly #laps: Laps | undefined;
+  #index: HistoryIndex | undefined;
   #bed: Testbed | undefined;
   #versions: RunDetails['versions'] = {};
   #images: RunDetails['images'] = {};
@@ -132,10 +141,7 @@ export class Conductor implements Disposable {
       plan.topology,
     );
     this.#servers = plan.workload.hasDirectLinks ? withDirectLinks(servers) : servers;
-    const keyNodes = failingServer
-      ? [failingServer]
-      : lockNodesOf(this.#servers, this.#keys.proxied);
-    const begin = beginLineOf(options, { keys: this.#keys.contended, nodes: keyNodes });
+    const begin = this.#beginLineOf(plan);
     this.#history = new RunHistory(
       {
         file: folder.history,
@@ -145,6 +151,24 @@ export class Conductor implements Disposable {
       progress,
       begin,
     );
+    const { chain, onLap } = options;
+    this.#laps =
+      chain &&
+      new Laps({
+        chain,
+        plan,
+        onLap,
+        history: this.#history,
+        indexSoFar: this.indexHistory(),
+        beginLineOf: (lapPlan) => this.#beginLineOf(lapPlan),
+        renewSizeLimit: async () => this.#bed?.proxy.renewSizeLimit(),
+      });
+  }
+
+  #beginLineOf(plan: RunPlan): Begin {
+    const { server: failingServer } = plan.story.recovery;
+    const nodes = failingServer ? [failingServer] : lockNodesOf(this.#servers, this.#keys.proxied);
+    return beginLineOf({ ...this.#options, plan }, { keys: this.#keys.contended, nodes });
   }
 
   /**
@@ -245,7 +269,8 @@ export class Conductor implements Disposable {
     }
     onStarted();
     using _repeatedStall = this.#endAtRepeatedStall();
-    return await runStory({
+    const play = (context: StoryContext) => this.#laps?.play(context) ?? runStory(context);
+    return await play({
       story: plan.story,
       stage,
       key: this.#mainKey,
@@ -264,6 +289,11 @@ export class Conductor implements Disposable {
       afterStory,
       onBypass: (error) => this.#earlyEnd.abort(error),
     });
+  }
+
+  /** Undefined unless the run has played several failovers. Call it when the run has ended. */
+  lastLap(): FinishedLap | undefined {
+    return this.#laps?.last();
   }
 
   /**
@@ -370,7 +400,8 @@ export class Conductor implements Disposable {
    */
   indexHistory(): () => HistoryIndex {
     const history = this.#history;
-    const index = new HistoryIndex((from, to) => eventsBetween(history.file, from, to));
+    this.#index ??= new HistoryIndex((from, to) => eventsBetween(history.file, from, to));
+    const index = this.#index;
     history.onRead = (events, offset) => index.add(events, offset);
     return () => {
       history.watch.look();

@@ -7,7 +7,7 @@
  * the result.
  */
 
-import { statSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { checkHistory } from '../../judge/check-history.ts';
 import { crashesIn } from '../../judge/checkers/guarded-checker.ts';
@@ -26,6 +26,8 @@ import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../../tes
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
+import type { Chain } from './chain/chain.ts';
+import type { FinishedLap } from './chain/laps.ts';
 import { Conductor } from './conductor.ts';
 import { copyLogs } from './copy-logs.ts';
 import { createRunFolder, type RunFolder, writeIn } from './folder.ts';
@@ -87,6 +89,8 @@ export interface ExecuteOptions {
   readonly knownBugs?: ReadonlySet<string>;
   /** Asked before each step, with the file of the history. If it says no, that step is skipped. */
   readonly isWanted?: ((step: string, history: string) => Promise<boolean>) | undefined;
+  /** Hands out further failovers for the same processes. The result is then that of the last. */
+  readonly chain?: Chain;
   readonly onBegin?: ((run: RunHandle) => void) | undefined;
   /**
    * Only a few runs may start their servers at once. This is the run's permission, if the caller
@@ -110,6 +114,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     trial,
     pool,
     isWanted,
+    chain,
   } = options;
   const {
     compose = readComposeFile(composePath()),
@@ -121,7 +126,10 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   using startPermit = options.slot ?? (await pool?.testbedStarts.take());
   // A second process, which removes the servers if this one is killed.
   using _watchdog = startWatchdog();
-  using deadline = withDeadline(deadlineOf(plan.story, plan.workload), options.signal);
+  using deadline = withDeadline(
+    deadlineOf(plan.story, plan.workload) * (chain?.mostLaps ?? 1),
+    options.signal,
+  );
   const { signal } = deadline;
   const origin = newOrigin();
   const clock = clockFrom(origin);
@@ -143,12 +151,19 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     return created;
   };
   const folder = createFolderFor(plan);
+  const saveLap = (lap: FinishedLap): RunFolder => {
+    const lapFolder = createFolderFor(lap.plan);
+    lapFolder.write('history.jsonl', lap.history);
+    writeSchedule(lapFolder, lap.schedule);
+    copyLogs(folder.logs, lapFolder.logs);
+    return lapFolder;
+  };
 
   const wantedSteps = new Set<string>();
   // The name under which this run's servers are started and removed.
   const project = newProject();
   const keyPrefix = keyPrefixOf(deployment, project);
-  using conductor = new Conductor({
+  using conductor: Conductor = new Conductor({
     plan,
     compose,
     deployment,
@@ -168,6 +183,11 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
         if (await isWanted(step, folder.history)) wantedSteps.add(step);
         return wantedSteps.has(step);
       }),
+    chain,
+    async onLap(lap) {
+      if (runtime) await conductor.keepLogs(runtime);
+      await chain?.onLap(await judgeAndStore({ ...run, plan: lap.plan, folder: saveLap(lap) }));
+    },
     onStarted: () => startPermit?.[Symbol.dispose](),
   });
 
@@ -182,7 +202,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     publishAddress,
   }).catch(collectIn(runErrors));
 
-  const run: ResultSource = { plan, folder, deployment, seed, trial, conductor };
+  let run: ResultSource = { plan, folder, deployment, seed, trial, conductor };
   // The handle and the rest of this function both use the next three variables.
   let isRunning = true;
   let skipsJudging = false;
@@ -211,10 +231,12 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     await conductor.keepLogs(runtime).catch(collectIn(runErrors));
   }
 
+  const lastLap = conductor.lastLap();
+  if (lastLap) run = { ...run, plan: lastLap.plan, folder: saveLap(lastLap) };
   progress.doing('checking the history');
   const judgingBegan = clock.now();
   // Judging an empty history takes no time, and still gives all fields that a result needs.
-  const history = skipsJudging ? Readable.from([]) : folder.history;
+  const history = skipsJudging ? Readable.from([]) : run.folder.history;
   const judged = await checkHistory(history).catch(async (error: unknown) => {
     // The command may go on without this run, so its servers must not stay behind.
     await runtime?.[Symbol.asyncDispose]();
@@ -239,13 +261,18 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
 
   // If steps were skipped, a replay must skip them too.
   if (wantedSteps.size > 0) writeRecipe(folder, withOnlySteps(wantedSteps, plan), recipe);
-  folder.write('schedule.json', `${JSON.stringify(conductor.schedule, null, 2)}\n`);
+  // Each lap has a copy of all that matters in the folder of its chain.
+  if (lastLap) rmSync(folder.path, { recursive: true, force: true });
+  else writeSchedule(folder, conductor.schedule);
   ending = { errors: runErrors, removalErrors, lastPhases: [checksPhase, removalPhase] };
   const result = resultOf(run, judged, ending);
   if (!skipsJudging) writeResult(result);
   passOnErrors([...runErrors, ...removalErrors], options.onInternalError);
   return result;
 };
+
+const writeSchedule = (folder: RunFolder, schedule: FinishedLap['schedule']): void =>
+  folder.write('schedule.json', `${JSON.stringify(schedule, null, 2)}\n`);
 
 const judgeAndStore = async (run: ResultSource, ending?: RunEnding): Promise<RunResult> => {
   const result = resultOf(run, await checkHistory(run.folder.history), ending);

@@ -1,8 +1,9 @@
 /** The last phase of a run of `recovery`. No lock is judged, so it has only the roll call. */
 
 import type { InjectedFaults } from '../nemesis/injected-faults.ts';
-import type { NemesisLog } from '../nemesis/nemesis-log.ts';
+import type { InjectedFault, NemesisLog } from '../nemesis/nemesis-log.ts';
 import type { Overtime } from '../nemesis/overtime.ts';
+import { makeServersWhole } from './chain/whole-servers.ts';
 import { overtimeOf, type RecoveryPhase } from './recovery-phase.ts';
 import { FailoverRollCall } from './roll-call/failover-roll-call.ts';
 import { rollCallOptionsOf } from './roll-call/roll-call-options.ts';
@@ -10,29 +11,47 @@ import type { StoryContext } from './story-context.ts';
 
 export class FailoverRecovery implements RecoveryPhase {
   readonly overtime: Overtime;
-  readonly #stage: StoryContext['stage'];
+  readonly #context: StoryContext;
   readonly #rollCall: FailoverRollCall | undefined;
+  #whyNotWhole: string | undefined;
 
   constructor(context: StoryContext, log: NemesisLog, faults: InjectedFaults) {
     const { failover } = context.history.watch.run.rollCall;
-    this.#stage = context.stage;
+    this.#context = context;
     this.overtime = overtimeOf(context, log);
     if (context.hasRollCall && failover) {
       this.#rollCall = new FailoverRollCall(rollCallOptionsOf(context, log, faults), failover);
     }
   }
 
+  async prepare(): Promise<void> {
+    const { lap, stage } = this.#context;
+    if (!lap?.previous) return;
+    this.#whyNotWhole = await makeServersWhole(this.#context, lap.previous);
+    await stage.beginLap?.();
+  }
+
   /** A failover needs instances that work. */
   async beforeSteps(): Promise<boolean> {
-    return (await this.#rollCall?.beforeFailover()) ?? true;
+    return (await this.#rollCall?.beforeFailover(this.#whyNotWhole)) ?? true;
   }
+
+  readonly meet = async (fault: InjectedFault): Promise<AsyncDisposable | undefined> =>
+    this.#rollCall?.meet(fault);
 
   /** The faults are healed only after this, unless the experiment has needed that. */
   async observe(): Promise<void> {
     const rollCall = this.#rollCall;
     if (!rollCall) return;
     await rollCall.begin();
-    if (!(await rollCall.awaitAnswers())) await rollCall.experiment();
-    await this.#stage.afterRollCall?.();
+    try {
+      // In a later lap, an idle instance proves nothing. The test plays that failover again, alone.
+      const isLaterLap = this.#context.lap?.previous !== undefined;
+      if (!(await rollCall.awaitAnswers()) && !isLaterLap) await rollCall.experiment();
+    } catch (error) {
+      rollCall.cutShort();
+      throw error;
+    }
+    await this.#context.stage.afterRollCall?.();
   }
 }

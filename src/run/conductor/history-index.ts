@@ -184,6 +184,10 @@ export class HistoryIndex {
     this.#nextPart = { first: position + 1, last, waitingQueryIds: [...this.#unanswered.keys()] };
   }
 
+  get lineCount(): number {
+    return this.#position;
+  }
+
   /** A step without any mark may be anywhere, and gets the whole history. */
   partOf(step: string): Part {
     return this.#parts.get(step) ?? WHOLE_HISTORY;

@@ -4,6 +4,7 @@
  */
 
 import { millisToNanos } from '../../model/time.ts';
+import type { NemesisOptions } from '../nemesis/nemesis.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import { Overtime } from '../nemesis/overtime.ts';
 import { hasProvedStandstill } from './proved-standstill.ts';
@@ -16,8 +17,11 @@ import type { StoryContext } from './story-context.ts';
 export interface RecoveryPhase {
   /** The story's steps share it with the recovery, so that a run waits in vain only once. */
   readonly overtime: Overtime;
+  /** Called before the workload begins. */
+  prepare?(): Promise<void>;
   /** @returns whether the steps are worth playing */
   beforeSteps?(): Promise<boolean>;
+  readonly meet?: NemesisOptions['meet'];
   observe(): Promise<void>;
   /** May kill instances to find out why one is still idle. Nothing can be observed afterwards. */
   examineIdle?(): Promise<void>;

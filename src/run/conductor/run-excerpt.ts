@@ -31,10 +31,13 @@ const CONDUCTOR = 'conductor';
  * the numbers close up over the lines that are left out: if line 2 of 1, 2, 3, 5 is left out, the
  * rest become 1, 2, 4. The line that was really lost still leaves a gap.
  */
-export const endedHistory = (index: HistoryIndex, subject: ExcerptSubject): string => {
-  const chosen = subject.about
+export const endedHistory = (
+  index: HistoryIndex,
+  subject: ExcerptSubject,
+  chosen: readonly IndexedLine[] = subject.about
     ? linesAbout(index, subject.about)
-    : index.blocks.flatMap((block) => index.read(block));
+    : index.blocks.flatMap((block) => index.read(block)),
+): string => {
   const keptCounts = new Map<string, number>();
   const omittedUpTo = ({ event, ordinal }: IndexedLine): number =>
     ordinal - (keptCounts.get(incarnationOf(event)) ?? 0);

@@ -6,17 +6,18 @@
 
 import type { HistoryWriter } from '../../history/writer.ts';
 import { PROXY } from '../../model/conversation.ts';
-import type { Begin } from '../../model/event.ts';
+import type { Begin, HistoryEvent } from '../../model/event.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { LiveHistory, type LiveHistoryOptions } from '../../testbed/live-history.ts';
 import { Schedule } from './schedule.ts';
 import { Tally } from './tally.ts';
 
 export class RunHistory extends LiveHistory {
-  readonly begin: Begin;
+  /** In a chain, that of the present lap. */
+  begin: Begin;
   readonly nemesisWriter: HistoryWriter;
   readonly tally: Tally;
-  readonly schedule = new Schedule();
+  schedule = new Schedule();
 
   constructor(options: LiveHistoryOptions, progress: RunProgress, begin: Begin) {
     super({ ...options, isReentrant: begin.contract?.reentrant }, begin);
@@ -26,6 +27,13 @@ export class RunHistory extends LiveHistory {
     this.watch.onEvent((event) => this.tally.observe(event));
     this.watch.onEvent((event) => this.schedule.observe(event));
     this.writer.append(begin, 0); // at time 0 of the run
+  }
+
+  /** @param events what the lap's own history has from the time before it */
+  beginLap(begin: Begin, events: readonly HistoryEvent[]): void {
+    this.begin = begin;
+    this.schedule = new Schedule();
+    this.watch.beginAnew(begin, events);
   }
 
   /**

@@ -34,6 +34,7 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
     ...context,
     begin,
     overtime: recovery.overtime,
+    meet: recovery.meet,
     onWait: (step: Step) => progress(progressOfStep(step), step.name),
     watch,
     log,
@@ -48,6 +49,7 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
     log,
     onBypass: context.onBypass,
   });
+  await recovery.prepare?.();
   await nemesis.prepare();
   const start = clock.now();
   contenders.go();
@@ -63,7 +65,7 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
       // which happens only after the healing.
       if (watch.run.subject.checkedData === 'none') await recovery.examineIdle?.();
       // Attempts after the healing say nothing about the lock during the fault.
-      await contenders.stopAttempts(STOP_ATTEMPTS_LIMIT);
+      if (!context.lap?.goesOn()) await contenders.stopAttempts(STOP_ATTEMPTS_LIMIT);
     }
   } finally {
     progress('healing');

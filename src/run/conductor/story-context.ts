@@ -1,5 +1,6 @@
 /** What the conductor gives to the steps of a scenario, and to the recovery that follows them. */
 
+import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import type { BypassError } from '../../model/errors.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import type { Story } from '../../model/scenario.ts';
@@ -9,6 +10,14 @@ import type { Cluster } from '../../servers/cluster.ts';
 import type { Contenders } from '../../testbed/contenders.ts';
 import type { Stage } from '../stage.ts';
 import type { RunHistory } from './run-history.ts';
+
+/** One failover of a chain. */
+interface Lap {
+  /** The record of the lap before it. Undefined for the first. */
+  readonly previous: FailoverRecord | undefined;
+  /** Asked before the faults are healed. If another lap follows, the instances must stay. */
+  readonly goesOn: () => boolean;
+}
 
 export interface StoryContext {
   readonly story: Story;
@@ -31,6 +40,8 @@ export interface StoryContext {
   readonly isWanted?: ((step: string) => Promise<boolean>) | undefined;
   /** Whether every instance must be seen to work again. That is not asked of a built-in lock. */
   readonly hasRollCall: boolean;
+  /** Set if the run may play several failovers. */
+  readonly lap?: Lap | undefined;
   /** Makes the workload's last observations. Every fault is healed by then. */
   readonly afterStory: () => Promise<void>;
   /**

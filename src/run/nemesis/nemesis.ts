@@ -55,7 +55,7 @@ import { type Detainer, Detention } from './detention.ts';
 import type { InjectedFaults } from './injected-faults.ts';
 import { whyLate } from './late-faults.ts';
 import { whyTriggerMissed } from './missed-trigger.ts';
-import type { NemesisLog } from './nemesis-log.ts';
+import type { InjectedFault, NemesisLog } from './nemesis-log.ts';
 import type { Overtime } from './overtime.ts';
 import { Promotions } from './promotions.ts';
 import { ShardChoice } from './shard-choice.ts';
@@ -95,6 +95,8 @@ export interface NemesisOptions {
   readonly progress: (text: string) => void;
   /** Asked before each step. If it says no, that step is skipped. */
   readonly isWanted?: ((step: string) => Promise<boolean>) | undefined;
+  /** Brings the instances into the state in which a fault is to meet them, until it is proved. */
+  readonly meet?: ((fault: InjectedFault) => Promise<AsyncDisposable | undefined>) | undefined;
   /** Reports that this step waits for its trigger. */
   readonly onWait: (step: Step) => void;
   /** Resolves when all pending observations of the servers have been written to the history. */
@@ -506,6 +508,7 @@ export class Nemesis {
     if (!fault) return undefined;
     this.#shards.followFault(fault.nodes);
     const injected = { step, kind: aimableFault.kind, fault };
+    await using _meeting = await this.#options.meet?.(injected);
     injectedFaults.push(injected);
     log.injection(
       injected,

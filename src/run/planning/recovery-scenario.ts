@@ -9,10 +9,10 @@ import { type FailoverCase, failoverInWords, failoverNameOf } from '../../model/
 import {
   type ContenderSettings,
   NO_FURTHER_GRANTS,
+  type Recovery,
   type Scenario,
   type Story,
 } from '../../model/scenario.ts';
-import type { Millis } from '../../model/time.ts';
 import { STUCK_AFTER } from '../../model/tolerances.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { StoryPlan, Workload } from '../workload.ts';
@@ -47,12 +47,11 @@ export const steadyWorkOf = (
   return workload.plan(scenario, overrides, '').story.workload;
 };
 
-/** @param limit the value of `--recover-within` */
 export const recoveryScenario = (
   { steps, servers, ...failoverCase }: FailoverCase & Failover,
   topology: TopologyKind,
   steadyWork: ContenderSettings,
-  limit?: Millis,
+  times: Pick<Recovery, 'limit' | 'period'> = {},
 ): Scenario => {
   const slug = failoverNameOf(failoverCase)
     .toLowerCase()
@@ -65,7 +64,7 @@ export const recoveryScenario = (
       steps,
       ...(servers && { servers }),
       workload: steadyWork,
-      recovery: { ...STEADY_STORY.recovery, ...failoverCase, ...(limit && { limit }) },
+      recovery: { ...STEADY_STORY.recovery, ...failoverCase, ...times },
     },
   });
 };

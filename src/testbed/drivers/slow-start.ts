@@ -39,10 +39,11 @@ export const showStart = (
   doing: ((text: string) => void) | undefined,
   logs: string,
   instance: () => string,
+  inWords: (instance: string) => string = String,
 ): Disposable =>
   showWait(
     doing,
-    () => `${instance()} to start`,
+    () => `${inWords(instance())} to start`,
     () => endOfOutput(join(logs, serviceOutputOf(instance()))),
   );
 

@@ -5,55 +5,109 @@
 
 import { failingServerInWords } from '../../../history/failover/failing-server.ts';
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
-import { usesServer } from '../../../history/failover/routine.ts';
+import { longestPauseFor } from '../../../history/failover/rhythm.ts';
+import {
+  type Calm,
+  hasCommandParts,
+  hasUndecidedWork,
+  routineOf,
+  usesServer,
+} from '../../../history/failover/routine.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import type { RollCallLine } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
-import { duration, list } from '../../../model/phrases.ts';
-import { millisToNanos, type Nanos } from '../../../model/time.ts';
-import { STEADY_WORK } from '../../../model/tolerances.ts';
+import { duration } from '../../../model/phrases.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { PART_PERIOD, STEADY_WORK } from '../../../model/tolerances.ts';
 import type { Roster } from './roster.ts';
 
 const FEWEST_HOLDS = 3;
 /** Each request is sent this often, so that a job recurs even if only every third enqueues one. */
 const FEWEST_REQUESTS = 16;
-/** A loop that polls every two seconds is then seen to recur. */
-const SHORTEST_STREAM: Nanos = millisToNanos(7_000);
+/** A part is regular or not after so many of its longest pauses. */
+const MOST_PAUSES = 3;
+/** Each look goes through all commands so far. */
+const LOOK_INTERVAL: Millis = 250;
 
-const hasEnoughWork = ({ subject, calm, holds, leaders }: FailoverRecord): boolean => {
+const hasEnoughMainWork = ({ holds, leaders }: FailoverRecord, calm: Calm): boolean => {
+  const { loads, from, partPeriod = 0 } = calm;
   if (leaders.size > 0) return true;
-  if (calm.to - calm.from < (subject.kind === 'data' ? SHORTEST_STREAM : STEADY_WORK)) return false;
-  const loadsByRequest = [...grouped(calm.loads, ({ request }) => request).values()];
-  return loadsByRequest.length > 0
-    ? loadsByRequest.every(({ length }) => length >= FEWEST_REQUESTS)
-    : holds.filter(({ at }) => at >= calm.from).length >= FEWEST_HOLDS;
+  const loadsByRequest = [...grouped(loads, ({ request }) => request).values()];
+  if (loadsByRequest.length > 0)
+    return loadsByRequest.every(({ length }) => length >= FEWEST_REQUESTS);
+  const holdCount = holds.filter(({ at }) => at >= from).length;
+  return holdCount >= (partPeriod > PART_PERIOD ? 1 : FEWEST_HOLDS);
+};
+
+/** Within one longest pause, each part has shown once. It must then prove to be regular, or end. */
+const knowsEachPart = ({ leaders }: FailoverRecord, calm: Calm): boolean => {
+  const length = calm.to - calm.from;
+  if (!hasCommandParts(calm.subject)) return leaders.size > 0 || length >= STEADY_WORK;
+  const pause = longestPauseFor(calm.partPeriod);
+  return length >= pause && (length >= MOST_PAUSES * pause || !hasUndecidedWork(calm));
+};
+
+/** A part that has ended between two laps would not be missed after this failover. */
+const hasEachPartOf = (previous: FailoverRecord, record: FailoverRecord, calm: Calm): boolean => {
+  const names = [...previous.comebacks.keys()];
+  const seen = new Set([
+    ...names.flatMap((name) => [...routineOf(name, calm).knownIds]),
+    ...names.flatMap((name) => record.listening.of(name).map(({ id }) => id)),
+  ]);
+  return [...previous.comebacks.values()]
+    .flatMap(({ routine }) => [...routine.parts, ...routine.roleParts])
+    .every(({ kind, id }) => kind === 'request' || seen.has(id));
 };
 
 /** Why a failover would prove nothing. */
 type Obstacle = Pick<RollCallLine, 'why' | 'isUnused'>;
 
+export interface CalmOptions {
+  /** The value of `--once-per`. */
+  readonly period: Millis | undefined;
+  /** In a chain: the record of the lap before. */
+  readonly previous: FailoverRecord | undefined;
+  readonly now: () => Nanos;
+}
+
 /** @returns undefined if the failover can begin */
 export const watchCalmWork = async (
   roster: Roster,
   record: FailoverRecord,
+  { period = 0, previous, now }: CalmOptions,
 ): Promise<Obstacle | undefined> => {
   roster.progress('watching the instances work without a fault');
   const { begin, subject } = record;
   const server = failingServerInWords(begin);
+  const partPeriod = Math.max(PART_PERIOD, period);
+  const limit = WORK_LIMIT + MOST_PAUSES * period;
   // Every instance needs the server of its lock. Any other server may be unused.
   const isLockServer = subject.kind !== 'data' && begin.failingServer === undefined;
   const hasStarted = (name: string): boolean =>
     isLockServer ? record.wasConnected(name) : record.traffic.sentBy(name, 0, NEVER).length > 0;
   const unstarted = (): string[] =>
     subject.kind === 'data' ? [] : roster.alive.filter((name) => !hasStarted(name));
-  if (!(await roster.until(() => unstarted().length === 0, WORK_LIMIT))) {
-    return { why: `${list(unstarted())} sent nothing to ${server} within ${duration(WORK_LIMIT)}` };
+  if (!(await roster.until(() => unstarted().length === 0, limit))) {
+    const names = roster.inWords(unstarted());
+    return { why: `${names} sent nothing to ${server} within ${duration(limit)}` };
   }
-  roster.record({ step: 'calm', instances: roster.alive });
-  if (!(await roster.until(() => hasEnoughWork(record), WORK_LIMIT))) {
-    return { why: `its work did not keep coming in the ${duration(WORK_LIMIT)} before the fault` };
+  roster.record({ step: 'calm', instances: roster.alive, partPeriod });
+  const isOver = (calm: Calm): boolean =>
+    hasEnoughMainWork(record, calm) &&
+    knowsEachPart(record, calm) &&
+    (!previous || hasEachPartOf(previous, record, calm));
+  // A later lap is soon given up, since its failover can be played on fresh processes.
+  const calmLimit = previous
+    ? nanosToMillis((MOST_PAUSES + 1) * longestPauseFor(partPeriod))
+    : limit;
+  while (!isOver({ ...record.calm, to: now() })) {
+    if (nanosToMillis(now() - record.calm.from) > calmLimit) {
+      return { why: `its work did not keep coming in the ${duration(calmLimit)} before the fault` };
+    }
+    await roster.until(() => false, LOOK_INTERVAL);
   }
+  roster.record({ step: 'aim', instances: roster.alive });
   const { calm } = record;
   if (isLockServer || roster.alive.some((name) => usesServer(name, calm))) return undefined;
   const senderInWords = subject.kind === 'data' ? 'its requests send' : 'its work sends';

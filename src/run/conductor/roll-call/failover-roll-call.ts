@@ -2,15 +2,21 @@
 
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { laggardsIn } from '../../../history/failover/laggards.ts';
-import { waitUnderLimit } from '../../../history/failover/recovery-limit.ts';
-import { routineOf } from '../../../history/failover/routine.ts';
+import { rarestPauseIn, waitUnderLimit } from '../../../history/failover/recovery-limit.ts';
+import { type Routine, routineOf } from '../../../history/failover/routine.ts';
 import { isSeenTrying, mayBeKeptOut, symptomOf } from '../../../history/failover/symptom.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
-import { type Nanos, nanosToMillis } from '../../../model/time.ts';
-import { STUCK_AFTER } from '../../../model/tolerances.ts';
-import { watchCalmWork } from './calm-work.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { STUCK_AFTER, TIME_TO_FOLLOW } from '../../../model/tolerances.ts';
+import type { ProxyControl } from '../../../model/trap.ts';
+import type { InjectedFault } from '../../nemesis/nemesis-log.ts';
+import { type CalmOptions, watchCalmWork } from './calm-work.ts';
 import { missesSecondChance, watchSuccessor } from './fresh-instances.ts';
+import { Meeting } from './meeting.ts';
+import { awaitRelapse } from './old-writers.ts';
 import {
   asExperiment,
   awaitEachAnswer,
@@ -22,12 +28,18 @@ import {
 } from './roll-call.ts';
 import { Roster, type RosterOptions } from './roster.ts';
 
-export interface FailoverRollCallOptions extends RosterOptions {
-  readonly now: () => Nanos;
+const LOOK_INTERVAL: Millis = 500;
+
+export interface FailoverRollCallOptions extends RosterOptions, CalmOptions {
   /** Whether this server works for the test itself, as it should for this instance. */
   readonly serves: (node: string, instance: string) => Promise<boolean>;
   readonly healFaults: () => Promise<unknown>;
+  readonly proxy: Pick<ProxyControl, 'setTrap'>;
+  /** A kill of an instance would end the chain, and so cost a start. */
+  readonly isInChain: boolean;
 }
+
+const hasWork = ({ parts, roleParts }: Routine): boolean => parts.length + roleParts.length > 0;
 
 export class FailoverRollCall implements RollCall {
   readonly #options: FailoverRollCallOptions;
@@ -43,11 +55,28 @@ export class FailoverRollCall implements RollCall {
   }
 
   /** @returns whether the instances work, so that a failover can show something */
-  async beforeFailover(): Promise<boolean> {
-    if (skipsFor(this.#roster, whyImpossible(this.#options))) return false;
-    const obstacle = await watchCalmWork(this.#roster, this.#record);
+  async beforeFailover(whyNotWhole?: string): Promise<boolean> {
+    if (skipsFor(this.#roster, whyNotWhole ?? whyImpossible(this.#options))) return false;
+    const obstacle = await watchCalmWork(this.#roster, this.#record, this.#options);
     if (obstacle) this.#roster.record({ step: 'skipped', instances: [], ...obstacle });
     return !obstacle;
+  }
+
+  /** Keeps the instances in the states in which the fault is to meet them, until it is disposed of. */
+  async meet({ kind, fault }: InjectedFault): Promise<AsyncDisposable | undefined> {
+    const nodes = fault.nodes.filter((node) => this.#run.begin.nodes.includes(node));
+    // A handover after a failure is only how the test promotes the replica.
+    const hasFailed = this.#run.faults.lasting.some((lasting) =>
+      lasting.nodes.some((node) => nodes.includes(node)),
+    );
+    const { handsOver } = effectsOf(kind);
+    if (nodes.length === 0 || (handsOver && hasFailed)) return undefined;
+    const meeting = new Meeting(
+      { ...this.#options, roster: this.#roster, record: this.#record },
+      nodes,
+    );
+    await meeting.arrange(handsOver === true);
+    return meeting;
   }
 
   async begin(): Promise<void> {
@@ -55,7 +84,7 @@ export class FailoverRollCall implements RollCall {
     this.#options.watch.look();
     if (skipsFor(this.#roster, whyImpossible(this.#options))) return;
     const instances = [...new Set(this.#run.begin.contenders.map(processOf))].filter(
-      (name) => record.wasConnected(name) && routineOf(name, record.calm).signs.size > 0,
+      (name) => record.wasConnected(name) && hasWork(routineOf(name, record.calm)),
     );
     if (skipsFor(this.#roster, await this.#whyServersFail(instances))) return;
     this.#roster.record({ step: 'begin', instances, afterFailover: true });
@@ -72,9 +101,46 @@ export class FailoverRollCall implements RollCall {
     return undefined;
   }
 
-  awaitAnswers(): Promise<boolean> {
-    this.#options.watch.look();
-    return awaitEachAnswer(this.#roster, LONGEST_WAIT);
+  /**
+   * Waits for as long as a kill of their rivals would not help the idle instances. It would end the
+   * commands with which they compete, and a chain of failovers needs all its instances.
+   */
+  async awaitAnswers(): Promise<boolean> {
+    const { watch, now } = this.#options;
+    watch.look();
+    do {
+      while (!(await awaitEachAnswer(this.#roster, LOOK_INTERVAL))) {
+        if (now() > this.#endOfPatience) return false;
+      }
+    } while (await awaitRelapse(this.#roster, this.#record, now));
+    return true;
+  }
+
+  get #endOfPatience(): Nanos {
+    const record = this.#record;
+    const { readyAt, comebacks } = record;
+    const lastStart = this.#run.rollCall.steps.findLast(({ step }) => step !== 'alone')?.at ?? 0;
+    const timeToShow = millisToNanos(LONGEST_WAIT) + rarestPauseIn(record);
+    const limit = waitUnderLimit(record);
+    const latest = readyAt + (limit === undefined ? TIME_TO_FOLLOW : millisToNanos(limit));
+    const readyTimes = this.#roster.idle.map((name) => {
+      if (this.#options.isInChain) return NEVER;
+      const failedLoad = record.failedLoads.findLast(({ instance }) => instance === name);
+      return Math.max(comebacks.get(name)?.reconnectedAt ?? NEVER, failedLoad?.at ?? 0);
+    });
+    const provedTimes = [...comebacks.values()].map(({ provedAt = 0 }) => provedAt);
+    const lastProgress = Math.max(lastStart, ...provedTimes);
+    return Math.max(
+      lastProgress + timeToShow,
+      Math.min(Math.max(...readyTimes) + timeToShow, latest),
+    );
+  }
+
+  /** Records that the rest of the history shows the test's own doing. */
+  cutShort(): void {
+    if (this.#run.rollCall.step('begin')) {
+      this.#roster.record({ step: 'cut-short', instances: this.#roster.idle });
+    }
   }
 
   experiment(): Promise<void> {

@@ -2,7 +2,6 @@
  * The two comparisons with a fresh instance, which show whether an idle instance had work to do.
  */
 
-import { takeoverTimeOf } from '../../../history/roll-call.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Roster } from './roster.ts';
 
@@ -16,10 +15,10 @@ const START_LIMIT: Millis = 30_000;
  * @returns whether the fresh instance has worked, and the survivor still has not
  */
 export const missesSecondChance = async (survivor: string, roster: Roster): Promise<boolean> => {
-  const takeoverTime = takeoverTimeOf(roster.run);
+  const { takeoverTime } = roster;
   const peer = roster.killedPeerOf(survivor);
   if (peer === undefined) return false;
-  roster.progress(`comparing ${survivor} with a fresh instance`);
+  roster.progress(`comparing ${roster.inWords([survivor])} with a fresh instance`);
   const hasAnswered = (): boolean => !roster.idle.includes(survivor);
   const workOfPeer = await roster.startFresh(peer);
   await roster.until(() => hasAnswered() || workOfPeer().length > 0, takeoverTime + START_LIMIT);
@@ -32,9 +31,8 @@ export const missesSecondChance = async (survivor: string, roster: Roster): Prom
  * since jobs that each instance submits at its start would prove nothing.
  */
 export const watchSuccessor = async (survivor: string, roster: Roster): Promise<void> => {
-  const { run } = roster;
-  const takeoverTime = takeoverTimeOf(run);
-  roster.progress(`waiting for ${survivor} to work after a restart`);
+  const { run, takeoverTime } = roster;
+  roster.progress(`waiting for ${roster.inWords([survivor])} to work after a restart`);
   const work = await roster.startFresh(survivor);
   if (!(await roster.until(() => work().length > 0, takeoverTime + START_LIMIT))) return;
   // A leader's log shows nothing after the election, so there is no further work to wait for.

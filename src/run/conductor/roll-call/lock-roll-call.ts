@@ -3,7 +3,6 @@
 import type { RunState } from '../../../history/run-state.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
-import { list } from '../../../model/phrases.ts';
 import type { Recovery } from '../../../model/scenario.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import { missesSecondChance, watchSuccessor } from './fresh-instances.ts';
@@ -91,7 +90,7 @@ export class LockRollCall implements RollCall {
       // over one by one. If nobody has worked, any of them may be what blocks the others, so only
       // one is spared.
       const spared = hasRecovered ? roster.idle : [survivor];
-      roster.progress(`waiting for ${list(spared)} to work without the others`);
+      roster.progress(`waiting for ${roster.inWords(spared)} to work without the others`);
       if (!(await roster.leaveAlone(spared, limit))) return survivor;
     }
     return undefined;

@@ -19,7 +19,7 @@ import { periodLengthOf, takeoverTimeOf } from '../../../history/roll-call.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { type Turn, wasHeld } from '../../../history/turns.ts';
 import { RARE_WORK } from '../../../model/application.ts';
-import { list } from '../../../model/phrases.ts';
+import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, OVERTIME } from '../../../model/tolerances.ts';
 import type { Roster, RosterOptions } from './roster.ts';
@@ -51,8 +51,8 @@ export interface RollCall {
 export const pastTakeover = (run: RunState): Millis => takeoverTimeOf(run) + OVERTIME;
 
 /** Why the instances cannot be made to work again, if so. */
-export const whyImpossible = ({ stage, watch }: RosterOptions): string | undefined => {
-  const isRare = periodLengthOf(watch.run) > RARE_WORK;
+export const whyImpossible = ({ stage, watch: { run } }: RosterOptions): string | undefined => {
+  const isRare = periodLengthOf(run) > (run.begin.failover ? LONGEST_AWAITED_PERIOD : RARE_WORK);
   return stage.whyNoRollCall ?? (isRare ? 'its work is too rare' : undefined);
 };
 
@@ -68,12 +68,14 @@ export const skipsFor = (roster: Roster, why: string | undefined): boolean => {
  * @returns whether all have answered
  */
 export const awaitEachAnswer = async (roster: Roster, limit: Millis): Promise<boolean> => {
-  const { contract } = roster.run;
+  const { contract, subject } = roster.run;
   if (roster.idle.length === 0) return true;
-  roster.progress(`waiting for ${list(roster.idle)} to work again`);
+  roster.progress(`waiting for ${roster.inWords(roster.idle)} to work again`);
   const holdRivalsBack = (): Promise<unknown> => {
     // Keeping an instance from work that is due once in a period could skip that period.
-    const rivals = contract.oncePer ? [] : roster.rivalsOf(roster.idle);
+    // The requests of a stream go to the instances in turn, so none takes work from another.
+    const keepsAllAtWork = contract.oncePer || subject.kind === 'data';
+    const rivals = keepsAllAtWork ? [] : roster.rivalsOf(roster.idle);
     return Promise.all(roster.alive.map((name) => roster.askToWork(name, !rivals.includes(name))));
   };
   for (let count = roster.idle.length; count > 0; count = roster.idle.length) {

@@ -1,15 +1,18 @@
 /** The instances of a run, and what the roll call can do to them. */
 
+import { rarestPauseIn } from '../../../history/failover/recovery-limit.ts';
 import { arePeers } from '../../../history/failover/routine.ts';
-import type { SeenWork } from '../../../history/roll-call.ts';
+import { type SeenWork, takeoverTimeOf } from '../../../history/roll-call.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { USUAL_WORK } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { RollCallLine } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';
+import { list } from '../../../model/phrases.ts';
 import type { RunProgress } from '../../../model/run-progress.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { ROUND_TRIP } from '../../../model/tolerances.ts';
+import { instanceInWords } from '../../../model/workers.ts';
 import type { ContenderControl } from '../../../testbed/contender-control.ts';
 import type { Watch } from '../../../testbed/watch.ts';
 import type { NemesisLog } from '../../nemesis/nemesis-log.ts';
@@ -45,6 +48,17 @@ export class Roster {
 
   get idle(): string[] {
     return [...this.run.rollCall.idle];
+  }
+
+  /** Such as `web-1 and worker-2`. */
+  inWords(names: readonly string[]): string {
+    return list(names.map((name) => instanceInWords(this.run.subject.roles, name)));
+  }
+
+  /** How soon a healthy instance shows all of its work after the others were killed. */
+  get takeoverTime(): Millis {
+    const record = this.run.rollCall.afterFailover;
+    return takeoverTimeOf(this.run) + (record ? 2 * nanosToMillis(rarestPauseIn(record)) : 0);
   }
 
   /** The other living instances that could take work away from these. */

@@ -245,6 +245,7 @@ const recovery = z.strictObject({
     .describe('Set by `test` in a run that only asks whether each instance works again.'),
   server: z.string().optional().describe('Set by `test`: the server that `failover` hits.'),
   limit: millis.optional().describe('Set by `test`: the value of `--recover-within`.'),
+  period: millis.optional().describe('Set by `test`: the value of `--once-per`.'),
 });
 const coverage = z.strictObject({
   faultsMeetLiveLock: z

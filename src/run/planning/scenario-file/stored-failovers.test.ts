@@ -18,7 +18,7 @@ const PLAYED = (
 it.each(PLAYED)(
   'reads the failover $listed.failover on $on back for a replay',
   ({ on, listed }) => {
-    const { name, stories } = recoveryScenario(listed, on, WORK, 10_000);
+    const { name, stories } = recoveryScenario(listed, on, WORK, { limit: 10_000, period: 15_000 });
     const { expect: _, ...story } = stories[on] ?? {};
     const stored = { name, locks: [on], stories: { [on]: { ...story, expect: 'holds' } } };
     expect(checkStoredScenario(stored, 'run.json').stories[on]).toMatchObject(story);

@@ -85,6 +85,10 @@ export class RedisServer extends RedisConnection implements Server {
     return String(reply);
   }
 
+  async forgetScripts(): Promise<void> {
+    await this.call('SCRIPT', 'FLUSH');
+  }
+
   async process(): Promise<ServerProcess> {
     const [info, databases] = await Promise.all([this.info('server'), this.#databases()]);
     return {

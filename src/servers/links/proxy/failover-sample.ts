@@ -54,7 +54,9 @@ export interface FailoverSampleOptions {
   readonly write: (line: ConversationLine) => void;
 }
 
-const groupOf = ({ by, node, shape }: QueryLine): string => `${by} ${node} ${shape}`;
+/** A frequent command must not crowd out a rare one that differs only in its keys. */
+const groupOf = ({ by, node, shape, families = [] }: QueryLine): string =>
+  `${by} ${node} ${shape} ${families[0]}`;
 
 const outcomeOf = ({ error, refused, text }: ReplyLine): string => {
   if (error) return text.split(' ', 1).join();

@@ -4,6 +4,7 @@
  * it waits for unfinished jobs, and records a standstill if there is one.
  */
 
+import type { RunState } from '../../../history/run-state.ts';
 import {
   type ApplicationTraits,
   decodeTakeover,
@@ -53,9 +54,14 @@ interface StageOptions {
  * The roll call needs each instance to get work at the end of a run. This says why that cannot be
  * arranged, and is undefined if it can.
  */
-const whyNoRollCall = (application: ApplicationTraits, isLeader: boolean): string | undefined => {
+const whyNoRollCall = (
+  application: ApplicationTraits,
+  isLeader: boolean,
+  { subject }: RunState,
+): string | undefined => {
   if (application.worksOnce) return 'its work is done only once';
-  if (application.interval > RARE_WORK) return 'its work is too rare';
+  // The roll call itself decides whether a stated period is too long.
+  if (application.interval > RARE_WORK && !subject.isPeriodic) return 'its work is too rare';
   return isLeader && decodeTakeover(application).kind === 'never'
     ? 'no standby takes over from a dead leader'
     : undefined;
@@ -144,7 +150,7 @@ export const applicationStage = ({
         failWork: witness.failWork,
         whyNoRollCall: watch.run.subject.jobs?.trial
           ? 'only its jobs are judged'
-          : application && whyNoRollCall(application, log?.leader !== undefined),
+          : application && whyNoRollCall(application, log?.leader !== undefined, watch.run),
       };
     },
     async noteStandstill() {

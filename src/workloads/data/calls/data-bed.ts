@@ -234,7 +234,12 @@ export class DataBed implements AsyncDisposable {
 
   /** Tells the user that the test waits for this instance, until the result is disposed of. */
   showStart(instance: string): Disposable {
-    return showStart(this.#progress, this.#logs, () => instance);
+    return showStart(
+      this.#progress,
+      this.#logs,
+      () => instance,
+      (name) => this.nameOf(name),
+    );
   }
 
   /** @param what completes "waiting for" */

@@ -15,6 +15,7 @@ import { workerOf } from '../../../model/workers.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { AppCall, FinishedCall, Rhythm } from '../calls/calls.ts';
 import { failureAmong } from '../calls/invariants.ts';
+import { isUnavailable, untilAvailable } from '../calls/late-start.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
 import { restoreData } from '../calls/restore-data.ts';
 import { PreparationError } from '../clients/preparation.ts';
@@ -183,10 +184,12 @@ export const learnFirstRequest = async (
   // tables.
   if (failureAmong(await bed.invariants.ask())) await endOfLoadingAll(bed);
   await checkSetup();
-  const attempt = async () => ({
+  const attemptOnce = async () => ({
     saved: await bed.stores.save().catch(asStoreError),
     ...(await makeFirstCall(learning, index)),
   });
+  const attempt = () =>
+    untilAvailable(bed, attemptOnce, ({ call }) => isUnavailable(call.returned()?.reply));
   const firstAttempt = await attempt().catch(async (error: unknown) => {
     if (!(error instanceof PreparationError && (await endOfLoadingAll(bed)))) throw error;
     return attempt();

@@ -1,6 +1,6 @@
 /** Tells who fetches a request's job from a server with a replica, in the trial `lost-write`. */
 
-import { SUBSCRIBES } from '../../../history/failover/subscriptions.ts';
+import { SUBSCRIBES } from '../../../history/failover/listening.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';

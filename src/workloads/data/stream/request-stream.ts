@@ -16,6 +16,7 @@ import { every } from '../../../model/ticks.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Caller } from '../calls/callers.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { isUnavailable, untilAvailable } from '../calls/late-start.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
 import { HOMES, type Sessions } from '../clients/clients.ts';
 import { type CallReply, noReply } from '../clients/reply.ts';
@@ -64,16 +65,24 @@ export class RequestStream implements AsyncDisposable {
   async prepare(): Promise<string | undefined> {
     const bed = this.#bed;
     for (const [index, { name }] of appRequestsOf(bed.options).entries()) {
-      const request = { index, name, sessions: await this.#caller.prepare([index, index], HOMES) };
+      const prepare = () => this.#caller.prepare([index, index], HOMES);
+      const request = { index, name, sessions: await untilAvailable(bed, prepare, () => false) };
       // The first request loads code and opens connections, so it may be slow, or even fail.
-      if ((await this.#tryOut(request)).failure) await endOfLoadingAll(bed);
+      const first = await untilAvailable(
+        bed,
+        () => this.#tryOut(request),
+        ({ failure }) => isUnavailable(failure),
+      );
+      if (first.failure) await endOfLoadingAll(bed);
       const { failure, longest } = await this.#tryOut(request);
       if (failure) {
-        return `"${name}" fails even without a fault (${failure.inShort}); name a request that can be repeated`;
+        const advice = isUnavailable(failure)
+          ? 'if the service needs longer to get ready, raise --start-timeout'
+          : 'name a request that can be repeated';
+        return `"${name}" fails even without a fault (${failure.inShort}); ${advice}`;
       }
       this.#hangTime = Math.max(this.#hangTime, Math.ceil(3 * longest));
       this.#requests.push(request);
-      this.#tally.set(name, { sent: 0, confirmed: 0 });
     }
     return undefined;
   }
@@ -92,8 +101,12 @@ export class RequestStream implements AsyncDisposable {
     return { ...(failure && { failure }), longest };
   }
 
+  /** Starts the stream, or resumes it with a new tally. */
   start(): void {
-    if (this.#requests.length > 0) this.#flow = this.#sendUntilStopped();
+    for (const { name } of this.#requests) this.#tally.set(name, { sent: 0, confirmed: 0 });
+    this.overlapping = 0;
+    this.#isPaused = false;
+    if (this.#requests.length > 0) this.#flow ??= this.#sendUntilStopped();
   }
 
   get requestNames(): string[] {

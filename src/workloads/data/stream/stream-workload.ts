@@ -9,6 +9,7 @@ import type { Stage } from '../../../run/stage.ts';
 import type { Workload, WorkloadContext } from '../../../run/workload.ts';
 import { requestCaller, startInstances } from '../calls/callers.ts';
 import { DataBed } from '../calls/data-bed.ts';
+import { awaitLateWorkers } from '../calls/late-start.ts';
 import type { DataService } from '../data-service.ts';
 import { dataWorkload, serviceRunOf } from '../data-workload.ts';
 import { storyOfCases } from '../plan/plan-data.ts';
@@ -46,6 +47,7 @@ const stageOf = (
   onDoubt: StreamOptions['onDoubt'],
 ): Stage => ({
   go: async () => stream.start(),
+  beginLap: () => counter.beginAnew(),
   askToWork: (instance, isAsked) => stream.askToWork(instance, isAsked),
   whileAtRest: (kill) => counter.whileAtRest(kill),
   async afterRollCall() {
@@ -83,6 +85,7 @@ const openStreamStage = (
     const whyNoRollCall = await stream.prepare();
     if (whyNoRollCall !== undefined) return { whyNoRollCall, [Symbol.asyncDispose]: close };
 
+    await awaitLateWorkers(bed);
     const counter = new WorkCounter(bed, stream);
     await counter.learn();
     const stage = control

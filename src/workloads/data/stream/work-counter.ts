@@ -34,6 +34,7 @@ import { areEqual, type Quantities, quantitiesOf } from './quantities.ts';
 import type { RequestStream } from './request-stream.ts';
 
 const BATCH_SIZES = [1, 3];
+const WARM_UP = 4;
 /** The data is at rest if it has not changed for this long. */
 const QUIET: Millis = 200;
 const QUIET_WITH_JOBS: Millis = 1_200;
@@ -133,6 +134,15 @@ export class WorkCounter {
     this.#whyUncounted = await this.#learnGauges().then(() => undefined, whyUnreadable);
     // An invariant that a few requests make false says nothing about a failover.
     this.#checksInvariants = hasInvariant(options) && !failureAmong(await invariants.settled());
+  }
+
+  /** Counts from now on. Call it while the stream is paused, after an earlier count. */
+  async beginAnew(): Promise<void> {
+    // A pool notices only at their next use that the test has closed some of its connections.
+    for (const request of this.#stream.requestNames) await this.#stream.sendApart(request, WARM_UP);
+    const rest = await this.#awaitRest().catch(whyUnreadable);
+    if (typeof rest === 'string') this.#whyUncounted ??= rest;
+    else this.#before = rest.quantities;
   }
 
   /** Lets the instances finish their jobs before one of them is killed, which could lose a job. */

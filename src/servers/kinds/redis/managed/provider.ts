@@ -35,7 +35,7 @@ export class Provider implements Succession {
   readonly title = 'primary';
   readonly followsProof = 'its ROLE is slave, and it is in sync';
   readonly #ledger: RedisConnection;
-  readonly #promoteAfter: Millis;
+  #promoteAfter = USUAL_PROMOTION_DELAY;
   readonly #clock = clockFrom(newOrigin());
   readonly #stopped = new AbortController();
   #primary: Member;
@@ -49,7 +49,11 @@ export class Provider implements Succession {
     this.#primary = primary;
     this.#replica = replica;
     this.#ledger = ledger;
-    this.#promoteAfter = promoteAfter ?? USUAL_PROMOTION_DELAY;
+    this.promoteAfter(promoteAfter);
+  }
+
+  promoteAfter(time: Millis = USUAL_PROMOTION_DELAY): void {
+    this.#promoteAfter = time;
   }
 
   /** Each check has its own loop, so that one which waits for a frozen server delays no other. */

@@ -87,7 +87,7 @@ const nameOf = ([first = '', second = '']: readonly string[]): string => {
 };
 
 /** The keys and channels that a command names. Undefined if we do not know where they stand. */
-const keysOf = (name: string, words: readonly string[]): readonly string[] | undefined => {
+export const keysOf = (name: string, words: readonly string[]): readonly string[] | undefined => {
   if (ONE_KEY.has(name)) return words.slice(1, 2);
   // As in `EVAL <script> <number of keys> <keys> <arguments>`.
   if (SCRIPTS.has(name)) return words.slice(3, 3 + Math.max(0, Number(words[2])));

@@ -34,6 +34,7 @@ import {
   failoverErrorIn,
   replyFacts,
 } from './describe-reply.ts';
+import type { KeyFamilies } from './key-families.ts';
 import type { AnsweredCommand } from './refusal-watch.ts';
 import { encodeCommand, isError, RespReader, type RespValue, textsOf } from './resp-reader.ts';
 import type { Sender, Senders, SentCommand } from './senders.ts';
@@ -71,6 +72,8 @@ export interface RedisProtocolOptions {
    * script's source may pass only once.
    */
   readonly purposes: Map<string, Purpose>;
+  /** Only in a run of `recovery`. */
+  readonly families?: KeyFamilies | undefined;
   /** Gets every reply of the server, even if its query is not recorded. */
   readonly onReply?: (command: AnsweredCommand, reply: RespValue) => void;
   /** A node of a cluster redirects a write, and never says READONLY. */
@@ -239,6 +242,7 @@ export class RedisProtocol implements Protocol {
     // Undefined if this query is not recorded. Otherwise the number of skipped ones before it.
     const omitted = topic === 'lock' ? 0 : sampler.admit(`${by} ${shape}`);
     const replicas = name === 'WAIT' && Number(words[1]);
+    const families = this.#options.families?.of({ name, shape }, words) ?? [];
     const query: Query = {
       id: newId(),
       topic,
@@ -246,6 +250,7 @@ export class RedisProtocol implements Protocol {
       shape,
       traits: classifyCommand(shape),
       keys,
+      ...(families.length > 0 && { families }),
       ...(replicas && Number.isSafeInteger(replicas) && replicas > 0 && { replicas }),
       ...(name === 'EXEC' && { commits: true }),
       ...(listens && { listens }),

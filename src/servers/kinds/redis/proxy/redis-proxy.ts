@@ -8,6 +8,7 @@ import { LockKeys, readsAllQueries } from '../../../links/proxy/lock-keys.ts';
 import type { OpenKindProxy } from '../../../links/proxy/protocol.ts';
 import { Sampler } from '../../../links/proxy/sampler.ts';
 import type { Purpose } from './describe-command.ts';
+import { KeyFamilies } from './key-families.ts';
 import { NodeWatch, type NodeWatchOptions } from './node-watch.ts';
 import { RedisProtocol, type ShapeEffect } from './redis-protocol.ts';
 import { RefusalWatch } from './refusal-watch.ts';
@@ -19,6 +20,7 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write, onC
   const sampler = readsAllQueries(keys.mode) ? { admit: () => 0 } : new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
   const purposes = new Map<string, Purpose>();
+  const families = keys.mode === 'recovery' ? new KeyFamilies() : undefined;
   const refusals = onCommandSign && new RefusalWatch(purposes, onCommandSign);
   // Called when a query is seen to change a key. The effects decide which errors a fault may
   // inject: READONLY if a shape writes, and OOM (out of memory) if it creates.
@@ -54,6 +56,7 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write, onC
         effects,
         purposes,
         isInCluster,
+        families,
         ...(refusals && { onReply: refusals.connect(connection.by) }),
         ...(watched && { watched }),
       });

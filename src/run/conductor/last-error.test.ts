@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lastErrorIn, withoutQuotedValues } from './printed-errors.ts';
+import { lastErrorIn, withoutQuotedValues } from './last-error.ts';
 
 it.each([
   ['the last of several errors', 'Error: first\nError: second\nretrying\n', 'Error: second'],

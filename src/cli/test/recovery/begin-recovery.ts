@@ -1,20 +1,20 @@
 /** Chooses the workload with which the recovery of the user's program is tested. */
 
-import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
-import { UsageError } from '../../model/errors.ts';
-import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
-import { checksData, isSelfDriven, recordsClient } from '../../model/service.ts';
-import { LEFT_OUT_BY_ONLY } from '../../model/situation-names.ts';
-import { stackInWords } from '../../servers/runtime/stack/stack.ts';
-import { workloadOf } from '../../workloads/catalogue.ts';
-import { DEFAULT_TTL } from '../../workloads/data/data-service.ts';
-import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
-import { checkProgram, serversFor } from '../custom-lock/load-lock.ts';
-import { usersServersIn } from '../external-servers/external-servers.ts';
-import { preflightOf } from '../run/choose-runs.ts';
-import type { LearnedData } from '../run/data-preflight.ts';
-import { partWithoutRuns } from '../selection/part-of-cells.ts';
-import type { TestContext } from './test-context.ts';
+import { type Source, serviceOptionsOf } from '../../../model/custom-lock.ts';
+import { UsageError } from '../../../model/errors.ts';
+import { CUSTOM_LOCK_SERVERS } from '../../../model/options/server-options.ts';
+import { checksData, isSelfDriven, recordsClient } from '../../../model/service.ts';
+import { LEFT_OUT_BY_ONLY } from '../../../model/situation-names.ts';
+import { stackInWords } from '../../../servers/runtime/stack/stack.ts';
+import { workloadOf } from '../../../workloads/catalogue.ts';
+import { DEFAULT_TTL } from '../../../workloads/data/data-service.ts';
+import { customLockDefinition } from '../../../workloads/lock/planning/custom-lock-definition.ts';
+import { checkProgram, serversFor } from '../../custom-lock/load-lock.ts';
+import { usersServersIn } from '../../external-servers/external-servers.ts';
+import { preflightOf } from '../../run/choose-runs.ts';
+import type { LearnedData } from '../../run/data-preflight.ts';
+import { partWithoutRuns } from '../../selection/part-of-cells.ts';
+import type { TestContext } from '../test-context.ts';
 import type { RecoveryTest } from './test-recovery.ts';
 
 const NEEDS_WRITTEN_REQUEST =

@@ -1,19 +1,19 @@
 /** Chooses the failovers that a test plays on the program's servers, and says why it omits others. */
 
-import { failoversOf, type ListedFailover } from '../../faults/server-failures/catalogue.ts';
-import type { Source } from '../../model/custom-lock.ts';
-import { DATA_NODE } from '../../model/data.ts';
-import { UsageError } from '../../model/errors.ts';
+import { failoversOf, type ListedFailover } from '../../../faults/server-failures/catalogue.ts';
+import type { Source } from '../../../model/custom-lock.ts';
+import { DATA_NODE } from '../../../model/data.ts';
+import { UsageError } from '../../../model/errors.ts';
 import {
   covers,
   kindNameOf,
   LEFT_OUT_BY_ONLY,
   LEFT_OUT_BY_SKIP,
   situationIn,
-} from '../../model/situation-names.ts';
-import type { TopologyKind } from '../../model/topology.ts';
-import { serverNamesOf, sharesLinks, type UsersServers } from '../../testbed/users-servers.ts';
-import type { RunFlags } from '../run-flags.ts';
+} from '../../../model/situation-names.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+import { serverNamesOf, sharesLinks, type UsersServers } from '../../../testbed/users-servers.ts';
+import type { RunFlags } from '../../run-flags.ts';
 
 const ON_REQUEST = 'that takes long; add --only recovery or --require recovery';
 const PAST_THE_PROXY = "with {announce}, the clients' connections do not pass the test's proxy";

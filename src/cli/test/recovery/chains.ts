@@ -1,0 +1,160 @@
+/**
+ * Decides how often the application is started for its failovers. A start needs the processor, and
+ * a wait does not. So if a start is quick, each failover gets one. If it is slow, a few chains (see
+ * run/conductor/chain) play the failovers one after the other, and a further chain is started only
+ * when that saves more time than it costs.
+ */
+
+import type { Millis } from '../../../model/time.ts';
+
+/** How long a failover takes on a running application that recovers, with its calm before it. */
+export const USUAL_LAP: Millis = 30_000;
+const SLOW_START: Millis = 8_000;
+
+export interface ChainsOptions<Failover> {
+  /** In the order in which they should be played. */
+  readonly failovers: readonly Failover[];
+  /** Whether it may be played on the processes that have been through these. */
+  readonly canFollow: (played: readonly Failover[], next: Failover) => boolean;
+  /** No run has shown yet that the program works, so only one starts until it does. */
+  readonly isUntried: boolean;
+  /** Starts the application, and plays what the chain hands out. */
+  readonly play: (chain: FailoverChain<Failover>) => Promise<void>;
+  /** Called once, when the first start is over. */
+  readonly onFirstStart: (took: Millis, chainCount: number) => void;
+  readonly now: () => Millis;
+}
+
+export interface FailoverChain<Failover> {
+  /**
+   * Call it right before the start.
+   * @returns its first failover. Undefined if another chain has taken that meanwhile.
+   */
+  begin(): Failover | undefined;
+  /** Undefined if it is to end. */
+  next(): Failover | undefined;
+  onReady(): void;
+  /** It will take no further failover. */
+  onHeldUp(): void;
+}
+
+interface ChainState<Failover> {
+  /** Until it has begun, this has the failover that is meant for it. */
+  readonly played: Failover[];
+  state: 'queued' | 'starting' | 'playing' | 'held-up';
+}
+
+export class Chains<Failover> {
+  readonly #options: ChainsOptions<Failover>;
+  readonly #waiting: Failover[];
+  /** These must meet processes that have been through no other failover. */
+  readonly #onlyFirst = new Set<Failover>();
+  readonly #chains = new Set<ChainState<Failover>>();
+  readonly #ends: Promise<void>[] = [];
+  /** The shortest start so far. The first one also has the setup, which later ones get from a dump. */
+  #startTime: Millis | undefined;
+  #isUntried: boolean;
+
+  constructor(options: ChainsOptions<Failover>) {
+    this.#options = options;
+    this.#waiting = [...options.failovers];
+    this.#isUntried = options.isUntried;
+  }
+
+  /**
+   * @returns the failovers that were not played, because the first run never got ready
+   * @throws the first error of a chain, once all have ended
+   */
+  async playAll(): Promise<Failover[]> {
+    this.#startChains();
+    const errors: unknown[] = [];
+    // The list grows during the loop.
+    for (const end of this.#ends) await end.catch((error: unknown) => errors.push(error));
+    if (errors.length > 0) throw errors[0];
+    return this.#waiting;
+  }
+
+  /** Whether no run has got ready yet. */
+  get isUntried(): boolean {
+    return this.#isUntried;
+  }
+
+  /** Plays it once more, on fresh processes. */
+  playAlone(failover: Failover): void {
+    this.#onlyFirst.add(failover);
+    this.#waiting.unshift(failover);
+    this.#startChains();
+  }
+
+  #canFollow(played: readonly Failover[], next: Failover): boolean {
+    const isSlow = (this.#startTime ?? Number.POSITIVE_INFINITY) >= SLOW_START;
+    return isSlow && !this.#onlyFirst.has(next) && this.#options.canFollow(played, next);
+  }
+
+  /** The failover for which a further chain should start now, if any. */
+  #nextFirst(): Failover | undefined {
+    if (this.#isUntried) return this.#ends.length === 0 ? this.#waiting[0] : undefined;
+    const flowing = [...this.#chains].filter(({ state }) => state !== 'held-up');
+    const withoutChain = this.#waiting.find(
+      (next) => !flowing.some(({ played }) => this.#canFollow(played, next)),
+    );
+    if (withoutChain !== undefined || this.#startTime === undefined) return withoutChain;
+    const lastBeginsIn = (this.#waiting.length / flowing.length) * USUAL_LAP;
+    return lastBeginsIn > this.#startTime + USUAL_LAP / 2 ? this.#waiting[0] : undefined;
+  }
+
+  #startChains(): void {
+    for (let first = this.#nextFirst(); first !== undefined; first = this.#nextFirst()) {
+      this.#waiting.splice(this.#waiting.indexOf(first), 1);
+      const chain: ChainState<Failover> = { played: [first], state: 'queued' };
+      this.#chains.add(chain);
+      const end = this.#options.play(this.#handleOf(chain)).finally(() => {
+        this.#chains.delete(chain);
+        this.#startChains();
+      });
+      // `playAll` throws its error.
+      end.catch(() => {});
+      this.#ends.push(end);
+    }
+  }
+
+  /** Under `--jobs`, a chain may wait for its place while one that runs could play its failover. */
+  #takeNext({ played }: ChainState<Failover>): Failover | undefined {
+    const queued = [...this.#chains].filter(({ state }) => state === 'queued');
+    for (const list of [this.#waiting, ...queued.map((other) => other.played)]) {
+      const index = list.findIndex((next) => this.#canFollow(played, next));
+      if (index >= 0) return list.splice(index, 1)[0];
+    }
+    return undefined;
+  }
+
+  #handleOf(chain: ChainState<Failover>): FailoverChain<Failover> {
+    const { now, onFirstStart } = this.#options;
+    let began = 0;
+    return {
+      begin: () => {
+        chain.state = 'starting';
+        began = now();
+        return chain.played[0];
+      },
+      next: () => {
+        const next = this.#takeNext(chain);
+        if (next !== undefined) chain.played.push(next);
+        return next;
+      },
+      onReady: () => {
+        if (chain.state !== 'starting') return;
+        chain.state = 'playing';
+        const isFirst = this.#startTime === undefined;
+        this.#startTime = Math.min(now() - began, this.#startTime ?? Number.POSITIVE_INFINITY);
+        this.#isUntried = false;
+        this.#startChains();
+        if (isFirst) onFirstStart(this.#startTime, this.#chains.size);
+      },
+      onHeldUp: () => {
+        chain.state = 'held-up';
+        this.#startChains();
+      },
+    };
+  }
+}

@@ -1,0 +1,282 @@
+/** Plays the failovers of one chain, confirms what they have found, and records their results. */
+
+import { rmSync } from 'node:fs';
+import { isUnfit } from '../../../judge/verdict/exit-code.ts';
+import { EXIT } from '../../../model/errors.ts';
+import { isInterruption } from '../../../model/failovers.ts';
+import type { RunProgress } from '../../../model/run-progress.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import type { CountLine } from '../../../model/work-count.ts';
+import { failoverInProgress } from '../../../report/scorecard/recovery-answer.ts';
+import type { CountedRun } from '../../../report/terminal/batch-progress.ts';
+import type { Chain } from '../../../run/conductor/chain/chain.ts';
+import { type ExecuteOptions, execute, type RunHandle } from '../../../run/conductor/execute.ts';
+import type { RunPlan } from '../../../run/planning/plan-run.ts';
+import type { DataService } from '../../../workloads/data/data-service.ts';
+import {
+  type StreamOptions,
+  streamWorkload,
+} from '../../../workloads/data/stream/stream-workload.ts';
+import { retriesOf } from '../../run-flags.ts';
+import type { TestContext } from '../test-context.ts';
+import type { FailoverChain } from './chains.ts';
+import { FalseInvariants } from './false-invariants.ts';
+import { hasEndedWell, troubleInChain } from './later-laps.ts';
+import type { FailoverPlan } from './plan-failovers.ts';
+
+export interface PlannedFailover extends FailoverPlan {
+  readonly counted: CountedRun;
+}
+
+export interface PlayerOptions {
+  readonly test: TestContext;
+  readonly execution: Omit<ExecuteOptions, 'signal'>;
+  /** Undefined unless the program is a web service. */
+  readonly service: DataService | undefined;
+  readonly failoverCount: number;
+  readonly playAlone: (failover: PlannedFailover) => void;
+  readonly signal: AbortSignal;
+}
+
+/** One start of the application. */
+interface Attempt {
+  /** The failover that it has played last. */
+  planned: PlannedFailover;
+  isLaterLap: boolean;
+  hasFaultBegun: boolean;
+  /** The lap before it, until that has got its result. */
+  previous?: Attempt | undefined;
+  handle?: RunHandle;
+  result?: RunResult;
+}
+
+/**
+ * A fault may find that it does not apply, as when no instance has a subscription. Nor need the work
+ * use every server. But replicas are chosen for their failover, so that stays unfinished if unused.
+ */
+const whyInapplicable = (result: RunResult, hasFaultBegun: boolean): string | undefined => {
+  const { failure = '', recovery } = result;
+  if (hasFaultBegun && isUnfit(result)) return failure;
+  return recovery?.isUnused && isInterruption(recovery.failover) ? recovery.text : undefined;
+};
+
+const removeFolder = ({ folder }: RunResult): void =>
+  rmSync(folder, { recursive: true, force: true });
+
+export class FailoverPlayer implements AsyncDisposable {
+  /** That of the run which was to show that the program works. */
+  firstResult: RunResult | undefined;
+  readonly #options: PlayerOptions;
+  readonly #falseInvariants: FalseInvariants;
+  /** Late work may make them needless, and then the end of the test stops them. */
+  readonly #earlyControls: Promise<unknown>[] = [];
+  /** The results of the later laps that have not ended well, until their failover is played alone. */
+  readonly #troubledLaps = new Map<PlannedFailover, RunResult>();
+  #chainCount = 0;
+
+  constructor(options: PlayerOptions) {
+    this.#options = options;
+    this.#falseInvariants = new FalseInvariants(options.signal);
+  }
+
+  /** A run is repeated if its servers have not done their part. */
+  async play(chain: FailoverChain<PlannedFailover>): Promise<void> {
+    const { test, signal } = this.#options;
+    this.#chainCount += 1;
+    const isFirstChain = this.#chainCount === 1;
+    let attempt = await this.#start(() => chain.begin(), chain);
+    for (let retries = retriesOf(test.context.flags); retries > 0; retries -= 1) {
+      const { result, planned, hasFaultBegun, isLaterLap } = attempt ?? {};
+      if (!result || isLaterLap || isUnfit(result) || signal.aborted) break;
+      const hasNoRollCall = hasFaultBegun && result.recovery?.instances.length === 0;
+      // The servers of a later run may have failed to start only because the machine is busy.
+      const hasNoServers = !isFirstChain && result.exitCode === EXIT.infrastructure;
+      if (!hasNoRollCall && !hasNoServers) break;
+      test.context.progress.detail(
+        `${result.scenario} is played again: ${result.failure ?? result.recovery?.text}.`,
+      );
+      attempt = await this.#start(() => planned, chain);
+    }
+    if (isFirstChain) this.firstResult = attempt?.result;
+    if (attempt) await this.#conclude(attempt);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#earlyControls);
+  }
+
+  /**
+   * A later lap counts only if it has ended well. Anything else may be the doing of an earlier
+   * failover, so that kind is played again on fresh processes.
+   */
+  async #conclude({ planned, result, isLaterLap, hasFaultBegun, handle }: Attempt): Promise<void> {
+    const { test, signal, playAlone } = this.#options;
+    if (!result) return planned.counted.finish(undefined);
+    const whyNot = whyInapplicable(result, hasFaultBegun);
+    if (whyNot !== undefined) {
+      test.record.leaveOutFailover(planned.id, whyNot);
+      removeFolder(result);
+      return planned.counted.finish(undefined);
+    }
+    if (isLaterLap && !hasEndedWell(result) && !signal.aborted) {
+      this.#troubledLaps.set(planned, result);
+      return playAlone(planned);
+    }
+    const judged = handle ? await this.#confirmed(result, handle, planned) : result;
+    this.#compareWithLap(planned, judged);
+    test.record.addRecovery(planned.id, judged, signal.aborted);
+    planned.counted.finish(judged);
+    const line = signal.aborted ? undefined : failoverInProgress(judged);
+    if (line !== undefined) test.context.say(line);
+  }
+
+  #compareWithLap(planned: PlannedFailover, alone: RunResult): void {
+    const lap = this.#troubledLaps.get(planned);
+    const trouble = lap && troubleInChain(lap, alone);
+    if (trouble) this.#options.test.record.noteTroubleInChain({ failover: planned.id, ...trouble });
+    if (lap && !trouble?.folder) removeFolder(lap);
+  }
+
+  /** The same run with other options for its stream. A program without one stays as it is. */
+  #withStream(plan: RunPlan, options: StreamOptions): RunPlan {
+    const { service } = this.#options;
+    return service ? { ...plan, workload: streamWorkload(service, options) } : plan;
+  }
+
+  /** Plays a run whose folder nobody needs. */
+  async #playAside(planned: PlannedFailover): Promise<RunResult | undefined> {
+    const { result } = (await this.#start(() => planned)) ?? {};
+    if (result) removeFolder(result);
+    return result;
+  }
+
+  async #playControl(requests: number, planned: PlannedFailover): Promise<CountLine | undefined> {
+    const counts: CountLine[] = [];
+    const control = { requests, onCount: (line: CountLine) => counts.push(line) };
+    await this.#playAside({ ...planned, plan: this.#withStream(planned.plan, { control }) });
+    return counts[0];
+  }
+
+  /** If an invariant was false and that proves no bug, a copy of the run that says so replaces it. */
+  async #confirmed(
+    result: RunResult,
+    handle: RunHandle,
+    planned: PlannedFailover,
+  ): Promise<RunResult> {
+    const { record } = this.#options.test;
+    const { falseInvariant, work } = result.recovery ?? {};
+    if (!falseInvariant) return result;
+    const playControl = (requests: number) => this.#playControl(requests, planned);
+    const playAgain = async () => (await this.#playAside(planned))?.recovery?.falseInvariant;
+
+    const mayBeKnownRace = work?.kind === 'counted' && work.overlapping && record.hasRace;
+    const why = mayBeKnownRace
+      ? 'the fault made requests overlap, and those have a race without it'
+      : await this.#falseInvariants.whyUnconfirmed(falseInvariant, { playControl, playAgain });
+    if (why === undefined) return result;
+    record.leaveUnconfirmed(planned.id, why);
+    const copy = await handle.saveExcerpt(planned.plan, { isUnconfirmed: true });
+    removeFolder(result);
+    return copy;
+  }
+
+  #startControlFor({ planned, isLaterLap }: Attempt, sent: number): void {
+    if (isLaterLap) return;
+    const playControl = (requests: number) => this.#playControl(requests, planned);
+    // `#confirmed` throws its error, if it needs the control.
+    this.#earlyControls.push(this.#falseInvariants.controlFor(sent, playControl).catch(() => {}));
+  }
+
+  #lapsOf(attempt: Attempt, chain: FailoverChain<PlannedFailover>, progress: LapProgress): Chain {
+    return {
+      mostLaps: this.#options.failoverCount,
+      onReady: chain.onReady,
+      onHeldUp: chain.onHeldUp,
+      next() {
+        const next = chain.next();
+        if (!next) return undefined;
+        const previous = { ...attempt };
+        Object.assign(attempt, { planned: next, isLaterLap: true, hasFaultBegun: false, previous });
+        progress.turnTo(next);
+        return next.plan;
+      },
+      onLap: async (result) => {
+        const { previous } = attempt;
+        attempt.previous = undefined;
+        if (previous) await this.#conclude({ ...previous, result });
+      },
+    };
+  }
+
+  /**
+   * @param take is asked once the machine has room for a start
+   * @param chain undefined for a run that only confirms another
+   */
+  async #start(
+    take: () => PlannedFailover | undefined,
+    chain?: FailoverChain<PlannedFailover>,
+  ): Promise<Attempt | undefined> {
+    const { test, execution, signal, service } = this.#options;
+    const { context, scheduler } = test;
+    using place = await scheduler.admit();
+    using slot = await context.pool.testbedStarts.take(true);
+    const planned = take();
+    if (!planned) return undefined;
+    const attempt: Attempt = { planned, isLaterLap: false, hasFaultBegun: false };
+    if (signal.aborted) return attempt;
+    using progress = new LapProgress(planned, () => {
+      attempt.hasFaultBegun = true;
+      // From its first step on, the run mostly waits. It keeps its place only under `--jobs`, and
+      // on servers that all runs share.
+      const { jobs, infra } = context.flags;
+      if (jobs === undefined && infra !== 'external') place[Symbol.dispose]();
+    });
+    const onDoubt = (sent: number): void => this.#startControlFor(attempt, sent);
+    const onBegin = (handle: RunHandle): void => {
+      attempt.handle = handle;
+    };
+    attempt.result = await execute(
+      chain ? this.#withStream(planned.plan, { onDoubt }) : planned.plan,
+      {
+        ...execution,
+        ...(chain && { chain: this.#lapsOf(attempt, chain, progress) }),
+        ...(chain && service && { onBegin }),
+        slot,
+        signal,
+        progress,
+      },
+    );
+    if (!attempt.previous) return attempt;
+    // The run has failed while it healed its servers, so the next lap never began.
+    this.#options.playAlone(attempt.planned);
+    return { ...attempt.previous, result: attempt.result };
+  }
+}
+
+/** The line of progress of a run, which has the title of its present lap. */
+class LapProgress implements RunProgress {
+  #line: RunProgress;
+  readonly #onStep: () => void;
+
+  constructor({ counted, plan }: PlannedFailover, onStep: () => void) {
+    this.#line = counted.start(plan.scenario.name);
+    this.#onStep = onStep;
+  }
+
+  turnTo({ counted, plan }: PlannedFailover): void {
+    this.#line[Symbol.dispose]();
+    this.#line = counted.start(plan.scenario.name);
+  }
+
+  readonly doing = (text: string, step?: string): void => {
+    this.#line.doing(text, step);
+    if (step !== undefined) this.#onStep();
+  };
+  readonly happened = (text: string): void => this.#line.happened(text);
+  readonly granted = (): void => this.#line.granted();
+  readonly say = (line: string): void => this.#line.say(line);
+
+  [Symbol.dispose](): void {
+    this.#line[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,36 @@
+/** Says after the first start of the application whether the time of `--for` will be enough. */
+
+import { duration, plural } from '../../../model/phrases.ts';
+import type { Millis } from '../../../model/time.ts';
+import { STUCK_AFTER } from '../../../model/tolerances.ts';
+import { roughly } from '../../../report/terminal/time-left.ts';
+import { USUAL_LAP } from './chains.ts';
+
+const MINUTE: Millis = 60_000;
+/** The advised time has this much room for a busy machine. */
+const MARGIN = 1.5;
+
+export interface FirstStart {
+  readonly took: Millis;
+  /** How much of the time of `--for` has passed. */
+  readonly elapsed: Millis;
+  readonly limit: Millis;
+  readonly failoverCount: number;
+  /** How many runs will go on side by side. */
+  readonly runCount: number;
+}
+
+export const forecastInWords = (start: FirstStart): string => {
+  const { took, elapsed, limit, failoverCount, runCount } = start;
+  // Starts hinder each other, but each also waits for a part of its time.
+  const usual = ((runCount - 1) * took) / 2 + Math.ceil(failoverCount / runCount) * USUAL_LAP;
+  const longest = usual + STUCK_AFTER;
+  const need = `Your program started in ${duration(took)}. Its ${plural(failoverCount, 'failover')} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
+  if (elapsed + longest <= limit) return `${need} The time of --for is enough.`;
+  const advised = Math.ceil((MARGIN * (elapsed + longest)) / MINUTE);
+  const shortfall =
+    elapsed + usual <= limit
+      ? 'The time of --for is enough only if each instance recovers'
+      : 'The time of --for is too short, so the kinds that most often fail come first';
+  return `${need} ${shortfall}. For a full answer, use --for ${advised}m.`;
+};

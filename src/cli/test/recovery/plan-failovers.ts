@@ -1,0 +1,79 @@
+/** Makes the plan of each failover that this command is to play, in the order of their urgency. */
+
+import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
+import {
+  type FailoverCase,
+  type FailoverId,
+  type FailoverName,
+  failoverNameOf,
+} from '../../../model/failovers.ts';
+import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
+import type { Recovery } from '../../../model/scenario.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+import type { Overrides } from '../../../run/planning/overrides.ts';
+import { planRun, type RunPlan } from '../../../run/planning/plan-run.ts';
+import { recoveryScenario, steadyWorkOf } from '../../../run/planning/recovery-scenario.ts';
+import type { Workload } from '../../../run/workload.ts';
+import { contractIn } from '../../contract-options.ts';
+import type { RunFlags } from '../../run-flags.ts';
+
+/** Most clients get stuck in these, and the test must then wait for long. Each gets fresh processes. */
+const RISKY_FAILOVERS: readonly FailoverId[] = [
+  'demoted',
+  'frozen',
+  'frozen-with-sentinel',
+  'silent',
+];
+/** These take longest if all goes well. */
+const SLOW_FAILOVERS: readonly FailoverId[] = [
+  'slow-election',
+  'sentinels-restart',
+  'twice',
+  'closed',
+];
+
+export interface FailoverPlan {
+  readonly id: FailoverName;
+  readonly plan: RunPlan;
+  readonly isRisky: boolean;
+}
+
+const isRisky = ({ failover }: FailoverCase): boolean => RISKY_FAILOVERS.includes(failover);
+const isSlow = ({ failover }: FailoverCase): boolean => SLOW_FAILOVERS.includes(failover);
+
+const withFirst = <Item>(items: readonly Item[], comesFirst: (item: Item) => boolean): Item[] => [
+  ...new Set([...items.filter(comesFirst), ...items]),
+];
+
+const timesIn = (flags: RunFlags): Pick<Recovery, 'limit' | 'period'> => {
+  const { recoverWithin: limit } = flags;
+  const { length: period = 0 } = contractIn(flags)?.oncePer ?? {};
+  const isAwaited = period > 0 && period <= LONGEST_AWAITED_PERIOD;
+  return { ...(limit && { limit }), ...(isAwaited && { period }) };
+};
+
+interface PlanOptions {
+  readonly workload: Workload;
+  readonly on: TopologyKind;
+  readonly overrides: Overrides;
+  readonly seed: string;
+  readonly flags: RunFlags;
+}
+
+/** @throws UsageError if the workload cannot simply keep working */
+export const planFailovers = (
+  all: readonly ListedFailover[],
+  { workload, on, overrides, seed, flags }: PlanOptions,
+): FailoverPlan[] => {
+  const { index = 1, total = 1 } = flags.shard ?? {};
+  // Each part of `--shard` gets the kinds that it has always got.
+  const ofShard = withFirst(all, isSlow)
+    .flatMap((listed) => ('whyNot' in listed ? [] : listed))
+    .filter((_, position) => position % total === index - 1);
+  return withFirst(ofShard, isRisky).map((failover) => {
+    const work = steadyWorkOf(workload, on, overrides);
+    const scenario = recoveryScenario(failover, on, work, timesIn(flags));
+    const plan = planRun(scenario, workload, overrides, seed);
+    return { id: failoverNameOf(failover), plan, isRisky: isRisky(failover) };
+  });
+};

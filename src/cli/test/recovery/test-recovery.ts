@@ -1,0 +1,202 @@
+/**
+ * The part of `test` that asks whether each instance works again after a failover. Its runs mostly
+ * wait, so they begin as soon as the program is known to work, and go on beside the rest of the test.
+ */
+
+import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
+import { isUnfit } from '../../../judge/verdict/exit-code.ts';
+import type { Source } from '../../../model/custom-lock.ts';
+import { CrashError, UsageError } from '../../../model/errors.ts';
+import { type FailoverName, failoverNameOf } from '../../../model/failovers.ts';
+import { whyLeftOut } from '../../../model/situation-names.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import { canFollow } from '../../../run/conductor/chain/chain.ts';
+import type { Workload } from '../../../run/workload.ts';
+import type { Deployment } from '../../../testbed/deployment.ts';
+import type { UsersServers } from '../../../testbed/users-servers.ts';
+import type { DataService } from '../../../workloads/data/data-service.ts';
+import { streamWorkload } from '../../../workloads/data/stream/stream-workload.ts';
+import { usersServersIn } from '../../external-servers/external-servers.ts';
+import { timeLimitOf } from '../../hunt/hunt-bed.ts';
+import { executionOf } from '../../run/data-preflight.ts';
+import { concurrencyOf } from '../../run-flags.ts';
+import { seedIn } from '../../selection/cells.ts';
+import { overridesOf } from '../../selection/selection.ts';
+import type { TestContext } from '../test-context.ts';
+import { Chains, USUAL_LAP } from './chains.ts';
+import { chooseFailovers } from './choose-failovers.ts';
+import { FailoverPlayer, type PlannedFailover } from './failover-player.ts';
+import { forecastInWords } from './forecast.ts';
+import { planFailovers } from './plan-failovers.ts';
+
+interface Start {
+  /** No run has shown yet that the program works. */
+  readonly isUntried?: boolean;
+  /** That of the test's other runs, if it is known. */
+  readonly deployment?: Deployment;
+}
+
+export class RecoveryTest implements AsyncDisposable {
+  readonly #source: Source;
+  readonly #test: TestContext;
+  readonly #end = new AbortController();
+  readonly #signal: AbortSignal;
+  #player: FailoverPlayer | undefined;
+  #runs: Promise<void> | undefined;
+  /** Undefined unless the program is a web service. */
+  #service: DataService | undefined;
+
+  /** @param signal also aborts at the time limit */
+  constructor(source: Source, test: TestContext, signal: AbortSignal) {
+    this.#source = source;
+    this.#test = test;
+    this.#signal = AbortSignal.any([signal, this.#end.signal, test.record.signal]);
+    const { flags } = test.context;
+    if (whyLeftOut('recovery', flags) || flags.racesOnly) this.#runs = Promise.resolve();
+  }
+
+  /** Starts the runs. Only the first call of `begin` or `leaveOut` counts. */
+  begin(workload: Workload, on: TopologyKind, start: Start = {}): void {
+    if (this.#runs) return;
+    this.#runs = this.#runAll(workload, on, start);
+    // `finished` throws the error.
+    this.#runs.catch(() => {});
+    // A kind that these servers cannot have must end the test now, and not after its other parts.
+    this.#failoversOn(on, start.deployment ? start.deployment.usersServers : this.#usersServers());
+  }
+
+  /** Like `begin`, for a web service. It gets a stream of its requests. */
+  beginStream(service: DataService, start: Start): void {
+    this.#service = service;
+    this.begin(streamWorkload(service), service.on, start);
+  }
+
+  /** Records why the failovers that these servers allow are not played. */
+  leaveOut(on: TopologyKind, why: string): void {
+    if (!this.#runs) this.#recordPlan(this.#failoversOn(on, this.#usersServers()), [], why);
+    this.#runs ??= Promise.resolve();
+  }
+
+  async finished(): Promise<void> {
+    await this.#runs;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#end.abort(new Error('the test has ended'));
+    await this.#runs?.catch(() => {});
+    await this.#player?.[Symbol.asyncDispose]();
+  }
+
+  #usersServers(): UsersServers | undefined {
+    return usersServersIn(this.#test.context.flags, this.#source);
+  }
+
+  #failoversOn(on: TopologyKind, usersServers: UsersServers | undefined): ListedFailover[] {
+    return chooseFailovers(this.#source, on, usersServers, this.#test.context.flags);
+  }
+
+  #recordPlan(all: readonly ListedFailover[], planned: FailoverName[], whyNone?: string): void {
+    const { context, record, display } = this.#test;
+    const untried = all.flatMap((listed) => {
+      const why = 'whyNot' in listed ? listed.whyNot : whyNone;
+      return why === undefined ? [] : { failover: failoverNameOf(listed), why };
+    });
+    const ofAllParts = all.filter((listed) => !('whyNot' in listed)).map(failoverNameOf);
+    record.planRecovery({ planned, untried, ...(context.flags.shard && { ofAllParts }) });
+    if (planned.length === 0) display.leaveOut('recovery');
+  }
+
+  #plan(
+    workload: Workload,
+    on: TopologyKind,
+    usersServers: UsersServers | undefined,
+    seed: string,
+  ): PlannedFailover[] {
+    const { context, display } = this.#test;
+    const { flags } = context;
+    const overrides = overridesOf(flags, usersServers);
+    const all = this.#failoversOn(on, usersServers);
+    try {
+      const addRun = display.planRecovery();
+      const plans = planFailovers(all, { workload, on, overrides, seed, flags });
+      this.#recordPlan(
+        all,
+        plans.map(({ id }) => id),
+      );
+      return plans.map((planned) => ({ ...planned, counted: addRun(planned.plan, USUAL_LAP) }));
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      this.#recordPlan(all, [], error.message);
+      return [];
+    }
+  }
+
+  async #runAll(
+    workload: Workload,
+    on: TopologyKind,
+    { isUntried = false, deployment }: Start,
+  ): Promise<void> {
+    const { context, scheduler, phases } = this.#test;
+    const { flags, record } = context;
+    const seed = record.seed ?? seedIn(flags);
+    record.seed = seed;
+    const usersServers = deployment ? deployment.usersServers : this.#usersServers();
+    const failovers = this.#plan(workload, on, usersServers, seed);
+    if (failovers.length === 0) return;
+    const servers = { infra: flags.infra, composeFile: flags.composeFile, usersServers };
+    // The first run of the test has already said where the servers run.
+    const say = isUntried ? context.say : () => {};
+    const execution = { ...(await executionOf(servers, { ...context, say }, deployment)), seed };
+    if (flags.only) scheduler.setLimits(concurrencyOf(flags)(execution.deployment.mode));
+
+    const player: FailoverPlayer = new FailoverPlayer({
+      test: this.#test,
+      execution,
+      service: this.#service,
+      failoverCount: failovers.length,
+      playAlone: (failover) => chains.playAlone(failover),
+      signal: this.#signal,
+    });
+    this.#player = player;
+    const chains = new Chains<PlannedFailover>({
+      failovers,
+      // Only a stream of requests can begin anew after a failover.
+      canFollow: (played, next) =>
+        this.#service !== undefined &&
+        !next.isRisky &&
+        canFollow(
+          played.map(({ plan }) => plan),
+          next.plan,
+        ),
+      isUntried,
+      play: (chain) => player.play(chain),
+      onFirstStart: (took, chainCount) => this.#forecast(took, failovers.length, chainCount),
+      now: phases.now,
+    });
+    const unplayed = await chains.playAll();
+    if (chains.isUntried) this.#endAfterFirst(player.firstResult, unplayed);
+  }
+
+  /** Beside the other parts of a test, the failovers take only a share of its time. */
+  #forecast(took: Millis, failoverCount: number, chainCount: number): void {
+    const { context, phases } = this.#test;
+    const { flags } = context;
+    if (!flags.only) return;
+    const jobs = Number(flags.jobs) || chainCount;
+    const times = { took, elapsed: phases.now(), limit: timeLimitOf(flags) };
+    context.say(forecastInWords({ ...times, failoverCount, runCount: Math.min(jobs, chainCount) }));
+  }
+
+  /** The first run has not got its instances to work, and the others would not either. */
+  #endAfterFirst(result: RunResult | undefined, others: readonly PlannedFailover[]): void {
+    if (!result || this.#signal.aborted) return;
+    const { failure, lastLines = [], recovery } = result;
+    if (failure !== undefined) {
+      const error = isUnfit(result) ? new UsageError(failure) : new CrashError(failure, lastLines);
+      throw error.unshortened();
+    }
+    for (const { id } of others) this.#test.record.leaveOutFailover(id, recovery?.text ?? '');
+  }
+}

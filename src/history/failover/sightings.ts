@@ -1,0 +1,72 @@
+/**
+ * Says which part of an instance's work a line of the history shows. A *part* is one thing that the
+ * instance keeps doing, such as the request `POST /orders`, or `ZRANGEBYSCORE` on the keys
+ * `schedule:*`. A *sighting* is one time that it has done so.
+ */
+
+import type { QueryLine } from '../../model/conversation.ts';
+import { ANY_LABEL } from '../../model/hidden-labels.ts';
+import { ID_PLACEHOLDER, patternOfKey } from '../../model/key-pattern.ts';
+import { WORK_NODE } from '../../model/work-route.ts';
+import type { RunSettings } from '../run-description.ts';
+import type { Exchange } from '../traffic.ts';
+import { isDataCommand } from './commands.ts';
+
+/**
+ * - `hold`: it gets its lock, or begins a job.
+ * - `call`: it calls the work address.
+ * - `message`: a message of a subscription reaches it.
+ * - `subscription`: it is subscribed. That is a state, and no event.
+ * - `wait`: it waits in a blocking read, which is a state too.
+ */
+type PartKind = 'request' | 'hold' | 'command' | 'call' | 'message' | 'subscription' | 'wait';
+
+export interface Sighting {
+  readonly kind: PartKind;
+  readonly id: string;
+  /** What it has in common with the same command on other keys, or a call on another route. */
+  readonly group: string;
+  /** The key or channel, if the history shows it. */
+  readonly key?: string | undefined;
+}
+
+export const isState = ({ kind }: Sighting): boolean => kind === 'subscription' || kind === 'wait';
+
+export const HOLD: Sighting = { kind: 'hold', id: 'hold', group: 'hold' };
+export const MESSAGE: Sighting = { kind: 'message', id: 'message', group: 'message' };
+
+export const sightingOfRequest = (request: string): Sighting => ({
+  kind: 'request',
+  id: `request ${request}`,
+  group: request,
+});
+
+/** @param index which of its keys or channels is meant */
+export const sightingOfKey = (
+  { shape, families, keys }: Pick<QueryLine, 'shape' | 'families' | 'keys'>,
+  index = 0,
+): Sighting => ({
+  kind: 'command',
+  id: `${shape} #${families?.[index] ?? ''}`,
+  group: shape,
+  key: families?.[index] ? keys?.[index] : undefined,
+});
+
+/** Undefined unless it has gone to the work address or to a failing server, and got no error. */
+export const sightingOfCommand = (command: Exchange, begin: RunSettings): Sighting | undefined => {
+  const { node, shape, reply } = command;
+  if (node === WORK_NODE)
+    return { kind: 'call', id: `call ${shape}`, group: WORK_NODE, key: shape };
+  const hasWorked = isDataCommand(command, begin) && reply !== undefined && !reply.error;
+  return hasWorked ? sightingOfKey(command) : undefined;
+};
+
+const patternInWords = (key: string): string =>
+  patternOfKey(key.replaceAll(new RegExp(ANY_LABEL, 'g'), '0')).text.replaceAll(
+    ID_PLACEHOLDER,
+    '*',
+  );
+
+/** Such as `ZRANGEBYSCORE schedule:*`. */
+export const commandInWords = ({ group, key }: Sighting): string =>
+  key === undefined ? group : `${group} ${patternInWords(key)}`;

@@ -1,0 +1,61 @@
+/**
+ * Cuts the history of one lap out of that of its chain. Of the earlier laps it keeps only what still
+ * holds: the connections that are open, and what the judge must know about each of them.
+ */
+
+import { SUBSCRIBES, UNSUBSCRIBES } from '../../../history/failover/listening.ts';
+import type { Begin, HistoryEvent } from '../../../model/event.ts';
+import { grouped } from '../../../model/grouped.ts';
+import type { HistoryIndex, IndexedLine } from '../history-index.ts';
+
+const isConnectionClosed = ({ event }: IndexedLine): boolean =>
+  event.type === 'connection' && event.state === 'closed';
+
+/**
+ * Its opening, its subscriptions, the commands that name its client, its first write, and the
+ * commands that await their replies.
+ */
+const stateOfConnection = (lines: readonly IndexedLine[]): IndexedLine[] => {
+  const answered = new Set(lines.map(({ event }) => event.type === 'reply' && event.request));
+  const commands = lines.flatMap(({ event }) => (event.type === 'request' ? event : []));
+  const firstWrite = commands.find(({ traits }) => traits?.use === 'write');
+  const kept = new Set<number | undefined>(
+    commands
+      .filter(({ shape, client, id }) => {
+        const isAboutSubscription = SUBSCRIBES.test(shape) || UNSUBSCRIBES.test(shape);
+        const namesClient = client?.library !== undefined || client?.version !== undefined;
+        return isAboutSubscription || namesClient || id === firstWrite?.id || !answered.has(id);
+      })
+      .map(({ id }) => id),
+  );
+  return lines.filter(({ event }) => {
+    if (event.type === 'request') return kept.has(event.id);
+    return event.type === 'reply' ? kept.has(event.request) : event.type === 'connection';
+  });
+};
+
+const connectionOf = ({ event }: IndexedLine): number | undefined =>
+  'connection' in event ? event.connection : undefined;
+
+const stillHolds = ({ type }: HistoryEvent): boolean => type === 'dependencies';
+
+/** @param firstPosition that of the lap's first line in the history of the chain */
+export const linesOfLap = (
+  index: HistoryIndex,
+  begin: Begin,
+  firstPosition: number,
+): IndexedLine[] => {
+  const [first, ...lines] = index.blocks.flatMap((block) => index.read(block));
+  if (!first) return [];
+  const earlier = lines.filter(({ position }) => position < firstPosition);
+  const ofOpenConnections = [...grouped(earlier, connectionOf)].flatMap(([connection, ofOne]) =>
+    connection === undefined || ofOne.some(isConnectionClosed) ? [] : stateOfConnection(ofOne),
+  );
+  const { writer, incarnation, seq, at } = first.event;
+  return [
+    { ...first, event: { writer, incarnation, seq, at, ...begin } },
+    ...earlier.filter(({ event }) => stillHolds(event)),
+    ...ofOpenConnections,
+    ...lines.filter(({ position }) => position >= firstPosition),
+  ].sort((one, other) => one.position - other.position);
+};

@@ -1,0 +1,37 @@
+/** Makes the servers whole again between two laps, so that one failover does not soften the next. */
+
+import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
+import { until } from '../../../model/deadline.ts';
+import type { Millis } from '../../../model/time.ts';
+import { SUCCESSION_INTERVAL } from '../../../servers/server.ts';
+import { unlessLate } from '../../../testbed/unless-late.ts';
+import type { StoryContext } from '../story-context.ts';
+
+/** Sentinel takes about ten seconds to make a returning primary a replica. */
+const REJOIN_LIMIT: Millis = 30_000;
+
+/**
+ * @param previous the record of the lap before, whose faults are healed
+ * @returns why they are not whole, as a clause. Undefined if they are.
+ */
+export const makeServersWhole = async (
+  { cluster, proxy, story, signal, progress }: StoryContext,
+  { formerPrimaries }: FailoverRecord,
+): Promise<string | undefined> => {
+  progress('making the servers whole again');
+  const successions = (cluster.shards ?? [cluster]).flatMap(({ succession }) => succession ?? []);
+  for (const node of formerPrimaries) {
+    const follows = async (): Promise<true | undefined> =>
+      (await Promise.all(successions.map((one) => one.follows(node)))).includes(true) || undefined;
+    const rejoining = until(REJOIN_LIMIT, node, follows, signal, SUCCESSION_INTERVAL);
+    if (!(await unlessLate(rejoining, false, signal))) return `${node} did not become a replica`;
+    // A replica that has never been the primary has no scripts, and no client is connected to it.
+    await cluster.node(node).server.forgetScripts?.();
+  }
+  if (formerPrimaries.length > 0) {
+    await proxy.switchConnections(formerPrimaries, 'closed');
+    await proxy.switchConnections(formerPrimaries, 'open');
+  }
+  for (const succession of successions) succession.promoteAfter?.(story.servers?.promoteAfter);
+  return undefined;
+};

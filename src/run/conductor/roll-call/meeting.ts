@@ -1,0 +1,119 @@
+/**
+ * Lets a fault meet the instances both at work and while they wait. Some clients hang only if their
+ * connection ends during a blocking read, and others only if a command is in flight. So one instance
+ * of each role is kept in its blocking read, and the other in a command of its work.
+ */
+
+import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
+import { isBlockingRead } from '../../../history/failover/listening.ts';
+import { arePeers, hasCommandParts, routineOf } from '../../../history/failover/routine.ts';
+import { TOPICS } from '../../../model/conversation.ts';
+import { within } from '../../../model/deadline.ts';
+import { grouped } from '../../../model/grouped.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { ProxyControl, Trap } from '../../../model/trap.ts';
+import type { Roster } from './roster.ts';
+
+/** A worker that waits for longer than this without a new blocking read is in its old one. */
+const NEXT_READ_LIMIT: Millis = 1_500;
+/** The blocking read is held meanwhile, so this must stay below the timeouts of most clients. */
+const NEXT_COMMAND_LIMIT: Millis = 700;
+
+interface Target {
+  readonly instance: string;
+  readonly shape: string;
+}
+
+export interface MeetingOptions {
+  readonly roster: Roster;
+  readonly record: FailoverRecord;
+  readonly proxy: Pick<ProxyControl, 'setTrap'>;
+  readonly signal: AbortSignal;
+}
+
+export class Meeting implements AsyncDisposable {
+  readonly #options: MeetingOptions;
+  readonly #nodes: readonly string[];
+  readonly #traps: Trap[] = [];
+
+  /** @param nodes the servers that the fault will hit */
+  constructor(options: MeetingOptions, nodes: readonly string[]) {
+    this.#options = options;
+    this.#nodes = nodes;
+  }
+
+  /**
+   * Holds commands back in the proxy until this is disposed of. A client cannot tell that from a
+   * server that is about to fail.
+   * @param answersWaiters the server will answer a blocking read itself, so it must have that read
+   */
+  async arrange(answersWaiters: boolean): Promise<void> {
+    const { roster, record } = this.#options;
+    if (!hasCommandParts(record.subject)) return;
+    const roles = grouped(roster.alive, (name) =>
+      roster.alive.find((other) => arePeers(name, other, record.subject)),
+    );
+    const pairs = [...roles.values()].map((peers) => ({
+      waiter: peers.findLast((name) => this.#blockingReadsOf(name).length > 0),
+      peers,
+    }));
+    const waits = pairs.flatMap(({ waiter }) => (waiter ? this.#blockingReadsOf(waiter) : []));
+    if (answersWaiters) return this.#awaitWaiters(waits);
+    await this.#hold(waits, NEXT_READ_LIMIT);
+    const workers = pairs.flatMap(
+      ({ waiter, peers }) => peers.find((name) => name !== waiter) ?? [],
+    );
+    await this.#hold(
+      workers.flatMap((name) => this.#commandOfWork(name) ?? []),
+      NEXT_COMMAND_LIMIT,
+    );
+  }
+
+  #blockingReadsOf(instance: string): Target[] {
+    const { record } = this.#options;
+    const reads = [
+      ...record.commandsOf(instance, record.calm.from, record.lastAt),
+      ...record.listening.blockingReadsOf(instance),
+    ].filter((command) => isBlockingRead(command) && this.#nodes.includes(command.node));
+    return [...new Set(reads.map(({ shape }) => shape))].map((shape) => ({ instance, shape }));
+  }
+
+  /** Its most frequent regular command, and a write if it has one. */
+  #commandOfWork(instance: string): Target | undefined {
+    const { record } = this.#options;
+    const { calm } = record;
+    const { parts, roleParts } = routineOf(instance, calm);
+    const regular = new Set([...parts, ...roleParts].map(({ group }) => group));
+    const commands = record
+      .commandsOf(instance, calm.from, calm.to)
+      .filter(({ shape, listens }) => regular.has(shape) && !listens);
+    const writes = commands.filter(({ traits }) => traits.use !== 'read');
+    const byShape = grouped(writes.length > 0 ? writes : commands, ({ shape }) => shape);
+    const [mostFrequent] = [...byShape].sort(([, one], [, other]) => other.length - one.length);
+    return mostFrequent && { instance, shape: mostFrequent[0] };
+  }
+
+  async #hold(targets: readonly Target[], limit: Millis): Promise<void> {
+    const { proxy, signal } = this.#options;
+    const spec = { nodes: this.#nodes, topics: TOPICS, count: 1 };
+    const traps = await Promise.all(
+      targets.map(({ instance: contender, shape }) =>
+        proxy.setTrap({ ...spec, contender, shape, holds: 'request', scope: 'connection' }),
+      ),
+    );
+    this.#traps.push(...traps);
+    const allSprung = Promise.all(traps.map(({ sprung }) => sprung));
+    await within(limit, 'the commands', allSprung, signal).catch(() => signal.throwIfAborted());
+  }
+
+  async #awaitWaiters(waits: readonly Target[]): Promise<void> {
+    const { roster, record } = this.#options;
+    const isWaiting = ({ instance, shape }: Target): boolean =>
+      record.listening.blockingReadsOf(instance).some((read) => read.shape === shape);
+    await roster.until(() => waits.every(isWaiting), NEXT_READ_LIMIT);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#traps.map((trap) => trap.lift()));
+  }
+}
