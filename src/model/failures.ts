@@ -730,7 +730,7 @@ export const BREACHES = {
     duty: 'keep the data right',
     title: 'An invariant is false after a failover',
     advice:
-      'Look for an error of the server that is caught while the client is still told of a success, for work that stops halfway, and for a write that is sent twice. If your application repairs this by itself later, give it more time with --job-deadline.',
+      'Look for code that catches an error of Redis or the database, and still answers with a 2xx status. Also look for a request that fails between two writes, and for a write that is sent twice. If your application repairs this by itself later, give it more time with --job-deadline.',
     endsLock: false,
   },
   'data:in-turn': {

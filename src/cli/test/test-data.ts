@@ -19,7 +19,7 @@ import { duration } from '../../model/phrases.ts';
 import { entriesForOthers } from '../../model/recheck.ts';
 import { rolesOf } from '../../model/roles.ts';
 import { recordsClient, type ServiceOptions } from '../../model/service.ts';
-import { isKindNamed, remainingSituations } from '../../model/situation-names.ts';
+import { isKindNamed, LAGGING_STANDBY, remainingSituations } from '../../model/situation-names.ts';
 import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
@@ -190,7 +190,7 @@ export const testData = async (
     signal: trialSignal,
     shard: flags.shard,
     isRacesOnly: flags.racesOnly,
-    mayStandbyLag: isKindNamed('failover/lagging-standby', flags),
+    mayStandbyLag: isKindNamed(LAGGING_STANDBY, flags),
     only: remainingSituations(flags),
     onWarning: (warning, proof) => record.announceWarning(warning, proof),
     onFind: (found, name, isAccepted) => record.addDataFind(found, name, isAccepted),

@@ -23,7 +23,8 @@ type Command = EventOf<'request'>;
 export const isBlockingRead = ({ listens, shape }: Pick<Command, 'listens' | 'shape'>): boolean =>
   listens === true && !/subscribe|listen|tracking|watch/i.test(shape);
 
-const sightingsOf = (command: Command): Sighting[] =>
+/** One for each family of its channels, or one for a blocking read. */
+export const channelsOf = (command: Command): Sighting[] =>
   (command.families?.length ? command.families : [0]).map((_, index) => ({
     ...sightingOfKey(command, index),
     kind: isBlockingRead(command) ? 'wait' : 'subscription',
@@ -65,7 +66,7 @@ export class Listening {
     const steady = this.#working
       .filter(({ at, by }) => at <= since && !this.#occasional.has(by))
       .flatMap((command) =>
-        sightingsOf(command)
+        channelsOf(command)
           .filter((_, index) => !this.#occasional.has(`${command.by} ${command.families?.[index]}`))
           .map((sighting) => ({ by: command.by, sighting })),
       );
@@ -75,7 +76,7 @@ export class Listening {
 
   /** What the instance waits for now, on connections that work. */
   of(instance: string): Sighting[] {
-    return this.#working.filter(({ by }) => by === instance).flatMap(sightingsOf);
+    return this.#working.filter(({ by }) => by === instance).flatMap(channelsOf);
   }
 
   /** The blocking reads that await their replies now, on connections that work. */

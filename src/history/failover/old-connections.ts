@@ -16,7 +16,8 @@ interface Record {
   commandsOf(instance: string, from: Nanos, to: Nanos): Exchange[];
 }
 
-const isRejectedWrite = (command: Exchange): boolean => failoverErrorOf(command) === 'READONLY';
+export const isRejectedWrite = (command: Exchange): boolean =>
+  failoverErrorOf(command) === 'READONLY';
 
 /** The commands of each connection to a former primary that is still open, and has had a write. */
 export const oldWritersOf = (instance: string, record: Record, at: Nanos): Exchange[][] => {

@@ -24,7 +24,7 @@ type PartKind = 'request' | 'hold' | 'command' | 'call' | 'message' | 'subscript
 export interface Sighting {
   readonly kind: PartKind;
   readonly id: string;
-  /** What it has in common with the same command on other keys, or a call on another route. */
+  /** What it has in common with the same command on other keys, or with other statements on its table. */
   readonly group: string;
   /** The key or channel, if the history shows it. */
   readonly key?: string | undefined;
@@ -41,16 +41,24 @@ export const sightingOfRequest = (request: string): Sighting => ({
   group: request,
 });
 
+type Command = Pick<QueryLine, 'shape' | 'text' | 'traits' | 'families' | 'keys'>;
+
+/** The shape of an SQL statement has a digest, which tells the user nothing. */
+const groupOf = ({ shape, text, traits }: Command): string => {
+  if (traits?.target !== undefined) return `${traits.verb} ${traits.target}`;
+  return /^LISTEN\b/.test(shape) ? text : shape;
+};
+
 /** @param index which of its keys or channels is meant */
-export const sightingOfKey = (
-  { shape, families, keys }: Pick<QueryLine, 'shape' | 'families' | 'keys'>,
-  index = 0,
-): Sighting => ({
-  kind: 'command',
-  id: `${shape} #${families?.[index] ?? ''}`,
-  group: shape,
-  key: families?.[index] ? keys?.[index] : undefined,
-});
+export const sightingOfKey = (command: Command, index = 0): Sighting => {
+  const { shape, families, keys } = command;
+  return {
+    kind: 'command',
+    id: `${shape} #${families?.[index] ?? ''}`,
+    group: groupOf(command),
+    key: families?.[index] ? keys?.[index] : undefined,
+  };
+};
 
 /** Undefined unless it has gone to the work address or to a failing server, and got no error. */
 export const sightingOfCommand = (command: Exchange, begin: RunSettings): Sighting | undefined => {

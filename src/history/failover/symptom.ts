@@ -13,7 +13,7 @@ import type { Exchange } from '../traffic.ts';
 import type { Comeback } from './comeback.ts';
 import { failoverErrorOf } from './commands.ts';
 import type { FailoverRecord } from './failover-record.ts';
-import { endsSubscription, SUBSCRIBES, UNSUBSCRIBES } from './listening.ts';
+import { channelsOf, endsSubscription, SUBSCRIBES, UNSUBSCRIBES } from './listening.ts';
 import type { Part } from './routine.ts';
 
 /** Fewer errors than this are an ordinary retry. */
@@ -121,12 +121,22 @@ const keepsExiting = ({ name, record, from, latelyFrom, to }: Laggard): Symptom 
   return isLooping ? { kind: 'keeps-exiting', count: exits.length, command: undefined } : undefined;
 };
 
-/** The failover has ended its last subscription or that connection, or has silenced it. */
+/** The subscription that it still owes, or else its last one. */
+const subscriptionInDoubt = (laggard: Laggard): Exchange | undefined => {
+  const { name, record, to } = laggard;
+  const commands = record
+    .commandsOf(name, 0, to)
+    .filter(({ shape }) => SUBSCRIBES.test(shape) || UNSUBSCRIBES.test(shape));
+  const missing = missingPartsOf(laggard).find(({ kind }) => kind === 'subscription');
+  const isMissing = (command: Exchange): boolean =>
+    channelsOf(command).some(({ id }) => id === missing?.id);
+  return commands.findLast(isMissing) ?? commands.at(-1);
+};
+
+/** The failover has ended that subscription or its connection, or has silenced it. */
 const lostSubscription = (laggard: Laggard): Symptom | undefined => {
   const { name, record, from, to } = laggard;
-  const command = record
-    .commandsOf(name, 0, to)
-    .findLast(({ shape }) => SUBSCRIBES.test(shape) || UNSUBSCRIBES.test(shape));
+  const command = subscriptionInDoubt(laggard);
   if (!command?.listens) return undefined;
   const isEnded = [command.reply ?? [], record.traffic.notificationsTo(name, command.at, to)]
     .flat()
@@ -198,3 +208,12 @@ export const isSeenTrying = (laggard: Laggard): boolean => {
   const { kind } = symptomOf(laggard);
   return kind === 'keeps-failing' || (kind === 'waits-for-frozen' && !hasReconnected(laggard));
 };
+
+/**
+ * Whether the proxy's record is proof enough that the instance is stuck. A subscription that it had
+ * kept until the fault has no work that could run out, and a fresh instance would only make it anew.
+ */
+export const needsNoComparison = (laggard: Laggard): boolean =>
+  isSeenTrying(laggard) ||
+  (symptomOf(laggard).kind === 'lost-subscription' &&
+    missingPartsOf(laggard).some(({ kind }) => kind === 'subscription'));

@@ -19,7 +19,7 @@ import { faultLines, queryInWords } from './proof-lines.ts';
 
 const ON_MISSING_REPLICA: Readonly<Record<LostWriteHarm, string>> = {
   repeated:
-    'undo that write and fail the request. Until then, a duplicate must be told to try again, and not that it has succeeded',
+    'undo that write and fail the request. While the first request waits, answer a duplicate with a status that makes its client retry, such as 503',
   number: 'fail the request, and leave its number unused',
   missing: 'fail the request, whose write may still take effect',
 };

@@ -4,6 +4,7 @@
  * confirmed, and only if the worker did get a job that the replica had.
  */
 
+import { triesOf } from '../../history/failover/missing-jobs.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Promotion } from '../../history/server-state.ts';
@@ -56,14 +57,11 @@ const writesOf = (offer: JobOffer, kill: FaultSpan, { traffic }: RunState): Exch
     .sentBy(PRODUCER, offer.began.at, offer.ended?.at ?? NEVER)
     .filter((query) => kill.nodes.includes(query.node) && mayWrite(query));
 
-const attemptsAt = ({ job }: JobOffer, { work }: RunState) =>
-  work.attempts.filter(({ key }) => key.includes(job));
-
 const waitsAt = (offer: JobOffer, at: Nanos, run: RunState): boolean =>
-  attemptsAt(offer, run).every(({ began }) => began.at > at);
+  triesOf(offer.job, run).every(({ began }) => began.at > at);
 
 /** A job that has begun was not lost, however its attempt has ended. */
-const hasBegun = (offer: JobOffer, run: RunState): boolean => attemptsAt(offer, run).length > 0;
+const hasBegun = (offer: JobOffer, run: RunState): boolean => triesOf(offer.job, run).length > 0;
 
 const isConfirmed = ({ outcome }: JobOffer): boolean => outcome === 'confirmed';
 

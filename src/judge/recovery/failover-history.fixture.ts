@@ -1,9 +1,11 @@
 /** Builds the history of a failover from `old` to `new`, line by line, with times in seconds. */
 
 import { Readable } from 'node:stream';
+import { classifyCommand } from '../../history/queries/classify-command.ts';
 import type { Begin, RollCallLine } from '../../model/event.ts';
 import { holds } from '../../model/expectation.ts';
 import type { FaultKind } from '../../model/fault-kinds.ts';
+import { patternOfKey } from '../../model/key-pattern.ts';
 import type { QueryTraits } from '../../model/query-traits.ts';
 import type { ClientClue } from '../../model/recovery-advice.ts';
 import { checkHistory } from '../check-history.ts';
@@ -18,6 +20,7 @@ interface Command {
   readonly clue?: ClientClue;
   readonly topic?: 'heartbeat';
   readonly traits?: QueryTraits;
+  readonly key?: string;
 }
 
 export const SERVICE: Partial<Begin> = { data: { trials: true } };
@@ -30,7 +33,10 @@ export class FailoverHistory {
   readonly #counts = new Map<string, number>();
   readonly #connections = new Map<string, number>();
 
-  constructor(subject: Partial<Begin>) {
+  readonly #families: string[] = [];
+
+  /** Without `partPeriod`, it is the history of an earlier release. */
+  constructor(subject: Partial<Begin>, partPeriod?: number) {
     const expectation = holds('each instance works again');
     this.write('conductor', {
       ...{ type: 'begin', version: 1, scenario: 'recovery-killed', failover: 'killed' },
@@ -40,7 +46,7 @@ export class FailoverHistory {
       coverage: { faultsMeetLiveLock: false },
       ...subject,
     });
-    this.step('calm');
+    this.write('nemesis', { type: 'roll-call', step: 'calm', instances: BOTH, partPeriod });
   }
 
   get #now(): number {
@@ -73,7 +79,7 @@ export class FailoverHistory {
   command(
     by: string,
     node: string,
-    { shape = 'INCR', reply = 'OK', listens, traits, client, clue, topic }: Command = {},
+    { shape = 'INCR', reply = 'OK', listens, traits, client, clue, topic, key }: Command = {},
   ): void {
     const name = [by, node, client].join(' ');
     const isNew = !this.#connections.has(name);
@@ -91,10 +97,25 @@ export class FailoverHistory {
       listens,
       traits,
       client: clue,
+      ...(key !== undefined && {
+        keys: [key],
+        families: [this.#familyOf(key)],
+        traits: classifyCommand(shape),
+      }),
     });
     if (reply === null) return;
     const kind = { OK: {}, nil: { refused: true } }[reply] ?? { error: true };
     this.write('tap', { type: 'reply', ...where, request: id, text: reply, ...kind });
+  }
+
+  close(by: string, node: string, client: string): void {
+    const connection = this.#connections.get([by, node, client].join(' '));
+    this.write('tap', { type: 'connection', by, node, connection, state: 'closed' });
+  }
+
+  #familyOf(key: string): number {
+    const { text } = patternOfKey(key);
+    return this.#families.indexOf(text) + 1 || this.#families.push(text);
   }
 
   request(instance: string, status: number, handle = (): void => {}): void {

@@ -377,8 +377,17 @@ describe('a limit of 10 s', () => {
   });
 
   it('does not charge an instance for the time in which it got no request', async () => {
-    const history = play(play(demoted(), 2, NOTHING), 9, readOnly);
+    const history = play(play(demoted(), 9, readOnly), 3, NOTHING);
     expect((await soon(history, serves('new')))?.outcome).toBe('recovered');
+  });
+
+  it('is missed by a request that is sent after it and fails, however slow the others were', async () => {
+    const history = play(play(demoted(), 4, NOTHING), 6.5, answers(503));
+    const recovery = await soon(history, serves('new'));
+    expect(recovery?.outcome).toBe('late');
+    expect(recovery?.text).toContain(
+      'ended "POST /orders" with 503, although that was sent after 10',
+    );
   });
 
   it('allows for the usual pause between two jobs', async () => {

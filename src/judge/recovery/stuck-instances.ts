@@ -7,6 +7,7 @@ import {
   isSilent,
   type Laggard,
   mayBeKeptOut,
+  needsNoComparison,
   type Symptom,
   symptomOf,
 } from '../../history/failover/symptom.ts';
@@ -79,7 +80,9 @@ export const precautionAgainst = (
 export const stuckAmong = (laggards: readonly Laggard[], run: RunState): Stuck | undefined => {
   if (!run.rollCall.step('overdue')) return undefined;
   const laggard =
-    laggards.find(isSeenTrying) ?? laggards.find((other) => curingRestartOf(other, run));
+    laggards.find(isSeenTrying) ??
+    laggards.find(needsNoComparison) ??
+    laggards.find((other) => curingRestartOf(other, run));
   if (!laggard) return undefined;
   const symptom = symptomOf(laggard);
   // Another instance that is merely idle may only have waited for this one.

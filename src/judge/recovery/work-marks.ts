@@ -34,8 +34,10 @@ const SLOWDOWN = 2;
 
 const markAt = (state: WorkMark['state'], at: Nanos): WorkMark => ({ state, from: at, to: at });
 
-const isPart = (command: Exchange, { id, group }: Part): boolean =>
-  sightingOfKey(command).id === id || (command.shape === group && id === strayIdOf({ group }));
+const isPart = (command: Exchange, { id }: Part): boolean => {
+  const sighting = sightingOfKey(command);
+  return id === sighting.id || id === strayIdOf(sighting);
+};
 
 /** A service may swallow the errors of its client, or lose its subscription, and still answer 200. */
 const isIncomplete = (load: Load, { name, record, comeback }: DrawnInstance): boolean => {

@@ -232,7 +232,11 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   }
 
   const lastLap = conductor.lastLap();
-  if (lastLap) run = { ...run, plan: lastLap.plan, folder: saveLap(lastLap) };
+  if (lastLap) {
+    run = { ...run, plan: lastLap.plan, folder: saveLap(lastLap) };
+    // Each lap has a copy of all that matters in the folder of its chain.
+    rmSync(folder.path, { recursive: true, force: true });
+  }
   progress.doing('checking the history');
   const judgingBegan = clock.now();
   // Judging an empty history takes no time, and still gives all fields that a result needs.
@@ -246,8 +250,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   runErrors.push(...crashesIn(judged.checks).map((crash) => new InternalError(crash)));
   const checksPhase = phase('checks', true, `${judged.events} lines`, judgingBegan, clock);
 
-  const hasFailed = runErrors.length > 0 || !judged.asExpected;
-  const keepsServers = keep === 'always' || (keep === 'on-failure' && hasFailed);
+  const keepsServers = mustKeep(keep, runErrors.length > 0 || !judged.asExpected);
   const removalBegan = clock.now();
   const removalErrors: unknown[] = [];
   if (runtime && keepsServers) onKept(runtime);
@@ -261,15 +264,16 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
 
   // If steps were skipped, a replay must skip them too.
   if (wantedSteps.size > 0) writeRecipe(folder, withOnlySteps(wantedSteps, plan), recipe);
-  // Each lap has a copy of all that matters in the folder of its chain.
-  if (lastLap) rmSync(folder.path, { recursive: true, force: true });
-  else writeSchedule(folder, conductor.schedule);
+  writeSchedule(run.folder, conductor.schedule);
   ending = { errors: runErrors, removalErrors, lastPhases: [checksPhase, removalPhase] };
   const result = resultOf(run, judged, ending);
   if (!skipsJudging) writeResult(result);
   passOnErrors([...runErrors, ...removalErrors], options.onInternalError);
   return result;
 };
+
+const mustKeep = (keep: Keep, hasFailed: boolean): boolean =>
+  keep === 'always' || (keep === 'on-failure' && hasFailed);
 
 const writeSchedule = (folder: RunFolder, schedule: FinishedLap['schedule']): void =>
   folder.write('schedule.json', `${JSON.stringify(schedule, null, 2)}\n`);

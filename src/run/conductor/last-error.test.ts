@@ -14,6 +14,33 @@ it.each([
     'failed: redis://app:p@ss@db password=hunter2',
     'failed: redis://app:***@db password=***',
   ],
+  [
+    'the message and the error of a record in JSON',
+    '{"level":"error","time":1,"user":"ann","msg":"job failed","error":"dial tcp: refused"}\n{"level":"info","msg":"tick"}',
+    'job failed: dial tcp: refused',
+  ],
+  [
+    'the message of an error object',
+    '{"level":50,"err":{"type":"Error","message":"Connection is closed.","stack":"Error\\n at x"}}',
+    'Connection is closed.',
+  ],
+  [
+    'the end of a stack trace in a field',
+    '{"event":"tick","exception":"Traceback (most recent call last):\\n  File x\\nTimeoutError: no reply"}',
+    'tick: TimeoutError: no reply',
+  ],
+  ['a record in logfmt', 'ts=1 level=error msg="cannot fetch" err="EOF"', 'cannot fetch: EOF'],
+  [
+    'nothing in a record with an empty error',
+    '{"level":"info","msg":"done","error":null}',
+    undefined,
+  ],
+  [
+    'a message on the second line',
+    'Error: worker stopped:\n   the server closed the socket\nretrying',
+    'Error: worker stopped: the server closed the socket',
+  ],
+  ['a bare error without its frames', 'TimeoutError\n    at run (a.js:1:1)', 'TimeoutError'],
   ['nothing in ordinary output', 'job 7 is done\n0 errors\n', undefined],
 ])('finds %s', (_, output, error) => {
   expect(lastErrorIn(output)).toBe(error);

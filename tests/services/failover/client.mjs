@@ -35,4 +35,4 @@ const open = (options) => {
 
 export const report = (error) => console.error(error.message);
 
-export const connect = () => open(OPTIONS[CLIENT] ?? CORRECT).on('error', report);
+export const connect = (client = CLIENT) => open(OPTIONS[client] ?? CORRECT).on('error', report);

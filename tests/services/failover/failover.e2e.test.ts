@@ -25,6 +25,27 @@ it.concurrent('sees the defaults of ioredis survive a killed primary, but not a 
   expect(code).toBe(2);
 });
 
+it.concurrent('names the scheduled job that stays dead in a service that answers', async () => {
+  const options = [...ORDER, '--shard', '3/6', '--recover-within', '3s'];
+  const { code, runs, story } = await testRecovery('managed', options, 'web.mjs dead-scheduler');
+  expect(runs[0]?.recovery?.instances[0]?.stoppedParts, story).toEqual([
+    'ZRANGEBYSCORE schedule:*',
+  ]);
+  expect(code).toBe(2);
+});
+
+it.concurrent('starts a slow service once for several failovers, and waits for its 503 to end', async () => {
+  const options = [...ORDER, '--env', 'START_DELAY=8000', '--jobs', '1'];
+  const kinds = ['--skip', 'recovery/frozen,recovery/slow-election'];
+  const test = await testRecovery('managed', [...options, ...kinds], 'web.mjs warms-up');
+  const { code, outcomes, runs, story, stderr } = test;
+  expect(Object.values(outcomes), story).toEqual(Array(4).fill('recovered'));
+  expect(runs.map(({ recovery }) => recovery?.work?.kind)).toEqual(Array(4).fill('counted'));
+  expect(stderr.match(/^recovery\/\w+: survives/gm)?.[0]).toBe('recovery/demoted: survives');
+  expect(stderr.match(/servers starting/g)).toHaveLength(1);
+  expect(code).toBe(0);
+});
+
 // A part of `--shard` plays only some of the failovers, which keeps these tests light.
 it.concurrent.for([
   ['lock.mjs', 'sentinel', ['--shard', '3/3'], ['twice', 'frozen-with-sentinel']],

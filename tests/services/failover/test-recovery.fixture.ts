@@ -7,7 +7,7 @@ export const ORDER = ['--request', 'POST /orders'];
 
 export const testRecovery = async (on: string, options: readonly string[], program: string) => {
   const [file = '', ...form] = program.split(' ');
-  const { stdout, code } = await redlockChaos(
+  const { stdout, stderr, code } = await redlockChaos(
     ...['test', '--json', '--retries', '0', '--infra', 'local', '--on', on, '--only', 'recovery'],
     ...[...options, '--', 'node', join(import.meta.dirname, file), ...form],
   );
@@ -19,5 +19,5 @@ export const testRecovery = async (on: string, options: readonly string[], progr
   const texts = runs.map(
     ({ scenario, outcome, failure = '' }) => `${scenario}: ${outcome} ${failure}`,
   );
-  return { code, outcomes: Object.fromEntries(outcomes), story: texts.join('\n') };
+  return { code, outcomes: Object.fromEntries(outcomes), story: texts.join('\n'), runs, stderr };
 };

@@ -14,6 +14,8 @@ const SLOW_START: Millis = 8_000;
 export interface ChainsOptions<Failover> {
   /** In the order in which they should be played. */
   readonly failovers: readonly Failover[];
+  /** Instances often get stuck in it, so it begins a chain. */
+  readonly isRisky: (failover: Failover) => boolean;
   /** Whether it may be played on the processes that have been through these. */
   readonly canFollow: (played: readonly Failover[], next: Failover) => boolean;
   /** No run has shown yet that the program works, so only one starts until it does. */
@@ -54,6 +56,7 @@ export class Chains<Failover> {
   /** The shortest start so far. The first one also has the setup, which later ones get from a dump. */
   #startTime: Millis | undefined;
   #isUntried: boolean;
+  #hasHeldUp = false;
 
   constructor(options: ChainsOptions<Failover>) {
     this.#options = options;
@@ -88,13 +91,22 @@ export class Chains<Failover> {
 
   #canFollow(played: readonly Failover[], next: Failover): boolean {
     const isSlow = (this.#startTime ?? Number.POSITIVE_INFINITY) >= SLOW_START;
-    return isSlow && !this.#onlyFirst.has(next) && this.#options.canFollow(played, next);
+    const mustBeFirst = this.#onlyFirst.has(next) || this.#options.isRisky(next);
+    return isSlow && !mustBeFirst && this.#options.canFollow(played, next);
+  }
+
+  /** An application that is stuck after one risky failover will probably be after the others too. */
+  #isFlowing({ state, played }: ChainState<Failover>): boolean {
+    const [first, second] = played;
+    const isInRiskyLap =
+      first !== undefined && second === undefined && this.#options.isRisky(first);
+    return state !== 'held-up' && !(isInRiskyLap && this.#hasHeldUp);
   }
 
   /** The failover for which a further chain should start now, if any. */
   #nextFirst(): Failover | undefined {
     if (this.#isUntried) return this.#ends.length === 0 ? this.#waiting[0] : undefined;
-    const flowing = [...this.#chains].filter(({ state }) => state !== 'held-up');
+    const flowing = [...this.#chains].filter((chain) => this.#isFlowing(chain));
     const withoutChain = this.#waiting.find(
       (next) => !flowing.some(({ played }) => this.#canFollow(played, next)),
     );
@@ -153,6 +165,7 @@ export class Chains<Failover> {
       },
       onHeldUp: () => {
         chain.state = 'held-up';
+        this.#hasHeldUp = true;
         this.#startChains();
       },
     };

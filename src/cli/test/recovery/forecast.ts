@@ -1,6 +1,6 @@
 /** Says after the first start of the application whether the time of `--for` will be enough. */
 
-import { duration, plural } from '../../../model/phrases.ts';
+import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import { STUCK_AFTER } from '../../../model/tolerances.ts';
 import { roughly } from '../../../report/terminal/time-left.ts';
@@ -25,7 +25,7 @@ export const forecastInWords = (start: FirstStart): string => {
   // Starts hinder each other, but each also waits for a part of its time.
   const usual = ((runCount - 1) * took) / 2 + Math.ceil(failoverCount / runCount) * USUAL_LAP;
   const longest = usual + STUCK_AFTER;
-  const need = `Your program started in ${duration(took)}. Its ${plural(failoverCount, 'failover')} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
+  const need = `Your program started in ${duration(took)}. ${failoverCount > 1 ? `The ${failoverCount} failovers` : 'The failover'} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
   if (elapsed + longest <= limit) return `${need} The time of --for is enough.`;
   const advised = Math.ceil((MARGIN * (elapsed + longest)) / MINUTE);
   const shortfall =

@@ -162,10 +162,10 @@ export class RecoveryTest implements AsyncDisposable {
     this.#player = player;
     const chains = new Chains<PlannedFailover>({
       failovers,
+      isRisky: ({ isRisky }) => isRisky,
       // Only a stream of requests can begin anew after a failover.
       canFollow: (played, next) =>
         this.#service !== undefined &&
-        !next.isRisky &&
         canFollow(
           played.map(({ plan }) => plan),
           next.plan,

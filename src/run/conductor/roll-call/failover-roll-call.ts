@@ -2,9 +2,15 @@
 
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { laggardsIn } from '../../../history/failover/laggards.ts';
+import { isRejectedWrite } from '../../../history/failover/old-connections.ts';
 import { rarestPauseIn, waitUnderLimit } from '../../../history/failover/recovery-limit.ts';
 import { type Routine, routineOf } from '../../../history/failover/routine.ts';
-import { isSeenTrying, mayBeKeptOut, symptomOf } from '../../../history/failover/symptom.ts';
+import {
+  isSeenTrying,
+  mayBeKeptOut,
+  needsNoComparison,
+  symptomOf,
+} from '../../../history/failover/symptom.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
@@ -16,7 +22,7 @@ import type { InjectedFault } from '../../nemesis/nemesis-log.ts';
 import { type CalmOptions, watchCalmWork } from './calm-work.ts';
 import { missesSecondChance, watchSuccessor } from './fresh-instances.ts';
 import { Meeting } from './meeting.ts';
-import { awaitRelapse } from './old-writers.ts';
+import { awaitRelapse, noteRelapses } from './old-writers.ts';
 import {
   asExperiment,
   awaitEachAnswer,
@@ -29,6 +35,7 @@ import {
 import { Roster, type RosterOptions } from './roster.ts';
 
 const LOOK_INTERVAL: Millis = 500;
+const RECENT_ERROR: Nanos = millisToNanos(10_000);
 
 export interface FailoverRollCallOptions extends RosterOptions, CalmOptions {
   /** Whether this server works for the test itself, as it should for this instance. */
@@ -110,6 +117,7 @@ export class FailoverRollCall implements RollCall {
     watch.look();
     do {
       while (!(await awaitEachAnswer(this.#roster, LOOK_INTERVAL))) {
+        noteRelapses(this.#roster, this.#record, now());
         if (now() > this.#endOfPatience) return false;
       }
     } while (await awaitRelapse(this.#roster, this.#record, now));
@@ -119,7 +127,7 @@ export class FailoverRollCall implements RollCall {
   get #endOfPatience(): Nanos {
     const record = this.#record;
     const { readyAt, comebacks } = record;
-    const lastStart = this.#run.rollCall.steps.findLast(({ step }) => step !== 'alone')?.at ?? 0;
+    const lastStart = this.#run.rollCall.step('relapse')?.at ?? readyAt;
     const timeToShow = millisToNanos(LONGEST_WAIT) + rarestPauseIn(record);
     const limit = waitUnderLimit(record);
     const latest = readyAt + (limit === undefined ? TIME_TO_FOLLOW : millisToNanos(limit));
@@ -128,7 +136,9 @@ export class FailoverRollCall implements RollCall {
       const failedLoad = record.failedLoads.findLast(({ instance }) => instance === name);
       return Math.max(comebacks.get(name)?.reconnectedAt ?? NEVER, failedLoad?.at ?? 0);
     });
-    const provedTimes = [...comebacks.values()].map(({ provedAt = 0 }) => provedAt);
+    const provedTimes = [...comebacks.values()].map(({ provedAt = 0 }) =>
+      Math.min(provedAt, readyAt + millisToNanos(STUCK_AFTER)),
+    );
     const lastProgress = Math.max(lastStart, ...provedTimes);
     return Math.max(
       lastProgress + timeToShow,
@@ -160,6 +170,12 @@ export class FailoverRollCall implements RollCall {
     }
   }
 
+  /** A kill of its rivals would not help it, and would hide that they fail later too. */
+  #isFailing(name: string): boolean {
+    const now = this.#options.now();
+    return this.#record.commandsOf(name, now - RECENT_ERROR, now).some(isRejectedWrite);
+  }
+
   /**
    * The user's limit shortens the wait, except for an instance that may only be waiting for the
    * lock of a rival that the test has killed.
@@ -167,13 +183,19 @@ export class FailoverRollCall implements RollCall {
    */
   async #awaitComeback(): Promise<boolean> {
     const roster = this.#roster;
-    const { idle } = roster;
-    const waited = nanosToMillis(this.#options.now() - this.#record.readyAt);
     const wait = waitUnderLimit(this.#record);
-    if (wait === undefined) {
-      return roster.leaveAlone(idle, Math.max(STUCK_AFTER - waited, pastTakeover(this.#run)));
+    const timeLeft = (): Millis =>
+      (wait ?? STUCK_AFTER) - nanosToMillis(this.#options.now() - this.#record.readyAt);
+    while (roster.idle.length > 0 && roster.idle.every((name) => this.#isFailing(name))) {
+      if (timeLeft() <= 0) return false;
+      await awaitEachAnswer(roster, LOOK_INTERVAL);
+      noteRelapses(roster, this.#record, this.#options.now());
     }
-    if (await roster.leaveAlone(idle, Math.max(wait - waited, LONGEST_WAIT))) return true;
+    const { idle } = roster;
+    if (idle.length === 0) return true;
+    if (wait === undefined)
+      return roster.leaveAlone(idle, Math.max(timeLeft(), pastTakeover(this.#run)));
+    if (await roster.leaveAlone(idle, Math.max(timeLeft(), LONGEST_WAIT))) return true;
     const laggards = laggardsIn(this.#run);
     if (laggards.some(isSeenTrying) || !laggards.some(mayBeKeptOut)) return false;
     return roster.until(() => roster.idle.length < idle.length, pastTakeover(this.#run));
@@ -193,7 +215,7 @@ export class FailoverRollCall implements RollCall {
       (laggard) => symptomOf(laggard).kind !== 'works-without-server',
     );
     const survivor = suspects.find((laggard) => !mayBeKeptOut(laggard)) ?? suspects[0];
-    if (!survivor || laggards.some(isSeenTrying)) return;
+    if (!survivor || laggards.some(needsNoComparison)) return;
     const { name } = survivor;
     const rivals = roster.rivalsOf([name]);
     if (mayBeKeptOut(survivor)) {

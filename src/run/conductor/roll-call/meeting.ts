@@ -7,6 +7,7 @@
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { isBlockingRead } from '../../../history/failover/listening.ts';
 import { arePeers, hasCommandParts, routineOf } from '../../../history/failover/routine.ts';
+import { sightingOfKey } from '../../../history/failover/sightings.ts';
 import { TOPICS } from '../../../model/conversation.ts';
 import { within } from '../../../model/deadline.ts';
 import { grouped } from '../../../model/grouped.ts';
@@ -86,7 +87,7 @@ export class Meeting implements AsyncDisposable {
     const regular = new Set([...parts, ...roleParts].map(({ group }) => group));
     const commands = record
       .commandsOf(instance, calm.from, calm.to)
-      .filter(({ shape, listens }) => regular.has(shape) && !listens);
+      .filter((command) => regular.has(sightingOfKey(command).group) && !command.listens);
     const writes = commands.filter(({ traits }) => traits.use !== 'read');
     const byShape = grouped(writes.length > 0 ? writes : commands, ({ shape }) => shape);
     const [mostFrequent] = [...byShape].sort(([, one], [, other]) => other.length - one.length);

@@ -23,8 +23,8 @@ export const hasChangedData = (call: AppCall): boolean =>
   !lastingWrites(call.queries()).every(isReplicated);
 
 /**
- * Whether the call has stopped short of its usual writes, although no server has told it of the lag.
- * A rate limit or an expired login does that, and then there was nothing to forget.
+ * Whether the call has stopped short of its usual writes, although it has sent no `WAIT`, and none
+ * of its queries to the lagging server has failed. A rate limit or an expired login does that, and then there was nothing to forget.
  */
 export const hasStoppedForOtherReason = (
   queries: readonly Exchange[],

@@ -23,6 +23,8 @@ import { type CallReply, noReply } from '../clients/reply.ts';
 import type { Tally } from './measures.ts';
 
 const PAUSE: Millis = 100;
+/** While the test waits for a stuck instance, the other runs need the processor more. */
+const LONG_WAIT_PAUSE: Millis = 400;
 /** A request hangs if it takes this long, and three times as long as it did without a fault. */
 const SHORTEST_HANG: Millis = 1_000;
 /** A request is given up after so many such times, so no more than these are open at once. */
@@ -178,6 +180,12 @@ export class RequestStream implements AsyncDisposable {
     });
   }
 
+  /** A fresh instance gets the usual pace again, since it is compared with the start of the old one. */
+  get #isInLongWait(): boolean {
+    const { rollCall } = this.#bed.run;
+    return rollCall.isExperimenting && !rollCall.step('overdue') && !rollCall.step('end');
+  }
+
   async #sendUntilStopped(): Promise<void> {
     using _ = this.#recordStalls();
     const { signal } = this.#stop;
@@ -186,7 +194,7 @@ export class RequestStream implements AsyncDisposable {
       for (const { request, side } of turns) {
         const isAsked = !this.#isPaused && !this.#unaskedInstances.has(HOMES[side]);
         if (isAsked && !signal.aborted) await this.#sendUnlessItHangs(request, side);
-        await pause(PAUSE, signal).catch(() => {});
+        await pause(this.#isInLongWait ? LONG_WAIT_PAUSE : PAUSE, signal).catch(() => {});
       }
     }
   }

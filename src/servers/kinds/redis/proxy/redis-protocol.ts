@@ -227,9 +227,14 @@ export class RedisProtocol implements Protocol {
     this.#connection.toServer(encodeCommand('ECHO', sender.marker));
   }
 
-  #clientOf(words: readonly string[]): Pick<Query, 'client'> {
-    const client = this.#options.keys.mode === 'recovery' && clientClueIn(words);
-    return client ? { client } : {};
+  #factsForRecovery(
+    command: Command,
+    words: readonly string[],
+  ): Pick<Query, 'client' | 'families'> {
+    const families = this.#options.families?.of(command, words);
+    if (!families) return {};
+    const client = clientClueIn(words);
+    return { ...(client && { client }), ...(families.length > 0 && { families }) };
   }
 
   #forwardQuery(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
@@ -242,7 +247,6 @@ export class RedisProtocol implements Protocol {
     // Undefined if this query is not recorded. Otherwise the number of skipped ones before it.
     const omitted = topic === 'lock' ? 0 : sampler.admit(`${by} ${shape}`);
     const replicas = name === 'WAIT' && Number(words[1]);
-    const families = this.#options.families?.of({ name, shape }, words) ?? [];
     const query: Query = {
       id: newId(),
       topic,
@@ -250,14 +254,13 @@ export class RedisProtocol implements Protocol {
       shape,
       traits: classifyCommand(shape),
       keys,
-      ...(families.length > 0 && { families }),
       ...(replicas && Number.isSafeInteger(replicas) && replicas > 0 && { replicas }),
       ...(name === 'EXEC' && { commits: true }),
       ...(listens && { listens }),
       ...(purpose === 'sets-expiry' && { setsExpiry: true }),
       ...(purpose === 'unlocks' && { unlocks: true }),
       ...(omitted && { omitted }),
-      ...this.#clientOf(words),
+      ...this.#factsForRecovery(command, words),
     };
     const sent = { by, query, words, isRecorded: omitted !== undefined, isAnswered: false };
     // Even a script that is not recorded may change the lock's keys, so the watch must know it.

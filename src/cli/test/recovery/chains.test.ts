@@ -1,0 +1,92 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { Chains, USUAL_LAP } from './chains.ts';
+import { forecastInWords } from './forecast.ts';
+
+const KINDS = ['demoted', 'frozen', 'slow', 'twice', 'killed', 'planned'];
+const sleep = (time: number) => new Promise((resolve) => setTimeout(resolve, time));
+
+beforeEach(() => vi.useFakeTimers());
+afterEach(() => vi.useRealTimers());
+
+interface Application {
+  readonly start: number;
+  readonly stuckIn?: readonly string[];
+  /** These fail only after another failover. */
+  readonly failsLater?: readonly string[];
+  readonly canFollow?: boolean;
+  readonly neverWorks?: boolean;
+}
+
+/** @returns what each start of the application has played */
+const played = async (application: Application) => {
+  const { start, stuckIn = [], failsLater = [], canFollow = true, neverWorks } = application;
+  const starts: string[][] = [];
+  const chains: Chains<string> = new Chains({
+    failovers: KINDS,
+    isRisky: (kind) => kind === 'demoted' || kind === 'frozen',
+    canFollow: () => canFollow,
+    isUntried: true,
+    now: Date.now,
+    onFirstStart() {},
+    async play(chain) {
+      const laps: string[] = [];
+      starts.push(laps);
+      let kind = chain.begin();
+      await sleep(start);
+      if (neverWorks) return;
+      chain.onReady();
+      for (; kind !== undefined; kind = chain.next()) {
+        await sleep(USUAL_LAP);
+        if (laps.push(kind) > 1 && failsLater.includes(kind)) return chains.playAlone(kind);
+        if (!stuckIn.includes(kind)) continue;
+        chain.onHeldUp();
+        return void (await sleep(90_000));
+      }
+    },
+  });
+  const [unplayed] = await Promise.all([chains.playAll(), vi.runAllTimersAsync()]);
+  return { starts, unplayed };
+};
+
+it.each([
+  ['is quick to start', { start: 3_000 }],
+  ['cannot go through two failovers', { start: 60_000, canFollow: false }],
+])('starts an application for each failover if it %s', async (_, application) => {
+  expect((await played(application)).starts).toEqual(KINDS.map((kind) => [kind]));
+});
+
+it('starts a slow one only for the risky failovers', async () => {
+  expect((await played({ start: 60_000 })).starts).toEqual([
+    ['demoted', 'slow', 'twice', 'planned'],
+    ['frozen', 'killed'],
+  ]);
+});
+
+it('goes on elsewhere while instances are stuck', async () => {
+  const { starts } = await played({ start: 60_000, stuckIn: ['demoted', 'frozen'] });
+  expect(starts.slice(0, 2)).toEqual([['demoted'], ['frozen']]);
+  expect(starts.flat().sort()).toEqual(KINDS.toSorted());
+  expect(starts.length).toBeLessThan(5);
+});
+
+it('plays a failover on fresh processes if it has failed after another', async () => {
+  const { starts } = await played({ start: 60_000, failsLater: ['twice'] });
+  expect(starts.filter(([first]) => first === 'twice')).toHaveLength(1);
+  expect(starts.flat().sort()).toEqual([...KINDS, 'twice'].sort());
+});
+
+it('starts a program that does not work only once', async () => {
+  expect(await played({ start: 1_000, neverWorks: true })).toEqual({
+    starts: [[]],
+    unplayed: KINDS.slice(1),
+  });
+});
+
+it.each([
+  [600_000, /is enough\.$/],
+  [200_000, /enough only if each instance recovers\. For a full answer, use --for 7m/],
+  [90_000, /too short.*use --for 7m/],
+])('says whether %i ms will be enough', (limit, words) => {
+  const start = { took: 40_000, elapsed: 45_000, failoverCount: 8, runCount: 3 };
+  expect(forecastInWords({ ...start, limit })).toMatch(words);
+});

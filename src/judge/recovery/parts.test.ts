@@ -1,0 +1,199 @@
+import { describe, expect, it } from 'vitest';
+import { BOTH, FailoverHistory, SERVICE } from './failover-history.fixture.ts';
+
+/** What an instance does in the half second of this number, on this server. */
+type Act = (history: FailoverHistory, instance: string, node: string, tick: number) => void;
+
+const serves =
+  (...keys: string[]): Act =>
+  (history, instance, node) =>
+    history.request(instance, 201, () => {
+      for (const key of keys) history.command(instance, node, { key, client: key });
+    });
+const every =
+  (seconds: number, shape: string, key: string, only = BOTH): Act =>
+  (history, instance, node, tick) => {
+    const isDue = tick % (2 * seconds) === 0 && only.includes(instance);
+    if (isDue) history.command(instance, node, { shape, key, reply: 'nil', client: key });
+  };
+
+const play = (history: FailoverHistory, seconds: number, node: string, acts: Act[]) => {
+  const ticks = new Map<string, number>();
+  history.during(seconds, (instance) => {
+    const tick = ticks.get(instance) ?? 0;
+    ticks.set(instance, tick + 1);
+    for (const act of acts) act(history, instance, node, tick);
+  });
+  return history;
+};
+
+const failedOver = (calm: Act[], { seconds = 12, period = 5_000, subject = SERVICE } = {}) => {
+  const history = play(new FailoverHistory(subject, period), seconds, 'old', calm);
+  history.failOver('kill');
+  return history;
+};
+
+const after = async (history: FailoverHistory, acts: Act[], seconds = 40) =>
+  (await play(history, seconds, 'new', acts).judge({ isCutShort: true })).recovery;
+
+const ORDERS = serves('views:7');
+const SCHEDULE = every(5, 'ZRANGEBYSCORE', 'schedule:1');
+
+describe('a part that stays away is named', () => {
+  it.each([
+    ['the same command on other keys', [serves('hits:7', 'views:7')], 'INCR hits:*'],
+    [
+      'a poll every five seconds that finds nothing',
+      [ORDERS, SCHEDULE],
+      'ZRANGEBYSCORE schedule:*',
+    ],
+  ])('if it is %s', async (_, calm, part) => {
+    const recovery = await after(failedOver(calm), [ORDERS]);
+    expect(recovery?.outcome).toBe('open');
+    expect(recovery?.text).toContain(`c1 no longer sends ${part}`);
+    expect(recovery?.instances.map(({ stoppedParts }) => stoppedParts)).toEqual([[part], [part]]);
+  });
+
+  it('if only one instance has lost it', async () => {
+    const later = [ORDERS, every(5, 'ZRANGEBYSCORE', 'schedule:1', ['c1'])];
+    const recovery = await after(failedOver([ORDERS, SCHEDULE]), later);
+    expect(recovery?.text).toMatch(/^c2 had not recovered.*no longer sends ZRANGEBYSCORE/);
+  });
+
+  it.each([
+    [5_000, 'recovered'],
+    [15_000, 'open'],
+  ])('only if the period of a rare one is stated (%i ms)', async (period, outcome) => {
+    const history = failedOver([ORDERS, every(15, 'SET NX', 'report')], { seconds: 17, period });
+    expect((await after(history, [ORDERS]))?.outcome).toBe(outcome);
+  });
+
+  it('if its keys never recur', async () => {
+    const name = (tick: number) => 'bdfgklmnprst'.charAt(tick % 12) + 'aeiou'.charAt(tick / 12);
+    const lookUp: Act = (history, instance, node, tick) =>
+      history.command(instance, node, {
+        shape: 'GET',
+        key: `user:${name(tick)}${instance === 'c1' ? 'ra' : 'lo'}`,
+      });
+    expect((await after(failedOver([ORDERS, lookUp]), [ORDERS]))?.text).toContain(
+      'no longer sends GET',
+    );
+    const withNewKeys: Act = (history, instance, node, tick) =>
+      lookUp(history, instance, node, 24 + tick);
+    expect((await after(failedOver([ORDERS, lookUp]), [ORDERS, withNewKeys], 5))?.outcome).toBe(
+      'recovered',
+    );
+  });
+});
+
+describe('an instance does not owe', () => {
+  const during =
+    (from: number, to: number, shape: string): Act =>
+    (history, instance, node, tick) => {
+      if (from <= tick / 2 && tick / 2 < to)
+        history.command(instance, node, { shape, key: 'setup' });
+    };
+  const subscribesLate: Act = (history, instance, node, tick) => {
+    const key = ['progress', 'completed', 'failed'][tick / 5];
+    if (key)
+      history.command(instance, node, { shape: 'SUBSCRIBE', key, listens: true, client: 'events' });
+  };
+
+  it.each([
+    ['the end of its start', during(0, 7, 'HSET')],
+    ['a burst just before the fault', during(10, 12, 'DEL')],
+    ['a chore that came twice', every(7, 'SET', 'alive')],
+  ])('%s', async (_, act) => {
+    expect((await after(failedOver([ORDERS, act]), [ORDERS], 5))?.outcome).toBe('recovered');
+  });
+
+  it('a SUBSCRIBE for ever, but each subscription once', async () => {
+    const calm = [ORDERS, subscribesLate];
+    expect((await after(failedOver(calm), calm, 8))?.outcome).toBe('recovered');
+    expect((await after(failedOver(calm), calm, 4))?.instances[0]?.stoppedParts).toEqual([
+      'SUBSCRIBE failed',
+    ]);
+  });
+
+  it('a command to a server that it used only at its start', async () => {
+    const history = new FailoverHistory(SERVICE, 5_000);
+    for (const instance of BOTH) history.command(instance, 'old');
+    play(history, 8, 'old', [serves()]).failOver('kill');
+    expect((await after(history, [serves()], 4))?.outcome).toBe('recovered');
+  });
+});
+
+it('does not count the wait for the next turn of a rare part', async () => {
+  const history = play(failedOver([ORDERS, SCHEDULE]), 4, 'new', [ORDERS]);
+  const recovery = await after(history, [ORDERS, SCHEDULE], 1);
+  expect(recovery?.instances[0]?.afterMillis).toBeLessThan(100);
+});
+
+describe("a leader's work", () => {
+  const leads = (name: string) => every(0.5, 'RPOP', 'outbox', [name]);
+  const standsBy = (name: string) => every(0.5, 'SET NX', 'lease', [name]);
+  const calm = [ORDERS, leads('c1'), standsBy('c2')];
+
+  it.each([
+    ['stays', [leads('c1'), standsBy('c2')], []],
+    ['passes to its peer', [leads('c2'), standsBy('c1')], []],
+    ['passes to its peer, and it never asks again', [leads('c2')], ['c1 SET NX lease']],
+    ['goes on without a standby', [leads('c1')], ['c2 SET NX lease']],
+    ['is done by nobody', [standsBy('c1'), standsBy('c2')], ['c2 RPOP outbox']],
+  ])('%s', async (_, later, missing) => {
+    const history = failedOver(calm, { subject: { ...SERVICE, recoverWithin: 3_000 } });
+    const { instances = [], outcome } = (await after(history, [ORDERS, ...later])) ?? {};
+    const stopped = instances.flatMap(({ name, stoppedParts = [] }) =>
+      stoppedParts.map((part) => `${name} ${part}`),
+    );
+    expect([outcome, stopped]).toEqual([missing.length > 0 ? 'open' : 'recovered', missing]);
+  });
+});
+
+describe('a connection to the demoted primary that has carried a write', () => {
+  const READ = { shape: 'GET', key: 'workers', client: 'cache' };
+  const WRITE = { ...READ, shape: 'SET' };
+  const reads: Act = (history, instance) => history.command(instance, 'old', READ);
+  const demoted = (later: Act[]) => {
+    const history = new FailoverHistory(SERVICE, 5_000);
+    history.command('c1', 'old', WRITE);
+    play(history, 8, 'old', [ORDERS, reads]).failOver('planned-failover');
+    // The client of the requests has left its old connection.
+    for (const instance of BOTH) history.close(instance, 'old', 'views:7');
+    return play(history, 10, 'new', [ORDERS, ...later]);
+  };
+
+  it('gets no check mark while it is in use', async () => {
+    const { recovery } = await demoted([reads]).judge();
+    expect(recovery).toMatchObject({ outcome: 'recovered', usesFormerPrimary: true });
+    expect(recovery?.text).toContain('c1 still reads from the former primary');
+  });
+
+  it('keeps the instance from working once a write is rejected there', async () => {
+    const history = demoted([reads]);
+    history.command('c1', 'old', { ...WRITE, reply: 'READONLY' });
+    history.step('relapse', ['c1']);
+    expect((await after(history, [ORDERS, reads], 10))?.text).toMatch(/^c1 had not recovered/);
+  });
+
+  it('is forgiven when the client leaves it after that', async () => {
+    const history = demoted([reads]);
+    history.command('c1', 'old', { ...WRITE, reply: 'READONLY' });
+    history.step('relapse', ['c1']);
+    history.close('c1', 'old', 'cache');
+    const readsAnew: Act = (_, instance) => history.command(instance, 'new', READ);
+    const recovery = await after(history, [ORDERS, readsAnew], 5);
+    expect(recovery?.outcome).toBe('recovered');
+    expect(recovery?.instances[0]?.afterMillis).toBeGreaterThan(10_000);
+  });
+});
+
+it('does not take the end of a test that is cut short for a crash', async () => {
+  const history = failedOver([ORDERS]);
+  history.during(10, (instance) => history.request(instance, 500));
+  history.step('cut-short');
+  for (const instance of BOTH) history.write(instance, { type: 'rerun', code: 1 });
+  history.write('tap', { type: 'gap', from: 0, to: 1, cpu: 0 });
+  const { recovery } = await history.judge({ isCutShort: true });
+  expect(recovery?.instances.map(({ crashes }) => crashes)).toEqual([0, 0]);
+});
