@@ -6,7 +6,7 @@
 
 import type { Nanos } from '../../model/time.ts';
 import type { FailoverRecord } from './failover-record.ts';
-import { latelyIn } from './recovery-limit.ts';
+import { latelyIn } from './lately.ts';
 
 /** The age of the instance when it began to behave as it still did at `overdueAt`. */
 export const ageAtChangeOf = (name: string, record: FailoverRecord, overdueAt: Nanos): Nanos => {

@@ -77,6 +77,14 @@ export class Comeback {
     return this.#sightings.get(id)?.findLast((at) => at <= until) ?? 0;
   }
 
+  /** The parts that it has not shown since `latelyFrom`, or for longer than their usual pause. */
+  missingParts(latelyFrom: Nanos, now: Nanos): Part[] {
+    return this.parts.filter(({ id, pause }) => {
+      const dueSince = Math.min(latelyFrom, now - pause - BUSY_DELAY);
+      return this.lastSeenAt(id, now) < Math.max(this.#options.since, dueSince);
+    });
+  }
+
   /** The new primaries that it needs, and that have not served it. */
   get unreachedPrimaries(): string[] {
     return this.#unreachedShards.flatMap((shard) => shard.at(-1) ?? []);

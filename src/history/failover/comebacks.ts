@@ -3,21 +3,28 @@
 import type { RunSubject } from '../../model/run-subject.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Comeback } from './comeback.ts';
-import { arePeers, strayIdOf } from './routine.ts';
-import type { Sighting } from './sightings.ts';
+import { arePeers, type Part, type Routine, strayIdOf } from './routine.ts';
+import { isState, type Sighting } from './sightings.ts';
+
+/** The id of the part that stands for all that the idle instances lack. */
+const STOPPED_WORK = 'stopped work';
+
+const isMain = ({ kind }: Part): boolean => kind === 'request' || kind === 'hold';
 
 export class Comebacks {
   /** The instances that were connected before the fault. Empty until the roll call begins. */
   readonly survivors = new Map<string, Comeback>();
   /** The latest fresh instance of each name, which the roll call has started for a comparison. */
   readonly fresh = new Map<string, Comeback>();
-  /** The instances that the test has killed, until it starts them again. */
+  /** The instances that the test has killed. */
   readonly killed = new Set<string>();
   /** The instances that have a new process since the fault. */
   readonly restarted = new Set<string>();
   readonly #subject: RunSubject;
   /** The ids of all that each process has shown. */
-  readonly #shown = new Map<Comeback, Set<string>>();
+  readonly #shown = new Map<Comeback | undefined, Set<string>>();
+  /** By the name of a fresh instance: the parts of which it must show at least one. */
+  readonly #stoppedWork = new Map<string, readonly Part[]>();
 
   constructor(subject: RunSubject) {
     this.#subject = subject;
@@ -33,21 +40,66 @@ export class Comebacks {
     );
   }
 
+  /** Whether the fresh instance of this name has done what this part of the old one was. */
+  hasFreshShown(instance: string, { id }: Part): boolean {
+    return this.fresh.has(instance) && this.#hasShown(this.fresh.get(instance), id);
+  }
+
+  /**
+   * What a fresh instance must do to prove that an idle one of its role had work. It need not show
+   * all that the idle one lacks, since some of that may have ended by itself.
+   * @param latelyFrom what was last seen before this time has stopped
+   */
+  routineOfFresh(instance: string, routine: Routine, latelyFrom: Nanos, now: Nanos): Routine {
+    const stopped = [instance, ...this.peersOf(instance)].flatMap((name) =>
+      this.#stoppedWorkOf(name, latelyFrom, now),
+    );
+    const events = stopped.filter((part) => !isState(part) && !isMain(part));
+    this.#stoppedWork.set(instance, events);
+    const pause = Math.max(...events.map((part) => part.pause));
+    const anyEvent = events.slice(0, 1).map((part) => ({ ...part, id: STOPPED_WORK, pause }));
+    const own = [...routine.parts, ...routine.roleParts];
+    const parts = [...own.filter(isMain), ...stopped.filter(isState), ...anyEvent];
+    const hasWork = parts.some((part) => !isState(part));
+    return { ...routine, parts: hasWork ? parts : [...own, ...parts], roleParts: [] };
+  }
+
+  /** A dead standby shows by not taking over, since nobody stands by once its peer is killed. */
+  #stoppedWorkOf(instance: string, latelyFrom: Nanos, now: Nanos): Part[] {
+    const comeback = this.survivors.get(instance);
+    if (!comeback || comeback.workedAt !== undefined) return [];
+    const missing = comeback.missingParts(latelyFrom, now);
+    if (!missing.some((part) => comeback.roleParts.includes(part))) return missing;
+    const ofPeers = this.peersOf(instance).flatMap(
+      (peer) => this.survivors.get(peer)?.roleParts ?? [],
+    );
+    return [
+      ...missing,
+      ...ofPeers.filter((part) => !isState(part) && !this.#hasShown(comeback, part.id)),
+    ];
+  }
+
   show(instance: string, sighting: Sighting, at: Nanos): void {
     const comeback = this.of(instance);
     if (!comeback) return;
-    const peers = this.peersOf(instance);
-    for (const id of this.#idsOf(sighting, instance, comeback)) {
-      for (const peer of peers) this.#share(id, comeback, peer, at);
-      comeback.show(id, at);
+    const isFresh = this.fresh.has(instance);
+    const stoppedWork = this.#stoppedWork.get(instance) ?? [];
+    for (const id of this.#idsOf(sighting, instance, [...comeback.parts, ...stoppedWork])) {
+      // What a fresh instance does is no credit to the old ones.
+      for (const peer of isFresh ? [] : this.peersOf(instance)) this.#share(id, comeback, peer, at);
+      comeback.show(stoppedWork.some((part) => part.id === id) ? STOPPED_WORK : id, at);
       this.#shown.set(comeback, (this.#shown.get(comeback) ?? new Set<string>()).add(id));
     }
   }
 
+  #hasShown(comeback: Comeback | undefined, id: string): boolean {
+    return this.#shown.get(comeback)?.has(id) ?? false;
+  }
+
   /** A new process may have a new name, and so other keys for the same work. */
-  #idsOf(sighting: Sighting, instance: string, { routine, parts }: Comeback): string[] {
+  #idsOf(sighting: Sighting, instance: string, parts: readonly Part[]): string[] {
     const { id, group } = sighting;
-    if (routine.knownIds.has(id)) return [id];
+    if (this.of(instance)?.routine.knownIds.has(id)) return [id];
     const renamed = this.restarted.has(instance)
       ? parts.filter((part) => part.group === group)
       : [];
@@ -59,11 +111,21 @@ export class Comebacks {
    * leader. The peer then owes what this instance did before, such as asking for the lease.
    */
   #share(id: string, comeback: Comeback, peerName: string, at: Nanos): void {
-    const peer = this.of(peerName);
+    const peer = this.survivors.get(peerName);
     if (!peer?.roleParts.some((part) => part.id === id)) return;
-    const hasShown = (one: Comeback): boolean => this.#shown.get(one)?.has(id) ?? false;
-    const takesOver = !hasShown(comeback) && (!hasShown(peer) || this.killed.has(peerName));
-    if (takesOver) [comeback.roleParts, peer.roleParts] = [peer.roleParts, comeback.roleParts];
-    else peer.show(id, at);
+    const isNew = !this.#hasShown(comeback, id);
+    if (this.killed.has(peerName)) {
+      // Nobody is left to take its own share, so it keeps what it has never resumed.
+      const isOwed = (part: Part): boolean => !isState(part) && !this.#hasShown(comeback, part.id);
+      if (isNew)
+        [comeback.roleParts, peer.roleParts] = [
+          [...peer.roleParts, ...comeback.roleParts.filter(isOwed)],
+          [],
+        ];
+    } else if (isNew && !this.#hasShown(peer, id)) {
+      [comeback.roleParts, peer.roleParts] = [peer.roleParts, comeback.roleParts];
+    } else {
+      peer.show(id, at);
+    }
   }
 }

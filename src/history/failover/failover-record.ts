@@ -25,6 +25,7 @@ import { type Exchange, Traffic } from '../traffic.ts';
 import { Comeback } from './comeback.ts';
 import { Comebacks } from './comebacks.ts';
 import { failoverErrorOf, isDataCommand, keepsSession, wasServed } from './commands.ts';
+import { latelyIn } from './lately.ts';
 import { Listening } from './listening.ts';
 import { rejectedWritesOf } from './old-connections.ts';
 import { type Calm, type Part, routineOf } from './routine.ts';
@@ -100,6 +101,10 @@ export class FailoverRecord {
   /** The latest fresh instance of each name, which the roll call has started for a comparison. */
   get freshComebacks(): ReadonlyMap<string, Comeback> {
     return this.#comebacks.fresh;
+  }
+
+  hasFreshShown(instance: string, part: Part): boolean {
+    return this.#comebacks.hasFreshShown(instance, part);
   }
 
   get calm(): Calm {
@@ -207,7 +212,6 @@ export class FailoverRecord {
   }
 
   #seeStep({ step, at, instances, partPeriod }: EventOf<'roll-call'>): void {
-    const { survivors, fresh, killed, restarted } = this.#comebacks;
     if (step === 'calm') {
       this.#calmSince = at;
       this.#partPeriod = partPeriod;
@@ -216,13 +220,18 @@ export class FailoverRecord {
     if (step === 'begin') this.readyAt = at;
     if (step === 'cut-short') this.endedAt = Math.min(this.endedAt, at);
     for (const name of instances) {
-      if (step === 'begin') survivors.set(name, this.#comebackOf(name, at));
+      if (step === 'begin') this.#comebacks.survivors.set(name, this.#comebackOf(name, at));
       if (step === 'relapse') this.#relapse(name, at);
-      if (step !== 'fresh') continue;
-      fresh.set(name, this.#comebackOf(name, at));
-      killed.delete(name);
-      restarted.add(name);
+      if (step === 'fresh') this.#followFresh(name, at);
     }
+  }
+
+  #followFresh(instance: string, at: Nanos): void {
+    const comebacks = this.#comebacks;
+    const usual = routineOf(instance, this.calm);
+    const routine = comebacks.routineOfFresh(instance, usual, at - latelyIn(this.begin), at);
+    comebacks.fresh.set(instance, this.#comebackOf(instance, at, routine));
+    comebacks.restarted.add(instance);
   }
 
   #relapse(instance: string, at: Nanos): void {
@@ -285,8 +294,7 @@ export class FailoverRecord {
     return this.#shards.map((leaders) => [...nodes, ...leaders]);
   }
 
-  #comebackOf(instance: string, since: Nanos): Comeback {
-    const routine = routineOf(instance, this.calm);
+  #comebackOf(instance: string, since: Nanos, routine = routineOf(instance, this.calm)): Comeback {
     const shards = this.#servingGroups.filter((shard) =>
       shard.some((node) => routine.nodes.has(node)),
     );

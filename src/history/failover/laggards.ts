@@ -2,7 +2,7 @@
 
 import type { Nanos } from '../../model/time.ts';
 import type { RunState } from '../run-state.ts';
-import { latelyIn } from './recovery-limit.ts';
+import { latelyIn } from './lately.ts';
 import { frozenNodesAt, type Laggard } from './symptom.ts';
 
 /** These instances as they were at the time `to`. */

@@ -1,17 +1,10 @@
 /** The times that follow from `--recover-within`, on which the roll call and the judge agree. */
 
 import { grouped } from '../../model/grouped.ts';
-import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
-import { LATELY, STEADY_WORK } from '../../model/tolerances.ts';
-import type { RunSettings } from '../run-description.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
+import { STEADY_WORK } from '../../model/tolerances.ts';
 import type { FailoverRecord } from './failover-record.ts';
 import { isSlow, type Part } from './routine.ts';
-
-/** How recent a symptom must be to count as ongoing. It is a third of the wait. */
-export const latelyIn = ({ recoverWithin }: RunSettings): Nanos =>
-  recoverWithin === undefined
-    ? LATELY
-    : Math.min(LATELY, Math.max(STEADY_WORK, millisToNanos(recoverWithin) / 3));
 
 /**
  * The longest time for which a frequent part of the instance's work stayed away before the fault. A

@@ -90,12 +90,12 @@ export const hasCommandParts = ({ kind, leadership }: RunSubject): boolean =>
   kind === 'data' || (kind === 'measured-application' && !leadership.isLogged);
 
 /**
- * The commands of a known lock depend on its rivals, and a hold stands for them. So it does for a
- * call to the work address, unless the test sends requests.
+ * The commands of a known lock depend on its rivals, unless it is tried once in each period. A hold
+ * stands for them, and also for a call to the work address.
  */
 const mayBePart = (command: Exchange, { kind }: Sighting, { subject }: Calm): boolean => {
   if (SUBSCRIBES.test(command.shape)) return false;
-  const isAboutLock = command.topic === 'lock' && subject.foundLock !== undefined;
+  const isAboutLock = command.topic === 'lock' && subject.foundLock && !subject.isPeriodic;
   return subject.kind === 'data' || (kind === 'command' && !isAboutLock);
 };
 
@@ -237,9 +237,12 @@ export const routineOf = (instance: string, calm: Calm): Routine => {
     ),
   ];
   const commands = commandsIn(instance, calm);
+  // Whoever comes first does a scheduled job. Its peer has shown enough by trying.
+  const isWorkOfRole = calm.subject.isPeriodic && regular.some(({ doer }) => doer === undefined);
+  const mainPartsOfRole = isWorkOfRole && instance === peers[0] ? mainParts : [];
   return {
-    parts: [...mainParts, ...partsOf(undefined)],
-    roleParts: partsOf(instance),
+    parts: [...(isWorkOfRole ? [] : mainParts), ...partsOf(undefined)],
+    roleParts: [...mainPartsOfRole, ...partsOf(instance)],
     knownIds: new Set(candidates.flatMap(([first]) => first?.id ?? [])),
     nodes: recurring(commands.map(({ node }) => node)),
     failingShapes: recurring(commands.filter(failoverErrorOf).map(({ shape }) => shape)),

@@ -6,7 +6,6 @@
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { FailoverError } from '../../model/layout.ts';
 import type { Nanos } from '../../model/time.ts';
-import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { FaultSpan } from '../fault-spans.ts';
 import type { TimeSpan } from '../time-span.ts';
 import type { Exchange } from '../traffic.ts';
@@ -149,13 +148,8 @@ const lostSubscription = (laggard: Laggard): Symptom | undefined => {
 };
 
 /** The parts that it has not shown lately, with the most frequent first. */
-export const missingPartsOf = ({ comeback, from, latelyFrom, to }: Laggard): Part[] =>
-  comeback.parts
-    .filter(({ id, pause }) => {
-      const since = Math.min(latelyFrom, to - pause - BUSY_DELAY);
-      return comeback.lastSeenAt(id, to) < Math.max(from, since);
-    })
-    .sort((one, other) => one.pause - other.pause);
+export const missingPartsOf = ({ comeback, latelyFrom, to }: Laggard): Part[] =>
+  comeback.missingParts(latelyFrom, to).sort((one, other) => one.pause - other.pause);
 
 const worksWithoutServer = (laggard: Laggard): Symptom | undefined => {
   const { name, comeback, record, latelyFrom, to } = laggard;

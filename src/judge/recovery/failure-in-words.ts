@@ -22,7 +22,7 @@ const lackInWords = ({ laggard, alike, symptom }: Stuck): string[] => {
   const isFirstOfRole = (one: Laggard, index: number): boolean =>
     alike.findIndex((other) => arePeers(one.name, other.name, subject)) === index;
   return alike.filter(isFirstOfRole).flatMap((one) => {
-    const stopped = symptom.kind === 'idle' && one === laggard ? [] : stoppedPartsOf(one);
+    const stopped = symptom.kind === 'idle' ? [] : stoppedPartsOf(one);
     if (stopped.length === 0) return [];
     return `${namesInWords([one.name], one)} ${stoppedPartsInWords(stopped, one)}`;
   });

@@ -8,7 +8,6 @@ import { oldWritersOf } from '../../history/failover/old-connections.ts';
 import { isOpen, isSilent, type Laggard } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { list, plural } from '../../model/phrases.ts';
-import { STEADY_WORK } from '../../model/tolerances.ts';
 
 const hangingConnectionsOf = (instance: Laggard): number[] => {
   const { name, record, to } = instance;
@@ -57,7 +56,7 @@ const oldWritersInWords = (run: RunState): string[] => {
 
 export const oldConnectionsInWords = (run: RunState): string[] => {
   const instances = [...(run.rollCall.afterFailover?.comebacks ?? [])].flatMap(
-    ([name, { workedAt = 0 }]) => laggardsAt(workedAt + STEADY_WORK, [name], run),
+    ([name, { provedAt = 0 }]) => laggardsAt(provedAt, [name], run),
   );
   const writers = oldWritersInWords(run);
   const { size } = new Set(instances.flatMap(hangingConnectionsOf));

@@ -1,7 +1,7 @@
 /** Names the parts of an instance's work that have stopped. */
 
 import type { Part } from '../../history/failover/routine.ts';
-import { commandInWords, sightingOfKey } from '../../history/failover/sightings.ts';
+import { commandInWords, isState, sightingOfKey } from '../../history/failover/sightings.ts';
 import { type Laggard, missingPartsOf } from '../../history/failover/symptom.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { scriptInWords } from '../evidence/exchange-in-words.ts';
@@ -30,11 +30,17 @@ const inOrderOfInterest = (parts: readonly Part[]): Part[] => {
   return parts.toSorted((one, other) => rankOf(one) - rankOf(other));
 };
 
-/** A request or a hold is left out, since it says nothing about the cause. */
-export const stoppedPartsOf = (laggard: Laggard): Part[] =>
-  inOrderOfInterest(
-    missingPartsOf(laggard).filter(({ kind }) => kind !== 'hold' && kind !== 'request'),
+/**
+ * A request or a hold is left out, since it says nothing about the cause. So is what a fresh instance
+ * has not done either, if that has done some of the rest.
+ */
+export const stoppedPartsOf = (laggard: Laggard): Part[] => {
+  const missing = missingPartsOf(laggard).filter(
+    ({ kind }) => kind !== 'hold' && kind !== 'request',
   );
+  const proved = missing.filter((part) => laggard.record.hasFreshShown(laggard.name, part));
+  return inOrderOfInterest(proved.length > 0 ? [...proved, ...missing.filter(isState)] : missing);
+};
 
 /** Follows the name of the instance, as in `no longer sends ZRANGEBYSCORE schedule:*`. */
 export const stoppedPartsInWords = (parts: readonly Part[], laggard: Laggard): string => {

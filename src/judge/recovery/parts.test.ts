@@ -17,13 +17,23 @@ const every =
     if (isDue) history.command(instance, node, { shape, key, reply: 'nil', client: key });
   };
 
-const play = (history: FailoverHistory, seconds: number, node: string, acts: Act[]) => {
+const play = (
+  history: FailoverHistory,
+  seconds: number,
+  node: string,
+  acts: Act[],
+  instances = BOTH,
+) => {
   const ticks = new Map<string, number>();
-  history.during(seconds, (instance) => {
-    const tick = ticks.get(instance) ?? 0;
-    ticks.set(instance, tick + 1);
-    for (const act of acts) act(history, instance, node, tick);
-  });
+  history.during(
+    seconds,
+    (instance) => {
+      const tick = ticks.get(instance) ?? 0;
+      ticks.set(instance, tick + 1);
+      for (const act of acts) act(history, instance, node, tick);
+    },
+    instances,
+  );
   return history;
 };
 
@@ -33,7 +43,7 @@ const failedOver = (calm: Act[], { seconds = 12, period = 5_000, subject = SERVI
   return history;
 };
 
-const after = async (history: FailoverHistory, acts: Act[], seconds = 40) =>
+const playOn = async (history: FailoverHistory, acts: Act[], seconds = 40) =>
   (await play(history, seconds, 'new', acts).judge({ isCutShort: true })).recovery;
 
 const ORDERS = serves('views:7');
@@ -48,7 +58,7 @@ describe('a part that stays away is named', () => {
       'ZRANGEBYSCORE schedule:*',
     ],
   ])('if it is %s', async (_, calm, part) => {
-    const recovery = await after(failedOver(calm), [ORDERS]);
+    const recovery = await playOn(failedOver(calm), [ORDERS]);
     expect(recovery?.outcome).toBe('open');
     expect(recovery?.text).toContain(`c1 no longer sends ${part}`);
     expect(recovery?.instances.map(({ stoppedParts }) => stoppedParts)).toEqual([[part], [part]]);
@@ -56,7 +66,7 @@ describe('a part that stays away is named', () => {
 
   it('if only one instance has lost it', async () => {
     const later = [ORDERS, every(5, 'ZRANGEBYSCORE', 'schedule:1', ['c1'])];
-    const recovery = await after(failedOver([ORDERS, SCHEDULE]), later);
+    const recovery = await playOn(failedOver([ORDERS, SCHEDULE]), later);
     expect(recovery?.text).toMatch(/^c2 had not recovered.*no longer sends ZRANGEBYSCORE/);
   });
 
@@ -65,7 +75,7 @@ describe('a part that stays away is named', () => {
     [15_000, 'open'],
   ])('only if the period of a rare one is stated (%i ms)', async (period, outcome) => {
     const history = failedOver([ORDERS, every(15, 'SET NX', 'report')], { seconds: 17, period });
-    expect((await after(history, [ORDERS]))?.outcome).toBe(outcome);
+    expect((await playOn(history, [ORDERS]))?.outcome).toBe(outcome);
   });
 
   it('if its keys never recur', async () => {
@@ -75,12 +85,12 @@ describe('a part that stays away is named', () => {
         shape: 'GET',
         key: `user:${name(tick)}${instance === 'c1' ? 'ra' : 'lo'}`,
       });
-    expect((await after(failedOver([ORDERS, lookUp]), [ORDERS]))?.text).toContain(
+    expect((await playOn(failedOver([ORDERS, lookUp]), [ORDERS]))?.text).toContain(
       'no longer sends GET',
     );
     const withNewKeys: Act = (history, instance, node, tick) =>
       lookUp(history, instance, node, 24 + tick);
-    expect((await after(failedOver([ORDERS, lookUp]), [ORDERS, withNewKeys], 5))?.outcome).toBe(
+    expect((await playOn(failedOver([ORDERS, lookUp]), [ORDERS, withNewKeys], 5))?.outcome).toBe(
       'recovered',
     );
   });
@@ -104,13 +114,13 @@ describe('an instance does not owe', () => {
     ['a burst just before the fault', during(10, 12, 'DEL')],
     ['a chore that came twice', every(7, 'SET', 'alive')],
   ])('%s', async (_, act) => {
-    expect((await after(failedOver([ORDERS, act]), [ORDERS], 5))?.outcome).toBe('recovered');
+    expect((await playOn(failedOver([ORDERS, act]), [ORDERS], 5))?.outcome).toBe('recovered');
   });
 
   it('a SUBSCRIBE for ever, but each subscription once', async () => {
     const calm = [ORDERS, subscribesLate];
-    expect((await after(failedOver(calm), calm, 8))?.outcome).toBe('recovered');
-    expect((await after(failedOver(calm), calm, 4))?.instances[0]?.stoppedParts).toEqual([
+    expect((await playOn(failedOver(calm), calm, 8))?.outcome).toBe('recovered');
+    expect((await playOn(failedOver(calm), calm, 4))?.instances[0]?.stoppedParts).toEqual([
       'SUBSCRIBE failed',
     ]);
   });
@@ -119,13 +129,13 @@ describe('an instance does not owe', () => {
     const history = new FailoverHistory(SERVICE, 5_000);
     for (const instance of BOTH) history.command(instance, 'old');
     play(history, 8, 'old', [serves()]).failOver('kill');
-    expect((await after(history, [serves()], 4))?.outcome).toBe('recovered');
+    expect((await playOn(history, [serves()], 4))?.outcome).toBe('recovered');
   });
 });
 
 it('does not count the wait for the next turn of a rare part', async () => {
   const history = play(failedOver([ORDERS, SCHEDULE]), 4, 'new', [ORDERS]);
-  const recovery = await after(history, [ORDERS, SCHEDULE], 1);
+  const recovery = await playOn(history, [ORDERS, SCHEDULE], 1);
   expect(recovery?.instances[0]?.afterMillis).toBeLessThan(100);
 });
 
@@ -142,11 +152,45 @@ describe("a leader's work", () => {
     ['is done by nobody', [standsBy('c1'), standsBy('c2')], ['c2 RPOP outbox']],
   ])('%s', async (_, later, missing) => {
     const history = failedOver(calm, { subject: { ...SERVICE, recoverWithin: 3_000 } });
-    const { instances = [], outcome } = (await after(history, [ORDERS, ...later])) ?? {};
+    const { instances = [], outcome } = (await playOn(history, [ORDERS, ...later])) ?? {};
     const stopped = instances.flatMap(({ name, stoppedParts = [] }) =>
       stoppedParts.map((part) => `${name} ${part}`),
     );
     expect([outcome, stopped]).toEqual([missing.length > 0 ? 'open' : 'recovered', missing]);
+  });
+});
+
+describe('a part of the role that has stopped', () => {
+  const refreshes = (name: string) => every(5, 'SET NX', 'lock:price', [name]);
+  const outcomeIfFreshOnes = async (...acts: ((name: string) => Act)[]) => {
+    const calm = [ORDERS, refreshes('c1'), every(1, 'HSET', 'other', ['c2'])];
+    const history = play(failedOver(calm), 20, 'new', [ORDERS, calm[2] as Act]);
+    const alone = (name: string, seconds: number, own: Act[]) =>
+      play(history, seconds, 'new', own, [name]);
+    history.step('experiment', ['c1']);
+    history.write('conductor', { type: 'kill', contender: 'c2', of: 1, reason: 'the roll call' });
+    history.step('alone', ['c1']);
+    alone('c1', 70, [ORDERS, every(1, 'HSET', 'other')]);
+    history.step('overdue', ['c1']);
+    history.step('fresh', ['c2']);
+    alone('c2', 6, [ORDERS, ...acts.map((act) => act('c2'))]);
+    history.step('alone', ['c1']);
+    alone('c1', 10, [ORDERS]);
+    history.restart('c1');
+    alone('c1', 30, [ORDERS, ...acts.map((act) => act('c1'))]);
+    return (await history.judge()).recovery;
+  };
+
+  it('is proved by fresh instances that do it', async () => {
+    expect(await outcomeIfFreshOnes(refreshes)).toMatchObject({
+      outcome: 'stuck',
+      text: expect.stringContaining('no longer sends SET NX lock:price'),
+    });
+  });
+
+  it('is not proved by fresh instances that do other work', async () => {
+    const recovery = await outcomeIfFreshOnes((name) => every(1, 'HSET', 'other', [name]));
+    expect(recovery?.outcome).toBe('open');
   });
 });
 
@@ -173,7 +217,7 @@ describe('a connection to the demoted primary that has carried a write', () => {
     const history = demoted([reads]);
     history.command('c1', 'old', { ...WRITE, reply: 'READONLY' });
     history.step('relapse', ['c1']);
-    expect((await after(history, [ORDERS, reads], 10))?.text).toMatch(/^c1 had not recovered/);
+    expect((await playOn(history, [ORDERS, reads], 10))?.text).toMatch(/^c1 had not recovered/);
   });
 
   it('is forgiven when the client leaves it after that', async () => {
@@ -182,7 +226,7 @@ describe('a connection to the demoted primary that has carried a write', () => {
     history.step('relapse', ['c1']);
     history.close('c1', 'old', 'cache');
     const readsAnew: Act = (_, instance) => history.command(instance, 'new', READ);
-    const recovery = await after(history, [ORDERS, readsAnew], 5);
+    const recovery = await playOn(history, [ORDERS, readsAnew], 5);
     expect(recovery?.outcome).toBe('recovered');
     expect(recovery?.instances[0]?.afterMillis).toBeGreaterThan(10_000);
   });

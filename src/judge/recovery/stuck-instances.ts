@@ -15,6 +15,7 @@ import type { RollCallStep, SeenWork } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { comparisonIn } from '../duties/hung-instance.ts';
+import { stoppedPartsOf } from './parts-in-words.ts';
 
 interface Restart {
   readonly step: RollCallStep;
@@ -86,8 +87,11 @@ export const stuckAmong = (laggards: readonly Laggard[], run: RunState): Stuck |
   if (!laggard) return undefined;
   const symptom = symptomOf(laggard);
   // Another instance that is merely idle may only have waited for this one.
+  const lacksSamePart = (other: Laggard): boolean =>
+    stoppedPartsOf(other).some(({ id }) => id === stoppedPartsOf(laggard)[0]?.id);
   const isAlike = (other: Laggard): boolean =>
-    other === laggard || (symptom.kind !== 'idle' && isSameSymptom(symptomOf(other), symptom));
+    other === laggard ||
+    (symptom.kind === 'idle' ? lacksSamePart(other) : isSameSymptom(symptomOf(other), symptom));
   return {
     laggard,
     alike: laggards.filter(isAlike),

@@ -53,7 +53,8 @@ const stageOf = (
   async afterRollCall() {
     const { rollCall } = bed.run;
     // The work of an instance that is still stuck is only waiting.
-    const haveAllAnswered = rollCall.afterFailover && rollCall.idle.size === 0;
+    const haveAllAnswered =
+      rollCall.afterFailover && rollCall.idle.size + rollCall.killedIdle.size === 0;
     if (!haveAllAnswered || rollCall.step('skipped')) return;
     bed.showStep('counting the stored work');
     // A later line replaces this one, unless the time of `--for` ends first.
