@@ -5,12 +5,14 @@
 
 import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
+import type { RunSettings } from '../run-description.ts';
 import type { Exchange } from '../traffic.ts';
 import { failoverErrorOf } from './commands.ts';
 import { sightingOfKey } from './sightings.ts';
 
 /** What these functions need of a `FailoverRecord`. */
-interface Record {
+interface Watched {
+  readonly begin: Pick<RunSettings, 'failover'>;
   readonly formerPrimaries: readonly string[];
   readonly traffic: { staysConnected(command: Exchange, until: Nanos): boolean };
   commandsOf(instance: string, from: Nanos, to: Nanos): Exchange[];
@@ -20,8 +22,10 @@ export const isRejectedWrite = (command: Exchange): boolean =>
   failoverErrorOf(command) === 'READONLY';
 
 /** The commands of each connection to a former primary that is still open, and has had a write. */
-export const oldWritersOf = (instance: string, record: Record, at: Nanos): Exchange[][] => {
-  const { formerPrimaries, traffic } = record;
+export const oldWritersOf = (instance: string, record: Watched, at: Nanos): Exchange[][] => {
+  const { begin, formerPrimaries, traffic } = record;
+  // In the other kinds, the former primary closes its connections, redirects them, or is silent.
+  if (begin.failover !== 'demoted') return [];
   const commands = record
     .commandsOf(instance, 0, at)
     .filter(({ node }) => formerPrimaries.includes(node));
@@ -33,7 +37,7 @@ export const oldWritersOf = (instance: string, record: Record, at: Nanos): Excha
 };
 
 /** The last write of each such connection, if that was rejected and has not succeeded elsewhere. */
-export const rejectedWritesOf = (instance: string, record: Record, at: Nanos): Exchange[] =>
+export const rejectedWritesOf = (instance: string, record: Watched, at: Nanos): Exchange[] =>
   oldWritersOf(instance, record, at).flatMap((commands) => {
     const write = commands.findLast(isRejectedWrite);
     if (!write) return [];

@@ -33,11 +33,11 @@ export const oldWritersIn = (run: RunState): Record<'inUse' | 'idle', string[]> 
   const writers = { inUse: [] as string[], idle: [] as string[] };
   if (record?.calm.partPeriod === undefined) return writers;
   const to = Math.min(record.endedAt, record.lastAt);
-  for (const { name, frozenNodes } of laggardsAt(to, [...record.comebacks.keys()], run)) {
+  for (const name of record.comebacks.keys()) {
     const lastCommands = oldWritersOf(name, record, to).flatMap(
       (commands) => commands.at(-1) ?? [],
     );
-    if (frozenNodes.length > 0 || lastCommands.length === 0) continue;
+    if (lastCommands.length === 0) continue;
     const isInUse = lastCommands.some(({ at }) => at > (record.readyAt + to) / 2);
     writers[isInUse ? 'inUse' : 'idle'].push(record.shownName(name));
   }

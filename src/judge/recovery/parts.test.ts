@@ -199,7 +199,7 @@ describe('a connection to the demoted primary that has carried a write', () => {
   const WRITE = { ...READ, shape: 'SET' };
   const reads: Act = (history, instance) => history.command(instance, 'old', READ);
   const demoted = (later: Act[]) => {
-    const history = new FailoverHistory(SERVICE, 5_000);
+    const history = new FailoverHistory({ ...SERVICE, failover: 'demoted' }, 5_000);
     history.command('c1', 'old', WRITE);
     play(history, 8, 'old', [ORDERS, reads]).failOver('planned-failover');
     // The client of the requests has left its old connection.

@@ -84,7 +84,7 @@ it('starts a program that does not work only once', async () => {
 
 it.each([
   [600_000, /is enough\.$/],
-  [200_000, /enough only if each instance recovers\. For a full answer, use --for 7m/],
+  [200_000, /enough only if each instance recovers\. For a full answer on them, use --for 7m/],
   [90_000, /too short.*use --for 7m/],
 ])('says whether %i ms will be enough', (limit, words) => {
   const start = { took: 40_000, elapsed: 45_000, failoverCount: 8, runCount: 3 };

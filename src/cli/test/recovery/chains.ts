@@ -36,8 +36,10 @@ export interface FailoverChain<Failover> {
   /** Undefined if it is to end. */
   next(): Failover | undefined;
   onReady(): void;
-  /** It will take no further failover. */
+  /** An instance may be stuck, so it will take no further failover. */
   onHeldUp(): void;
+  /** Its processes have ended, though its last result may still await a confirmation. */
+  onEnd(): void;
 }
 
 interface ChainState<Failover> {
@@ -120,10 +122,8 @@ export class Chains<Failover> {
       this.#waiting.splice(this.#waiting.indexOf(first), 1);
       const chain: ChainState<Failover> = { played: [first], state: 'queued' };
       this.#chains.add(chain);
-      const end = this.#options.play(this.#handleOf(chain)).finally(() => {
-        this.#chains.delete(chain);
-        this.#startChains();
-      });
+      const handle = this.#handleOf(chain);
+      const end = this.#options.play(handle).finally(handle.onEnd);
       // `playAll` throws its error.
       end.catch(() => {});
       this.#ends.push(end);
@@ -162,6 +162,10 @@ export class Chains<Failover> {
         this.#isUntried = false;
         this.#startChains();
         if (isFirst) onFirstStart(this.#startTime, this.#chains.size);
+      },
+      onEnd: () => {
+        this.#chains.delete(chain);
+        this.#startChains();
       },
       onHeldUp: () => {
         chain.state = 'held-up';

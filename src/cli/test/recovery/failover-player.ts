@@ -97,6 +97,7 @@ export class FailoverPlayer implements AsyncDisposable {
       );
       attempt = await this.#start(() => planned, chain);
     }
+    chain.onEnd();
     if (isFirstChain) this.firstResult = attempt?.result;
     if (attempt) await this.#conclude(attempt);
   }

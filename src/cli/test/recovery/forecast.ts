@@ -20,17 +20,19 @@ export interface FirstStart {
   readonly runCount: number;
 }
 
-export const forecastInWords = (start: FirstStart): string => {
+/** @param hasOtherParts the test has more to do, so it cannot promise that the time is enough */
+export const forecastInWords = (start: FirstStart, hasOtherParts = false): string | undefined => {
   const { took, elapsed, limit, failoverCount, runCount } = start;
   // Starts hinder each other, but each also waits for a part of its time.
   const usual = ((runCount - 1) * took) / 2 + Math.ceil(failoverCount / runCount) * USUAL_LAP;
   const longest = usual + STUCK_AFTER;
   const need = `Your program started in ${duration(took)}. ${failoverCount > 1 ? `The ${failoverCount} failovers` : 'The failover'} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
+  if (hasOtherParts && elapsed + usual <= limit) return undefined;
   if (elapsed + longest <= limit) return `${need} The time of --for is enough.`;
   const advised = Math.ceil((MARGIN * (elapsed + longest)) / MINUTE);
   const shortfall =
     elapsed + usual <= limit
       ? 'The time of --for is enough only if each instance recovers'
       : 'The time of --for is too short, so the kinds that most often fail come first';
-  return `${need} ${shortfall}. For a full answer, use --for ${advised}m.`;
+  return `${need} ${shortfall}. For a full answer on them, use --for ${advised}m.`;
 };

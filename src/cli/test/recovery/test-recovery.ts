@@ -8,6 +8,7 @@ import { isUnfit } from '../../../judge/verdict/exit-code.ts';
 import type { Source } from '../../../model/custom-lock.ts';
 import { CrashError, UsageError } from '../../../model/errors.ts';
 import { type FailoverName, failoverNameOf } from '../../../model/failovers.ts';
+import { isOnlyRecovery } from '../../../model/question.ts';
 import { whyLeftOut } from '../../../model/situation-names.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
@@ -179,14 +180,14 @@ export class RecoveryTest implements AsyncDisposable {
     if (chains.isUntried) this.#endAfterFirst(player.firstResult, unplayed);
   }
 
-  /** Beside the other parts of a test, the failovers take only a share of its time. */
   #forecast(took: Millis, failoverCount: number, chainCount: number): void {
     const { context, phases } = this.#test;
     const { flags } = context;
-    if (!flags.only) return;
     const jobs = Number(flags.jobs) || chainCount;
     const times = { took, elapsed: phases.now(), limit: timeLimitOf(flags) };
-    context.say(forecastInWords({ ...times, failoverCount, runCount: Math.min(jobs, chainCount) }));
+    const start = { ...times, failoverCount, runCount: Math.min(jobs, chainCount) };
+    const forecast = forecastInWords(start, !isOnlyRecovery(flags.only));
+    if (forecast !== undefined) context.say(forecast);
   }
 
   /** The first run has not got its instances to work, and the others would not either. */

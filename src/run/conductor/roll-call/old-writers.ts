@@ -9,7 +9,6 @@ import {
   oldWritersOf,
   rejectedWritesOf,
 } from '../../../history/failover/old-connections.ts';
-import { frozenNodesAt } from '../../../history/failover/symptom.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { NEXT_WRITE_LIMIT } from '../../../model/tolerances.ts';
 import type { Roster } from './roster.ts';
@@ -38,8 +37,6 @@ export const awaitRelapse = async (
   record: FailoverRecord,
   now: () => Nanos,
 ): Promise<boolean> => {
-  // A frozen server rejects nothing, and the row says which connections hang there.
-  if (frozenNodesAt(record.readyAt, roster.run.faults.all).length > 0) return false;
   const instances = roster.alive.filter((name) => record.comebacks.has(name));
   while (nanosToMillis(now() - record.readyAt) < NEXT_WRITE_LIMIT) {
     if (noteRelapses(roster, record, now())) return true;
