@@ -41,6 +41,9 @@ export const fitsBatch = ({ id, step, requests }: Gauge, batch: Batch): boolean 
   return isNear(movedBetween(id, batch.before, batch.after), expected);
 };
 
+export const hasGoneBack = ({ id, step }: Gauge, before: Quantities, after: Quantities): boolean =>
+  movedBetween(id, before, after) / step < -TOLERANCE;
+
 const gaugeOf = (id: string, { name, source }: Quantity, batches: readonly Batch[]): Gauge[] => {
   const moving = batches.filter(({ before, after }) => !isNear(movedBetween(id, before, after), 0));
   const [first] = moving;

@@ -8,6 +8,7 @@ import { forbidsLoss, forbidsRepeat } from '../../../model/delivery.ts';
 import { hasInvariant } from '../../../model/service.ts';
 import type { KeyChange } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
+import { PART_PERIOD } from '../../../model/tolerances.ts';
 import {
   type CountLine,
   countInWords,
@@ -27,6 +28,7 @@ import {
   fitsBatch,
   type Gauge,
   gaugesIn,
+  hasGoneBack,
   isIgnored,
   type Reading,
 } from './measures.ts';
@@ -39,6 +41,8 @@ const WARM_UP = 4;
 const QUIET: Millis = 200;
 const QUIET_WITH_JOBS: Millis = 1_200;
 const SLOW_JOB: Millis = 10_000;
+/** A job that comes as often as a part of the work has then had its turn. */
+const CLEAN_UP_LIMIT: Millis = PART_PERIOD + 2_000;
 const LOOK_INTERVAL: Millis = 100;
 
 const NOTHING_MOVES = 'no request changes the data by the same step each time';
@@ -191,7 +195,27 @@ export class WorkCounter {
       await this.#bed.until(haveAllMoved, SLOW_JOB, LOOK_INTERVAL);
       gauges = gauges.filter((gauge) => !suspects.includes(gauge) || fitsBatch(gauge, batch));
     }
-    return gauges;
+    return this.#withoutCleanedUp(
+      gauges,
+      gauges.filter((gauge) => deviationOfGauge(gauge, reading) < 0),
+    );
+  }
+
+  /** A scheduled job may remove what the requests add, as it does with expired reservations. */
+  async #withoutCleanedUp(
+    gauges: readonly Gauge[],
+    short: readonly Gauge[],
+  ): Promise<readonly Gauge[]> {
+    if (short.length === 0) return gauges;
+    const before = await this.#read();
+    const cleanedUp = new Set<Gauge>();
+    const areAllCleanedUp = async (): Promise<boolean> => {
+      const after = await this.#read();
+      for (const gauge of short) if (hasGoneBack(gauge, before, after)) cleanedUp.add(gauge);
+      return cleanedUp.size === short.length;
+    };
+    await this.#bed.until(areAllCleanedUp, CLEAN_UP_LIMIT, LOOK_INTERVAL);
+    return gauges.filter((gauge) => !cleanedUp.has(gauge));
   }
 
   #brokenDelivery(gauges: readonly Gauge[], reading: Reading): FalseInvariant | undefined {
