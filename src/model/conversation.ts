@@ -119,6 +119,10 @@ export const sessionOf = (
 ): number | string =>
   query.transactionId === undefined ? query.connection : `transaction ${query.transactionId}`;
 
+/** Whether it waits for a job or a message, as BRPOP does. A subscription outlasts its reply. */
+export const isBlockingRead = ({ listens, shape }: Pick<QueryLine, 'listens' | 'shape'>): boolean =>
+  listens === true && !/subscribe|listen|tracking|watch/i.test(shape);
+
 /** Whether the query names this key, in full or by a beginning that ends in `…`. */
 export const namesKey = ({ keys = [] }: Pick<QueryLine, 'keys'>, key: string): boolean =>
   keys.some(

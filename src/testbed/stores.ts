@@ -90,14 +90,18 @@ const watchServer = async (server: DataServer<RowStore>): Promise<ReadChanges> =
 };
 
 /** The keys of each Redis primary that answers. */
-const readPrimaries = async (servers: readonly DataServer<RedisStore>[]): Promise<Primaries> => {
-  const limit = servers.length > 1 ? SILENCE_LIMIT : STATEMENT_LIMIT;
+const readPrimaries = async (
+  servers: readonly DataServer<RedisStore>[],
+  limit = servers.length > 1 ? SILENCE_LIMIT : STATEMENT_LIMIT,
+): Promise<Primaries> => {
   const answers = servers.map(async (server) => {
     const keys = await withStore(server, 'comparing', () => server.store.readKeys(limit));
     return keys ? [[server.name, keys] as const] : [];
   });
   const primaries = new Map((await Promise.all(answers)).flat());
   if (primaries.size > 0) return primaries;
+  // On a busy machine, a primary that runs may miss the short limit that is meant for a frozen one.
+  if (limit === SILENCE_LIMIT) return readPrimaries(servers, STATEMENT_LIMIT);
   const names = servers.map(({ name }) => `"${name}"`).join(', ');
   throw new StoreError(`comparing the data on ${names} failed (no Redis primary answers)`);
 };

@@ -1,5 +1,6 @@
 /** Follows on which connections the instances wait for news: subscriptions, and blocking reads. */
 
+import { isBlockingRead } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -18,10 +19,6 @@ export const SUBSCRIBES = /^(?:[PS]?SUBSCRIBE$|LISTEN\b)/;
 export const UNSUBSCRIBES = /^(?:[PS]?UNSUBSCRIBE$|UNLISTEN\b)/;
 
 type Command = EventOf<'request'>;
-
-/** A command that waits on the server for a job or a message, and ends with its reply. */
-export const isBlockingRead = ({ listens, shape }: Pick<Command, 'listens' | 'shape'>): boolean =>
-  listens === true && !/subscribe|listen|tracking|watch/i.test(shape);
 
 /** One for each family of its channels, or one for a blocking read. */
 export const channelsOf = (command: Command): Sighting[] =>

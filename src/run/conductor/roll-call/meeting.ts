@@ -5,10 +5,9 @@
  */
 
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
-import { isBlockingRead } from '../../../history/failover/listening.ts';
 import { arePeers, hasCommandParts, routineOf } from '../../../history/failover/routine.ts';
 import { sightingOfKey } from '../../../history/failover/sightings.ts';
-import { TOPICS } from '../../../model/conversation.ts';
+import { isBlockingRead, TOPICS } from '../../../model/conversation.ts';
 import { within } from '../../../model/deadline.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { Millis } from '../../../model/time.ts';

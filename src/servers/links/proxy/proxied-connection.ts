@@ -9,7 +9,9 @@
  * While a trap holds an implicit commit, the server's bytes go to a `HeldCommit` instead, and reach
  * the protocol only when that is over.
  */
+
 import { Socket } from 'node:net';
+import { isBlockingRead } from '../../../model/conversation.ts';
 import type { Clock } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
@@ -384,8 +386,7 @@ export class ProxiedConnection {
 
   /** Whether its last query is a blocking read, such as BRPOP. A subscription fetches no jobs. */
   get awaitsJobs(): boolean {
-    const { listens, shape = '' } = this.#lastQuery ?? {};
-    return listens === true && !/SUBSCRIBE|TRACKING|LISTEN/.test(shape);
+    return this.#lastQuery !== undefined && isBlockingRead(this.#lastQuery);
   }
 
   get isSilent(): boolean {

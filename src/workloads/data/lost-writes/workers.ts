@@ -1,7 +1,7 @@
 /** Tells who fetches a request's job from a server with a replica, in the trial `lost-write`. */
 
-import { SUBSCRIBES } from '../../../history/failover/listening.ts';
 import type { Exchange } from '../../../history/traffic.ts';
+import { isBlockingRead } from '../../../model/conversation.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { DataBed } from '../calls/data-bed.ts';
@@ -13,9 +13,7 @@ const sentToReplicated = (bed: DataBed, instance: string, from: Nanos): Exchange
 
 /** A subscription is none: a worker may listen for cancellations, and still poll for its jobs. */
 const blockingReadsOf = (bed: DataBed, instance: string): Exchange[] =>
-  sentToReplicated(bed, instance, 0).filter(
-    ({ listens, traits }) => listens && !SUBSCRIBES.test(traits.verb),
-  );
+  sentToReplicated(bed, instance, 0).filter(isBlockingRead);
 
 /** The workers that manage a queue on such a server, and never wait for a job in a blocking read. */
 export const pollersAmong = (bed: DataBed, { requests: places }: CallProfile): string[] =>
