@@ -13,7 +13,10 @@ import { NEVER } from '../time-span.ts';
 import { isSlow, type Part, type Routine } from './routine.ts';
 import { isState } from './sightings.ts';
 
-/** A frequent part is back when it has been seen for this long. */
+/**
+ * A part is back when it has been seen for this long. Once is not enough, since a client may still
+ * send a queued command after its error has ended the loop that it came from.
+ */
 const REPEATS_FOR: Nanos = STEADY_WORK / 2;
 
 interface ComebackOptions {
@@ -25,6 +28,8 @@ interface ComebackOptions {
   readonly steadyTime: Nanos;
   /** Whether it has this subscription now, or waits in this blocking read. */
   readonly isListening: (part: Part, isOwedByRole: boolean) => boolean;
+  /** Whether its last such attempt has succeeded, so that it need not try again. */
+  readonly hasLock: (part: Part) => boolean;
 }
 
 export class Comeback {
@@ -133,6 +138,13 @@ export class Comeback {
   }
 
   #checkStates(at: Nanos): void {
+    for (const { id } of this.parts.filter(
+      (part) => part.isAttempt && this.#options.hasLock(part),
+    )) {
+      this.#note(id, at);
+      this.#idsOfRound.add(id);
+      if (!this.#backSince.has(id)) this.#backSince.set(id, at);
+    }
     for (const part of this.parts.filter(isState)) {
       const { id, kind } = part;
       if (this.#options.isListening(part, this.#roleParts.includes(part))) {

@@ -2,9 +2,10 @@
 
 import type { RunSubject } from '../../model/run-subject.ts';
 import type { Nanos } from '../../model/time.ts';
+import type { TimeSpan } from '../time-span.ts';
 import type { Comeback } from './comeback.ts';
 import { arePeers, type Part, type Routine, strayIdOf } from './routine.ts';
-import { isState, type Sighting } from './sightings.ts';
+import { isState, mayBeRenamed, type Sighting } from './sightings.ts';
 
 /** The id of the part that stands for all that the idle instances lack. */
 const STOPPED_WORK = 'stopped work';
@@ -18,8 +19,6 @@ export class Comebacks {
   readonly fresh = new Map<string, Comeback>();
   /** The instances that the test has killed. */
   readonly killed = new Set<string>();
-  /** The instances that have a new process since the fault. */
-  readonly restarted = new Set<string>();
   readonly #subject: RunSubject;
   /** The ids of all that each process has shown. */
   readonly #shown = new Map<Comeback | undefined, Set<string>>();
@@ -48,12 +47,12 @@ export class Comebacks {
   /**
    * What a fresh instance must do to prove that an idle one of its role had work. It need not show
    * all that the idle one lacks, since some of that may have ended by itself.
-   * @param latelyFrom what was last seen before this time has stopped
+   * @param lately what was last seen before this time has stopped
    */
-  routineOfFresh(instance: string, routine: Routine, latelyFrom: Nanos, now: Nanos): Routine {
-    const stopped = [instance, ...this.peersOf(instance)].flatMap((name) =>
-      this.#stoppedWorkOf(name, latelyFrom, now),
-    );
+  routineOfFresh(instance: string, routine: Routine, lately: TimeSpan): Routine {
+    // The test first starts a killed peer beside the idle instance, and then replaces that one.
+    const idle = this.peersOf(instance).find((peer) => !this.killed.has(peer)) ?? instance;
+    const stopped = this.#stoppedWorkOf(idle, lately);
     const events = stopped.filter((part) => !isState(part) && !isMain(part));
     this.#stoppedWork.set(instance, events);
     const pause = Math.max(...events.map((part) => part.pause));
@@ -65,10 +64,10 @@ export class Comebacks {
   }
 
   /** A dead standby shows by not taking over, since nobody stands by once its peer is killed. */
-  #stoppedWorkOf(instance: string, latelyFrom: Nanos, now: Nanos): Part[] {
+  #stoppedWorkOf(instance: string, lately: TimeSpan): Part[] {
     const comeback = this.survivors.get(instance);
     if (!comeback || comeback.workedAt !== undefined) return [];
-    const missing = comeback.missingParts(latelyFrom, now);
+    const missing = comeback.missingParts(lately.from, lately.to);
     if (!missing.some((part) => comeback.roleParts.includes(part))) return missing;
     const ofPeers = this.peersOf(instance).flatMap(
       (peer) => this.survivors.get(peer)?.roleParts ?? [],
@@ -96,14 +95,15 @@ export class Comebacks {
     return this.#shown.get(comeback)?.has(id) ?? false;
   }
 
-  /** A new process may have a new name, and so other keys for the same work. */
+  /** A new process or a new session may have a new name, and so other keys for the same work. */
   #idsOf(sighting: Sighting, instance: string, parts: readonly Part[]): string[] {
-    const { id, group } = sighting;
+    const { id } = sighting;
     if (this.of(instance)?.routine.knownIds.has(id)) return [id];
-    const renamed = this.restarted.has(instance)
-      ? parts.filter((part) => part.group === group)
-      : [];
-    return [...new Set([id, strayIdOf(sighting), ...renamed.map((part) => part.id)])];
+    // If this command has always gone to new keys, one more of them says nothing about the others.
+    const strayId = strayIdOf(sighting);
+    if (parts.some((part) => part.id === strayId)) return [id, strayId];
+    const renamed = parts.filter((part) => mayBeRenamed(part, sighting));
+    return [...new Set([id, strayId, ...renamed.map((part) => part.id)])];
   }
 
   /**

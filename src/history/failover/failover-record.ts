@@ -29,7 +29,14 @@ import { latelyIn } from './lately.ts';
 import { Listening } from './listening.ts';
 import { rejectedWritesOf } from './old-connections.ts';
 import { type Calm, type Part, routineOf } from './routine.ts';
-import { HOLD, MESSAGE, sightingOfCommand, sightingOfKey, sightingOfRequest } from './sightings.ts';
+import {
+  HOLD,
+  MESSAGE,
+  mayBeRenamed,
+  sightingOfCommand,
+  sightingOfKey,
+  sightingOfRequest,
+} from './sightings.ts';
 import { SilencedConnections } from './silenced-connections.ts';
 
 export type Load = EventOf<'load'> & Moment;
@@ -77,6 +84,9 @@ export class FailoverRecord {
   readonly #comebacks: Comebacks;
   #calmSince: Nanos = 0;
   #calmUntil: Nanos = NEVER;
+  #overdueAt: Nanos = NEVER;
+  /** Names an instance and a part, if the last such command since the fault was not refused. */
+  readonly #granted = new Set<string>();
   #partPeriod: Millis | undefined;
   #listeningInCalm: Calm['listening'] = new Map();
   /** By connection: the write that a former primary has rejected there, and that is still owed. */
@@ -218,6 +228,7 @@ export class FailoverRecord {
     }
     if (step === 'aim') this.#endCalm(at);
     if (step === 'begin') this.readyAt = at;
+    if (step === 'overdue') this.#overdueAt = at;
     if (step === 'cut-short') this.endedAt = Math.min(this.endedAt, at);
     for (const name of instances) {
       if (step === 'begin') this.#comebacks.survivors.set(name, this.#comebackOf(name, at));
@@ -229,9 +240,12 @@ export class FailoverRecord {
   #followFresh(instance: string, at: Nanos): void {
     const comebacks = this.#comebacks;
     const usual = routineOf(instance, this.calm);
-    const routine = comebacks.routineOfFresh(instance, usual, at - latelyIn(this.begin), at);
+    const to = Math.min(at, this.#overdueAt);
+    const routine = comebacks.routineOfFresh(instance, usual, {
+      from: to - latelyIn(this.begin),
+      to,
+    });
     comebacks.fresh.set(instance, this.#comebackOf(instance, at, routine));
-    comebacks.restarted.add(instance);
   }
 
   #relapse(instance: string, at: Nanos): void {
@@ -280,9 +294,7 @@ export class FailoverRecord {
       event.contender === instance;
     // Any other program that is rerun is a command, which ends after each piece of work.
     const hasServiceEnded = event.type === 'rerun' && this.subject.kind === 'data';
-    if (!hasDied && !hasServiceEnded) return;
-    this.exits.push({ instance, at: event.at, line });
-    if (event.at > this.faultAt) this.#comebacks.restarted.add(instance);
+    if (hasDied || hasServiceEnded) this.exits.push({ instance, at: event.at, line });
   }
 
   /** An instance has reconnected once a node of each group that it uses has served it. */
@@ -298,15 +310,16 @@ export class FailoverRecord {
     const shards = this.#servingGroups.filter((shard) =>
       shard.some((node) => routine.nodes.has(node)),
     );
-    const isListening = ({ id, group }: Part, isOwedByRole: boolean): boolean =>
-      [instance, ...(isOwedByRole ? this.#comebacks.peersOf(instance) : [])].some((name) => {
-        const mayBeRenamed = this.#comebacks.restarted.has(name);
-        return this.listening
-          .of(name)
-          .some((other) => other.id === id || (mayBeRenamed && other.group === group));
-      });
+    const isListening = (part: Part, isOwedByRole: boolean): boolean =>
+      [instance, ...(isOwedByRole ? this.#comebacks.peersOf(instance) : [])]
+        .flatMap((name) => this.listening.of(name))
+        .some(
+          (other) =>
+            other.id === part.id || (!routine.knownIds.has(other.id) && mayBeRenamed(part, other)),
+        );
+    const hasLock = ({ id }: Part): boolean => this.#granted.has(`${instance} ${id}`);
     const steadyTime = this.subject.leadership.showsOnlyElections ? 0 : STEADY_WORK;
-    const comeback = new Comeback({ routine, shards, since, steadyTime, isListening });
+    const comeback = new Comeback({ routine, shards, since, steadyTime, isListening, hasLock });
     // A web process may only enqueue jobs, and then owes the database nothing.
     if (this.subject.kind === 'data' && shards.length === 0) comeback.reconnectedAt = since;
     return comeback;
@@ -333,9 +346,15 @@ export class FailoverRecord {
     }
     const sighting = keepsOffice ? HOLD : sightingOfCommand(command, this.begin);
     if (!sighting) return;
+    this.#noteOutcome(`${by} ${sighting.id}`, reply);
     const standsForHold = keepsOffice || (isLeader && !reply.refused);
     if (standsForHold) this.leaderCommands.push({ instance: by, at, line });
     this.#comebacks.show(by, standsForHold ? HOLD : sighting, at);
+  }
+
+  #noteOutcome(attempt: string, { refused, at }: EventOf<'reply'>): void {
+    if (refused || at < this.faultAt) this.#granted.delete(attempt);
+    else this.#granted.add(attempt);
   }
 
   #seeLoad(load: Load, comeback: Comeback | undefined): void {

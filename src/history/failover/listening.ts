@@ -32,7 +32,7 @@ export class Listening {
   readonly #subscriptions = new Map<number, Command[]>();
   /** By connection. */
   readonly #blockingReads = new Map<number, Command>();
-  /** Names an instance, and a family of channels that it also leaves, or none if it leaves all. */
+  /** Names an instance, and a family of channels that it also leaves. */
   readonly #occasional = new Set<string>();
   readonly #frozenNodes = new Set<string>();
   readonly #nodes: readonly string[];
@@ -61,7 +61,7 @@ export class Listening {
   /** By instance: what it has waited for since this time or longer, and never gives up. */
   steadySince(since: Nanos): Map<string, Sighting[]> {
     const steady = this.#working
-      .filter(({ at, by }) => at <= since && !this.#occasional.has(by))
+      .filter(({ at }) => at <= since)
       .flatMap((command) =>
         channelsOf(command)
           .filter((_, index) => !this.#occasional.has(`${command.by} ${command.families?.[index]}`))
@@ -101,8 +101,10 @@ export class Listening {
     const subscriptions = this.#subscriptions.get(connection) ?? [];
     if (isBlockingRead(command)) this.#blockingReads.set(connection, command);
     if (UNSUBSCRIBES.test(shape) && subscriptions.length > 0) {
-      if (families.length === 0) this.#occasional.add(by);
-      for (const family of families) this.#occasional.add(`${by} ${family}`);
+      // Without a channel, it leaves all those of this connection.
+      const all = subscriptions.flatMap((one): readonly unknown[] => one.families ?? [undefined]);
+      const left = families.length > 0 ? families : all;
+      for (const family of left) this.#occasional.add(`${by} ${family}`);
     }
     const isNew = (other: Command): boolean =>
       other.shape !== shape || (other.families ?? []).join() !== families.join();

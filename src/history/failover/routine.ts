@@ -30,6 +30,8 @@ export interface Part extends Sighting {
   readonly pause: Nanos;
   /** Whether it must be seen again and again after the fault, and not just once. */
   readonly mustRepeat: boolean;
+  /** It may ask for a lock, and was always refused, as a standby is. */
+  readonly isAttempt?: boolean;
   /** Set if it came only while this request was under way, and was accepted. */
   readonly request?: string | undefined;
 }
@@ -39,7 +41,7 @@ export interface Routine {
   readonly parts: readonly Part[];
   /** Its share of what its role owes. */
   readonly roleParts: readonly Part[];
-  /** The ids of all that its role was seen to do, whether regularly or not. */
+  /** The ids of all that it was seen to do or to wait for, whether regularly or not. */
   readonly knownIds: ReadonlySet<string>;
   /** The servers on which it keeps using data. */
   readonly nodes: ReadonlySet<string>;
@@ -60,6 +62,7 @@ export interface Calm extends WatchedTime {
 export interface DatedSighting extends Sighting {
   readonly instance: string;
   readonly at: Nanos;
+  readonly isRefusedAttempt?: boolean;
 }
 
 /** Whether two instances have the same role, and so can take work away from each other. */
@@ -118,7 +121,10 @@ const sightingsBy = (instance: string, calm: Calm): DatedSighting[] => [
   ...calm.traffic.sentBy(instance, calm.from, calm.to).flatMap((command) => {
     const sighting = sightingOfCommand(command, calm.begin);
     const counts = sighting && mayBePart(command, sighting, calm);
-    return counts ? { ...sighting, instance, at: command.at } : [];
+    const { traits, reply, at } = command;
+    const mayTakeLock = traits.takesLock !== undefined || traits.use === 'unknown';
+    const isRefusedAttempt = mayTakeLock && reply?.refused === true;
+    return counts ? { ...sighting, instance, at, isRefusedAttempt } : [];
   }),
   ...messagesTo(instance, calm),
 ];
@@ -147,7 +153,9 @@ const candidatesOf = (peers: readonly string[], calm: Calm): DatedSighting[][] =
   ];
 };
 
-const requestBehind = (sightings: readonly DatedSighting[], calm: Calm): string | undefined => {
+const requestBehind = (all: readonly DatedSighting[], calm: Calm): string | undefined => {
+  // The last request may still be under way when the calm ends.
+  const sightings = all.filter(({ at }) => at <= (calm.loads.at(-1)?.at ?? 0));
   const request = sightings[0] && loadAround(sightings[0], calm)?.request;
   const isInRequest = (sighting: DatedSighting): boolean => {
     const load = loadAround(sighting, calm);
@@ -159,10 +167,12 @@ const requestBehind = (sightings: readonly DatedSighting[], calm: Calm): string 
 const partOf = (sightings: readonly DatedSighting[], calm: Calm): Part | undefined => {
   const rhythm = rhythmOf(timesOf(sightings), calm);
   if (rhythm.kind !== 'regular') return undefined;
-  const { kind, id, group, key } = sightings[0] as DatedSighting;
+  const { kind, id, group, family, key } = sightings[0] as DatedSighting;
   const pause = rhythm.longestPause;
-  const mustRepeat = pause <= STEADY_WORK && calm.partPeriod !== undefined;
-  return { kind, id, group, key, pause, mustRepeat, request: requestBehind(sightings, calm) };
+  const mustRepeat = calm.partPeriod !== undefined;
+  const isAttempt = sightings.every(({ isRefusedAttempt }) => isRefusedAttempt);
+  const request = requestBehind(sightings, calm);
+  return { kind, id, group, family, key, pause, mustRepeat, isAttempt, request };
 };
 
 interface SharedPart {
@@ -243,7 +253,14 @@ export const routineOf = (instance: string, calm: Calm): Routine => {
   return {
     parts: [...(isWorkOfRole ? [] : mainParts), ...partsOf(undefined)],
     roleParts: [...mainPartsOfRole, ...partsOf(instance)],
-    knownIds: new Set(candidates.flatMap(([first]) => first?.id ?? [])),
+    knownIds: new Set(
+      [
+        ...candidates.flatMap(
+          (sightings) => sightings.find((seen) => seen.instance === instance) ?? [],
+        ),
+        ...(calm.listening.get(instance) ?? []),
+      ].map(({ id }) => id),
+    ),
     nodes: recurring(commands.map(({ node }) => node)),
     failingShapes: recurring(commands.filter(failoverErrorOf).map(({ shape }) => shape)),
   };

@@ -26,6 +26,8 @@ export interface Sighting {
   readonly id: string;
   /** What it has in common with the same command on other keys, or with other statements on its table. */
   readonly group: string;
+  /** The number of the family of its key or channel. Only a command of Redis has one. */
+  readonly family?: number | undefined;
   /** The key or channel, if the history shows it. */
   readonly key?: string | undefined;
 }
@@ -56,6 +58,7 @@ export const sightingOfKey = (command: Command, index = 0): Sighting => {
     kind: 'command',
     id: `${shape} #${families?.[index] ?? ''}`,
     group: groupOf(command),
+    family: families?.[index],
     key: families?.[index] ? keys?.[index] : undefined,
   };
 };
@@ -67,6 +70,18 @@ export const sightingOfCommand = (command: Exchange, begin: RunSettings): Sighti
     return { kind: 'call', id: `call ${shape}`, group: WORK_NODE, key: shape };
   const hasWorked = isDataCommand(command, begin) && reply !== undefined && !reply.error;
   return hasWorked ? sightingOfKey(command) : undefined;
+};
+
+/** Whether the two may differ only in an id that looks like a word, as `presence:haftvf` does. */
+export const mayBeRenamed = (one: Sighting, other: Sighting): boolean => {
+  const startOf = ({ key }: Sighting) => key && patternOfKey(key).words[0];
+  return one.family !== undefined && one.group === other.group && startOf(one) === startOf(other);
+};
+
+/** Whether its channel may belong to one job or one client. True if the history does not show it. */
+export const mayHaveId = ({ group, key }: Sighting): boolean => {
+  const channel = key ?? /^LISTEN (.+)/.exec(group)?.[1];
+  return channel === undefined || /\d|[\da-f]{8}/.test(channel);
 };
 
 const patternInWords = (key: string): string =>

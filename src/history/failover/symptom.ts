@@ -14,6 +14,7 @@ import { failoverErrorOf } from './commands.ts';
 import type { FailoverRecord } from './failover-record.ts';
 import { channelsOf, endsSubscription, SUBSCRIBES, UNSUBSCRIBES } from './listening.ts';
 import type { Part } from './routine.ts';
+import { mayHaveId } from './sightings.ts';
 
 /** Fewer errors than this are an ordinary retry. */
 const FEWEST_ERRORS = 3;
@@ -204,10 +205,15 @@ export const isSeenTrying = (laggard: Laggard): boolean => {
 };
 
 /**
- * Whether the proxy's record is proof enough that the instance is stuck. A subscription that it had
- * kept until the fault has no work that could run out, and a fresh instance would only make it anew.
+ * Whether the proxy's record is proof enough that the instance is stuck. A subscription to a fixed
+ * channel that it has had since its start has no work that could run out. Any other may have been
+ * for one job, and have ended with that.
  */
-export const needsNoComparison = (laggard: Laggard): boolean =>
-  isSeenTrying(laggard) ||
-  (symptomOf(laggard).kind === 'lost-subscription' &&
-    missingPartsOf(laggard).some(({ kind }) => kind === 'subscription'));
+export const needsNoComparison = (laggard: Laggard): boolean => {
+  const { kind, command } = symptomOf(laggard);
+  const isLasting = (part: Part): boolean => part.kind === 'subscription' && !mayHaveId(part);
+  const isFromStart = command !== undefined && command.at < laggard.record.calm.from;
+  const hasLostLasting =
+    kind === 'lost-subscription' && isFromStart && missingPartsOf(laggard).some(isLasting);
+  return hasLostLasting || isSeenTrying(laggard);
+};

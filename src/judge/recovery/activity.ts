@@ -84,16 +84,19 @@ const lanesOf = (
   const crashCount = figures.find((figure) => figure.name === instance)?.crashes ?? 0;
   const crashes = timesOf(record.exits).slice(0, crashCount);
   const stoppedAt = Math.min(killedAt, heldBackAt(drawn));
+  const { main, background } = workMarksOf(drawn);
   const laneOf = (marks: readonly WorkMark[]): ActivityLane => {
+    // What it lacks may leave no mark, such as a subscription, or its share of the role's work.
+    const isIncomplete = drawn.comeback.workedAt === undefined && marks === (background ?? main);
     const states = steps.map(({ from, to }): ActivityState => {
       if (from >= killedAt) return 'stopped';
       if (crashes.some((at) => from <= at && at < to)) return 'crashes';
       const state = stateIn({ from, to: Math.min(to, killedAt) }, marks);
+      if (state === 'works' && isIncomplete && from > record.readyAt) return 'partly';
       return state === 'idle' && to > stoppedAt ? 'stopped' : state;
     });
     return { instance, periods: periodsOf(states) };
   };
-  const { main, background } = workMarksOf(drawn);
   return background
     ? [laneOf(main), { ...laneOf(background), isBackground: true }]
     : [laneOf(main)];

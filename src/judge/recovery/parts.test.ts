@@ -135,8 +135,49 @@ describe('an instance does not owe', () => {
 
 it('does not count the wait for the next turn of a rare part', async () => {
   const history = play(failedOver([ORDERS, SCHEDULE]), 4, 'new', [ORDERS]);
-  const recovery = await playOn(history, [ORDERS, SCHEDULE], 1);
+  const recovery = await playOn(history, [ORDERS, SCHEDULE], 6);
   expect(recovery?.instances[0]?.afterMillis).toBeLessThan(100);
+});
+
+it('does not take one queued command for the return of its loop', async () => {
+  const history = play(failedOver([ORDERS, SCHEDULE]), 0.4, 'new', [SCHEDULE]);
+  expect((await playOn(history, [ORDERS]))?.text).toContain('no longer sends ZRANGEBYSCORE');
+});
+
+it('follows a part to the keys of a new session', async () => {
+  const history = failedOver([ORDERS, every(1, 'SET', 'presence:rzqcko')]);
+  const recovery = await playOn(history, [ORDERS, every(1, 'SET', 'presence:haftvf')], 5);
+  expect(recovery?.outcome).toBe('recovered');
+});
+
+it('misses a lasting subscription beside ones that are left without a channel', async () => {
+  const waitsBriefly: Act = (history, instance, node, tick) => {
+    history.command(instance, node, {
+      shape: 'SUBSCRIBE',
+      key: `reply:${tick}`,
+      listens: true,
+      client: 'rpc',
+    });
+    history.command(instance, node, { shape: 'UNSUBSCRIBE', client: 'rpc' });
+  };
+  const history = new FailoverHistory(SERVICE, 5_000);
+  history.command('c1', 'old', {
+    shape: 'SUBSCRIBE',
+    key: 'config',
+    listens: true,
+    client: 'config',
+  });
+  play(history, 8, 'old', [ORDERS, waitsBriefly]).failOver('kill');
+  const recovery = await playOn(history, [ORDERS, waitsBriefly]);
+  expect(recovery?.instances[0]?.stoppedParts).toEqual(['SUBSCRIBE config']);
+});
+
+it('does not miss the attempts of an instance that has got the lease', async () => {
+  const asks = every(1, 'SET NX', 'lease:1');
+  const history = failedOver([ORDERS, asks]);
+  history.command('c1', 'new', { shape: 'SET NX', key: 'lease:1' });
+  const recovery = await playOn(history, [ORDERS, every(1, 'SET NX', 'lease:1', ['c2'])], 5);
+  expect(recovery?.outcome).toBe('recovered');
 });
 
 describe("a leader's work", () => {

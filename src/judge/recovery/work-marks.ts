@@ -72,11 +72,8 @@ const marksOfRequests = (loads: readonly Load[], instance: DrawnInstance): WorkM
   });
 };
 
-/**
- * A mark for each time by which the instance has shown all of these parts once more. A rare part
- * would leave gaps in the lane of a healthy instance, so it only must not be overdue.
- */
-const marksOfRounds = (parts: readonly Part[], { name, record }: DrawnInstance): WorkMark[] => {
+/** A mark for each sighting of these parts. It counts only in part while another one is overdue. */
+const marksOfParts = (parts: readonly Part[], { name, record }: DrawnInstance): WorkMark[] => {
   const { traffic, begin, faultAt } = record;
   const sightings = [
     ...traffic.sentBy(name, 0, NEVER).map((command) => ({
@@ -89,17 +86,12 @@ const marksOfRounds = (parts: readonly Part[], { name, record }: DrawnInstance):
       .map(({ at }) => ({ sighting: MESSAGE, at })),
   ].sort((one, other) => one.at - other.at);
   const ids = new Set(parts.map(({ id }) => id));
-  const frequent = parts.filter((part) => !isSlow(part));
   const lastSeen = new Map<string, Nanos>();
   const marks: WorkMark[] = [];
-  const shown = new Set<string>();
   for (const { sighting, at } of sightings) {
     const id = sighting && [sighting.id, strayIdOf(sighting)].find((known) => ids.has(known));
     if (id === undefined) continue;
     lastSeen.set(id, at);
-    shown.add(id);
-    if (!frequent.every((part) => shown.has(part.id))) continue;
-    shown.clear();
     const isOverdue = (part: Part): boolean =>
       at > faultAt && at - (lastSeen.get(part.id) ?? 0) > part.pause + BUSY_DELAY;
     marks.push(markAt(parts.some(isOverdue) ? 'partly' : 'works', at));
@@ -125,7 +117,7 @@ export const workMarksOf = (
   const commands = parts.filter(isCommand);
   if (record.subject.kind !== 'data') {
     const holds = marksOfHolds(instance);
-    const gaps = marksOfRounds(commands, instance).filter(({ state }) => state === 'partly');
+    const gaps = marksOfParts(commands, instance).filter(({ state }) => state === 'partly');
     return { main: [...holds, ...gaps, ...trouble] };
   }
 
@@ -133,7 +125,7 @@ export const workMarksOf = (
   const requests = marksOfRequests(loads, instance);
   if (!parts.some(({ kind }) => kind === 'request')) {
     const drawn = commands.length > 0 ? commands : roleParts.filter(isCommand);
-    return { main: [...requests, ...marksOfRounds(drawn, instance), ...trouble] };
+    return { main: [...requests, ...marksOfParts(drawn, instance), ...trouble] };
   }
   const background = commands.filter(({ request }) => request === undefined);
   if (background.length === 0) return { main: requests };
@@ -142,7 +134,7 @@ export const workMarksOf = (
   return {
     main: requests,
     background: [
-      ...marksOfRounds(background, instance),
+      ...marksOfParts(background, instance),
       ...trouble.filter(({ command }) => isBackground(command)),
     ],
   };

@@ -414,7 +414,9 @@ export class Conductor implements Disposable {
   }
 
   get details(): RunDetails {
-    return { phases: this.#phases, versions: this.#versions, images: this.#images };
+    // The other phases would count the time and the faults of the whole chain.
+    const phases = this.#phases.filter(({ name }) => name === 'topology' || !this.#laps?.isChained);
+    return { phases, versions: this.#versions, images: this.#images };
   }
 
   /** The keys that this run may have left on the user's own servers. */

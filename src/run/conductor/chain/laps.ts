@@ -72,9 +72,13 @@ export class Laps {
     }
   }
 
+  get isChained(): boolean {
+    return this.#firstPosition > 0;
+  }
+
   /** Undefined if the run has had only one lap, whose history is that of the run. */
   last(): FinishedLap | undefined {
-    return this.#firstPosition > 0 ? this.#presentLap(this.#options.indexSoFar()) : undefined;
+    return this.isChained ? this.#presentLap(this.#options.indexSoFar()) : undefined;
   }
 
   #presentLap(index: HistoryIndex): FinishedLap {

@@ -128,7 +128,7 @@ export class FailoverRollCall implements RollCall {
     const record = this.#record;
     const { readyAt, comebacks } = record;
     const lastStart = this.#run.rollCall.step('relapse')?.at ?? readyAt;
-    const timeToShow = millisToNanos(LONGEST_WAIT) + rarestPauseIn(record);
+    const timeToShow = millisToNanos(LONGEST_WAIT) + 2 * rarestPauseIn(record);
     const limit = waitUnderLimit(record);
     const latest = readyAt + (limit === undefined ? TIME_TO_FOLLOW : millisToNanos(limit));
     const readyTimes = this.#roster.idle.map((name) => {

@@ -83,11 +83,13 @@ const openStreamStage = (
     const caller = open(await requestCaller(bed));
     await startInstances(bed, caller);
     const stream = open(new RequestStream(bed, caller, (line) => bed.write(line)));
+    bed.showStep('sending the first requests');
     const whyNoRollCall = await stream.prepare();
     if (whyNoRollCall !== undefined) return { whyNoRollCall, [Symbol.asyncDispose]: close };
 
     await awaitLateWorkers(bed);
     const counter = new WorkCounter(bed, stream);
+    bed.showStep('learning what each request stores');
     await counter.learn();
     const stage = control
       ? await playControl(stream, counter, control, bed)
