@@ -35,7 +35,7 @@ it.concurrent('names the scheduled job that stays dead in a service that answers
 });
 
 it.concurrent('starts a slow service once for several failovers, and waits for its 503 to end', async () => {
-  const options = [...ORDER, '--env', 'START_DELAY=8000', '--jobs', '1'];
+  const options = [...ORDER, '--env', 'START_DELAY=13000', '--jobs', '1'];
   const kinds = ['--skip', 'recovery/frozen,recovery/slow-election'];
   const test = await testRecovery('managed', [...options, ...kinds], 'web.mjs warms-up');
   const { code, outcomes, runs, story, stderr } = test;

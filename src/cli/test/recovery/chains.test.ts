@@ -21,18 +21,24 @@ interface Application {
 const played = async (application: Application) => {
   const { start, stuckIn = [], failsLater = [], canFollow = true, neverWorks } = application;
   const starts: string[][] = [];
+  let starting = 0;
+  let mostAtOnce = 0;
   const chains: Chains<string> = new Chains({
     failovers: KINDS,
     isRisky: (kind) => kind === 'demoted' || kind === 'frozen',
     canFollow: () => canFollow,
     isUntried: true,
     now: Date.now,
+    isIdleAfter: (time) => sleep(time).then(() => false),
     onFirstStart() {},
     async play(chain) {
       const laps: string[] = [];
-      starts.push(laps);
       let kind = chain.begin();
+      if (kind === undefined) return;
+      starts.push(laps);
+      mostAtOnce = Math.max(mostAtOnce, ++starting);
       await sleep(start);
+      starting -= 1;
       if (neverWorks) return;
       chain.onReady();
       for (; kind !== undefined; kind = chain.next()) {
@@ -45,7 +51,7 @@ const played = async (application: Application) => {
     },
   });
   const [unplayed] = await Promise.all([chains.playAll(), vi.runAllTimersAsync()]);
-  return { starts, unplayed };
+  return { starts, unplayed, mostAtOnce };
 };
 
 it.each([
@@ -53,6 +59,13 @@ it.each([
   ['cannot go through two failovers', { start: 60_000, canFollow: false }],
 ])('starts an application for each failover if it %s', async (_, application) => {
   expect((await played(application)).starts).toEqual(KINDS.map((kind) => [kind]));
+});
+
+it.each([
+  [3_000, 5],
+  [60_000, 1],
+])('lets starts of %i ms run %i at a time on a busy machine', async (start, count) => {
+  expect((await played({ start, canFollow: false })).mostAtOnce).toBe(count);
 });
 
 it('starts a slow one only for the risky failovers', async () => {
@@ -76,7 +89,7 @@ it('plays a failover on fresh processes if it has failed after another', async (
 });
 
 it('starts a program that does not work only once', async () => {
-  expect(await played({ start: 1_000, neverWorks: true })).toEqual({
+  expect(await played({ start: 1_000, neverWorks: true })).toMatchObject({
     starts: [[]],
     unplayed: KINDS.slice(1),
   });

@@ -9,7 +9,9 @@ import type { Millis } from '../../../model/time.ts';
 
 /** How long a failover takes on a running application that recovers, with its calm before it. */
 export const USUAL_LAP: Millis = 30_000;
-const SLOW_START: Millis = 8_000;
+const SLOW_START: Millis = 15_000;
+/** A start shows only after this time whether it needs the processor. */
+const LOOK_INTERVAL: Millis = 2_000;
 
 export interface ChainsOptions<Failover> {
   /** In the order in which they should be played. */
@@ -24,6 +26,8 @@ export interface ChainsOptions<Failover> {
   readonly play: (chain: FailoverChain<Failover>) => Promise<void>;
   /** Called once, when the first start is over. */
   readonly onFirstStart: (took: Millis, chainCount: number) => void;
+  /** Whether the machine has processor time to spare after this time. */
+  readonly isIdleAfter: (time: Millis) => Promise<boolean>;
   readonly now: () => Millis;
 }
 
@@ -45,7 +49,8 @@ export interface FailoverChain<Failover> {
 interface ChainState<Failover> {
   /** Until it has begun, this has the failover that is meant for it. */
   readonly played: Failover[];
-  state: 'queued' | 'starting' | 'playing' | 'held-up';
+  /** It is `due` once it only waits for the scheduler. */
+  state: 'queued' | 'due' | 'starting' | 'playing' | 'held-up';
 }
 
 export class Chains<Failover> {
@@ -57,6 +62,10 @@ export class Chains<Failover> {
   readonly #ends: Promise<void>[] = [];
   /** The shortest start so far. The first one also has the setup, which later ones get from a dump. */
   #startTime: Millis | undefined;
+  /** How long the latest lap has taken that was followed by another. */
+  #lapTime = USUAL_LAP;
+  /** Resolves when the chain that was queued last is due. */
+  #lastTurn: Promise<void> = Promise.resolve();
   #isUntried: boolean;
   #hasHeldUp = false;
 
@@ -113,7 +122,7 @@ export class Chains<Failover> {
       (next) => !flowing.some(({ played }) => this.#canFollow(played, next)),
     );
     if (withoutChain !== undefined || this.#startTime === undefined) return withoutChain;
-    const lastBeginsIn = (this.#waiting.length / flowing.length) * USUAL_LAP;
+    const lastBeginsIn = (this.#waiting.length / flowing.length) * this.#lapTime;
     return lastBeginsIn > this.#startTime + USUAL_LAP / 2 ? this.#waiting[0] : undefined;
   }
 
@@ -123,16 +132,30 @@ export class Chains<Failover> {
       const chain: ChainState<Failover> = { played: [first], state: 'queued' };
       this.#chains.add(chain);
       const handle = this.#handleOf(chain);
-      const end = this.#options.play(handle).finally(handle.onEnd);
+      this.#lastTurn = this.#lastTurn.then(() => this.#awaitTurn(chain));
+      const end = this.#lastTurn.then(() => this.#options.play(handle)).finally(handle.onEnd);
       // `playAll` throws its error.
       end.catch(() => {});
       this.#ends.push(end);
     }
   }
 
+  /**
+   * Slow starts that share the processor would all end late. One after the other, the first ones
+   * are already waiting for their instances while the later ones start.
+   */
+  async #awaitTurn(chain: ChainState<Failover>): Promise<void> {
+    const isBlocked = (): boolean =>
+      (this.#startTime ?? 0) >= SLOW_START &&
+      chain.played.length > 0 &&
+      [...this.#chains].some(({ state }) => state === 'due' || state === 'starting');
+    while (isBlocked()) if (await this.#options.isIdleAfter(LOOK_INTERVAL)) break;
+    chain.state = 'due';
+  }
+
   /** Under `--jobs`, a chain may wait for its place while one that runs could play its failover. */
   #takeNext({ played }: ChainState<Failover>): Failover | undefined {
-    const queued = [...this.#chains].filter(({ state }) => state === 'queued');
+    const queued = [...this.#chains].filter(({ state }) => state === 'queued' || state === 'due');
     for (const list of [this.#waiting, ...queued.map((other) => other.played)]) {
       const index = list.findIndex((next) => this.#canFollow(played, next));
       if (index >= 0) return list.splice(index, 1)[0];
@@ -151,7 +174,11 @@ export class Chains<Failover> {
       },
       next: () => {
         const next = this.#takeNext(chain);
-        if (next !== undefined) chain.played.push(next);
+        if (next === undefined) return undefined;
+        chain.played.push(next);
+        this.#lapTime = now() - began;
+        began = now();
+        this.#startChains();
         return next;
       },
       onReady: () => {
@@ -159,6 +186,7 @@ export class Chains<Failover> {
         chain.state = 'playing';
         const isFirst = this.#startTime === undefined;
         this.#startTime = Math.min(now() - began, this.#startTime ?? Number.POSITIVE_INFINITY);
+        began = now();
         this.#isUntried = false;
         this.#startChains();
         if (isFirst) onFirstStart(this.#startTime, this.#chains.size);

@@ -6,6 +6,7 @@
 import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
 import { isUnfit } from '../../../judge/verdict/exit-code.ts';
 import type { Source } from '../../../model/custom-lock.ts';
+import { pause } from '../../../model/deadline.ts';
 import { CrashError, UsageError } from '../../../model/errors.ts';
 import { type FailoverName, failoverNameOf } from '../../../model/failovers.ts';
 import { isOnlyRecovery } from '../../../model/question.ts';
@@ -23,6 +24,7 @@ import { usersServersIn } from '../../external-servers/external-servers.ts';
 import { timeLimitOf } from '../../hunt/hunt-bed.ts';
 import { executionOf } from '../../run/data-preflight.ts';
 import { concurrencyOf } from '../../run-flags.ts';
+import { measureLoad } from '../../scheduling/machine-load.ts';
 import { seedIn } from '../../selection/cells.ts';
 import { overridesOf } from '../../selection/selection.ts';
 import type { TestContext } from '../test-context.ts';
@@ -38,6 +40,11 @@ interface Start {
   /** That of the test's other runs, if it is known. */
   readonly deployment?: Deployment;
 }
+
+const isIdleAfter = async (time: Millis, signal: AbortSignal): Promise<boolean> => {
+  await pause(time, signal);
+  return (await measureLoad(signal)) === 'idle';
+};
 
 export class RecoveryTest implements AsyncDisposable {
   readonly #source: Source;
@@ -174,6 +181,8 @@ export class RecoveryTest implements AsyncDisposable {
       isUntried,
       play: (chain) => player.play(chain),
       onFirstStart: (took, chainCount) => this.#forecast(took, failovers.length, chainCount),
+      // Once the test has ended, nothing is started, so nothing needs to wait.
+      isIdleAfter: (time) => isIdleAfter(time, this.#signal).catch(() => true),
       now: phases.now,
     });
     const unplayed = await chains.playAll();

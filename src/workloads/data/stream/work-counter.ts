@@ -142,11 +142,29 @@ export class WorkCounter {
 
   /** Counts from now on. Call it while the stream is paused, after an earlier count. */
   async beginAnew(): Promise<void> {
-    // A pool notices only at their next use that the test has closed some of its connections.
-    for (const request of this.#stream.requestNames) await this.#stream.sendApart(request, WARM_UP);
-    const rest = await this.#awaitRest().catch(whyUnreadable);
-    if (typeof rest === 'string') this.#whyUncounted ??= rest;
-    else this.#before = rest.quantities;
+    await this.#warmUp().catch((error: unknown) => {
+      this.#whyUncounted ??= whyUnreadable(error);
+    });
+  }
+
+  /** A pool notices only at their next use that the test has closed some of its connections. */
+  async #warmUp(): Promise<void> {
+    for (const request of this.#stream.requestNames) {
+      const batch = await this.#sendBatch(request, WARM_UP, await this.#read());
+      // Their late work must not be counted with that of the stream.
+      this.#before = (await this.#awaitWorkOf(batch, this.#gauges ?? [])).after;
+    }
+  }
+
+  /** @returns the batch as it is when these gauges have moved by it, or when the wait is over */
+  async #awaitWorkOf(sent: Batch, gauges: readonly Gauge[]): Promise<Batch> {
+    let batch = sent;
+    const haveAllMoved = async (): Promise<boolean> => {
+      batch = { ...batch, after: await this.#read() };
+      return gauges.every((gauge) => fitsBatch(gauge, batch));
+    };
+    await this.#bed.until(haveAllMoved, SLOW_JOB, LOOK_INTERVAL);
+    return batch;
   }
 
   /** Lets the instances finish their jobs before one of them is killed, which could lose a job. */
@@ -187,12 +205,8 @@ export class WorkCounter {
     let gauges = this.#gauges ?? [];
     const suspects = gauges.filter((gauge) => deviationOfGauge(gauge, reading) !== 0);
     for (const request of new Set(suspects.flatMap(({ requests }) => requests))) {
-      let batch = await this.#sendBatch(request, 2, await this.#read());
-      const haveAllMoved = async (): Promise<boolean> => {
-        batch = { ...batch, after: await this.#read() };
-        return suspects.every((gauge) => fitsBatch(gauge, batch));
-      };
-      await this.#bed.until(haveAllMoved, SLOW_JOB, LOOK_INTERVAL);
+      const sent = await this.#sendBatch(request, 2, await this.#read());
+      const batch = await this.#awaitWorkOf(sent, suspects);
       gauges = gauges.filter((gauge) => !suspects.includes(gauge) || fitsBatch(gauge, batch));
     }
     return this.#withoutCleanedUp(
@@ -264,6 +278,8 @@ export class WorkCounter {
     const brokenInvariant = waited === undefined ? undefined : await this.#falseInvariant();
     const reading = await this.#reading();
     const gauges = reading && (await this.#gaugesThatStillMove(reading).catch(() => this.#gauges));
+    // A later lap of a chain does without those that have proved unfit.
+    this.#gauges = gauges ?? this.#gauges;
     const { overlapping, sentCount: requests } = this.#stream;
 
     const isCounted = reading && gauges?.length;
