@@ -86,6 +86,8 @@ export const STUCK_AFTER: Millis = 90_000;
 export const STEADY_WORK: Nanos = millisToNanos(2_000);
 /** A part of an instance's work is expected back after a failover if it came at least this often. */
 export const PART_PERIOD: Millis = 5_000;
+/** Repeats of a command that are closer than this count as one, like those of a single job. */
+export const SAME_OCCASION: Nanos = millisToNanos(400);
 /** For this long after a failover, the test waits for a write on a connection to the former primary. */
 export const NEXT_WRITE_LIMIT: Millis = 30_000;
 /** A client that backs off retries within this time, so an error this recent counts as ongoing. */

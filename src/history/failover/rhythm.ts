@@ -5,11 +5,9 @@
  */
 
 import { type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
-import { BUSY_DELAY, PART_PERIOD, STEADY_WORK } from '../../model/tolerances.ts';
+import { BUSY_DELAY, PART_PERIOD, SAME_OCCASION, STEADY_WORK } from '../../model/tolerances.ts';
 import type { TimeSpan } from '../time-span.ts';
 
-/** Sightings that are closer than this belong to one occasion, like the commands of one job. */
-const SAME_OCCASION: Nanos = millisToNanos(400);
 const FEWEST_OCCASIONS = 3;
 
 export interface WatchedTime extends TimeSpan {
