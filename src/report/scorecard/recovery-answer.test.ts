@@ -75,3 +75,19 @@ it('lists each failover without a run, and gives no pass while a planned one is 
     'whether each instance works again if the primary is demoted (it cannot happen here)',
   ]);
 });
+
+it.each([
+  [{ folder: 'lap' }, true],
+  [{}, false],
+])(
+  'names trouble that only a chain had in the last line, if it has evidence (%j)',
+  (kept, isNamed) => {
+    const troubleInChains = [{ failover: 'killed', text: 'the count was off', ...kept }] as const;
+    const recovery = { planned: ['killed'], untried: [], troubleInChains } as const;
+    const answer = answerTo(RUNS.recovered, { recovery, required: ['recovery'] });
+    const headline = answer?.headline.parts.join(' ');
+    expect(answer?.exitCode).toBe(0);
+    expect(headline?.includes('went wrong once if the primary is killed')).toBe(isNamed);
+    expect(headline).not.toContain('invariant');
+  },
+);

@@ -53,11 +53,18 @@ export const storedWorkInHeadline = (rows: readonly Answer[]): string[] => {
       miscount === 'lost' ? 'Less work is stored than was confirmed' : 'Work is repeated';
     return `${subject} ${whenInWords(wrong)}${figures}`;
   });
-  const unconfirmed = rows.filter(({ label }) => label === UNCONFIRMED);
+  const seenOnce = rows.filter(({ label }) => label === UNCONFIRMED);
+  const unconfirmed = seenOnce.filter((row) => recoveryOf(row)?.falseInvariant);
+  const onlyInChain = seenOnce.filter((row) => !unconfirmed.includes(row));
   return [
     ...miscounts,
     ...(unconfirmed.length > 0
       ? [`An invariant was false ${whenInWords(unconfirmed)}, which is not confirmed`]
+      : []),
+    ...(onlyInChain.length > 0
+      ? [
+          `Something went wrong once ${whenInWords(onlyInChain)}, but not when that was played alone`,
+        ]
       : []),
   ];
 };
