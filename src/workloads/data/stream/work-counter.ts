@@ -278,7 +278,8 @@ export class WorkCounter {
     const brokenInvariant = waited === undefined ? undefined : await this.#falseInvariant();
     const reading = await this.#reading();
     const gauges = reading && (await this.#gaugesThatStillMove(reading).catch(() => this.#gauges));
-    // A later lap of a chain does without those that have proved unfit.
+    // A gauge that no longer moves with the requests is dropped for good,
+    // because it would also miscount the work of the next failover on these servers.
     this.#gauges = gauges ?? this.#gauges;
     const { overlapping, sentCount: requests } = this.#stream;
 
