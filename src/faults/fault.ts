@@ -48,6 +48,8 @@ export interface FaultContext {
   readonly shard?: Shard | undefined;
   /** The servers on which the instances have subscribed to a channel. */
   subscribedNodes?(): readonly string[];
+  /** The server that the last holder has asked most, or that all instances have if none has held. */
+  busiestNode?(): string | undefined;
   /**
    * Nodes that granted the lock to this contender; empty if none did, or the lock does not report
    * them.

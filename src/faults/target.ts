@@ -95,6 +95,11 @@ const subscribedNode = ({ cluster, subscribedNodes }: FaultContext): Node[] => {
   return [node];
 };
 
+const usedNode = ({ cluster, busiestNode }: FaultContext): Node[] => {
+  const name = busiestNode?.();
+  return cluster.lockNodes.filter((node) => node.name === name);
+};
+
 interface TargetWord {
   readonly find: (context: FaultContext) => readonly Node[] | Promise<readonly Node[]>;
   /** What the topology must have for this word. */
@@ -135,6 +140,7 @@ const WORDS: Readonly<Record<string, TargetWord>> = {
     find: async (context) => drawOneOf(context, await replicas(context)),
     needs: 'a primary',
   },
+  'a used node': { find: usedNode },
   'a subscribed node': { find: subscribedNode, needs: 'shard' },
   sentinels: { find: ({ cluster }) => cluster.withRole('sentinel'), needs: 'sentinel' },
 };

@@ -11,10 +11,11 @@ import { processOf } from '../model/incarnation.ts';
 import type { RunSubject } from '../model/run-subject.ts';
 import { patienceOf } from '../model/takeover-waits.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../model/time.ts';
-import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
-import { hasAbility, TOPOLOGY_KINDS } from '../model/topology.ts';
+import { BACKOFF, BUSY_DELAY, SERVER_DELAY } from '../model/tolerances.ts';
+import { arrangementOf, hasAbility, TOPOLOGY_KINDS } from '../model/topology.ts';
 import { ageAtChangeOf } from './failover/age-at-change.ts';
 import { FailoverRecord } from './failover/failover-record.ts';
+import { longestSessionIn } from './failover/sessions.ts';
 import { isGrant } from './is-grant.ts';
 import type { RunDescription, RunSettings } from './run-description.ts';
 import type { RunPeriods } from './run-periods.ts';
@@ -45,6 +46,16 @@ export const takeoverTimeOf = (run: RollCallRun): Millis => {
       ? patienceOf(subject.timing)
       : nanosToMillis(run.lock.longestWait + BUSY_DELAY);
   return waitForLock + periodLengthOf(run);
+};
+
+/** The same, but after a failover also for a session that the preflight has not measured. */
+export const timeForLockOf = (
+  run: RollCallRun & { readonly rollCall: Pick<RollCallRecord, 'failover'> },
+): Millis => {
+  const session = run.rollCall.failover ? longestSessionIn(run.rollCall.failover.traffic) : 0;
+  const { lockDelay = 0 } = arrangementOf(run.begin.topology) ?? {};
+  const untilFree = session > 0 ? session + lockDelay + nanosToMillis(SERVER_DELAY) : 0;
+  return Math.max(takeoverTimeOf(run), untilFree);
 };
 
 const hasRedisFailover = ({ topology }: RunSettings): boolean =>

@@ -4,6 +4,7 @@
  * that it made to the lock's keys.
  */
 
+import { isBlockingRead } from '../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { Nanos } from '../model/time.ts';
@@ -46,8 +47,6 @@ export const shapesOf = (
       .filter((shape) => !except.includes(shape)),
   );
 
-/** These commands go on listening after their reply. A blocking read ends with its reply. */
-const SUBSCRIBES = /subscribe|listen|tracking|watch/i;
 const UNSUBSCRIBES = /unsubscribe|unlisten/i;
 
 type Connection = EventOf<'connection'> & TimeSpan;
@@ -163,7 +162,7 @@ export class Traffic {
     );
     if (!last || UNSUBSCRIBES.test(last.shape) || last.reply?.error) return undefined;
     const isAnsweredBlockingRead =
-      last.reply !== undefined && last.reply.at <= at && !SUBSCRIBES.test(last.shape);
+      last.reply !== undefined && last.reply.at <= at && isBlockingRead(last);
     const isClosed = this.connectionsOf(process, last.at, at).some(
       ({ connection, state }) => connection === last.connection && state === 'closed',
     );

@@ -300,6 +300,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     instance: text,
     clients: list(fields({ name: text, product: text, file: text })),
   }),
+  ephemeral: fields({ keys: list(fields({ family: text, session: text, since: number })) }),
   observed: fields({
     on: text,
     key: text,
@@ -376,6 +377,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     mayBeNoOp: optional(isTrue),
     answer: optional(count),
     replicas: optional(count),
+    session: optional(fields({ id: text, timeout: optional(number) })),
     injected: optional(isTrue),
   }),
   change: fields({

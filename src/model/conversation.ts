@@ -10,6 +10,7 @@
 import type { QueryTraits } from './query-traits.ts';
 import type { ClientClue } from './recovery-advice.ts';
 import type { Witness } from './service.ts';
+import type { Session } from './session.ts';
 import type { Millis, Nanos } from './time.ts';
 import type { Product } from './topology.ts';
 
@@ -174,6 +175,8 @@ export interface ReplyLine extends OnConnection {
   readonly answer?: number;
   /** For a query with `replicas`: how many replicas have the writes. */
   readonly replicas?: number;
+  /** The session that it grants, resumes or renews. */
+  readonly session?: Session;
   /** The proxy gave this error in the server's place, and the query never arrived. */
   readonly injected?: true;
 }

@@ -21,6 +21,7 @@ import type { Asked } from './question.ts';
 import type { LoadLine } from './recovery.ts';
 import type { DependenciesLine } from './recovery-advice.ts';
 import type { Witness } from './service.ts';
+import type { EphemeralLine } from './session.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
 import type { QuorumRule } from './topology.ts';
 import type { RoundKind } from './trial.ts';
@@ -576,7 +577,8 @@ interface OvertimeLine {
  * - `calm`: from now on, these instances show how they usually work.
  * - `aim`: that is over, and the test may hold their commands back until the fault meets them.
  * - `begin`: from now on, these instances must work or exit.
- * - `relapse`: these had seemed to work, but a former primary has rejected a write of theirs.
+ * - `relapse`: these had seemed to work, but a former primary has rejected a write of theirs, or
+ *   their ephemeral key has expired.
  * - `skipped`: the workload cannot be made to work again, for the reason in `why`.
  * - `experiment`: these are still idle. The following lines are evidence for the roll call only.
  * - `alone`: all other instances have been killed.
@@ -718,6 +720,7 @@ export type Body =
   | LoadLine
   | CountLine
   | DependenciesLine
+  | EphemeralLine
   | Observed
   | ClockMoved
   | ConversationLine

@@ -17,6 +17,11 @@ export const FAILOVERS = {
   'subscription-killed': "a subscription's node dies",
   planned: 'the failover is planned',
   twice: 'a second failover follows',
+  'leader-killed': "the servers' leader is killed",
+  'leader-frozen': "the servers' leader freezes",
+  'member-killed': "an instance's server dies",
+  'rolling-restart': 'the servers restart in turn',
+  'quorum-lost': 'the quorum is lost',
   closed: 'its connections close',
   silent: 'its connections go silent',
 } as const;

@@ -63,6 +63,8 @@ export type Ability =
   | 'consensus'
   /** A lock may belong to a connection instead of having a lease. */
   | 'connection-locks'
+  /** Clients have sessions or leases, and keys can end with those. */
+  | 'sessions'
   /** Locks commonly keep their waiters in a queue on the servers. */
   | 'queues';
 

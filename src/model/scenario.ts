@@ -157,6 +157,11 @@ export type Trigger =
   | { readonly on: 'time'; readonly at: Millis }
   /** This long before the next period of `--once-per` begins. */
   | { readonly on: 'period'; readonly before: Millis }
+  /**
+   * After the preceding step, as long as the longest session of an instance lasts, and `plus` more.
+   * The wait is never shorter than `atLeast`.
+   */
+  | { readonly on: 'session'; readonly plus: Millis; readonly atLeast?: Millis }
   /** A random time from this range after the preceding step. */
   | { readonly on: 'chance'; readonly between: Range };
 

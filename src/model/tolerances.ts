@@ -90,6 +90,8 @@ export const PART_PERIOD: Millis = 5_000;
 export const SAME_OCCASION: Nanos = millisToNanos(400);
 /** For this long after a failover, the test waits for a write on a connection to the former primary. */
 export const NEXT_WRITE_LIMIT: Millis = 30_000;
+/** The test waits for the end of a session of at most this length. */
+export const LONGEST_AWAITED_SESSION: Millis = 120_000;
 /** A client that backs off retries within this time, so an error this recent counts as ongoing. */
 export const LATELY: Nanos = millisToNanos(OVERTIME);
 /**

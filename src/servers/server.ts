@@ -117,6 +117,11 @@ export interface Server extends Connection {
    */
   lockEntries?(): Promise<ReadonlyMap<string, string>>;
   /**
+   * The keys that end with a session, each with the id that the proxy records for that session.
+   * @throws InfrastructureError while the server has no quorum
+   */
+  ephemeralKeys?(): Promise<ReadonlyMap<string, string>>;
+  /**
    * How often clients have waited until their writes were on its replicas (WAIT), or on a disk
    * (WAITAOF).
    */

@@ -4,6 +4,7 @@ import { DATA_NODE } from '../../model/data.ts';
 import { FAILOVER_IDS, type FailoverCase } from '../../model/failovers.ts';
 import { hasAbility, type TopologyKind } from '../../model/topology.ts';
 import { CLUSTER_FAILOVERS } from './cluster.ts';
+import { CONSUL_FAILOVERS, consensusFailoversOf } from './consensus.ts';
 import type { Failover, Failovers, NotPlayed } from './failover.ts';
 import { interruptionsOf } from './interruptions.ts';
 import { MANAGED_FAILOVERS } from './managed.ts';
@@ -15,6 +16,9 @@ export const FAILOVERS_BY_TOPOLOGY: Readonly<Partial<Record<TopologyKind, Failov
   sentinel: SENTINEL_FAILOVERS,
   cluster: CLUSTER_FAILOVERS,
   postgresql: POSTGRESQL_FAILOVERS,
+  etcd: consensusFailoversOf('etcd'),
+  zookeeper: consensusFailoversOf('zookeeper'),
+  consul: CONSUL_FAILOVERS,
 };
 
 export interface ProgramServers {
@@ -26,12 +30,22 @@ export interface ProgramServers {
 
 export type ListedFailover = FailoverCase & (Failover | NotPlayed);
 
-const whyNoFailover = (on: TopologyKind): string => {
+const whyNoReplica = (on: TopologyKind): string => {
   const noReplica = 'there is no replica that could take over';
   if (on.startsWith('postgresql')) return `${noReplica}; try --on postgresql`;
   return hasAbility(on, 'redis')
     ? `${noReplica}; try --on managed, --on sentinel or --on cluster`
     : 'the test plays these failovers only with --on managed, sentinel, cluster or postgresql';
+};
+
+/** The kinds that the user may miss on servers that cannot fail over. */
+const unplayedOn = (on: TopologyKind): Failovers => {
+  if (!hasAbility(on, 'sessions')) {
+    const notPlayed = { whyNot: whyNoReplica(on) };
+    return { killed: notPlayed, demoted: notPlayed, frozen: notPlayed };
+  }
+  const notPlayed = { whyNot: `there is only one server; try --on ${on.replace('-single', '')}` };
+  return { 'leader-killed': notPlayed, 'member-killed': notPlayed, 'quorum-lost': notPlayed };
 };
 
 const listed = (failovers: Failovers, server?: string): ListedFailover[] =>
@@ -42,16 +56,18 @@ const listed = (failovers: Failovers, server?: string): ListedFailover[] =>
 
 /** Each server gets its own runs, since a crash on losing one would cure a hang on another. */
 const interruptionsOfEach = (servers: readonly string[]): ListedFailover[] =>
-  servers.flatMap((server) => listed(interruptionsOf(server), server));
+  servers.flatMap((server) => listed(interruptionsOf({ server }), server));
 
 export const failoversOf = ({ on, names, hasDataServer }: ProgramServers): ListedFailover[] => {
   const ofData = interruptionsOfEach(hasDataServer ? [DATA_NODE] : []);
-  const withReplica = FAILOVERS_BY_TOPOLOGY[on];
-  if (withReplica) return [...listed(withReplica), ...ofData];
-  const notPlayed = { whyNot: whyNoFailover(on) };
-  return [
-    ...listed({ killed: notPlayed, demoted: notPlayed, frozen: notPlayed }),
-    ...(names.length > 1 ? interruptionsOfEach(names) : listed(interruptionsOf())),
-    ...ofData,
-  ];
+  const hasSessions = hasAbility(on, 'sessions');
+  const interruptions =
+    names.length > 1 ? interruptionsOfEach(names) : listed(interruptionsOf({ hasSessions }));
+  const failovers = FAILOVERS_BY_TOPOLOGY[on];
+  if (!failovers) return [...listed(unplayedOn(on)), ...interruptions, ...ofData];
+  // A session outlasts the loss of any server, so only an interruption is sure to end it. The
+  // interruptions come first, so that each stays in the part of `--shard` that it was released in.
+  return hasSessions
+    ? [...interruptions, ...ofData, ...listed(failovers)]
+    : [...listed(failovers), ...ofData];
 };

@@ -23,11 +23,21 @@ export const heal = (name: string, ...steps: string[]): Step => ({ name, ...AT_O
 export const promotion = (name = 'promotion'): Step => ({ name, ...AT_ONCE, await: 'promotion' });
 
 /** For a fault that may have hit either a primary or a replica. */
-export const workingPrimary = (): Step => ({ name: 'promotion', ...AT_ONCE, await: 'primary' });
+export const workingPrimary = (name = 'promotion'): Step => ({
+  name,
+  ...AT_ONCE,
+  await: 'primary',
+});
 
 export const demotion = (name = 'demotion'): Step => ({ name, ...AT_ONCE, await: 'demotion' });
 
 export const delayed = (delay: Millis, step: Step): Step => ({
   ...step,
   when: { on: 'previous', plus: delay },
+});
+
+/** Delays the step until every session that the preceding step has cut off is overdue by `plus`. */
+export const afterSessions = (times: { plus: Millis; atLeast?: Millis }, step: Step): Step => ({
+  ...step,
+  when: { on: 'session', ...times },
 });

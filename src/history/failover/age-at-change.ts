@@ -20,6 +20,8 @@ export const ageAtChangeOf = (name: string, record: FailoverRecord, overdueAt: N
     .filter((at) => at < overdueAt - latelyIn(record.begin));
   // Parts are followed only from the roll call on, so one may also have ended during the failover.
   const hasReconnected = comeback?.reconnectedAt !== undefined;
-  const earliest = hasReconnected ? (record.promotions.at(-1)?.at ?? record.readyAt) : faultAt;
+  const earliest = hasReconnected
+    ? (record.servers.promotions.at(-1)?.at ?? record.readyAt)
+    : faultAt;
   return Math.max(earliest, firstOfLastKind?.from ?? 0, ...endsOfParts) - (firstCommand?.at ?? 0);
 };

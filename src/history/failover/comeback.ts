@@ -26,8 +26,8 @@ interface ComebackOptions {
   readonly since: Nanos;
   /** It is 0 for the election of a leader whose log shows nothing after that. */
   readonly steadyTime: Nanos;
-  /** Whether it has this subscription now, or waits in this blocking read. */
-  readonly isListening: (part: Part, isOwedByRole: boolean) => boolean;
+  /** Whether it has this subscription or ephemeral key now, or waits in this blocking read. */
+  readonly hasState: (part: Part) => boolean;
   /** Whether its last such attempt has succeeded, so that it need not try again. */
   readonly hasLock: (part: Part) => boolean;
 }
@@ -122,7 +122,7 @@ export class Comeback {
     for (const part of this.parts) if (!isSlow(part)) this.#backSince.delete(part.id);
   }
 
-  /** It had seemed to work, but these commands have failed since. It now owes them too. */
+  /** It had seemed to work, but has failed since. It now owes these commands too. */
   relapse(failed: readonly Part[]): void {
     this.#ownParts = [...this.#ownParts, ...failed];
     this.roleParts = this.#roleParts;
@@ -147,7 +147,7 @@ export class Comeback {
     }
     for (const part of this.parts.filter(isState)) {
       const { id, kind } = part;
-      if (this.#options.isListening(part, this.#roleParts.includes(part))) {
+      if (this.#options.hasState(part)) {
         this.#note(id, at);
         if (!this.#backSince.has(id)) this.#backSince.set(id, at);
       }

@@ -63,7 +63,10 @@ export class Comebacks {
     return { ...routine, parts: hasWork ? parts : [...own, ...parts], roleParts: [] };
   }
 
-  /** A dead standby shows by not taking over, since nobody stands by once its peer is killed. */
+  /**
+   * The parts that the instance lacks. If it was a standby, they include the leader's work: a fresh
+   * instance is alone, so it would lead, and never show the commands of a standby.
+   */
   #stoppedWorkOf(instance: string, lately: TimeSpan): Part[] {
     const comeback = this.survivors.get(instance);
     if (!comeback || comeback.workedAt !== undefined) return [];
@@ -115,17 +118,18 @@ export class Comebacks {
     if (!peer?.roleParts.some((part) => part.id === id)) return;
     const isNew = !this.#hasShown(comeback, id);
     if (this.killed.has(peerName)) {
-      // Nobody is left to take its own share, so it keeps what it has never resumed.
-      const isOwed = (part: Part): boolean => !isState(part) && !this.#hasShown(comeback, part.id);
-      if (isNew)
-        [comeback.roleParts, peer.roleParts] = [
-          [...peer.roleParts, ...comeback.roleParts.filter(isOwed)],
-          [],
-        ];
+      if (isNew) this.#inherit(comeback, peer);
     } else if (isNew && !this.#hasShown(peer, id)) {
       [comeback.roleParts, peer.roleParts] = [peer.roleParts, comeback.roleParts];
     } else {
       peer.show(id, at);
     }
+  }
+
+  /** Nobody is left to take over the heir's own share, so it keeps what it has never resumed. */
+  #inherit(heir: Comeback, killedPeer: Comeback): void {
+    const isOwed = (part: Part): boolean => !isState(part) && !this.#hasShown(heir, part.id);
+    heir.roleParts = [...killedPeer.roleParts, ...heir.roleParts.filter(isOwed)];
+    killedPeer.roleParts = [];
   }
 }

@@ -2,7 +2,8 @@
 
 import type { Begin } from '../../model/event.ts';
 import type { FailoverError } from '../../model/layout.ts';
-import { FAILOVER_ERRORS } from '../../model/topology.ts';
+import { arrangementOf, FAILOVER_ERRORS } from '../../model/topology.ts';
+import type { RunSettings } from '../run-description.ts';
 import type { Exchange } from '../traffic.ts';
 
 export const failoverErrorOf = ({ reply }: Exchange): FailoverError | undefined =>
@@ -30,3 +31,14 @@ export const keepsSession = (command: Exchange, { nodes }: Pick<Begin, 'nodes'>)
   command.topic === 'heartbeat' &&
   command.shape !== 'PING' &&
   !command.reply?.error;
+
+/**
+ * Whether its reply shows that the client works with the failing servers. On servers with sessions,
+ * a leader that stays in office sends nothing but heartbeats.
+ */
+export const usesServers = (command: Exchange, begin: RunSettings): boolean =>
+  (isDataCommand(command, begin) && wasServed(command)) ||
+  (hasSessions(begin) && command.reply !== undefined && keepsSession(command, begin));
+
+export const hasSessions = ({ topology, failingServer }: RunSettings): boolean =>
+  failingServer === undefined && arrangementOf(topology)?.abilities.includes('sessions') === true;

@@ -9,30 +9,31 @@
 import { hasOneHolder } from '../../model/contract.ts';
 import { type Blindness, isBlindness } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
-import { isInterruption } from '../../model/failovers.ts';
 import { processOf } from '../../model/incarnation.ts';
 import type { RunSubject } from '../../model/run-subject.ts';
 import { sum } from '../../model/sum.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
-import { arrangementOf } from '../../model/topology.ts';
 import { instanceInWords } from '../../model/workers.ts';
-import { hasSucceeded } from '../call-queries.ts';
 import { isGrant } from '../is-grant.ts';
 import type { RunDescription, RunSettings } from '../run-description.ts';
 import { type Moment, NEVER, type TimeSpan } from '../time-span.ts';
 import { type Exchange, Traffic } from '../traffic.ts';
 import { Comeback } from './comeback.ts';
 import { Comebacks } from './comebacks.ts';
-import { failoverErrorOf, isDataCommand, keepsSession, wasServed } from './commands.ts';
+import { failoverErrorOf, isDataCommand, keepsSession, usesServers } from './commands.ts';
+import { FailoverServers } from './failover-servers.ts';
 import { latelyIn } from './lately.ts';
 import { Listening } from './listening.ts';
+import { hasLoadWorked } from './load-outcome.ts';
 import { rejectedWritesOf } from './old-connections.ts';
-import { type Calm, type Part, routineOf } from './routine.ts';
+import { type Calm, type Part, type Routine, routineOf } from './routine.ts';
+import { Sessions, sightingOfKeys } from './sessions.ts';
 import {
   HOLD,
   MESSAGE,
   mayBeRenamed,
+  type Sighting,
   sightingOfCommand,
   sightingOfKey,
   sightingOfRequest,
@@ -40,7 +41,6 @@ import {
 import { SilencedConnections } from './silenced-connections.ts';
 
 export type Load = EventOf<'load'> & Moment;
-type Promotion = EventOf<'milestone'> & Moment;
 
 interface OfInstance extends Moment {
   readonly instance: string;
@@ -61,7 +61,8 @@ export class FailoverRecord {
   /** By instance. */
   readonly dependencies = new Map<string, EventOf<'dependencies'>['clients']>();
   readonly printed: (EventOf<'printed'> & Moment)[] = [];
-  readonly promotions: Promotion[] = [];
+  readonly servers: FailoverServers;
+  readonly sessions = new Sessions();
   /**
    * By key: the instance that was elected last, while it leads. Only kept for a leader whose log
    * shows just its election.
@@ -88,7 +89,7 @@ export class FailoverRecord {
   /** Names an instance and a part, if the last such command since the fault was not refused. */
   readonly #granted = new Set<string>();
   #partPeriod: Millis | undefined;
-  #listeningInCalm: Calm['listening'] = new Map();
+  #statesInCalm: Calm['states'] = new Map();
   /** By connection: the write that a former primary has rejected there, and that is still owed. */
   readonly #rejectedWrites = new Map<number, Part>();
   readonly #stalls: TimeSpan[] = [];
@@ -98,6 +99,7 @@ export class FailoverRecord {
   constructor({ begin, subject }: RunDescription) {
     this.begin = begin;
     this.subject = subject;
+    this.servers = new FailoverServers(begin);
     this.silenced = new SilencedConnections(begin.nodes);
     this.listening = new Listening(begin.nodes, this.silenced);
     this.#comebacks = new Comebacks(subject);
@@ -122,33 +124,8 @@ export class FailoverRecord {
     const from = this.#calmSince;
     const to = Math.min(this.#calmUntil, this.lastAt);
     const loads = this.loads.filter(({ at }) => from <= at && at <= to);
-    const listening = this.#listeningInCalm;
-    return { begin, subject, traffic, loads, from, to, listening, partPeriod: this.#partPeriod };
-  }
-
-  /** The nodes that have been replaced, and are no primary now. */
-  get formerPrimaries(): string[] {
-    return this.#shards.flatMap((shard) => shard.filter((node) => node !== shard.at(-1)));
-  }
-
-  get newPrimaries(): string[] {
-    return this.#shards.flatMap((shard) => shard.at(-1) ?? []);
-  }
-
-  /** The servers to which the instances must get through after the fault. */
-  get workingNodes(): readonly string[] {
-    return isInterruption(this.begin.failover) ? this.begin.nodes : this.newPrimaries;
-  }
-
-  /** For each shard that has failed over, its primaries in their order. */
-  get #shards(): string[][] {
-    const shards: string[][] = [];
-    for (const { node = '', replaces = '' } of this.promotions) {
-      const shard = shards.find((primaries) => primaries.at(-1) === replaces);
-      if (shard) shard.push(node);
-      else shards.push([replaces, node]);
-    }
-    return shards;
+    const states = this.#statesInCalm;
+    return { begin, subject, traffic, loads, from, to, states, partPeriod: this.#partPeriod };
   }
 
   /** For how long the test's own process stood still between the roll call's start and this time. */
@@ -177,12 +154,29 @@ export class FailoverRecord {
       .filter((command) => isDataCommand(command, this.begin));
   }
 
+  /** The subscriptions, blocking reads and ephemeral keys that the instance has now. */
+  statesOf(instance: string): Sighting[] {
+    return [...this.listening.of(instance), ...this.sessions.keysOf(instance)];
+  }
+
+  /** Whether the instance is in this state now, or its peer is if their role owes that. */
+  hasState(instance: string, part: Part, { knownIds }: Pick<Routine, 'knownIds'>): boolean {
+    const isOwedByRole = this.#comebacks.of(instance)?.roleParts.includes(part);
+    return [instance, ...(isOwedByRole ? this.#comebacks.peersOf(instance) : [])]
+      .flatMap((name) => this.statesOf(name))
+      .some(
+        (other) => other.id === part.id || (!knownIds.has(other.id) && mayBeRenamed(part, other)),
+      );
+  }
+
   /** @returns the instance that has completed a round with this event, if any */
   see(event: HistoryEvent, line: number): string | undefined {
     this.lastAt = Math.max(this.lastAt, event.at);
     this.traffic.see(event, line);
     if (isBlindness(event) && event.type !== 'tap-overloaded') this.blindness ??= event;
-    this.#seeTest(event, line);
+    this.servers.see(event, line);
+    this.sessions.see(event, line);
+    this.#seeTest(event);
     this.listening.see(event);
     this.silenced.see(event);
     this.#seeProcess(event, line);
@@ -194,6 +188,9 @@ export class FailoverRecord {
     if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
     if (event.type === 'reply') this.#seeReply(event, line, comeback);
     if (event.type === 'connection' && event.state === 'closed') this.#seeClosing(event);
+    for (const keys of event.type === 'ephemeral' ? this.sessions.keys : []) {
+      this.#comebacks.show(keys.instance, sightingOfKeys(keys), event.at);
+    }
     if (isGrant(event, this.subject)) {
       this.holds.push({ instance, at: event.at, line });
       this.#comebacks.show(instance, HOLD, event.at);
@@ -201,16 +198,13 @@ export class FailoverRecord {
     return comeback?.roundCount === roundsBefore ? undefined : instance;
   }
 
-  #seeTest(event: HistoryEvent, line: number): void {
+  #seeTest(event: HistoryEvent): void {
     if (event.type === 'fault' && this.faultAt === NEVER) {
       this.faultAt = event.at;
       this.#endCalm(event.at);
     }
     const isHealing = event.type === 'fault' && event.phase === 'heal' && event.at > this.readyAt;
     if (isHealing) this.endedAt = Math.min(this.endedAt, event.at);
-    if (event.type === 'milestone' && event.what === 'promoted') {
-      this.promotions.push({ ...event, line });
-    }
     if (event.type === 'gap' && event.writer === 'conductor') this.#stalls.push(event);
     if (event.type === 'roll-call') this.#seeStep(event);
   }
@@ -218,7 +212,14 @@ export class FailoverRecord {
   #endCalm(at: Nanos): void {
     if (this.#calmUntil !== NEVER) return;
     this.#calmUntil = at;
-    this.#listeningInCalm = this.listening.steadySince(at - STEADY_WORK);
+    const listening = this.listening.steadySince(at - STEADY_WORK);
+    // The lock of a single job is ephemeral too, so a key must have lasted for most of the calm.
+    const keysSince = Math.min(this.#calmSince + STEADY_WORK, at - STEADY_WORK / 2);
+    for (const instance of new Set(this.sessions.keys.map((keys) => keys.instance))) {
+      const keys = this.subject.isSelfDriven ? this.sessions.keysOf(instance, keysSince) : [];
+      listening.set(instance, [...(listening.get(instance) ?? []), ...keys]);
+    }
+    this.#statesInCalm = listening;
   }
 
   #seeStep({ step, at, instances, partPeriod }: EventOf<'roll-call'>): void {
@@ -297,29 +298,14 @@ export class FailoverRecord {
     if (hasDied || hasServiceEnded) this.exits.push({ instance, at: event.at, line });
   }
 
-  /** An instance has reconnected once a node of each group that it uses has served it. */
-  get #servingGroups(): (readonly string[])[] {
-    const { failover, nodes, topology } = this.begin;
-    if (isInterruption(failover)) return [nodes];
-    if (arrangementOf(topology)?.failover?.servedBy !== 'any-server') return this.#shards;
-    // The new leader stays last, since a report names the last node of a group.
-    return this.#shards.map((leaders) => [...nodes, ...leaders]);
-  }
-
   #comebackOf(instance: string, since: Nanos, routine = routineOf(instance, this.calm)): Comeback {
-    const shards = this.#servingGroups.filter((shard) =>
+    const shards = this.servers.servingGroups.filter((shard) =>
       shard.some((node) => routine.nodes.has(node)),
     );
-    const isListening = (part: Part, isOwedByRole: boolean): boolean =>
-      [instance, ...(isOwedByRole ? this.#comebacks.peersOf(instance) : [])]
-        .flatMap((name) => this.listening.of(name))
-        .some(
-          (other) =>
-            other.id === part.id || (!routine.knownIds.has(other.id) && mayBeRenamed(part, other)),
-        );
+    const hasState = (part: Part): boolean => this.hasState(instance, part, routine);
     const hasLock = ({ id }: Part): boolean => this.#granted.has(`${instance} ${id}`);
     const steadyTime = this.subject.leadership.showsOnlyElections ? 0 : STEADY_WORK;
-    const comeback = new Comeback({ routine, shards, since, steadyTime, isListening, hasLock });
+    const comeback = new Comeback({ routine, shards, since, steadyTime, hasState, hasLock });
     // A web process may only enqueue jobs, and then owes the database nothing.
     if (this.subject.kind === 'data' && shards.length === 0) comeback.reconnectedAt = since;
     return comeback;
@@ -336,7 +322,7 @@ export class FailoverRecord {
     // A leader that stays in office logs nothing, so its commands stand for its work.
     const isLeader = [...this.leaders.values()].includes(reply.by);
     const keepsOffice = isLeader && keepsSession(command, this.begin);
-    if (keepsOffice || (isDataCommand(command, this.begin) && wasServed(command))) {
+    if (keepsOffice || usesServers(command, this.begin)) {
       comeback?.servedBy(command.node, reply.at);
     }
     // A client that follows every MOVED is wasteful, but works.
@@ -360,7 +346,7 @@ export class FailoverRecord {
   #seeLoad(load: Load, comeback: Comeback | undefined): void {
     const { instance, number } = load;
     this.loads.push(load);
-    const hasFailed = load.at > this.faultAt && !this.#hasWorked(load);
+    const hasFailed = load.at > this.faultAt && !hasLoadWorked(load, this);
     if (hasFailed) this.failedLoads.push(load);
     const lastNumber = this.#lastLoadNumbers.get(instance) ?? 0;
     // A later request has overtaken this one, which has counted against the instance then.
@@ -374,23 +360,6 @@ export class FailoverRecord {
     );
     for (const { id } of excused) comeback.show(id, load.at);
     this.#comebacks.show(instance, sightingOfRequest(load.request), load.at);
-  }
-
-  /**
-   * A refusal such as 409 may be the right answer, or may stand for an error of the server. It is
-   * right if it also came without the fault and the server played the same part then. A new refusal
-   * is right if the server has answered the request with data, as when the stock has run out.
-   */
-  #hasWorked(load: Load): boolean {
-    if (load.outcome !== 'refused') return load.outcome === 'accepted';
-    const servedIn = ({ instance, from, at }: EventOf<'load'>): Exchange[] =>
-      this.commandsOf(instance, from, at).filter(wasServed);
-    const served = servedIn(load);
-    const isUsual = this.calm.loads
-      .filter(({ request, reply }) => request === load.request && reply === load.reply)
-      .some((usual) => served.length > 0 || servedIn(usual).length === 0);
-    const wasLockedOut = served.some(({ traits, reply }) => traits.takesLock && reply?.refused);
-    return isUsual || (served.some(hasSucceeded) && !wasLockedOut);
   }
 }
 

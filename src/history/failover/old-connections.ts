@@ -13,7 +13,7 @@ import { sightingOfKey } from './sightings.ts';
 /** What these functions need of a `FailoverRecord`. */
 interface Watched {
   readonly begin: Pick<RunSettings, 'failover'>;
-  readonly formerPrimaries: readonly string[];
+  readonly servers: { readonly formerPrimaries: readonly string[] };
   readonly traffic: { staysConnected(command: Exchange, until: Nanos): boolean };
   commandsOf(instance: string, from: Nanos, to: Nanos): Exchange[];
 }
@@ -23,12 +23,12 @@ export const isRejectedWrite = (command: Exchange): boolean =>
 
 /** The commands of each connection to a former primary that is still open, and has had a write. */
 export const oldWritersOf = (instance: string, record: Watched, at: Nanos): Exchange[][] => {
-  const { begin, formerPrimaries, traffic } = record;
+  const { begin, servers, traffic } = record;
   // In the other kinds, the former primary closes its connections, redirects them, or is silent.
   if (begin.failover !== 'demoted') return [];
   const commands = record
     .commandsOf(instance, 0, at)
-    .filter(({ node }) => formerPrimaries.includes(node));
+    .filter(({ node }) => servers.formerPrimaries.includes(node));
   const mayWrite = (command: Exchange): boolean =>
     (command.traits.use !== 'read' && !command.listens) || isRejectedWrite(command);
   return [...grouped(commands, ({ connection }) => connection).values()].filter(

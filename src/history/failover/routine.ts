@@ -22,7 +22,10 @@ import { HOLD, MESSAGE, type Sighting, sightingOfCommand, sightingOfRequest } fr
 
 /** Something that happens less often may belong to the instance's start. */
 const FEWEST_REPEATS = 3;
-/** With fewer keys or routes than this that come once each, they may be so many rare chores. */
+/**
+ * A command that goes to a new key each time is one part, once it has gone to this many keys. Fewer
+ * may be separate chores, each of which is rare.
+ */
 const FEWEST_STRAYS = 6;
 
 export interface Part extends Sighting {
@@ -55,8 +58,8 @@ export interface Calm extends WatchedTime {
   readonly subject: RunSubject;
   readonly traffic: Traffic;
   readonly loads: readonly EventOf<'load'>[];
-  /** By instance: its lasting subscriptions and blocking reads at the end of this time. */
-  readonly listening: ReadonlyMap<string, readonly Sighting[]>;
+  /** By instance: its lasting subscriptions, blocking reads and ephemeral keys at the end. */
+  readonly states: ReadonlyMap<string, readonly Sighting[]>;
 }
 
 export interface DatedSighting extends Sighting {
@@ -86,15 +89,17 @@ const commandsIn = (instance: string, { begin, traffic, from, to }: Calm): Excha
 
 /** A single command may belong to a rare chore, for which the test would not wait afterwards. */
 export const usesServer = (instance: string, calm: Calm): boolean =>
-  commandsIn(instance, calm).length > 1;
+  commandsIn(instance, calm).length > 1 ||
+  (calm.states.get(instance) ?? []).some(({ kind }) => kind === 'ephemeral');
 
 /** The commands of a lock program are the test's orders, and a logged leader has no other work. */
 export const hasCommandParts = ({ kind, leadership }: RunSubject): boolean =>
   kind === 'data' || (kind === 'measured-application' && !leadership.isLogged);
 
 /**
- * The commands of a known lock depend on its rivals, unless it is tried once in each period. A hold
- * stands for them, and also for a call to the work address.
+ * In a web service, every command and every call can be a part. In any other program, the hold
+ * stands for the calls and for the commands of its lock, which come and go with its rivals. Only
+ * the lock of a periodic job is tried at regular times.
  */
 const mayBePart = (command: Exchange, { kind }: Sighting, { subject }: Calm): boolean => {
   if (SUBSCRIBES.test(command.shape)) return false;
@@ -197,9 +202,13 @@ const regularPartsOf = (
     return part ? { part, doer: peers[ofEach.findIndex(({ length }) => length === most)] } : [];
   });
 
-const listeningPartsOf = (peers: readonly string[], { listening, subject }: Calm): SharedPart[] => {
-  if (!hasCommandParts(subject)) return [];
-  const all = peers.flatMap((peer) => (listening.get(peer) ?? []).map((one) => ({ one, peer })));
+const isOwedState = ({ kind }: Sighting, { subject }: Calm): boolean =>
+  kind === 'ephemeral' || hasCommandParts(subject);
+
+const statePartsOf = (peers: readonly string[], calm: Calm): SharedPart[] => {
+  const all = peers.flatMap((peer) =>
+    (calm.states.get(peer) ?? []).flatMap((one) => (isOwedState(one, calm) ? { one, peer } : [])),
+  );
   return [...grouped(all, ({ one }) => one.id).values()].map((alike) => ({
     part: { ...alike[0].one, pause: 0, mustRepeat: false },
     doer: new Set(alike.map(({ peer }) => peer)).size < peers.length ? alike[0].peer : undefined,
@@ -229,7 +238,7 @@ export const routineOf = (instance: string, calm: Calm): Routine => {
   const peers = peersOf(instance, calm);
   const candidates = candidatesOf(peers, calm);
   const regular = regularPartsOf(instance, peers, candidates, calm);
-  const listening = listeningPartsOf(peers, calm).filter(
+  const states = statePartsOf(peers, calm).filter(
     ({ part }) => !regular.some((other) => other.part.id === part.id),
   );
   const mainParts = mainPartsOf(instance, calm);
@@ -242,7 +251,7 @@ export const routineOf = (instance: string, calm: Calm): Routine => {
       (hasIdlePeer ? undefined : doer) === owner ? part : [],
     ),
     // An instance that only listens shows no work, so it is not judged.
-    ...listening.flatMap(({ part, doer }) =>
+    ...states.flatMap(({ part, doer }) =>
       doer === owner && mainParts.length + regular.length > 0 ? part : [],
     ),
   ];
@@ -258,7 +267,7 @@ export const routineOf = (instance: string, calm: Calm): Routine => {
         ...candidates.flatMap(
           (sightings) => sightings.find((seen) => seen.instance === instance) ?? [],
         ),
-        ...(calm.listening.get(instance) ?? []),
+        ...(calm.states.get(instance) ?? []),
       ].map(({ id }) => id),
     ),
     nodes: recurring(commands.map(({ node }) => node)),

@@ -18,8 +18,17 @@ import { isDataCommand } from './commands.ts';
  * - `message`: a message of a subscription reaches it.
  * - `subscription`: it is subscribed. That is a state, and no event.
  * - `wait`: it waits in a blocking read, which is a state too.
+ * - `ephemeral`: it has an ephemeral key, such as its registration. That is a state too.
  */
-type PartKind = 'request' | 'hold' | 'command' | 'call' | 'message' | 'subscription' | 'wait';
+type PartKind =
+  | 'request'
+  | 'hold'
+  | 'command'
+  | 'call'
+  | 'message'
+  | 'subscription'
+  | 'wait'
+  | 'ephemeral';
 
 export interface Sighting {
   readonly kind: PartKind;
@@ -32,7 +41,8 @@ export interface Sighting {
   readonly key?: string | undefined;
 }
 
-export const isState = ({ kind }: Sighting): boolean => kind === 'subscription' || kind === 'wait';
+export const isState = ({ kind }: Sighting): boolean =>
+  kind === 'subscription' || kind === 'wait' || kind === 'ephemeral';
 
 export const HOLD: Sighting = { kind: 'hold', id: 'hold', group: 'hold' };
 export const MESSAGE: Sighting = { kind: 'message', id: 'message', group: 'message' };

@@ -30,6 +30,7 @@ export type Symptom = { readonly command: Exchange | undefined } & (
   | { readonly kind: 'keeps-exiting'; readonly count: number }
   | { readonly kind: 'works-without-server' }
   | { readonly kind: 'lost-subscription' }
+  | { readonly kind: 'lost-key'; readonly part: Part }
   | { readonly kind: 'stays-on-former-primary' }
   | { readonly kind: 'never-reconnected' }
   | { readonly kind: 'idle' }
@@ -67,7 +68,7 @@ export const isSilent = (
 export const hasReconnected = (laggard: Laggard): boolean => {
   const { name, comeback, record, to } = laggard;
   const isWaitingThere = (command: Exchange): boolean =>
-    record.workingNodes.includes(command.node) &&
+    record.servers.workingNodes.includes(command.node) &&
     !isSilent(command, laggard) &&
     (command.listens === true || (!command.reply && isOpen(command, laggard)));
   return (
@@ -91,7 +92,7 @@ const keepsFailing = (laggard: Laggard): Symptom | undefined => {
   const hasLasted = repeats.length >= FEWEST_ERRORS && repeats.some(({ at }) => at < latelyFrom);
   if (!error || !hasLasted || command.at < latelyFrom) return undefined;
   const isOldConnection =
-    record.formerPrimaries.includes(command.node) &&
+    record.servers.formerPrimaries.includes(command.node) &&
     record.traffic
       .connectionsOf(name, 0, from)
       .some(({ connection }) => connection === command.connection);
@@ -152,6 +153,15 @@ const lostSubscription = (laggard: Laggard): Symptom | undefined => {
 export const missingPartsOf = ({ comeback, latelyFrom, to }: Laggard): Part[] =>
   comeback.missingParts(latelyFrom, to).sort((one, other) => one.pause - other.pause);
 
+/** A key that only one instance of the role had may be a lock, which another session still blocks. */
+const lostKey = (laggard: Laggard): Symptom | undefined => {
+  const { routine } = laggard.comeback;
+  const part = missingPartsOf(laggard).find(
+    (missing) => missing.kind === 'ephemeral' && routine.parts.includes(missing),
+  );
+  return part && { kind: 'lost-key', part, command: undefined };
+};
+
 const worksWithoutServer = (laggard: Laggard): Symptom | undefined => {
   const { name, comeback, record, latelyFrom, to } = laggard;
   // The parts of an instance that has recovered since then say nothing about that time.
@@ -170,7 +180,7 @@ const staysOnFormerPrimary = (laggard: Laggard): Symptom | undefined => {
   const { name, record, to } = laggard;
   const command = record
     .commandsOf(name, 0, to)
-    .findLast(({ node }) => record.formerPrimaries.includes(node));
+    .findLast(({ node }) => record.servers.formerPrimaries.includes(node));
   const isUnheeded = command?.reply?.error && failoverErrorOf(command) !== 'MOVED';
   return isUnheeded && isOpen(command, laggard)
     ? { kind: 'stays-on-former-primary', command }
@@ -188,12 +198,12 @@ export const symptomOf = (laggard: Laggard): Symptom => {
   if (specific) return specific;
   const command = record.commandsOf(name, 0, to).at(-1);
   if (!hasReconnected(laggard)) return { kind: 'never-reconnected', command };
-  return lostSubscription(laggard) ?? { kind: 'idle', command };
+  return lostSubscription(laggard) ?? lostKey(laggard) ?? { kind: 'idle', command };
 };
 
 /** Whether a lock or a schedule could explain why it is idle, so that it needs a second chance. */
 export const mayBeKeptOut = (laggard: Laggard): boolean =>
-  hasReconnected(laggard) && symptomOf(laggard).kind !== 'lost-subscription';
+  hasReconnected(laggard) && !['lost-subscription', 'lost-key'].includes(symptomOf(laggard).kind);
 
 /**
  * Whether the proxy has seen the instance try in vain, which proves that it has work to do. With

@@ -121,7 +121,7 @@ export const activityOf = (
     fromMillis: sinceReady(from),
     stepMillis: nanosToMillis(length),
     faultsAtMillis: faults.map(({ injectAt }) => sinceReady(injectAt)),
-    promotionsAtMillis: record.promotions.map(({ at }) => sinceReady(at)),
+    promotionsAtMillis: record.servers.promotions.map(({ at }) => sinceReady(at)),
     lanes: [...record.comebacks].flatMap(([name, comeback]) =>
       lanesOf({ name, comeback, record, frozenNodes }, steps, figures),
     ),

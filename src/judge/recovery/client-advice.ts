@@ -20,7 +20,8 @@ const stuckConnectionsOf = (instance: NeedyInstance): number[] => {
   return troubleOf(instance)
     .filter(({ command, ...trouble }) => {
       const staysBehind =
-        record.formerPrimaries.includes(command.node) && record.traffic.staysConnected(command, to);
+        record.servers.formerPrimaries.includes(command.node) &&
+        record.traffic.staysConnected(command, to);
       return trouble.from <= to && (trouble.to >= lately || staysBehind);
     })
     .map(({ command }) => command.connection);

@@ -5,6 +5,7 @@ import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { laggardsAt, laggardsIn } from '../../history/failover/laggards.ts';
 import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { isInterruption } from '../../model/failovers.ts';
 import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
 import type { ClientNeed } from '../../model/recovery-advice.ts';
 import { nanosToMillis } from '../../model/time.ts';
@@ -21,8 +22,10 @@ export interface NeedyInstance extends Laggard {
  */
 const failsToConnect = ({ name, record, comeback, from, to }: Laggard): boolean => {
   const hasConnected = record.traffic
-    .sentBy(name, record.promotions.length > 0 ? record.faultAt : from, to)
-    .some(({ node, reply }) => record.workingNodes.includes(node) && reply && reply.at <= to);
+    .sentBy(name, isInterruption(record.begin.failover) ? from : record.faultAt, to)
+    .some(
+      ({ node, reply }) => record.servers.workingNodes.includes(node) && reply && reply.at <= to,
+    );
   const keepsTrying = [...record.failedLoads, ...record.printed].some(
     ({ instance, at }) => instance === name && at > (from + to) / 2,
   );

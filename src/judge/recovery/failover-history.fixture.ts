@@ -21,6 +21,8 @@ interface Command {
   readonly topic?: 'heartbeat';
   readonly traits?: QueryTraits;
   readonly key?: string;
+  /** The session that its reply renews. */
+  readonly session?: string;
 }
 
 export const SERVICE: Partial<Begin> = { data: { trials: true } };
@@ -79,7 +81,17 @@ export class FailoverHistory {
   command(
     by: string,
     node: string,
-    { shape = 'INCR', reply = 'OK', listens, traits, client, clue, topic, key }: Command = {},
+    {
+      shape = 'INCR',
+      reply = 'OK',
+      listens,
+      traits,
+      client,
+      clue,
+      topic,
+      key,
+      session,
+    }: Command = {},
   ): void {
     const name = [by, node, client].join(' ');
     const isNew = !this.#connections.has(name);
@@ -105,7 +117,14 @@ export class FailoverHistory {
     });
     if (reply === null) return;
     const kind = { OK: {}, nil: { refused: true } }[reply] ?? { error: true };
-    this.write('tap', { type: 'reply', ...where, request: id, text: reply, ...kind });
+    const renewed = session && { session: { id: session, timeout: 10_000 } };
+    this.write('tap', { type: 'reply', ...where, request: id, text: reply, ...kind, ...renewed });
+  }
+
+  /** From now on, each of these sessions has one key of this family, and there is no other. */
+  ephemeralKeys(family: string, sessions: readonly string[]): void {
+    const keys = sessions.map((session) => ({ family, session, since: this.#now }));
+    this.write('nemesis', { type: 'ephemeral', keys });
   }
 
   close(by: string, node: string, client: string): void {

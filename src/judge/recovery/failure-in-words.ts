@@ -4,8 +4,9 @@ import { arePeers } from '../../history/failover/routine.ts';
 import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
-import { duration, list } from '../../model/phrases.ts';
+import { duration, list, span } from '../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
+import { BACKOFF } from '../../model/tolerances.ts';
 import { stoppedPartsInWords, stoppedPartsOf } from './parts-in-words.ts';
 import { namesOf, type Stuck } from './stuck-instances.ts';
 import { bugInWords, symptomInWords } from './symptom-in-words.ts';
@@ -22,10 +23,19 @@ const lackInWords = ({ laggard, alike, symptom }: Stuck): string[] => {
   const isFirstOfRole = (one: Laggard, index: number): boolean =>
     alike.findIndex((other) => arePeers(one.name, other.name, subject)) === index;
   return alike.filter(isFirstOfRole).flatMap((one) => {
-    const stopped = symptom.kind === 'idle' ? [] : stoppedPartsOf(one);
+    const stopped = ['idle', 'lost-key'].includes(symptom.kind) ? [] : stoppedPartsOf(one);
     if (stopped.length === 0) return [];
     return `${namesInWords([one.name], one)} ${stoppedPartsInWords(stopped, one)}`;
   });
+};
+
+/** Such as `no instance has worked as the leader for 2 min`. A log of elections does not show that. */
+const leaderlessInWords = ({ record, to }: Laggard): string[] => {
+  const { isStated, showsOnlyElections } = record.subject.leadership;
+  const lastWorkAt = record.holds.findLast(({ at }) => at <= to)?.at ?? to;
+  return isStated && !showsOnlyElections && to - lastWorkAt > BACKOFF
+    ? [`no instance has worked as the leader for ${span(lastWorkAt, to)}`]
+    : [];
 };
 
 export const stuckInWords = (stuck: Stuck): string => {
@@ -33,7 +43,7 @@ export const stuckInWords = (stuck: Stuck): string => {
   const [verb, pronoun] = alike.length > 1 ? ['are', 'each'] : ['is', 'it'];
   const names = namesInWords(namesOf(stuck), laggard);
   const state = `${names} ${verb} still stuck after ${waitInWords(laggard)}: ${pronoun} ${symptomInWords(symptom, laggard)}`;
-  return [state, ...lackInWords(stuck)].join('; ');
+  return [state, ...lackInWords(stuck), ...leaderlessInWords(laggard)].join('; ');
 };
 
 const latenessInWords = ({ laggard, symptom, lateRequest }: Stuck): string => {
@@ -74,7 +84,10 @@ export const unprovedInWords = (
 ): string => {
   const waited = `${namesInWords(names, laggard)} had not recovered after ${waitInWords(laggard)}`;
   const symptom = symptomOf(laggard);
-  const seen = `${namesInWords([laggard.name], laggard)} ${symptomInWords(symptom, laggard)}`;
+  const seen = [
+    `${namesInWords([laggard.name], laggard)} ${symptomInWords(symptom, laggard)}`,
+    ...leaderlessInWords(laggard),
+  ].join('; ');
   if (!run.rollCall.step('end'))
     return `${waited}, when the test ended (a verdict needs more time: see --for); ${seen}`;
   if (laggard.comeback.workedAt !== undefined) {

@@ -3,14 +3,16 @@
 import type { Comeback } from '../../history/failover/comeback.ts';
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { arePeers } from '../../history/failover/routine.ts';
+import { sessionTimeoutsIn } from '../../history/failover/sessions.ts';
 import type { Laggard } from '../../history/failover/symptom.ts';
 import type { RollCallRecord } from '../../history/roll-call.ts';
+import type { FailoverId } from '../../model/failovers.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
 import type { InstanceRecovery } from '../../model/recovery.ts';
 import { sum } from '../../model/sum.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
-import { BUSY_DELAY, ROUND_TRIP } from '../../model/tolerances.ts';
+import { BUSY_DELAY, LONGEST_AWAITED_SESSION, ROUND_TRIP } from '../../model/tolerances.ts';
 import { partInWords, stoppedPartsOf } from './parts-in-words.ts';
 
 /** Whether it had nothing to do until the roll call had killed its rivals. */
@@ -96,6 +98,16 @@ export const crashesInWords = (instances: readonly InstanceRecovery[]): string[]
 const UNREADABLE =
   "the test cannot read this server's protocol, and would miss an error that your service hides";
 
+/** These kinds of failover are meant to last longer than every session. */
+const SESSION_ENDING_KINDS: readonly (FailoverId | undefined)[] = ['closed', 'quorum-lost'];
+
+const longSessionInWords = ({ begin, traffic }: FailoverRecord): string[] => {
+  const timeout = sessionTimeoutsIn(traffic).find((one) => one > LONGEST_AWAITED_SESSION);
+  return timeout !== undefined && SESSION_ENDING_KINDS.includes(begin.failover)
+    ? [`a session of ${duration(timeout)} was too long for the test to let it expire`]
+    : [];
+};
+
 /** Such as `works again after 400 ms; 31 requests failed`. */
 export const recoveryInWords = (
   instances: readonly InstanceRecovery[],
@@ -116,6 +128,7 @@ export const recoveryInWords = (
     ...crashesInWords(instances),
     ...(standbys.length > 0 ? [`${namesOf(standbys)} took over as a standby`] : []),
     ...(unjudged.length > 0 ? [`not judged, for lack of work: ${list(unjudged)}`] : []),
+    ...longSessionInWords(record),
     ...(isUnreadable && record.subject.kind === 'data' ? [UNREADABLE] : []),
   ].join('; ');
 };

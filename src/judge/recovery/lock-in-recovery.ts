@@ -4,6 +4,7 @@
  * query, and an overlap is a bug only if its proof needs neither.
  */
 
+import { hasSessions } from '../../history/failover/commands.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { SHORTEST_LEASE } from '../../model/application.ts';
@@ -126,6 +127,8 @@ const judgeUnexplained = ({ from = 0 }: Finding, text: string, run: RunState): R
   if (isInterruption(begin.failover)) {
     return { class: mayLoseLock(run) ? 'limit' : 'cause-unknown', text };
   }
+  // These servers lose no lock, but a session may expire before its holder can know.
+  if (hasSessions(begin)) return { class: 'cause-unknown', text };
   // A promotion is seen a little late.
   return servers.promotions.some(({ at }) => at - BUSY_DELAY <= from)
     ? { class: 'limit', text }

@@ -19,7 +19,7 @@ const hangingConnectionsOf = (instance: Laggard): number[] => {
 };
 
 const usesOnlyFormerPrimary = ({ name, record, from, to }: Laggard): boolean => {
-  const { formerPrimaries } = record;
+  const { formerPrimaries } = record.servers;
   const commands = record.commandsOf(name, from, to);
   return commands.length > 0 && commands.every(({ node }) => formerPrimaries.includes(node));
 };

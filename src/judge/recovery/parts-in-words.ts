@@ -16,6 +16,8 @@ export const partInWords = (part: Part): string => {
       return 'its work';
     case 'message':
       return 'the messages of its subscription';
+    case 'ephemeral':
+      return `its ephemeral key ${part.key}`;
     case 'call':
       return part.key === undefined ? 'its calls to the work address' : `the call ${part.key}`;
     default:
@@ -54,5 +56,6 @@ export const stoppedPartsInWords = (parts: readonly Part[], laggard: Laggard): s
     ...new Set(named.map(partInWords)),
     ...(others > 0 ? [`${plural(others, 'other part')} of its work`] : []),
   ];
+  if (parts.every(({ kind }) => kind === 'ephemeral')) return `no longer has ${list(names)}`;
   return `no longer ${named.every(isUnsent) ? 'sends' : 'succeeds with'} ${list(names)}`;
 };

@@ -7,10 +7,10 @@ import type { RunState } from '../../history/run-state.ts';
 import type { Moment } from '../../history/time-span.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { isInterruption } from '../../model/failovers.ts';
-import { span } from '../../model/phrases.ts';
+import { list, span } from '../../model/phrases.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { exchangeLine, faultLine, findingOf } from '../duties/proof.ts';
-import { stoppedPartsOf } from './parts-in-words.ts';
+import { partInWords, stoppedPartsOf } from './parts-in-words.ts';
 import { namesOf, type Stuck } from './stuck-instances.ts';
 import { bugInWords } from './symptom-in-words.ts';
 
@@ -44,15 +44,25 @@ const commandLineOf = ({ symptom: { command, kind }, laggard }: Stuck): ProofLin
   return [exchangeLine(exchange, isLastCommand ? 'its last command' : undefined)];
 };
 
+const lostKeyLineOf = ({ symptom, laggard: { name, record, to } }: Stuck): ProofLine[] => {
+  if (symptom.kind !== 'lost-key') return [];
+  const loss = record.sessions.losses.findLast(
+    ({ instance, family, at }) => instance === name && family === symptom.part.key && at <= to,
+  );
+  return lineAt(loss, name, `loses ${partInWords(symptom.part)}`);
+};
+
 /** Shows that the server worked for the test itself while the instance was stuck. */
 const serverCheckLinesOf = (
-  { record: { begin, promotions } }: Laggard,
+  { record: { begin, servers } }: Laggard,
   { rollCall }: RunState,
 ): ProofLine[] => {
-  if (promotions.length > 0) {
-    return lineAt(rollCall.step('overdue'), 'test', 'writes to the new primary, which works');
+  if (!isInterruption(begin.failover)) {
+    const text = servers.servesOnAnyNode
+      ? `writes to ${list(servers.workingNodes)}, which work`
+      : 'writes to the new primary, which works';
+    return lineAt(rollCall.step('overdue'), 'test', text);
   }
-  if (!isInterruption(begin.failover)) return [];
   const server = failingServerInWords(begin);
   return [
     ...lineAt(rollCall.step('begin'), 'test', `lets new connections through to ${server}`),
@@ -71,10 +81,14 @@ const restartLinesOf = ({ restart, laggard: { name, record } }: Stuck): ProofLin
 const proofOf = (stuck: Stuck, run: RunState): ProofLine[] => {
   const { laggard } = stuck;
   const { record } = laggard;
+  const title = record.servers.servesOnAnyNode ? 'leader of the servers' : 'primary';
   return [
     ...run.faults.all.map(faultLine),
-    ...record.promotions.flatMap((step) => lineAt(step, step.node ?? '', 'becomes the primary')),
+    ...record.servers.promotions.flatMap((step) =>
+      lineAt(step, step.node ?? '', `becomes the ${title}`),
+    ),
     ...commandLineOf(stuck),
+    ...lostKeyLineOf(stuck),
     ...lastWordsOf(stuck),
     ...serverCheckLinesOf(laggard, run),
     ...restartLinesOf(stuck),

@@ -1,5 +1,6 @@
 /** Words what the proxy has seen of an instance that does not work again, and what would mend it. */
 
+import { hasSessions } from '../../history/failover/commands.ts';
 import {
   failingProductOf,
   failingServerInWords,
@@ -8,20 +9,40 @@ import {
 import { type Laggard, missingPartsOf, type Symptom } from '../../history/failover/symptom.ts';
 import { isInterruption } from '../../model/failovers.ts';
 import { plural } from '../../model/phrases.ts';
-import { stoppedPartsInWords, stoppedPartsOf } from './parts-in-words.ts';
+import { partInWords, stoppedPartsInWords, stoppedPartsOf } from './parts-in-words.ts';
 
 const nodeInWords = (node: string, { record, frozenNodes }: Laggard): string => {
   if (frozenNodes.includes(node)) return `the frozen ${node}`;
-  if (record.newPrimaries.includes(node)) return `the new primary ${node}`;
-  return record.formerPrimaries.includes(node) ? `the former primary ${node}` : serverInWords(node);
+  if (record.servers.newPrimaries.includes(node)) return `the new primary ${node}`;
+  return record.servers.formerPrimaries.includes(node)
+    ? `the former primary ${node}`
+    : serverInWords(node);
 };
 
-const workingServerInWords = ({ record }: Laggard): string =>
-  record.promotions.length > 0 ? 'the new primary' : failingServerInWords(record.begin);
+const workingServerInWords = ({ record: { servers, begin } }: Laggard): string => {
+  if (!servers.servesOnAnyNode) return 'the new primary';
+  return hasSessions(begin) && begin.nodes.length > 1
+    ? 'a working server'
+    : failingServerInWords(begin);
+};
+
+/** The dead server that is the only one to which the instance has ever connected. */
+const onlyServerOf = ({ name, record, to }: Laggard): string | undefined => {
+  const { servers, traffic, begin } = record;
+  const used = new Set(traffic.connectionsOf(name, 0, to).map(({ node }) => node));
+  const [node, ...others] = begin.nodes.filter((one) => used.has(one));
+  const isDown = node !== undefined && !servers.workingNodes.includes(node);
+  return servers.servesOnAnyNode && isDown && others.length === 0 ? node : undefined;
+};
 
 const unservedInWords = (laggard: Laggard): string => {
   const { name, comeback, record, from, to } = laggard;
-  const [primary = record.workingNodes[0] ?? 'Redis'] = comeback.unreachedPrimaries;
+  const onlyServer = onlyServerOf(laggard);
+  if (onlyServer) return `has only ever connected to ${onlyServer}, and tries no other server`;
+  if (record.servers.servesOnAnyNode && !isInterruption(record.begin.failover)) {
+    return `gets no command through to ${workingServerInWords(laggard)}`;
+  }
+  const [primary = record.servers.workingNodes[0] ?? 'Redis'] = comeback.unreachedPrimaries;
   const last = record
     .commandsOf(name, from, to)
     .findLast(({ node, connection }) => node === primary && !record.silenced.has(connection));
@@ -64,6 +85,8 @@ export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
       return symptom.command?.reply?.error
         ? `got ${symptom.command.reply.text} when it subscribed on ${node}, and has not tried again`
         : `had its subscription on ${node}, and has not subscribed again`;
+    case 'lost-key':
+      return `has lost ${partInWords(symptom.part)}, and has not created it again`;
     case 'stays-on-former-primary':
       return `last heard ${symptom.command?.reply?.text} from ${node}, and is still connected there`;
     case 'never-reconnected':
@@ -77,6 +100,10 @@ const RECONNECT =
   'Replace a connection that has ended, as a pool does, and keep trying for as long as it takes. If the client gives up, let the process exit, so that it is restarted.';
 const FIND_PRIMARY =
   'Let the client connect again for as long as it takes, and look up the primary anew before each attempt. If it gives up, let the process exit, so that it is restarted.';
+const TRY_ALL_SERVERS =
+  'Give the client the addresses of all servers, and let it try each of them.';
+const NEW_SESSION =
+  'When the session or lease ends, open a new one, and create the keys of the old one again. Keep trying for as long as it takes. If the client gives up, let the process exit, so that it is restarted.';
 
 const STOPPED_PART =
   'Find the code that sends this command. Its client may have given up connecting, or an error may have ended its loop. Let both go on for as long as it takes, or let the process exit, so that it is restarted.';
@@ -89,6 +116,7 @@ export const bugInWords = (
   const { begin, traffic } = laggard.record;
   const isRedisFailover =
     failingProductOf(begin, traffic) === 'redis' && !isInterruption(begin.failover);
+  const reconnect = hasSessions(begin) ? NEW_SESSION : RECONNECT;
   switch (symptom.kind) {
     case 'keeps-failing':
       return symptom.error === 'NOSCRIPT'
@@ -101,7 +129,7 @@ export const bugInWords = (
       if (!isRedisFailover) return {};
       return {
         title: 'An instance cannot start while the former primary is gone',
-        advice: 'Give the client the addresses of all servers, and let it try each of them.',
+        advice: TRY_ALL_SERVERS,
       };
     case 'lost-subscription':
       return {
@@ -109,10 +137,18 @@ export const bugInWords = (
         advice:
           'Subscribe again whenever that connection ends, on a server that still runs. Then look for the work whose message was missed.',
       };
+    case 'lost-key':
+      return {
+        title: 'An instance never gets its ephemeral key back after it has lost its session',
+        advice: NEW_SESSION,
+      };
     case 'never-reconnected':
+      if (onlyServerOf(laggard)) {
+        return { title: 'An instance never moves to another server', advice: TRY_ALL_SERVERS };
+      }
       return {
         title: 'An instance never gets back to work after a failover',
-        advice: isRedisFailover ? FIND_PRIMARY : RECONNECT,
+        advice: isRedisFailover ? FIND_PRIMARY : reconnect,
       };
     case 'idle':
       return stoppedPartsOf(laggard).length > 0

@@ -1,6 +1,6 @@
 /**
  * Lists when the work of an instance succeeded, failed or waited. Success means the parts of its
- * routine, as in the verdict, so the heartbeats of a stuck instance are not drawn as work.
+ * routine, as in the verdict. While only some of them go on, it is drawn as working in part.
  */
 
 import type { Comeback } from '../../history/failover/comeback.ts';
@@ -43,9 +43,10 @@ const isPart = (command: Exchange, { id }: Part): boolean => {
 const isIncomplete = (load: Load, { name, record, comeback }: DrawnInstance): boolean => {
   const { parts, workedAt = NEVER } = comeback;
   if (load.at < record.faultAt || load.at >= workedAt) return false;
-  const isUnsubscribed = ({ kind, id }: Part): boolean =>
-    kind === 'subscription' && comeback.lastSeenAt(id, load.at) < load.from;
-  if (load.at > record.readyAt && parts.some(isUnsubscribed)) return true;
+  const isLost = ({ kind, id }: Part): boolean =>
+    (kind === 'subscription' || kind === 'ephemeral') &&
+    comeback.lastSeenAt(id, load.at) < load.from;
+  if (load.at > record.readyAt && parts.some(isLost)) return true;
   const served = record.commandsOf(name, load.from, load.at).filter(wasServed);
   const lacksCommand = parts
     .filter((part) => part.request === load.request && part.kind === 'command' && !isSlow(part))

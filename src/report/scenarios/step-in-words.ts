@@ -111,6 +111,8 @@ export const momentInWords = (when: Trigger): string => {
       return `${timeInWords(when.at)} after the start`;
     case 'period':
       return `${timeInWords(when.before)} before the next period`;
+    case 'session':
+      return `${timeInWords(when.plus)} after the longest session would have expired`;
     case 'chance':
       return `${rangeInWords(when.between)} later, at random`;
   }
@@ -146,6 +148,8 @@ export const progressOfStep = (step: Step): string => {
       return `waiting until ${momentInWords(when)}`;
     case 'period':
       return 'waiting for the next period';
+    case 'session':
+      return 'waiting for longer than a session lasts';
     case 'chance':
       return 'waiting for a random moment';
   }

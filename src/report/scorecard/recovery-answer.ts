@@ -119,7 +119,8 @@ const NO_PACKET_LOSS =
 
 const failoverOf = ({ runs: [run] }: Answer) => run?.result.recovery?.failover;
 const hasPromotion = (row: Answer): boolean => !isInterruption(failoverOf(row));
-const hasSilence = (row: Answer): boolean => ['frozen', 'silent'].includes(failoverOf(row) ?? '');
+const hasSilence = (row: Answer): boolean =>
+  ['frozen', 'leader-frozen', 'silent'].includes(failoverOf(row) ?? '');
 
 const rowsWith = (rows: readonly Answer[], wanted: Answer['outcome']): Answer[] =>
   rows.filter(({ outcome }) => outcome === wanted);

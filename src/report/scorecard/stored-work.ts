@@ -63,7 +63,7 @@ export const storedWorkInHeadline = (rows: readonly Answer[]): string[] => {
       : []),
     ...(onlyInChain.length > 0
       ? [
-          `Something went wrong once ${whenInWords(onlyInChain)}, but not when that was played alone`,
+          `A problem was seen once ${whenInWords(onlyInChain)}, on processes that had been through other failovers before. It did not happen again on fresh processes`,
         ]
       : []),
   ];

@@ -1,10 +1,12 @@
 /** The last phase of a run of `recovery`. No lock is judged, so it has only the roll call. */
 
+import { hasSessions } from '../../history/failover/commands.ts';
 import type { InjectedFaults } from '../nemesis/injected-faults.ts';
 import type { InjectedFault, NemesisLog } from '../nemesis/nemesis-log.ts';
 import type { Overtime } from '../nemesis/overtime.ts';
 import { makeServersWhole } from './chain/whole-servers.ts';
 import { overtimeOf, type RecoveryPhase } from './recovery-phase.ts';
+import { EphemeralKeyWatch } from './roll-call/ephemeral-keys.ts';
 import { FailoverRollCall } from './roll-call/failover-roll-call.ts';
 import { rollCallOptionsOf } from './roll-call/roll-call-options.ts';
 import type { StoryContext } from './story-context.ts';
@@ -13,6 +15,7 @@ export class FailoverRecovery implements RecoveryPhase {
   readonly overtime: Overtime;
   readonly #context: StoryContext;
   readonly #rollCall: FailoverRollCall | undefined;
+  readonly #keyWatch: Disposable | undefined;
   #whyNotWhole: string | undefined;
 
   constructor(context: StoryContext, log: NemesisLog, faults: InjectedFaults) {
@@ -22,6 +25,17 @@ export class FailoverRecovery implements RecoveryPhase {
     if (context.hasRollCall && failover) {
       this.#rollCall = new FailoverRollCall(rollCallOptionsOf(context, log, faults), failover);
     }
+    if (hasSessions(context.history.watch.run.begin)) {
+      this.#keyWatch = new EphemeralKeyWatch({
+        nodes: context.cluster.lockNodes,
+        now: context.clock.now,
+        record: (keys) => log.ephemeralKeys(keys),
+      });
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#keyWatch?.[Symbol.dispose]();
   }
 
   async prepare(): Promise<void> {
@@ -47,7 +61,10 @@ export class FailoverRecovery implements RecoveryPhase {
     try {
       // In a later lap, an idle instance proves nothing. The test plays that failover again, alone.
       const isLaterLap = this.#context.lap?.previous !== undefined;
-      if (!(await rollCall.awaitAnswers()) && !isLaterLap) await rollCall.experiment();
+      if (!(await rollCall.awaitAnswers()) && !isLaterLap) {
+        await this.#context.stage.awaitOneLeader?.();
+        await rollCall.experiment();
+      }
     } catch (error) {
       rollCall.cutShort();
       throw error;

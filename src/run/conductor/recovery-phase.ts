@@ -25,6 +25,7 @@ export interface RecoveryPhase {
   observe(): Promise<void>;
   /** May kill instances to find out why one is still idle. Nothing can be observed afterwards. */
   examineIdle?(): Promise<void>;
+  [Symbol.dispose]?(): void;
 }
 
 /**

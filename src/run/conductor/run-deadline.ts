@@ -10,7 +10,7 @@ import type { Trigger } from '../../model/scenario.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
 import { startLimitOf } from '../../model/service.ts';
 import { LONGEST_TIMER, type Millis } from '../../model/time.ts';
-import { OVERTIME } from '../../model/tolerances.ts';
+import { LONGEST_AWAITED_SESSION, OVERTIME } from '../../model/tolerances.ts';
 import type { Trial } from '../../model/trial.ts';
 import type { Workload } from '../workload.ts';
 
@@ -33,6 +33,8 @@ const PROBE_ROUNDS = 4;
 /** The longest deliberate delay of a trigger. */
 const delayOf = (when: Trigger, ttl: Millis): Millis => {
   if (when.on === 'time') return when.at;
+  if (when.on === 'session')
+    return Math.max(LONGEST_AWAITED_SESSION + when.plus, when.atLeast ?? 0);
   if (when.on === 'chance') return when.between[1];
   return when.on === 'previous' ? inMillis(when.plus ?? 0, ttl) : 0;
 };

@@ -30,6 +30,7 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
   const recovery: RecoveryPhase = story.recovery.failover
     ? new FailoverRecovery(context, log, injectedFaults)
     : new LockRecovery(context, log, injectedFaults);
+  using _recovery = { [Symbol.dispose]: () => recovery[Symbol.dispose]?.() };
   const nemesis = new Nemesis({
     ...context,
     begin,

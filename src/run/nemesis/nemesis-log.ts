@@ -6,6 +6,7 @@
 import type { AimedFault, Proof } from '../../faults/fault.ts';
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body, FaultLine, FaultPhase, Milestone, RollCallLine } from '../../model/event.ts';
+import type { EphemeralKeys } from '../../model/session.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import type { RoundKind } from '../../model/trial.ts';
 
@@ -94,6 +95,10 @@ export class NemesisLog {
 
   rollCall(line: Omit<RollCallLine, 'type'>): void {
     this.#write({ type: 'roll-call', ...line });
+  }
+
+  ephemeralKeys(keys: readonly EphemeralKeys[]): void {
+    this.#write({ type: 'ephemeral', keys });
   }
 
   #write(body: Body): void {

@@ -19,6 +19,7 @@ import type {
   FaultContext,
   Proof,
 } from '../../faults/fault.ts';
+import { busiestNodeIn } from '../../history/busiest-node.ts';
 import { grantingNodes } from '../../history/grant.ts';
 import type { RunSettings } from '../../history/run-description.ts';
 import { pause, within } from '../../model/deadline.ts';
@@ -272,6 +273,7 @@ export class Nemesis {
       holder: this.#triggeredBy,
       shard: this.#shards.current,
       subscribedNodes: () => watch.run.traffic.subscribedNodes,
+      busiestNode: () => busiestNodeIn(watch.run),
       votesOf: (contender) =>
         grantingNodes(
           watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? {

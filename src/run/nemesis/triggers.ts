@@ -6,6 +6,7 @@
 
 import type { FaultContext } from '../../faults/fault.ts';
 import { findNodes } from '../../faults/target.ts';
+import { longestSessionIn } from '../../history/failover/sessions.ts';
 import type { RunPeriods } from '../../history/run-periods.ts';
 import { PROXY } from '../../model/conversation.ts';
 import { pause, until } from '../../model/deadline.ts';
@@ -193,6 +194,11 @@ export const waitFor = async (
     case 'period':
       await waitForPeriod(trigger, context);
       return undefined;
+    case 'session': {
+      const wait = longestSessionIn(watch.run.traffic) + trigger.plus;
+      await pause(Math.max(wait, trigger.atLeast ?? 0), signal);
+      return undefined;
+    }
     case 'chance':
       await pauseUntil(clock.now() + millisToNanos(draw(random, trigger.between)), context);
       return undefined;

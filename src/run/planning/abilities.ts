@@ -71,6 +71,7 @@ const MISSING: Readonly<Record<Ability, MissingAbility>> = {
   'connection-locks': {
     objection: (servers) => `needs a lock that belongs to a connection, and ${servers} has none`,
   },
+  sessions: { objection: (servers) => `needs sessions, and ${servers} has none` },
   queues: { objection: (servers) => `needs a queue of waiters, and ${servers} keeps none` },
 };
 

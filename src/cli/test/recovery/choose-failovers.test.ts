@@ -14,7 +14,7 @@ const own = (kind: string, command: string, ...names: string[]) =>
 
 it('waits for silence only if the user names the recovery', () => {
   expect(played({}, 'single', undefined, {})).toBe('closed');
-  expect(played({}, 'etcd', undefined, { only: ['recovery'] })).toBe('closed silent');
+  expect(played({}, 'etcd-single', undefined, { only: ['recovery'] })).toBe('closed silent');
   expect(played({}, 'single', undefined, { require: ['recovery'] })).toBe('closed silent');
 });
 

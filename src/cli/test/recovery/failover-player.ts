@@ -4,11 +4,9 @@ import { rmSync } from 'node:fs';
 import { isUnfit } from '../../../judge/verdict/exit-code.ts';
 import { EXIT } from '../../../model/errors.ts';
 import { isInterruption } from '../../../model/failovers.ts';
-import type { RunProgress } from '../../../model/run-progress.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { CountLine } from '../../../model/work-count.ts';
 import { failoverInProgress } from '../../../report/scorecard/recovery-answer.ts';
-import type { CountedRun } from '../../../report/terminal/batch-progress.ts';
 import type { Chain } from '../../../run/conductor/chain/chain.ts';
 import { type ExecuteOptions, execute, type RunHandle } from '../../../run/conductor/execute.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
@@ -21,12 +19,9 @@ import { retriesOf } from '../../run-flags.ts';
 import type { TestContext } from '../test-context.ts';
 import type { FailoverChain } from './chains.ts';
 import { FalseInvariants } from './false-invariants.ts';
+import { LapProgress } from './lap-progress.ts';
 import { hasEndedWell, troubleInChain } from './later-laps.ts';
-import type { FailoverPlan } from './plan-failovers.ts';
-
-export interface PlannedFailover extends FailoverPlan {
-  readonly counted: CountedRun;
-}
+import type { PlannedFailover } from './plan-failovers.ts';
 
 export interface PlayerOptions {
   readonly test: TestContext;
@@ -251,33 +246,5 @@ export class FailoverPlayer implements AsyncDisposable {
     // The run has failed while it healed its servers, so the next lap never began.
     this.#options.playAlone(attempt.planned);
     return { ...attempt.previous, result: attempt.result };
-  }
-}
-
-/** The line of progress of a run, which has the title of its present lap. */
-class LapProgress implements RunProgress {
-  #line: RunProgress;
-  readonly #onStep: () => void;
-
-  constructor({ counted, plan }: PlannedFailover, onStep: () => void) {
-    this.#line = counted.start(plan.scenario.name);
-    this.#onStep = onStep;
-  }
-
-  turnTo({ counted, plan }: PlannedFailover): void {
-    this.#line[Symbol.dispose]();
-    this.#line = counted.start(plan.scenario.name);
-  }
-
-  readonly doing = (text: string, step?: string): void => {
-    this.#line.doing(text, step);
-    if (step !== undefined) this.#onStep();
-  };
-  readonly happened = (text: string): void => this.#line.happened(text);
-  readonly granted = (): void => this.#line.granted();
-  readonly say = (line: string): void => this.#line.say(line);
-
-  [Symbol.dispose](): void {
-    this.#line[Symbol.dispose]();
   }
 }

@@ -10,6 +10,7 @@ import {
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import type { Recovery } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
+import type { CountedRun } from '../../../report/terminal/batch-progress.ts';
 import type { Overrides } from '../../../run/planning/overrides.ts';
 import { planRun, type RunPlan } from '../../../run/planning/plan-run.ts';
 import { recoveryScenario, steadyWorkOf } from '../../../run/planning/recovery-scenario.ts';
@@ -22,6 +23,8 @@ const RISKY_FAILOVERS: readonly FailoverId[] = [
   'demoted',
   'frozen',
   'frozen-with-sentinel',
+  'leader-frozen',
+  'quorum-lost',
   'silent',
 ];
 /** These take longest if all goes well. */
@@ -32,10 +35,14 @@ const SLOW_FAILOVERS: readonly FailoverId[] = [
   'closed',
 ];
 
-export interface FailoverPlan {
+interface FailoverPlan {
   readonly id: FailoverName;
   readonly plan: RunPlan;
   readonly isRisky: boolean;
+}
+
+export interface PlannedFailover extends FailoverPlan {
+  readonly counted: CountedRun;
 }
 
 const isRisky = ({ failover }: FailoverCase): boolean => RISKY_FAILOVERS.includes(failover);

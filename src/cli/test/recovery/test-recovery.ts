@@ -30,9 +30,9 @@ import { overridesOf } from '../../selection/selection.ts';
 import type { TestContext } from '../test-context.ts';
 import { Chains, USUAL_LAP } from './chains.ts';
 import { chooseFailovers } from './choose-failovers.ts';
-import { FailoverPlayer, type PlannedFailover } from './failover-player.ts';
+import { FailoverPlayer } from './failover-player.ts';
 import { forecastInWords } from './forecast.ts';
-import { planFailovers } from './plan-failovers.ts';
+import { type PlannedFailover, planFailovers } from './plan-failovers.ts';
 
 interface Start {
   /** No run has shown yet that the program works. */

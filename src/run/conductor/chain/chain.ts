@@ -50,8 +50,11 @@ export const canFollow = (played: readonly RunPlan[], next: RunPlan): boolean =>
   // The proxy stands before the database only if the first lap has needed that.
   const isProxied =
     next.story.recovery.server !== DATA_NODE || first.story.recovery.server === DATA_NODE;
-  // Where a second failover is not played, a former primary does not come back as a replica.
-  const canBeMadeWhole = 'steps' in (FAILOVERS_BY_TOPOLOGY[first.topology]?.twice ?? {});
+  // A member of etcd rejoins by itself. A former primary of PostgreSQL, which has no second
+  // failover, does not come back as a replica.
+  const canBeMadeWhole =
+    hasAbility(first.topology, 'consensus') ||
+    'steps' in (FAILOVERS_BY_TOPOLOGY[first.topology]?.twice ?? {});
   if (!isProxied || (played.some(isPromotion) && !canBeMadeWhole)) return false;
   return !isPromotion(next) || isDeepStrictEqual(fixedSettingsOf(first), fixedSettingsOf(next));
 };

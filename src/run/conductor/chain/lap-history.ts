@@ -12,13 +12,16 @@ const isConnectionClosed = ({ event }: IndexedLine): boolean =>
   event.type === 'connection' && event.state === 'closed';
 
 /**
- * Its opening, its subscriptions, the commands that name its client, its first write, and the
- * commands that await their replies.
+ * Its opening, its subscriptions, the commands that name its client, its first write, its latest
+ * session, and the commands that await their replies.
  */
 const stateOfConnection = (lines: readonly IndexedLine[]): IndexedLine[] => {
   const answered = new Set(lines.map(({ event }) => event.type === 'reply' && event.request));
   const commands = lines.flatMap(({ event }) => (event.type === 'request' ? event : []));
   const firstWrite = commands.find(({ traits }) => traits?.use === 'write');
+  const sessionCommands = lines.flatMap(({ event }) =>
+    event.type === 'reply' && event.session ? [event.request] : [],
+  );
   const kept = new Set<number | undefined>(
     commands
       .filter(({ shape, client, id }) => {
@@ -28,6 +31,7 @@ const stateOfConnection = (lines: readonly IndexedLine[]): IndexedLine[] => {
       })
       .map(({ id }) => id),
   );
+  if (sessionCommands.length > 0) kept.add(sessionCommands.at(-1));
   return lines.filter(({ event }) => {
     if (event.type === 'request') return kept.has(event.id);
     return event.type === 'reply' ? kept.has(event.request) : event.type === 'connection';

@@ -16,9 +16,9 @@ const REJOIN_LIMIT: Millis = 30_000;
  */
 export const makeServersWhole = async (
   { cluster, proxy, story, signal, progress }: StoryContext,
-  { formerPrimaries }: FailoverRecord,
+  { servers: { formerPrimaries } }: FailoverRecord,
 ): Promise<string | undefined> => {
-  progress('making the servers whole again');
+  progress('restoring the servers for the next failover');
   const successions = (cluster.shards ?? [cluster]).flatMap(({ succession }) => succession ?? []);
   for (const node of formerPrimaries) {
     const follows = async (): Promise<true | undefined> =>

@@ -53,7 +53,7 @@ const hasEachPartOf = (previous: FailoverRecord, record: FailoverRecord, calm: C
   const names = [...previous.comebacks.keys()];
   const seen = new Set([
     ...names.flatMap((name) => [...routineOf(name, calm).knownIds]),
-    ...names.flatMap((name) => record.listening.of(name).map(({ id }) => id)),
+    ...names.flatMap((name) => record.statesOf(name).map(({ id }) => id)),
   ]);
   return [...previous.comebacks.values()]
     .flatMap(({ routine }) => [...routine.parts, ...routine.roleParts])
@@ -105,7 +105,7 @@ export const watchCalmWork = async (
     if (nanosToMillis(now() - record.calm.from) > calmLimit) {
       return { why: `its work did not keep coming in the ${duration(calmLimit)} before the fault` };
     }
-    await roster.until(() => false, LOOK_INTERVAL);
+    await roster.wait(LOOK_INTERVAL);
   }
   roster.record({ step: 'aim', instances: roster.alive });
   const { calm } = record;

@@ -22,7 +22,7 @@ import type { InjectedFault } from '../../nemesis/nemesis-log.ts';
 import { type CalmOptions, watchCalmWork } from './calm-work.ts';
 import { missesSecondChance, watchSuccessor } from './fresh-instances.ts';
 import { Meeting } from './meeting.ts';
-import { awaitRelapse, noteRelapses } from './old-writers.ts';
+import { awaitRelapse, noteRelapses, outlastSessions } from './relapses.ts';
 import {
   asExperiment,
   awaitEachAnswer,
@@ -99,7 +99,7 @@ export class FailoverRollCall implements RollCall {
 
   /** No instance may be blamed unless it could have used the servers. */
   async #whyServersFail(instances: readonly string[]): Promise<string | undefined> {
-    for (const node of this.#record.workingNodes) {
+    for (const node of this.#record.servers.workingNodes) {
       const answers = instances.map((name) => this.#options.serves(node, name));
       if ((await Promise.all(answers)).includes(false)) {
         return `${node} did not accept the test's own query after the fault`;
@@ -115,15 +115,21 @@ export class FailoverRollCall implements RollCall {
   async awaitAnswers(): Promise<boolean> {
     const { watch, now } = this.#options;
     watch.look();
+    await outlastSessions(this.#roster, this.#record, now);
     do {
       while (!(await awaitEachAnswer(this.#roster, LOOK_INTERVAL))) {
         noteRelapses(this.#roster, this.#record, now());
         if (now() > this.#endOfPatience) return false;
       }
+      await outlastSessions(this.#roster, this.#record, now);
     } while (await awaitRelapse(this.#roster, this.#record, now));
     return true;
   }
 
+  /**
+   * An idle instance gets the time to show its work once it can: from its reconnection or its last
+   * failed request, but within `TIME_TO_FOLLOW`. Each answer of another instance renews that time.
+   */
   get #endOfPatience(): Nanos {
     const record = this.#record;
     const { readyAt, comebacks } = record;

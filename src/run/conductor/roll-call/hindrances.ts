@@ -25,7 +25,7 @@ export const failoverOfScenario = (run: RunState): FailoverRecord | undefined =>
   if (!failover) return undefined;
   const hindrances = hindrancesIn(run);
   const areReplacedPrimaries = hindrances.every((fault) =>
-    frozenNodesAt(0, [fault]).some((node) => failover.formerPrimaries.includes(node)),
+    frozenNodesAt(0, [fault]).some((node) => failover.servers.formerPrimaries.includes(node)),
   );
   return hindrances.length > 0 && areReplacedPrimaries ? failover : undefined;
 };

@@ -15,7 +15,7 @@
  * judge/recovery does so for failover-roll-call.ts.
  */
 
-import { periodLengthOf, takeoverTimeOf } from '../../../history/roll-call.ts';
+import { periodLengthOf, timeForLockOf } from '../../../history/roll-call.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { type Turn, wasHeld } from '../../../history/turns.ts';
 import { RARE_WORK } from '../../../model/application.ts';
@@ -48,7 +48,7 @@ export interface RollCall {
   experiment(hasRecovered: boolean): Promise<void>;
 }
 
-export const pastTakeover = (run: RunState): Millis => takeoverTimeOf(run) + OVERTIME;
+export const pastTakeover = (run: RunState): Millis => timeForLockOf(run) + OVERTIME;
 
 /** Why the instances cannot be made to work again, if so. */
 export const whyImpossible = ({ stage, watch: { run } }: RosterOptions): string | undefined => {

@@ -2,7 +2,7 @@
 
 import { rarestPauseIn } from '../../../history/failover/recovery-limit.ts';
 import { arePeers } from '../../../history/failover/routine.ts';
-import { type SeenWork, takeoverTimeOf } from '../../../history/roll-call.ts';
+import { type SeenWork, timeForLockOf } from '../../../history/roll-call.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { USUAL_WORK } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
@@ -58,7 +58,7 @@ export class Roster {
   /** How soon a healthy instance shows all of its work after the others were killed. */
   get takeoverTime(): Millis {
     const record = this.run.rollCall.afterFailover;
-    return takeoverTimeOf(this.run) + (record ? 2 * nanosToMillis(rarestPauseIn(record)) : 0);
+    return timeForLockOf(this.run) + (record ? 2 * nanosToMillis(rarestPauseIn(record)) : 0);
   }
 
   /** The other living instances that could take work away from these. */
@@ -129,6 +129,11 @@ export class Roster {
   /** @returns whether the condition has come true within the limit */
   until(condition: () => boolean, limit: Millis): Promise<boolean> {
     return this.#options.watch.until(condition, limit, this.#options.signal);
+  }
+
+  /** Lets this time pass, and keeps reading the history meanwhile. */
+  async wait(time: Millis): Promise<void> {
+    await this.until(() => false, time);
   }
 
   record(line: Omit<RollCallLine, 'type'>): void {

@@ -202,6 +202,15 @@ const trigger = z
       .strictObject({ on: z.literal('period'), before: millis.describe('Milliseconds.') })
       .describe('A fixed time before the next period of --once-per begins.'),
     z
+      .strictObject({
+        on: z.literal('session'),
+        plus: millis.describe('Milliseconds beyond the session.'),
+        atLeast: millis.optional().describe('The shortest wait, in milliseconds.'),
+      })
+      .describe(
+        'After the previous step, as long as the longest session on etcd, ZooKeeper or Consul lasts.',
+      ),
+    z
       .strictObject({ on: z.literal('chance'), between: range })
       .describe('A random time after the previous step, drawn from the seed.'),
   ])

@@ -3,6 +3,9 @@
  * servers, it is that of a forwarder, which connects each client to a server that answers, as a
  * local Consul agent would. The forwarder prefers followers: a session depends on the server where
  * it was created, and a real agent would survive the death of the leader.
+ *
+ * A run of `recovery` has no forwarder, and gives out the address of one follower. An agent keeps
+ * its own services and checks, so a client that was moved to another would lose its registration.
  */
 import { connect } from 'node:net';
 import { within } from '../../../model/deadline.ts';
@@ -23,7 +26,7 @@ export const consulClients: ClientSupport = {
   leaseStep: 1,
   sessions: true,
   answerLimit: ANSWER_LIMIT,
-  async addresses({ nodes }, open) {
+  async addresses({ nodes, refusesWhileDead }, open) {
     const [first, ...otherAddresses] = nodes.map(({ address }) => address);
     if (!first) throw new UsageError('there is no Consul for this lock');
     const candidates = nodes.map(({ name, address }) => ({
@@ -31,7 +34,7 @@ export const consulClients: ClientSupport = {
       address,
       server: open(new ConsulServer(name, address)),
     }));
-    const connectToAnyServer = async () => {
+    const chooseServer = async (): Promise<Address> => {
       const leaderViews = candidates.map(async ({ name, address, server }) => {
         const { id, leader } = await within(ANSWER_LIMIT, name, server.leaderView());
         return { address, leads: id === leader };
@@ -41,12 +44,17 @@ export const consulClients: ClientSupport = {
       );
       const { address } = answering.find(({ leads }) => !leads) ?? answering[0] ?? {};
       if (!address) throw new InfrastructureError('no Consul answers');
-      return { socket: connect(address.port, address.host) };
+      return address;
     };
-    const address =
-      otherAddresses.length === 0
-        ? first
-        : await open(new Forwarder({ connect: connectToAnyServer })).listening();
+    const connectToAnyServer = async () => {
+      const { port, host } = await chooseServer();
+      return { socket: connect(port, host) };
+    };
+    const addressOfAgent = (): Promise<Address> =>
+      refusesWhileDead
+        ? chooseServer().catch(() => first)
+        : open(new Forwarder({ connect: connectToAnyServer })).listening();
+    const address = otherAddresses.length === 0 ? first : await addressOfAgent();
     const url = `http://${hostAndPort(address)}`;
     return {
       nodes: nodes.map((node) => `http://${hostAndPort(node.address)}`),

@@ -1,6 +1,8 @@
 /** Registers Consul as a kind of server. A run has one server (`lone-peer`), or three (`peer`). */
+
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { Endpoint } from '../../../model/topology.ts';
 import { electedLeader } from '../../elected-leader.ts';
 import type { ReadyServers, ServerKind, StartContext } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
@@ -36,6 +38,11 @@ const startConsul = async ({
   };
 };
 
+const takesWrite = async (name: string, endpoint: Endpoint): Promise<boolean> => {
+  await using server = new ConsulServer(name, endpoint);
+  return await server.createTestSession().catch(() => false);
+};
+
 export const consul: ServerKind = {
   name: 'consul',
   roles: ['peer', 'lone-peer'],
@@ -49,6 +56,7 @@ export const consul: ServerKind = {
   probe: (name, endpoint, server) =>
     new MetricsProbe(name, endpoint, CONSUL_API, server as ConsulServer),
   clients: consulClients,
+  takesWrite,
   async check(roles, program) {
     const [peer] = roles.filter((role) => consul.roles.includes(role));
     if (peer) checkVersion(await program('consul', peer), { server: 'Consul', least: '1.7' });

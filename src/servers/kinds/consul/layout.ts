@@ -13,7 +13,7 @@ export const consul = defineLayout({
     consul: {
       words: 'Consul',
       roles: ['peer'],
-      abilities: ['protocol', 'erasure', 'succession', 'consensus'],
+      abilities: ['protocol', 'sessions', 'erasure', 'succession', 'consensus'],
       lockDelay: LOCK_DELAY,
       restartLoses: 'nothing',
       failover: { servedBy: 'any-server', loses: 'nothing' },
@@ -23,7 +23,7 @@ export const consul = defineLayout({
     'consul-single': {
       words: 'one Consul',
       roles: ['lone-peer'],
-      abilities: ['protocol', 'erasure', 'sole-server'],
+      abilities: ['protocol', 'sessions', 'erasure', 'sole-server'],
       lockDelay: LOCK_DELAY,
       restartLoses: 'nothing',
       grants: 'one',

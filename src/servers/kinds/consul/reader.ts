@@ -3,12 +3,15 @@
  * reply for the run's history, with details only if they concern the lock. It also passes them to
  * `ConsulWrites`, which finds the query behind each change of a key.
  */
+
 import type { Topic } from '../../../model/conversation.ts';
+import type { Session } from '../../../model/session.ts';
 import { type HttpMessage, HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
 import type { Query, Reply } from '../../links/proxy/protocol.ts';
 import { type ConsulCall, consulCallOf, shortId } from './calls.ts';
+import { millisOf } from './duration.ts';
 import type { ConsulWrites } from './writes.ts';
 
 const createsSession = ({ ttl }: ConsulCall): boolean => ttl !== undefined;
@@ -31,6 +34,14 @@ const resultOf = (call: ConsulCall, body: string): string => {
   return typeof json[0].Session === 'string' ? `held by ${shortId(json[0].Session)}` : 'free';
 };
 
+/** The session that a reply grants or renews. Consul may keep one for twice its TTL. */
+const sessionIn = (call: ConsulCall, body: string): Session | undefined => {
+  if (!createsSession(call) && call.name !== 'PUT session/renew') return undefined;
+  const [{ ID = '', TTL = '' } = {}] = [jsonIn(body) ?? {}].flat() as Record<string, string>[];
+  const timeout = 2 * (call.ttl ?? millisOf(TTL));
+  return { id: shortId(ID), ...(timeout > 0 && Number.isFinite(timeout) && { timeout }) };
+};
+
 export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
   // For each query without a reply, oldest first, the function that describes its reply.
@@ -47,7 +58,9 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
         unanswered.push(({ start: [, status], body }) => {
           onReply(Number(status), body);
           if (status !== '200') return { request: sent.id, text: status, error: true };
-          return { request: sent.id, text: topic === 'lock' ? resultOf(call, body) : status };
+          const text = topic === 'lock' ? resultOf(call, body) : status;
+          const session = sessionIn(call, body);
+          return { request: sent.id, text, ...(session && { session }) };
         });
         // Unrelated queries may have the user's data, so only their name is recorded.
         if (topic === 'other') return { id: sent.id, topic, text: call.name, shape: call.name };

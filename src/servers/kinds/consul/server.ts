@@ -12,6 +12,7 @@ import type { ElectingMember, LeaderView } from '../../elected-leader.ts';
 import { type MetricsApi, MetricsServer } from '../../metrics-server.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { LockSession, Server, ServerProcess } from '../../server.ts';
+import { shortId } from './calls.ts';
 import { millisOf } from './duration.ts';
 import { pathOfKey } from './key-path.ts';
 
@@ -95,10 +96,10 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
   /**
    * The locked keys with this prefix. A key stays after its release, so unlocked ones are ignored.
    */
-  async #lockedKeys(prefix: string): Promise<readonly ConsulKeyValue[]> {
+  async #lockedKeys(prefix: string, mode = 'stale'): Promise<readonly ConsulKeyValue[]> {
     const request = {
       method: 'GET',
-      path: `/v1/${pathOfKey(prefix)}?recurse&stale`,
+      path: `/v1/${pathOfKey(prefix)}?recurse&${mode}`,
       notFoundBody: '[]',
     } as const;
     const found = JSON.parse(
@@ -130,6 +131,11 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
     const value = (await this.#lockedKeys(key)).find(({ Key }) => Key === key)?.Session;
     if (value === undefined) return null;
     return { value, ...((await this.#sessionInfo(value))?.TTL === '' && { pttl: FOR_EVER }) };
+  }
+
+  async ephemeralKeys(): Promise<ReadonlyMap<string, string>> {
+    const locked = await this.#lockedKeys('', 'consistent');
+    return new Map(locked.map(({ Key, Session = '' }) => [Key, shortId(Session)]));
   }
 
   async keys(): Promise<readonly string[]> {

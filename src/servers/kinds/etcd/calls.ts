@@ -6,6 +6,7 @@
  * A call may come as gRPC or as JSON, so each field is read by both its name and its number in
  * etcd's protobuf definitions, as in `query.integer('lease', 3)`.
  */
+import type { Session } from '../../../model/session.ts';
 import type { Fields } from './fields.ts';
 
 /** From `key` up to `end`. An empty `end` means only `key`, and `\0` means no limit. */
@@ -47,6 +48,8 @@ export interface EtcdCall {
   /** True if the call waits for a change. */
   readonly listens?: true;
   replyText(reply: Fields): string;
+  /** The lease that a reply grants or renews. */
+  sessionIn?(reply: Fields): Session | undefined;
 }
 
 export const inHex = (lease: bigint): string => lease.toString(16);
@@ -60,6 +63,12 @@ const rangeIn = (fields: Fields): KeyRange => ({
 });
 const rangeText = ({ key, end }: KeyRange): string => (end === '' ? key : `${key}…`);
 const ttlIn = (reply: Fields): string => `TTL ${reply.integer('TTL', 3)}`;
+
+/** A lease that has expired is renewed with a TTL of 0. */
+const sessionIn = (reply: Fields): Session | undefined => {
+  const timeout = 1_000 * Number(reply.integer('TTL', 3));
+  return timeout > 0 ? { id: inHex(reply.integer('ID', 2)), timeout } : undefined;
+};
 
 const range = (query: Fields): EtcdCall => ({
   name: 'Range',
@@ -166,6 +175,7 @@ const grant = (query: Fields): EtcdCall => ({
   detail: `${query.integer('TTL', 1)} s`,
   lease: query.integer('ID', 2),
   replyText: (reply) => `${inHex(reply.integer('ID', 2))}, ${ttlIn(reply)}`,
+  sessionIn,
 });
 
 const watchReply = (reply: Fields): string => {
@@ -245,7 +255,7 @@ const CALLS = new Map<string, (query: Fields) => EtcdCall>(
     watch,
     grant,
     revoke: leaseCall('LeaseRevoke', ok),
-    keepalive: leaseCall('LeaseKeepAlive', ttlIn),
+    keepalive: (query: Fields) => ({ ...leaseCall('LeaseKeepAlive', ttlIn)(query), sessionIn }),
     timetolive: leaseCall('LeaseTimeToLive', ttlIn),
     lock: enqueue('Lock'),
     unlock: (query: Fields) => keyCall('Unlock', 'delete', query.text('key', 1)),

@@ -2,7 +2,9 @@
  * Registers etcd as a kind of server. A run has one member (`lone-member`), or a cluster of three
  * (`member`).
  */
+
 import { UsageError } from '../../../model/errors.ts';
+import type { Endpoint } from '../../../model/topology.ts';
 import type { ClientSupport, ServerKind } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
 import { MetricsProbe } from '../../metrics-server.ts';
@@ -26,6 +28,15 @@ const etcdClients: ClientSupport = {
   },
 };
 
+/** A majority must store a new lease, and it leaves no key behind. */
+const takesWrite = async (name: string, endpoint: Endpoint): Promise<boolean> => {
+  await using member = new EtcdServer(name, endpoint);
+  return await member.call('lease/grant', { TTL: 1 }).then(
+    () => true,
+    () => false,
+  );
+};
+
 export const etcd: ServerKind = {
   name: 'etcd',
   roles: ['member', 'lone-member'],
@@ -39,6 +50,7 @@ export const etcd: ServerKind = {
   probe: (name, endpoint, server) =>
     new MetricsProbe(name, endpoint, ETCD_API, server as EtcdServer),
   clients: etcdClients,
+  takesWrite,
   async check(roles, program) {
     const [member] = roles.filter((role) => etcd.roles.includes(role));
     // etcd 3.4.10 is the first version with `--unsafe-no-fsync`.

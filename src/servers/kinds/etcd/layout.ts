@@ -10,7 +10,15 @@ export const etcd = defineLayout({
     etcd: {
       words: 'etcd',
       roles: ['member'],
-      abilities: ['protocol', 'succession', 'handover', 'server-links', 'consensus', 'queues'],
+      abilities: [
+        'protocol',
+        'sessions',
+        'succession',
+        'handover',
+        'server-links',
+        'consensus',
+        'queues',
+      ],
       hasOwnLinks: true, // so that any member can be cut off
       restartLoses: 'nothing',
       failover: { servedBy: 'any-server', loses: 'nothing' },
@@ -20,7 +28,7 @@ export const etcd = defineLayout({
     'etcd-single': {
       words: 'one etcd',
       roles: ['lone-member'],
-      abilities: ['protocol', 'server-links', 'sole-server', 'queues'],
+      abilities: ['protocol', 'sessions', 'server-links', 'sole-server', 'queues'],
       restartLoses: 'nothing',
       grants: 'one',
       needs: 'one',

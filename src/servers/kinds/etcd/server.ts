@@ -3,6 +3,7 @@
  * its lease has left, and whom the member takes for the leader. Most reads are serializable
  * (answered from local data), so that they work while a fault cuts the member off.
  */
+
 import { fromBase64, toBase64 } from '../../../model/base64.ts';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -10,6 +11,7 @@ import type { Address } from '../../../model/topology.ts';
 import type { ElectingMember, LeaderView } from '../../elected-leader.ts';
 import { type MetricsApi, MetricsServer } from '../../metrics-server.ts';
 import type { Server, ServerProcess } from '../../server.ts';
+import { inHex } from './calls.ts';
 
 /**
  * The deadline for asking how long a lease has left. It is short because a member without a leader
@@ -133,6 +135,15 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
     const entries =
       ((await this.call('kv/range', EVERY_KEY))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
     return new Map(entries.map(({ key, value = '' }) => [fromBase64(key), fromBase64(value)]));
+  }
+
+  async ephemeralKeys(): Promise<ReadonlyMap<string, string>> {
+    const { kvs = [] } = await this.call('kv/range', { ...EVERY_KEY, serializable: false });
+    return new Map(
+      (kvs as EtcdKeyValue[]).flatMap(({ key, lease }) =>
+        lease === undefined ? [] : [[fromBase64(key), inHex(BigInt(lease))]],
+      ),
+    );
   }
 
   /** The names of the locks. All keys of a queue count as one lock. */

@@ -118,7 +118,9 @@ export class EtcdStream {
     }
     const reply = fields();
     settle(reply);
-    return { request: query.id, text: query.topic === 'other' ? 'OK' : call.replyText(reply) };
+    const text = query.topic === 'other' ? 'OK' : call.replyText(reply);
+    const session = call.sessionIn?.(reply);
+    return { request: query.id, text, ...(session && { session }) };
   }
 
   /**

@@ -8,9 +8,11 @@ import { dirname, join } from 'node:path';
 import { until } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { Endpoint } from '../../../model/topology.ts';
 import type { ClientSupport, ReadyServers, ServerKind, StartContext } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
 import { findProgram } from '../../runtime/programs.ts';
+import { SessionConnection } from './connection.ts';
 import { leaderOf } from './leader.ts';
 import { ZookeeperProbe, ZookeeperServer } from './server.ts';
 
@@ -27,6 +29,14 @@ const zookeeperClients: ClientSupport = {
     const url = nodes.join();
     return { nodes, url, sentinels: [], variables: { ZOOKEEPER_CONNECT: url } };
   },
+};
+
+const SESSION_LIMIT: Millis = 2_000;
+
+/** A majority must store a new session. */
+const takesWrite = async (name: string, endpoint: Endpoint): Promise<boolean> => {
+  await using connection = new SessionConnection(name, endpoint);
+  return await connection.answers(SESSION_LIMIT);
 };
 
 const READY_LIMIT: Millis = 30_000;
@@ -91,6 +101,7 @@ export const zookeeper: ServerKind = {
   connect: (name, endpoint) => new ZookeeperServer(name, endpoint),
   probe: (name, endpoint, server) => new ZookeeperProbe(name, endpoint, server as ZookeeperServer),
   clients: zookeeperClients,
+  takesWrite,
   async check(roles, program) {
     const [voter] = roles.filter((role) => zookeeper.roles.includes(role));
     if (!voter) return;

@@ -15,7 +15,15 @@ export const zookeeper = defineLayout({
     zookeeper: {
       words: 'ZooKeeper',
       roles: ['voter'],
-      abilities: ['protocol', 'erasure', 'succession', 'server-links', 'consensus', 'queues'],
+      abilities: [
+        'protocol',
+        'sessions',
+        'erasure',
+        'succession',
+        'server-links',
+        'consensus',
+        'queues',
+      ],
       hasOwnLinks: true,
       restartLoses: 'nothing',
       failover: { servedBy: 'any-server', loses: 'nothing' },
@@ -25,7 +33,7 @@ export const zookeeper = defineLayout({
     'zookeeper-single': {
       words: 'one ZooKeeper',
       roles: ['lone-voter'],
-      abilities: ['protocol', 'erasure', 'server-links', 'sole-server', 'queues'],
+      abilities: ['protocol', 'sessions', 'erasure', 'server-links', 'sole-server', 'queues'],
       restartLoses: 'nothing',
       grants: 'one',
       needs: 'one',

@@ -197,9 +197,7 @@ export class ZookeeperReader implements MessageReader {
     this.#session = { id, timeout };
     // A timeout of 0 is how the server says that the session has expired.
     if (timeout <= 0) return { ...inReplyTo, text: 'SessionExpired', error: true };
-    return {
-      ...inReplyTo,
-      text: `session 0x${BigInt.asUintN(64, id).toString(16)}, timeout ${timeout} ms`,
-    };
+    const session = { id: `0x${BigInt.asUintN(64, id).toString(16)}`, timeout };
+    return { ...inReplyTo, text: `session ${session.id}, timeout ${timeout} ms`, session };
   }
 }

@@ -122,6 +122,10 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
     return new Map((await this.#ephemeralZnodes()).map(({ path, session }) => [path, session]));
   }
 
+  ephemeralKeys(): Promise<ReadonlyMap<string, string>> {
+    return this.lockEntries();
+  }
+
   async #holderOf(key: string): Promise<EphemeralZnode | undefined> {
     const lock = pathOfLock(key);
     const queue = (await this.#ephemeralZnodes()).filter(({ path }) => lockOf(path) === lock);

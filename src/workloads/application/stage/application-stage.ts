@@ -141,6 +141,7 @@ export const applicationStage = ({
         key: '',
         detainer,
         settle,
+        awaitOneLeader: () => awaitStepDown({ watch, clock }, witness, signal),
         async afterRollCall() {
           await awaitStepDown({ watch, clock }, witness, signal);
           witness.confirmLeaders();

@@ -135,6 +135,8 @@ export class DataBed implements AsyncDisposable {
       shell,
       signal,
     });
+    // Whether an instance works again after a failover can be told without any data.
+    if (!history.watch.run.begin.failover) this.comparedData.requireData();
     history.watch.onEvent((event) => {
       this.#countUpsets(event);
       if (event.type === 'request') this.comparedData.see(event.traits);

@@ -93,16 +93,19 @@ export class ComparedData {
   /** JSON has no schema, so these are the columns that `--state` has printed so far, by table. */
   readonly #stateColumns = new Map<string, Set<string>>();
 
-  /** @throws UsageError if the serial check is the only check, and has no data to compare */
   constructor(options: ComparedDataOptions) {
     this.#options = options;
-    const { database, redisServers } = options.stores;
-    const hasData = database !== undefined || redisServers.length > 0;
-    if (options.options.verifySerial && !hasData && !hasOtherCheck(options.options)) {
+  }
+
+  /** @throws UsageError if the serial check is the only check, and has no data to compare */
+  requireData(): void {
+    const { options, stores } = this.#options;
+    const hasData = stores.database !== undefined || stores.redisServers.length > 0;
+    if (options.verifySerial && !hasData && !hasOtherCheck(options)) {
       throw new UsageError(
         'the test finds races by comparing data, and it has no PostgreSQL, MySQL, MongoDB or Redis to read it from',
         {
-          hint: 'Add --data postgresql, --data mysql or --data mongodb. For another store, give --state a command that prints its data as JSON. To compare only the requests that your application sends to {work}, name them with --call.',
+          hint: 'Add --data postgresql, --data mysql or --data mongodb. For another store, give --state a command that prints its data as JSON. To compare only the requests that your application sends to {work}, name them with --call. To test only whether it works again after a failover, add --only recovery.',
         },
       );
     }

@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import type { Begin } from '../../model/event.ts';
+import { BOTH, FailoverHistory, SERVICE, WORKER } from './failover-history.fixture.ts';
+
+const ON_ETCD: Partial<Begin> = { topology: 'etcd', failover: 'leader-killed' };
+const REGISTRATIONS = '/services/prices/*';
+
+const serve = (history: FailoverHistory, seconds: number, node: string, instances = BOTH) =>
+  history.during(
+    seconds,
+    (instance) => history.request(instance, 201, () => history.command(instance, node)),
+    instances,
+  );
+
+const renew = (history: FailoverHistory, instance: string, node: string, session = instance) =>
+  history.command(instance, node, { shape: 'LeaseKeepAlive', topic: 'heartbeat', session });
+
+/** Each instance has registered itself, and the leader of the servers has then died. */
+const registered = (): FailoverHistory => {
+  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD }, 5_000);
+  for (const instance of BOTH) renew(history, instance, 'old');
+  history.ephemeralKeys(REGISTRATIONS, BOTH);
+  serve(history, 8, 'old');
+  history.failOver('kill');
+  return history;
+};
+
+it('lets an instance come back on a server that is not the new leader', async () => {
+  const history = registered();
+  serve(history, 4, 'other');
+  expect((await history.judge()).recovery).toMatchObject({ outcome: 'recovered' });
+});
+
+it('takes the heartbeats of a leader that stays in office for its reconnection', async () => {
+  const history = new FailoverHistory({ ...WORKER, ...ON_ETCD }, 5_000);
+  const lead = (node: string) => (instance: string) => {
+    renew(history, instance, node);
+    history.hold(instance);
+  };
+  history.during(8, lead('old'));
+  history.failOver('kill');
+  history.during(4, lead('other'));
+  expect((await history.judge()).recovery).toMatchObject({ outcome: 'recovered' });
+});
+
+describe('an instance whose key expires after it has seemed to work', () => {
+  const relapsed = (): FailoverHistory => {
+    const history = registered();
+    serve(history, 10, 'other');
+    history.ephemeralKeys(REGISTRATIONS, ['c2']);
+    serve(history, 3, 'other');
+    history.step('relapse', ['c1']);
+    return history;
+  };
+
+  it('has not recovered, although its requests succeed', async () => {
+    const history = relapsed();
+    serve(history, 40, 'other');
+    const { recovery } = await history.judge({ isCutShort: true });
+    expect(recovery?.outcome).toBe('open');
+    expect(recovery?.text).toContain(`c1 has lost its ephemeral key ${REGISTRATIONS}`);
+  });
+
+  it('recovers when it has the key again, with a new session', async () => {
+    const history = relapsed();
+    serve(history, 5, 'other');
+    renew(history, 'c1', 'other', 'second');
+    history.ephemeralKeys(REGISTRATIONS, ['c2', 'second']);
+    serve(history, 4, 'other');
+    const { recovery } = await history.judge();
+    expect(recovery?.outcome).toBe('recovered');
+    expect(recovery?.instances[0]?.afterMillis).toBeGreaterThan(18_000);
+  });
+});
+
+it('does not ask for the key of a single job', async () => {
+  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD }, 5_000);
+  renew(history, 'c1', 'old');
+  serve(history, 5, 'old');
+  history.ephemeralKeys('/jobs/*', ['c1']);
+  serve(history, 3, 'old');
+  history.failOver('kill');
+  history.ephemeralKeys('/jobs/*', []);
+  serve(history, 4, 'other');
+  expect((await history.judge()).recovery).toMatchObject({ outcome: 'recovered' });
+});
+
+it('says that an instance knows only the dead server', async () => {
+  const history = registered();
+  history.during(40, (instance) => history.request(instance, 500));
+  const { recovery } = await history.judge({ isCutShort: true });
+  expect(recovery?.text).toContain('c1 has only ever connected to old, and tries no other server');
+});
+
+it('says for how long nobody has led, if the time ends before the proof', async () => {
+  const history = new FailoverHistory({ ...WORKER, ...ON_ETCD, contract: { leader: true } }, 5_000);
+  history.during(8, (instance) => {
+    renew(history, instance, 'old');
+    if (instance === 'c1') history.hold(instance, 'report');
+  });
+  history.failOver('kill');
+  history.during(60, (instance) => renew(history, instance, 'other'));
+  const { recovery } = await history.judge({ isCutShort: true });
+  expect(recovery?.text).toMatch(/no instance has worked as the leader for (6\d s|1 min)/);
+});
