@@ -14,6 +14,7 @@ import type { Begin, EventOf } from '../model/event.ts';
 import { type Expectation, NOTHING_VIOLATED } from '../model/expectation.ts';
 import { CHECKS } from '../model/failures.ts';
 import { subjectOfHistory } from '../model/subject.ts';
+import type { Nanos } from '../model/time.ts';
 import { type CheckResult, caveatsIn, type Finding, type RunResult } from '../model/verdict.ts';
 import { type DiagnosedOverlap, isDiagnosed } from './cause/cause.ts';
 import { Facts } from './cause/facts.ts';
@@ -32,6 +33,7 @@ import { Evidence } from './evidence/evidence.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
 import { PassFacts } from './explain/pass-facts.ts';
+import { seenAtEndOf } from './explain/seen-at-end.ts';
 import { type Explanation, explainOverlap, explainWithoutOverlap } from './explain/why.ts';
 import { jobTrialCheckers } from './jobs/job-trial.ts';
 import {
@@ -52,7 +54,7 @@ import { withoutRefutableFindings } from './verdict/refutable-findings.ts';
 
 export interface Judged
   extends Omit<Judgement, 'failures'>,
-    Pick<RunResult, 'mistakes' | 'subject' | 'recovery'>,
+    Pick<RunResult, 'mistakes' | 'subject' | 'recovery' | 'seenAtEnd'>,
     Explanation,
     Remedy {
   /** Undefined if the file does not start with `begin`. */
@@ -116,7 +118,9 @@ export const checkHistory = async (
   // These observers take any lines that come before `begin`, and are replaced when it arrives.
   let observers = observersOf(undefined);
   let wholeRun: WholeRunReader | undefined;
+  let endAt: Nanos = 0;
   await reader.read((event, line) => {
+    endAt = Math.max(endAt, event.at);
     if (event.type === 'begin' && !begin) {
       begin = event;
       observers = observersOf(begin);
@@ -215,6 +219,7 @@ export const checkHistory = async (
     ],
   };
   return {
+    ...seenAtEndOf(facts.run, endAt, reader.damage),
     ...(begin && { begin, subject: subjectOfHistory(facts.run.subject, profile) }),
     ...withLockAndJobs(result, isWhole ? wholeRun?.conclude(reader.count) : undefined, publish),
     damage: reader.damage,

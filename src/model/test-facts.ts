@@ -43,6 +43,8 @@ export interface TestFacts {
   /** The scenarios that have no result, since the test ended early. */
   readonly unfinished: readonly string[];
   readonly isOutOfTime: boolean;
+  /** What the unfinished scenarios had seen when the time ran out, as sentences. */
+  readonly seenAtEnd?: readonly string[];
   /** The milliseconds of `--for`. Present if they ran out. */
   readonly timeLimit?: number;
   /** Present if the time ran out. Reports of earlier releases lack it. */

@@ -236,6 +236,8 @@ export interface RunResult {
   readonly asked?: Asked;
   /** Present if the run asks only whether each instance works again after a failover. */
   readonly recovery?: RecoveryResult;
+  /** If the run broke off while its instances had long been idle: that, as a clause. */
+  readonly seenAtEnd?: string;
   /** What showed when a service held its lock, such as its log or its queries. */
   readonly witness?: Witness;
   /** The lock was not found on its servers, so only its behaviour was judged. */

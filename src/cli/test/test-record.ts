@@ -77,6 +77,7 @@ export class TestRecord {
   /** The planned scenarios. Undefined until the preflight is over. */
   #cells: readonly Cell[] | undefined;
   readonly #finished = new Map<Cell, RunResult>();
+  readonly #seenAtEnd: string[] = [];
   readonly #earlyEnd = new AbortController();
   /** Aborts if the preflight has shown a failure. */
   readonly signal = this.#earlyEnd.signal;
@@ -151,7 +152,11 @@ export class TestRecord {
    */
   addRun(cell: Cell, result: RunResult, isStopping: boolean): void {
     const { record } = this.#context;
-    if (isStopping && brokeOffWithoutBug(result)) return;
+    if (isStopping && brokeOffWithoutBug(result)) {
+      const { scenario, seenAtEnd } = result;
+      if (seenAtEnd) this.#seenAtEnd.push(`In the unfinished scenario ${scenario}, ${seenAtEnd}.`);
+      return;
+    }
     this.#finished.set(cell, result);
     if (isUnfit(result)) {
       record.skip([unfitPairOf(cell, result)]);
@@ -352,6 +357,7 @@ export class TestRecord {
       ...(isOutOfTime && { timeLimit: this.#timeLimit, ...this.#times }),
       unfinished: namesOf(isUnfinished) ?? [ALL_SCENARIOS],
       isOutOfTime,
+      ...(this.#seenAtEnd.length > 0 && { seenAtEnd: this.#seenAtEnd }),
       ...(this.refusedCommands !== undefined && { refusedCommands: this.refusedCommands }),
       ...(this.#data && { data: { ...this.#data, ...this.#readTrials?.() } }),
       ...(this.#recovery && { recovery: this.#recovery }),

@@ -311,6 +311,7 @@ export const testFactsSchema = z.object({
   occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
   unfinished: names('the scenarios that have no result, since the test ended early'),
   isOutOfTime: z.boolean(),
+  seenAtEnd: z.exactOptional(names('what the unfinished scenarios had seen when the time ran out')),
   timeLimit: z.exactOptional(z.number().describe('the ms of --for; present if they ran out')),
   timeSpent: z.exactOptional(
     z
@@ -600,6 +601,9 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
   dataServer: z.exactOptional(z.string().describe('the server of --data, in words')),
   composeServers: z.exactOptional(names('the servers of the compose file, in words')),
   subject: z.exactOptional(nameOf<Subject>(`what was tested: ${SUBJECTS.join(', ')}`)),
+  seenAtEnd: z.exactOptional(
+    z.string().describe('for how long no instance had worked when the run broke off'),
+  ),
   lockNotFound: z.exactOptional(
     z
       .literal(true)

@@ -228,6 +228,9 @@ const joinTests = (first: TestFacts, second: TestFacts): TestFacts => {
     occasional: [...first.occasional, ...second.occasional],
     unfinished: [...first.unfinished, ...second.unfinished],
     isOutOfTime: first.isOutOfTime || second.isOutOfTime,
+    ...((first.seenAtEnd ?? second.seenAtEnd) && {
+      seenAtEnd: [...(first.seenAtEnd ?? []), ...(second.seenAtEnd ?? [])],
+    }),
     ...(first.data && second.data && { data: joinData(first.data, second.data) }),
     ...(first.recovery &&
       second.recovery && { recovery: joinRecoveries(first.recovery, second.recovery) }),

@@ -53,7 +53,7 @@ const adviceInWords = (timeNeeded: TimeNeeded | undefined): string => {
 };
 
 export const outOfTimeInWords = (
-  { timeLimit, timeSpent, timeNeeded }: TestFacts,
+  { timeLimit, timeSpent, timeNeeded, seenAtEnd = [] }: TestFacts,
   { hasLock }: SubjectWords,
 ): string => {
   // Only the trials with a fault wait for the end of a lease, so a shorter lease would not have
@@ -61,6 +61,7 @@ export const outOfTimeInWords = (
   const hasEndedInRaces = timeSpent?.races !== undefined && timeSpent.faults === undefined;
   return [
     `The time ran out${timeLimit === undefined ? '' : ` (--for ${timeLimitInWords(timeLimit)})`}.`,
+    ...seenAtEnd,
     ...(timeSpent ? [timeSpentInWords(timeSpent)] : []),
     adviceInWords(timeNeeded),
     ...(hasLock && !hasEndedInRaces
