@@ -13,7 +13,7 @@ import { processOf } from '../../model/incarnation.ts';
 import type { RunSubject } from '../../model/run-subject.ts';
 import { sum } from '../../model/sum.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
-import { STEADY_WORK } from '../../model/tolerances.ts';
+import { SAME_OCCASION, STEADY_WORK } from '../../model/tolerances.ts';
 import { instanceInWords } from '../../model/workers.ts';
 import { isGrant } from '../is-grant.ts';
 import type { RunDescription, RunSettings } from '../run-description.ts';
@@ -86,6 +86,7 @@ export class FailoverRecord {
   #calmSince: Nanos = 0;
   #calmUntil: Nanos = NEVER;
   #overdueAt: Nanos = NEVER;
+  #keysShownAt: Nanos = 0;
   /** Names an instance and a part, if the last such command since the fault was not refused. */
   readonly #granted = new Set<string>();
   #partPeriod: Millis | undefined;
@@ -188,9 +189,7 @@ export class FailoverRecord {
     if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
     if (event.type === 'reply') this.#seeReply(event, line, comeback);
     if (event.type === 'connection' && event.state === 'closed') this.#seeClosing(event);
-    for (const keys of event.type === 'ephemeral' ? this.sessions.keys : []) {
-      this.#comebacks.show(keys.instance, sightingOfKeys(keys), event.at);
-    }
+    this.#showKeys(event);
     if (isGrant(event, this.subject)) {
       this.holds.push({ instance, at: event.at, line });
       this.#comebacks.show(instance, HOLD, event.at);
@@ -262,6 +261,15 @@ export class FailoverRecord {
   #seeClosing({ connection, by, at }: EventOf<'connection'>): void {
     const write = this.#rejectedWrites.get(connection);
     if (write) this.comebacks.get(by)?.show(write.id, at);
+  }
+
+  /** A key is recorded only when it changes, but shows its part for as long as it stays. */
+  #showKeys({ type, at }: HistoryEvent): void {
+    if (type !== 'ephemeral' && at - this.#keysShownAt < SAME_OCCASION) return;
+    this.#keysShownAt = at;
+    for (const keys of this.sessions.keys) {
+      this.#comebacks.show(keys.instance, sightingOfKeys(keys), at);
+    }
   }
 
   #seeCount(event: HistoryEvent, line: number): void {

@@ -1,10 +1,10 @@
 /** Follows the sessions of the instances, and the ephemeral keys that belong to them. */
 
-import type { EventOf, HistoryEvent } from '../../model/event.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 import type { EphemeralKeys, Session } from '../../model/session.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
 import { LONGEST_AWAITED_SESSION } from '../../model/tolerances.ts';
-import type { Moment } from '../time-span.ts';
+import { type Moment, NEVER } from '../time-span.ts';
 import type { Traffic } from '../traffic.ts';
 import type { Sighting } from './sightings.ts';
 
@@ -29,31 +29,32 @@ export const sightingOfKeys = ({ family }: EphemeralKeys): Sighting => ({
   key: family,
 });
 
+interface Reading extends Moment {
+  readonly keys: readonly OwnedKeys[];
+}
+
 export class Sessions {
-  /** The keys that have disappeared while their instances lived. */
-  readonly losses: (OwnedKeys & Moment)[] = [];
   /** By id. */
   readonly #sessions = new Map<string, Session & { readonly instance: string }>();
+  readonly #readings: Reading[] = [];
   #keys: readonly EphemeralKeys[] = [];
 
   see(event: HistoryEvent, line: number): void {
-    if (event.type === 'ephemeral') this.#seeKeys(event, line);
     if (event.type === 'reply' && event.session) {
       this.#sessions.set(event.session.id, { ...event.session, instance: event.by });
     }
-    if (event.type !== 'death' && event.type !== 'rerun') return;
-    // The key of a dead process stays until its session expires, but is no credit to its successor.
-    const ended = event.type === 'death' ? event.contender : event.writer;
-    for (const [id, { instance }] of this.#sessions) {
-      if (instance === ended) this.#sessions.delete(id);
-    }
+    if (event.type === 'death') this.#forget(event.contender);
+    if (event.type === 'rerun') this.#forget(event.writer);
+    if (event.type !== 'ephemeral') return;
+    this.#keys = event.keys;
+    this.#readings.push({ at: event.at, line, keys: this.keys });
   }
 
-  #seeKeys({ keys, at }: EventOf<'ephemeral'>, line: number): void {
-    const isGone = ({ family, session }: OwnedKeys): boolean =>
-      !keys.some((other) => other.family === family && other.session === session);
-    this.losses.push(...this.keys.filter(isGone).map((lost) => ({ ...lost, at, line })));
-    this.#keys = keys;
+  /** The key of a dead process stays until its session expires, but is no credit to its successor. */
+  #forget(deadInstance: string): void {
+    for (const [id, { instance }] of this.#sessions) {
+      if (instance === deadInstance) this.#sessions.delete(id);
+    }
   }
 
   /** The keys that the living instances have now. */
@@ -65,9 +66,24 @@ export class Sessions {
   }
 
   /** @param since only the keys that have existed since then count */
-  keysOf(instance: string, since: Nanos = Number.POSITIVE_INFINITY): Sighting[] {
+  keysOf(instance: string, since: Nanos = NEVER): Sighting[] {
     return this.keys
       .filter((keys) => keys.instance === instance && keys.since <= since)
       .map(sightingOfKeys);
+  }
+
+  /** In a queue, the oldest key is the one that has the lock. */
+  oldestAt(family: string | undefined, at: Nanos): OwnedKeys | undefined {
+    const { keys = [] } = this.#readings.findLast((reading) => reading.at <= at) ?? {};
+    return keys.find((one) => one.family === family);
+  }
+
+  /** When the test last found that the instance no longer had a key of this family. */
+  lossOf(instance: string, family: string | undefined, until: Nanos): Moment | undefined {
+    const readings = this.#readings.filter(({ at }) => at <= until);
+    const lastWithKey = readings.findLastIndex(({ keys }) =>
+      keys.some((one) => one.instance === instance && one.family === family),
+    );
+    return lastWithKey < 0 ? undefined : readings[lastWithKey + 1];
   }
 }

@@ -30,7 +30,7 @@ export type Symptom = { readonly command: Exchange | undefined } & (
   | { readonly kind: 'keeps-exiting'; readonly count: number }
   | { readonly kind: 'works-without-server' }
   | { readonly kind: 'lost-subscription' }
-  | { readonly kind: 'lost-key'; readonly part: Part }
+  | { readonly kind: 'lost-key' | 'keeps-lock'; readonly part: Part }
   | { readonly kind: 'stays-on-former-primary' }
   | { readonly kind: 'never-reconnected' }
   | { readonly kind: 'idle' }
@@ -162,6 +162,23 @@ const lostKey = (laggard: Laggard): Symptom | undefined => {
   return part && { kind: 'lost-key', part, command: undefined };
 };
 
+/**
+ * It is first in line for the lead, and nobody works. The key of an election is the one that only the
+ * leader had, or else the only one that these instances have.
+ */
+const keepsLock = ({ name, comeback, record, latelyFrom, to }: Laggard): Symptom | undefined => {
+  const hasAnyWorked = record.holds.some(({ at }) => latelyFrom < at && at <= to);
+  const { isStated, showsOnlyElections } = record.subject.leadership;
+  if (!isStated || showsOnlyElections || hasAnyWorked) return undefined;
+  const isKey = ({ kind }: Part): boolean => kind === 'ephemeral';
+  const ofRole = [...record.comebacks.values()].flatMap(({ routine }) => routine.roleParts);
+  const [part, ...others] = (ofRole.some(isKey) ? ofRole : comeback.routine.parts).filter(isKey);
+  const oldest = others.length === 0 ? record.sessions.oldestAt(part?.key, to) : undefined;
+  return part && oldest?.instance === name && oldest.since <= latelyFrom
+    ? { kind: 'keeps-lock', part, command: undefined }
+    : undefined;
+};
+
 const worksWithoutServer = (laggard: Laggard): Symptom | undefined => {
   const { name, comeback, record, latelyFrom, to } = laggard;
   // The parts of an instance that has recovered since then say nothing about that time.
@@ -198,12 +215,15 @@ export const symptomOf = (laggard: Laggard): Symptom => {
   if (specific) return specific;
   const command = record.commandsOf(name, 0, to).at(-1);
   if (!hasReconnected(laggard)) return { kind: 'never-reconnected', command };
-  return lostSubscription(laggard) ?? lostKey(laggard) ?? { kind: 'idle', command };
+  return (
+    lostSubscription(laggard) ?? lostKey(laggard) ?? keepsLock(laggard) ?? { kind: 'idle', command }
+  );
 };
 
 /** Whether a lock or a schedule could explain why it is idle, so that it needs a second chance. */
 export const mayBeKeptOut = (laggard: Laggard): boolean =>
-  hasReconnected(laggard) && !['lost-subscription', 'lost-key'].includes(symptomOf(laggard).kind);
+  hasReconnected(laggard) &&
+  !['lost-subscription', 'lost-key', 'keeps-lock'].includes(symptomOf(laggard).kind);
 
 /**
  * Whether the proxy has seen the instance try in vain, which proves that it has work to do. With

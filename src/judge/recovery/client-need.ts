@@ -1,6 +1,6 @@
 /** Finds the instances that a setting of their client could have helped, and what each one lacks. */
 
-import { failoverErrorOf } from '../../history/failover/commands.ts';
+import { failoverErrorOf, hasSessions } from '../../history/failover/commands.ts';
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { laggardsAt, laggardsIn } from '../../history/failover/laggards.ts';
 import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
@@ -47,7 +47,9 @@ const needOf = (laggard: Laggard): ClientNeed | undefined => {
       return 'stay-up';
     case 'never-reconnected':
       if (!failsToConnect(laggard)) return undefined;
-      return precautionAgainst(symptom, laggard) ? 'time-out' : 'reconnect';
+      if (precautionAgainst(symptom, laggard)) return 'time-out';
+      // Such a client has no primary to look up, and the bug itself says what it lacks.
+      return hasSessions(laggard.record.begin) ? undefined : 'reconnect';
     default:
       return undefined;
   }

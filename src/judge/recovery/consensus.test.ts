@@ -92,14 +92,26 @@ it('says that an instance knows only the dead server', async () => {
   expect(recovery?.text).toContain('c1 has only ever connected to old, and tries no other server');
 });
 
-it('says for how long nobody has led, if the time ends before the proof', async () => {
-  const history = new FailoverHistory({ ...WORKER, ...ON_ETCD, contract: { leader: true } }, 5_000);
-  history.during(8, (instance) => {
-    renew(history, instance, 'old');
-    if (instance === 'c1') history.hold(instance, 'report');
+describe('if nobody leads when the time ends', () => {
+  const textIfKeyIsWith = async (sessions: string[]) => {
+    const begin = { ...WORKER, ...ON_ETCD, contract: { leader: true } } as const;
+    const history = new FailoverHistory(begin, 5_000);
+    for (const instance of BOTH) renew(history, instance, 'old');
+    history.ephemeralKeys('report/*', ['c1']);
+    history.during(8, () => history.hold('c1', 'report'), ['c1']);
+    history.failOver('kill');
+    history.ephemeralKeys('report/*', sessions);
+    history.during(60, (instance) => renew(history, instance, 'other'));
+    return (await history.judge({ isCutShort: true })).recovery?.text;
+  };
+
+  it('says for how long', async () => {
+    const text = await textIfKeyIsWith([]);
+    expect(text).toMatch(/no instance has worked as the leader for 6\d s/);
+    expect(text).toContain('c1 no longer has its ephemeral key report/*');
   });
-  history.failOver('kill');
-  history.during(60, (instance) => renew(history, instance, 'other'));
-  const { recovery } = await history.judge({ isCutShort: true });
-  expect(recovery?.text).toMatch(/no instance has worked as the leader for (6\d s|1 min)/);
+
+  it('names the instance that still has the lock', async () => {
+    expect(await textIfKeyIsWith(['c1'])).toContain("c1 holds the leader's key report/*");
+  });
 });

@@ -23,7 +23,9 @@ const lackInWords = ({ laggard, alike, symptom }: Stuck): string[] => {
   const isFirstOfRole = (one: Laggard, index: number): boolean =>
     alike.findIndex((other) => arePeers(one.name, other.name, subject)) === index;
   return alike.filter(isFirstOfRole).flatMap((one) => {
-    const stopped = ['idle', 'lost-key'].includes(symptom.kind) ? [] : stoppedPartsOf(one);
+    const stopped = ['idle', 'lost-key', 'keeps-lock'].includes(symptom.kind)
+      ? []
+      : stoppedPartsOf(one);
     if (stopped.length === 0) return [];
     return `${namesInWords([one.name], one)} ${stoppedPartsInWords(stopped, one)}`;
   });

@@ -1,5 +1,6 @@
 /** Makes the finding for a stuck instance, with the lines of the history that prove it. */
 
+import { hasSessions } from '../../history/failover/commands.ts';
 import { failingServerInWords } from '../../history/failover/failing-server.ts';
 import { sightingOfKey } from '../../history/failover/sightings.ts';
 import type { Laggard } from '../../history/failover/symptom.ts';
@@ -46,9 +47,7 @@ const commandLineOf = ({ symptom: { command, kind }, laggard }: Stuck): ProofLin
 
 const lostKeyLineOf = ({ symptom, laggard: { name, record, to } }: Stuck): ProofLine[] => {
   if (symptom.kind !== 'lost-key') return [];
-  const loss = record.sessions.losses.findLast(
-    ({ instance, family, at }) => instance === name && family === symptom.part.key && at <= to,
-  );
+  const loss = record.sessions.lossOf(name, symptom.part.key, to);
   return lineAt(loss, name, `loses ${partInWords(symptom.part)}`);
 };
 
@@ -64,9 +63,10 @@ const serverCheckLinesOf = (
     return lineAt(rollCall.step('overdue'), 'test', text);
   }
   const server = failingServerInWords(begin);
+  const answers = hasSessions(begin) && begin.nodes.length > 1 ? 'answer' : 'answers';
   return [
     ...lineAt(rollCall.step('begin'), 'test', `lets new connections through to ${server}`),
-    ...lineAt(rollCall.step('overdue'), 'test', `asks ${server}, which answers`),
+    ...lineAt(rollCall.step('overdue'), 'test', `asks ${server}, which ${answers}`),
   ];
 };
 

@@ -87,6 +87,8 @@ export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
         : `had its subscription on ${node}, and has not subscribed again`;
     case 'lost-key':
       return `has lost ${partInWords(symptom.part)}, and has not created it again`;
+    case 'keeps-lock':
+      return `holds the leader's key ${symptom.part.key}, but does not work`;
     case 'stays-on-former-primary':
       return `last heard ${symptom.command?.reply?.text} from ${node}, and is still connected there`;
     case 'never-reconnected':
@@ -104,6 +106,8 @@ const TRY_ALL_SERVERS =
   'Give the client the addresses of all servers, and let it try each of them.';
 const NEW_SESSION =
   'When the session or lease ends, open a new one, and create the keys of the old one again. Keep trying for as long as it takes. If the client gives up, let the process exit, so that it is restarted.';
+const END_SESSION =
+  'When an instance steps down, release its lock or close its session, also after an error. A session that is still renewed keeps every instance out, including its own.';
 
 const STOPPED_PART =
   'Find the code that sends this command. Its client may have given up connecting, or an error may have ended its loop. Let both go on for as long as it takes, or let the process exit, so that it is restarted.';
@@ -142,6 +146,8 @@ export const bugInWords = (
         title: 'An instance never gets its ephemeral key back after it has lost its session',
         advice: NEW_SESSION,
       };
+    case 'keeps-lock':
+      return { title: 'An instance keeps the lead, but no longer works', advice: END_SESSION };
     case 'never-reconnected':
       if (onlyServerOf(laggard)) {
         return { title: 'An instance never moves to another server', advice: TRY_ALL_SERVERS };

@@ -2,6 +2,7 @@
 
 import { type FailoverName, failoverNameOf, isInterruption } from '../../model/failovers.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
+import { arrangementOf } from '../../model/topology.ts';
 import { countInWords, miscountOf } from '../../model/work-count.ts';
 import type { Answer } from './answer.ts';
 import { saying } from './answer-parts.ts';
@@ -69,14 +70,15 @@ export const storedWorkInHeadline = (rows: readonly Answer[]): string[] => {
   ];
 };
 
-/** Says which replica the counted failovers had. Empty if none was counted. */
+/** Says which replica the counted failovers had. Empty if none was counted, or none can lag. */
 export const replicaInWords = (rows: readonly Answer[]): string[] => {
   const counted = rows.find((row) => {
     const recovery = recoveryOf(row);
     return recovery?.work && !isInterruption(recovery.failover);
   });
-  if (!counted) return [];
-  return counted.runs[0]?.result.topology === 'postgresql'
+  const topology = counted?.runs[0]?.result.topology;
+  if (topology === undefined || arrangementOf(topology)?.failover?.loses === 'nothing') return [];
+  return topology === 'postgresql'
     ? ['In these failovers, the standby was synchronous.']
     : ['In these failovers, the test did not make the replica lag. The situation failover does.'];
 };
