@@ -584,7 +584,7 @@ interface OvertimeLine {
  * - `alone`: all other instances have been killed.
  * - `overdue`: the wait after a failover is over. These are idle, although their servers work.
  * - `fresh`: a new process of this instance is started.
- * - `end`: the experiment is over.
+ * - `end`: the experiment is over, or is left out.
  * - `cut-short`: the test is ending early. What happens to the instances from now on is its doing.
  */
 export const ROLL_CALL_STEPS = [

@@ -42,8 +42,11 @@ export interface Stage {
   readonly whyNoRollCall?: string | undefined;
   /** Kills an instance for the roll call, at a moment at which that loses no work. */
   whileAtRest?(kill: () => Promise<void>): Promise<void>;
-  /** Waits while two leaders work side by side, which a kill by the roll call would hide. */
-  awaitOneLeader?(): Promise<void>;
+  /**
+   * Waits while two leaders work side by side, which a kill by the roll call would hide.
+   * @returns false if the former one has not stepped down in time
+   */
+  awaitOneLeader?(): Promise<boolean>;
   /** Called after the roll call of a run of `recovery`, before the faults are healed. */
   afterRollCall?(): Promise<void>;
   /** Gets ready for a further failover of a chain. Without this, a run plays only one. */

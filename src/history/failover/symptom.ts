@@ -225,13 +225,24 @@ export const mayBeKeptOut = (laggard: Laggard): boolean =>
   hasReconnected(laggard) &&
   !['lost-subscription', 'lost-key', 'keeps-lock'].includes(symptomOf(laggard).kind);
 
+/** A client that asks the members of etcd in turn has reconnected, and still fails at the frozen one. */
+const failsAtFrozenMember = ({ name, record, frozenNodes, latelyFrom, to }: Laggard): boolean => {
+  const asksFrozen = ({ from, at }: { from: Nanos; at: Nanos }): boolean =>
+    record.commandsOf(name, from, at).some(({ node }) => frozenNodes.includes(node));
+  const failures = record.failedLoads.filter(
+    (load) => load.instance === name && latelyFrom < load.at && load.at <= to && asksFrozen(load),
+  );
+  return record.servers.servesOnAnyNode && failures.length >= FEWEST_ERRORS;
+};
+
 /**
  * Whether the proxy has seen the instance try in vain, which proves that it has work to do. With
  * any other symptom its work may just have run out, and only a fresh instance can tell.
  */
 export const isSeenTrying = (laggard: Laggard): boolean => {
   const { kind } = symptomOf(laggard);
-  return kind === 'keeps-failing' || (kind === 'waits-for-frozen' && !hasReconnected(laggard));
+  if (kind !== 'waits-for-frozen') return kind === 'keeps-failing';
+  return !hasReconnected(laggard) || failsAtFrozenMember(laggard);
 };
 
 /**

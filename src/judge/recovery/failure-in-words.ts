@@ -95,7 +95,7 @@ export const unprovedInWords = (
   if (laggard.comeback.workedAt !== undefined) {
     return `${waited}, and the work went on only when the test stopped or started another instance`;
   }
-  return symptom.kind === 'works-without-server'
+  return symptom.kind === 'works-without-server' || !run.rollCall.isExperimenting
     ? `${waited}; ${seen}`
     : `${waited}, but a fresh instance did not keep working either; ${seen}`;
 };

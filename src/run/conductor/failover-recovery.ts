@@ -61,14 +61,18 @@ export class FailoverRecovery implements RecoveryPhase {
     try {
       // In a later lap, an idle instance proves nothing. The test plays that failover again, alone.
       const isLaterLap = this.#context.lap?.previous !== undefined;
-      if (!(await rollCall.awaitAnswers()) && !isLaterLap) {
-        await this.#context.stage.awaitOneLeader?.();
-        await rollCall.experiment();
-      }
+      if (!(await rollCall.awaitAnswers()) && !isLaterLap) await this.#examineIdle(rollCall);
     } catch (error) {
       rollCall.cutShort();
       throw error;
     }
     await this.#context.stage.afterRollCall?.();
+  }
+
+  /** A leader that works on without its key is not stuck, and has a finding of its own. */
+  async #examineIdle(rollCall: FailoverRollCall): Promise<void> {
+    const hasOneLeader = (await this.#context.stage.awaitOneLeader?.()) ?? true;
+    if (hasOneLeader) await rollCall.experiment();
+    else rollCall.end();
   }
 }

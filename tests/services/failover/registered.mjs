@@ -13,7 +13,7 @@ const call = async (path, body) => {
     const response = await fetch(`${members[0]}/v3/${path}`, {
       method: 'POST',
       body: JSON.stringify(body),
-      signal: AbortSignal.timeout(1_000),
+      signal: AbortSignal.timeout(2_000),
     });
     if (!response.ok) throw new Error(`${path}: status ${response.status}`);
     return await response.json();
@@ -24,21 +24,25 @@ const call = async (path, body) => {
 };
 
 const register = async () => {
-  const { ID } = await call('lease/grant', { TTL: 5 });
+  const { ID } = await call('lease/grant', { TTL: 8 });
   await call('kv/put', { key: btoa(`/services/prices/${process.pid}`), lease: ID });
   return ID;
 };
 
-let lease = await register();
-createServer((_request, response) => response.end()).listen(process.env.PORT, '127.0.0.1');
+const server = createServer((_request, response) => response.end());
+let lease;
+
+const keepRegistered = async () => {
+  if (lease === undefined) {
+    lease = await register();
+    server.listen(process.env.PORT, '127.0.0.1');
+  }
+  const { result } = await call('lease/keepalive', { ID: lease });
+  const hasExpired = result !== undefined && result.TTL === undefined;
+  if (hasExpired && mistake !== 'once') lease = await register();
+};
 
 for (;;) {
+  await keepRegistered().catch((error) => console.error(error.message));
   await sleep(500);
-  try {
-    const { result } = await call('lease/keepalive', { ID: lease });
-    const hasExpired = result !== undefined && result.TTL === undefined;
-    if (hasExpired && mistake !== 'once') lease = await register();
-  } catch (error) {
-    console.error(error.message);
-  }
 }

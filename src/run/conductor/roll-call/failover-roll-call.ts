@@ -159,6 +159,11 @@ export class FailoverRollCall implements RollCall {
     }
   }
 
+  /** Ends the roll call without an experiment. */
+  end(): void {
+    this.#roster.record({ step: 'end', instances: this.#roster.idle });
+  }
+
   experiment(): Promise<void> {
     return asExperiment(this.#roster, async () => {
       await this.#awaitComebacks();

@@ -41,17 +41,20 @@ const deadlinesAt = (now: Nanos, run: RunState): Nanos[] => {
     .filter(Number.isFinite);
 };
 
-/** Returns at once unless a former leader is still at work beside its successor. */
+/**
+ * Returns at once unless a former leader is still at work beside its successor.
+ * @returns false if it has worked on beyond its deadline
+ */
 export const awaitStepDown = async (
   { watch, clock }: Pick<LiveHistory, 'watch' | 'clock'>,
   witness: Pick<ServiceWitness, 'prolong'>,
   signal: AbortSignal,
-): Promise<void> => {
+): Promise<boolean> => {
   const { run } = watch;
   for (;;) {
     watch.look();
     const deadlines = deadlinesAt(clock.now(), run);
-    if (deadlines.length === 0) return;
+    if (deadlines.length === 0) return true;
     if (clock.now() > Math.max(...deadlines)) break;
     await pause(LOOK_INTERVAL, signal);
   }
@@ -60,7 +63,8 @@ export const awaitStepDown = async (
   watch.mark();
   const nextWork = watch.next(({ type }) => type === 'enter', time, signal);
   const enter = await unlessLate(nextWork, undefined, signal);
-  if (!enter) return;
+  if (!enter) return true;
   witness.prolong(enter, time);
   await pause(time + LOOK_INTERVAL, signal);
+  return false;
 };
