@@ -6,7 +6,7 @@ import type { Millis } from '../model/time.ts';
 import { without } from '../model/without.ts';
 import { WORK_NODE } from '../model/work-route.ts';
 import { formatSignature, hasUse, type QueryOutcome } from './signature.ts';
-import type { Exchange } from './traffic.ts';
+import { type Exchange, serverOf } from './traffic.ts';
 
 export const useOf = ({ node, topic, traits, isEffect }: Exchange): QueryUse => {
   const isParsedWorkCall = node === WORK_NODE && topic !== 'burst';
@@ -50,7 +50,8 @@ const finalSignatures = new WeakMap<Exchange, string>();
 export const signatureOf = (exchange: Exchange): string => {
   const known = finalSignatures.get(exchange);
   if (known !== undefined) return known;
-  const signature = formatSignature(useOf(exchange), exchange, outcomeOf(exchange));
+  const query = { node: serverOf(exchange), shape: exchange.shape };
+  const signature = formatSignature(useOf(exchange), query, outcomeOf(exchange));
   if (exchange.reply) finalSignatures.set(exchange, signature);
   return signature;
 };
@@ -90,7 +91,7 @@ export interface CallLock {
 
 /** The lock that this query takes, as a list of one. Empty if the query takes none. */
 const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
-  const { traits, changes, node, keys } = acquire;
+  const { traits, changes, keys } = acquire;
   const lockKind = hasSucceeded(acquire) ? traits.takesLock : undefined;
   if (lockKind === 'session' || lockKind === 'transaction') {
     const release =
@@ -103,7 +104,7 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   const key = lockKind === 'key' ? keys?.[0] : createdByScript?.key;
   const lastWrite = later.findLast(
     (query) =>
-      query.node === node && key !== undefined && namesKey(query, key) && useOf(query) !== 'read',
+      serverOf(query) === serverOf(acquire) && key !== undefined && namesKey(query, key) && useOf(query) !== 'read',
   );
   const lease = changes.findLast((change) => change.key === key && change.ttl !== undefined)?.ttl;
   // The key is a lock only if the call releases it, and otherwise it is a marker or data. So the

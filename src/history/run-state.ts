@@ -48,7 +48,7 @@ export class RunState implements RunDescription {
   /** The jobs of an application. Empty unless the contenders are self-driven. */
   readonly work: WorkRecord;
   readonly rounds = new Rounds();
-  readonly traffic = new Traffic();
+  readonly traffic: Traffic;
   readonly entries: Entries;
   readonly readings = new KeyReadings();
   readonly stallWaits: StallWaits;
@@ -91,6 +91,7 @@ export class RunState implements RunDescription {
     this.work = new WorkRecord(this.faults);
     this.servers = new ServerState(begin, this.faults);
     this.acquires = new PendingAcquires(begin.ttl);
+    this.traffic = new Traffic(begin.topology);
     this.entries = new Entries(description, this.traffic, this.pauses);
     this.stallWaits = new StallWaits(description);
     this.rollCall = new RollCallRecord(description);

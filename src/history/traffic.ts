@@ -7,6 +7,7 @@
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { Nanos } from '../model/time.ts';
+import { loneServerFor } from '../model/topology.ts';
 import { createTraitsReader } from './older-lines.ts';
 import { SpanIndex } from './span-index.ts';
 import { NEVER, type TimeSpan } from './time-span.ts';
@@ -22,9 +23,18 @@ export interface Exchange extends EventOf<'request'>, TimeSpan {
    * and its commit have the same number. It is 0 for a query with a `transactionId`.
    */
   readonly segment?: number;
+  /** Set if its `node` is one of several members that serve clients alike. See `serverOf`. */
+  readonly loneServer?: string | undefined;
   reply?: EventOf<'reply'>;
   readonly changes: Change[];
 }
+
+/**
+ * The server by which two queries are compared. All members of etcd, ZooKeeper or Consul count as
+ * one, whereas `node` says which of them has got the query.
+ */
+export const serverOf = ({ node, loneServer }: Pick<Exchange, 'node' | 'loneServer'>): string =>
+  loneServer ?? node;
 
 /** A change of a lock's key on a server. */
 export interface Change extends EventOf<'change'> {
@@ -63,6 +73,12 @@ export class Traffic {
   /** The current segment of each connection that has had a transaction. */
   readonly #segments = new Map<number, number>();
   readonly #traitsOf = createTraitsReader();
+  readonly #topology: string;
+
+  /** Without a topology, each node counts as a server of its own. */
+  constructor(topology = '') {
+    this.#topology = topology;
+  }
 
   #segmentOf(query: EventOf<'request'>, { transaction }: QueryTraits): number {
     const { connection, commits, transactionId } = query;
@@ -80,8 +96,9 @@ export class Traffic {
     } else if (event.type === 'request') {
       const traits = this.#traitsOf(event);
       const segment = this.#segmentOf(event, traits);
+      const loneServer = loneServerFor(this.#topology, event.node);
       // A spread with further fields would take longer than parsing the line.
-      const facts = { line, traits, segment, from: at, to: at, changes: [] };
+      const facts = { line, traits, segment, loneServer, from: at, to: at, changes: [] };
       const exchange: Exchange = Object.assign(facts, event);
       this.#byId.set(event.id, exchange);
       this.#exchanges.add(event.by, exchange);

@@ -97,7 +97,7 @@ export type QueryPurpose = (typeof QUERY_PURPOSES)[number];
  * back.
  */
 export interface CallQuery {
-  /** The name of the server that gets it. */
+  /** The server that gets it. The name of a lone etcd, ZooKeeper or Consul stands for any member. */
   readonly node: string;
   readonly shape: string;
   /** Which of the call's queries of this shape it is, from 1. */

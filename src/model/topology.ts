@@ -144,6 +144,16 @@ export interface AnnouncedAddress {
 }
 
 /**
+ * The lone server of the same kind, such as `etcd-0`, if this node is a member of a cluster in
+ * which any member serves any query. A client chooses among those members as it likes, so what was
+ * learned about its queries on the lone server applies to each of them.
+ */
+export const loneServerFor = (topology: string, node: string): string | undefined =>
+  arrangementOf(topology)?.failover?.servedBy === 'any-server' && node.startsWith(`${topology}-`)
+    ? `${topology}-0`
+    : undefined;
+
+/**
  * This topology, followed by the single server of the same kind if there is one. For example, code
  * that runs on `zookeeper` also runs on `zookeeper-single`.
  */

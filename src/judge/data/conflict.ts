@@ -14,7 +14,7 @@ import {
   writesCache,
 } from '../../history/call-effects.ts';
 import { locksRows, useOf } from '../../history/call-queries.ts';
-import type { Exchange } from '../../history/traffic.ts';
+import { type Exchange, serverOf } from '../../history/traffic.ts';
 import { type Interleaving, isUsual } from './interleaving.ts';
 
 export interface Conflict {
@@ -57,7 +57,7 @@ export const conflictsOf = (
     const reads = call.filter(
       (read) =>
         useOf(read) === 'read' &&
-        read.node === write.node &&
+        serverOf(read) === serverOf(write) &&
         touches(read, target) &&
         read.line < write.line &&
         !keepsRowsLocked(read, write),

@@ -5,7 +5,7 @@
 import { unsharedBackground, withoutBackground } from '../../history/background.ts';
 import { hasSucceeded, isWork, missingFrom } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { Exchange } from '../../history/traffic.ts';
+import { type Exchange, serverOf } from '../../history/traffic.ts';
 import {
   type CallProfile,
   isStickyPair,
@@ -85,7 +85,7 @@ const dealAlternately = (
   queries: readonly Exchange[],
   usual: Readonly<Record<'first' | 'rival', readonly string[]>>,
 ): Pick<Interleaving, 'first' | 'rival'> => {
-  const shapes = [...grouped(queries, ({ node, shape }) => `${node} ${shape}`).values()];
+  const shapes = [...grouped(queries, (query) => `${serverOf(query)} ${query.shape}`).values()];
   const ofFirst = new Set(
     shapes.flatMap((alike) => {
       const isUsualInFirst = hasShapeOf(usual.first, alike[0]);

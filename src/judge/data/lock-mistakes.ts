@@ -6,13 +6,13 @@
 
 import { doneAt, effectOf, targetOf } from '../../history/call-effects.ts';
 import { hasSucceeded, locksIn, useOf } from '../../history/call-queries.ts';
-import type { Exchange } from '../../history/traffic.ts';
+import { type Exchange, serverOf } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
 import type { Interleaving } from './interleaving.ts';
 
 /** Whether both queries are about the same table or key, on the same server. */
 const haveSameTarget = (query: Exchange, other: Exchange): boolean =>
-  query.node === other.node && targetOf(query) !== undefined && targetOf(query) === targetOf(other);
+  serverOf(query) === serverOf(other) && targetOf(query) !== undefined && targetOf(query) === targetOf(other);
 
 /** The successful writes of a call, without those of its locks. */
 const dataWrites = (queries: readonly Exchange[]): Exchange[] => {

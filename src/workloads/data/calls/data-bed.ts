@@ -39,6 +39,7 @@ import { ComparedData } from '../serial/compared-data.ts';
 import { CallNews } from './call-news.ts';
 import { FinishedTrials } from './finished-trials.ts';
 import { Invariants } from './invariants.ts';
+import { nodesServing } from './serving-nodes.ts';
 
 /** How often a condition is polled. No event says that queries have stopped. */
 export const POLL_INTERVAL: Millis = 10;
@@ -86,6 +87,7 @@ export class DataBed implements AsyncDisposable {
   readonly workCalls: CallLedger;
   readonly finishedTrials: FinishedTrials;
   readonly news: CallNews;
+  readonly #topology: TopologyKind;
   readonly #history: LiveHistory;
   readonly #logs: string;
   readonly #progress: (text: string) => void;
@@ -112,6 +114,7 @@ export class DataBed implements AsyncDisposable {
     this.testbed = bed;
     this.shell = shell;
     this.signal = signal;
+    this.#topology = on;
     this.#history = history;
     this.finishedTrials = new FinishedTrials(history.watch.run);
     this.news = new CallNews(history.clock, signal);
@@ -357,12 +360,14 @@ export class DataBed implements AsyncDisposable {
    */
   async setTrap(
     instance: string,
-    { node, shape, count, followedBy, notOn }: CallQuery,
+    place: CallQuery,
     { holds, scope }: Pick<TrapSpec, 'holds' | 'scope'> = { holds: 'request', scope: 'connection' },
   ): Promise<Trap> {
+    const { shape, count, followedBy, notOn } = place;
+    const members = this.testbed.cluster.lockNodes.map(({ name }) => name);
     const spec = {
       contender: instance,
-      nodes: [node],
+      nodes: nodesServing(place, this.#topology, members),
       // Every kind of query counts, whether or not it is about a lock.
       topics: TOPICS,
       shape,

@@ -17,7 +17,7 @@ import {
   writesCache,
 } from '../../../history/call-effects.ts';
 import { isSql, locksIn, signatureOf, useOf, usesRows } from '../../../history/call-queries.ts';
-import type { Exchange } from '../../../history/traffic.ts';
+import { type Exchange, serverOf } from '../../../history/traffic.ts';
 import { sessionOf } from '../../../model/conversation.ts';
 import type { CallProfile, CallQuery, QueryPurpose } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
@@ -76,13 +76,14 @@ const countedPlaceOf = (
   queries: readonly Exchange[],
   idleKeys: readonly string[],
 ): CallQuery => {
-  const { by, node, shape, line, keys = [] } = query;
+  const { by, shape, line, keys = [] } = query;
+  const node = serverOf(query);
   // The proxy must not count what idle instances send on their own keys, such as heartbeats.
   const notOn = keys.length > 0 ? idleKeys.filter((family) => family !== keyFamilyOf(query)) : [];
   const alike = queries.filter(
     (candidate) =>
       candidate.by === by &&
-      candidate.node === node &&
+      serverOf(candidate) === node &&
       candidate.shape === shape &&
       candidate.line <= line &&
       !notOn.includes(keyFamilyOf(candidate)),

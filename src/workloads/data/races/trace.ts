@@ -4,7 +4,7 @@
  */
 
 import { doneAt } from '../../../history/call-effects.ts';
-import type { Exchange } from '../../../history/traffic.ts';
+import { type Exchange, serverOf } from '../../../history/traffic.ts';
 import { bothCalls, type Interleaving } from '../../../judge/data/interleaving.ts';
 import { sessionOf } from '../../../model/conversation.ts';
 import type { CallQuery, RaceCause } from '../../../model/data.ts';
@@ -39,7 +39,7 @@ export interface RaceTrace {
 export const queryAt = (place: CallQuery, own: readonly Exchange[]): Exchange | undefined => {
   const { node, shape, count, followedBy, notOn = [] } = place;
   const counted = own.filter(
-    (query) => query.node === node && query.shape === shape && !notOn.includes(keyFamilyOf(query)),
+    (query) => serverOf(query) === node && query.shape === shape && !notOn.includes(keyFamilyOf(query)),
   )[count - 1];
   if (!counted || followedBy === undefined) return counted;
   return own.find(

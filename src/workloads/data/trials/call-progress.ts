@@ -11,7 +11,7 @@
 
 import { doneAt } from '../../../history/call-effects.ts';
 import { hasSucceeded, signatureOf, usesRows } from '../../../history/call-queries.ts';
-import type { Exchange } from '../../../history/traffic.ts';
+import { type Exchange, serverOf } from '../../../history/traffic.ts';
 import type { CallProfile, KeptOut } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { AppCall } from '../calls/calls.ts';
@@ -73,7 +73,7 @@ export const lastProgressIn = (
   let lastIndex = -1;
   for (const [index, query] of queries.entries()) {
     // The reply is left out, since the latest attempt may still lack one.
-    const kind = `${query.node} ${query.shape} ${query.keys}`;
+    const kind = `${serverOf(query)} ${query.shape} ${query.keys}`;
     if (usual.has(query) || !seen.has(kind)) lastIndex = index;
     seen.add(kind);
   }

@@ -315,11 +315,11 @@ export class Round implements Actions {
     }: { readonly nodes?: readonly string[]; readonly words?: string | undefined } = {},
   ): Promise<void> {
     const held = this.#held as HeldQuery;
-    const { at, scope } = held.hold;
+    const { scope } = held.hold;
     const aimed = aimAtQueries(kind, [held], {
       contender: held.instance,
       scope,
-      nodes: nodes ?? [at.node],
+      nodes: nodes ?? [held.query.node],
     });
     await this.#inject(suffix, { kind, aim: async () => ({ ...aimed, ...(words && { words }) }) });
   }
