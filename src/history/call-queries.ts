@@ -81,21 +81,42 @@ export const doesWorkOf = (
 };
 
 export interface CallLock {
+  /** It may only have joined a queue. `grantOf` finds the query with which the call got the lock. */
   readonly acquire: Exchange;
-  /** Absent if the lock ends with its transaction. */
+  /** Absent if the lock ends with its transaction, or the call is still in its queue. */
   readonly release: Exchange | undefined;
   /** Undefined for an SQL lock, whose name is a parameter of the statement. */
   readonly key: string | undefined;
   readonly lease: Millis | undefined;
 }
 
+/** Whether the query names this path, or one below it. */
+export const namesPath = ({ keys = [] }: Exchange, path: string): boolean =>
+  keys.some((key) => key === path || key.startsWith(`${path}/`));
+
+/** A lock of etcd, ZooKeeper or Consul, as a list of one. That of a queue has the queue's path. */
+const pathLockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
+  const { traits, changes, keys: [path = ''] = [] } = acquire;
+  const isQueue = traits.takesLock === 'queue';
+  const key = isQueue ? path.slice(0, Math.max(0, path.lastIndexOf('/'))) : path;
+  const release = later.find((query) => {
+    const { isOnPaths, releasesLock, deletesPaths } = query.traits;
+    const endsSession = isOnPaths && releasesLock && !query.keys?.length;
+    return endsSession || ((releasesLock || deletesPaths) && namesPath(query, key));
+  });
+  const lease = changes.findLast(({ ttl }) => ttl !== undefined)?.ttl;
+  // As in Redis, a key that the call does not release is a marker, or data.
+  return release || isQueue ? [{ acquire, release, key, lease }] : [];
+};
+
 /** The lock that this query takes, as a list of one. Empty if the query takes none. */
 const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   const { traits, changes, keys } = acquire;
   const lockKind = hasSucceeded(acquire) ? traits.takesLock : undefined;
+  if (traits.isOnPaths) return lockKind ? pathLockAt(acquire, later) : [];
   if (lockKind === 'session' || lockKind === 'transaction') {
-    const release =
-      lockKind === 'session' ? later.find((query) => query.traits.releasesLock) : undefined;
+    const isUnlock = (query: Exchange) => query.traits.releasesLock && !query.traits.isOnPaths;
+    const release = lockKind === 'session' ? later.find(isUnlock) : undefined;
     return [{ acquire, release, key: undefined, lease: undefined }];
   }
   // In Redis, a lock is a key that SET NX or a script has created.
@@ -104,7 +125,10 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   const key = lockKind === 'key' ? keys?.[0] : createdByScript?.key;
   const lastWrite = later.findLast(
     (query) =>
-      serverOf(query) === serverOf(acquire) && key !== undefined && namesKey(query, key) && useOf(query) !== 'read',
+      serverOf(query) === serverOf(acquire) &&
+      key !== undefined &&
+      namesKey(query, key) &&
+      useOf(query) !== 'read',
   );
   const lease = changes.findLast((change) => change.key === key && change.ttl !== undefined)?.ttl;
   // The key is a lock only if the call releases it, and otherwise it is a marker or data. So the
@@ -124,3 +148,28 @@ export const locksIn = (queries: readonly Exchange[]): CallLock[] =>
     const mayLock = query.traits.takesLock !== undefined || query.changes.length > 0;
     return mayLock ? lockAt(query, queries.slice(index + 1)) : [];
   });
+
+export const isUnderLock = ({ line }: Exchange, { acquire, release }: CallLock): boolean =>
+  acquire.line < line && line < (release?.line ?? Number.POSITIVE_INFINITY);
+
+/** Older histories have no traits for these servers, but their changes show a queue too. */
+const joinsQueue = ({ traits, changes }: Exchange): boolean =>
+  traits.takesLock === 'queue' || changes.some(({ queued }) => queued);
+
+/**
+ * The query whose reply has given the call its lock. A waiter in a queue lists that queue until it
+ * is the first, and then turns to its data. Undefined if it has never done so.
+ * @param queries the queries of one instance, in order
+ */
+export const grantOf = (lock: CallLock, queries: readonly Exchange[]): Exchange | undefined => {
+  const { acquire, release, key } = lock;
+  if (!joinsQueue(acquire)) return acquire;
+  const later = queries.filter(({ line }) => line > acquire.line);
+  const work = later.find((query) => serverOf(query) !== serverOf(acquire));
+  // Older histories take any later query on the queue for the release.
+  const hasLeft = release?.traits.isOnPaths && release.line < (work?.line ?? 0);
+  if (!work || hasLeft) return undefined;
+  const listsQueue = ({ keys = [], line }: Exchange): boolean =>
+    line < work.line && keys.some((path) => path === key || path === `${key}/`);
+  return later.findLast(listsQueue) ?? acquire;
+};

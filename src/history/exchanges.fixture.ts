@@ -4,6 +4,7 @@
  */
 
 import type { ReplyLine } from '../model/conversation.ts';
+import type { QueryTraits } from '../model/query-traits.ts';
 import type { Millis } from '../model/time.ts';
 import { type Exchange, Traffic } from './traffic.ts';
 
@@ -46,6 +47,13 @@ export const redis = (command: string, key: string, details: Details = {}): Sent
 /** A command that creates a key with a time to live. */
 export const expiring = (command: string, key: string, ttl: Millis): Sent =>
   redis(command, key, { changes: [{ what: 'created', key, ttl }] as Exchange['changes'] });
+
+/** A query of ZooKeeper, such as `getChildren`. It is a read, unless `traits` says otherwise. */
+export const zookeeper = (verb: string, path: string, traits: Partial<QueryTraits> = {}): Sent =>
+  redis(verb, path, {
+    node: 'zookeeper-0',
+    traits: { use: 'read', verb, isOnPaths: true, ...traits },
+  });
 
 export const EMPTY = { reply: { refused: true, text: '0' } } as const;
 

@@ -25,7 +25,7 @@ import { FAILOVER_IDS } from '../model/failovers.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
 import { JOB_TRIALS } from '../model/job-trials.ts';
 import { LOST_WRITE_HARMS } from '../model/lost-writes.ts';
-import { QUERY_USES } from '../model/query-traits.ts';
+import { LOCK_KINDS, QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
@@ -334,8 +334,10 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         hasUnknownEffects: optional(isTrue),
         rowLock: optional(oneOf('update', 'share')),
         skipsLocked: optional(isTrue),
-        takesLock: optional(oneOf('session', 'transaction', 'key')),
+        takesLock: optional(oneOf(...LOCK_KINDS)),
         releasesLock: optional(isTrue),
+        isOnPaths: optional(isTrue),
+        deletesPaths: optional(isTrue),
         transaction: optional(oneOf('begin', 'rollback')),
         aggregates: optional(isTrue),
         hasSubquery: optional(isTrue),

@@ -58,7 +58,10 @@ export interface QueryLine extends OnConnection {
    * `script 3f2a1b`, `create`.
    */
   readonly shape: string;
-  /** Absent in the lines of older versions, and for a server that is neither a database nor Redis. */
+  /**
+   * Absent in the lines of older versions. A server that is neither a database nor Redis has them
+   * only in the trials of the data.
+   */
   readonly traits?: QueryTraits;
   /**
    * The keys and channels of the lock that it names. A very long one ends in `…`. Only the lines of

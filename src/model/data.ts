@@ -6,6 +6,7 @@
 import type { Pair, Side } from './app-request.ts';
 import type { Difference } from './duty.ts';
 import type { LostWrites } from './lost-writes.ts';
+import type { LockKind } from './query-traits.ts';
 import type { QuestionId } from './question.ts';
 import type { RecordedCall, RecordedPair } from './recording.ts';
 import type { Millis, Nanos } from './time.ts';
@@ -122,6 +123,13 @@ export interface CallQuery {
   readonly isShared?: true;
   /** The call has a lock at this point, which its queries show. */
   readonly isLocked?: true;
+  /** The kind of lock that it takes, unless it does so with a script. */
+  readonly takesLock?: LockKind;
+  /**
+   * It reads from the server of the call's lock, after the call has asked for that lock and before
+   * it writes its data. So it may fetch a fencing token.
+   */
+  readonly mayReadToken?: true;
   /** Only the very first call of an instance sends it, so its trials need fresh instances. */
   readonly isFirstOnly?: true;
   /** The tables and key patterns that it names. Absent if it names none. */

@@ -1,16 +1,36 @@
 /**
- * What a query to a database or a command of Redis does. The proxy records this with each query, so
- * that nothing later has to parse a text. The traits have names of tables and functions, and never
- * a value.
+ * What a query to a database, a command of Redis, or a call of etcd, ZooKeeper or Consul does. The
+ * proxy records this with each query, so that nothing later has to parse a text. The traits have
+ * names of tables and functions, and never a value.
  */
 
 /**
  * - `chatter`: it sets up, tests or resets a connection, or manages or reads the schema.
  * - `control`: it begins a transaction, sets a savepoint, or rolls back.
+ * - `lock`: it joins the queue of a lock, releases a lock or ends a session, and touches no data.
  * - `unknown`: its verb does not tell whether it reads or writes, as with a script or a CALL.
  */
-export const QUERY_USES = ['chatter', 'control', 'commit', 'read', 'write', 'unknown'] as const;
+export const QUERY_USES = [
+  'chatter',
+  'control',
+  'commit',
+  'read',
+  'write',
+  'lock',
+  'unknown',
+] as const;
 export type QueryUse = (typeof QUERY_USES)[number];
+
+/**
+ * The ways in which a query asks for a lock.
+ * - `session`, `transaction`: an advisory lock of SQL, which ends with that.
+ * - `key`: it sets a key of Redis unless that exists.
+ * - `ephemeral`: it takes a key of etcd, ZooKeeper or Consul until its lease or session ends.
+ * - `queue`: it adds such a key to a queue, whose oldest entry holds the lock. So its success does
+ *   not mean that the lock is granted.
+ */
+export const LOCK_KINDS = ['session', 'transaction', 'key', 'ephemeral', 'queue'] as const;
+export type LockKind = (typeof LOCK_KINDS)[number];
 
 /**
  * The columns of an UPDATE are recorded up to this number. With more, it saves a whole row, and the
@@ -45,13 +65,16 @@ export interface QueryTraits {
   readonly rowLock?: 'update' | 'share';
   /** It has `SKIP LOCKED`. */
   readonly skipsLocked?: true;
-  /**
-   * It asks for an advisory lock that ends with its `session` or its `transaction`, or it sets a
-   * `key` unless that exists.
-   */
-  readonly takesLock?: 'session' | 'transaction' | 'key';
-  /** It releases an advisory lock. */
+  readonly takesLock?: LockKind;
+  /** It releases an advisory lock or the lock of its key, or it ends a session with its locks. */
   readonly releasesLock?: true;
+  /**
+   * It goes to etcd, ZooKeeper or Consul. Their keys are paths, and a query may cover the paths
+   * below the one that it names.
+   */
+  readonly isOnPaths?: true;
+  /** It deletes the paths that it names. */
+  readonly deletesPaths?: true;
   /** It begins a transaction, or rolls a whole one back. */
   readonly transaction?: 'begin' | 'rollback';
   /** It has `count`, `sum`, `max` or `exists`, whose result no row lock can protect. */

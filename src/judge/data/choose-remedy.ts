@@ -186,6 +186,8 @@ export const remedyOnWatch = (
 
 const remedyOnStaleRead = (staleRead: StaleRead, calls: Interleaving): Remedy | undefined => {
   const { read, write, missed } = staleRead;
+  // The remedies for keys are those of Redis.
+  if (read.traits.isOnPaths || write.traits.isOnPaths) return undefined;
   if (usesRows(read) && fillsCache(staleRead, calls)) return { name: 'staleCache' };
   if (!usesRows(read)) return remedyOnKey(staleRead, calls);
   const usuallyChangesNothing = calls.usual.includes(signatureOf(write));

@@ -3,7 +3,7 @@
  * recorded queries prove one.
  */
 
-import { useOf } from '../../history/call-queries.ts';
+import { namesPath, useOf } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { namesKey } from '../../model/conversation.ts';
@@ -18,6 +18,7 @@ import { lostWriteDiagnosisOf } from './lost-writes.ts';
 import { type ConflictEvidence, mistakeOfOlderRace } from './older-races.ts';
 import { queryInWords } from './proof-lines.ts';
 import { mistakeShownBy } from './race-cause.ts';
+import { sharedSession } from './shared-session.ts';
 import { staleHolder } from './stale-holder.ts';
 import { staleWriteIn } from './stale-write.ts';
 import {
@@ -26,20 +27,23 @@ import {
   repeatedWrite,
 } from './transaction-mistakes.ts';
 
+const asksFor = (query: Exchange, key: string): boolean =>
+  query.traits.isOnPaths ? namesPath(query, key) : namesKey(query, key);
+
 /**
- * The expiry of a key that the first call had created like a lock, by SET NX or a script. It matters
- * only if the rival has asked for that key during the hold. A lease that the rival never needed may
+ * The expiry of a key that the first call had created like a lock, as by SET NX or a script. It
+ * matters only if the rival has asked for that key during the hold. A lease that the rival never needed may
  * well have ended too, as on a slow machine, without being the cause of anything.
  */
 const expiryOfLock = ({ releasedAt }: Race, { first, rival }: Interleaving, run: RunState) => {
   const changes = first
-    .filter((query) => query.traits.takesLock === 'key' || useOf(query) === 'unknown')
+    .filter((query) => query.traits.takesLock !== undefined || useOf(query) === 'unknown')
     .flatMap((query) => query.changes);
   const duringHold = rival.filter(({ at }) => at < releasedAt);
   return run.entries.all.find(
     ({ created, ended }) =>
       changes.includes(created) &&
-      duringHold.some((query) => namesKey(query, created.key)) &&
+      duringHold.some((query) => asksFor(query, created.key)) &&
       ended?.what === 'expired' &&
       ended.at < releasedAt,
   )?.ended;
@@ -82,7 +86,8 @@ const delayedCall = (
   const lostLock = enteredAfter !== undefined || expiry !== undefined;
   const firstLateWrite = lateWrite(calls, held);
   if (lostLock && (firstLateWrite || madeAllWrites)) {
-    return staleHolder(race, calls, { held, firstLateWrite, expiry, harm });
+    const { topology } = run.begin;
+    return staleHolder(race, calls, { held, firstLateWrite, expiry, harm, topology });
   }
   if (fault === 'race') return undefined;
 
@@ -146,6 +151,8 @@ export const diagnosisOf = (
   const delayed =
     held && !calls.isOneInstance && delayedCall(race, calls, held, run, [evidence.invariant]);
   if (delayed) return delayed;
+  const shared = sharedSession(calls, run.begin.topology, [evidence.invariant]);
+  if (shared) return { name: 'data:race', happened: raceInWords(race, calls), ...shared };
   const stale = race.rivalHeld && staleWriteIn(calls, [evidence.invariant]);
   if (stale) {
     return {

@@ -12,7 +12,9 @@ import type { Interleaving } from './interleaving.ts';
 
 /** Whether both queries are about the same table or key, on the same server. */
 const haveSameTarget = (query: Exchange, other: Exchange): boolean =>
-  serverOf(query) === serverOf(other) && targetOf(query) !== undefined && targetOf(query) === targetOf(other);
+  serverOf(query) === serverOf(other) &&
+  targetOf(query) !== undefined &&
+  targetOf(query) === targetOf(other);
 
 /** The successful writes of a call, without those of its locks. */
 const dataWrites = (queries: readonly Exchange[]): Exchange[] => {

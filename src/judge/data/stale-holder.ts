@@ -1,7 +1,7 @@
 /** Explains a trial in which the first call went on after its lock had ended. */
 
-import { locksIn } from '../../history/call-queries.ts';
-import type { Change, Exchange } from '../../history/traffic.ts';
+import { type CallLock, grantOf, locksIn } from '../../history/call-queries.ts';
+import { type Change, type Exchange, serverOf } from '../../history/traffic.ts';
 import { isServerFault } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
 import type { Diagnosis, Remark } from './call-mistake.ts';
@@ -9,6 +9,7 @@ import { preferring } from './conflict.ts';
 import { CONDITION_IN_FILTER } from './document-remedies.ts';
 import { haveSameRequest, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { ignoredRefusal, isSurelyData } from './lock-mistakes.ts';
+import { adviceOnSessionLock, lateTokenAdvice, tokenInWords, USE_TOKEN } from './lock-remedies.ts';
 import { queryInWords } from './proof-lines.ts';
 import { type StaleWrite, staleWriteIn } from './stale-write.ts';
 
@@ -30,6 +31,7 @@ interface LostLock {
   readonly expiry: Change | undefined;
   /** The invariant that has failed, and the columns and tables that differ. */
   readonly harm: readonly string[];
+  readonly topology: string;
 }
 
 /** Two increments of one key, one of each call, that have got the same answer. Empty without such. */
@@ -48,19 +50,29 @@ const generalAdviceOn = ({ first }: Interleaving): string =>
     ? `${LOCK_IS_NOT_ENOUGH} ${CONDITION_IN_FILTER}`
     : BREACHES['data:stale-holder'].advice;
 
+const mayReadToken = (held: Exchange, { profile }: Interleaving): boolean =>
+  profile?.requests.some(
+    (at) => at.mayReadToken && at.node === serverOf(held) && at.shape === held.shape,
+  ) === true;
+
 const adviceOn = (
   race: Race,
   calls: Interleaving,
+  { held, topology }: LostLock,
   stale: StaleWrite | undefined,
   hasRepeatedDraw: boolean,
-): string =>
-  [
-    hasRepeatedDraw && REPEATED_TOKEN,
-    stale?.remedy ? `${LOCK_IS_NOT_ENOUGH} ${stale.remedy}` : generalAdviceOn(calls),
-    stale?.remedy && race.rivalHeld && !hasRepeatedDraw && FENCE_THE_READ,
-  ]
+): string => {
+  const remedy = stale?.remedy ? `${LOCK_IS_NOT_ENOUGH} ${stale.remedy}` : generalAdviceOn(calls);
+  if (mayReadToken(held, calls)) return `${lateTokenAdvice(topology)} ${remedy}`;
+  const ofSessionLock = adviceOnSessionLock(calls.first);
+  if (ofSessionLock) return `${ofSessionLock} ${remedy}`;
+  const token = tokenInWords(topology);
+  // The general advice explains fencing tokens itself.
+  const fencing = race.rivalHeld ? !hasRepeatedDraw && FENCE_THE_READ : token && USE_TOKEN;
+  return [hasRepeatedDraw && REPEATED_TOKEN, remedy, stale?.remedy && fencing, token]
     .filter(Boolean)
     .join(' ');
+};
 
 /** If the rival was held too, it is the rightful holder that overwrites the late write. */
 const remarksOnWrites = (
@@ -80,30 +92,48 @@ const remarksOnWrites = (
   ];
 };
 
-/** The queries with which the two calls got the same key. Empty unless both can be found. */
+/** Empty if the call has only waited in the lock's queue. */
+const remarksOnGrant = (lock: CallLock, call: readonly Exchange[], comment: string): Remark[] => {
+  const { acquire } = lock;
+  const grant = grantOf(lock, call);
+  if (!grant) return [];
+  if (grant === acquire) return [[grant, comment]];
+  return [
+    [acquire, 'joins the queue'],
+    [grant, `is first in the queue, and ${comment}`],
+  ];
+};
+
+/** The queries with which the two calls got the same lock. Empty unless both can be found. */
 const remarksOnGrants = (
   { fault }: Race,
   { first, rival }: Interleaving,
   expiry: Change | undefined,
 ): Remark[] => {
   // The first call may never get to release its lock, so its grant is found by that of the rival.
-  const grants = locksIn(rival).flatMap(({ acquire: second, key }) => {
-    const isGrant = ({ changes }: Exchange): boolean =>
+  const grants = locksIn(rival).flatMap((second) => {
+    const { key, acquire } = second;
+    const createsKey = ({ changes }: Exchange): boolean =>
       changes.some((change) => change.key === key && change.what === 'created');
-    const earlier = first.find(isGrant);
-    return earlier ? { earlier, second, key } : [];
+    const isSameLock = (lock: CallLock): boolean =>
+      lock.key === key && lock.acquire.shape === acquire.shape;
+    const earlier = first.find(createsKey) ?? locksIn(first).find(isSameLock)?.acquire;
+    return earlier && grantOf(second, rival) ? { earlier, second, key } : [];
   });
   const { earlier, second } = preferring(grants, ({ key }) => key === expiry?.key).at(-1) ?? {};
   if (!earlier || !second) return [];
   const where =
-    fault === 'failover' && second.node !== earlier.node
-      ? `, from the new primary ${second.node}`
+    fault === 'failover' && serverOf(second.acquire) !== serverOf(earlier)
+      ? `, from the new primary ${second.acquire.node}`
       : '';
   return [
-    [earlier, 'gets the lock'],
-    [second, `gets the lock too${where}`],
+    ...remarksOnGrant({ ...second, acquire: earlier, release: undefined }, first, 'gets the lock'),
+    ...remarksOnGrant(second, rival, `gets the lock too${where}`),
   ];
 };
+
+const momentInWords = (held: Exchange): string =>
+  `${held.traits.takesLock ? 'just after' : 'at'} ${queryInWords(held)}`;
 
 const rivalCallInWords = (race: Race, calls: Interleaving): string =>
   haveSameRequest(race)
@@ -133,16 +163,17 @@ export const staleHolder = (race: Race, calls: Interleaving, lostLock: LostLock)
   const holder = nameOf(held.by, calls);
   return {
     name: 'data:stale-holder',
-    happened: `${holder} lost ${guard} at ${queryInWords(held)}, ${rivalCallInWords(race, calls)}, and ${holder} went on.`,
+    happened: `${holder} lost ${guard} ${momentInWords(held)}, ${rivalCallInWords(race, calls)}, and ${holder} went on.`,
     ...(stale && grants.length > 0 && { isWholeProof: true }),
     remarks: [
       ...grants,
+      ...(mayReadToken(held, calls) ? [[held, 'read after its lock has ended'] as const] : []),
       ...draws.map((draw): Remark => [draw, 'both get the same number']),
       ...remarksOnWrites(calls, stale, firstLateWrite, guard),
       ...(refusedWrite ? [[refusedWrite, 'refused, but the request goes on'] as const] : []),
     ],
     ...((writesData || isOnlyKey) && { title: `It writes after ${ending}` }),
-    advice: adviceOn(race, calls, stale, draws.length > 0),
+    advice: adviceOn(race, calls, lostLock, stale, draws.length > 0),
     ...(writesToOtherService && { advice: OTHER_SERVICE }),
     ...(refusedWrite && { advice: HEED_REFUSAL }),
     staleRead: stale?.read,

@@ -62,14 +62,23 @@ const endOfKey = ({ ended, owner }: Entry): ShownHold['end'] => {
   return ended.by === owner ? 'regular' : 'taken';
 };
 
+/** A waiter in a queue has the lock only once the entries before its own have ended. */
+const grantedAt = ({ created, from }: Entry, entries: readonly Entry[]): Nanos => {
+  const isAhead = (other: Entry): boolean =>
+    other.created.key === created.key && other.created.line < created.line;
+  return created.queued ? Math.max(from, ...entries.filter(isAhead).map(({ to }) => to)) : from;
+};
+
 /**
  * A key with several fields, or on several servers, counts once for each time that it was taken.
  */
 const holdsOfKeys = (entries: readonly Entry[], until: Nanos): ShownHold[] => {
   const holds: ShownHold[] = [];
   for (const entry of entries) {
-    const { owner: holder, created, from } = entry;
-    if (holder === undefined) continue;
+    const { owner: holder, created } = entry;
+    const from = grantedAt(entry, entries);
+    const hasOnlyWaited = created.queued && from >= Math.min(entry.to, until);
+    if (holder === undefined || hasOnlyWaited) continue;
     const hold: ShownHold = {
       holder,
       of: 'lock',

@@ -4,7 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import { now } from '../../links/proxy/attribution.ts';
-import { captured, replay } from '../../links/proxy/replay.fixture.ts';
+import { captured, IN_TRIAL, replay } from '../../links/proxy/replay.fixture.ts';
 import { consulCallOf } from './calls.ts';
 import { consulProxy } from './proxy.ts';
 import { ConsulWrites } from './writes.ts';
@@ -62,3 +62,23 @@ it.each([
     expect(writes.mayHaveMissed(Boolean, () => undefined)).toBe(isMissed);
   },
 );
+
+it('tells a trial of the data which queries take and release a lock', () => {
+  const traffic = captured(new URL('captured.json', import.meta.url), 'consul lock');
+  expect(replay(consulProxy, IN_TRIAL, traffic)).toMatchInlineSnapshot(`
+    "1 other: GET agent [read]
+      1 200
+    2 lock: PUT session/create [chatter]
+      2 session 655d3fc0
+    3 lock: GET kv/orders/.lock [read]
+      3 refused: 404
+    4 lock: PUT kv/orders/.lock?acquire=655d3fc0 [write] [ephemeral]
+      4 true
+    5 lock: GET kv/orders/.lock [read]
+      5 held by 655d3fc0
+    6 lock: GET kv/orders/.lock?index=14 (listens) [read]
+      6 free
+    7 lock: PUT session/destroy/655d3fc0 [lock] [releases]
+      7 true"
+  `);
+});

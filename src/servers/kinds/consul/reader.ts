@@ -7,8 +7,10 @@ import type { Topic } from '../../../model/conversation.ts';
 import { type HttpMessage, HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
+import { withRefusal, withTraits } from '../../links/proxy/path-traits.ts';
 import type { Query, Reply } from '../../links/proxy/protocol.ts';
 import { type ConsulCall, consulCallOf, shortId } from './calls.ts';
+import { actionOf, isRefusal } from './traits.ts';
 import type { ConsulWrites } from './writes.ts';
 
 const createsSession = ({ ttl }: ConsulCall): boolean => ttl !== undefined;
@@ -46,13 +48,19 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
         const onReply = writes.follow(call, sent);
         unanswered.push(({ start: [, status], body }) => {
           onReply(Number(status), body);
-          if (status !== '200') return { request: sent.id, text: status, error: true };
-          return { request: sent.id, text: topic === 'lock' ? resultOf(call, body) : status };
+          const reply: Reply =
+            status === '200'
+              ? { request: sent.id, text: topic === 'lock' ? resultOf(call, body) : status }
+              : { request: sent.id, text: status, error: true };
+          return withRefusal(reply, isRefusal(call, status, body), keys);
         });
         // Unrelated queries may have the user's data, so only their name is recorded.
-        if (topic === 'other') return { id: sent.id, topic, text: call.name, shape: call.name };
+        if (topic === 'other') {
+          const query = { id: sent.id, topic, text: call.name, shape: call.name };
+          return withTraits(query, actionOf(call), keys);
+        }
         const lockKeys = call.keys.filter((key) => keys.concerns(key));
-        return {
+        const query: Query = {
           id: sent.id,
           topic,
           text: call.text,
@@ -60,6 +68,7 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
           keys: lockKeys,
           ...(call.blocks && { listens: true }),
         };
+        return withTraits(query, actionOf(call), keys);
       }),
     repliesIn: (chunk) =>
       described(messages.server.read(chunk), (message) =>

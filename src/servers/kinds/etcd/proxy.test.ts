@@ -4,7 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import { toBase64 } from '../../../model/base64.ts';
-import { captured, replay, type Traffic } from '../../links/proxy/replay.fixture.ts';
+import { captured, IN_TRIAL, replay, type Traffic } from '../../links/proxy/replay.fixture.ts';
 import { etcdProxy } from './proxy.ts';
 
 const CAPTURED = new URL('captured.json', import.meta.url);
@@ -110,4 +110,36 @@ it('gives up on TLS', () => {
   expect(replay(etcdProxy, 'orders', [['client', Buffer.from('160301020001', 'hex')]])).toBe(
     'unreadable',
   );
+});
+
+it('tells a trial of the data which queries take and release a lock', () => {
+  const traffic = captured(CAPTURED, 'python-etcd3');
+  expect(replay(etcdProxy, IN_TRIAL, traffic)).toMatchInlineSnapshot(`
+    "1 lock: Put profile [write]
+      1 OK
+    2 lock: Watch /locks/orders (listens) [read]
+      2 watching
+    3 lock: LeaseGrant 5 s [chatter]
+      3 694da2b1d8156206, TTL 5
+    4 lock: Txn Put /locks/orders [write] [ephemeral]
+      4 succeeded
+      - put
+    5 heartbeat: LeaseKeepAlive 694da2b1d8156206 [chatter]
+      5 TTL 5
+    6 lock: Txn DeleteRange /locks/orders [write]
+      6 succeeded
+      - deleted
+    7 lock: LeaseRevoke 694da2b1d8156206 [lock] [releases]
+      7 OK
+    8 lock: LeaseRevoke 694da2b1d8156206 [lock] [releases]
+      8 error: requested lease not found"
+  `);
+  expect(replay(etcdProxy, IN_TRIAL, captured(CAPTURED, 'etcdctl lock'))).toMatchInlineSnapshot(`
+    "1 lock: LeaseGrant 10 s [chatter]
+      1 694da2b1d815620d, TTL 10
+    2 lock: Txn Put+Range orders/694da2b1d815620d [lock] [queue]
+      2 succeeded
+    3 lock: DeleteRange orders/694da2b1d815620d [write]
+      3 1 deleted"
+  `);
 });

@@ -7,9 +7,11 @@
 import type { Topic } from '../../../model/conversation.ts';
 import type { SentQuery } from '../../links/proxy/attribution.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
+import { withRefusal, withTraits } from '../../links/proxy/path-traits.ts';
 import type { Query, Reply } from '../../links/proxy/protocol.ts';
 import { type EtcdCall, etcdCallOf, isInRange } from './calls.ts';
 import type { Fields } from './fields.ts';
+import { actionOf, isRefusal } from './traits.ts';
 import type { CallOutcome, EtcdWrites } from './writes.ts';
 
 /** The names of gRPC's status codes, by number. */
@@ -96,7 +98,7 @@ export class EtcdStream {
       this.#pending.push({ call, query, settle: this.#writes.follow(call, sent) });
     }
     this.#lastCall = call;
-    return query;
+    return withTraits(query, actionOf(call), this.#keys);
   }
 
   reply(fields: () => Fields): Reply {
@@ -118,7 +120,8 @@ export class EtcdStream {
     }
     const reply = fields();
     settle(reply);
-    return { request: query.id, text: query.topic === 'other' ? 'OK' : call.replyText(reply) };
+    const text = query.topic === 'other' ? 'OK' : call.replyText(reply);
+    return withRefusal({ request: query.id, text }, isRefusal(call, reply), this.#keys);
   }
 
   /**

@@ -8,6 +8,7 @@ import type { Topic } from '../../../model/conversation.ts';
 import type { SentQuery } from '../../links/proxy/attribution.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import type { Ending, MessageReader } from '../../links/proxy/observed-protocol.ts';
+import { withRefusal, withTraits } from '../../links/proxy/path-traits.ts';
 import type { Query, Reply } from '../../links/proxy/protocol.ts';
 import {
   EVENTS,
@@ -17,6 +18,7 @@ import {
   type ZookeeperQuery,
   type ZookeeperResult,
 } from './queries.ts';
+import { actionOf, isRefusal } from './traits.ts';
 import { NOTIFICATION_XID, ZookeeperMessage } from './wire-client.ts';
 import type { ClientSession, ZookeeperWrites } from './writes.ts';
 import { placeOf } from './znode-place.ts';
@@ -159,7 +161,7 @@ export class ZookeeperReader implements MessageReader {
       query,
       onReply: this.#writes.follow(parsed, sent, () => this.#session),
     });
-    return query;
+    return withTraits(query, actionOf(parsed), this.#keys);
   }
 
   #readReply(fields: ZookeeperMessage): Reply {
@@ -184,7 +186,10 @@ export class ZookeeperReader implements MessageReader {
     const { id, topic } = pending.query;
     const result = resultIn(pending.parsed, fields);
     pending.onReply(zxid, result);
-    if (result.code !== 0) return { request: id, text: errorName(result.code), error: true };
+    if (result.code !== 0) {
+      const failure = { request: id, text: errorName(result.code), error: true } as const;
+      return withRefusal(failure, isRefusal(result.code), this.#keys);
+    }
     return { request: id, text: topic === 'lock' ? resultText(result) : 'OK' };
   }
 

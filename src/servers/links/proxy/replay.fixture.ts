@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { clockFrom } from '../../../model/time.ts';
-import { LockKeys } from './lock-keys.ts';
-import type { OpenKindProxy } from './protocol.ts';
+import { type LockKeySpec, LockKeys } from './lock-keys.ts';
+import type { OpenKindProxy, Query, Reply } from './protocol.ts';
 
 type Side = 'client' | 'server';
 /** The chunks of one connection in their order, each with its sender. */
@@ -22,10 +22,23 @@ export const captured = (file: URL, client: string): Traffic =>
     Buffer.from(bytes, 'base64'),
   ]);
 
-/** Feeds the traffic in chunks of at most `size` bytes. `key` is the key of the lock. */
+const traitsInWords = ({ traits }: Query): string =>
+  [traits?.use, traits?.takesLock, traits?.releasesLock && 'releases']
+    .filter(Boolean)
+    .map((trait) => ` [${trait}]`)
+    .join('');
+
+const outcomeInWords = ({ error, refused }: Reply): string =>
+  `${error ? 'error: ' : ''}${refused ? 'refused: ' : ''}`;
+
+/** The key of the lock, or else what the proxy knows in a trial of the data. */
+type Keys = string | LockKeySpec;
+export const IN_TRIAL: Keys = { exact: [], patterns: ['*'], mode: 'data' };
+
+/** Feeds the traffic in chunks of at most `size` bytes. */
 const replayInChunks = (
   open: OpenKindProxy,
-  key: string,
+  key: Keys,
   traffic: Traffic,
   size: number,
 ): string[] => {
@@ -34,7 +47,7 @@ const replayInChunks = (
   let lastId = 0;
   const kind = open({
     servers: [{ name: 'a', role: 'other' }],
-    keys: new LockKeys({ exact: [key] }),
+    keys: new LockKeys(typeof key === 'string' ? { exact: [key] } : key),
     clock: clockFrom('0'),
     write() {},
   });
@@ -46,13 +59,14 @@ const replayInChunks = (
     toServer(bytes, query) {
       passed.client.push(bytes);
       if (query) {
-        lines.push(`${query.id} ${query.topic}: ${query.text}${query.listens ? ' (listens)' : ''}`);
+        const marks = `${query.listens ? ' (listens)' : ''}${key === IN_TRIAL ? traitsInWords(query) : ''}`;
+        lines.push(`${query.id} ${query.topic}: ${query.text}${marks}`);
       }
     },
     toClient(bytes, reply) {
       passed.server.push(bytes);
       if (reply) {
-        lines.push(`  ${reply.request ?? '-'} ${reply.error ? 'error: ' : ''}${reply.text}`);
+        lines.push(`  ${reply.request ?? '-'} ${outcomeInWords(reply)}${reply.text}`);
       }
     },
   });
@@ -82,7 +96,7 @@ const replayInChunks = (
  * split.
  * @returns a line for each message
  */
-export const replay = (open: OpenKindProxy, key: string, traffic: Traffic): string => {
+export const replay = (open: OpenKindProxy, key: Keys, traffic: Traffic): string => {
   const whole = replayInChunks(open, key, traffic, Number.POSITIVE_INFINITY);
   for (const size of [1, 2, 7, 64]) expect(replayInChunks(open, key, traffic, size)).toEqual(whole);
   return whole.join('\n');

@@ -16,7 +16,14 @@ import {
   touches,
   writesCache,
 } from '../../../history/call-effects.ts';
-import { isSql, locksIn, signatureOf, useOf, usesRows } from '../../../history/call-queries.ts';
+import {
+  isSql,
+  isUnderLock,
+  locksIn,
+  signatureOf,
+  useOf,
+  usesRows,
+} from '../../../history/call-queries.ts';
 import { type Exchange, serverOf } from '../../../history/traffic.ts';
 import { sessionOf } from '../../../model/conversation.ts';
 import type { CallProfile, CallQuery, QueryPurpose } from '../../../model/data.ts';
@@ -25,6 +32,7 @@ import { WORK_NODE } from '../../../model/work-route.ts';
 import { type RoleNames, workerOf } from '../../../model/workers.ts';
 import type { FinishedCall } from '../calls/calls.ts';
 import { namesIn } from './data-access.ts';
+import { tokenReadsIn } from './token-reads.ts';
 
 /**
  * A cart that expires is read and then stored with a time to live, just like a cache entry. But a
@@ -33,8 +41,8 @@ import { namesIn } from './data-access.ts';
 const updatesUnderLock = (write: Exchange, queries: readonly Exchange[]): boolean =>
   locksIn(queries).some(({ acquire, release }) => {
     const earlier = queries.filter(({ line }) => acquire.line < line && line < write.line);
-    const isUnderLock = followsRead(write, earlier) && write.line < (release?.line ?? 0);
-    return isUnderLock && !earlier.some((query) => usesRows(query) || query.node === WORK_NODE);
+    const isUpdate = followsRead(write, earlier) && write.line < (release?.line ?? 0);
+    return isUpdate && !earlier.some((query) => usesRows(query) || query.node === WORK_NODE);
   });
 
 const purposeOfWrite = (write: Exchange, queries: readonly Exchange[]): QueryPurpose => {
@@ -67,6 +75,21 @@ const purposesIn = (
     if (commits.includes(query)) return 'commit';
     const isRead = useOf(query) === 'read' && !lockQueries.includes(query);
     return isRead ? purposeOfRead(query) : 'other';
+  };
+};
+
+/** @param certain the queries without those that background work sends too */
+const lockFactsIn = (queries: readonly Exchange[], certain: readonly Exchange[]) => {
+  const locks = locksIn(queries);
+  const tokenReads = tokenReadsIn(certain);
+  return (query: Exchange): Pick<CallQuery, 'isLocked' | 'takesLock' | 'mayReadToken'> => {
+    const { takesLock } = query.traits;
+    const isAcquire = locks.some(({ acquire }) => acquire === query);
+    return {
+      ...(locks.some((lock) => isUnderLock(query, lock)) && { isLocked: true }),
+      ...(isAcquire && takesLock && { takesLock }),
+      ...(tokenReads.includes(query) && { mayReadToken: true }),
+    };
   };
 };
 
@@ -118,8 +141,8 @@ const placesOf = (
 ): CallQuery[] => {
   const { idleKeys = [] } = background;
   const certain = new Set(withoutBackground(queries, background));
-  const locks = locksIn(queries);
   const purposeOf = purposesIn(queries, others);
+  const lockFactsOf = lockFactsIn(queries, [...certain]);
   // The poll that finds a job gets no place, since a trap cannot tell it from the polls before it.
   const fetchesJob = (query: Exchange): boolean =>
     worker !== undefined && isPollWithWork(query, background);
@@ -127,16 +150,12 @@ const placesOf = (
   return queries.flatMap((query, index) => {
     const purpose = purposeOf(query);
     const isCommit = useOf(query) === 'commit';
-    const isLocked = locks.some(
-      ({ acquire, release }) =>
-        acquire.line < query.line && query.line < (release?.line ?? Number.POSITIVE_INFINITY),
-    );
     const names = namesIn(query);
     const facts = {
       role: purpose,
       ...(!['lock', 'read', 'other'].includes(purpose) && { writes: true as const }),
       ...(!certain.has(query) && { isShared: true as const }),
-      ...(isLocked && { isLocked: true as const }),
+      ...lockFactsOf(query),
       ...(names.length > 0 && { touches: names }),
     };
     const needsAnchor = isCommit || (purpose === 'write' && facts.isShared);

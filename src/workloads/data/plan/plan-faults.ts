@@ -26,6 +26,7 @@ import { wellPast } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { DataService } from '../data-service.ts';
+import { lossAtGrant, lossesBeforeToken } from './early-losses.ts';
 import { type FaultTargets, faultFor } from './fault-specs.ts';
 import { checkAfter, likeliestFirst } from './guarded-writes.ts';
 import {
@@ -133,6 +134,8 @@ export interface FaultPlanning extends FaultTargets, Pick<FaultPlan, 'isMain'> {
   /** If set, only these places get the fault. */
   readonly onlyAt?: readonly (CallQuery | undefined)[];
   readonly safePlaces: readonly SafePlace[];
+  /** The rival sends another request, whose queries `profile` does not have. */
+  readonly isMixedPair?: boolean;
   /** A race breaks the data, and the user has not ignored that bug. */
   readonly hasRace: boolean;
   /** Some races broke the data, or were dropped after that, so `safePlaces` is incomplete. */
@@ -159,7 +162,7 @@ export const timeoutsOf = (profile: CallProfile, { ttl }: DataService): Millis =
 /** A trial's place, and how long its query is held back. */
 type Aim = Pick<
   DataCase['trial']['data'],
-  'at' | 'beforeReply' | 'patience' | 'repairTime' | 'holdsFor' | 'jobDeadline'
+  'at' | 'rivalAt' | 'beforeReply' | 'patience' | 'repairTime' | 'holdsFor' | 'jobDeadline'
 >;
 
 /** A place is *guarded* if the rival was kept out there. */
@@ -284,6 +287,22 @@ const unguardedAims = (planning: FaultPlanning): Aim[] => {
 const aimsOfServerDeath = (planning: FaultPlanning): Aim[] =>
   guardedAims(planning).flatMap((aim) => [...aimsJustBefore(aim, planning), aim]);
 
+/**
+ * These trials look for bugs that no other place shows, so they do not count against the limit of
+ * places. A late token shows under any fault that takes the lock away, so one of those is enough.
+ */
+const earlyAims = (fault: DataFault, planning: FaultPlanning): Aim[] => {
+  const { isMain, isMixedPair, onlyAt } = planning;
+  const [write] = guardedAims(planning);
+  if (!write || isMixedPair || interruptsCall(fault)) return [];
+  const profile = ofRole(planning.profile, planning.worker);
+  const losses = [
+    ...(fault === 'restart' || fault === 'failover' ? lossAtGrant(profile, write.at) : []),
+    ...(isMain || onlyAt ? lossesBeforeToken(profile, write.at) : []),
+  ];
+  return losses.map((loss) => ({ ...loss, patience: write.patience }));
+};
+
 interface AimPolicy {
   readonly usual: (planning: FaultPlanning) => Aim[];
   /** A fault without this is skipped once a race is known, since it could just show that again. */
@@ -352,14 +371,17 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
   if (!aimsOf) return skip(RACE_FIRST);
   const spec = faultFor(fault, planning);
   if (typeof spec === 'string') return skip(spec);
-  const aims = aimsOf(planning).filter(({ at }) => planning.onlyAt?.includes(at) ?? true);
-  if (aims.length === 0) return skip(whyNoAim(fault, hasRace));
+  const isWanted = ({ at }: Aim): boolean => planning.onlyAt?.includes(at) ?? true;
+  const aims = aimsOf(planning).filter(isWanted);
+  const early = earlyAims(fault, planning).filter(isWanted);
+  if (aims.length + early.length === 0) return skip(whyNoAim(fault, hasRace));
 
   const lag = fault === 'failover' && laggingReplicaOf(profile, planning.service.on);
-  const cases = aims
-    .slice(0, mostPlacesOf(fault, planning.isMain))
-    .map((aim) => caseOf({ fault, ...aim, ...lag }, profile, spec));
-  const plan = { cases, leftOut: aims.length - cases.length };
+  const chosen = aims.slice(0, mostPlacesOf(fault, planning.isMain));
+  const cases = [...chosen, ...early].map((aim) =>
+    caseOf({ fault, ...aim, ...lag }, profile, spec),
+  );
+  const plan = { cases, leftOut: aims.length - chosen.length };
   // A fault of a server takes the lock away. A pause, a delay or a cut must wait for it to end.
   const mustOutlastLock = !interruptsCall(fault) && !isServerFault(fault);
   if (!mustOutlastLock || takeover.kind === 'after') return plan;

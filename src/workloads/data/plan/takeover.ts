@@ -82,7 +82,12 @@ export const planTakeover = (
     };
   }
 
-  const patience = Math.max(longestTakeoverOf(service), 1.25 * (lease ?? 0));
+  // Consul's defaults alone keep the lock of a dead instance for 45 s.
+  const endsWithSession = profile.requests.some(
+    ({ takesLock }) => takesLock === 'ephemeral' || takesLock === 'queue',
+  );
+  const longestLease = endsWithSession && lease === undefined ? WORK_LIMIT : 1.25 * (lease ?? 0);
+  const patience = Math.max(longestTakeoverOf(service), longestLease);
   // Most claims stay for good, and waiting for each would be slow. So in a test of several requests
   // (only there is `access` set), a claim is watched only for `--ttl`.
   const claimPatience = profile.access ? timeoutsOf(profile, service) : patience;

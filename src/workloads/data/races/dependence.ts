@@ -44,7 +44,8 @@ const dataOf = (query: Exchange, { indirectNames }: RaceTrace): readonly string[
   // The proxy records answers only for Redis and SQL, and a query to another server may cover a
   // whole range of keys.
   const isOpaque =
-    useOf(query) === 'unknown' && query.reply?.answer === undefined && !query.reply?.deferred;
+    traits.isOnPaths ||
+    (useOf(query) === 'unknown' && query.reply?.answer === undefined && !query.reply?.deferred);
   if (!usesRows(query)) return keys.length > 0 && !isOpaque ? keys : undefined;
   const names = namesIn(query);
   if (traits.hasUnknownEffects || names.some((name) => indirectNames.includes(name))) {

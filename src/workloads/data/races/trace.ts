@@ -39,7 +39,8 @@ export interface RaceTrace {
 export const queryAt = (place: CallQuery, own: readonly Exchange[]): Exchange | undefined => {
   const { node, shape, count, followedBy, notOn = [] } = place;
   const counted = own.filter(
-    (query) => serverOf(query) === node && query.shape === shape && !notOn.includes(keyFamilyOf(query)),
+    (query) =>
+      serverOf(query) === node && query.shape === shape && !notOn.includes(keyFamilyOf(query)),
   )[count - 1];
   if (!counted || followedBy === undefined) return counted;
   return own.find(

@@ -216,6 +216,7 @@ export class PairSweep {
       fewestServers: topologyOfCases([], service),
       barriers: safePlaces.flatMap(({ barrier }) => barrier ?? []),
       safePlaces,
+      isMixedPair: !this.isSelf,
       hasRace: this.tally.hasRace,
       areRacesCutShort: this.tally.faults['race']?.isBroken === true,
       takeover: worker ? takeoverInWorker(worker, profile, service) : takeover,

@@ -10,9 +10,11 @@ import type { CallProfile } from '../../../model/data.ts';
 import { namesIn } from '../learn/data-access.ts';
 import { compareWithUsual } from './call-progress.ts';
 
-/** Whether the query tries, renews or releases one of the locks that a usual call takes. */
+/** Whether the query tries, awaits, renews or releases one of the locks that a usual call takes. */
 const isAboutLock = (query: Exchange, { requests: places }: CallProfile): boolean => {
-  const { takesLock, releasesLock } = query.traits;
+  const { takesLock, releasesLock, isOnPaths, deletesPaths, use } = query.traits;
+  // A pattern of keys does not help here, since each entry of a queue has a path of its own.
+  if (isOnPaths) return Boolean(takesLock ?? releasesLock ?? deletesPaths) || use === 'read';
   if (usesRows(query)) return Boolean(takesLock ?? releasesLock);
   const lockKeys = places.flatMap(({ role, touches = [] }) => (role === 'lock' ? touches : []));
   return namesIn(query)

@@ -119,11 +119,14 @@ export class Rival {
   /**
    * Whether the call has asked to be let in after `leaseEnd`. A rival may sleep through that moment,
    * or lack a server. So an attempt must have been answered later, or still wait inside a server.
+   * A watch on etcd or ZooKeeper waits there too, since it reports any end of the lock. A
+   * subscription of Redis does not, since nobody announces an expiry.
    */
   #hasAskedSince(call: AppCall, barrier: Barrier, leaseEnd: Nanos): boolean {
     return barrier.attemptsAmong(call.queries()).some((attempt) => {
-      const { reply, listens } = attempt;
-      if (!reply) return !call.isOver() && this.#bed.isPending(attempt);
+      const { reply, listens, traits } = attempt;
+      const isWatch = listens && traits.isOnPaths && hasSucceeded(attempt);
+      if (!reply || isWatch) return !call.isOver() && !this.#bed.isConnectionClosed(attempt);
       return reply.at >= leaseEnd && !reply.error && !listens;
     });
   }

@@ -139,9 +139,10 @@ export class Round implements Actions {
   async start(call: PlannedCall): Promise<void> {
     this.#began ||= this.#context.bed.now;
     if (this.#held) {
+      const { at, holds } = this.#held.hold;
       this.#rival ??= new Rival(this.#context.bed, this.#context.rivalProfile, {
         writesOfHeldCall: this.#writesSoFar(),
-        isHeldUnderLock: this.#held.hold.at.isLocked === true,
+        isHeldUnderLock: at.isLocked === true || (at.role === 'lock' && holds === 'reply'),
         isCaught: () => this.#rivalHold?.hasCaught === true,
       });
       if (this.#releasedAt === undefined) await this.#rivalHold?.setTraps();

@@ -130,10 +130,11 @@ const firstCall = ({ heldSide: side = 1 }: DataTrial, hold: Hold): ScriptStep =>
 
 /**
  * The fault `cut` cuts the instance off, so it holds back all its traffic, and not just one
- * connection.
+ * connection. So does a pause before a token is read: a client may watch its lock with the same
+ * query in another thread, and the call must stand still whichever of the two is caught.
  */
-const scopeOf = ({ fault }: DataTrial): Hold['scope'] =>
-  fault === 'cut' ? 'machine' : 'connection';
+const scopeOf = ({ fault, at }: DataTrial): Hold['scope'] =>
+  fault === 'cut' || (fault === 'pause' && at?.mayReadToken) ? 'machine' : 'connection';
 
 /** The steps that inject and heal the trial's fault. They are empty if it has none. */
 const faultSteps = ({ fault: name, spec }: TrialWithSpec): { inject: Script; heal: Script } => {

@@ -1,0 +1,52 @@
+import { describe, expect, it } from 'vitest';
+import type { HistoryEvent } from '../model/event.ts';
+import { lastingWrites } from './call-effects.ts';
+import { grantOf, locksIn, signatureOf } from './call-queries.ts';
+import { recorded, type Sent, sql, textsOf, zookeeper } from './exchanges.fixture.ts';
+import { Traffic } from './traffic.ts';
+
+it('gives a query the same signature on each member of etcd, but not on each Redis', () => {
+  const signatureOn = (topology: string, node: string): string => {
+    const traffic = new Traffic(topology);
+    const query = { type: 'request', id: 1, at: 0, by: 'c1', node, shape: 'Range', text: 'Range' };
+    traffic.see(query as HistoryEvent, 1);
+    return traffic.all.map(signatureOf).join();
+  };
+  expect(signatureOn('etcd', 'etcd-2')).toBe(signatureOn('etcd-single', 'etcd-0'));
+  expect(signatureOn('independent', 'redis-2')).not.toBe(signatureOn('single', 'redis-1'));
+});
+
+describe('a lock with a queue', () => {
+  const JOIN = zookeeper('create', '/lock/a-', { use: 'lock', takesLock: 'queue' });
+  const LIST = zookeeper('getChildren', '/lock');
+  const WATCH = zookeeper('exists watch', '/lock/b-01');
+  const LEAVE = zookeeper('delete', '/lock/a-02', { use: 'write', deletesPaths: true });
+  const WRITE = sql('UPDATE wallets');
+  const grantLineIn = (...sent: Sent[]) => {
+    const queries = recorded(...sent);
+    return locksIn(queries).map((lock) => grantOf(lock, queries)?.line);
+  };
+
+  it('has the path of its queue, and none of its queries writes data', () => {
+    const queries = recorded(JOIN, LIST, WRITE, LEAVE);
+    expect(locksIn(queries)).toMatchObject([{ key: '/lock', release: { shape: 'delete' } }]);
+    expect(textsOf(lastingWrites(queries))).toEqual(['UPDATE wallets']);
+  });
+
+  it('is granted by the last listing before the work', () => {
+    const token = zookeeper('exists', '/lock/a-02');
+    expect(grantLineIn(JOIN, LIST, WATCH, LIST, token, WRITE, LEAVE)).toEqual([4]);
+  });
+
+  it('is not granted to a call that still waits, or that has given up', () => {
+    expect(grantLineIn(JOIN, LIST, WATCH)).toEqual([undefined]);
+    expect(grantLineIn(JOIN, LIST, WATCH, LEAVE, sql('INSERT visits'))).toEqual([undefined]);
+  });
+});
+
+it('takes an ephemeral key for a lock only if the call releases it', () => {
+  const claim = zookeeper('create', '/lock', { use: 'write', takesLock: 'ephemeral' });
+  const close = { ...zookeeper('closeSession', '', { use: 'lock', releasesLock: true }), keys: [] };
+  expect(locksIn(recorded(claim, close))).toMatchObject([{ key: '/lock' }]);
+  expect(locksIn(recorded(claim, zookeeper('exists', '/lock')))).toEqual([]);
+});
