@@ -7,7 +7,7 @@ import { lastingWrites } from '../../history/call-effects.ts';
 import { hasSucceeded, isWork, useOf } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
-import { type CallProfile, SERIAL_CHECK } from '../../model/data.ts';
+import { type CallProfile, isServerFault, SERIAL_CHECK } from '../../model/data.ts';
 import { coversKey } from '../../model/data-names.ts';
 import type { Breach, FindingLabel, ProofLine } from '../../model/duty.ts';
 import type { EventOf } from '../../model/event.ts';
@@ -163,13 +163,17 @@ const startLines = (race: Race, starts: TrialEvidence['starts']): ProofLine[] =>
         text: `gets ${name}`,
       }));
 
+type Hold = Pick<Race, 'fault' | 'request' | 'beforeCommit' | 'beforeReply' | 'releasedAt'>;
+
 const fateOfHeldInWords = (
-  { fault, beforeCommit, beforeReply, releasedAt }: Race,
+  { fault, beforeCommit, beforeReply, releasedAt }: Hold,
   held: Exchange,
 ): string => {
+  const delay = `delayed by the test for ${span(held.at, releasedAt)}`;
+  if (beforeReply && isServerFault(fault)) return `its reply ${delay}`;
   if (fault === 'lost-reply' || beforeReply) return 'the server has carried it out';
   if (fault === 'kill') return 'it never reaches the server';
-  return `${beforeCommit ? 'its commit ' : ''}delayed by the test for ${span(held.at, releasedAt)}`;
+  return beforeCommit ? `its commit ${delay}` : delay;
 };
 
 /** Says what the test did to each held query, in front of what the diagnosis says about it. */
@@ -178,7 +182,7 @@ const withRemarksOnHeld = (
   race: Race,
   { traffic }: RunState,
 ): Remark[] => {
-  const holds = race.rivalHeld ? [race, { ...race, ...race.rivalHeld }] : [race];
+  const holds: Hold[] = race.rivalHeld ? [race, { fault: race.fault, ...race.rivalHeld }] : [race];
   const onHeld = holds.flatMap((hold): Remark[] => {
     const held = traffic.exchange(hold.request);
     if (!held) return [];
@@ -188,6 +192,15 @@ const withRemarksOnHeld = (
   });
   return [...remarks, ...onHeld];
 };
+
+/** A query whose reply was held back has run before its server died, and must stand there. */
+const atTimeOfEffect = (proofLine: ProofLine, race: Race, held: Exchange | undefined): ProofLine =>
+  race.beforeReply &&
+  isServerFault(race.fault) &&
+  proofLine.actor === held?.by &&
+  proofLine.line === held.line
+    ? { ...proofLine, at: held.at }
+    : proofLine;
 
 /**
  * States the lease of an expired key. The test may have asked for a shorter one than the user's
@@ -291,7 +304,7 @@ export const raceFinding = (
   const queries = [...new Set([...bothCalls(calls), ...remarks.map(([query]) => query)])];
   const lines = [
     ...startLines(race, starts),
-    ...queryLines(queries, remarks, diagnosis),
+    ...queryLines(queries, remarks, diagnosis).map((line) => atTimeOfEffect(line, race, held)),
     ...linesOfFaults(race, calls, run),
     ...(expiry ? [changeLine(expiry, remarkOnExpiry(expiry, run))] : []),
   ];

@@ -41,7 +41,7 @@ export const sharedSession = (
     ? [...stale.remarks, [stale.write, 'the conflicting write', 'write']]
     : [];
   return {
-    title: 'PgBouncer lets both requests share the session that has the lock',
+    title: 'Both requests get the lock, because PgBouncer shares its session',
     advice: ADVICE,
     remarks: [
       [overlap.earlier.acquire, 'gets the lock'],

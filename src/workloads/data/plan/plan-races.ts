@@ -1,6 +1,7 @@
 /**
  * Plans the races that depend on no earlier outcome: plain calls at once, two calls to one
- * instance, and the first calls of fresh instances. The folder `races/` chooses all others.
+ * instance, a call whose session a pooler may lend, and the first calls of fresh instances.
+ * The folder `races/` chooses all others.
  */
 
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
@@ -74,6 +75,16 @@ export const racesInOneInstance = (
     ? placesInOneInstance(usual, profile)
     : effectsIn(usual).slice(-1);
   return places.map((at) => caseOf({ fault: 'race', at, oneInstance: true }, profile));
+};
+
+/**
+ * A pooler such as PgBouncer lends a session, with its advisory locks, to another client between
+ * two transactions. A call that is held at a write keeps its session, so it is held at its BEGIN too.
+ */
+export const racesOutsideTransaction = (profile: CallProfile): DataCase[] => {
+  const { begin: at, requests: places } = profile;
+  const locksSession = places.some(({ takesLock, worker }) => takesLock === 'session' && !worker);
+  return at && locksSession ? [caseOf({ fault: 'race', at }, profile)] : [];
 };
 
 /** The races at the writes that only the very first call of an instance makes. */

@@ -11,7 +11,12 @@ import { rolesOf } from '../../../model/roles.ts';
 import type { DataService } from '../data-service.ts';
 import { aimedAtPair } from '../plan/pairs.ts';
 import { caseOf, type DataCase } from '../plan/plan-data.ts';
-import { plainRaces, racesInOneInstance, racesOfFirstCall } from '../plan/plan-races.ts';
+import {
+  plainRaces,
+  racesInOneInstance,
+  racesOfFirstCall,
+  racesOutsideTransaction,
+} from '../plan/plan-races.ts';
 import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
 import { dataWritesIn } from '../trials/barrier.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
@@ -85,13 +90,13 @@ export class PairRaces {
       this.sides.map((side) => ({ side, walk: this.#walkOf(side, worker) })),
     );
     const { held, rival } = this.#profilesOf(1);
-    const inOneInstance = this.sides.flatMap((side) =>
-      racesInOneInstance(this.#profilesOf(side).held, isSelf).map((race) =>
-        this.#aimed(race, side),
-      ),
-    );
+    const withHeldQuery = this.sides.flatMap((side) => {
+      const { held: profile } = this.#profilesOf(side);
+      const races = [...racesOutsideTransaction(profile), ...racesInOneInstance(profile, isSelf)];
+      return races.map((race) => this.#aimed(race, side));
+    });
     const plain = plainRaces(held, rival, service.source.service ?? {}, isSelf);
-    this.#racesWithoutCause = [...inOneInstance, ...plain.map((race) => this.#aimed(race, 1))];
+    this.#racesWithoutCause = [...withHeldQuery, ...plain.map((race) => this.#aimed(race, 1))];
     const { cases, leftOut } = isSelf ? racesOfFirstCall(held) : { cases: [], leftOut: 0 };
     this.fresh = cases.map((race) => this.#aimed(race, 1));
     this.#freshLeftOut = leftOut;
