@@ -8,7 +8,7 @@ import { sessionOf } from '../model/conversation.ts';
 import { coversKey } from '../model/data-names.ts';
 import type { Nanos } from '../model/time.ts';
 import { WORK_NODE } from '../model/work-route.ts';
-import { deletesKeys, hasSucceeded, locksIn, useOf } from './call-queries.ts';
+import { type CallLock, deletesKeys, hasSucceeded, locksIn, useOf } from './call-queries.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
@@ -87,8 +87,18 @@ export const effectOf = (write: Exchange, queries: readonly Exchange[]): Exchang
 export const transactionOf = (query: Exchange, sent: readonly Exchange[]): Exchange[] =>
   sent.filter((other) => shareTransaction(other, query));
 
+/** A client of ZooKeeper creates the znodes above its lock if they may be missing. */
+const createsParentOf = ({ traits, keys: [path] = [] }: Exchange, { key }: CallLock): boolean =>
+  traits.verb === 'create' && `${key}/`.startsWith(`${path}/`);
+
 export const lockQueriesIn = (queries: readonly Exchange[]): Exchange[] =>
-  locksIn(queries).flatMap(({ acquire, release }) => (release ? [acquire, release] : [acquire]));
+  locksIn(queries).flatMap((lock) => [
+    ...(lock.acquire.traits.isOnPaths
+      ? queries.filter((query) => createsParentOf(query, lock))
+      : []),
+    lock.acquire,
+    ...(lock.release ? [lock.release] : []),
+  ]);
 
 /** Whether an earlier one of these queries has read the table or key that this one writes. */
 export const followsRead = (write: Exchange, queries: readonly Exchange[]): boolean =>

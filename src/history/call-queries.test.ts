@@ -28,7 +28,8 @@ describe('a lock with a queue', () => {
   };
 
   it('has the path of its queue, and none of its queries writes data', () => {
-    const queries = recorded(JOIN, LIST, WRITE, LEAVE);
+    const parent = zookeeper('create', '/lock', { use: 'write' });
+    const queries = recorded(parent, JOIN, LIST, WRITE, LEAVE);
     expect(locksIn(queries)).toMatchObject([{ key: '/lock', release: { shape: 'delete' } }]);
     expect(textsOf(lastingWrites(queries))).toEqual(['UPDATE wallets']);
   });
@@ -36,6 +37,11 @@ describe('a lock with a queue', () => {
   it('is granted by the last listing before the work', () => {
     const token = zookeeper('exists', '/lock/a-02');
     expect(grantLineIn(JOIN, LIST, WATCH, LIST, token, WRITE, LEAVE)).toEqual([4]);
+  });
+
+  it('is not granted by a listing after it was lost', () => {
+    const queries = recorded(JOIN, LIST, zookeeper('exists', '/lock/a-02'), LIST, WRITE);
+    expect(locksIn(queries).map((lock) => grantOf(lock, queries, queries[2])?.line)).toEqual([2]);
   });
 
   it('is not granted to a call that still waits, or that has given up', () => {

@@ -160,8 +160,13 @@ const joinsQueue = ({ traits, changes }: Exchange): boolean =>
  * The query whose reply has given the call its lock. A waiter in a queue lists that queue until it
  * is the first, and then turns to its data. Undefined if it has never done so.
  * @param queries the queries of one instance, in order
+ * @param lostAt a query from which on the call no longer had the lock, whatever it has listed
  */
-export const grantOf = (lock: CallLock, queries: readonly Exchange[]): Exchange | undefined => {
+export const grantOf = (
+  lock: CallLock,
+  queries: readonly Exchange[],
+  lostAt?: Exchange,
+): Exchange | undefined => {
   const { acquire, release, key } = lock;
   if (!joinsQueue(acquire)) return acquire;
   const later = queries.filter(({ line }) => line > acquire.line);
@@ -171,5 +176,8 @@ export const grantOf = (lock: CallLock, queries: readonly Exchange[]): Exchange 
   if (!work || hasLeft) return undefined;
   const listsQueue = ({ keys = [], line }: Exchange): boolean =>
     line < work.line && keys.some((path) => path === key || path === `${key}/`);
-  return later.findLast(listsQueue) ?? acquire;
+  const listings = later.filter(listsQueue);
+  // The clients of etcd list the queue in the same query with which they join it.
+  if (listings.length === 0) return acquire;
+  return listings.findLast(({ line }) => line < (lostAt ?? work).line);
 };

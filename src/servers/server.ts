@@ -87,6 +87,11 @@ export interface Server extends Connection {
   observe(key: string): Promise<ObservedKey>;
   /** The ids of its client connections, without this one. */
   connections?(): Promise<readonly string[]>;
+  /**
+   * Raises the number that it gives to its next change, and that clients use as a fencing token,
+   * such as the revision of etcd. It leaves no key.
+   */
+  skipToken?(): Promise<void>;
   /** Keeps the server's CPU busy for some milliseconds. */
   doWork?(): Promise<void>;
   /** The CPU time it has used since it started. */

@@ -55,6 +55,14 @@ const mayReadToken = (held: Exchange, { profile }: Interleaving): boolean =>
     (at) => at.mayReadToken && at.node === serverOf(held) && at.shape === held.shape,
   ) === true;
 
+/** A read whose session has ended gets no reply, and the client sends another. */
+const remarksOnLateRead = (held: Exchange, calls: Interleaving): Remark[] => {
+  const read = calls.first.find(
+    ({ line, shape, reply }) => line >= held.line && shape === held.shape && reply,
+  );
+  return read && mayReadToken(held, calls) ? [[read, 'read after its lock has ended']] : [];
+};
+
 const adviceOn = (
   race: Race,
   calls: Interleaving,
@@ -93,9 +101,11 @@ const remarksOnWrites = (
 };
 
 /** Empty if the call has only waited in the lock's queue. */
-const remarksOnGrant = (lock: CallLock, call: readonly Exchange[], comment: string): Remark[] => {
-  const { acquire } = lock;
-  const grant = grantOf(lock, call);
+const remarksOnGrant = (
+  acquire: Exchange,
+  grant: Exchange | undefined,
+  comment: string,
+): Remark[] => {
   if (!grant) return [];
   if (grant === acquire) return [[grant, comment]];
   return [
@@ -107,7 +117,7 @@ const remarksOnGrant = (lock: CallLock, call: readonly Exchange[], comment: stri
 /** The queries with which the two calls got the same lock. Empty unless both can be found. */
 const remarksOnGrants = (
   { fault }: Race,
-  { first, rival }: Interleaving,
+  { first, rival, held }: Interleaving,
   expiry: Change | undefined,
 ): Remark[] => {
   // The first call may never get to release its lock, so its grant is found by that of the rival.
@@ -126,9 +136,10 @@ const remarksOnGrants = (
     fault === 'failover' && serverOf(second.acquire) !== serverOf(earlier)
       ? `, from the new primary ${second.acquire.node}`
       : '';
+  const firstLock = { ...second, acquire: earlier, release: undefined };
   return [
-    ...remarksOnGrant({ ...second, acquire: earlier, release: undefined }, first, 'gets the lock'),
-    ...remarksOnGrant(second, rival, `gets the lock too${where}`),
+    ...remarksOnGrant(earlier, grantOf(firstLock, first, held), 'gets the lock'),
+    ...remarksOnGrant(second.acquire, grantOf(second, rival), `gets the lock too${where}`),
   ];
 };
 
@@ -167,7 +178,7 @@ export const staleHolder = (race: Race, calls: Interleaving, lostLock: LostLock)
     ...(stale && grants.length > 0 && { isWholeProof: true }),
     remarks: [
       ...grants,
-      ...(mayReadToken(held, calls) ? [[held, 'read after its lock has ended'] as const] : []),
+      ...remarksOnLateRead(held, calls),
       ...draws.map((draw): Remark => [draw, 'both get the same number']),
       ...remarksOnWrites(calls, stale, firstLateWrite, guard),
       ...(refusedWrite ? [[refusedWrite, 'refused, but the request goes on'] as const] : []),

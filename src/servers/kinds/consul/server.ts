@@ -4,6 +4,7 @@
  * server can answer while a fault cuts it off from the others.
  */
 
+import { randomUUID } from 'node:crypto';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
@@ -105,6 +106,11 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
       (await this.ask(request, READ_LIMIT)).body,
     ) as readonly ConsulKeyValue[];
     return found.filter(({ Session }) => Session !== undefined);
+  }
+
+  /** Even the end of a session that never was is an entry in Raft's log. */
+  async skipToken(): Promise<void> {
+    await this.ask({ method: 'PUT', path: `/v1/session/destroy/${randomUUID()}` });
   }
 
   async process(): Promise<ServerProcess> {

@@ -8,6 +8,7 @@ import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ElectingMember, LeaderView } from '../../elected-leader.ts';
+import { WRITE_TEST_PREFIX } from '../../links/proxy/lock-keys.ts';
 import { type MetricsApi, MetricsServer } from '../../metrics-server.ts';
 import type { Server, ServerProcess } from '../../server.ts';
 
@@ -81,6 +82,12 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
       (await this.ask({ method: 'POST', path: `/v3/${path}`, body: JSON.stringify(body) }, limit))
         .body,
     );
+  }
+
+  async skipToken(): Promise<void> {
+    const key = toBase64(`${WRITE_TEST_PREFIX}token`);
+    await this.call('kv/put', { key });
+    await this.call('kv/deleterange', { key });
   }
 
   async leaderView(): Promise<LeaderView> {

@@ -97,6 +97,12 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
     };
   }
 
+  /** The start of a session has a zxid too. */
+  async skipToken(): Promise<void> {
+    await using connection = new SessionConnection(this.name, this.address);
+    await connection.open();
+  }
+
   /** Reads the server's clock: it opens a session, and `cons` reports when that has connected. */
   async time(): Promise<ClockReading> {
     await using connection = new SessionConnection(this.name, this.address);

@@ -4,10 +4,17 @@
  */
 
 import type { CallProfile, CallQuery, RaceLine } from '../../../model/data.ts';
+import type { Millis, Nanos } from '../../../model/time.ts';
 import type { Trap, TrappedQuery } from '../../../model/trap.ts';
 import { type AppCall, CALL_LIMIT } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { LOOK_INTERVAL, obstacleOf } from './call-progress.ts';
+
+/**
+ * A call that has lost its session or its connections is silent while its client backs off and
+ * connects again. It gets this long for that, before it is taken to wait for the rival.
+ */
+const RECONNECTING: Millis = 8_000;
 
 /** The first call, and its query that was held back. */
 interface FirstCall {
@@ -15,6 +22,8 @@ interface FirstCall {
   readonly profile: CallProfile;
   readonly instance: string;
   readonly query: TrappedQuery;
+  /** It was held before it had touched its data, and must get there before the rival goes on. */
+  readonly mayReconnect: boolean;
 }
 
 export class RivalHold {
@@ -57,9 +66,9 @@ export class RivalHold {
   }
 
   /** Whether the first call has done all that it can do while the rival stands still. */
-  async #hasFirstCallStopped(): Promise<boolean> {
+  async #hasFirstCallStopped(releasedAt: Nanos): Promise<boolean> {
     const bed = this.#bed;
-    const { call, profile, instance, query } = this.#first;
+    const { call, profile, instance, query, mayReconnect } = this.#first;
     const released = bed.run.traffic.exchange(query.id);
     const isAnswered = !released || !bed.isPending(released);
     if (isAnswered && call.isOver()) return true;
@@ -70,13 +79,15 @@ export class RivalHold {
       possibleQueries: () => call.possibleQueries().filter(({ by }) => by === instance),
     };
     const obstacle = await obstacleOf(bed, ownPart, profile);
-    return isAnswered ? obstacle !== undefined : obstacle?.how === 'blocked';
+    const isPatient = mayReconnect && bed.since(releasedAt) < RECONNECTING;
+    return isAnswered && !isPatient ? obstacle !== undefined : obstacle?.how === 'blocked';
   }
 
   /** Call it when the first call has been released. It lets that call go ahead, and then the rival. */
   async release(): Promise<void> {
     if (this.#caught) {
-      await this.#bed.news.until(() => this.#hasFirstCallStopped(), CALL_LIMIT, LOOK_INTERVAL);
+      const { now, news } = this.#bed;
+      await news.until(() => this.#hasFirstCallStopped(now), CALL_LIMIT, LOOK_INTERVAL);
       this.record = { request: this.#caught.id, releasedAt: this.#bed.now };
     }
     await this.#lift();

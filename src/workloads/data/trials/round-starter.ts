@@ -33,6 +33,7 @@ import { RecordedRounds } from './recorded-rounds.ts';
 import { ReplayChecks } from './replay-checks.ts';
 import { Round, type RoundContext, type RoundTrial } from './round.ts';
 import type { Script } from './script.ts';
+import { varyTokens } from './vary-tokens.ts';
 import { WarmInstances } from './warm-instances.ts';
 
 export interface SharedByRuns {
@@ -166,6 +167,7 @@ export class RoundStarter {
     const firstCalls = plannedCallsOf(script).map(({ side, instance }) => [side, instance]);
     const homes = { ...HOMES, ...Object.fromEntries(firstCalls.toReversed()) };
     if (this.isCold) {
+      if (this.#rounds === 0) await varyTokens(bed.testbed.cluster);
       if (bed.options.verifySerial) this.#readSinceSetup = await bed.comparedData.watchRows();
       await this.calls.prepare(pair, homes);
     } else {

@@ -392,8 +392,11 @@ export class Round implements Actions {
 
   async holdRival(at: CallQuery): Promise<void> {
     const { bed, profile } = this.#context;
-    const { instance, query } = this.#held as HeldQuery;
-    this.#rivalHold = new RivalHold(bed, at, { call: this.#latest, profile, instance, query });
+    const { instance, query, hold } = this.#held as HeldQuery;
+    const isEarly = hold.at.mayReadToken === true || hold.at.role === 'lock';
+    const mayReconnect = isEarly && this.#trial.fault !== 'race';
+    const first = { call: this.#latest, profile, instance, query, mayReconnect };
+    this.#rivalHold = new RivalHold(bed, at, first);
   }
 
   async releaseRival(): Promise<void> {
