@@ -177,6 +177,33 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
       ['COMMIT', 'too late'],
     ],
   },
+  'late-token': {
+    title: `POST /withdraw: ${STALE.toLowerCase()}`,
+    advice: 'the token is the czxid',
+    marks: [
+      ['getChildren /account-1', 'is first in the queue, and gets the lock too'],
+      ['exists /account-1/lock-0000000065', 'read after its lock has ended'],
+      ['UPDATE accounts SET cents', 'the conflicting write'],
+    ],
+  },
+  'advisory-lock-in-restart': {
+    title: `POST /withdraw: ${STALE.toLowerCase()}`,
+    advice: 'This lock ends with its connection',
+    marks: [
+      ['SELECT pg_try_advisory_lock', 'gets the lock too'],
+      ['SELECT cents FROM accounts', "too early to see c1's write"],
+    ],
+  },
+  'shared-session': {
+    title:
+      'POST /withdraw races with itself: both requests get the lock, because PgBouncer shares its session',
+    advice: 'Take it with pg_advisory_xact_lock',
+    marks: [
+      ['SELECT pg_try_advisory_lock', 'before it is released'],
+      ['SELECT cents FROM accounts', "too early to see c2's write"],
+      ['UPDATE accounts', 'the conflicting write'],
+    ],
+  },
   'stale-holder-on-mysql': {
     title: STALE,
     advice: 'Read it with SELECT … FOR UPDATE',
