@@ -9,9 +9,11 @@ import type { Session } from '../../../model/session.ts';
 import { type HttpMessage, HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
+import { withRefusal, withTraits } from '../../links/proxy/path-traits.ts';
 import type { Query, Reply } from '../../links/proxy/protocol.ts';
 import { type ConsulCall, consulCallOf, shortId } from './calls.ts';
 import { millisOf } from './duration.ts';
+import { actionOf, isRefusal } from './traits.ts';
 import type { ConsulWrites } from './writes.ts';
 
 const createsSession = ({ ttl }: ConsulCall): boolean => ttl !== undefined;
@@ -42,6 +44,12 @@ const sessionIn = (call: ConsulCall, body: string): Session | undefined => {
   return { id: shortId(ID), ...(timeout > 0 && Number.isFinite(timeout) && { timeout }) };
 };
 
+const replyOf = (call: ConsulCall, topic: Topic, status: string, body: string): Reply => {
+  if (status !== '200') return { text: status, error: true };
+  const session = sessionIn(call, body);
+  return { text: topic === 'lock' ? resultOf(call, body) : status, ...(session && { session }) };
+};
+
 export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
   // For each query without a reply, oldest first, the function that describes its reply.
@@ -57,15 +65,16 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
         const onReply = writes.follow(call, sent);
         unanswered.push(({ start: [, status], body }) => {
           onReply(Number(status), body);
-          if (status !== '200') return { request: sent.id, text: status, error: true };
-          const text = topic === 'lock' ? resultOf(call, body) : status;
-          const session = sessionIn(call, body);
-          return { request: sent.id, text, ...(session && { session }) };
+          const reply = { request: sent.id, ...replyOf(call, topic, status, body) };
+          return withRefusal(reply, isRefusal(call, status, body), keys);
         });
         // Unrelated queries may have the user's data, so only their name is recorded.
-        if (topic === 'other') return { id: sent.id, topic, text: call.name, shape: call.name };
+        if (topic === 'other') {
+          const query = { id: sent.id, topic, text: call.name, shape: call.name };
+          return withTraits(query, actionOf(call), keys);
+        }
         const lockKeys = call.keys.filter((key) => keys.concerns(key));
-        return {
+        const query: Query = {
           id: sent.id,
           topic,
           text: call.text,
@@ -73,6 +82,7 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
           keys: lockKeys,
           ...(call.blocks && { listens: true }),
         };
+        return withTraits(query, actionOf(call), keys);
       }),
     repliesIn: (chunk) =>
       described(messages.server.read(chunk), (message) =>
