@@ -51,10 +51,22 @@ export const consensusFailoversOf = (kind: string): Failovers => ({
   },
 });
 
-/** A client of Consul knows only its own agent, so it cannot work until that is back. */
+const withReturn = (failure: Step, ...election: Step[]): Failover => ({
+  steps: [
+    failure,
+    ...election,
+    delayed(LONG_GAP, heal('return', failure.name)),
+    workingPrimary('election'),
+  ],
+});
+
+/**
+ * A client of Consul knows only its own agent, and cannot work without it. Any server may be that
+ * agent, even the leader, so each one comes back.
+ */
 export const CONSUL_FAILOVERS: Failovers = {
   ...consensusFailoversOf('consul'),
-  'member-killed': {
-    steps: [KILL_USED_SERVER, delayed(LONG_GAP, heal('return', 'kill')), workingPrimary()],
-  },
+  'leader-killed': withReturn(inject('kill', KILL_PRIMARY), promotion()),
+  'leader-frozen': withReturn(inject('freeze', FREEZE_PRIMARY), promotion()),
+  'member-killed': withReturn(KILL_USED_SERVER),
 };
