@@ -1,5 +1,5 @@
 /**
- * The cells of both tables, each with its true answer. The answers are model-labelled: they were
+ * The cells of the three tables, each with its true answer. The answers are model-labelled: they were
  * reasoned from the code before any run. Change one only if its reason is wrong.
  */
 import { LIBRARIES, type Library, STARTER, type Wallet } from './wallets.ts';
@@ -57,7 +57,7 @@ interface Defence {
   readonly reason: string;
 }
 
-/** By their values of the variable `DEFENCE`. */
+/** The defences that run on Redis, by their values of the variable `DEFENCE`. */
 export const DEFENCES = {
   none: {
     title: 'no lock',
@@ -108,23 +108,85 @@ export interface TrueAnswer {
   readonly reason: string;
 }
 
-const trueAnswerOf = ({ breaksIn, reason }: Defence, lock: Lock): TrueAnswer => {
-  const broke = breaksIn(lock);
-  const unplayed = TOPOLOGIES[lock.on].dataLoss === 'failover' ? 'server-restart' : 'failover';
+const trueAnswer = (
+  broke: readonly Situation[],
+  unplayed: readonly Situation[],
+  reason: string,
+): TrueAnswer => {
   // After a race, the test leaves out the faults that could only show that race again.
   const survived: Situation[] = broke.includes('race')
     ? ['holder-dies']
-    : SITUATION_IDS.filter((id) => id !== unplayed && !broke.includes(id));
+    : SITUATION_IDS.filter((id) => !unplayed.includes(id) && !broke.includes(id));
   return { exitCode: broke.length > 0 ? 1 : 0, broke, survived, reason };
 };
+
+const trueAnswerOf = ({ breaksIn, reason }: Defence, lock: Lock): TrueAnswer => {
+  const unplayed = TOPOLOGIES[lock.on].dataLoss === 'failover' ? 'server-restart' : 'failover';
+  return trueAnswer(breaksIn(lock), [unplayed], reason);
+};
+
+/** The defences that make the locks of other servers safe, each with the reason. */
+const REMEDIES = {
+  'token-fence':
+    'The token grows with each grant, and neither a restart nor a failover sets it back. So a write succeeds only if no later holder has read the row.',
+  'xact-lock':
+    'The lock and the write share a transaction. Whatever ends the lock rolls the write back, and PgBouncer lends one connection for all of it.',
+} as const;
+
+interface OtherServers {
+  readonly title: string;
+  /** Where the lock alone does not protect the balance, and why. */
+  readonly breaksIn: readonly Situation[];
+  readonly reason: string;
+  readonly remedy: keyof typeof REMEDIES;
+  /** The remedy, as the page words it. */
+  readonly remedyTitle: string;
+  readonly unplayed: readonly Situation[];
+}
+
+const CONSENSUS = {
+  breaksIn: ['holder-paused', 'holder-cut-off'],
+  reason:
+    'A holder that is paused or cut off cannot renew its lease. The lock is on the disks of a majority, and gets its whole lease again after a restart or an election. A clock that jumps ends no lease early.',
+  remedy: 'token-fence',
+  unplayed: [],
+} as const;
+
+const ADVISORY = {
+  reason:
+    'The lock has no lease, so a holder that is paused or cut off keeps it. It ends with its connection in a restart or a failover, and the holder then writes on a new one.',
+  remedy: 'xact-lock',
+  remedyTitle: '`pg_advisory_xact_lock`',
+} as const;
+
+/** The servers other than Redis, by their values of `--on`. */
+export const OTHER_SERVERS = {
+  etcd: { ...CONSENSUS, title: 'etcd', remedyTitle: 'a fence with the create revision' },
+  zookeeper: { ...CONSENSUS, title: 'ZooKeeper', remedyTitle: 'a fence with the `czxid`' },
+  consul: { ...CONSENSUS, title: 'Consul', remedyTitle: 'a fence with the `ModifyIndex`' },
+  postgresql: {
+    ...ADVISORY,
+    title: 'PostgreSQL with a standby',
+    breaksIn: ['server-restart', 'failover'],
+    unplayed: [],
+  },
+  'postgresql-pooled': {
+    ...ADVISORY,
+    title: 'PostgreSQL behind PgBouncer',
+    breaksIn: ['race'],
+    reason:
+      'PgBouncer lends the session that has the lock to the other request too, and a session can take its own lock again.',
+    unplayed: ['failover'],
+  },
+} as const satisfies Record<string, OtherServers>;
 
 export interface Cell {
   /** The defence, and then the servers or the library: `fence.cluster` or `lock.redsync`. */
   readonly name: string;
-  readonly table: 'defences' | 'libraries';
+  readonly table: 'defences' | 'servers' | 'libraries';
   readonly wallet: Wallet;
-  readonly defence: DefenceName;
-  readonly on: Topology;
+  readonly defence: DefenceName | keyof typeof REMEDIES;
+  readonly on: Topology | keyof typeof OTHER_SERVERS;
   readonly truth: TrueAnswer;
 }
 
@@ -140,6 +202,22 @@ const starterCells = (defence: DefenceName): Cell[] =>
     truth: trueAnswerOf(DEFENCES[defence], { on, renews: true }),
   }));
 
+const serverCells = (on: keyof typeof OTHER_SERVERS): Cell[] => {
+  const { breaksIn, reason, remedy, unplayed } = OTHER_SERVERS[on];
+  const cell = (defence: Cell['defence'], truth: TrueAnswer): Cell => ({
+    name: `${defence}.${on}`,
+    table: 'servers',
+    wallet: STARTER,
+    defence,
+    on,
+    truth,
+  });
+  return [
+    cell('lock', trueAnswer(breaksIn, unplayed, reason)),
+    cell(remedy, trueAnswer([], unplayed, REMEDIES[remedy])),
+  ];
+};
+
 const libraryCells = (library: Library): Cell[] =>
   DEFENCES_OF_LIBRARIES.map((defence) => ({
     name: `${defence}.${library.name}`,
@@ -152,5 +230,6 @@ const libraryCells = (library: Library): Cell[] =>
 
 export const CELLS: readonly Cell[] = [
   ...(Object.keys(DEFENCES) as DefenceName[]).flatMap(starterCells),
+  ...(Object.keys(OTHER_SERVERS) as (keyof typeof OTHER_SERVERS)[]).flatMap(serverCells),
   ...LIBRARIES.flatMap(libraryCells),
 ];

@@ -59,7 +59,7 @@ const main = async (names: readonly string[], flags: SharedFlags): Promise<void>
 await exitOnError(
   programFor('lesson', '10m')
     .description(
-      'A name is a cell (fence.cluster, lock.redsync), either half of one, or a table (defences, libraries).',
+      'A name is a cell (fence.cluster, lock.redsync), either half of one, or a table (defences, servers, libraries).',
     )
     .action(main)
     .parseAsync(),

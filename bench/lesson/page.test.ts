@@ -15,7 +15,7 @@ const pageWith = (exitCode: number, changes: Result['answers']): string => {
 };
 
 it('shows no verdict without a result', () => {
-  expect(renderResults([]).match(/not measured/g)).toHaveLength(7 * 5 + 5 * 2);
+  expect(renderResults([]).match(/not measured/g)).toHaveLength(7 * 5 + 5 * 2 + 5 * 2);
 });
 
 it('names the situations in which the data went wrong', () => {

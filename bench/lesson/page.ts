@@ -6,6 +6,7 @@ import {
   CELLS,
   DEFENCES,
   DEFENCES_OF_LIBRARIES,
+  OTHER_SERVERS,
   SITUATION_IDS,
   SITUATIONS,
   type Situation,
@@ -53,6 +54,19 @@ export const renderResults = (results: readonly Result[]): string => {
         .map(({ verdict }) => verdict),
     ]),
   );
+  const servers = table(
+    ['the lock is in', 'the lock alone (`lock`)', 'remedy', 'with that remedy'],
+    Object.entries(OTHER_SERVERS).map(([on, { title, remedy, remedyTitle }]) => {
+      const verdictWith = (defence: string): string =>
+        cells.find(({ name }) => name === `${defence}.${on}`)?.verdict ?? '';
+      return [
+        `${title} (\`${on}\`)`,
+        verdictWith('lock'),
+        `${remedyTitle} (\`${remedy}\`)`,
+        verdictWith(remedy),
+      ];
+    }),
+  );
   const libraries = table(
     ['library', 'usage', 'on', ...DEFENCES_OF_LIBRARIES.map((name) => DEFENCES[name].title)],
     LIBRARIES.map((library) => [
@@ -64,7 +78,9 @@ export const renderResults = (results: readonly Result[]): string => {
   );
   return paragraphs(
     defences,
-    'The next table has the same wallet with five lock libraries, each used as its documentation shows.',
+    'The next table moves the lock to other servers. etcd, ZooKeeper and Consul restart with their data. On PostgreSQL, the lock alone is an advisory lock on another connection than the write.',
+    servers,
+    'The last table has the same wallet with five lock libraries for Redis, each used as its documentation shows.',
     libraries,
     agreementOf(find),
   );

@@ -18,13 +18,14 @@ export interface Library extends Wallet {
 
 const NODE_CLIENTS = { ioredis: '5.11.1', pg: '8.23.1' };
 const NODE_SOURCES = ['wallet.mjs', 'ioredis-clients.mjs'];
+const STARTER_MODULES = ['defences', 'lock', 'redis', 'etcd', 'zookeeper', 'consul', 'advisory'];
 
 export const STARTER: Wallet = {
   version: '5.8.0',
   recipe: {
-    sources: ['wallet/wallet.mts', 'wallet/defences.mts', 'wallet/lock.mts'],
+    sources: ['wallet/wallet.mts', ...STARTER_MODULES.map((name) => `wallet/${name}.mts`)],
     package: 'redis-semaphore',
-    with: { ...NODE_CLIENTS, tsx: '4.23.15' },
+    with: { ...NODE_CLIENTS, 'node-zookeeper-client': '1.1.3', tsx: '4.23.15' },
   },
 };
 

@@ -1,15 +1,15 @@
 /**
- * Seven ways to read a balance and write it back. All but `none` run under the lock.
+ * Ways to read a balance and write it back. All but `none` and `xact-lock` run under the lock.
  *
  * A subtraction would fit into a single UPDATE, which needs no lock. Here it stands for any work
  * that your application has to do between the read and the write.
  */
 import pg from 'pg';
-import { type Client, nextRedisToken } from './lock.mts';
+import type { GetToken } from './lock.mts';
 
 /** After a `conflict`, the request has not changed the balance, and may be sent again. */
 type Outcome = 'withdrawn' | 'no-funds' | 'conflict';
-type Withdraw = (id: number, cents: number, redis: Client) => Promise<Outcome>;
+type Withdraw = (id: number, cents: number, getToken: GetToken) => Promise<Outcome>;
 
 export const DEFENCES: Record<string, Withdraw> = {
   // Not safe: two requests can read the same balance.
@@ -20,14 +20,19 @@ export const DEFENCES: Record<string, Withdraw> = {
   'write-fence': async (id, cents) => fenceWrite(id, cents, await nextToken()),
   // Safe: once the new holder has read, the old one can no longer write.
   fence: async (id, cents) => fenceReadAndWrite(id, cents, await nextToken()),
-  // Not safe: after a restart or a failover, Redis can give both holders the same token.
-  'incr-fence': async (id, cents, redis) =>
-    fenceReadAndWrite(id, cents, await nextRedisToken(redis, id)),
+  // Safe: the same with the token of etcd, ZooKeeper or Consul, which grows with each grant.
+  'token-fence': fenceWithLockToken,
+  // Not safe: the same on Redis. After a restart or a failover, both holders can get one token.
+  'incr-fence': fenceWithLockToken,
   // Safe: of two requests that have read the same version, only one can write.
   version: checkVersion,
   // Safe: the second request cannot read until the first has committed or rolled back.
   'for-update': lockRow,
+  // Safe: this advisory lock ends with the transaction, so a holder that loses it cannot commit.
+  'xact-lock': lockTransaction,
 };
+
+export const needsLock = (defence: string) => defence !== 'none' && defence !== 'xact-lock';
 
 const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
 // Without these listeners, a broken connection would end the process.
@@ -90,6 +95,10 @@ async function fenceReadAndWrite(id: number, cents: number, token: number): Prom
   );
 }
 
+async function fenceWithLockToken(id: number, cents: number, getToken: GetToken): Promise<Outcome> {
+  return await fenceReadAndWrite(id, cents, await getToken());
+}
+
 async function checkVersion(id: number, cents: number): Promise<Outcome> {
   const wallet = await firstRow('SELECT balance, version FROM wallets WHERE id = $1', [id]);
   if (!wallet || wallet.balance < cents) return 'no-funds';
@@ -102,6 +111,17 @@ async function checkVersion(id: number, cents: number): Promise<Outcome> {
 async function lockRow(id: number, cents: number): Promise<Outcome> {
   return await inTransaction(async (tx) => {
     const { rows } = await tx.query('SELECT balance FROM wallets WHERE id = $1 FOR UPDATE', [id]);
+    const [wallet] = rows;
+    if (!wallet || wallet.balance < cents) return 'no-funds';
+    await tx.query('UPDATE wallets SET balance = $2 WHERE id = $1', [id, wallet.balance - cents]);
+    return 'withdrawn';
+  });
+}
+
+async function lockTransaction(id: number, cents: number): Promise<Outcome> {
+  return await inTransaction(async (tx) => {
+    await tx.query('SELECT pg_advisory_xact_lock($1)', [id]);
+    const { rows } = await tx.query('SELECT balance FROM wallets WHERE id = $1', [id]);
     const [wallet] = rows;
     if (!wallet || wallet.balance < cents) return 'no-funds';
     await tx.query('UPDATE wallets SET balance = $2 WHERE id = $1', [id, wallet.balance - cents]);

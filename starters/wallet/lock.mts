@@ -1,64 +1,25 @@
-/** The lock of a wallet, on one Redis, a managed one, Sentinel, Cluster or independent servers. */
-import { Cluster, Redis, type RedisOptions } from 'ioredis';
-import { RedlockMutex } from 'redis-semaphore';
+/** What the locks share. Each server has a file of its own, and wallet.mts chooses one. */
+import { setTimeout as sleep } from 'node:timers/promises';
 
-export type Client = Redis | Cluster;
+/** Returns the holder's fencing token, which comes from the lock's server. */
+export type GetToken = () => Promise<number>;
 
-const { REDIS_URL = '', REDIS_URLS = REDIS_URL, REDIS_SENTINELS, REDIS_SENTINEL_NAME } = process.env;
-const LEASE_MS = Number(process.env.LOCK_TTL_MS ?? 2000);
+/** Waits for the lock of a wallet, does the work, and releases the lock. */
+export type WithLock = <T>(id: number, work: (getToken: GetToken) => Promise<T>) => Promise<T>;
 
-/**
- * By default, ioredis stays connected to a primary that has frozen or become a replica. With these
- * options, it sends the waiting commands again after each timeout. That is harmless for a lock and
- * its fencing tokens. Add `maxRetriesPerRequest: 0`, or on Cluster `retryDelayOnFailover: 0`, before
- * you use such a client for a write that must not run twice.
- */
-const FOLLOW_FAILOVERS: RedisOptions = {
-  socketTimeout: 3000,
-  reconnectOnError: (error) => error.message.includes('READONLY'),
-};
+export const noToken: GetToken = () => Promise.reject(new Error('This lock has no fencing token'));
 
-const logError = (error: Error) => console.error(error.message);
+export const noLock: WithLock = (_id, work) => work(noToken);
 
-/** On Redis Cluster, the braces put a wallet's lock and its counter on the same shard. */
-const keyOf = (id: number) => `wallet:{${id}}`;
+export const logError = (error: Error) => console.error(error.message);
 
-export async function withLock<T>(clients: Client[], id: number, work: () => Promise<T>) {
-  // Redlock needs a majority of its clients, so with one client it is an ordinary lock.
-  const mutex = new RedlockMutex(clients as Redis[], keyOf(id), {
-    lockTimeout: LEASE_MS,
-    retryInterval: 100,
-    // The library renews the lease, and reports a loss. By then the write may be on its way.
-    onLockLost: logError,
-  });
-  await mutex.acquire();
-  try {
-    return await work();
-  } finally {
-    await mutex.release();
+/** Repeats an attempt to take a lock for ten seconds, and returns its first truthy result. */
+export async function untilGranted<T>(attempt: () => Promise<T | false>): Promise<T> {
+  const deadline = performance.now() + 10_000;
+  while (performance.now() < deadline) {
+    const grant = await attempt();
+    if (grant) return grant;
+    await sleep(100);
   }
-}
-
-export const nextRedisToken = (redis: Client, id: number) => redis.incr(`fence:${keyOf(id)}`);
-
-/** Returns a client for each independent server, and otherwise a single client. */
-export async function connectToRedis(): Promise<Client[]> {
-  if (REDIS_SENTINELS) {
-    const sentinels = REDIS_SENTINELS.split(',').map((address) => {
-      const [host, port] = address.split(':');
-      return { host, port: Number(port) };
-    });
-    const options = { sentinels, name: REDIS_SENTINEL_NAME, sentinelCommandTimeout: 1000 };
-    return [new Redis({ ...FOLLOW_FAILOVERS, ...options }).on('error', logError)];
-  }
-
-  const urls = REDIS_URLS.split(',');
-  const clients = urls.map((url) => new Redis(url, FOLLOW_FAILOVERS).on('error', logError));
-  // The addresses do not show whether their servers form a cluster.
-  const info = await Promise.any(clients.map((client) => client.info('cluster')));
-  if (!info.includes('cluster_enabled:1')) return clients;
-
-  for (const client of clients) client.disconnect();
-  const options = { redisOptions: FOLLOW_FAILOVERS, slotsRefreshInterval: 2000 };
-  return [new Cluster(urls, options).on('error', logError)];
+  throw new Error('The wallet is still locked');
 }

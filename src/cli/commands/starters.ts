@@ -234,13 +234,23 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
       'The shop can sell one unit twice. The test finds that by comparing two requests\nat once with the same two one after the other. To fix it, follow the comment in\nthe function `buy`, and test again.',
   },
   wallet: {
-    files: ['wallet.mts', 'defences.mts', 'lock.mts', 'redlock-chaos.yaml'],
+    files: [
+      'wallet.mts',
+      'defences.mts',
+      'lock.mts',
+      'redis.mts',
+      'etcd.mts',
+      'zookeeper.mts',
+      'consul.mts',
+      'advisory.mts',
+      'redlock-chaos.yaml',
+    ],
     group: 'application',
-    summary: 'A TypeScript wallet that needs more than its lock in Redis',
-    prepare: 'npm install ioredis@5 pg redis-semaphore tsx',
+    summary: 'A TypeScript wallet on Redis, etcd, ZooKeeper, Consul or PostgreSQL',
+    prepare: 'npm install ioredis@5 node-zookeeper-client pg redis-semaphore tsx',
     run: '',
     lesson:
-      'The wallet loses a withdrawal if a failover or a pause takes its lock away\nbetween the read and the write. To fix it, test again with --env DEFENCE=version.\nThe file defences.mts has the other defences, and says which of them are safe.',
+      'The wallet loses a withdrawal if a failover or a pause takes its lock away\nbetween the read and the write. To fix it, test again with --env DEFENCE=version.\nThe file defences.mts has the other defences, and says which of them are safe.\n\nThe lock is in Redis. To move it, add --on etcd, --on zookeeper or --on consul,\nwhere --env DEFENCE=token-fence uses the token of that server. --on postgresql\ntakes an advisory lock, and --env DEFENCE=xact-lock puts it in the transaction.',
   },
   compose: {
     files: [
