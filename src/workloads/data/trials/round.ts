@@ -139,9 +139,10 @@ export class Round implements Actions {
   async start(call: PlannedCall): Promise<void> {
     this.#began ||= this.#context.bed.now;
     if (this.#held) {
+      const { at, holds } = this.#held.hold;
       this.#rival ??= new Rival(this.#context.bed, this.#context.rivalProfile, {
         writesOfHeldCall: this.#writesSoFar(),
-        isHeldUnderLock: this.#held.hold.at.isLocked === true,
+        isHeldUnderLock: at.isLocked === true || (at.role === 'lock' && holds === 'reply'),
         isCaught: () => this.#rivalHold?.hasCaught === true,
       });
       if (this.#releasedAt === undefined) await this.#rivalHold?.setTraps();
@@ -315,11 +316,11 @@ export class Round implements Actions {
     }: { readonly nodes?: readonly string[]; readonly words?: string | undefined } = {},
   ): Promise<void> {
     const held = this.#held as HeldQuery;
-    const { at, scope } = held.hold;
+    const { scope } = held.hold;
     const aimed = aimAtQueries(kind, [held], {
       contender: held.instance,
       scope,
-      nodes: nodes ?? [at.node],
+      nodes: nodes ?? [held.query.node],
     });
     await this.#inject(suffix, { kind, aim: async () => ({ ...aimed, ...(words && { words }) }) });
   }
