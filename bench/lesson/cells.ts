@@ -153,8 +153,6 @@ const CONSENSUS = {
 } as const;
 
 const ADVISORY = {
-  reason:
-    'The lock has no lease, so a holder that is paused or cut off keeps it. It ends with its connection in a restart or a failover, and the holder then writes on a new one.',
   remedy: 'xact-lock',
   remedyTitle: '`pg_advisory_xact_lock`',
 } as const;
@@ -167,7 +165,10 @@ export const OTHER_SERVERS = {
   postgresql: {
     ...ADVISORY,
     title: 'PostgreSQL with a standby',
-    breaksIn: ['server-restart', 'failover'],
+    // The cut was added after the first run. The reasoning had assumed that its connections last.
+    breaksIn: ['holder-cut-off', 'server-restart', 'failover'],
+    reason:
+      'The lock has no lease, so a paused holder keeps it. It ends with its connection: in a restart, in a failover, or when the server gives up on a holder that is cut off. The holder writes on another connection.',
     unplayed: [],
   },
   'postgresql-pooled': {

@@ -78,7 +78,7 @@ export const renderResults = (results: readonly Result[]): string => {
   );
   return paragraphs(
     defences,
-    'The next table moves the lock to other servers. etcd, ZooKeeper and Consul restart with their data. On PostgreSQL, the lock alone is an advisory lock on another connection than the write.',
+    'The next table moves the lock to other servers. etcd, ZooKeeper and Consul restart with their data. On PostgreSQL, the lock alone is an advisory lock on another connection than the write, and a cut closes that connection.',
     servers,
     'The last table has the same wallet with five lock libraries for Redis, each used as its documentation shows.',
     libraries,
