@@ -31,7 +31,8 @@ const judgementOf = async (history: Buffer): Promise<string> => {
 it.each(SNAPSHOTS)('judges the excerpt of %s like the whole', async (name) => {
   const whole = readHistory(name);
   const events = await readEvents(Readable.from([whole]));
-  const { about = [], isUnconfirmed } = events.find((event) => event.type === 'end') ?? {};
-  const excerpt = endedHistory(indexOf(events), { about, ...(isUnconfirmed && { isUnconfirmed }) });
+  const { about = [], isUnconfirmed, code } = events.find((event) => event.type === 'end') ?? {};
+  const subject = { about, ...(isUnconfirmed && { isUnconfirmed }), ...(code && { code }) };
+  const excerpt = endedHistory(indexOf(events), subject);
   expect(await judgementOf(Buffer.from(excerpt))).toBe(await judgementOf(whole));
 });
