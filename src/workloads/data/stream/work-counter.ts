@@ -102,6 +102,8 @@ export class WorkCounter {
   }
 
   async #sendBatch(request: string, size: number, before: Quantities): Promise<Batch> {
+    // A stored fencing token would otherwise grow in even steps too, although it counts no work.
+    await this.#bed.testbed.cluster.lockNodes[0]?.server.skipToken?.();
     const accepted = await this.#stream.sendApart(request, size);
     return { request, accepted, before, after: (await this.#awaitRest()).quantities };
   }
