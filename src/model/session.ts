@@ -12,17 +12,16 @@ export interface Session {
   readonly timeout?: Millis;
 }
 
-/** The ephemeral keys of one family that belong to one session. */
-export interface EphemeralKeys {
+export interface EphemeralKey {
   /** Such as `/services/prices/*`. The rest of a key's name may be the user's data. */
   readonly family: string;
   readonly session: string;
-  /** When the test first saw the oldest of these keys. */
+  /** When the test first saw it. */
   readonly since: Nanos;
 }
 
 /** All ephemeral keys that the servers have now. A run of `recovery` writes it after each change. */
 export interface EphemeralLine {
   readonly type: 'ephemeral';
-  readonly keys: readonly EphemeralKeys[];
+  readonly keys: readonly EphemeralKey[];
 }

@@ -9,6 +9,7 @@
 import { hasOneHolder } from '../../model/contract.ts';
 import { type Blindness, isBlindness } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
+import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/incarnation.ts';
 import type { RunSubject } from '../../model/run-subject.ts';
 import { sum } from '../../model/sum.ts';
@@ -28,7 +29,7 @@ import { Listening } from './listening.ts';
 import { hasLoadWorked } from './load-outcome.ts';
 import { rejectedWritesOf } from './old-connections.ts';
 import { type Calm, type Part, type Routine, routineOf } from './routine.ts';
-import { Sessions, sightingOfKeys } from './sessions.ts';
+import { Sessions, sightingOfEphemeral } from './sessions.ts';
 import {
   HOLD,
   MESSAGE,
@@ -160,14 +161,24 @@ export class FailoverRecord {
     return [...this.listening.of(instance), ...this.sessions.keysOf(instance)];
   }
 
-  /** Whether the instance is in this state now, or its peer is if their role owes that. */
-  hasState(instance: string, part: Part, { knownIds }: Pick<Routine, 'knownIds'>): boolean {
-    const isOwedByRole = this.#comebacks.of(instance)?.roleParts.includes(part);
-    return [instance, ...(isOwedByRole ? this.#comebacks.peersOf(instance) : [])]
-      .flatMap((name) => this.statesOf(name))
-      .some(
-        (other) => other.id === part.id || (!knownIds.has(other.id) && mayBeRenamed(part, other)),
-      );
+  /**
+   * Whether the instance is in this state now, or its peer is if their role owes that. Ephemeral keys
+   * are counted, and may pass to a peer: an instance lacks none if its role has as many as before.
+   */
+  hasState(instance: string, part: Sighting, { knownIds }: Pick<Routine, 'knownIds'>): boolean {
+    const isAlike = (other: Sighting): boolean =>
+      other.id === part.id || (!knownIds.has(other.id) && mayBeRenamed(part, other));
+    const countNow = (names: readonly string[]): number =>
+      names.flatMap((name) => this.statesOf(name)).filter(isAlike).length;
+    const role = [instance, ...this.#comebacks.peersOf(instance)];
+    if (part.kind !== 'ephemeral') {
+      const isOwedByRole = this.#comebacks.of(instance)?.roleParts.some((owed) => owed === part);
+      return countNow(isOwedByRole ? role : [instance]) > 0;
+    }
+    const countBefore = (names: readonly string[]): number =>
+      names.flatMap((name) => this.#statesInCalm.get(name) ?? []).filter(({ id }) => id === part.id)
+        .length;
+    return [[instance], role].some((names) => countNow(names) >= Math.max(1, countBefore(names)));
   }
 
   /** @returns the instance that has completed a round with this event, if any */
@@ -267,8 +278,13 @@ export class FailoverRecord {
   #showKeys({ type, at }: HistoryEvent): void {
     if (type !== 'ephemeral' && at - this.#keysShownAt < SAME_OCCASION) return;
     this.#keysShownAt = at;
-    for (const keys of this.sessions.keys) {
-      this.#comebacks.show(keys.instance, sightingOfKeys(keys), at);
+    const families = grouped(this.sessions.keys, (keys) => `${keys.instance} ${keys.family}`);
+    for (const [keys] of families.values()) {
+      const sighting = sightingOfEphemeral(keys);
+      const routine = this.#comebacks.of(keys.instance)?.routine;
+      if (routine && this.hasState(keys.instance, sighting, routine)) {
+        this.#comebacks.show(keys.instance, sighting, at);
+      }
     }
   }
 

@@ -1,14 +1,14 @@
 /** Follows the sessions of the instances, and the ephemeral keys that belong to them. */
 
 import type { HistoryEvent } from '../../model/event.ts';
-import type { EphemeralKeys, Session } from '../../model/session.ts';
+import type { EphemeralKey, Session } from '../../model/session.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
 import { LONGEST_AWAITED_SESSION } from '../../model/tolerances.ts';
 import { type Moment, NEVER } from '../time-span.ts';
 import type { Traffic } from '../traffic.ts';
 import type { Sighting } from './sightings.ts';
 
-export interface OwnedKeys extends EphemeralKeys {
+export interface OwnedKey extends EphemeralKey {
   readonly instance: string;
   readonly timeout: Millis | undefined;
 }
@@ -22,22 +22,24 @@ export const longestSessionIn = (traffic: Traffic): Millis =>
     .filter((timeout) => timeout <= LONGEST_AWAITED_SESSION)
     .reduce((longest, timeout) => Math.max(longest, timeout), 0);
 
-export const sightingOfKeys = ({ family }: EphemeralKeys): Sighting => ({
+/** Keys of the same depth may be renamed ones, as `/shards/asia/*` and `/shards/europe/*` are. */
+export const sightingOfEphemeral = ({ family }: EphemeralKey): Sighting => ({
   kind: 'ephemeral',
   id: `ephemeral ${family}`,
-  group: 'ephemeral',
+  group: `ephemeral at depth ${family.split('/').length}`,
+  family: 0,
   key: family,
 });
 
 interface Reading extends Moment {
-  readonly keys: readonly OwnedKeys[];
+  readonly keys: readonly OwnedKey[];
 }
 
 export class Sessions {
   /** By id. */
   readonly #sessions = new Map<string, Session & { readonly instance: string }>();
   readonly #readings: Reading[] = [];
-  #keys: readonly EphemeralKeys[] = [];
+  #keys: readonly EphemeralKey[] = [];
 
   see(event: HistoryEvent, line: number): void {
     if (event.type === 'reply' && event.session) {
@@ -58,7 +60,7 @@ export class Sessions {
   }
 
   /** The keys that the living instances have now. */
-  get keys(): OwnedKeys[] {
+  get keys(): OwnedKey[] {
     return this.#keys.flatMap((keys) => {
       const session = this.#sessions.get(keys.session);
       return session ? { ...keys, instance: session.instance, timeout: session.timeout } : [];
@@ -69,11 +71,11 @@ export class Sessions {
   keysOf(instance: string, since: Nanos = NEVER): Sighting[] {
     return this.keys
       .filter((keys) => keys.instance === instance && keys.since <= since)
-      .map(sightingOfKeys);
+      .map(sightingOfEphemeral);
   }
 
   /** In a queue, the oldest key is the one that has the lock. */
-  oldestAt(family: string | undefined, at: Nanos): OwnedKeys | undefined {
+  oldestAt(family: string | undefined, at: Nanos): OwnedKey | undefined {
     const { keys = [] } = this.#readings.findLast((reading) => reading.at <= at) ?? {};
     return keys.find((one) => one.family === family);
   }

@@ -35,7 +35,7 @@ export interface Sighting {
   readonly id: string;
   /** What it has in common with the same command on other keys, or with other statements on its table. */
   readonly group: string;
-  /** The number of the family of its key or channel. Only a command of Redis has one. */
+  /** The number of the family of its key or channel. Only a command of Redis has one above 0. */
   readonly family?: number | undefined;
   /** The key or channel, if the history shows it. */
   readonly key?: string | undefined;

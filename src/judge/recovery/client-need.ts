@@ -83,7 +83,9 @@ export const needyInstancesIn = (
     if (!instance || !figures) return [];
     const isOverLimit = !figures.isStandby && (figures.afterMillis ?? 0) > limitMillis;
     const wasSlow = (isSlow || hasFailed) && isOverLimit;
-    const need = withCrash(laggard || wasSlow ? needOf(instance) : undefined, figures);
+    const ownNeed = laggard || wasSlow ? needOf(instance) : undefined;
+    // To exit when the session is lost is a correct way to get a new one.
+    const need = hasSessions(record.begin) ? ownNeed : withCrash(ownNeed, figures);
     return need ? { ...instance, need } : [];
   });
 };

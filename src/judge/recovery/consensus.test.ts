@@ -73,6 +73,22 @@ describe('an instance whose key expires after it has seemed to work', () => {
   });
 });
 
+it.each([
+  ['its peer has taken its key over', ['c1', 'c2'], '/shards/asia/*', ['c2', 'c2'], 'recovered'],
+  ['the keys have other names', ['c1', 'c2'], '/shards/europe/*', ['c1', 'c2'], 'recovered'],
+  ['the keys are of another kind', ['c1', 'c2'], '/locks/asia/*', ['c1', 'c2'], 'open'],
+  ['each has only one of its two keys', [...BOTH, ...BOTH], '/shards/asia/*', BOTH, 'open'],
+])('counts the keys of a role, if %s', async (_, ownersBefore, family, owners, outcome) => {
+  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD }, 5_000);
+  for (const instance of BOTH) renew(history, instance, 'old');
+  history.ephemeralKeys('/shards/asia/*', ownersBefore);
+  serve(history, 8, 'old');
+  history.failOver('kill');
+  history.ephemeralKeys(family, owners);
+  serve(history, 6, 'other');
+  expect((await history.judge({ isCutShort: true })).recovery?.outcome).toBe(outcome);
+});
+
 it('does not ask for the key of a single job', async () => {
   const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD }, 5_000);
   renew(history, 'c1', 'old');

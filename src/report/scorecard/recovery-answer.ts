@@ -117,6 +117,10 @@ const gapsOf = (untried: RecoveryFacts['untried'], isAll: boolean): string[] =>
 const NO_PACKET_LOSS =
   'whether each instance works again if the host of the primary vanishes (the test drops no packets, so a new connection never times out, and TCP keepalives are answered)';
 
+const RARE_HEARTBEAT =
+  "whether a service stays healthy in Consul's catalog, if its heartbeat comes less often than every 5 s (state its period with --once-per)";
+
+const isOnConsul = ({ result }: ScoredRun): boolean => result.topology.startsWith('consul');
 const failoverOf = ({ runs: [run] }: Answer) => run?.result.recovery?.failover;
 const hasPromotion = (row: Answer): boolean => !isInterruption(failoverOf(row));
 const hasSilence = (row: Answer): boolean =>
@@ -197,6 +201,7 @@ export const recoveryAnswerOf = (
     gaps: [
       ...gapsOf([...unplayed, ...facts.untried], rows.length === 0),
       ...(rows.some(hasSilence) ? [NO_PACKET_LOSS] : []),
+      ...(rows.length > 0 && runs.some(isOnConsul) ? [RARE_HEARTBEAT] : []),
     ],
   };
 };

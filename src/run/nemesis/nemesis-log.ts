@@ -6,7 +6,7 @@
 import type { AimedFault, Proof } from '../../faults/fault.ts';
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body, FaultLine, FaultPhase, Milestone, RollCallLine } from '../../model/event.ts';
-import type { EphemeralKeys } from '../../model/session.ts';
+import type { EphemeralKey } from '../../model/session.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import type { RoundKind } from '../../model/trial.ts';
 
@@ -97,7 +97,7 @@ export class NemesisLog {
     this.#write({ type: 'roll-call', ...line });
   }
 
-  ephemeralKeys(keys: readonly EphemeralKeys[]): void {
+  ephemeralKeys(keys: readonly EphemeralKey[]): void {
     this.#write({ type: 'ephemeral', keys });
   }
 

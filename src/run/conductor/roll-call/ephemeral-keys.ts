@@ -2,14 +2,13 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { grouped } from '../../../model/grouped.ts';
 import { ID_PLACEHOLDER, patternOfKey } from '../../../model/key-pattern.ts';
-import type { EphemeralKeys } from '../../../model/session.ts';
+import type { EphemeralKey } from '../../../model/session.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import type { Node } from '../../../servers/cluster.ts';
 
 const READ_INTERVAL: Millis = 500;
-/** This keeps a line short if the application has a session for each of its jobs. */
+/** This keeps a line short if the application has a key for each of its jobs. */
 const MOST_RECORDED = 100;
 
 /** The last part of a path usually names one instance or one attempt, and is new after a failover. */
@@ -22,15 +21,15 @@ export const familyOfKey = (key: string): string => {
 interface WatchOptions {
   readonly nodes: readonly Node[];
   readonly now: () => Nanos;
-  readonly record: (keys: readonly EphemeralKeys[]) => void;
+  readonly record: (keys: readonly EphemeralKey[]) => void;
 }
 
 export class EphemeralKeyWatch implements Disposable {
   readonly #options: WatchOptions;
   readonly #end = new AbortController();
   /** By key and session, with the oldest first. */
-  #present = new Map<string, EphemeralKeys>();
-  #recorded: readonly EphemeralKeys[] = [];
+  #present = new Map<string, EphemeralKey>();
+  #recorded: readonly EphemeralKey[] = [];
   /** The servers whose last reading is still under way, as that of a frozen one is. */
   readonly #busyNodes = new Set<Node>();
 
@@ -72,8 +71,7 @@ export class EphemeralKeyWatch implements Disposable {
         this.#present.set(name, { family: familyOfKey(key), session, since });
       }
     }
-    const groups = grouped([...this.#present.values()], (one) => `${one.family} ${one.session}`);
-    const keys = [...groups.values()].map(([oldest]) => oldest).slice(0, MOST_RECORDED);
+    const keys = [...this.#present.values()].slice(0, MOST_RECORDED);
     if (isDeepStrictEqual(keys, this.#recorded)) return;
     this.#recorded = keys;
     this.#options.record(keys);

@@ -13,7 +13,7 @@ import {
   oldWritersOf,
   rejectedWritesOf,
 } from '../../../history/failover/old-connections.ts';
-import { longestSessionIn, sightingOfKeys } from '../../../history/failover/sessions.ts';
+import { longestSessionIn, sightingOfEphemeral } from '../../../history/failover/sessions.ts';
 import { type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 import {
   LONGEST_AWAITED_SESSION,
@@ -61,7 +61,7 @@ const endOfSessions = (record: FailoverRecord): Nanos => {
   const { readyAt, comebacks, sessions, traffic } = record;
   const owed = [...comebacks.values()].flatMap(({ parts }) => parts.map(({ id }) => id));
   const ends = sessions.keys.flatMap(({ timeout = 0, ...keys }) =>
-    owed.includes(sightingOfKeys(keys).id) && timeout <= LONGEST_AWAITED_SESSION
+    owed.includes(sightingOfEphemeral(keys).id) && timeout <= LONGEST_AWAITED_SESSION
       ? Math.max(readyAt, keys.since) + millisToNanos(timeout) + SERVER_DELAY
       : [],
   );

@@ -145,6 +145,8 @@ export const consulCallOf = ({ start: [method, target], body }: HttpMessage): Co
   if (endpoint === 'kv') return keyCall(method, rest.join('/'), new URLSearchParams(parameters));
   if (endpoint === 'txn') return transactionCall(jsonIn(body));
   if (endpoint === 'session') return sessionCall(method, rest, body);
-  const name = `${method} ${endpoint}`;
+  // A registration and its heartbeat must stay apart. Only what follows these two words is an id.
+  const action = method === 'PUT' && endpoint === 'agent' ? rest.slice(0, 2) : [];
+  const name = `${method} ${[endpoint, ...action].join('/')}`;
   return { name, text: name, shape: name, keys: [], writes: [] };
 };
