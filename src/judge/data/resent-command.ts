@@ -4,7 +4,8 @@ import { usesRows } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 
 /** Of the servers whose writes the proxy can read, only Redis has keys in place of rows. */
-export const isToRedis = (write: Exchange): boolean => write.topic !== 'burst' && !usesRows(write);
+export const isToRedis = (write: Exchange): boolean =>
+  write.topic !== 'burst' && !usesRows(write) && !write.traits.isOnPaths;
 
 const MAKE_HARMLESS =
   "let one Lua script store the request's id with SET NX, and write only if that id is new. A command that can be repeated, such as SADD or HSET under that id, is safe too.";
