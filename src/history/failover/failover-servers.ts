@@ -1,4 +1,4 @@
-/** Follows what a failover does to its servers, and says to which of them an instance must get through. */
+/** Follows what a failover does to its servers, and says which of them an instance must reach. */
 
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { isInterruption } from '../../model/failovers.ts';
@@ -9,7 +9,7 @@ import type { Moment } from '../time-span.ts';
 
 export class FailoverServers {
   readonly promotions: (EventOf<'milestone'> & Moment)[] = [];
-  /** False if clients need the primary. It is true for the members of etcd, and after an interruption. */
+  /** True for the members of etcd, and after an interruption. False if clients need the primary. */
   readonly servesOnAnyNode: boolean;
   readonly #nodes: readonly string[];
   /** The servers that are dead or frozen, until the roll call begins. */

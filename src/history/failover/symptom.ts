@@ -225,7 +225,7 @@ export const mayBeKeptOut = (laggard: Laggard): boolean =>
   hasReconnected(laggard) &&
   !['lost-subscription', 'lost-key', 'keeps-lock'].includes(symptomOf(laggard).kind);
 
-/** A client that asks the members of etcd in turn has reconnected, and still fails at the frozen one. */
+/** A client that asks all members in turn has reconnected, and still fails at the frozen one. */
 const failsAtFrozenMember = ({ name, record, frozenNodes, latelyFrom, to }: Laggard): boolean => {
   const asksFrozen = ({ from, at }: { from: Nanos; at: Nanos }): boolean =>
     record.commandsOf(name, from, at).some(({ node }) => frozenNodes.includes(node));

@@ -32,8 +32,8 @@ const asksFor = (query: Exchange, key: string): boolean =>
 
 /**
  * The expiry of a key that the first call had created like a lock, as by SET NX or a script. It
- * matters only if the rival has asked for that key during the hold. A lease that the rival never needed may
- * well have ended too, as on a slow machine, without being the cause of anything.
+ * matters only if the rival has asked for that key during the hold. A lease that the rival never
+ * needed may well have ended too, as on a slow machine, without being the cause of anything.
  */
 const expiryOfLock = ({ releasedAt }: Race, { first, rival }: Interleaving, run: RunState) => {
   const changes = first

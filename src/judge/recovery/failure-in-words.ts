@@ -31,7 +31,7 @@ const lackInWords = ({ laggard, alike, symptom }: Stuck): string[] => {
   });
 };
 
-/** Such as `no instance has worked as the leader for 2 min`. A log of elections does not show that. */
+/** Says for how long nobody has led. A log that shows only elections cannot tell that. */
 const leaderlessInWords = ({ record, to }: Laggard): string[] => {
   const { isStated, showsOnlyElections } = record.subject.leadership;
   const lastWorkAt = record.holds.findLast(({ at }) => at <= to)?.at ?? to;
