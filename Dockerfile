@@ -1,4 +1,4 @@
-# redlock-chaos with its servers, except for Kubernetes, as local processes. docs/install.md says how to run it.
+# redlock-chaos with its servers, except for Kubernetes, as local processes. docs/start/install.md says how to run it.
 #   docker build --tag redlock-chaos .
 FROM node:24-bookworm-slim AS package
 WORKDIR /source

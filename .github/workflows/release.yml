@@ -1,4 +1,4 @@
-# A tag such as v0.1.0 publishes that version. Each step is a command that can be run by hand; docs/contributing.md says what to do before.
+# A tag such as v0.1.0 publishes that version. Each step is a command that can be run by hand; CONTRIBUTING.md says what to do before.
 name: release
 on:
   push: { tags: ['v[0-9]+.[0-9]+.[0-9]+'] }

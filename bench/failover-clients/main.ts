@@ -1,6 +1,6 @@
 /**
  * `npm run bench:failover-clients`: plays each failover against each client, and checks what a stall
- * does to its data. It writes the tables of `docs/guide-failover.md`, and the remedies that the
+ * does to its data. It writes the tables of `docs/start/test-a-failover.md`, and the remedies that the
  * product prints.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -27,7 +27,7 @@ import { renderMeasured, resultOf } from './remedies.ts';
 import { hasDataCheck, type Row, readPairs, rowsOf, stallOf } from './rows.ts';
 
 const SUITE = 'failover-clients';
-const GUIDE = join(ROOT, 'docs', 'guide-failover.md');
+const GUIDE = join(ROOT, 'docs', 'start', 'test-a-failover.md');
 const MEASURED = join(ROOT, 'src', 'model', 'clients', 'measured.json');
 
 interface Flags extends SharedFlags {

@@ -1,4 +1,4 @@
-/** The generated part of docs/guide-failover.md. */
+/** The generated part of docs/start/test-a-failover.md. */
 import { CLIENTS, type Setup } from '../../src/model/clients/clients.ts';
 import { FAILOVER_IDS } from '../../src/model/failovers.ts';
 import { grouped } from '../../src/model/grouped.ts';

@@ -21,7 +21,7 @@ it("the product's remedies follow from the programs and the stored results", () 
 });
 
 it("the guide's tables follow from the programs and the stored results", () => {
-  const guide = read('docs/guide-failover.md');
+  const guide = read('docs/start/test-a-failover.md');
   expect(guide).toBe(withTables(guide, pairs, results, dataResults));
 });
 

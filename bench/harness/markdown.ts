@@ -49,16 +49,16 @@ const END = '<!-- end of results -->';
 
 /** By the name of the benchmark, with which the name of each of its sections begins. */
 const OTHER_PAGES: Readonly<Record<string, string>> = {
-  performance: 'docs/performance.md',
-  lesson: 'docs/which-lock.md',
-  'lost-writes': 'docs/which-lock.md',
+  performance: 'docs/results/performance.md',
+  lesson: 'docs/concepts/which-lock.md',
+  'lost-writes': 'docs/concepts/which-lock.md',
   applications: 'bench/applications.md',
   production: 'bench/real-bugs/README.md',
   'real-bugs': 'bench/real-bugs/README.md',
 };
 
 const pagePath = (section: string, folder?: string): string => {
-  const page = OTHER_PAGES[section.replace(/ .*/, '')] ?? 'docs/results.md';
+  const page = OTHER_PAGES[section.replace(/ .*/, '')] ?? 'docs/results/other-software.md';
   return folder === undefined ? join(ROOT, page) : join(folder, basename(page));
 };
 

@@ -1,5 +1,5 @@
-# The libraries of docs/results.md. A row without a `setting` uses the library as its README first shows it.
-# List a find under `examined` only after reading this version's source and documentation, and give it a section in docs/results.md.
+# The libraries of docs/results/other-software.md. A row without a `setting` uses the library as its README first shows it.
+# List a find under `examined` only after reading this version's source and documentation, and give it a section in docs/results/other-software.md.
 - name: redis-py
   title: redis-py
   language: Python

@@ -1,4 +1,4 @@
-/** Renders the results for `docs/performance.md`. */
+/** Renders the results for `docs/results/performance.md`. */
 import { join } from 'node:path';
 import { plural } from '../../src/model/phrases.ts';
 import { methodOf, paragraphs, table } from '../harness/markdown.ts';

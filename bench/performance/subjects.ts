@@ -1,4 +1,4 @@
-/** The rows of `docs/performance.md`: what each one tests, and how it is set up. */
+/** The rows of `docs/results/performance.md`: what each one tests, and how it is set up. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWords } from '../../src/model/shell-words.ts';

@@ -118,7 +118,7 @@ export const askerNames = (workload: Pick<ContenderSettings, 'contenders' | 'rol
 
 /**
  * One node or several: names, or words such as `primary`, `replicas`, `majority`, `votes of c1`.
- * See `docs/scenario-file.md`.
+ * See `docs/reference/scenario-file.md`.
  */
 export type NodeSelector = string | readonly string[];
 

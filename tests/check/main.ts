@@ -1,6 +1,6 @@
 /**
  * The check, on what `bin/check` has installed and built. Its last line is
- * `N passed, N failed, N skipped`. See `docs/contributing.md`.
+ * `N passed, N failed, N skipped`. See `CONTRIBUTING.md`.
  */
 import { constants } from 'node:os';
 import { Boxes } from './box.ts';

@@ -6,7 +6,7 @@ import { BREACH_NAMES, BREACHES } from '../../src/model/failures.ts';
 
 const TABLE = /(?<=^<!-- bugs: npm run docs -->\n)(?:\|.*\n)+/m;
 
-export const PAGE_WITH_BUGS = 'docs/verdicts.md';
+export const PAGE_WITH_BUGS = 'docs/concepts/verdicts.md';
 
 export const bugTable = (): string =>
   `| bug | meaning |\n|---|---|\n${BREACH_NAMES.toSorted()

@@ -76,9 +76,12 @@ beforeAll(async () => {
   ]) {
     writeFileSync(place(name), renderJson(report));
   }
-  writeFileSync(place('locks.jsonl'), examplesIn('docs/judge-your-logs.md', 'jsonl')[0] ?? '');
+  writeFileSync(
+    place('locks.jsonl'),
+    examplesIn('docs/guides/judge-your-logs.md', 'jsonl')[0] ?? '',
+  );
   // The logs that the page quotes, with lines for its other examples.
-  const quoted = examplesIn('docs/judge-your-logs.md', '').join('\n');
+  const quoted = examplesIn('docs/guides/judge-your-logs.md', '').join('\n');
   for (const log of ['billing.log', 'shipping.log']) {
     const minute = log === 'billing.log' ? 20 : 30;
     const others = ['acquired', 'released'].map(
@@ -99,7 +102,7 @@ beforeAll(async () => {
       lines.join('\n'),
     );
   }
-  const scenarios = examplesIn('docs/scenario-file.md', 'yaml');
+  const scenarios = examplesIn('docs/reference/scenario-file.md', 'yaml');
   const [scenario = ''] = scenarios;
   writeFileSync(place('worker'), '', { mode: 0o755 });
   cpSync(join(ROOT, 'starters/kubernetes/woken-leader.yaml'), place('woken-leader.yaml'));
@@ -126,9 +129,9 @@ beforeAll(async () => {
     runs: [{ scenario: 'failover', lock: 'sentinel', passed: false, folder: 'failover' }],
   };
   writeFileSync(place('.redlock-chaos', 'last.json'), JSON.stringify(last));
-  writeFileSync(place('accepted.yaml'), examplesIn('docs/findings.md', 'yaml').at(-1) ?? '');
-  writeFileSync(place('report.mjs'), examplesIn('docs/reports.md', 'js')[0] ?? '');
-  writeFileSync(place('lock.mjs'), examplesIn('docs/lock-interface.md', 'js')[0] ?? '');
+  writeFileSync(place('accepted.yaml'), examplesIn('docs/guides/findings.md', 'yaml').at(-1) ?? '');
+  writeFileSync(place('report.mjs'), examplesIn('docs/reference/reports.md', 'js')[0] ?? '');
+  writeFileSync(place('lock.mjs'), examplesIn('docs/reference/lock-interface.md', 'js')[0] ?? '');
   process.chdir(folder);
   const environment = {
     PATH: place('programs'),
@@ -237,9 +240,13 @@ it.each(COMMANDS)('%s', async (documented) => {
   await expectAccepted(words);
 });
 
-const CONFIGURATIONS = ['requests', 'find-races', 'invariants', 'jobs', 'recipes'].flatMap((page) =>
-  examplesIn(`docs/${page}.md`, 'yaml'),
-);
+const CONFIGURATIONS = [
+  'guides/requests',
+  'concepts/find-races',
+  'guides/invariants',
+  'guides/jobs',
+  'guides/recipes',
+].flatMap((page) => examplesIn(`docs/${page}.md`, 'yaml'));
 
 it.each(CONFIGURATIONS)('the configuration %j', async (example) => {
   // Most examples show only the options that they explain.

@@ -2,7 +2,7 @@
 // @module-tag long
 // @module-tag outside
 // @module-tag nightly
-// @sample guide-failover.md
+// @sample test-a-failover.md
 import { it } from 'vitest';
 import { registryAnswers } from '../package/installed.fixture.ts';
 import { expectStepsToWork, WALKTHROUGH_LIMIT } from './reader.fixture.ts';

@@ -1,4 +1,4 @@
-/** The tests for jest in docs/in-a-test-suite.md. jest comes from the registry. */
+/** The tests for jest in docs/guides/in-a-test-suite.md. jest comes from the registry. */
 // @module-tag nightly
 // @module-tag long
 // @module-tag outside

@@ -1,5 +1,5 @@
 /**
- * Jobs of CI systems, as docs/ci.md and the project's own workflow have them, and a machine that
+ * Jobs of CI systems, as docs/guides/ci.md and the project's own workflow have them, and a machine that
  * goes through them as each system's does.
  */
 import { cpSync, existsSync, readFileSync } from 'node:fs';
@@ -67,14 +67,15 @@ interface Example {
   readonly spec?: KubernetesJob;
 }
 
-const examples: readonly Example[] = examplesIn('docs/ci.md', 'yaml').map((example) =>
+const examples: readonly Example[] = examplesIn('docs/guides/ci.md', 'yaml').map((example) =>
   parse(example),
 );
 
 /** The one that has this. */
 const exampleWith = (has: (example: Example) => unknown): Required<Example> => {
   const [example, ...others] = examples.filter(has);
-  if (!example || others.length > 0) throw new Error('docs/ci.md has no such job, or several');
+  if (!example || others.length > 0)
+    throw new Error('docs/guides/ci.md has no such job, or several');
   return example as Required<Example>;
 };
 

@@ -67,15 +67,15 @@ it.each(PAGES.filter(({ path }) => isPackaged(path)))(
 );
 
 /**
- * `docs/ci.md#gitlab` anywhere, and `'ci.md#gitlab'` as a string, which is how messages name a
+ * `docs/guides/ci.md#gitlab` anywhere, and `'guides/ci.md#gitlab'` as a string, which is how messages name a
  * page.
  */
-const MENTION = /(?:\bdocs\/|(?<=['`]))([a-z][a-z-]*\.md(?:#[\w-]+)?)/g;
+const MENTION = /(?:\bdocs\/|(?<=['`]))((?!docs\/)(?:[a-z]+\/)?[a-z][a-z-]*\.md(?:#[\w-]+)?)/g;
 
 it('every page and anchor that the product names is in the package', () => {
   const mentions = productFiles().flatMap(({ path, text }) =>
     [...text.matchAll(MENTION)].map(([, page = '']) => ({ path, target: `docs/${page}` })),
   );
-  expect(mentions.map(({ target }) => target)).toContain('docs/which-lock.md');
+  expect(mentions.map(({ target }) => target)).toContain('docs/concepts/which-lock.md');
   expect(mentions.filter(({ target }) => isDead(target) || !isPackaged(target))).toEqual([]);
 });

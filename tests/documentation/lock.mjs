@@ -1,4 +1,4 @@
-/** The reader's own lock, in the examples of docs/in-a-test-suite.md. */
+/** The reader's own lock, in the examples of docs/guides/in-a-test-suite.md. */
 import { Redis } from 'ioredis';
 
 const RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";

@@ -10,7 +10,7 @@ import { PAGES_WITH_OUTCOMES, withOutcomes } from './outcome-tables.ts';
 import { REFERENCE_PAGE, renderReferencePage } from './reference-page.ts';
 
 writeFileSync(REFERENCE_PAGE, renderReferencePage());
-writeFileSync('docs/scenarios.md', renderScenariosPage(SCENARIOS));
+writeFileSync('docs/reference/scenarios.md', renderScenariosPage(SCENARIOS));
 writeFileSync(PAGE_WITH_BUGS, withBugs(readFileSync(PAGE_WITH_BUGS, 'utf8')));
 for (const path of PAGES_WITH_OUTCOMES) {
   writeFileSync(path, withOutcomes(readFileSync(path, 'utf8')));

@@ -58,4 +58,4 @@ const filledIn = (table: string): string => {
 
 export const withOutcomes = (page: string): string => page.replaceAll(TABLE, filledIn);
 
-export const PAGES_WITH_OUTCOMES = ['docs/which-lock.md'] as const;
+export const PAGES_WITH_OUTCOMES = ['docs/concepts/which-lock.md'] as const;

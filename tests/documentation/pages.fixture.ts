@@ -14,7 +14,9 @@ export interface Page {
 export const PAGES: readonly Page[] = [
   'README.md',
   'CHANGELOG.md',
-  ...readdirSync(join(ROOT, 'docs')).flatMap((name) =>
+  'CONTRIBUTING.md',
+  'ARCHITECTURE.md',
+  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).flatMap((name) =>
     name.endsWith('.md') ? `docs/${name}` : [],
   ),
 ].map((path) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') }));

@@ -15,9 +15,9 @@ import { examplesIn, PAGES, textOf } from './pages.fixture.ts';
 import { stepsOf, WALKTHROUGHS } from './walkthrough.fixture.ts';
 
 it.each([
-  ['docs/scenario-file.md', FAULTS.map(({ kind }) => kind)],
-  ['docs/verdicts.md', CHECK_NAMES],
-  ['docs/reports.md', Object.keys(REPORTS)],
+  ['docs/reference/scenario-file.md', FAULTS.map(({ kind }) => kind)],
+  ['docs/concepts/verdicts.md', CHECK_NAMES],
+  ['docs/reference/reports.md', Object.keys(REPORTS)],
 ])('%s has a line for each', (path, names) => {
   const rows =
     PAGES.find((page) => page.path === path)
@@ -35,17 +35,17 @@ it('the table of bugs is current: else `npm run docs`', () => {
   expect(textOf(PAGE_WITH_BUGS)).toContain(bugTable());
 });
 
-it('scenarios in docs/scenario-file.md can be run, and the first has ten lines at most', () => {
-  const [first = '', ...others] = examplesIn('docs/scenario-file.md', 'yaml').filter((example) =>
-    example.includes('stories:'),
+it('scenarios in docs/reference/scenario-file.md can be run, and the first has ten lines at most', () => {
+  const [first = '', ...others] = examplesIn('docs/reference/scenario-file.md', 'yaml').filter(
+    (example) => example.includes('stories:'),
   );
   for (const example of [first, ...others]) expect(mistakesIn(parse(example))).toEqual([]);
   expect(others).toHaveLength(2);
   expect(first.trimEnd().split('\n').length).toBeLessThanOrEqual(10);
 });
 
-it('docs/scenario-file.md shows mistakes as the command does', async () => {
-  const [first = ''] = examplesIn('docs/scenario-file.md', 'yaml');
+it('docs/reference/scenario-file.md shows mistakes as the command does', async () => {
+  const [first = ''] = examplesIn('docs/reference/scenario-file.md', 'yaml');
   const path = join(mkdtempSync(join(tmpdir(), 'rlc-test-')), 'mine.yaml');
   writeFileSync(path, first.replace('kind: kill', 'kind: kil').replace('holds', 'hold'));
   const error: unknown = await loadScenarios(path).catch((thrown: unknown) => thrown);
@@ -55,7 +55,7 @@ it('docs/scenario-file.md shows mistakes as the command does', async () => {
       ? error.choices.map((line) => line.replace(path, './mine.yaml'))
       : [];
   const quoted =
-    PAGES.find((page) => page.path === 'docs/scenario-file.md')?.text.match(
+    PAGES.find((page) => page.path === 'docs/reference/scenario-file.md')?.text.match(
       /^ {2}\.\/mine\.yaml:.*/gm,
     ) ?? [];
   expect(quoted.map((line) => line.trim())).toEqual(shown);

@@ -1,5 +1,5 @@
 /**
- * Generates docs/reference.md. The commands and options come from the pages of `--help`, and the
+ * Generates docs/reference/commands.md. The commands and options come from the pages of `--help`, and the
  * other sections from `reference-sections.ts`.
  */
 import type { Command } from 'commander';
@@ -18,7 +18,7 @@ import { flagOf, OPTIONS, type OptionName } from '../../src/model/options/table.
 import { code, fenced, table } from './markdown.ts';
 import { CONFIGURATION, EXIT_CODES, PLACEHOLDERS, VARIABLES } from './reference-sections.ts';
 
-export const REFERENCE_PAGE = 'docs/reference.md';
+export const REFERENCE_PAGE = 'docs/reference/commands.md';
 
 const OF_RUN = CONFIGURABLE.filter((name) => OPTIONS[name].groups.run);
 

@@ -1,5 +1,5 @@
 /**
- * A shop, to be tested by the examples of docs/in-a-test-suite.md. Two workers take order-1. Each ships it under a lock whose lease it renews, and
+ * A shop, to be tested by the examples of docs/guides/in-a-test-suite.md. Two workers take order-1. Each ships it under a lock whose lease it renews, and
  * does not notice when the lock is lost. So both ship after a failover, unless a shipment is unique.
  */
 import { setTimeout as pause } from 'node:timers/promises';

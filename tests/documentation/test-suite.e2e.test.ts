@@ -1,5 +1,5 @@
 /**
- * The tests in docs/in-a-test-suite.md find what they are for: a lock that fails, and a shop that
+ * The tests in docs/guides/in-a-test-suite.md find what they are for: a lock that fails, and a shop that
  * ships twice.
  */
 // @module-tag long

@@ -1,5 +1,5 @@
 /**
- * A project with the examples of docs/in-a-test-suite.md, whose tests are run as their reader runs
+ * A project with the examples of docs/guides/in-a-test-suite.md, whose tests are run as their reader runs
  * them.
  */
 import { execFile } from 'node:child_process';
@@ -14,7 +14,7 @@ const HERE = new URL('.', import.meta.url).pathname;
  * The page's examples in one language. They have a minute each, which a busy machine may exceed.
  */
 export const patientExamples = (language: string): string[] =>
-  examplesIn('docs/in-a-test-suite.md', language).map((example) =>
+  examplesIn('docs/guides/in-a-test-suite.md', language).map((example) =>
     example.replaceAll('60_000', '280_000'),
   );
 

@@ -1,6 +1,6 @@
 /**
  * Turns the example of the README or of a guide into the commands that its reader would type, each
- * with what the page says will happen. docs/contributing.md lists what each kind of block means.
+ * with what the page says will happen. CONTRIBUTING.md lists what each kind of block means.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,11 +9,11 @@ import { type CodeBlock, codeBlocksOf, ROOT, textOf } from './pages.fixture.ts';
 
 export const WALKTHROUGHS = {
   readme: 'README.md',
-  lock: 'docs/guide-lock.md',
-  webService: 'docs/guide-web-service.md',
-  worker: 'docs/guide-worker.md',
-  failover: 'docs/guide-failover.md',
-  compose: 'docs/guide-compose.md',
+  lock: 'docs/start/test-a-lock.md',
+  webService: 'docs/start/test-a-web-service.md',
+  worker: 'docs/start/test-a-worker.md',
+  failover: 'docs/start/test-a-failover.md',
+  compose: 'docs/start/test-a-compose-project.md',
 } as const;
 
 export interface Step {

@@ -1,5 +1,5 @@
 /**
- * Popular lock libraries, in situations from their bug reports. `docs/which-lock.md` describes the
+ * Popular lock libraries, in situations from their bug reports. `docs/concepts/which-lock.md` describes the
  * results.
  */
 // @module-tag nightly

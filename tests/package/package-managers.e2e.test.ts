@@ -1,6 +1,6 @@
 /**
  * The tarball that `bin/pack` makes in a new clone, installed and run by each package manager with
- * the commands of docs/install.md. A release is tested this way before it is published:
+ * the commands of docs/start/install.md. A release is tested this way before it is published:
  * REDLOCK_CHAOS_PACKAGE names its tarball.
  */
 // @module-tag nightly
@@ -23,14 +23,14 @@ import {
 
 const BUN = `@oven/bun-${process.platform}-${process.arch === 'arm64' ? 'aarch64' : 'x64-baseline'}`;
 
-/** The commands of docs/install.md that install and run the package. */
+/** The commands of docs/start/install.md that install and run the package. */
 const MANAGERS = [
-  ...readFileSync(join(ROOT, 'docs/install.md'), 'utf8').matchAll(
+  ...readFileSync(join(ROOT, 'docs/start/install.md'), 'utf8').matchAll(
     /^\| (\w+) \| `(.+) \S*redlock-chaos\S*` \| `(.+)` \|$/gm,
   ),
 ].map(([, name = '', install = '', command = '']) => ({ name, install, command }));
 
-it('docs/install.md names four package managers', () => {
+it('docs/start/install.md names four package managers', () => {
   expect(MANAGERS.map(({ name }) => name)).toEqual(['npm', 'pnpm', 'yarn', 'bun']);
 });
 

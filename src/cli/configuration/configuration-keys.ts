@@ -1,6 +1,6 @@
 /**
  * The keys of the configuration file. Most are the options of `run` and `test`, without their
- * dashes. docs/reference.md lists them from here.
+ * dashes. docs/reference/commands.md lists them from here.
  */
 import type { OptionEntry } from '../../model/options/option.ts';
 import { flagOf, OPTIONS, type OptionName, optionsWhere } from '../../model/options/table.ts';

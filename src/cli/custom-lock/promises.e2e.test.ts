@@ -1,6 +1,6 @@
 /**
  * Real libraries that promise more than a mutex, as their starters use them: every run has the
- * verdict that `docs/which-lock.md` states.
+ * verdict that `docs/concepts/which-lock.md` states.
  */
 // @module-tag nightly
 // @module-tag long

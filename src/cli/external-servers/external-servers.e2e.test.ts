@@ -206,7 +206,10 @@ it('Redlock on three, and the same again, which wants the addresses again', asyn
 });
 
 it('a user with the rights that the docs name may do all that faults of links need', async () => {
-  const docs = readFileSync(new URL('../../../docs/your-own-servers.md', import.meta.url), 'utf8');
+  const docs = readFileSync(
+    new URL('../../../docs/guides/your-own-servers.md', import.meta.url),
+    'utf8',
+  );
   const [, rights = ''] = /^ACL SETUSER chaos on >password (.+)$/m.exec(docs) ?? [];
   await own.redis.call('ACL', 'SETUSER', 'chaos', 'on', `>${SECRET}`, ...rights.split(' '));
   const faults = [

@@ -1,7 +1,7 @@
 /**
  * Describes a command as data: what it does, its options in groups, and examples. `withHelpPage`
  * declares those options to commander and lays the page out for `--help`, and
- * docs/reference.md is generated from the same pages.
+ * docs/reference/commands.md is generated from the same pages.
  *
  * Texts are full sentences. They put code in backticks, which the terminal does not show.
  */

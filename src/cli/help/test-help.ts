@@ -158,6 +158,6 @@ export const testHelp = (scenarios: readonly Scenario[]): HelpPage => ({
   ],
   closing: [
     'The exit code is 0 if no bug was found, and 1 or 2 if there is something to fix. It is 3 if the test has no full answer, for example because its time ran out. It is 4 if a server or the machine failed, and 64 if your command or program has a mistake that keeps it from being tested.',
-    'The page `docs/reference.md` of this package also lists the environment variables and placeholders that your program gets.',
+    'The page `docs/reference/commands.md` of this package also lists the environment variables and placeholders that your program gets.',
   ],
 });

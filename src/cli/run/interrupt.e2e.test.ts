@@ -156,7 +156,7 @@ describe('standard output', () => {
     ]);
     const { stdout } = await command.finished;
     expect(stdout.replaceAll('\0', '')).toBe(
-      readFileSync(new URL('../../../docs/scenarios.md', import.meta.url), 'utf8'),
+      readFileSync(new URL('../../../docs/reference/scenarios.md', import.meta.url), 'utf8'),
     );
   });
 });

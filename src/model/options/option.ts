@@ -1,4 +1,4 @@
-/** What an entry of the table of options says. docs/contributing.md tells how to add one. */
+/** What an entry of the table of options says. CONTRIBUTING.md tells how to add one. */
 import type { OptionRule } from './rules.ts';
 
 /** What the parser and the help need. Texts are full sentences, with code in backticks. */

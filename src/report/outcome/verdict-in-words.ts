@@ -1,6 +1,6 @@
 /**
  * Chooses the word, colour and remark with which every report states a run's verdict, such as
- * `NOT SAFE: a bug (violated; expected: holds)`. docs/verdicts.md explains the words.
+ * `NOT SAFE: a bug (violated; expected: holds)`. docs/concepts/verdicts.md explains the words.
  *
  * The wording depends on more than the verdict. Each scenario expects an outcome, which may be a
  * violation, and a user may accept a failure. The failures of a custom lock also have a class, such

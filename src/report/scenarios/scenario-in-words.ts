@@ -1,6 +1,6 @@
 /**
  * Describes the settings and expectations of a scenario in plain words, for `list` and for
- * docs/scenarios.md.
+ * docs/reference/scenarios.md.
  */
 
 import { expectationInWords, violationInWords } from '../../judge/verdict/expectation-in-words.ts';

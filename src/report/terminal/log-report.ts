@@ -70,7 +70,7 @@ export const renderLogReport = (
       : []),
     ...suggestionLines(report, style),
     ...(result.verdict === 'inconclusive'
-      ? [[`${INDENT}How logs are read: ${style.page('judge-your-logs.md')}`]]
+      ? [[`${INDENT}How logs are read: ${style.page('guides/judge-your-logs.md')}`]]
       : []),
     drawVerdict(result, style),
   ];
@@ -192,6 +192,6 @@ const passLines = ({ outcome, checks }: RunResult, style: Style): string[] => {
     ...(checks.length === 1
       ? [`${INDENT}To find a job that ran twice without an overlap: --once-per 1d`]
       : []),
-    `${INDENT}To see what can happen, break things on purpose: ${style.page('guide-lock.md')}`,
+    `${INDENT}To see what can happen, break things on purpose: ${style.page('start/test-a-lock.md')}`,
   ];
 };

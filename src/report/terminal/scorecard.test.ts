@@ -99,7 +99,7 @@ it('begins with what is wrong with this lock, and what to change', () => {
 
      Where no lock of this kind is safe, use a fencing token that the resource checks, or a
      lock on a consensus system. If a write depends on a read, store the token when you read.
-     Which lock to use: node_modules/redlock-chaos/docs/which-lock.md
+     Which lock to use: node_modules/redlock-chaos/docs/concepts/which-lock.md
      To accept a failure that a fault causes, add --accept 'SCENARIO: YOUR REASON'.
      The full report of delayed-release:
      npx redlock-chaos check .redlock-chaos/1201-0412-failover-sentinel-7f3a

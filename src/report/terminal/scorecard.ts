@@ -171,7 +171,7 @@ const helpFor = (
   return [
     ...groups.flatMap(({ advice }) => advice ?? []),
     ...(hasNoRemedy && subject.hasLock
-      ? [`Which lock to use: ${style.page('which-lock.md')}`]
+      ? [`Which lock to use: ${style.page('concepts/which-lock.md')}`]
       : []),
     ...(suggestsAccept
       ? ["To accept a failure that a fault causes, add --accept 'SCENARIO: YOUR REASON'."]

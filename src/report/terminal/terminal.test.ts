@@ -146,7 +146,7 @@ describe('the report of a failover', () => {
          The test data is wrong now: 1 update was lost.
          Where no lock of this kind is safe, use a fencing token that the resource checks, or a lock on a
          consensus system. If a write depends on a read, store the token when you read.
-         Which lock to use instead: docs/which-lock.md
+         Which lock to use instead: docs/concepts/which-lock.md
 
          Verdict  KNOWN UNSAFE: a limit of locks on Sentinel (violated, as expected: exit 0)
          History  .redlock-chaos/1201-0412-failover-sentinel-7f3a/history.jsonl   58 lines
@@ -202,7 +202,7 @@ describe('the report of a failover', () => {
          that the resource checks, or a lock on a consensus
          system. If a write depends on a read, store the token
          when you read.
-         Which lock to use instead: docs/which-lock.md
+         Which lock to use instead: docs/concepts/which-lock.md
 
          Verdict  KNOWN UNSAFE:
                   a limit of locks on Sentinel (violated, as

@@ -152,7 +152,7 @@ const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
   // If every lock of this kind lets two holders overlap here, the remedy is a fencing token.
   const isLimit = hitsLimit(result) || verdictWord(result) === 'KNOWN UNSAFE';
   const remedy = isLimit && decisiveOverlap(result.checks) ? fencingAdvice([result]) : undefined;
-  const otherLocks = `Which lock to use instead: ${style.page('which-lock.md')}`;
+  const otherLocks = `Which lock to use instead: ${style.page('concepts/which-lock.md')}`;
   return [...(remedy ? [remedy] : []), ...(wordsOfRuns([result]).hasLock ? [otherLocks] : [])];
 };
 

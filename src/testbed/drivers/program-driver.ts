@@ -2,7 +2,7 @@
  * Operates a lock that the user has written as a program. The program prints `try orders` before
  * each attempt, and then `enter orders` or `refused orders REASON`. After `try` and `enter` it
  * waits for a line on standard input, which lets it acquire or release the lock.
- * docs/lock-interface.md has the whole protocol.
+ * docs/reference/lock-interface.md has the whole protocol.
  *
  * This file tells those messages from other output, and passes each to its asker. A message is
  * recognised by its key, here `orders`, which the preflight finds out.

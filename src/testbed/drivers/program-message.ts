@@ -1,7 +1,7 @@
 /**
  * Parses the messages that the user's lock program prints to tell the test what it does, such as
  * `try orders` or `enter orders fencing=12`. Any other line is ordinary output.
- * docs/lock-interface.md describes the protocol.
+ * docs/reference/lock-interface.md describes the protocol.
  *
  * A program with several askers numbers them, as in `try orders as=2`. A *claim* is what an `enter`
  * says about the kind of lock, such as `permits=3`.

@@ -56,7 +56,7 @@ interface LoadedFile {
 const MOST_MISTAKES = 20;
 
 const errorOfMistakes = (path: string, mistakes: readonly string[]): UsageError => {
-  const hint = `See ${join(docsFrom(process.cwd()), 'scenario-file.md')} for all fields.`;
+  const hint = `See ${join(docsFrom(process.cwd()), 'reference/scenario-file.md')} for all fields.`;
   const [only = '', ...others] = mistakes;
   if (others.length === 0) return new UsageError(only, { hint });
   const unlisted = mistakes.length - MOST_MISTAKES;

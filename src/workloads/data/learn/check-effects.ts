@@ -32,7 +32,7 @@ const hasEffect = (bed: DataBed, attempt: Attempt): boolean =>
   !failsWithoutInvariant(bed, attempt);
 
 const LOGIN_HINT =
-  "The request seems to need a login. To send a token from your environment, add --header 'Authorization: Bearer ${TOKEN}', and the test fills in the variable TOKEN. For a login with a cookie or a CSRF token, see docs/recipes.md.";
+  "The request seems to need a login. To send a token from your environment, add --header 'Authorization: Bearer ${TOKEN}', and the test fills in the variable TOKEN. For a login with a cookie or a CSRF token, see docs/guides/recipes.md.";
 
 const ROWS_HINT =
   "The database starts empty, so let --setup create the rows that the request needs. If another request must create them, send that first with --prepare 'curl -sSf -X POST http://127.0.0.1:{listen}/PATH', where the test fills in {listen}.";
