@@ -50,8 +50,8 @@ const END = '<!-- end of results -->';
 /** By the name of the benchmark, with which the name of each of its sections begins. */
 const OTHER_PAGES: Readonly<Record<string, string>> = {
   performance: 'docs/results/performance.md',
-  lesson: 'docs/concepts/which-lock.md',
-  'lost-writes': 'docs/concepts/which-lock.md',
+  lesson: 'docs/results/defences.md',
+  'lost-writes': 'docs/results/defences.md',
   applications: 'bench/applications.md',
   production: 'bench/real-bugs/README.md',
   'real-bugs': 'bench/real-bugs/README.md',

@@ -1,4 +1,4 @@
-/** The tables of the wallet in `docs/concepts/which-lock.md`. Each cell shows its newest result. */
+/** The tables of the wallet in `docs/results/defences.md`. Each cell shows its newest result. */
 import { join } from 'node:path';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';
 import { type FindResult, type Result, resultsAmong, storedIn } from '../harness/results.ts';
@@ -30,12 +30,13 @@ const verdictOf = (result: Result | undefined, { broke, survived }: TrueAnswer):
 const agreementOf = (find: FindResult): string => {
   const measured = CELLS.flatMap(({ name, truth }) => {
     const result = find(name);
-    return result ? { name, result, differs: differencesOf(result, truth).length > 0 } : [];
+    return result ? { name, result, differences: differencesOf(result, truth) } : [];
   });
   if (measured.length === 0) return '';
-  const differing = measured.filter(({ differs }) => differs).map(({ name }) => name);
+  const differing = measured.filter(({ differences }) => differences.length > 0);
   const share = `${measured.length - differing.length} of ${measured.length}`;
-  const exceptions = differing.length > 0 ? ` These differ: ${code(differing)}.` : '';
+  const exceptions = differing
+.map(({ name, differences }) => ` ${code([name])} differs (${differences.join('; ')}).`).join('');
   const method = methodOf(measured.map(({ result }) => result));
   return `${method} In ${share} cells, every situation has the expected answer.${exceptions}`;
 };
