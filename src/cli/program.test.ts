@@ -5,6 +5,7 @@ import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { splitProgram } from './commands/run-command.ts';
 import { STARTERS } from './commands/starters.ts';
 import { completedCommands } from './completion/completed-command.ts';
+import { wholeHelpOf } from './help/help.fixture.ts';
 import { createProgram } from './program.ts';
 
 const withSubcommands = (command: Command): Command[] => [
@@ -12,10 +13,10 @@ const withSubcommands = (command: Command): Command[] => [
   ...command.commands.flatMap(withSubcommands),
 ];
 
-const COMMANDS = withSubcommands(createProgram(SCENARIOS));
+const allCommands = (): Command[] => withSubcommands(createProgram(SCENARIOS));
 
 const commandCalled = (name: string): Command =>
-  COMMANDS.find((command) => command.name() === name) as Command;
+  allCommands().find((command) => command.name() === name) as Command;
 
 const helpOf = (command: Command, columns = 80): string =>
   command.configureOutput({ getOutHelpWidth: () => columns }).helpInformation();
@@ -23,11 +24,13 @@ const helpOf = (command: Command, columns = 80): string =>
 const examplesIn = (help: string): string[] =>
   help.match(/(?<=^ {2,4})npx redlock-chaos (?:.*\\\n)*.*/gm) ?? [];
 
-describe.each(COMMANDS.map((command) => [command.name(), command] as const))(
+describe.each(allCommands().map((command) => [command.name(), command] as const))(
   'the help of %s',
   (_, command) => {
+    const help = helpOf(command) + wholeHelpOf(command);
+
     it('fits into 80 columns, and shows no Markdown', () => {
-      const lines = helpOf(command).split('\n');
+      const lines = help.split('\n');
       expect(lines.filter((line) => line.length > 80 || line.includes('`'))).toEqual([]);
     });
 
@@ -40,14 +43,18 @@ describe.each(COMMANDS.map((command) => [command.name(), command] as const))(
     });
 
     it('has none of the private words of the code', () => {
-      expect(helpOf(command)).not.toMatch(
+      expect(help).not.toMatch(
         /\b(cop(y|ies)|rival|victim|stor(y|ies)|questions?|dut(y|ies)|breach|tap|sweep)\b/i,
       );
     });
   },
 );
 
-it.each(COMMANDS.flatMap((command) => examplesIn(helpOf(command))))('accepts %s', async (line) => {
+const EXAMPLES = allCommands().flatMap((command) =>
+  examplesIn(helpOf(command) + wholeHelpOf(command)),
+);
+
+it.each([...new Set(EXAMPLES)])('accepts %s', async (line) => {
   const script = `npx() { printf '%s\\0' "$@"; }\n${line}`;
   const words = execFileSync('/bin/sh', ['-c', script], { encoding: 'utf8' }).split('\0');
   const { argv } = splitProgram(['node', ...words.slice(0, -1)], SCENARIOS);
@@ -60,12 +67,24 @@ it.each(COMMANDS.flatMap((command) => examplesIn(helpOf(command))))('accepts %s'
   expect(started).toEqual([words[1]]);
 });
 
-describe('test --help', () => {
+it('--help names the failover in its first paragraph', () => {
+  const [, firstParagraph] = helpOf(createProgram(SCENARIOS)).split('\n\n');
+  expect(firstParagraph).toContain('failover');
+});
+
+it('test --help fits on two screens, has three examples, and leads to all options', () => {
+  const help = helpOf(commandCalled('test'));
+  expect(help.trimEnd().split('\n').length).toBeLessThanOrEqual(2 * 24);
+  expect(examplesIn(help)).toHaveLength(3);
+  expect(help).toContain('test --help-all');
+});
+
+describe('test --help-all', () => {
   const test = commandCalled('test');
   const visible = test.options.filter(({ hidden }) => !hidden);
 
   it('shows every option, in a group', () => {
-    const help = helpOf(test);
+    const help = wholeHelpOf(test);
     const isShown = ({ flags, helpGroupHeading }: (typeof visible)[number]): boolean =>
       helpGroupHeading !== undefined && help.includes(`\n  ${flags}\n`);
     expect(visible.filter((option) => !isShown(option))).toEqual([]);
@@ -86,7 +105,7 @@ describe('test --help', () => {
 
   it('gives each group an example that uses one of its options', () => {
     const headings = [...new Set(visible.map(({ helpGroupHeading }) => helpGroupHeading))];
-    const examples = examplesIn(helpOf(test));
+    const examples = examplesIn(wholeHelpOf(test));
     expect(examples).toHaveLength(headings.length);
     const unillustrated = headings.filter(
       (heading, index) =>
@@ -99,7 +118,7 @@ describe('test --help', () => {
   });
 
   it('keeps its examples whole in a narrow terminal', () => {
-    expect(examplesIn(helpOf(test, 40))).toEqual(examplesIn(helpOf(test)));
+    expect(examplesIn(wholeHelpOf(test, 40))).toEqual(examplesIn(wholeHelpOf(test)));
   });
 });
 

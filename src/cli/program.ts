@@ -22,14 +22,18 @@ import type { HelpPage } from './help/help-page.ts';
 import { withHelpPage } from './help/with-help-page.ts';
 
 const HELP: HelpPage = {
-  summary: 'Test locks, races in data, and jobs on real servers.',
+  summary: 'Test what a failover does to your lock, your data and your instances.',
   description: [
-    'redlock-chaos tests your application for races in its data, for jobs that get lost or run twice, and for bugs in its distributed locks. It runs several instances on real servers such as PostgreSQL and Redis, makes their work overlap, and injects faults. Your application can be in any language.',
+    'redlock-chaos shows what a failover does to your lock, your data and your instances. It runs your application on real servers such as Redis and PostgreSQL, and fails them over. It also finds races between your requests, and jobs that get lost or run twice. Your application can be in any language.',
   ],
   examples: [
     { purpose: "In your project's folder, write a configuration:", lines: ['init'] },
     {
-      purpose: 'Then name a request that changes data:',
+      purpose: 'Name a request in that file, and fail your servers over:',
+      lines: ['run --scenario failover'],
+    },
+    {
+      purpose: 'Or try every fault, and look for races too:',
       lines: ["test --request 'POST /orders'"],
     },
   ],

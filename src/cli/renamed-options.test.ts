@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
+import { wholeHelpOf } from './help/help.fixture.ts';
 import { createProgram } from './program.ts';
 import { withDefaults } from './run-flags.ts';
 
@@ -30,8 +31,8 @@ describe.each([
   });
 
   it('is in the help under its new name only', () => {
-    expect(commandCalled(name).helpInformation()).toContain(`${flag} <`);
-    expect(commandCalled(name).helpInformation()).not.toContain(`${oldFlag} <`);
+    expect(wholeHelpOf(commandCalled(name))).toContain(`${flag} <`);
+    expect(wholeHelpOf(commandCalled(name))).not.toContain(`${oldFlag} <`);
   });
 });
 

@@ -352,7 +352,7 @@ const unknownOption = (name: string): UsageError => {
   return new UsageError(`there is no option "${name}"`, {
     hint:
       suggestion === undefined
-        ? '`npx redlock-chaos test --help` lists the options.'
+        ? '`npx redlock-chaos test --help-all` lists the options.'
         : `Did you mean ${suggestion}?`,
   });
 };

@@ -25,9 +25,20 @@ export interface HelpGroup {
   readonly example?: Example;
 }
 
+/** What `--help` shows of a command with many options. `--help-all` then shows its whole page. */
+export interface HelpOverview {
+  readonly description: string;
+  readonly examples: readonly Example[];
+  /** The everyday options, each with a meaning that is shorter than its description. */
+  readonly options: readonly Choice[];
+  /** Paragraphs that end the overview. */
+  readonly closing: readonly string[];
+}
+
 export interface HelpPage {
   /** One short sentence, for the list of commands and for Tab completion. */
   readonly summary: string;
+  readonly overview?: HelpOverview;
   /** Paragraphs. */
   readonly description: readonly string[];
   readonly examples?: readonly Example[];

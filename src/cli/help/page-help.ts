@@ -5,7 +5,14 @@
  */
 import { type Command, Help, type Option } from 'commander';
 import { wrap } from '../../report/text/wrap.ts';
-import { commandOfExample, type Example, type HelpPage, withoutBackticks } from './help-page.ts';
+import {
+  type Choice,
+  commandOfExample,
+  type Example,
+  type HelpOverview,
+  type HelpPage,
+  withoutBackticks,
+} from './help-page.ts';
 
 /** Longer lines are hard to read, however wide the terminal is. */
 const LONGEST_LINE = 100;
@@ -87,12 +94,28 @@ export class PageHelp extends Help {
       : this.#row(term, termWidth, description);
   }
 
+  #list(title: string, choices: readonly Choice[]): string {
+    const nameWidth = Math.max(...choices.map(([name]) => name.length));
+    const rows = choices.map(([name, meaning]) => this.#row(name, nameWidth, meaning));
+    return [`${title}:`, ...rows].join('\n');
+  }
+
   #choiceLists(): string[] {
-    return Object.entries(this.page.choices ?? {}).flatMap(([title, choices]) => {
-      const nameWidth = Math.max(...choices.map(([name]) => name.length));
-      const rows = choices.map(([name, meaning]) => this.#row(name, nameWidth, meaning));
-      return [`${title}:`, ...rows, ''];
-    });
+    return Object.entries(this.page.choices ?? {}).flatMap(([title, choices]) => [
+      this.#list(title, choices),
+      '',
+    ]);
+  }
+
+  #formatOverview(command: Command, overview: HelpOverview): string {
+    const sections = [
+      `Usage: ${this.commandUsage(command)}`,
+      this.#paragraph(overview.description),
+      ...overview.examples.map((example) => this.#example(example, '')),
+      this.#list('Everyday options', overview.options),
+      ...overview.closing.map((text) => this.#paragraph(text)),
+    ];
+    return `${sections.join('\n\n')}\n`;
   }
 
   override formatItemList(heading: string, items: string[]): string[] {
@@ -110,6 +133,7 @@ export class PageHelp extends Help {
   }
 
   override formatHelp(command: Command, helper: Help): string {
+    if (this.page.overview) return this.#formatOverview(command, this.page.overview);
     const closing = (this.page.closing ?? []).map((text) => `${this.#paragraph(text)}\n`);
     return [super.formatHelp(command, helper), ...closing].join('\n');
   }

@@ -17,13 +17,20 @@ export const promisesGroupOf = (command: 'run' | 'hunt'): HelpGroup => ({
 });
 
 export const runHelp = (scenarios: readonly Scenario[]): HelpPage => ({
-  summary: 'Run chosen scenarios, or repeat an earlier run.',
+  summary: 'Run a scenario such as a failover, or repeat an earlier run.',
   description: [
     'Run the scenarios that you name against a built-in lock or your own program, and report what happened in each. A scenario is a plan of faults, such as a failover of Redis while an instance holds the lock. To let redlock-chaos choose the faults and race your requests, use `redlock-chaos test` instead.',
     'You can also set these options in `redlock-chaos.yaml`, without their dashes.',
   ],
   examples: [
-    { purpose: 'See what a failover does to the built-in locks:', lines: ['run failover'] },
+    {
+      purpose: 'In a folder with a `redlock-chaos.yaml`, fail over the servers of your project:',
+      lines: ['run --scenario failover'],
+    },
+    {
+      purpose: 'In any other folder, see what a failover does to the built-in locks:',
+      lines: ['run failover'],
+    },
     {
       purpose: 'Pause your own program while it holds its lock:',
       lines: ['run pause-holder --on single -- python worker.py'],

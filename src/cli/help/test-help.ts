@@ -1,8 +1,54 @@
 /** The help of `redlock-chaos test`, whose options are grouped by what the user tests. */
 
+import { OPTIONS } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import type { HelpGroup, HelpPage } from './help-page.ts';
+import type { HelpGroup, HelpOverview, HelpPage } from './help-page.ts';
 import { optionsIn } from './options-of-table.ts';
+
+const OVERVIEW: HelpOverview = {
+  description:
+    'Test what a failover, a crash or a race does to your lock, your data and your instances. The test starts real servers and several instances of your program, and tells you what went wrong and how to fix it.',
+  examples: [
+    {
+      purpose: 'Fail over the Redis of a web service:',
+      lines: [
+        'test --on managed --only failover,recovery',
+        "--request 'POST /orders' -- node web.js",
+      ],
+    },
+    {
+      purpose: 'Find races in a compose project, with the requests of its own tests:',
+      lines: ["test --stack compose.yml --client 'npx playwright test'"],
+    },
+    {
+      purpose: 'Test a lock under every fault:',
+      lines: ['test --on sentinel -- python worker.py'],
+    },
+  ],
+  options: [
+    [
+      OPTIONS.on.flags,
+      'Start these servers, such as `single` (one Redis), `managed` (Redis with a replica), `sentinel`, `cluster` or `postgresql`.',
+    ],
+    [OPTIONS.data.flags, 'Start `postgresql`, `mysql` or `mongodb` beside them.'],
+    [OPTIONS.servers.flags, 'Test the application in this compose file.'],
+    [OPTIONS.setup.flags, 'Create your tables and rows with this command.'],
+    [OPTIONS.env.flags, 'Give your program an environment variable.'],
+    [OPTIONS.request.flags, "Send this request, such as `'POST /orders'`."],
+    [OPTIONS.client.flags, 'Record the requests that this command sends.'],
+    [OPTIONS.record.flags, 'Record the requests of your browser.'],
+    [OPTIONS.only.flags, 'Test only these situations, such as `failover`.'],
+    [OPTIONS.require.flags, 'Fail unless your application survives these.'],
+    [OPTIONS.racesOnly.flags, 'Try only the races, and inject no faults.'],
+    [OPTIONS.baseline.flags, 'Let the findings in this file pass.'],
+    [OPTIONS.for.flags, 'Stop after this time. Default: `10m`.'],
+    [OPTIONS.open.flags, 'Open the report in your browser.'],
+  ],
+  closing: [
+    'You can also set options in `redlock-chaos.yaml`, which `npx redlock-chaos init` writes for your project. The exit code is 0 if no bug was found, 1 or 2 if there is something to fix, and 3 if the test has no full answer.',
+    'To see all options, with more examples: `npx redlock-chaos test --help-all`',
+  ],
+};
 
 const PROGRAM: HelpGroup = {
   title: 'Your program and its servers',
@@ -139,9 +185,10 @@ const TIME_AND_OUTPUT: HelpGroup = {
 };
 
 export const testHelp = (scenarios: readonly Scenario[]): HelpPage => ({
-  summary: 'Test your application for races, lost or repeated jobs, and lock bugs.',
+  summary: 'Test your application under failovers, other faults and races.',
+  overview: OVERVIEW,
   description: [
-    'Test your application for races in its data, for jobs that get lost or run twice, and for bugs in its locks. The test runs several instances on real servers, makes their work overlap, and injects faults such as crashes, pauses and lost replies. It then tells you what went wrong, and how to fix it.',
+    'Test your application for races in its data, for jobs that get lost or run twice, and for bugs in its locks. The test runs several instances on real servers, makes their work overlap, and injects faults such as failovers, crashes and pauses. It then tells you what went wrong, and how to fix it.',
     'You need only the first group of options below, and the group for what you test. You can also set any of them in `redlock-chaos.yaml`, without its dashes. To get that file for your project, run `npx redlock-chaos init`.',
   ],
   groups: [

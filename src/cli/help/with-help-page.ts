@@ -26,6 +26,16 @@ export const withHelpPage = (command: Command, page: HelpPage): Command => {
     command.optionsGroup(`${title}:`);
     for (const option of options.flatMap(optionsOf)) command.addOption(option);
   }
+  const { overview, ...wholePage } = page;
+  if (overview) {
+    command.option('--help-all', 'Show the help with every option.').on('option:help-all', () => {
+      command.createHelp = () => new PageHelp(wholePage);
+      command.help();
+    });
+  }
   // `--help` joins the last group.
-  return command.helpOption('-h, --help', 'Show this help.');
+  return command.helpOption(
+    '-h, --help',
+    overview ? 'Show the help with the everyday options.' : 'Show this help.',
+  );
 };
