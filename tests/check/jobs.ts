@@ -1,4 +1,5 @@
 /** What a check runs, in named parts. Each job is one process. */
+import { filesForChanges } from './changed-files.ts';
 import { runCommand } from './run-command.ts';
 import { hasQuickTests, hasTag, samplesIn } from './test-file.ts';
 
@@ -83,4 +84,18 @@ export const jobsOf = async (parts: readonly string[], breadth: Breadth): Promis
   ...(await endToEndFiles())
     .filter((file) => parts.includes(partOf(file) ?? ''))
     .flatMap((file) => jobsOfFile(file, breadth)),
+];
+
+/**
+ * The lint, the unit tests, and the end-to-end files that these paths concern. Most files have no
+ * quick test, so they run at least as in the full check. A changed test file runs whole.
+ */
+export const jobsOfChanges = async (
+  changed: readonly string[],
+  breadth: Breadth,
+): Promise<Job[]> => [
+  ...codeJobs(breadth),
+  ...filesForChanges(changed, await endToEndFiles()).flatMap((file) =>
+    jobsOfFile(file, breadth === 'nightly' || changed.includes(file) ? 'nightly' : 'full'),
+  ),
 ];

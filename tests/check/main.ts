@@ -4,13 +4,23 @@
  */
 import { constants } from 'node:os';
 import { Boxes } from './box.ts';
+import { changedPaths } from './changed-files.ts';
 import { Check } from './check.ts';
-import { type Job, jobsOf } from './jobs.ts';
+import { type Job, jobsOf, jobsOfChanges } from './jobs.ts';
 import { type Options, readOptions, refuse } from './options.ts';
 import { Unfinished } from './records.ts';
 import { stopCommands } from './run-command.ts';
 
+const changesSince = (base: string): string[] => {
+  try {
+    return changedPaths(base);
+  } catch {
+    return refuse(`git cannot compare this folder with "${base}", so name a commit with --since`);
+  }
+};
+
 const chooseJobs = async ({
+  since,
   failed,
   folder,
   files,
@@ -19,6 +29,7 @@ const chooseJobs = async ({
   breadth,
 }: Options): Promise<readonly Job[]> => {
   if (failed) return Unfinished.of(folder) ?? refuse('--failed needs an earlier check');
+  if (since !== undefined) return await jobsOfChanges(changesSince(since), breadth);
   return files.length > 0 ? files.map((file) => ({ project, file })) : await jobsOf(parts, breadth);
 };
 

@@ -8,6 +8,8 @@ export interface Options {
   readonly breadth: Breadth;
   /** Only what has not passed in the last check. */
   readonly failed: boolean;
+  /** Only the end-to-end files for what has changed since this commit or branch. */
+  readonly since: string | undefined;
   /** A flaky test fails the check. */
   readonly strict: boolean;
   readonly parts: readonly string[];
@@ -22,7 +24,7 @@ export interface Options {
   readonly config: string;
 }
 
-const USAGE = `Usage: bin/check [--full | --nightly] [--strict] [--failed | PART... | FILE...]. The parts: ${PARTS.join(', ')}.`;
+const USAGE = `Usage: bin/check [--full | --nightly] [--strict] [--changed [--since REF] | --failed | PART... | FILE...]. The parts: ${PARTS.join(', ')}.`;
 
 const parse = (): Options => {
   const { values, positionals } = parseArgs({
@@ -30,6 +32,8 @@ const parse = (): Options => {
       full: { type: 'boolean', default: false },
       nightly: { type: 'boolean', default: false },
       failed: { type: 'boolean', default: false },
+      changed: { type: 'boolean', default: false },
+      since: { type: 'string' },
       strict: { type: 'boolean', default: false },
       folder: { type: 'string', default: '.redlock-chaos/check' },
       setup: { type: 'string', default: '0' },
@@ -42,12 +46,14 @@ const parse = (): Options => {
   const parts = positionals.filter((word) => !files.includes(word));
   const unknown = parts.find((part) => !PARTS.includes(part));
   if (unknown !== undefined) throw new Error(`"${unknown}" is neither a part nor a test file`);
-  if ([values.failed, files.length, parts.length].filter(Boolean).length > 1) {
-    throw new Error('Choose one of --failed, parts and files');
+  if ([values.changed, values.failed, files.length, parts.length].filter(Boolean).length > 1) {
+    throw new Error('Choose one of --changed, --failed, parts and files');
   }
+  if (values.since !== undefined && !values.changed) throw new Error('--since needs --changed');
   return {
     ...values,
     breadth: (['nightly', 'full'] as const).find((name) => values[name]) ?? 'default',
+    since: values.changed ? (values.since ?? 'main') : undefined,
     files,
     parts: parts.length > 0 ? parts : PARTS,
     setup: Number(values.setup) * 1_000,

@@ -1,0 +1,60 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { changedPaths, filesForChanges, TESTED_BY } from './changed-files.ts';
+
+const HOST = 'src/testbed/host.e2e.test.ts';
+const STACK = 'tests/services/compose/stack.e2e.test.ts';
+const RACES = 'tests/services/data/races.e2e.test.ts';
+const RECORDING = 'tests/services/recording/recording.e2e.test.ts';
+const ROLES = 'tests/services/data/roles.e2e.test.ts';
+
+it.each([
+  ['src/workloads/data/races/walk.ts', [RACES, ROLES]],
+  ['src/workloads/data/recording/replayer.ts', [RECORDING]],
+  ['src/testbed/containers/containers.ts', [HOST, STACK]],
+  ['tests/services/data/shop/web.mjs', [RACES, ROLES]],
+  [RACES, [RACES]],
+  ['src/workloads/data/races/walk.test.ts', []],
+  ['src/testbed/README.md', []],
+  ['src/judge/check-history.ts', []],
+])('chooses the end-to-end files for a change of %s', (path, expected) => {
+  expect(filesForChanges([path], [HOST, STACK, RACES, RECORDING, ROLES])).toEqual(expected);
+});
+
+it('names only folders and tests that exist', () => {
+  const files = ['src', 'tests'].flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.e2e.test.ts'))
+      .map((name) => join(folder, name)),
+  );
+  const isUnused = (start: string): boolean => !files.some((file) => file.startsWith(start));
+  expect(Object.keys(TESTED_BY).filter((path) => !existsSync(path))).toEqual([]);
+  expect(Object.values(TESTED_BY).flat().filter(isUnused)).toEqual([]);
+});
+
+it('sees the commits, edits and new files of a branch, but no later commit of its base', () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'rlc-test-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const git = (...words: string[]) =>
+    execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...words], {
+      cwd,
+      stdio: 'pipe',
+    });
+  const commit = (name: string): void => {
+    writeFileSync(join(cwd, name), '');
+    git('add', name);
+    git('commit', '--no-gpg-sign', '--no-verify', '--message', name);
+  };
+  git('init', '--initial-branch', 'main');
+  commit('edited');
+  git('branch', 'work');
+  commit('later');
+  git('switch', 'work');
+  commit('committed');
+  writeFileSync(join(cwd, 'edited'), 'text');
+  writeFileSync(join(cwd, 'new'), '');
+  expect(changedPaths('main', cwd)).toEqual(['committed', 'edited', 'new']);
+});

@@ -1,0 +1,89 @@
+/** Chooses the end-to-end files for `--changed`, by the folders in which something has changed. */
+import { execFileSync } from 'node:child_process';
+import { dirname } from 'node:path';
+
+const DATA = ['tests/services/data/'];
+const FAILOVERS = ['tests/services/failover/', 'tests/services/recovery/'];
+const COMPOSE = ['tests/services/compose/'];
+const SCENARIOS = ['tests/scenarios/'];
+const CUSTOM_LOCKS = ['src/cli/custom-lock/'];
+const WORKERS = ['tests/services/worker/', 'tests/services/celery/'];
+const GUIDES = ['tests/documentation/guides.', 'tests/documentation/compose-guide.'];
+
+/**
+ * How the paths of the tests begin that exercise a folder from elsewhere. The first entry that fits
+ * a changed file counts. Imports cannot tell this, because these tests start the built command.
+ */
+export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
+  'README.md': ['tests/documentation/readme.'],
+  'docs/start/install.md': ['tests/package/package-managers.'],
+  'docs/start/': GUIDES,
+  'docs/guides/ci.md': ['tests/documentation/jobs.'],
+  'docs/guides/in-a-test-suite.md': [
+    'tests/documentation/test-suite.',
+    'tests/documentation/jest.',
+  ],
+  'bin/': ['tests/package/', 'tests/check/'],
+  'packaging/': ['tests/package/'],
+  'chaos/': SCENARIOS,
+  'starters/': [...CUSTOM_LOCKS, 'tests/services/wallet/'],
+  'src/cli/api/': ['tests/test-suite/'],
+  'src/cli/init/': ['tests/services/compose/small-project.'],
+  'src/cli/test/recovery/': FAILOVERS,
+  'src/cli/test/': [...CUSTOM_LOCKS, ...DATA],
+  'src/faults/server-failures/': FAILOVERS,
+  'src/faults/': SCENARIOS,
+  'src/locks/': SCENARIOS,
+  'src/logs/': ['src/cli/commands/check.'],
+  'src/run/conductor/chain/': FAILOVERS,
+  'src/run/conductor/roll-call/': [...FAILOVERS, ...WORKERS],
+  'src/run/': SCENARIOS,
+  'src/search/': [...CUSTOM_LOCKS, ...DATA],
+  'src/servers/kinds/mongodb/': ['tests/services/mongodb/'],
+  'src/servers/kinds/mysql/': ['tests/services/mysql/'],
+  'src/servers/kinds/postgresql/': ['tests/services/postgres/'],
+  'src/servers/kinds/': SCENARIOS,
+  'src/servers/runtime/docker/': COMPOSE,
+  'src/servers/runtime/stack/': [...COMPOSE, 'src/cli/external-servers/'],
+  'src/testbed/containers/': COMPOSE,
+  'src/testbed/database-guard/': ['tests/services/own-database/'],
+  'src/workloads/application/': WORKERS,
+  'src/workloads/data/lost-writes/': FAILOVERS,
+  'src/workloads/data/recording/': ['tests/services/recording/', 'tests/services/browser/'],
+  'src/workloads/data/stream/': FAILOVERS,
+  'src/workloads/data/': DATA,
+  'src/workloads/lock/hunt/': ['tests/hunt/', 'src/cli/hunt/'],
+  'src/workloads/lock/': [...CUSTOM_LOCKS, 'tests/libraries/'],
+};
+
+/** The end-to-end files in the folder of `path`, or else in the nearest one above it that has any. */
+const filesBeside = (path: string, files: readonly string[]): string[] => {
+  const folder = dirname(path);
+  if (folder === '.') return [];
+  const found = files.filter((file) => dirname(file) === folder);
+  return found.length > 0 ? found : filesBeside(folder, files);
+};
+
+const filesForChange = (path: string, files: readonly string[]): string[] => {
+  if (files.includes(path)) return [path];
+  // No end-to-end test runs a unit test, or reads the README of a folder.
+  if (/\.test\.ts$|\/README\.md$/.test(path)) return [];
+  const [, starts = []] = Object.entries(TESTED_BY).find(([start]) => path.startsWith(start)) ?? [];
+  const elsewhere = files.filter((file) => starts.some((start) => file.startsWith(start)));
+  return [...filesBeside(path, files), ...elsewhere];
+};
+
+/** Those of the end-to-end `files` that the `changed` paths concern. */
+export const filesForChanges = (changed: readonly string[], files: readonly string[]): string[] =>
+  [...new Set(changed.flatMap((path) => filesForChange(path, files)))].sort();
+
+/** What differs from the commit at which this branch left `base`, committed or not. */
+export const changedPaths = (base: string, cwd = '.'): string[] =>
+  [
+    ['diff', '-z', '--name-only', '--no-renames', '--merge-base', base, '--'],
+    ['ls-files', '-z', '--others', '--exclude-standard'],
+  ]
+    .flatMap((words) =>
+      execFileSync('git', words, { cwd, encoding: 'utf8', stdio: 'pipe' }).split('\0'),
+    )
+    .filter(Boolean);
