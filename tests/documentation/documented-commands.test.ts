@@ -221,8 +221,8 @@ it.each(COMMANDS)('%s', async (documented) => {
   if (command === 'init') {
     for (const file of STARTERS[language]?.files ?? []) rmSync(file, { force: true });
   }
-  // Only a bare `test` or `run` relies on the `init` before it. Others may be from another page,
-  // and must not inherit a starter's options.
+  // Only a bare `run` relies on the `init` before it. Others may be from another page, and must not
+  // inherit a starter's options.
   if (words.length > 1 || command === 'init') rmSync('redlock-chaos.yaml', { force: true });
   // A test that names only requests or a client follows a bare `init`, which cannot write its file
   // without Compose.
@@ -232,6 +232,13 @@ it.each(COMMANDS)('%s', async (documented) => {
     )
   ) {
     writeFileSync('redlock-chaos.yaml', 'stack: compose.yml\n');
+  }
+  // These need the configuration of a project, which their page has written.
+  if (/chaos (?:test|run --scenario failover(?: --on managed)?)$/.test(documented)) {
+    writeFileSync(
+      'redlock-chaos.yaml',
+      'command: python app.py\non: managed\nrequest: POST /buy\n',
+    );
   }
   // These commands vary the options that `init wallet` has written.
   if (documented.includes('--env DEFENCE=')) {

@@ -1,7 +1,7 @@
 /**
- * A night on several machines, by the jobs that docs/guides/ci.md has to copy: each makes its part with
- * what is accepted, and the last job puts them together, tells it, and accepts the rest. And the
- * project's own nightly job, of which two machines are lost. Each part is a `run` of two short
+ * A night on several machines, by the jobs that docs/guides/ci.md has to copy: each makes its part
+ * with what is accepted, and the last job puts them together, tells it, and accepts the rest. And
+ * the project's own nightly job, of which two machines are lost. Each part is a `run` of two short
  * scenarios, in place of a whole `test` or catalogue. All else is run as it is written there.
  */
 // @module-tag nightly

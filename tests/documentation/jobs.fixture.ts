@@ -1,6 +1,6 @@
 /**
- * Jobs of CI systems, as docs/guides/ci.md and the project's own workflow have them, and a machine that
- * goes through them as each system's does.
+ * Jobs of CI systems, as docs/guides/ci.md and the project's own workflow have them, and a machine
+ * that goes through them as each system's does.
  */
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

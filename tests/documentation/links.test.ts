@@ -2,7 +2,7 @@
  * Every link and every mention of a page leads to a file and a heading that exist, in the
  * repository and in the installed package.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { PAGES, type Page, productFiles, ROOT, textOf } from './pages.fixture.ts';
@@ -35,10 +35,23 @@ it.each(PAGES)('$path has no dead link', (page) => {
   expect(targetsOf(page).filter(isDead)).toEqual([]);
 });
 
-it('the README links to every page of the manual', () => {
-  const linked = targetsOf({ path: 'README.md', text: textOf('README.md') });
+/** The source folders keep the rules behind the manual, and link to it. */
+it('the READMEs of the source folders have no dead link', () => {
+  const readmes = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('README.md'))
+    .map((name) => ({
+      path: join('src', name),
+      text: readFileSync(join(ROOT, 'src', name), 'utf8'),
+    }));
+  expect(readmes.flatMap(targetsOf).filter(isDead)).toEqual([]);
+});
+
+const INDEX = 'docs/README.md';
+
+it('the index links to every page of the manual', () => {
+  const linked = targetsOf({ path: INDEX, text: textOf(INDEX) });
   const unlinked = PAGES.map(({ path }) => path).filter(
-    (path) => isPackaged(path) && path !== 'README.md' && !linked.includes(path),
+    (path) => path.startsWith('docs/') && path !== INDEX && !linked.includes(path),
   );
   expect(unlinked).toEqual([]);
 });
@@ -59,16 +72,20 @@ const isPackaged = (path: string): boolean => {
   return ['README.md', ...files].findLast(matches)?.startsWith('!') === false;
 };
 
+/** Whoever follows a link to these needs a clone anyway. */
+const FOR_CONTRIBUTORS = ['CONTRIBUTING.md', 'ARCHITECTURE.md'];
+
 it.each(PAGES.filter(({ path }) => isPackaged(path)))(
   '$path links only to files of the package',
   (page) => {
-    expect(targetsOf(page).filter((target) => !isPackaged(target))).toEqual([]);
+    const outside = targetsOf(page).filter((target) => !isPackaged(target));
+    expect(outside.filter((target) => !FOR_CONTRIBUTORS.includes(target))).toEqual([]);
   },
 );
 
 /**
- * `docs/guides/ci.md#gitlab` anywhere, and `'guides/ci.md#gitlab'` as a string, which is how messages name a
- * page.
+ * `docs/guides/ci.md#gitlab` anywhere, and `'guides/ci.md#gitlab'` as a string, which is how
+ * messages name a page.
  */
 const MENTION = /(?:\bdocs\/|(?<=['`]))((?!docs\/)(?:[a-z]+\/)?[a-z][a-z-]*\.md(?:#[\w-]+)?)/g;
 

@@ -1,78 +1,25 @@
 /**
  * `npm run pictures`: makes the pictures in docs/pictures from runs of its own. `failover` gives
- * the terminal's report and the page of one run, the starter `checkout` gives the page of a test,
- * and the guide for a web service gives the finding of a race. Needs `script`, chromium, curl,
- * PostgreSQL, and a `python` with the packages redis, psycopg and flask.
+ * the terminal's report and the page of one run. The starter `checkout` gives the page of a test
+ * and the README's answer, and the guide for a web service gives the finding of a race. Needs
+ * `script`, chromium, curl, PostgreSQL, and a `python` with the packages redis, psycopg and flask.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
-import { html } from '../../src/report/html/text.ts';
 import { findProgram } from '../../src/servers/runtime/programs.ts';
+import {
+  COMMAND,
+  PICTURES,
+  printed,
+  README_PARTS,
+  shortened,
+  terminal,
+} from './terminal-picture.ts';
 import { stepsOf, WALKTHROUGHS } from './walkthrough.fixture.ts';
-
-const COMMAND = resolve('dist/bin/redlock-chaos.js');
-const PICTURES = resolve('docs/pictures');
-
-/** What a terminal shows, as it colours it. */
-const SHADES = {
-  dark: { page: '#16181c', text: '#d7dae0', 31: '#ff6b6b', 32: '#4cc26a', 33: '#e0b040' },
-  light: { page: '#ffffff', text: '#1c1e21', 31: '#c9252d', 32: '#1a7f37', 33: '#9a6700' },
-} as const;
-type Shade = keyof typeof SHADES;
-
-const ESCAPE = String.fromCharCode(27);
-const SEQUENCE = new RegExp(`${ESCAPE}\\[(\\d*)m`);
-
-/** Bold, dim and three colours are all that a report uses; each ends what it began. */
-const colored = (text: string, shade: Shade): string => {
-  const [first = '', ...rest] = text.split(SEQUENCE);
-  let open = 0;
-  let page = html(first);
-  for (let index = 0; index < rest.length; index += 2) {
-    const code = rest[index] ?? '';
-    const words = rest[index + 1] ?? '';
-    const style =
-      { 1: 'font-weight:bold', 2: 'opacity:.65' }[code] ??
-      (code in SHADES[shade] ? `color:${SHADES[shade][code as '31']}` : '');
-    if (style !== '') {
-      open += 1;
-      page += `<span style="${style}">`;
-    } else if (open > 0) {
-      open -= 1;
-      page += '</span>';
-    }
-    page += html(words);
-  }
-  return page;
-};
-
-/** What `report` prints for a terminal of that width. */
-const printed = (runOrFinding: string, columns: number, cwd = '.'): string => {
-  const command = `stty cols ${columns}; ${process.execPath} ${COMMAND} report ${runOrFinding}`;
-  return execFileSync('script', ['--quiet', '--return', '--command', command, '/dev/null'], {
-    cwd,
-    encoding: 'utf8',
-  });
-};
-
-const terminal = async (
-  browser: Browser,
-  text: string,
-  shade: Shade,
-  name: string,
-): Promise<void> => {
-  const { page: background, text: color } = SHADES[shade];
-  const page = await browser.newPage({ viewport: { width: 1_400, height: 800 } });
-  const lines = text.split(/\r?\n/).map((line) => colored(line, shade));
-  await page.setContent(
-    `<pre style="display:inline-block;margin:0;padding:16px;background:${background};color:${color};font:13px/1.35 'DejaVu Sans Mono',monospace">${lines.join('\n').trim()}</pre>`,
-  );
-  await page.locator('pre').screenshot({ path: join(PICTURES, `${name}.png`) });
-};
 
 const pageOf = async (
   browser: Browser,
@@ -92,6 +39,13 @@ const writeScorecard = (cwd: string, file: string): void => {
   const words = ['test', '--infra', 'local', '--report', `html=${file}`];
   spawnSync(process.execPath, [COMMAND, ...words], { cwd, stdio: 'inherit' });
   if (!existsSync(file)) throw new Error('the starter `checkout` did not run');
+};
+
+/** Fails over the starter that `writeScorecard` has written, and returns its answer. */
+const answerOfFailover = (cwd: string): string => {
+  const words = ['run', '--scenario', 'failover', '--on', 'managed', '--infra', 'local'];
+  spawnSync(process.execPath, [COMMAND, ...words], { cwd, stdio: 'inherit' });
+  return shortened(printed('', 100, cwd), README_PARTS);
 };
 
 /** Tests the guide's service as it is before its fix, and returns the report of its race. */
@@ -137,6 +91,7 @@ try {
   });
   run = relative('.', (JSON.parse(document) as { runs: [{ folder: string }] }).runs[0].folder);
   writeScorecard(folder, scorecard);
+  const answer = answerOfFailover(folder);
   const browser = await chromium.launch({
     executablePath: findProgram('chromium'),
     args: ['--disable-background-networking'],
@@ -146,6 +101,8 @@ try {
   await terminal(browser, printed(run, 80), 'dark', 'terminal-80-columns');
   await terminal(browser, race, 'dark', 'finding-dark');
   await terminal(browser, race, 'light', 'finding-light');
+  await terminal(browser, answer, 'dark', 'failover-dark');
+  await terminal(browser, answer, 'light', 'failover-light');
   await pageOf(browser, page, 'page', 1_100);
   await pageOf(browser, scorecard, 'scorecard', 1_760);
   await browser.close();

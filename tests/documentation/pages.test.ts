@@ -65,7 +65,7 @@ it('docs/reference/scenario-file.md shows mistakes as the command does', async (
 // Reading the steps also checks that each change and each excerpt fits its file.
 it.each(Object.values(WALKTHROUGHS))('%s shows a failing test, and then a passing one', (path) => {
   const tests = stepsOf(path).filter(({ command }) =>
-    /^npx redlock-chaos test(?! --recheck)/.test(command),
+    /^npx redlock-chaos (test(?! --recheck)|run )/.test(command),
   );
   expect(tests.map(({ exitCode }) => exitCode)).toEqual([expect.toBeOneOf([1, 2]), 0]);
   expect(tests.filter(({ quotes }) => quotes.length === 0)).toEqual([]);

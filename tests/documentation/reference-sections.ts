@@ -1,6 +1,7 @@
 /**
- * The sections of docs/reference/commands.md that `--help` does not have. Each table is typed by the list in
- * the product that it explains, so a new key, server or exit code cannot be left out of it.
+ * The sections of docs/reference/commands.md that `--help` does not have. Each table is typed by
+ * the list in the product that it explains, so a new key, server or exit code cannot be left out of
+ * it.
  */
 import {
   COMMAND,

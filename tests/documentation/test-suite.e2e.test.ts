@@ -1,6 +1,6 @@
 /**
- * The tests in docs/guides/in-a-test-suite.md find what they are for: a lock that fails, and a shop that
- * ships twice.
+ * The tests in docs/guides/in-a-test-suite.md find what they are for: a lock that fails, and a shop
+ * that ships twice.
  */
 // @module-tag long
 // @module-tag nightly

@@ -1,6 +1,6 @@
 /**
- * A project with the examples of docs/guides/in-a-test-suite.md, whose tests are run as their reader runs
- * them.
+ * A project with the examples of docs/guides/in-a-test-suite.md, whose tests are run as their
+ * reader runs them.
  */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -80,9 +80,12 @@ const fileSteps = ({ introduction, language, content }: CodeBlock, files: Files)
   return [];
 };
 
-/** The example ends where the page turns to the reader's own project. */
+/** The section on the reader's own project, whose commands need that project. */
+const OWN_PROJECT = /^## Test your own.*?(?=^## |(?!.))/ms;
+const BENCHMARK = /^<!-- results:.*?^<!-- end of results -->/gms;
+
 export const stepsOf = (path: string): Step[] => {
-  const [example = ''] = textOf(path).split(/^## Test your own/m);
+  const example = textOf(path).replace(OWN_PROJECT, '').replaceAll(BENCHMARK, '');
   const files: Files = new Map();
   const steps: Step[] = [];
   for (const block of codeBlocksOf(example)) {
