@@ -1,7 +1,7 @@
 /**
  * `npm run bench:failover-clients`: plays each failover against each client, and checks what a stall
- * does to its data. It writes the tables of `docs/start/test-a-failover.md`, and the remedies that the
- * product prints.
+ * does to its data. It writes the tables of `docs/start/test-a-failover.md`, and the remedies that
+ * the product prints.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';

@@ -25,7 +25,9 @@ it('names the situations in which the data went wrong', () => {
 });
 
 it('reports a cell that fails in another situation than it should', () => {
-  expect(pageWith(1, { 'holder-paused': 'bug' })).toContain('These differ: `incr-fence.single`.');
+  expect(pageWith(1, { 'holder-paused': 'bug' })).toContain(
+    '`incr-fence.single` differs (holder-paused: bug, expected survives; server-restart: survives, expected bug).',
+  );
 });
 
 it('shows neither a gap nor an unfinished test as a full pass', () => {

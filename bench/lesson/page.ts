@@ -36,7 +36,8 @@ const agreementOf = (find: FindResult): string => {
   const differing = measured.filter(({ differences }) => differences.length > 0);
   const share = `${measured.length - differing.length} of ${measured.length}`;
   const exceptions = differing
-.map(({ name, differences }) => ` ${code([name])} differs (${differences.join('; ')}).`).join('');
+    .map(({ name, differences }) => ` ${code([name])} differs (${differences.join('; ')}).`)
+    .join('');
   const method = methodOf(measured.map(({ result }) => result));
   return `${method} In ${share} cells, every situation has the expected answer.${exceptions}`;
 };

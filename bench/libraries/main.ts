@@ -1,5 +1,6 @@
 /**
- * `npm run bench:libraries`: tests each library, and writes the results into `docs/results/other-software.md`.
+ * `npm run bench:libraries`: tests each library, and writes the results into
+ * `docs/results/other-software.md`.
  */
 import {
   Benchmark,

@@ -1,6 +1,6 @@
 /**
- * Renders the results for `docs/results/other-software.md`. It names only those bugs that were traced to the
- * library's source.
+ * Renders the results for `docs/results/other-software.md`. It names only those bugs that were
+ * traced to the library's source.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { PRECAUTIONS } from '../../src/model/failures.ts';

@@ -1,6 +1,7 @@
 /**
  * `npm run bench:lost-writes`: tests what a failover does to an idempotency key, a counter and a
- * job, and writes the table into `docs/results/defences.md`. It exits with 1 if a cell is not as expected.
+ * job, and writes the table into `docs/results/defences.md`. It exits with 1 if a cell is not as
+ * expected.
  */
 import { readFileSync } from 'node:fs';
 import { CHECKOUT, checkoutOptions } from '../../tests/services/failover/checkout.fixture.ts';

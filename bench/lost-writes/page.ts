@@ -1,4 +1,6 @@
-/** The table of forgotten writes in `docs/results/defences.md`. Each cell shows its newest result. */
+/**
+ * The table of forgotten writes in `docs/results/defences.md`. Each cell shows its newest result.
+ */
 import { join } from 'node:path';
 import { grouped } from '../../src/model/grouped.ts';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';

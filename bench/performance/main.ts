@@ -1,7 +1,7 @@
 /**
  * `npm run bench:performance`: times `test` on each subject, compares it with parallel `curl` calls
- * where those can look for the same bug, and writes the table of `docs/results/performance.md`. It needs
- * Docker, and the machine to itself. A command that was interrupted goes on where it stopped.
+ * where those can look for the same bug, and writes the table of `docs/results/performance.md`. It
+ * needs Docker, and the machine to itself. A command that was interrupted goes on where it stopped.
  */
 import { join } from 'node:path';
 import { Command } from 'commander';

@@ -1,6 +1,6 @@
 /**
- * Popular lock libraries, in situations from their bug reports. `docs/concepts/which-lock.md` describes the
- * results.
+ * Popular lock libraries, in situations from their bug reports. `docs/concepts/which-lock.md`
+ * describes the results.
  */
 // @module-tag nightly
 // @module-tag long

@@ -1,5 +1,6 @@
 /**
- * Real locks on servers whose protocol is not known, with the commands of docs/guides/your-own-servers.md.
+ * Real locks on servers whose protocol is not known, with the commands of
+ * docs/guides/your-own-servers.md.
  */
 // @module-tag long
 // @module-tag prepared

@@ -1,6 +1,6 @@
 /**
- * docs/reference/scenarios.md is what the scenarios say. Here, since neither src/ nor chaos/ may import the
- * other's insides.
+ * docs/reference/scenarios.md is what the scenarios say. Here, since neither src/ nor chaos/ may
+ * import the other's insides.
  */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';

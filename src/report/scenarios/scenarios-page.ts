@@ -1,7 +1,7 @@
 /**
- * Renders all scenarios as one Markdown page, which is docs/reference/scenarios.md and the output of
- * `list --markdown`. It has an overview table, and for each scenario its expectations and its steps
- * on each kind of servers.
+ * Renders all scenarios as one Markdown page, which is docs/reference/scenarios.md and the output
+ * of `list --markdown`. It has an overview table, and for each scenario its expectations and its
+ * steps on each kind of servers.
  */
 import type { Scenario } from '../../model/scenario.ts';
 import {
