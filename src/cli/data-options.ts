@@ -3,12 +3,19 @@
 import { DATA_NODE, DATABASES, standaloneDatabaseIn } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
+import { hasAbility, type Product, TOPOLOGY_KINDS } from '../model/topology.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
 type ServerChoice = Pick<ParsedOptions, 'on' | 'data' | 'infra' | 'server' | 'servers' | 'nodes'>;
 
 const hasOwnServers = ({ server, servers, nodes }: ServerChoice): boolean =>
   Boolean(server ?? servers ?? nodes);
+
+/** Undefined for any other kind of server, such as etcd. */
+export const productOfOn = (on: string | undefined): Product | undefined =>
+  TOPOLOGY_KINDS.some((kind) => kind === on && hasAbility(kind, 'redis'))
+    ? 'redis'
+    : DATABASES.find((name) => on?.startsWith(name));
 
 /** Turns an option such as `--on mysql` into the special `--server mysql`. */
 const withDatabaseAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {
@@ -54,6 +61,13 @@ const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
   return withDatabaseAsServer({ ...rest, on: on ?? defaultServers } as Flags);
 };
 
+/** As with a database, one Redis serves for both options. */
+const withRedis = <Flags extends ServerChoice>(flags: Flags): Flags => {
+  const { on = 'single', data: _, ...rest } = flags;
+  if (hasOwnServers(flags) || productOfOn(on) !== 'redis') return withDatabaseAsServer(flags);
+  return { ...rest, on } as Flags;
+};
+
 /**
  * Rewrites the options so that they name exactly the servers to start. If the data's server is the
  * only one, it holds the lock too: `--data postgresql` alone becomes `--on postgresql-single`.
@@ -61,6 +75,7 @@ const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
  */
 export const withImpliedServers = <Flags extends ServerChoice>(flags: Flags): Flags => {
   if (flags.data === undefined) return withDatabaseAsServer(flags);
+  if (flags.data === 'redis') return withRedis(flags);
   const isKnownDatabase = DATABASES.some((name) => name === flags.data);
   return isKnownDatabase ? withDatabase(flags) : withDataCommand(flags);
 };

@@ -8,6 +8,7 @@ import { RESTART_WITH_DATA } from '../model/job-trials.ts';
 import { millisToNanos, type Nanos } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import { arrangementOf, canRestartLoseWrites } from '../model/topology.ts';
+import { failingTopologyOf } from './failover/failing-server.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import type { RunState } from './run-state.ts';
 import { type Moment, NEVER, type TimeSpan } from './time-span.ts';
@@ -51,8 +52,9 @@ export const dataLossIn = (
   to: Nanos,
   { faults, begin, servers, subject }: RunState,
 ): FaultSpan | undefined => {
-  const { failover } = arrangementOf(begin.topology) ?? {};
-  const isVolatile = canRestartLoseWrites(begin.topology) && !keepsDataInRestart(subject);
+  const topology = failingTopologyOf(begin);
+  const { failover } = arrangementOf(topology) ?? {};
+  const isVolatile = canRestartLoseWrites(topology) && !keepsDataInRestart(subject);
   const newPrimaryMayLag = servers.promotions.length > 0 && failover?.loses !== 'nothing';
   return faults.all.find(({ kind, injectAt, healedAt }) => {
     const { losesKeys: restartsServer, deposesPrimary, handsOver } = effectsOf(kind);

@@ -29,7 +29,7 @@ import { LOCK_KINDS, QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
-import { PRODUCTS } from '../model/topology.ts';
+import { PRODUCTS, TOPOLOGY_KINDS } from '../model/topology.ts';
 import { ROUNDS } from '../model/trial.ts';
 import { decidingOf, type ServersOfHistory } from './quorum.ts';
 
@@ -106,6 +106,7 @@ const begin = z.object({
     .optional(),
   failover: z.enum(FAILOVER_IDS).optional(),
   failingServer: z.string().optional(),
+  failingTopology: z.enum(TOPOLOGY_KINDS).optional(),
   recoverWithin: z.number().optional(),
   keys: z.array(z.string()),
   otherKeys: z.array(z.string()).optional(),

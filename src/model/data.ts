@@ -10,14 +10,28 @@ import type { LockKind } from './query-traits.ts';
 import type { QuestionId } from './question.ts';
 import type { RecordedCall, RecordedPair } from './recording.ts';
 import type { Millis, Nanos } from './time.ts';
+import type { TopologyKind } from './topology.ts';
 import { type RepeatedCall, WORK_NODE } from './work-route.ts';
 
 /** The name of the server of `--data`. */
 export const DATA_NODE = 'data';
 
-/** The databases that `--data` takes by name. Any other value is a start command. */
+/** The databases that the test can start. `--data` also takes Redis, or a start command. */
 export const DATABASES = ['postgresql', 'mysql', 'mongodb'] as const;
 export type Database = (typeof DATABASES)[number];
+
+/** The topology in which the server of `--data` fails over. The others have no replica here. */
+export const replicatedTopologyOf = (data: string | undefined): TopologyKind | undefined => {
+  if (data === 'postgresql') return 'postgresql';
+  return data === 'redis' ? 'managed' : undefined;
+};
+
+/**
+ * Whether the application's data is on the server of `--data`, where no fault of the lock's server
+ * can destroy it. Beside a database, a Redis usually has only queues, caches and locks.
+ */
+export const isDataApart = (data: string | undefined, on: TopologyKind): boolean =>
+  data === 'redis' ? !on.startsWith('postgresql') && on !== 'other' : data !== undefined;
 
 /** What the test really starts for each. */
 export const DATABASE_NAMES: Readonly<Record<Database, string>> = {

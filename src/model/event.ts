@@ -23,7 +23,7 @@ import type { DependenciesLine } from './recovery-advice.ts';
 import type { Witness } from './service.ts';
 import type { EphemeralLine } from './session.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
-import type { QuorumRule } from './topology.ts';
+import type { QuorumRule, TopologyKind } from './topology.ts';
 import type { RoundKind } from './trial.ts';
 import type { CountLine } from './work-count.ts';
 
@@ -60,8 +60,10 @@ export interface Begin {
   readonly asked?: Asked;
   /** The run plays this kind of failover, and is judged only by whether each instance works again. */
   readonly failover?: FailoverId;
-  /** The failover hits only this one of the program's servers, which is then all of `nodes`. */
+  /** The failover hits only this one of the program's servers. `nodes` has only its nodes. */
   readonly failingServer?: string;
+  /** The topology of the server that fails over. Default: `topology`. */
+  readonly failingTopology?: TopologyKind;
   /** Each instance must work this soon after the failover. */
   readonly recoverWithin?: Millis;
   readonly keys: readonly string[];

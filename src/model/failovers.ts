@@ -4,7 +4,7 @@
  */
 
 import { DATA_NODE } from './data.ts';
-import { arrangementOf, PRODUCT_NAMES, type Product } from './topology.ts';
+import { arrangementOf, PRODUCT_NAMES, type Product, type TopologyKind } from './topology.ts';
 
 /** Each text follows "What if". They are in the order of a report. */
 export const FAILOVERS = {
@@ -60,7 +60,16 @@ export interface FailoverCase {
   readonly failover: FailoverId;
   /** The server of `--data`, or one of the user's several. Absent for the servers of `--on`. */
   readonly server?: string;
+  /** The topology of the failing server. Set if the servers of both `--on` and `--data` fail over. */
+  readonly failingTopology?: TopologyKind;
 }
+
+/** Set if the server of `--data` fails over in this run, and therefore has a replica. */
+export const dataTopologyOf = ({
+  server,
+  failingTopology,
+}: Partial<FailoverCase>): TopologyKind | undefined =>
+  server === DATA_NODE ? failingTopology : undefined;
 
 /** How reports store a case, such as `killed` or `closed-db`. */
 export type FailoverName = FailoverId | `${FailoverId}-${string}`;
@@ -69,21 +78,31 @@ export const failoverNameOf = ({ failover, server }: FailoverCase): FailoverName
   server === undefined ? failover : `${failover}-${server}`;
 
 export const failoverCaseOf = (name: FailoverName): FailoverCase => {
-  const failover = INTERRUPTION_IDS.find((id) => name.startsWith(`${id}-`));
+  const failover =
+    INTERRUPTION_IDS.find((id) => name.startsWith(`${id}-`)) ??
+    FAILOVER_IDS.find((id) => name === `${id}-${DATA_NODE}`);
   return failover
     ? { failover, server: name.slice(failover.length + 1) }
     : { failover: name as FailoverId };
 };
 
-/** Follows "What if", as in `db connections close` or `Redis connections close`. */
+/** Follows "What if", as in `db connections close` or `the PostgreSQL primary is killed`. */
 export const failoverInWords = ({
   failover,
   server,
+  failingTopology,
   product,
 }: FailoverCase & { readonly product?: Product }): string => {
-  const name = server === DATA_NODE ? 'database' : server;
-  const owner = name ?? (product ? PRODUCT_NAMES[product] : 'its');
-  return (FAILOVERS[failover] ?? failover).replace(/^its/, () => owner);
+  const text = FAILOVERS[failover] ?? failover;
+  const productName = product && PRODUCT_NAMES[product];
+  const serverName = server === DATA_NODE ? 'database' : server;
+  if (isInterruption(failover)) {
+    const isNamedByProduct = server === undefined || (server === DATA_NODE && product === 'redis');
+    const owner = isNamedByProduct ? productName : serverName;
+    return text.replace(/^its/, (its) => owner ?? its);
+  }
+  const owner = (failingTopology ?? server) && (productName ?? serverName);
+  return owner ? text.replace(/\b(?=primary|election|failover)/, () => `${owner} `) : text;
 };
 
 /** Compares by the server, and then by the kind. */

@@ -332,6 +332,8 @@ export interface Recovery {
   readonly failover?: FailoverId;
   /** The server that `failover` hits, if the program has several. */
   readonly server?: string;
+  /** The topology that the steps act on. Default: that of the story. */
+  readonly failingTopology?: TopologyKind;
   /** Each instance must work this soon after `failover`. */
   readonly limit?: Millis;
   /** Work that comes as rarely as this must go on after `failover` too. */

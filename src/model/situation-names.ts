@@ -7,10 +7,12 @@ import { UsageError } from './errors.ts';
 import {
   FAILOVER_IDS,
   type FailoverCase,
+  type FailoverId,
   type FailoverName,
   failoverCaseOf,
   failoverNameOf,
   INTERRUPTION_IDS,
+  isInterruption,
 } from './failovers.ts';
 import { isChosen, SITUATION_IDS, type SituationId } from './question.ts';
 
@@ -20,10 +22,20 @@ export const LAGGING_STANDBY = 'failover/lagging-standby';
 export type KindName = `recovery/${FailoverName}` | typeof LAGGING_STANDBY;
 export type SituationName = SituationId | KindName;
 
+const DATA_FAILOVER_IDS: readonly FailoverId[] = [
+  'killed',
+  'slow-election',
+  'demoted',
+  'frozen',
+  'planned',
+  'twice',
+  ...INTERRUPTION_IDS,
+];
+
 /** Any other kind has the name of a server in it, which only the test knows. */
 const KIND_NAMES: readonly KindName[] = [
   ...FAILOVER_IDS.map((id) => `recovery/${id}` as const),
-  ...INTERRUPTION_IDS.map((id) => `recovery/${id}-data` as const),
+  ...DATA_FAILOVER_IDS.map((id) => `recovery/${id}-data` as const),
   LAGGING_STANDBY,
 ];
 
@@ -52,6 +64,9 @@ export const situationIn = (name: string): string => name.replace(/\/.*/, '');
 export const kindNameOf = (failover: FailoverCase): KindName =>
   `recovery/${failoverNameOf(failover)}`;
 
+const caseOfKind = (name: string): FailoverCase =>
+  failoverCaseOf(name.replace('recovery/', '') as FailoverName);
+
 /** Whether a value of `--skip` is meant for a situation or a kind, and not for a scenario. */
 export const skipsSituation = (name: string): boolean =>
   SITUATION_IDS.some((id) => id === situationIn(name)) && !ALSO_SCENARIOS.includes(name);
@@ -62,13 +77,13 @@ export const skipsSituation = (name: string): boolean =>
  */
 export const covers = (name: string, other: string): boolean => {
   if (name === other.toLowerCase() || name === situationIn(other)) return true;
-  return INTERRUPTION_IDS.some((id) => name === `recovery/${id}` && other.startsWith(`${name}-`));
+  return situationIn(other) === 'recovery' && name === `recovery/${caseOfKind(other).failover}`;
 };
 
 const isKnownKind = (name: string): boolean => {
   if (KIND_NAMES.some((kind) => kind === name)) return true;
-  const { server } = failoverCaseOf(name.replace('recovery/', '') as FailoverName);
-  return situationIn(name) === 'recovery' && Boolean(server);
+  const { failover, server } = caseOfKind(name);
+  return situationIn(name) === 'recovery' && isInterruption(failover) && Boolean(server);
 };
 
 const hintFor = (name: string): string => {

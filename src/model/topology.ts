@@ -130,8 +130,19 @@ export interface LockServers {
   readonly refusesWhileDead?: true;
   /** The server of `--data`. */
   readonly data?: Address;
+  /** Takes the place of `data` in a run in which that server fails over. */
+  readonly replicatedData?: { readonly on: TopologyKind; readonly servers: LockServers };
   readonly announced?: readonly AnnouncedAddress[];
 }
+
+/** Gives the replicated servers of `--data` other addresses. The result is to be spread. */
+export const mapReplicatedData = (
+  { replicatedData }: LockServers,
+  change: (servers: LockServers) => LockServers,
+): Pick<LockServers, 'replicatedData'> =>
+  replicatedData
+    ? { replicatedData: { ...replicatedData, servers: change(replicatedData.servers) } }
+    : {};
 
 /**
  * The address by which a server in the user's compose file knows itself, and the link that a client

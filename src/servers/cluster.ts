@@ -39,6 +39,11 @@ export interface Cluster extends AsyncDisposable {
    * other servers.
    */
   readonly shards?: readonly Shard[];
+  /**
+   * Set if the server of `--data` fails over in this run. It is the same cluster as the faults see
+   * it, in which `lockNodes` and `succession` are those of that server.
+   */
+  readonly ofData?: Cluster | undefined;
   /** Prepares the servers again after all have lost their data. Undefined if they need no setup. */
   setup?: Setup | undefined;
   readonly ledger: Address;

@@ -1,10 +1,12 @@
 /**
  * Adds servers for the application's data to a cluster plan. With `--data postgresql`, for example,
  * a PostgreSQL starts beside the servers of the lock. That server has no links and stores no locks,
- * so only faults in the proxy reach it. The file also plans the standalone databases of `--on`.
+ * so only faults in the proxy reach it. A run in which it fails over has planned a whole topology
+ * for it instead. The file also plans the standalone databases of `--on`.
  */
 
-import { DATA_NODE, DATABASES, type Database, type StandaloneDatabase } from '../model/data.ts';
+import { DATA_NODE, type StandaloneDatabase } from '../model/data.ts';
+import { PRODUCTS, type Product } from '../model/topology.ts';
 import { commandNode } from './kinds/other/server-command.ts';
 import { STORE_PRODUCTS } from './products.ts';
 import { replaceServers } from './replace-servers.ts';
@@ -17,12 +19,15 @@ export const DATA_PORT = 16_499;
 
 /** Plans a database from our docker-compose.yml under another name, network namespace and port. */
 const planDatabase = (
-  database: Database,
+  database: Product,
   place: Pick<NodePlan, 'name' | 'namespace' | 'port'>,
 ): NodePlan => {
-  const { service: serviceName, program, role } = STORE_PRODUCTS[database];
+  const { service: serviceName, program, role, portArguments } = STORE_PRODUCTS[database];
   const service = readComposeFile(composePath()).services[serviceName] as ComposeService;
-  const command = [...service.command, `--port=${place.port}`];
+  const command = [
+    ...service.command,
+    ...(portArguments?.(place.port) ?? [`--port=${place.port}`]),
+  ];
   return {
     ...place,
     role,
@@ -50,8 +55,8 @@ export const useDatabase = (plan: ClusterPlan, database: StandaloneDatabase): Cl
  */
 export const withDataServer = (plan: ClusterPlan, data: string | undefined): ClusterPlan => {
   const [first, ...otherNamespaces] = plan.namespaces;
-  if (data === undefined || !first) return plan;
-  const database = DATABASES.find((name) => name === data);
+  if (data === undefined || plan.dataTopology || !first) return plan;
+  const database = PRODUCTS.find((name) => name === data);
   const node = planDatabase(database ?? 'postgresql', {
     name: DATA_NODE,
     namespace: first.name,
@@ -71,7 +76,7 @@ export const withDataServer = (plan: ClusterPlan, data: string | undefined): Clu
  * placeholders, which the caller fills in later.
  */
 export const databaseVariables = (
-  database: Database,
+  database: Product,
   host: string,
   port: string,
 ): Record<string, string> => STORE_PRODUCTS[database].variables(host, port);

@@ -53,6 +53,8 @@ export interface ClientAddresses {
   readonly nodes: readonly string[];
   /** The URL of the only server, or of a forwarder that leads to the current primary. */
   readonly url: string;
+  /** The server of `--data`, or a forwarder that leads to its current primary. */
+  readonly data?: Address;
   readonly sentinels: readonly Address[];
   /** The name by which the sentinels know the primary and its replicas. */
   readonly group?: string;

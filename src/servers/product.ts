@@ -11,7 +11,7 @@ import type { RowStore } from './store.ts';
 
 export type ProductStore = RedisStore | RowStore;
 
-export interface StoreProduct {
+interface StoreProduct {
   /** Matches the scheme of its URLs, including forms such as `mysql+pymysql`. */
   readonly scheme: RegExp;
   /** Matches a command that starts its server. Only for a product whose store needs no URL. */
@@ -19,8 +19,9 @@ export interface StoreProduct {
   /**
    * The store connects only when it is first used.
    * @param database the one that the application uses, if that is known
+   * @param hasStandby the endpoint leads to a standby once that has been promoted
    */
-  openStore(endpoint: Endpoint, database: string | undefined): ProductStore;
+  openStore(endpoint: Endpoint, database: string | undefined, hasStandby?: boolean): ProductStore;
   /**
    * Only for a server that tells its clients its own address. The result rewrites the server's data
    * on one connection, so that the client stays at `address`.
@@ -28,10 +29,12 @@ export interface StoreProduct {
   editReplies?(address: Address): (chunk: Buffer) => Buffer;
 }
 
-/** A database that `--data` starts by its name. */
+/** A server that `--data` starts by its name. */
 export interface DatabaseProduct extends StoreProduct {
-  /** Its service in our docker-compose.yml. The server must obey an appended `--port`. */
+  /** Its service in our docker-compose.yml. */
   readonly service: string;
+  /** What is appended to the service's command to change its port. Default: `--port=N`. */
+  portArguments?(port: number): string[];
   /** The program that must be installed to run it without Docker. */
   readonly program: string;
   /** With the role `other`, the test checks only that the server answers. */

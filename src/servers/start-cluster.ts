@@ -19,7 +19,7 @@ import { kindOf, startedKindsOf } from './kinds.ts';
 import { knownServersOf } from './known-servers.ts';
 import { type ClientLink, type Link, type NamespaceLinks, openLinks } from './links/links.ts';
 import type { LockKeySpec } from './links/proxy/lock-keys.ts';
-import { lockNodesOf } from './lock-nodes.ts';
+import { lockNodesOf, replicatedDataNodesOf } from './lock-nodes.ts';
 import { STORE_PRODUCTS } from './products.ts';
 import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
 import type { Program } from './runtime/programs.ts';
@@ -146,15 +146,18 @@ export const startCluster = async ({
         checkReachable(nodes.get(name) as Node, endpoint, links, signal),
       ),
     );
+    const stackAddresses = await StackAddresses.of(plan.nodes, runtime);
+    const shared = { runtime, plan, nodes, namespaces, dataServer, stackAddresses };
+    const dataNodes = replicatedDataNodesOf(plan);
+    const isOfData = ([kind]: (typeof ready)[number]): boolean =>
+      withRole(...kind.roles).some(({ name }) => dataNodes.includes(name));
     return new StartedCluster({
-      runtime,
-      plan,
-      nodes,
+      ...shared,
       lockNodes: lockNodesOf(plan, keys),
-      namespaces,
-      ready,
-      dataServer,
-      stackAddresses: await StackAddresses.of(plan.nodes, runtime),
+      ready: ready.filter((servers) => !isOfData(servers)),
+      ofData:
+        plan.dataTopology &&
+        new StartedCluster({ ...shared, lockNodes: dataNodes, ready: ready.filter(isOfData) }),
     });
   } catch (cause) {
     failed.abort(cause);
@@ -276,6 +279,7 @@ interface StartedClusterOptions {
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
   readonly dataServer: Server | undefined;
   readonly stackAddresses: StackAddresses;
+  readonly ofData?: StartedCluster | undefined;
 }
 
 class StartedCluster implements Cluster {
@@ -287,6 +291,7 @@ class StartedCluster implements Cluster {
   readonly succession?: NonNullable<Cluster['succession']>;
   readonly shards?: readonly Shard[];
   readonly lockNodes: readonly Node[];
+  readonly ofData: StartedCluster | undefined;
   readonly #plan: ClusterPlan;
   readonly #namespaces: readonly NamespaceLinks[];
   readonly #ready: readonly ReadyServers[];
@@ -304,7 +309,9 @@ class StartedCluster implements Cluster {
     ready,
     dataServer,
     stackAddresses,
+    ofData,
   }: StartedClusterOptions) {
+    this.ofData = ofData;
     this.runtime = runtime;
     this.nodes = nodes;
     this.links = namespaces.flatMap(({ links }) => links);
@@ -320,6 +327,7 @@ class StartedCluster implements Cluster {
     this.#ready = ready.map(([, servers]) => servers);
     this.#supervisions = this.#ready.flatMap((servers) => servers.supervise?.() ?? []);
     this.versions = {
+      ...ofData?.versions,
       ...Object.fromEntries(
         ready.flatMap(([{ name }, { version }]) =>
           version === undefined ? [] : [[name, version]],
@@ -387,8 +395,11 @@ class StartedCluster implements Cluster {
   }
 
   serversFor(contender: string): ReturnType<Cluster['serversFor']> {
-    const usedLinks = this.#linksOf(contender);
-    const { dataNode } = this.#plan;
+    const { ofData } = this;
+    const { dataNode, dataTopology: on } = this.#plan;
+    const usedLinks = this.#linksOf(contender).filter(
+      ({ to }) => !ofData?.lockNodes.some(({ name }) => name === to),
+    );
     const lockNodeNames = new Set(this.lockNodes.map(({ name }) => name));
     return Object.assign(
       {
@@ -396,6 +407,7 @@ class StartedCluster implements Cluster {
           .filter(({ to }) => lockNodeNames.has(to))
           .map((link) => ({ name: link.to, address: link.address })),
         ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
+        ...(ofData && on && { replicatedData: { on, servers: ofData.serversFor(contender) } }),
         // Defaults. A kind that needs more, such as Redis with Sentinel, overrides them below.
         sentinels: [],
         natMap: {},
@@ -454,12 +466,18 @@ class StartedCluster implements Cluster {
     );
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  /** Ends what `ofData` does not share with its cluster. */
+  async #stopWatching(): Promise<void> {
     for (const supervision of this.#supervisions) supervision[Symbol.dispose]();
+    await Promise.all(this.#probes.map((probe) => probe[Symbol.asyncDispose]()));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([
+      this.#stopWatching(),
+      this.ofData && this.ofData.#stopWatching(),
       disconnect([...this.nodes.values()]),
       this.#dataServer?.[Symbol.asyncDispose](),
-      ...this.#probes.map((probe) => probe[Symbol.asyncDispose]()),
     ]);
   }
 }

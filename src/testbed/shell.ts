@@ -10,10 +10,10 @@ import { connect, type Socket } from 'node:net';
 import type { InstanceAssignment } from '../model/custom-lock.ts';
 import { DATA_NODE } from '../model/data.ts';
 import { type Open, openTogether } from '../model/open-together.ts';
-import type { Address, LockServers } from '../model/topology.ts';
+import { type Address, type LockServers, mapReplicatedData } from '../model/topology.ts';
+import { clientAddressesOf, clientsFor } from '../servers/client-addresses.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { Forwarder } from '../servers/forwarder.ts';
-import { clientsOf } from '../servers/kinds.ts';
 import { type TlsSign, TlsWatch } from '../servers/links/tls-watch.ts';
 import { STORE_PRODUCTS } from '../servers/products.ts';
 import { procStat } from '../servers/runtime/proc-stat.ts';
@@ -119,6 +119,7 @@ export const withOwnAddresses = (cluster: Cluster, servers: LockServers): LockSe
     const { host, port } = cluster.addresses.get(name) ?? address;
     return { name, address: { ...address, host, port } };
   }),
+  ...mapReplicatedData(servers, (ofData) => withOwnAddresses(cluster, ofData)),
 });
 
 /**
@@ -150,14 +151,15 @@ export const withoutLinks = async (
       }),
     ).listening();
   };
-  const nodes = withOwnAddresses(cluster, servers).nodes.map(async ({ name, address }) => ({
+  const direct = withOwnAddresses(cluster, servers);
+  const nodes = direct.nodes.map(async ({ name, address }) => ({
     name,
     address: { ...address, ...(await forwarderTo(name, address)) },
   }));
   return {
-    ...servers,
+    ...direct,
     nodes: await Promise.all(nodes),
-    // The database of `--data`.
+    // The database of `--data`. With a replica, it gets its forwarder with its client's addresses.
     ...(servers.data && { data: await forwarderTo(DATA_NODE, servers.data) }),
   };
 };
@@ -174,9 +176,7 @@ export const openShell = (
 ): Promise<Shell> =>
   openTogether(async (open, close) => {
     const servers = await serversOf(open);
-    const clients = clientsOf(on);
-    if (!clients) throw new Error(`${on} has no clients`);
-    const addresses = await clients.addresses(servers, open);
+    const addresses = await clientAddressesOf(on, servers, open);
     const { fill, ...filled } = fillPlaceholders(
       { on, environment: environmentOfPrograms(environment), resources: instance },
       { servers, addresses },
@@ -185,11 +185,11 @@ export const openShell = (
       ...filled.environment,
       ...addresses.variables,
       // If a key's name decides which server stores it, `keyName` adapts the lock's name.
-      LOCK_KEY: clients.keyName?.(lockName) ?? lockName,
+      LOCK_KEY: clientsFor(on).keyName?.(lockName) ?? lockName,
     };
     return {
       variables,
-      servers,
+      servers: { ...servers, ...(addresses.data && { data: addresses.data }) },
       fill,
       run: (script, signal, options) =>
         runScript(

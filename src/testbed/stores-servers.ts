@@ -7,6 +7,7 @@ import {
   type Endpoint,
   hasAbility,
   type KnownServer,
+  type LockServers,
   type TopologyKind,
 } from '../model/topology.ts';
 import { postgresStore } from '../servers/kinds/postgresql/store.ts';
@@ -49,7 +50,11 @@ const endpointOf = ({ host, port }: Address, url: URL): Endpoint => {
  * Finds the kind of a server and its credentials in the values of the program's variables. Only a
  * URL with the server's address counts, so no database outside the test is ever touched.
  */
-const storeAt = (address: Address, variables: readonly string[]): DataServer['store'] => {
+const storeAt = (
+  address: Address,
+  variables: readonly string[],
+  hasStandby = false,
+): DataServer['store'] => {
   for (const text of variables.flatMap((value) => value.split(','))) {
     const [, scheme = '', rest] = URL_PARTS.exec(text) ?? [];
     const product = Object.values(STORE_PRODUCTS).find((known) => known.scheme.test(scheme));
@@ -61,7 +66,7 @@ const storeAt = (address: Address, variables: readonly string[]): DataServer['st
     if (!isThisServer) continue;
     const endpoint = endpointOf(address, url);
     const database = unescapeText(url.pathname.slice(1)) || (endpoint.username ?? '');
-    return product.openStore(endpoint, database);
+    return product.openStore(endpoint, database, hasStandby);
   }
   return undefined;
 };
@@ -72,19 +77,28 @@ const storeOfKnown = (
   { product, database, isBuiltIn: _, ...login }: KnownServer,
 ): ProductStore => STORE_PRODUCTS[product].openStore({ host, port, ...login }, database);
 
+const ourRedisServers = ({ nodes }: Pick<LockServers, 'nodes'>): DataServer[] =>
+  nodes.map(({ name, address }) => ({ name, store: redisStore(address) }));
+
 /**
  * The servers that may have data of the application. `nodes` are the lock's servers, and `data` is
  * the separate database of `--data`, if there is one. `on` is the kind of the lock's servers, or
  * `other` for the user's own.
  */
 export const dataServersOf = (
-  { variables, servers: { nodes, data, known = {} } }: ServerAccess,
+  { variables, servers: { nodes, data, replicatedData, known = {} } }: ServerAccess,
   on: TopologyKind,
 ): DataServer[] => {
   const values = Object.values(variables);
   const storeOf = (name: string, address: Address): DataServer['store'] =>
-    storeAt(address, values) ?? (known[name] && storeOfKnown(address, known[name]));
-  const ofDataOption = data ? [{ name: DATA_NODE, store: storeOf(DATA_NODE, data) }] : [];
+    storeAt(address, values, replicatedData !== undefined) ??
+    (known[name] && storeOfKnown(address, known[name]));
+  const atDataAddress = data ? [{ name: DATA_NODE, store: storeOf(DATA_NODE, data) }] : [];
+  // The store of a Redis stays with one server, so its replica needs another.
+  const ofDataOption =
+    replicatedData && hasAbility(replicatedData.on, 'redis')
+      ? ourRedisServers(replicatedData.servers)
+      : atDataAddress;
   if (on.startsWith('postgresql')) {
     // Our PostgreSQL gets one store, since clients reach its primary and its standby through one
     // address.
@@ -100,9 +114,8 @@ export const dataServersOf = (
   // servers may still have data.
   const isOnRedis = hasAbility(on, 'redis');
   if (data && on !== 'other' && !isOnRedis) return ofDataOption;
-  const lockServers = nodes.map(({ name, address }) => ({
-    name,
-    store: isOnRedis ? redisStore(address) : storeOf(name, address),
-  }));
+  const lockServers = isOnRedis
+    ? ourRedisServers({ nodes })
+    : nodes.map(({ name, address }) => ({ name, store: storeOf(name, address) }));
   return [...ofDataOption, ...lockServers];
 };

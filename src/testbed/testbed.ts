@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import type { ClientTraffic } from '../model/client-traffic.ts';
 import { type InstanceAssignment, serviceOptionsOf, setupLimitOf } from '../model/custom-lock.ts';
+import { isDataApart } from '../model/data.ts';
 import type { BypassError, RedlockChaosError } from '../model/errors.ts';
 import { checksData } from '../model/service.ts';
 import type { Millis, Origin } from '../model/time.ts';
@@ -138,9 +139,9 @@ const runUserSetup = async (
   // If it gets the history, the setup notes there how long the database stays empty. With `--data`
   // that proves nothing, since the schedule may be on either of two servers.
   await setupWith(notesEmpty && source.data === undefined ? history : undefined).run();
-  // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup fills a
-  // separate database, which no fault wipes.
-  if (source.data === undefined) cluster.setup = setupWith(undefined);
+  // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup usually
+  // fills a separate database, which no fault wipes.
+  if (!isDataApart(source.data, program.on)) cluster.setup = setupWith(undefined);
 };
 
 export class Testbed implements AsyncDisposable {

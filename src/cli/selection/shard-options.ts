@@ -4,7 +4,6 @@
  */
 import { createHash } from 'node:crypto';
 import type { Source } from '../../model/custom-lock.ts';
-import { DATABASES } from '../../model/data.ts';
 import { isRecord } from '../../model/is-record.ts';
 import {
   OPTIONS,
@@ -13,6 +12,7 @@ import {
   optionsWhere,
 } from '../../model/options/table.ts';
 import { DIGEST, type Shard } from '../../model/shard.ts';
+import { PRODUCTS } from '../../model/topology.ts';
 import { isServerCommand } from '../../servers/kinds/other/server-command.ts';
 import { readHeaders } from '../requests/read-headers.ts';
 import { readRequests } from '../requests/read-requests.ts';
@@ -46,7 +46,7 @@ type PartlyCompared = {
  * are left out, since each machine may have tokens and running servers of its own.
  */
 const PARTLY_COMPARED: PartlyCompared = {
-  data: (data) => DATABASES.find((name) => name === data) ?? digestOf(data),
+  data: (data) => PRODUCTS.find((name) => name === data) ?? digestOf(data),
   server: (servers) => digestOf(servers.map((text) => isServerCommand(text) && text)),
   nodes: (addresses) => addresses.length,
   env: (variables) => digestOf(Object.entries(variables).map(comparedVariable).sort()),

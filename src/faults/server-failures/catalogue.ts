@@ -1,11 +1,11 @@
 /** Lists the kinds of failover for a program's servers, and says how each is played, or why not. */
 
-import { DATA_NODE } from '../../model/data.ts';
+import { DATA_NODE, replicatedTopologyOf } from '../../model/data.ts';
 import { FAILOVER_IDS, type FailoverCase } from '../../model/failovers.ts';
 import { hasAbility, type TopologyKind } from '../../model/topology.ts';
 import { CLUSTER_FAILOVERS } from './cluster.ts';
 import { CONSUL_FAILOVERS, consensusFailoversOf } from './consensus.ts';
-import type { Failover, Failovers, NotPlayed } from './failover.ts';
+import { type Failover, type Failovers, type NotPlayed, PATIENT_SERVERS } from './failover.ts';
 import { interruptionsOf } from './interruptions.ts';
 import { MANAGED_FAILOVERS } from './managed.ts';
 import { POSTGRESQL_FAILOVERS } from './postgresql.ts';
@@ -57,6 +57,20 @@ const listed = (failovers: Failovers, server?: string): ListedFailover[] =>
 /** Each server gets its own runs, since a crash on losing one would cure a hang on another. */
 const interruptionsOfEach = (servers: readonly string[]): ListedFailover[] =>
   servers.flatMap((server) => listed(interruptionsOf({ server }), server));
+
+/** The server of `--data` fails over as it would with `--on`, while those of `--on` keep working. */
+export const failoversOfData = (on: TopologyKind, data: string | undefined): ListedFailover[] => {
+  const failingTopology = replicatedTopologyOf(data);
+  if (!failingTopology) return [];
+  const electsByItself = on === 'sentinel' || on === 'cluster';
+  return listed(FAILOVERS_BY_TOPOLOGY[failingTopology] ?? {}, DATA_NODE)
+    .flatMap((failover) => ('steps' in failover ? failover : []))
+    .map((failover) => ({
+      ...failover,
+      failingTopology,
+      ...(electsByItself && { servers: { ...PATIENT_SERVERS, ...failover.servers } }),
+    }));
+};
 
 export const failoversOf = ({ on, names, hasDataServer }: ProgramServers): ListedFailover[] => {
   const ofData = interruptionsOfEach(hasDataServer ? [DATA_NODE] : []);

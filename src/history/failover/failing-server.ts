@@ -6,8 +6,12 @@ import { hasAbility, PRODUCT_NAMES, type Product, TOPOLOGY_KINDS } from '../../m
 import type { RunSettings } from '../run-description.ts';
 import type { Traffic } from '../traffic.ts';
 
-const productOfTopology = ({ topology, failingServer }: RunSettings): Product | undefined => {
-  if (failingServer !== undefined) return undefined;
+export const failingTopologyOf = ({ topology, failingTopology }: RunSettings): string =>
+  failingTopology ?? topology;
+
+const productOfTopology = (begin: RunSettings): Product | undefined => {
+  if (begin.failingServer !== undefined && begin.failingTopology === undefined) return undefined;
+  const topology = failingTopologyOf(begin);
   if (topology.startsWith('postgresql')) return 'postgresql';
   const isRedis = TOPOLOGY_KINDS.some((kind) => kind === topology && hasAbility(kind, 'redis'));
   return isRedis ? 'redis' : undefined;

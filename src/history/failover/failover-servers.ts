@@ -6,6 +6,7 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { arrangementOf } from '../../model/topology.ts';
 import type { RunSettings } from '../run-description.ts';
 import type { Moment } from '../time-span.ts';
+import { failingTopologyOf } from './failing-server.ts';
 
 export class FailoverServers {
   readonly promotions: (EventOf<'milestone'> & Moment)[] = [];
@@ -16,10 +17,10 @@ export class FailoverServers {
   readonly #downNodes = new Set<string>();
   #hasRollCallBegun = false;
 
-  constructor({ nodes, failover, topology }: RunSettings) {
-    this.#nodes = nodes;
-    this.servesOnAnyNode =
-      isInterruption(failover) || arrangementOf(topology)?.failover?.servedBy === 'any-server';
+  constructor(begin: RunSettings) {
+    const { servedBy } = arrangementOf(failingTopologyOf(begin))?.failover ?? {};
+    this.#nodes = begin.nodes;
+    this.servesOnAnyNode = isInterruption(begin.failover) || servedBy === 'any-server';
   }
 
   see(event: HistoryEvent, line: number): void {

@@ -1,5 +1,6 @@
 /** Names the client that has kept an instance from working, and what the benchmark knows of it. */
 
+import { failingTopologyOf } from '../../history/failover/failing-server.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { remedyFor } from '../../model/clients/remedy.ts';
 import { isInterruption } from '../../model/failovers.ts';
@@ -53,7 +54,7 @@ const clientsOf = (instance: NeedyInstance, product: string | undefined): Candid
 export const adviceOn = (run: RunState, recovery: RecoveryResult): RecoveryAdvice[] => {
   const record = run.rollCall.afterFailover;
   if (!record || record.blindness || recovery.instances.length === 0) return [];
-  const setup = isInterruption(recovery.failover) ? 'single' : run.begin.topology;
+  const setup = isInterruption(recovery.failover) ? 'single' : failingTopologyOf(run.begin);
   const advice = needyInstancesIn(run, record, recovery).flatMap((instance): RecoveryAdvice[] => {
     const { need } = instance;
     const clients = clientsOf(instance, recovery.product);

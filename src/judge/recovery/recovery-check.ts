@@ -119,13 +119,14 @@ export const resultOfRecovery = (
   run: RunState,
 ): Pick<RunResult, 'recovery' | 'outcome'> | undefined => {
   const { begin, rollCall } = run;
-  const { failover, failingServer: server, recoverWithin: limitMillis } = begin;
+  const { failover, failingServer: server, failingTopology, recoverWithin: limitMillis } = begin;
   if (!recovery || !failover) return undefined;
   const { finding: _finding, precaution: _precaution, advice: _advice, ...result } = recovery;
   const product = rollCall.failover && failingProductOf(begin, rollCall.failover.traffic);
   const judged: RecoveryResult = {
     failover,
     ...(server && { server }),
+    ...(failingTopology && { failingTopology }),
     ...(product && { product }),
     ...(limitMillis && { limitMillis }),
     ...(rollCall.step('skipped')?.isUnused && { isUnused: true }),

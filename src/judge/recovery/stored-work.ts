@@ -1,5 +1,6 @@
 /** Judges what a web service has stored after a failover: its count, and the user's invariants. */
 
+import { failingTopologyOf } from '../../history/failover/failing-server.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { keepsAllWrites } from '../../model/failovers.ts';
 import { BREACHES, breachClassOf } from '../../model/failures.ts';
@@ -14,7 +15,8 @@ const NAME = 'data:after-failover';
 
 const falseInvariantIn = ({ begin, rollCall }: RunState): FalseInvariant | undefined => {
   const found = rollCall.failover?.count?.falseInvariant;
-  const mayHaveLostWrites = !begin.failover || !keepsAllWrites(begin.topology, begin.failover);
+  const mayHaveLostWrites =
+    !begin.failover || !keepsAllWrites(failingTopologyOf(begin), begin.failover);
   return found?.isDelivery && mayHaveLostWrites ? undefined : found;
 };
 

@@ -2,11 +2,17 @@
  * The options that say what is tested, on which servers, and where those run. option.ts explains
  * the fields of each entry, such as `stored` and `changesVerdict`.
  */
-import { DATABASES, type Database, STANDALONE_DATABASES } from '../data.ts';
+import { DATABASES, STANDALONE_DATABASES } from '../data.ts';
 import { UsageError } from '../errors.ts';
 import { hasPlaceholder } from '../placeholder.ts';
 import { redisVersionIn, versionAsOption } from '../redis-version.ts';
-import { isSameKindOfServer, TOPOLOGY_KINDS, type TopologyKind } from '../topology.ts';
+import {
+  isSameKindOfServer,
+  PRODUCTS,
+  type Product,
+  TOPOLOGY_KINDS,
+  type TopologyKind,
+} from '../topology.ts';
 import type { OptionTable } from './option.ts';
 import {
   databaseAddresses,
@@ -81,7 +87,8 @@ export const parseOnOption = offering(ON_CHOICES, (text: string, earlier?: strin
   );
 });
 
-const DATABASE_SPELLINGS: Readonly<Record<string, Database>> = {
+const DATABASE_SPELLINGS: Readonly<Record<string, Product>> = {
+  redis: 'redis',
   postgresql: 'postgresql',
   postgres: 'postgresql',
   mysql: 'mysql',
@@ -101,10 +108,10 @@ export const dataServerIn = (text: string, earlier?: string): string => {
     });
   }
   const name = text.trim().toLowerCase();
-  if (Object.hasOwn(DATABASE_SPELLINGS, name)) return DATABASE_SPELLINGS[name] as Database;
+  if (Object.hasOwn(DATABASE_SPELLINGS, name)) return DATABASE_SPELLINGS[name] as Product;
   if (hasPlaceholder(text, '{port}')) return text;
   throw new UsageError(`--data ${text}: neither a known database nor a command with {port}`, {
-    hint: "Use postgresql, mysql, mongodb, or a start command such as 'memcached -l {host} -p {port}'.",
+    hint: "Use postgresql, mysql, mongodb, redis, or a start command such as 'memcached -l {host} -p {port}'.",
   });
 };
 
@@ -167,10 +174,10 @@ export const SERVERS_OPTIONS = {
   data: {
     flags: '--data <database>',
     description:
-      'Start a database beside the servers of `--on`, and pass its address in `DATABASE_URL`, or in `MONGODB_URL` and `MONGODB_URI`. Give `postgresql`, `mysql` (which starts MariaDB), `mongodb`, or a command that starts another database on `{port}`. The address of that one is `{data}`.',
-    parse: offering(DATABASES, dataServerIn),
+      'Start a second server beside those of `--on`, and pass its address in `{data}` and in its usual variable, such as `DATABASE_URL`. Give `postgresql`, `mysql` (which starts MariaDB), `mongodb`, `redis`, or a command that starts another database on `{port}`. PostgreSQL and Redis fail over here too, if `--only` or `--require` names `recovery`.',
+    parse: offering(PRODUCTS, dataServerIn),
     groups: { test: 'program', run: 'data', hunt: 'application' },
-    api: text("'postgresql', 'mysql', 'mongodb' or a start command"),
+    api: text("'postgresql', 'mysql', 'mongodb', 'redis' or a start command"),
     inFile: 'code',
     stored: 'source',
     changesVerdict: 'in part',

@@ -22,7 +22,7 @@ import { RECOVERY_OUTCOMES } from '../../model/recovery.ts';
 import type { Witness } from '../../model/service.ts';
 import { SUBJECTS, type Subject } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
-import { PRODUCTS } from '../../model/topology.ts';
+import { PRODUCTS, type TopologyKind } from '../../model/topology.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import { type AnswerOutcome, OUTCOMES } from '../scorecard/answer.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
@@ -227,6 +227,9 @@ const failoverName = nameOf<FailoverName>('a kind of failover, and perhaps its s
 const recoveryResult = z.object({
   failover: failoverId,
   server: z.exactOptional(z.string().describe('the failing server, if the program has several')),
+  failingTopology: z.exactOptional(
+    nameOf<TopologyKind>('its topology, if the servers of both --on and --data fail over'),
+  ),
   product: z.exactOptional(z.enum(PRODUCTS)),
   limitMillis: z.exactOptional(z.number().describe('--recover-within')),
   isUnused: z.exactOptional(z.literal(true).describe('the work does not use this server')),

@@ -164,9 +164,9 @@ const tableOf = (
  * failover on servers that have one.
  */
 const inapplicableTo = ({ inapplicable }: SubjectWords, facts: TestFacts | undefined) => {
-  const hasFailovers = facts?.recovery?.planned.some(
-    (name) => !isInterruption(failoverCaseOf(name).failover),
-  );
+  const hasFailovers = facts?.recovery?.planned
+    .map(failoverCaseOf)
+    .some(({ failover, server }) => !isInterruption(failover) && server === undefined);
   const listed = [...(facts?.only ?? []), ...(hasFailovers ? ['failover'] : [])];
   return { inapplicable: inapplicable.filter((id) => !listed.includes(id)) };
 };

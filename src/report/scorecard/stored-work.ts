@@ -2,7 +2,7 @@
 
 import { type FailoverName, failoverNameOf, isInterruption } from '../../model/failovers.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
-import { arrangementOf } from '../../model/topology.ts';
+import { arrangementOf, PRODUCT_NAMES } from '../../model/topology.ts';
 import { countInWords, miscountOf } from '../../model/work-count.ts';
 import type { Answer } from './answer.ts';
 import { saying } from './answer-parts.ts';
@@ -70,15 +70,24 @@ export const storedWorkInHeadline = (rows: readonly Answer[]): string[] => {
   ];
 };
 
+const replicaOf = (topology: string, failovers: string, hasLagTrial: boolean): string[] => {
+  if (arrangementOf(topology)?.failover?.loses === 'nothing') return [];
+  if (topology === 'postgresql') return [`In ${failovers}, the standby was synchronous.`];
+  const trial = hasLagTrial
+    ? 'The situation failover does.'
+    : 'It does that only for the servers of --on.';
+  return [`In ${failovers}, the test did not make the replica lag. ${trial}`];
+};
+
 /** Says which replica the counted failovers had. Empty if none was counted, or none can lag. */
 export const replicaInWords = (rows: readonly Answer[]): string[] => {
-  const counted = rows.find((row) => {
-    const recovery = recoveryOf(row);
-    return recovery?.work && !isInterruption(recovery.failover);
+  const sentences = rows.flatMap(({ runs: [run] }) => {
+    if (!run?.result.recovery?.work) return [];
+    const { failover, server, failingTopology, product } = run.result.recovery;
+    if (isInterruption(failover)) return [];
+    const failovers =
+      failingTopology && product ? `the failovers of ${PRODUCT_NAMES[product]}` : 'these failovers';
+    return replicaOf(failingTopology ?? run.result.topology, failovers, server === undefined);
   });
-  const topology = counted?.runs[0]?.result.topology;
-  if (topology === undefined || arrangementOf(topology)?.failover?.loses === 'nothing') return [];
-  return topology === 'postgresql'
-    ? ['In these failovers, the standby was synchronous.']
-    : ['In these failovers, the test did not make the replica lag. The situation failover does.'];
+  return [...new Set(sentences)];
 };

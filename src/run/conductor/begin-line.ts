@@ -29,9 +29,15 @@ const allowsStall = (expectation: Expectation): boolean =>
   expectation.orUnavailable === true ||
   expectation.accepted?.unavailable === true;
 
-const failoverFieldsOf = ({ failover, server, limit }: Recovery): Partial<Begin> => ({
+const failoverFieldsOf = ({
+  failover,
+  server,
+  failingTopology,
+  limit,
+}: Recovery): Partial<Begin> => ({
   ...(failover && { failover }),
   ...(server && { failingServer: server }),
+  ...(failingTopology && { failingTopology }),
   ...(limit && { recoverWithin: limit }),
 });
 

@@ -33,7 +33,7 @@ import {
 import type { Phase } from '../../model/verdict.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { withDirectLinks } from '../../servers/direct-links.ts';
-import { lockNodesOf } from '../../servers/lock-nodes.ts';
+import { lockNodesOf, replicatedDataNodesOf } from '../../servers/lock-nodes.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
@@ -166,9 +166,13 @@ export class Conductor implements Disposable {
   }
 
   #beginLineOf(plan: RunPlan): Begin {
-    const { server: failingServer } = plan.story.recovery;
-    const nodes = failingServer ? [failingServer] : lockNodesOf(this.#servers, this.#keys.proxied);
+    const nodes = this.#nodesUnderTest(plan);
     return beginLineOf({ ...this.#options, plan }, { keys: this.#keys.contended, nodes });
+  }
+
+  #nodesUnderTest({ story: { recovery } }: RunPlan): string[] {
+    if (this.#servers.dataTopology) return replicatedDataNodesOf(this.#servers);
+    return recovery.server ? [recovery.server] : lockNodesOf(this.#servers, this.#keys.proxied);
   }
 
   /**
@@ -274,7 +278,7 @@ export class Conductor implements Disposable {
       story: plan.story,
       stage,
       key: this.#mainKey,
-      cluster: bed.cluster,
+      cluster: bed.cluster.ofData ?? bed.cluster,
       contenders: bed.contenders,
       proxy: bed.proxy,
       history: this.#history,

@@ -10,6 +10,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 
 const dataServerOf = (data: string): string => {
+  if (data === 'redis') return PRODUCT_NAMES.redis;
   const database = DATABASES.find((name) => name === data);
   return database ? DATABASE_NAMES[database] : 'your data server';
 };

@@ -5,6 +5,7 @@
  */
 
 import { UsageError } from '../../model/errors.ts';
+import { dataTopologyOf } from '../../model/failovers.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../model/topology.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import {
@@ -32,6 +33,7 @@ export const clusterRequirements = ({
   workload,
 }: RunPlan): ClusterRequirements => ({
   topologies: [serversToPlan(topology)],
+  dataTopology: dataTopologyOf(story.recovery),
   apart: needs.nodesWithOwnLinks,
   contenders: {
     apart: needs.contenders,
@@ -61,6 +63,6 @@ export const checkNodes = (plan: RunPlan, compose: ComposeFile): void => {
   }
   // The random faults have been turned into steps by now, so their section is not checked again.
   const { random: _, ...story } = plan.story;
-  const [mistake] = wrongServers(plan.topology, story, compose);
+  const [mistake] = wrongServers(story.recovery.failingTopology ?? plan.topology, story, compose);
   if (mistake) throw new UsageError(`${plan.scenario.name}: ${mistake.message}`);
 };

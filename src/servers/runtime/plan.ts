@@ -1,9 +1,14 @@
 /** The types of the plan that a runtime starts for one run. */
 
-import type { Database } from '../../model/data.ts';
 import type { RedisVersion } from '../../model/redis-version.ts';
 import type { Servers } from '../../model/scenario.ts';
-import type { Credentials, Endpoint, NodeRole } from '../../model/topology.ts';
+import type {
+  Credentials,
+  Endpoint,
+  NodeRole,
+  Product,
+  TopologyKind,
+} from '../../model/topology.ts';
 import type { SetupWait, Stack } from './stack/stack.ts';
 
 /**
@@ -105,7 +110,7 @@ export interface NodePlan {
   /** A program that must be installed, if `role` does not say which. */
   readonly program?: string;
   /** Set if it is one of our own databases that `data-server.ts` has planned. */
-  readonly database?: Database;
+  readonly database?: Product;
   /**
    * Set if the node is a service of the stack. Then `port` is that of a forward to the server, and
    * `service` only provides the image for the idle containers.
@@ -130,8 +135,10 @@ export interface ClusterPlan {
   readonly namespaces: readonly NamespacePlan[];
   readonly nodes: readonly NodePlan[];
   readonly directLinks?: readonly DirectLinkPlan[];
-  /** The server of `--data`. */
+  /** The server of `--data`, unless it fails over in this run. */
   readonly dataNode?: NodePlan;
+  /** If it does, it has this topology, whose servers are among `nodes`. */
+  readonly dataTopology?: TopologyKind;
   readonly externalNodes: readonly ExternalNode[];
   /**
    * Whether contenders' links can be taken down. That needs permanent filters (toxics) in

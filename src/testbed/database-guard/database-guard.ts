@@ -274,10 +274,10 @@ export class DatabaseGuard implements Disposable {
    * while /proc is searched for the process that listens there.
    */
   addInstance({ values }: InstanceAssignment, servers: LockServers): void {
-    const { nodes, sentinels, addressRecord, data } = servers;
+    const { nodes, sentinels, addressRecord, data, replicatedData } = servers;
     const ports = Object.entries(values).filter(([name]) => isFreePort(name));
     this.#runAddresses.push(
-      ...nodes.map(({ address }) => address),
+      ...[...nodes, ...(replicatedData?.servers.nodes ?? [])].map(({ address }) => address),
       ...sentinels,
       ...(addressRecord ? [addressRecord] : []),
       ...(data ? [data] : []),

@@ -70,11 +70,15 @@ export const mongoAdviceFor = (server: OwnServer | undefined): string => {
 const REDIS_PROGRAM = /\b(?:redis|redis-stack|valkey|keydb)-server\b|\bdragonfly\b/;
 
 /**
- * The Redis of `--on`, of the user's compose file, or of a command in `--server` or `--data`. The
+ * The Redis of `--on` or `--data`, of the user's compose file, or of a command in `--server`. The
  * ledger does not count, since the application cannot use it.
  */
-export const ownRedisOf = ({ on }: UsersProgram, plan: ClusterPlan): OwnServer | undefined => {
+export const ownRedisOf = (
+  { source, on }: UsersProgram,
+  plan: ClusterPlan,
+): OwnServer | undefined => {
   if (hasAbility(on, 'redis')) return { prefix: '', setsUrl: true };
+  if (source.data === 'redis') return { prefix: `${DATA_NODE}.`, setsUrl: true };
   const known = knownServersOf(plan);
   const node = [...plan.nodes, plan.dataNode ?? []]
     .flat()

@@ -5,12 +5,10 @@
 
 import { MUTEX } from '../../model/contract.ts';
 import { type CustomLockAssignment, isLockVisibleOnServers } from '../../model/custom-lock.ts';
-import { UsageError } from '../../model/errors.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { ARRANGEMENTS, type LockServers, type TopologyKind } from '../../model/topology.ts';
-import type { ClientAddresses, ClientSupport } from '../../servers/kind.ts';
-import { clientsOf } from '../../servers/kinds.ts';
+import type { LockServers } from '../../model/topology.ts';
+import type { ClientAddresses } from '../../servers/kind.ts';
 import type { ProgramFamily } from './program-family.ts';
 
 /** What a contender needs to run a program. The process that hosts the contender provides it. */
@@ -31,14 +29,6 @@ export interface ContenderContext {
 
 export const isVisibleOnServers = ({ on, traits }: CustomLockAssignment): boolean =>
   isLockVisibleOnServers(on, traits);
-
-/** How the user's clients reach this kind of server. */
-export const clientsFor = (on: TopologyKind): ClientSupport => {
-  const clients = clientsOf(on);
-  if (!clients)
-    throw new UsageError(`your own programs cannot be tested on ${ARRANGEMENTS[on].words}`);
-  return clients;
-};
 
 /** The environment variables that the test gives every program. */
 export const variablesOf = (

@@ -153,7 +153,7 @@ const serverValues = (
   // Some scenarios of `--on etcd` start only one member. There `{etcd-2}` stands for that one.
   const hasOneMember = on !== 'other' && names.length === 1;
   // `{data}`, `{data.host}` and `{data.port}` stand for the database of `--data`.
-  const { data } = servers;
+  const { data } = addresses;
   const dataValues = new Map(
     data &&
       serverPlaceholders([DATA_NODE], false).map((name, index) => [
@@ -168,7 +168,7 @@ const serverValues = (
 };
 
 interface ServerAddresses {
-  readonly servers: Pick<LockServers, 'nodes' | 'data'>;
+  readonly servers: Pick<LockServers, 'nodes'>;
   readonly addresses: ClientAddresses;
 }
 

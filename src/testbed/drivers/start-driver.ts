@@ -6,8 +6,9 @@ import { MUTEX } from '../../model/contract.ts';
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
 import { openTogether } from '../../model/open-together.ts';
 import type { Millis } from '../../model/time.ts';
+import { clientAddressesOf } from '../../servers/client-addresses.ts';
 import type { ClientAddresses } from '../../servers/kind.ts';
-import { type ContenderContext, clientsFor, variablesOf } from './contender-context.ts';
+import { type ContenderContext, variablesOf } from './contender-context.ts';
 import type { LockDriver } from './driver.ts';
 import { commandWithHosts, type Hosts, resolveInThisProcess } from './host-names.ts';
 import { ModuleDriver } from './module-driver.ts';
@@ -42,7 +43,7 @@ export const startDriver = async (
     Object.assign(process.env, environment);
     resolveInThisProcess(hosts);
     // A module gets the addresses as arguments, and needs them neither as variables nor as files.
-    const { variables: _, files: __, ...moduleAddresses } = addresses;
+    const { variables: _, files: __, data: ___, ...moduleAddresses } = addresses;
     const promised = { ...(permits && { permits }), ...(oncePer && { period: oncePer.length }) };
     return ModuleDriver.connect(
       source.file,
@@ -89,7 +90,7 @@ const UNMATCHED_KEY = '';
 /** Starts a program that takes its locks by itself, and reports its holds in the work log. */
 export const startWork = (contender: ContenderContext, lock: CustomLockAssignment): Promise<Work> =>
   openTogether(async (open, close) => {
-    const addresses = await clientsFor(lock.on).addresses(contender.servers, open);
+    const addresses = await clientAddressesOf(lock.on, contender.servers, open);
     const { ttl } = contender.workload;
     const program = open(
       await startDriver(lock, contender, { addresses, messageKey: UNMATCHED_KEY, ttl }),

@@ -5,12 +5,8 @@ import { type CustomLockAssignment, commandOf, leaseToRequest } from '../../mode
 import { openTogether } from '../../model/open-together.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import { serviceOutputOf, startLimitOf } from '../../model/service.ts';
-import {
-  type ContenderContext,
-  clientsFor,
-  type ProgramHost,
-  variablesOf,
-} from './contender-context.ts';
+import { clientAddressesOf } from '../../servers/client-addresses.ts';
+import { type ContenderContext, type ProgramHost, variablesOf } from './contender-context.ts';
 import { fillPlaceholders } from './placeholders.ts';
 import { ServiceProcess } from './service-process.ts';
 
@@ -30,7 +26,7 @@ export const startService = (
   openTogether(async (open, close) => {
     const { source, on, traits, resources } = lock;
     if (source.kind !== 'program') throw new Error('a module is no service');
-    const addresses = await clientsFor(on).addresses(servers, open, onDiscovery);
+    const addresses = await clientAddressesOf(on, servers, open, onDiscovery);
     const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
     const { environment, fill } = fillPlaceholders(lock, { servers, addresses });
     const variables = variablesOf({ name, workload }, lock, { addresses, ttl });

@@ -2,7 +2,7 @@
 
 import { askedBy } from '../../model/asked-by.ts';
 import { sourceInWords } from '../../model/custom-lock.ts';
-import { LONGEST_SETTLE } from '../../model/data.ts';
+import { isDataApart, LONGEST_SETTLE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import { rolesOf } from '../../model/roles.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -63,7 +63,7 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
         ...(asked && { asked }),
         data: {
           trials: true,
-          ...(source.data && { isApart: true }),
+          ...(isDataApart(source.data, topology) && { isApart: true }),
           ...(source.roles && { roles: rolesOf(source).map((role) => role.name) }),
         },
         // The instances decide for themselves when to take a lock.

@@ -4,6 +4,7 @@
  */
 
 import type { CallProfile } from '../../model/data.ts';
+import { isDataApart } from '../../model/data.ts';
 import { hasTrials } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY } from '../../model/tolerances.ts';
@@ -20,7 +21,9 @@ export const withInvariants = (
   ...workload,
   traitsIn: (plan) => ({
     ...workload.traitsIn(plan),
-    ...(!hasTrials(plan.story) && { data: source.data ? { isApart: true } : {} }),
+    ...(!hasTrials(plan.story) && {
+      data: isDataApart(source.data, plan.topology) ? { isApart: true } : {},
+    }),
   }),
   async open(context) {
     const run = await workload.open(context);

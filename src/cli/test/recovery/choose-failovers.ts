@@ -1,9 +1,14 @@
 /** Chooses the failovers that a test plays on the program's servers, and says why it omits others. */
 
-import { failoversOf, type ListedFailover } from '../../../faults/server-failures/catalogue.ts';
+import {
+  failoversOf,
+  failoversOfData,
+  type ListedFailover,
+} from '../../../faults/server-failures/catalogue.ts';
 import type { Source } from '../../../model/custom-lock.ts';
 import { DATA_NODE } from '../../../model/data.ts';
 import { UsageError } from '../../../model/errors.ts';
+import { dataTopologyOf } from '../../../model/failovers.ts';
 import {
   covers,
   kindNameOf,
@@ -22,6 +27,17 @@ type Choice = Pick<RunFlags, 'only' | 'require' | 'namedKinds' | 'recoveryKinds'
 
 const isPlayed = (listed: ListedFailover): boolean => !('whyNot' in listed);
 
+const failsDataOver = (listed: ListedFailover): boolean => dataTopologyOf(listed) !== undefined;
+
+const isOnRequest = (listed: ListedFailover): boolean =>
+  listed.failover === 'silent' || failsDataOver(listed);
+
+/** If both servers fail over, each run says which of them it is about. */
+const withTopologies = (failovers: ListedFailover[], on: TopologyKind): ListedFailover[] =>
+  failovers.filter(isPlayed).some(failsDataOver)
+    ? failovers.map((listed) => (listed.server ? listed : { ...listed, failingTopology: on }))
+    : failovers;
+
 const failoversOn = (
   { data }: Pick<Source, 'data'>,
   on: TopologyKind,
@@ -33,7 +49,8 @@ const failoversOn = (
     on === 'other'
       ? { on, names, hasDataServer: data !== undefined }
       : { on, names: [], hasDataServer: data !== undefined || names.length > 1 };
-  return failoversOf(servers).map((listed) =>
+  const ofData = usersServers ? [] : failoversOfData(on, data);
+  return [...failoversOf(servers), ...ofData].map((listed) =>
     isPlayed(listed) && sharesLinks(usersServers) && listed.server !== DATA_NODE
       ? { ...listed, whyNot: PAST_THE_PROXY }
       : listed,
@@ -72,7 +89,7 @@ export const chooseFailovers = (
     // One reason for all that is left out gives one entry in the answer.
     if (chosen) return isAmong(chosen) && !isAmong(skipped) ? undefined : LEFT_OUT_BY_ONLY;
     if (isAmong(skipped)) return LEFT_OUT_BY_SKIP;
-    return isPlayed(listed) && listed.failover === 'silent' && !isAskedFor ? ON_REQUEST : undefined;
+    return isPlayed(listed) && isOnRequest(listed) && !isAskedFor ? ON_REQUEST : undefined;
   };
   const failovers = all.map((listed) => {
     const whyNot = whyOmitted(listed);
@@ -83,5 +100,5 @@ export const chooseFailovers = (
       hint: 'Skip fewer kinds, or leave recovery out of --only and --require.',
     });
   }
-  return failovers;
+  return withTopologies(failovers, on);
 };

@@ -47,12 +47,14 @@ interface Attempt {
 
 /**
  * A fault may find that it does not apply, as when no instance has a subscription. Nor need the work
- * use every server. But replicas are chosen for their failover, so that stays unfinished if unused.
+ * use every server. But the replicas of `--on` are chosen for their failover, so that stays
+ * unfinished if unused.
  */
 const whyInapplicable = (result: RunResult, hasFaultBegun: boolean): string | undefined => {
   const { failure = '', recovery } = result;
   if (hasFaultBegun && isUnfit(result)) return failure;
-  return recovery?.isUnused && isInterruption(recovery.failover) ? recovery.text : undefined;
+  if (!recovery?.isUnused) return undefined;
+  return isInterruption(recovery.failover) || recovery.server ? recovery.text : undefined;
 };
 
 const removeFolder = ({ folder }: RunResult): void =>

@@ -2,6 +2,7 @@
 
 import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
 import {
+  dataTopologyOf,
   type FailoverCase,
   type FailoverId,
   type FailoverName,
@@ -74,7 +75,7 @@ export const planFailovers = (
 ): FailoverPlan[] => {
   const { index = 1, total = 1 } = flags.shard ?? {};
   // Each part of `--shard` gets the kinds that it has always got.
-  const ofShard = withFirst(all, isSlow)
+  const ofShard = withFirst(withFirst(all, isSlow), (listed) => !dataTopologyOf(listed))
     .flatMap((listed) => ('whyNot' in listed ? [] : listed))
     .filter((_, position) => position % total === index - 1);
   return withFirst(ofShard, isRisky).map((failover) => {

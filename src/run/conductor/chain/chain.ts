@@ -8,8 +8,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { FAILOVERS_BY_TOPOLOGY } from '../../../faults/server-failures/catalogue.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { DATA_NODE } from '../../../model/data.ts';
-import { isInterruption } from '../../../model/failovers.ts';
-import { hasAbility } from '../../../model/topology.ts';
+import { dataTopologyOf, isInterruption } from '../../../model/failovers.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { miscountOf } from '../../../model/work-count.ts';
 import type { RunPlan } from '../../planning/plan-run.ts';
@@ -37,24 +37,30 @@ export const hasLapEndedWell = ({ rollCall }: RunState): boolean => {
 
 const isPromotion = ({ story }: RunPlan): boolean => !isInterruption(story.recovery.failover);
 
+const failingTopologyOf = ({ story, topology }: RunPlan): TopologyKind =>
+  story.recovery.failingTopology ?? topology;
+
 /** The provider of a managed Redis is our own code, so its patience can change between two laps. */
-const fixedSettingsOf = ({ story, topology }: RunPlan): object => {
-  const { promoteAfter: _, ...others } = story.servers ?? {};
-  return hasAbility(topology, 'moving-address') ? others : { ...story.servers };
+const fixedSettingsOf = (plan: RunPlan): object => {
+  const { servers = {} } = plan.story;
+  const { promoteAfter: _, ...others } = servers;
+  return hasAbility(failingTopologyOf(plan), 'moving-address') ? others : servers;
 };
 
 /** @param played the laps so far, of which the first has set the servers up */
 export const canFollow = (played: readonly RunPlan[], next: RunPlan): boolean => {
   const [first] = played;
   if (!first || !isDeepStrictEqual(first.needs, next.needs)) return false;
+  // The server of `--data` has a replica only in the runs in which it fails over.
+  if (dataTopologyOf(first.story.recovery) !== dataTopologyOf(next.story.recovery)) return false;
   // The proxy stands before the database only if the first lap has needed that.
   const isProxied =
     next.story.recovery.server !== DATA_NODE || first.story.recovery.server === DATA_NODE;
   // A member of etcd rejoins by itself. A former primary of PostgreSQL, which has no second
   // failover, does not come back as a replica.
   const canBeMadeWhole =
-    hasAbility(first.topology, 'consensus') ||
-    'steps' in (FAILOVERS_BY_TOPOLOGY[first.topology]?.twice ?? {});
+    hasAbility(failingTopologyOf(first), 'consensus') ||
+    'steps' in (FAILOVERS_BY_TOPOLOGY[failingTopologyOf(first)]?.twice ?? {});
   if (!isProxied || (played.some(isPromotion) && !canBeMadeWhole)) return false;
   return !isPromotion(next) || isDeepStrictEqual(fixedSettingsOf(first), fixedSettingsOf(next));
 };

@@ -55,12 +55,15 @@ const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>)
     }
   });
 
+const failingTopologyIn = ({ recovery }: Readonly<Record<string, unknown>>) =>
+  TOPOLOGY_KINDS.find((kind) => isRecord(recovery) && recovery['failingTopology'] === kind);
+
 const mistakesOfStory = (topology: TopologyKind, story: unknown): FileMistake[] =>
   isRecord(story)
     ? [
         ...mistakesOfFaults(story),
         ...unknownReferences(story),
-        ...impossiblePromotions(topology, story),
+        ...impossiblePromotions(failingTopologyIn(story) ?? topology, story),
         ...mistakesOfThresholds(story),
       ]
     : [];

@@ -253,6 +253,10 @@ const recovery = z.strictObject({
     .optional()
     .describe('Set by `test` in a run that only asks whether each instance works again.'),
   server: z.string().optional().describe('Set by `test`: the server that `failover` hits.'),
+  failingTopology: z
+    .enum(TOPOLOGY_KINDS)
+    .optional()
+    .describe('Set by `test`: the topology of that server, if the program has two that fail over.'),
   limit: millis.optional().describe('Set by `test`: the value of `--recover-within`.'),
   period: millis.optional().describe('Set by `test`: the value of `--once-per`.'),
 });

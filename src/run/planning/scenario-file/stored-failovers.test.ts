@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { failoversOf } from '../../../faults/server-failures/catalogue.ts';
+import { failoversOf, failoversOfData } from '../../../faults/server-failures/catalogue.ts';
 import { recoveryScenario } from '../recovery-scenario.ts';
 import { checkStoredScenario } from './check-scenario.ts';
 
@@ -8,11 +8,14 @@ const WORK = { contenders: 2, ttl: 3_000, hold: [1, 2], think: [1, 2], retry: [1
 const PLAYED = (
   ['managed', 'sentinel', 'cluster', 'postgresql', 'single', 'other'] as const
 ).flatMap((on) =>
-  failoversOf({
-    on,
-    names: on === 'other' ? ['My_db.1', 'cache'] : [],
-    hasDataServer: on === 'single',
-  }).flatMap((listed) => ('steps' in listed ? { on, listed } : [])),
+  [
+    ...failoversOf({
+      on,
+      names: on === 'other' ? ['My_db.1', 'cache'] : [],
+      hasDataServer: on === 'single',
+    }),
+    ...failoversOfData(on, on === 'postgresql' ? 'redis' : 'postgresql'),
+  ].flatMap((listed) => ('steps' in listed ? { on, listed } : [])),
 );
 
 it.each(PLAYED)(

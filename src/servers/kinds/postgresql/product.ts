@@ -4,7 +4,8 @@ import { postgresStore } from './store.ts';
 
 export const postgresProduct: DatabaseProduct = {
   scheme: /^postgres/,
-  openStore: (endpoint, database) => postgresStore({ endpoint, database, hasStandby: false }),
+  openStore: (endpoint, database, hasStandby = false) =>
+    postgresStore({ endpoint, database, hasStandby }),
   service: 'postgres-1',
   program: 'postgres',
   role: 'database',

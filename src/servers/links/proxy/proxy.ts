@@ -7,7 +7,12 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
-import type { Address, Endpoint, LockServers } from '../../../model/topology.ts';
+import {
+  type Address,
+  type Endpoint,
+  type LockServers,
+  mapReplicatedData,
+} from '../../../model/topology.ts';
 import type {
   ConnectionChange,
   ConnectionState,
@@ -203,6 +208,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
       sentinels: servers.sentinels.map(proxyOf),
       unproxiedSentinels: servers.sentinels,
       ...(servers.data && { data: proxyOf(servers.data) }),
+      ...mapReplicatedData(servers, (ofData) => this.proxied(contender, ofData)),
       // Some servers announce addresses to their clients, as Sentinel does. These two fields say
       // where the client must connect instead.
       natMap: Object.fromEntries(

@@ -27,6 +27,8 @@ import type { ComposeFile, ComposeProxy, ComposeService } from './file.ts';
 
 export interface ClusterRequirements {
   readonly topologies: readonly TopologyKind[];
+  /** The topology of the server of `--data`, if that fails over. It is of another kind of server. */
+  readonly dataTopology?: TopologyKind | undefined;
   /**
    * The nodes that are kept apart: each gets a network namespace of its own, and so links of its
    * own.
@@ -233,7 +235,7 @@ const withOnlyNeededPorts = (
 /** The servers of these topologies, and the ledger's server. */
 export const servicesFor = (
   file: ComposeFile,
-  requirements: Pick<ClusterRequirements, 'topologies' | 'servers'>,
+  requirements: Pick<ClusterRequirements, 'topologies' | 'dataTopology' | 'servers'>,
 ): [string, ComposeService][] => {
   const wanted = new Set<NodeRole>([
     'ledger',
@@ -250,7 +252,10 @@ export const servicesFor = (
       .filter(([, { labels }]) => labels['redlock-chaos.role'] === role)
       .slice(0, countOf(role)),
   );
-  return services.filter((entry) => chosen.includes(entry));
+  const { dataTopology } = requirements;
+  const ofData = dataTopology ? servicesFor(file, { topologies: [dataTopology] }) : [];
+  const names = [...chosen, ...ofData].map(([name]) => name);
+  return services.filter(([name]) => names.includes(name));
 };
 
 /**
@@ -343,6 +348,7 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
   return {
     namespaces,
     nodes,
+    ...(requirements.dataTopology && { dataTopology: requirements.dataTopology }),
     externalNodes: [],
     outages: requirements.outages ?? true,
     settings: requirements.servers ?? {},

@@ -5,7 +5,7 @@
  */
 
 import { lockLossNamed, type ServerFailure } from '../../../faults/server-failures/lock-losses.ts';
-import { type CallProfile, DATA_NODE, type DataFault } from '../../../model/data.ts';
+import { type CallProfile, DATA_NODE, type DataFault, isDataApart } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import { timeIn } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -47,8 +47,10 @@ export const faultFor = (
   // The remaining faults hit the lock's server. `DATA_NODE` is the database of `--data`.
   const [lockServer] = targets.barriers.filter((node) => node !== DATA_NODE);
   if (lockServer === undefined) {
+    const { data } = targets.service.source;
+    const server = data === 'redis' ? 'the Redis of --data' : 'the server that stores your data';
     return targets.barriers.length > 0
-      ? 'the test injects no faults into the server that stores your data'
+      ? `the test injects no faults into ${server}`
       : 'the test found no lock that this could take away, since no request had to wait for another';
   }
   const failure = lockLoss.on(targets.service.on, targets.profile.lease);
@@ -69,7 +71,7 @@ const WOULD_LOSE_DATA = 'the same server stores your data, and that would be los
  * writes to another of the user's own servers (`other`).
  */
 const hasDataElsewhere = (lockServer: string, { service, profile }: FaultTargets): boolean =>
-  service.source.data !== undefined ||
+  isDataApart(service.source.data, service.on) ||
   (service.on === 'other' &&
     profile.requests.some(({ node, writes }) => writes && node !== lockServer));
 
