@@ -199,3 +199,9 @@ export const concurrencyOf = ({
     };
   };
 };
+
+/** With a compose file, `--on managed` starts no Redis of ours, but gives the file's a replica. */
+export const failsStackOver = ({
+  on,
+  servers,
+}: Partial<Pick<RunFlags, 'on' | 'servers'>>): boolean => on === 'managed' && servers !== undefined;

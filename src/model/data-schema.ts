@@ -57,6 +57,7 @@ export const dataTrialSchema = z.strictObject({
   holdsFor: time.optional(),
   jobDeadline: time.optional(),
   laggingReplica: z.string().optional(),
+  replicatedServer: z.string().optional(),
   afterJob: flag,
   rounds: z.number().int().min(1).optional(),
   inTurn: z.array(z.string()).optional(),

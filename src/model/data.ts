@@ -227,6 +227,8 @@ export interface DataTrial {
   readonly jobDeadline?: Millis;
   /** Only this replica lags, and it is the one that takes over. Default: all replicas lag. */
   readonly laggingReplica?: string;
+  /** The Redis of the user's compose file that gets a replica for this trial, and fails over. */
+  readonly replicatedServer?: string;
   /** In a trial `lost-write`, the primary dies after the request's job, and not while that waits. */
   readonly afterJob?: true;
   /** The trial is played this often, or until an invariant fails. Default: once. */

@@ -60,7 +60,10 @@ export interface FailoverCase {
   readonly failover: FailoverId;
   /** The server of `--data`, or one of the user's several. Absent for the servers of `--on`. */
   readonly server?: string;
-  /** The topology of the failing server. Set if the servers of both `--on` and `--data` fail over. */
+  /**
+   * The topology of the failing server. Set for a Redis of a compose file, and if the servers of
+   * both `--on` and `--data` fail over.
+   */
   readonly failingTopology?: TopologyKind;
 }
 
@@ -71,6 +74,13 @@ export const dataTopologyOf = ({
 }: Partial<FailoverCase>): TopologyKind | undefined =>
   server === DATA_NODE ? failingTopology : undefined;
 
+/** Set if a Redis of the user's compose file fails over in this run, and therefore has a replica. */
+export const replicatedServerOf = ({
+  server,
+  failingTopology,
+}: Partial<FailoverCase>): string | undefined =>
+  failingTopology && server !== DATA_NODE ? server : undefined;
+
 /** How reports store a case, such as `killed` or `closed-db`. */
 export type FailoverName = FailoverId | `${FailoverId}-${string}`;
 
@@ -78,12 +88,11 @@ export const failoverNameOf = ({ failover, server }: FailoverCase): FailoverName
   server === undefined ? failover : `${failover}-${server}`;
 
 export const failoverCaseOf = (name: FailoverName): FailoverCase => {
-  const failover =
-    INTERRUPTION_IDS.find((id) => name.startsWith(`${id}-`)) ??
-    FAILOVER_IDS.find((id) => name === `${id}-${DATA_NODE}`);
-  return failover
-    ? { failover, server: name.slice(failover.length + 1) }
-    : { failover: name as FailoverId };
+  // The id `frozen-with-sentinel` begins with another, so the longest one that fits is meant.
+  const [failover = name as FailoverId] = FAILOVER_IDS.filter((id) =>
+    `${name}-`.startsWith(`${id}-`),
+  ).sort((one, other) => other.length - one.length);
+  return failover === name ? { failover } : { failover, server: name.slice(failover.length + 1) };
 };
 
 /** Follows "What if", as in `db connections close` or `the PostgreSQL primary is killed`. */
@@ -101,7 +110,13 @@ export const failoverInWords = ({
     const owner = isNamedByProduct ? productName : serverName;
     return text.replace(/^its/, (its) => owner ?? its);
   }
-  const owner = (failingTopology ?? server) && (productName ?? serverName);
+  // A compose file may have several Redis servers, so they go by the names of their services.
+  const owner =
+    replicatedServerOf({
+      ...(server && { server }),
+      ...(failingTopology && { failingTopology }),
+    }) ??
+    ((failingTopology ?? server) && (productName ?? serverName));
   return owner ? text.replace(/\b(?=primary|election|failover)/, () => `${owner} `) : text;
 };
 

@@ -12,7 +12,6 @@ import {
   failoverCaseOf,
   failoverNameOf,
   INTERRUPTION_IDS,
-  isInterruption,
 } from './failovers.ts';
 import { isChosen, SITUATION_IDS, type SituationId } from './question.ts';
 
@@ -22,7 +21,8 @@ export const LAGGING_STANDBY = 'failover/lagging-standby';
 export type KindName = `recovery/${FailoverName}` | typeof LAGGING_STANDBY;
 export type SituationName = SituationId | KindName;
 
-const DATA_FAILOVER_IDS: readonly FailoverId[] = [
+/** The kinds that may hit one of several servers, whose name then follows. */
+const KINDS_OF_ONE_SERVER: readonly FailoverId[] = [
   'killed',
   'slow-election',
   'demoted',
@@ -35,7 +35,7 @@ const DATA_FAILOVER_IDS: readonly FailoverId[] = [
 /** Any other kind has the name of a server in it, which only the test knows. */
 const KIND_NAMES: readonly KindName[] = [
   ...FAILOVER_IDS.map((id) => `recovery/${id}` as const),
-  ...DATA_FAILOVER_IDS.map((id) => `recovery/${id}-data` as const),
+  ...KINDS_OF_ONE_SERVER.map((id) => `recovery/${id}-data` as const),
   LAGGING_STANDBY,
 ];
 
@@ -83,7 +83,9 @@ export const covers = (name: string, other: string): boolean => {
 const isKnownKind = (name: string): boolean => {
   if (KIND_NAMES.some((kind) => kind === name)) return true;
   const { failover, server } = caseOfKind(name);
-  return situationIn(name) === 'recovery' && isInterruption(failover) && Boolean(server);
+  return (
+    situationIn(name) === 'recovery' && KINDS_OF_ONE_SERVER.includes(failover) && Boolean(server)
+  );
 };
 
 const hintFor = (name: string): string => {

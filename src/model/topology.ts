@@ -126,6 +126,8 @@ export interface LockServers {
   readonly natMap: Readonly<Record<string, Address>>;
   /** For a managed Redis: the server that knows to which of `nodes` its one address leads. */
   readonly addressRecord?: Address;
+  /** For a managed Redis: its two nodes, by the roles in which they have started. */
+  readonly pair?: { readonly primary: string; readonly replica: string };
   /** These addresses refuse connections while their servers are dead, and forwarders must too. */
   readonly refusesWhileDead?: true;
   /** The server of `--data`. */
@@ -149,6 +151,7 @@ export const mapReplicatedData = (
  * must reach when it dials that.
  */
 export interface AnnouncedAddress {
+  readonly node: string;
   readonly hostNames: readonly string[];
   readonly port: number;
   readonly link: Address;

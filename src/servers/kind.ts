@@ -30,6 +30,8 @@ export interface StartContext {
    * @throws InfrastructureError with the last log line of one that does not
    */
   start(nodes: readonly NodePlan[], limit?: Millis): Promise<void>;
+  /** Points a forward of the plan to another `host:port`, which closes its connections. */
+  redirectForward(name: string, upstream: string): Promise<void>;
 }
 
 export interface ReadyServers {

@@ -12,7 +12,8 @@ export const replicatedDataNodesOf = ({ nodes, dataTopology }: ClusterPlan): str
 
 /**
  * These are all servers that store keys, except for those of `--data`, and for the shards of a Redis
- * Cluster that cannot have one of `keys`. Without `keys`, the lock is taken to use `LOCK_KEY`.
+ * Cluster that cannot have one of `keys`. Without `keys`, the lock is taken to use `LOCK_KEY`. If a
+ * Redis of the user's stack fails over, they are only that server and its replica.
  */
 export const lockNodesOf = (plan: ClusterPlan, keys: LockKeySpec | undefined): string[] => {
   const ofOtherShards = shardsOf(plan.nodes).flatMap((shard, index) => {
@@ -21,7 +22,10 @@ export const lockNodesOf = (plan: ClusterPlan, keys: LockKeySpec | undefined): s
       : index === 0;
     return isRelated ? [] : shard.nodes;
   });
-  const unrelatedNodes = [...ofOtherShards, ...replicatedDataNodesOf(plan)];
+  const besideReplicated = plan.replicatedServer
+    ? plan.nodes.filter(({ role }) => role === 'other').map(({ name }) => name)
+    : [];
+  const unrelatedNodes = [...ofOtherShards, ...replicatedDataNodesOf(plan), ...besideReplicated];
   return [...plan.nodes, ...plan.externalNodes]
     .filter(({ name, role }) => KEY_STORING_ROLES.includes(role) && !unrelatedNodes.includes(name))
     .map(({ name }) => name);

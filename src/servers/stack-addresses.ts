@@ -26,10 +26,13 @@ interface RunningServer extends StackServer {
   readonly ip: string | undefined;
 }
 
-/** Pairs each of these nodes that comes from a stack with its server there. */
+/** Pairs each of these nodes that comes from a stack with its server there, or its primary's. */
 export const inStack = (nodes: readonly (NodePlan | undefined)[]) =>
   nodes.flatMap((node) => {
-    const server = node?.stack?.servers.find(({ name }) => name === node.stackService);
+    const server =
+      node?.role === 'replica'
+        ? node.stack?.replicated
+        : node?.stack?.servers.find(({ name }) => name === node.stackService);
     return node?.stack && server ? [{ node: node.name, stack: node.stack, server }] : [];
   });
 
@@ -74,7 +77,7 @@ export class StackAddresses {
     return this.#servers.flatMap(({ name, hostNames, port }) =>
       links
         .filter(({ to }) => to === name)
-        .map(({ address }) => ({ hostNames, port, link: address })),
+        .map(({ address }) => ({ node: name, hostNames, port, link: address })),
     );
   }
 

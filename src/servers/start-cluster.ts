@@ -114,6 +114,9 @@ export const startCluster = async ({
       signal,
       withRole,
       start,
+      async redirectForward(name, upstream) {
+        await Promise.all(namespaces.map((namespace) => namespace.redirectForward(name, upstream)));
+      },
     };
     const describeWait = ({ name }: StartedKind): string =>
       name === 'other'
@@ -404,7 +407,7 @@ class StartedCluster implements Cluster {
     return Object.assign(
       {
         nodes: usedLinks
-          .filter(({ to }) => lockNodeNames.has(to))
+          .filter(({ to }) => lockNodeNames.has(to) || this.node(to).role === 'other')
           .map((link) => ({ name: link.to, address: link.address })),
         ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
         ...(ofData && on && { replicatedData: { on, servers: ofData.serversFor(contender) } }),
@@ -438,9 +441,14 @@ class StartedCluster implements Cluster {
     ]);
   }
 
+  /** The test's own connection over a link needs the login of a server from the user's stack. */
+  #withLogin({ to, address }: ClientLink): Endpoint {
+    return { ...address, ...this.#plan.nodes.find(({ name }) => name === to)?.access };
+  }
+
   probe(link: Link): Probe {
     const { role, server } = this.node(link.to);
-    const probe = kindOf(role).probe(`the link ${link.name}`, link.address, server);
+    const probe = kindOf(role).probe(`the link ${link.name}`, this.#withLogin(link), server);
     this.#probes.push(probe);
     return probe;
   }
@@ -448,7 +456,7 @@ class StartedCluster implements Cluster {
   async takesWrite(node: string, contender: string): Promise<boolean> {
     const link = this.#linksOf(contender).find(({ to }) => to === node);
     if (!link) return false;
-    return kindOf(this.node(node).role).takesWrite?.(node, link.address) ?? false;
+    return kindOf(this.node(node).role).takesWrite?.(node, this.#withLogin(link)) ?? false;
   }
 
   async answers(node: string): Promise<boolean> {
@@ -475,7 +483,7 @@ class StartedCluster implements Cluster {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([
       this.#stopWatching(),
-      this.ofData && this.ofData.#stopWatching(),
+      this.ofData?.#stopWatching(),
       disconnect([...this.nodes.values()]),
       this.#dataServer?.[Symbol.asyncDispose](),
     ]);

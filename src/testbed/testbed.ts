@@ -410,6 +410,7 @@ export class Testbed implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.contenders[Symbol.asyncDispose]();
+    await this.containers?.[Symbol.asyncDispose]();
     this.#dockerGuard?.[Symbol.dispose]();
     this.databaseGuard?.[Symbol.dispose]();
     this.work[Symbol.dispose]();

@@ -18,6 +18,7 @@ import {
 } from '../requests/service-flags.ts';
 import {
   ALL,
+  failsStackOver,
   type RunFlags,
   SERVER_OPTIONS,
   type ServerOption,
@@ -100,16 +101,19 @@ const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
 };
 
 const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
-  // A typed `--server` or `--stack` replaces every configured choice of servers.
+  // A typed `--server` or `--stack` replaces every configured choice of servers. An `on` that
+  // belongs to the configured compose file only asks for a failover, and stays.
   if (serverOrStackOption(typed)) {
-    for (const option of ['on', 'infra', ...SERVER_OPTIONS] as const) delete remaining[option];
+    if (!(typed.servers && failsStackOver(remaining))) delete remaining.on;
+    for (const option of ['infra', ...SERVER_OPTIONS] as const) delete remaining[option];
   }
-  const isBuiltInLock = typed.lock && !typed.lock.some(isModule);
   // Built-in locks cannot use `--server` or `--stack`. `--on` and `--own-redis` name other servers.
-  if (isBuiltInLock || typed.on !== undefined || typed.nodes) {
-    delete remaining.server;
-    delete remaining.servers;
-  }
+  const excludesOwnServers = (typed.lock && !typed.lock.some(isModule)) || typed.nodes;
+  if (excludesOwnServers || typed.on !== undefined) delete remaining.server;
+  if (excludesOwnServers || (typed.on ?? 'managed') !== 'managed') delete remaining.servers;
+};
+
+const dropRunningServers = (remaining: MutableFlags, typed: Flags): void => {
   // Any `--infra` but `external` asks us to start the servers, instead of using running ones.
   if (typed.infra !== undefined && typed.infra !== 'external') {
     delete remaining.nodes;
@@ -164,6 +168,7 @@ export const withConfiguration = (
   dropReplacedLock(remaining, typed);
   dropReplacedRequests(remaining, typed.flags);
   dropReplacedServers(remaining, typed.flags);
+  dropRunningServers(remaining, typed.flags);
   // Only the commands other than `test` still have `testOnlyFlags` here, because `test` has merged
   // them into `flags`. Those commands make no serial check, so they need `settle` only for an
   // invariant.

@@ -48,7 +48,12 @@ import { describeStack, withImages } from '../external-servers/compose-servers.t
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
 import { checkRedisVersionApplies } from '../redis-version-option.ts';
 import { unusedLoadsNotice } from '../requests/unused-requests.ts';
-import { type RunFlags, serverOrStackOption, setsUpAsProgram } from '../run-flags.ts';
+import {
+  failsStackOver,
+  type RunFlags,
+  serverOrStackOption,
+  setsUpAsProgram,
+} from '../run-flags.ts';
 import { rolesIn } from './role-options.ts';
 import { serviceOptionsIn } from './service-options.ts';
 
@@ -67,23 +72,29 @@ const sourceOptionsOf = (flags: RunFlags, hasRoles: boolean): SourceOptions => {
 const wordsOfRole = ({ name, command }: Role): string[] =>
   command === undefined ? [name] : wordsOfCommand(command);
 
+/** @throws UsageError if both `--on` and another option name the servers */
+const checkOnFitsServers = (flags: RunFlags): void => {
+  const serverOption = serverOrStackOption(flags);
+  if (!serverOption || flags.on === undefined || failsStackOver(flags)) return;
+  const alternative = flags.servers ? ", or use --on managed to fail over the file's Redis" : '';
+  throw new UsageError(
+    `--on ${flags.on} starts servers, and ${flagOf(serverOption)} names others`,
+    { hint: `Leave out one of them${alternative}.` },
+  );
+};
+
 /**
  * The custom locks that the command line names: one program, any number of modules, or none.
  * @throws UsageError for flags that contradict each other
  */
 export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Source[] => {
-  const { lock = [], replay, on } = flags;
+  const { lock = [], replay } = flags;
   const roles = rolesIn(flags, typedCommand);
   const command = roles?.[0] ? wordsOfRole(roles[0]) : typedCommand;
-  const serverOption = serverOrStackOption(flags);
   const files = lock.filter(isModule);
   const isProgram = command.length > 0;
   const service = serviceOptionsIn(flags, command, roles);
-  if (serverOption && on !== undefined) {
-    throw new UsageError(`--on ${on} starts servers, and ${flagOf(serverOption)} names others`, {
-      hint: 'Leave out one of them.',
-    });
-  }
+  checkOnFitsServers(flags);
   if (!isProgram && files.length === 0) {
     refuseServerOptions(flags);
     return [];
@@ -242,11 +253,12 @@ export const observeCustomLock = async (
  */
 const preflightOnStackRedis = async (
   source: Source,
+  on: TopologyKind,
   options: PreflightOptions,
   isOnlyServer: boolean,
 ): Promise<CustomLock | undefined> => {
-  if (isOnlyServer) return preflightOnKnownServers(source, 'single', options);
-  const lock = await preflightOnKnownServers(source, 'single', {
+  if (isOnlyServer) return preflightOnKnownServers(source, on, options);
+  const lock = await preflightOnKnownServers(source, on, {
     ...options,
     onForecast: undefined,
   }).catch((error: unknown) => {
@@ -286,6 +298,7 @@ const preflightOnUsersServers = async (
   }
   const compose = readBuiltInServers(flags);
   const storiesOn = (on: TopologyKind) => scenarios?.flatMap(({ stories }) => stories[on] ?? []);
+  const onRedis = flags.on ?? 'single';
   const options = {
     compose,
     deployment,
@@ -297,12 +310,17 @@ const preflightOnUsersServers = async (
     doing,
     signal,
     ttl,
-    stories: storiesOn('single'),
+    stories: storiesOn(onRedis),
     ...(externalServersOf(usersServers).length === 0 && { onForecast }),
   };
   const lockOnRedis =
     deployment.usersServers?.kind === 'compose' && soleRedisOf(deployment.usersServers)
-      ? await preflightOnStackRedis(source, options, deployment.usersServers.servers.length === 1)
+      ? await preflightOnStackRedis(
+          source,
+          onRedis,
+          options,
+          deployment.usersServers.servers.length === 1,
+        )
       : undefined;
   return (
     lockOnRedis ?? preflightOnOpaqueServers(source, { ...options, stories: storiesOn('other') })

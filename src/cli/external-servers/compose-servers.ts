@@ -22,6 +22,7 @@ import { type Project, readProject } from '../../servers/runtime/stack/project.t
 import {
   chooseStack,
   portOf,
+  redisServersIn,
   type Stack,
   stackInWords,
 } from '../../servers/runtime/stack/stack.ts';
@@ -104,6 +105,17 @@ export const applicationStackFor = (
   return stack;
 };
 
+/** @throws UsageError if the user asks for failovers, and the stack has no Redis */
+export const withFailovers = (stack: Stack, { on }: Pick<RunFlags, 'on'>): Stack => {
+  if (on !== 'managed') return stack;
+  if (redisServersIn(stack).length > 0) return { ...stack, failsOver: true };
+  const servers = list(stack.servers.map(({ name }) => name));
+  throw new UsageError(
+    `--on managed fails over a Redis, and the test has found none among the servers of ${stack.project.file} (${servers})`,
+    { hint: 'Leave out --on. The test then interrupts the connections to those servers.' },
+  );
+};
+
 /** Pulls or builds what a stack lacks. Other servers need no images. */
 export const withImages = async (
   usersServers: UsersServers | undefined,
@@ -129,6 +141,7 @@ export const describeStack = async (
   // No link exists yet. Dummy addresses are enough to find out whether the names can be set up.
   const withDummyLinks = stack.servers.map((server) => ({
     ...server,
+    node: server.name,
     port: portOf(stack, server),
     link: { host: '127.0.0.1', port: 0 },
   }));

@@ -38,7 +38,12 @@ import { checkNamesServer } from '../../testbed/placeholder-checks.ts';
 import { serverNamesOf, type UsersServers } from '../../testbed/users-servers.ts';
 import { askYesOrNo } from '../ask-yes-or-no.ts';
 import { type RunFlags, SERVER_OPTIONS, type ServerOption } from '../run-flags.ts';
-import { applicationStackFor, serviceChoiceOf, stackFor } from './compose-servers.ts';
+import {
+  applicationStackFor,
+  serviceChoiceOf,
+  stackFor,
+  withFailovers,
+} from './compose-servers.ts';
 
 /**
  * An alternative to `--own-redis`, because everyone on the machine can read passwords on a command
@@ -46,7 +51,7 @@ import { applicationStackFor, serviceChoiceOf, stackFor } from './compose-server
  */
 const NODES_VARIABLE = 'REDLOCK_CHAOS_NODES';
 
-type ServerFlags = Pick<RunFlags, 'infra' | ServerOption | 'yes' | 'env' | 'lock' | 'setup'>;
+type ServerFlags = Pick<RunFlags, 'infra' | 'on' | ServerOption | 'yes' | 'env' | 'lock' | 'setup'>;
 
 /**
  * Whether a run starts any server that `--setup` could prepare. `source` has a `setup` if that
@@ -111,11 +116,13 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
   };
   if (composeFiles && source && runsInContainers(source)) {
     const services = rolesOf(source).map(serviceChoiceOf);
-    return { kind: 'compose', ...applicationStackFor(composeFiles, services, flags) };
+    const stack = applicationStackFor(composeFiles, services, flags);
+    return { kind: 'compose', ...withFailovers(stack, flags) };
   }
   let usersServers: UsersServers;
   if (composeFiles) {
-    usersServers = { kind: 'compose', ...stackFor(readProject(composeFiles), placeholders()) };
+    const stack = stackFor(readProject(composeFiles), placeholders());
+    usersServers = { kind: 'compose', ...withFailovers(stack, flags) };
   } else if (server) {
     // If the source has the setup, it runs with the program's variables, and must not also run when
     // the servers start.

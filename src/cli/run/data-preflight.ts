@@ -21,6 +21,7 @@ import { readBuiltInServers } from '../../servers/runtime/compose/built-in-serve
 import { stackInWords } from '../../servers/runtime/stack/stack.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { type FirstRunSettings, makeFirstRun } from '../../testbed/first-run.ts';
+import { stackRedisOf } from '../../testbed/users-servers.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { type DataService, DEFAULT_TTL, withProfile } from '../../workloads/data/data-service.ts';
 import { dataWorkload } from '../../workloads/data/data-workload.ts';
@@ -155,6 +156,7 @@ const learnData = async (
   const service: DataService = {
     source,
     on,
+    stack: stackRedisOf(usersServers),
     ttl: ttl ?? DEFAULT_TTL,
     waitsForDisk,
     isRacesOnly: flags.racesOnly,

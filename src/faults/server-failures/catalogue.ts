@@ -2,6 +2,7 @@
 
 import { DATA_NODE, replicatedTopologyOf } from '../../model/data.ts';
 import { FAILOVER_IDS, type FailoverCase } from '../../model/failovers.ts';
+import { type StackRedis, whyNoReplicaIn } from '../../model/stack-redis.ts';
 import { hasAbility, type TopologyKind } from '../../model/topology.ts';
 import { CLUSTER_FAILOVERS } from './cluster.ts';
 import { CONSUL_FAILOVERS, consensusFailoversOf } from './consensus.ts';
@@ -26,11 +27,14 @@ export interface ProgramServers {
   /** The user's own servers, if `on` is `other`. */
   readonly names: readonly string[];
   readonly hasDataServer: boolean;
+  /** Set if the servers come from the user's compose file. */
+  readonly stack?: StackRedis | undefined;
 }
 
 export type ListedFailover = FailoverCase & (Failover | NotPlayed);
 
-const whyNoReplica = (on: TopologyKind): string => {
+const whyNoReplica = ({ on, stack }: ProgramServers): string => {
+  if (stack) return whyNoReplicaIn(stack);
   const noReplica = 'there is no replica that could take over';
   if (on.startsWith('postgresql')) return `${noReplica}; try --on postgresql`;
   return hasAbility(on, 'redis')
@@ -39,9 +43,10 @@ const whyNoReplica = (on: TopologyKind): string => {
 };
 
 /** The kinds that the user may miss on servers that cannot fail over. */
-const unplayedOn = (on: TopologyKind): Failovers => {
+const unplayedOn = (servers: ProgramServers): Failovers => {
+  const { on } = servers;
   if (!hasAbility(on, 'sessions')) {
-    const notPlayed = { whyNot: whyNoReplica(on) };
+    const notPlayed = { whyNot: whyNoReplica(servers) };
     return { killed: notPlayed, demoted: notPlayed, frozen: notPlayed };
   }
   const notPlayed = { whyNot: `there is only one server; try --on ${on.replace('-single', '')}` };
@@ -72,13 +77,26 @@ export const failoversOfData = (on: TopologyKind, data: string | undefined): Lis
     }));
 };
 
-export const failoversOf = ({ on, names, hasDataServer }: ProgramServers): ListedFailover[] => {
+/** Each Redis fails over as a managed one, while the file's other servers keep working. */
+const failoversInStack = (names: readonly string[], redis: readonly string[]): ListedFailover[] => [
+  ...redis
+    .flatMap((server) => listed(MANAGED_FAILOVERS, server))
+    .flatMap((failover) => ('steps' in failover ? failover : []))
+    .map((failover) => ({ ...failover, failingTopology: 'managed' as const })),
+  ...interruptionsOfEach(names.filter((name) => !redis.includes(name))),
+];
+
+export const failoversOf = (servers: ProgramServers): ListedFailover[] => {
+  const { on, names, hasDataServer, stack } = servers;
   const ofData = interruptionsOfEach(hasDataServer ? [DATA_NODE] : []);
+  if (on === 'other' && stack?.failsOver) {
+    return [...failoversInStack(names, stack.servers), ...ofData];
+  }
   const hasSessions = hasAbility(on, 'sessions');
   const interruptions =
     names.length > 1 ? interruptionsOfEach(names) : listed(interruptionsOf({ hasSessions }));
   const failovers = FAILOVERS_BY_TOPOLOGY[on];
-  if (!failovers) return [...listed(unplayedOn(on)), ...interruptions, ...ofData];
+  if (!failovers) return [...listed(unplayedOn(servers)), ...interruptions, ...ofData];
   // A session outlasts the loss of any server, so only an interruption is sure to end it. The
   // interruptions come first, so that each stays in the part of `--shard` that it was released in.
   return hasSessions

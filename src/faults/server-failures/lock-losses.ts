@@ -40,7 +40,7 @@ export interface ServerFailure {
   readonly lossless?: ServerFailure;
 }
 
-interface LockLoss {
+export interface LockLoss {
   /**
    * - `replicas`: all servers of the topology, which no later trial can use.
    * - `movable-clock`: servers that were started so that their clocks can be moved.

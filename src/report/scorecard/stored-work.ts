@@ -1,5 +1,6 @@
 /** Adds what a failover has done to the stored work to the rows of the situation `recovery`. */
 
+import { DATA_NODE } from '../../model/data.ts';
 import { type FailoverName, failoverNameOf, isInterruption } from '../../model/failovers.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
 import { arrangementOf, PRODUCT_NAMES } from '../../model/topology.ts';
@@ -87,7 +88,7 @@ export const replicaInWords = (rows: readonly Answer[]): string[] => {
     if (isInterruption(failover)) return [];
     const failovers =
       failingTopology && product ? `the failovers of ${PRODUCT_NAMES[product]}` : 'these failovers';
-    return replicaOf(failingTopology ?? run.result.topology, failovers, server === undefined);
+    return replicaOf(failingTopology ?? run.result.topology, failovers, server !== DATA_NODE);
   });
   return [...new Set(sentences)];
 };

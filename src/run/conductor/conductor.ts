@@ -172,7 +172,8 @@ export class Conductor implements Disposable {
 
   #nodesUnderTest({ story: { recovery } }: RunPlan): string[] {
     if (this.#servers.dataTopology) return replicatedDataNodesOf(this.#servers);
-    return recovery.server ? [recovery.server] : lockNodesOf(this.#servers, this.#keys.proxied);
+    const { server, failingTopology } = recovery;
+    return server && !failingTopology ? [server] : lockNodesOf(this.#servers, this.#keys.proxied);
   }
 
   /**

@@ -5,7 +5,7 @@
  */
 
 import { UsageError } from '../../model/errors.ts';
-import { dataTopologyOf } from '../../model/failovers.ts';
+import { dataTopologyOf, replicatedServerOf } from '../../model/failovers.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../model/topology.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import {
@@ -34,6 +34,7 @@ export const clusterRequirements = ({
 }: RunPlan): ClusterRequirements => ({
   topologies: [serversToPlan(topology)],
   dataTopology: dataTopologyOf(story.recovery),
+  replicatedServer: replicatedServerOf(story.recovery),
   apart: needs.nodesWithOwnLinks,
   contenders: {
     apart: needs.contenders,

@@ -342,6 +342,8 @@ export interface NamespaceLinks {
    *   links
    */
   check(limit: Millis): Promise<void>;
+  /** Does nothing if this namespace has no forward of that name. */
+  redirectForward(name: string, upstream: string): Promise<void>;
 }
 
 /** Waits until the Toxiproxy of a network namespace answers, and creates its links. */
@@ -394,5 +396,11 @@ export const openLinks = async (
       );
     }
   };
-  return { links, version: versionIn(version), check };
+  const redirectForward = async (name: string, upstream: string): Promise<void> => {
+    const forward = toxiproxyLinks[name];
+    if (!forward) return;
+    const settings = { enabled: true, listen: forward.listen, upstream };
+    await answerTo(`redirecting ${name}`, forward.update(settings));
+  };
+  return { links, version: versionIn(version), check, redirectForward };
 };

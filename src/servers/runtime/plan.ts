@@ -139,6 +139,8 @@ export interface ClusterPlan {
   readonly dataNode?: NodePlan;
   /** If it does, it has this topology, whose servers are among `nodes`. */
   readonly dataTopology?: TopologyKind;
+  /** The Redis of the user's stack that takes the places of our primary and its replica. */
+  readonly replicatedServer?: string;
   readonly externalNodes: readonly ExternalNode[];
   /**
    * Whether contenders' links can be taken down. That needs permanent filters (toxics) in

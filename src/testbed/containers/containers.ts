@@ -14,6 +14,7 @@ import { INSTANCES_PER_ROLE, type Role, roleOf, rolesOf } from '../../model/role
 import { LISTEN, serviceOutputOf } from '../../model/service.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import type { LockServers } from '../../model/topology.ts';
+import { followingPrimary } from '../../servers/kinds/redis/managed/moving-address.ts';
 import type {
   Application,
   InstanceContainer,
@@ -93,10 +94,12 @@ const variablesOf = (
   ).environment;
 };
 
-export class Containers {
+export class Containers implements AsyncDisposable {
   readonly #application: Application;
   readonly #program: UsersProgram;
   readonly #instances = new Map<string, InstanceContainer>();
+  /** The forwarders by which a host name follows the primary. */
+  readonly #opened: AsyncDisposable[] = [];
 
   constructor(application: Application, program: UsersProgram) {
     this.#application = application;
@@ -122,7 +125,11 @@ export class Containers {
     signal: AbortSignal,
   ): Promise<void> {
     const { source, environment } = this.#program;
-    const { resources, servers, work } = access;
+    const { resources, work } = access;
+    const servers = await followingPrimary(access.servers, (resource) => {
+      this.#opened.push(resource);
+      return resource;
+    });
     const role = roleOf(source, instance) as Role;
     const roleIndex = rolesOf(source).indexOf(role);
     const variables = variablesOf(this.#program, access, this.#application);
@@ -150,5 +157,10 @@ export class Containers {
       signal,
     );
     this.#instances.set(instance, container);
+  }
+
+  /** The containers themselves are removed with the run. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#opened.map((resource) => resource[Symbol.asyncDispose]()));
   }
 }

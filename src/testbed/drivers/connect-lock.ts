@@ -15,6 +15,7 @@ import type { Clock, Millis } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
 import { clientAddressesOf, clientsFor } from '../../servers/client-addresses.ts';
 import type { ClientAddresses } from '../../servers/kind.ts';
+import { followingPrimary } from '../../servers/kinds/redis/managed/moving-address.ts';
 import { AnsweringServer } from './answering-server.ts';
 import { type ContenderContext, isVisibleOnServers } from './contender-context.ts';
 import { type CustomLockOptions, ObservedCustomLock } from './custom-lock.ts';
@@ -101,7 +102,8 @@ const openDriver = async (
   const { source, traits } = lock;
   const { workload, incarnation, servers } = contender;
   // Host names that the servers announce to clients must lead to this contender's links.
-  const { hosts } = await openHostNames(servers.announced ?? [], source, open);
+  const { announced = [] } = lock.on === 'other' ? await followingPrimary(servers, open) : servers;
+  const { hosts } = await openHostNames(announced, source, open);
   // A lock with a fixed lease is asked for the same ttl as in the preflight, since it may have
   // computed its lease from that.
   const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;

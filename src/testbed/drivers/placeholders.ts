@@ -136,7 +136,9 @@ const serverValues = (
   serverAddresses: ServerAddresses,
 ): ((name: string) => string | undefined) => {
   const { servers, addresses } = serverAddresses;
-  const names = servers.nodes.map(({ name }) => name);
+  // To the user, a Redis of their compose file and its replica are one server.
+  const replica = on === 'other' ? servers.pair?.replica : undefined;
+  const names = servers.nodes.map(({ name }) => name).filter((name) => name !== replica);
   // Three values for each server and three for the default, in the order of `serverPlaceholders`.
   const parts = [
     ...names.map((_, index) => addresses.nodes[index] ?? addresses.url),
@@ -168,7 +170,7 @@ const serverValues = (
 };
 
 interface ServerAddresses {
-  readonly servers: Pick<LockServers, 'nodes'>;
+  readonly servers: Pick<LockServers, 'nodes' | 'pair'>;
   readonly addresses: ClientAddresses;
 }
 

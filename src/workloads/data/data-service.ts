@@ -3,6 +3,7 @@
 import type { Source } from '../../model/custom-lock.ts';
 import { type CallProfile, profilesIn } from '../../model/data.ts';
 import type { ServiceOptions } from '../../model/service.ts';
+import type { StackRedis } from '../../model/stack-redis.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 
@@ -14,6 +15,8 @@ export interface DataService {
   readonly source: Extract<Source, { readonly kind: 'program' }>;
   /** The servers that the user has named. */
   readonly on: TopologyKind;
+  /** Set if they come from a compose file. */
+  readonly stack?: StackRedis | undefined;
   /** The value of LOCK_TTL_MS, from which the service may take the lease of its lock. */
   readonly ttl: Millis;
   /** It sends WAITAOF. */

@@ -17,7 +17,12 @@ import {
   situationIn,
 } from '../../../model/situation-names.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import { serverNamesOf, sharesLinks, type UsersServers } from '../../../testbed/users-servers.ts';
+import {
+  serverNamesOf,
+  sharesLinks,
+  stackRedisOf,
+  type UsersServers,
+} from '../../../testbed/users-servers.ts';
 import type { RunFlags } from '../../run-flags.ts';
 
 const ON_REQUEST = 'that takes long; add --only recovery or --require recovery';
@@ -50,10 +55,11 @@ const failoversOn = (
       ? { on, names, hasDataServer: data !== undefined }
       : { on, names: [], hasDataServer: data !== undefined || names.length > 1 };
   const ofData = usersServers ? [] : failoversOfData(on, data);
-  return [...failoversOf(servers), ...ofData].map((listed) =>
-    isPlayed(listed) && sharesLinks(usersServers) && listed.server !== DATA_NODE
-      ? { ...listed, whyNot: PAST_THE_PROXY }
-      : listed,
+  return [...failoversOf({ ...servers, stack: stackRedisOf(usersServers) }), ...ofData].map(
+    (listed) =>
+      isPlayed(listed) && sharesLinks(usersServers) && listed.server !== DATA_NODE
+        ? { ...listed, whyNot: PAST_THE_PROXY }
+        : listed,
   );
 };
 

@@ -6,6 +6,7 @@
 
 import { UsageError } from '../../../model/errors.ts';
 import type { ClientSupport, StartedKind } from '../../kind.ts';
+import { followingPrimary } from '../redis/managed/moving-address.ts';
 import { READINESS_LIMIT } from './readiness.ts';
 import { OtherProbe, OtherServer } from './server.ts';
 import { runSetup } from './setup.ts';
@@ -18,8 +19,9 @@ const otherClients: ClientSupport = {
   variable: '--env',
   leaseStep: 1,
   answerLimit: 500,
-  async addresses({ nodes: servers }) {
-    const nodes = servers.map(({ address: { host, port } }) => `${host}:${port}`);
+  async addresses(servers, open) {
+    const { nodes: reachable } = await followingPrimary(servers, open);
+    const nodes = reachable.map(({ address: { host, port } }) => `${host}:${port}`);
     const [url] = nodes;
     if (url === undefined) throw new UsageError('there is no server for your program');
     return { nodes, url, sentinels: [], variables: {} };

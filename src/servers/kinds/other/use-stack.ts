@@ -1,6 +1,7 @@
 /**
  * Rewrites a cluster plan for a stack. Each of its servers takes the place of one of our standalone
- * Redis servers, and the links are pointed to its container.
+ * Redis servers, and the links are pointed to its container. A server with a replica is left to
+ * `useStackPair`.
  */
 
 import { replaceServers } from '../../replace-servers.ts';
@@ -13,8 +14,9 @@ import type { Stack } from '../../runtime/stack/stack.ts';
  * of the replaced server becomes a forward to it in Toxiproxy, which no fault touches.
  */
 export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
-  const names = stack.servers.map(({ name }) => name);
-  const upstreams = stack.servers.map((server) => addressInStack(stack, server));
+  const loneServers = stack.servers.filter((server) => server !== stack.replicated);
+  const names = loneServers.map(({ name }) => name);
+  const upstreams = loneServers.map((server) => addressInStack(stack, server));
   const { places, nodes, namespaces } = replaceServers(plan, names, (link, index) => ({
     ...link,
     upstream: upstreams[index] as string,

@@ -7,7 +7,6 @@ import { until } from '../../../model/deadline.ts';
 import type { Servers } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { LockServers, NodeRole } from '../../../model/topology.ts';
-import type { Node } from '../../cluster.ts';
 import type { ReadyServers, StartContext } from '../../kind.ts';
 import type { ClientLink } from '../../links/links.ts';
 import type { NodePlan } from '../../runtime/plan.ts';
@@ -18,6 +17,7 @@ import { Sentinel, type SentinelTimers } from './sentinel.ts';
 import { type SentinelSettings, sentinelSettings, withDownAfter } from './sentinel-settings.ts';
 import { redisOf } from './server.ts';
 import { versionIn } from './version.ts';
+import { waitForReplicas } from './wait-for-replicas.ts';
 
 /**
  * The sentinels start with this failure timeout. It is longer than any start takes, so that no
@@ -41,9 +41,9 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
   const settings = sentinelSettings(plan.nodes);
   if (planned('primary').length === 0) return { version };
   await context.start(planned('replica'));
-  await waitForReplicas(context);
   // Without sentinels, the test itself replaces a failed primary.
   if (!settings) return { version, ...(await startProvider(context)) };
+  await waitForReplicas(context);
   await context.start(
     planned('sentinel').map((node) => withDownAfter(node, DOWN_AFTER_UNTIL_READY)),
   );
@@ -63,26 +63,6 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
     succession: promotionBy({ sentinels, servers }),
     lockServers: (clientLinks) => lockServers(clientLinks, settings.group, context),
   };
-};
-
-/**
- * Waits until all replicas are in sync. It asks both sides, because after a diskless transfer the
- * primary reports a replica as online while the replica is still loading.
- */
-const waitForReplicas = async ({ withRole, signal }: StartContext): Promise<void> => {
-  const replication = (node: Node): Promise<string> => redisOf(node).info('replication');
-  const replicas = withRole('replica');
-  const online = async (): Promise<true | undefined> => {
-    const [primary = '', ...replicaInfos] = await Promise.all(
-      [...withRole('primary'), ...replicas].map(replication),
-    );
-    const onlineCount = (primary.match(/state=online/g) ?? []).length;
-    const areAllOnline =
-      onlineCount === replicas.length &&
-      replicaInfos.every((info) => info.includes('master_link_status:up'));
-    return areAllOnline ? true : undefined;
-  };
-  await until(READY_LIMIT, 'replicas online on the primary', online, signal);
 };
 
 /** A scenario's `promoteAfter` keeps the differences between sentinels, which avoid split votes. */

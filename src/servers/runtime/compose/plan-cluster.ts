@@ -29,6 +29,8 @@ export interface ClusterRequirements {
   readonly topologies: readonly TopologyKind[];
   /** The topology of the server of `--data`, if that fails over. It is of another kind of server. */
   readonly dataTopology?: TopologyKind | undefined;
+  /** A Redis of the user's stack that fails over, and needs the places of a managed Redis. */
+  readonly replicatedServer?: string | undefined;
   /**
    * The nodes that are kept apart: each gets a network namespace of its own, and so links of its
    * own.
@@ -235,7 +237,10 @@ const withOnlyNeededPorts = (
 /** The servers of these topologies, and the ledger's server. */
 export const servicesFor = (
   file: ComposeFile,
-  requirements: Pick<ClusterRequirements, 'topologies' | 'dataTopology' | 'servers'>,
+  requirements: Pick<
+    ClusterRequirements,
+    'topologies' | 'dataTopology' | 'replicatedServer' | 'servers'
+  >,
 ): [string, ComposeService][] => {
   const wanted = new Set<NodeRole>([
     'ledger',
@@ -252,9 +257,9 @@ export const servicesFor = (
       .filter(([, { labels }]) => labels['redlock-chaos.role'] === role)
       .slice(0, countOf(role)),
   );
-  const { dataTopology } = requirements;
-  const ofData = dataTopology ? servicesFor(file, { topologies: [dataTopology] }) : [];
-  const names = [...chosen, ...ofData].map(([name]) => name);
+  const second = requirements.replicatedServer ? 'managed' : requirements.dataTopology;
+  const ofSecond = second ? servicesFor(file, { topologies: [second] }) : [];
+  const names = [...chosen, ...ofSecond].map(([name]) => name);
   return services.filter(([name]) => names.includes(name));
 };
 
@@ -349,6 +354,7 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
     namespaces,
     nodes,
     ...(requirements.dataTopology && { dataTopology: requirements.dataTopology }),
+    ...(requirements.replicatedServer && { replicatedServer: requirements.replicatedServer }),
     externalNodes: [],
     outages: requirements.outages ?? true,
     settings: requirements.servers ?? {},

@@ -85,7 +85,7 @@ export class RunningStack implements AsyncDisposable {
   }
 
   get services(): string[] {
-    return servicesOf(this.#stack).map(([name]) => name);
+    return [...this.#pathCopies.keys()];
   }
 
   /**
@@ -231,7 +231,7 @@ export class RunningStack implements AsyncDisposable {
     }
     for (const copy of copies) {
       if ('target' in copy) {
-        await this.#copier.copyFile(copy.source, this.container(service), copy.target);
+        await this.#copier.copyFile(copy, this.container(service));
       }
     }
     this.#filled.services.add(service);

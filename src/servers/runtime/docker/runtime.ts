@@ -21,7 +21,8 @@ import {
 } from '../runtime.ts';
 import { closedNetworkOf } from '../stack/isolate.ts';
 import { imageOf } from '../stack/project.ts';
-import { isRole, type Stack } from '../stack/stack.ts';
+import { LINKS_HOST } from '../stack/replica.ts';
+import { isRole, type Stack, servicesOf } from '../stack/stack.ts';
 import { RELAY_IMAGE } from './application/engine-access.ts';
 import { RunningApplication } from './application/running-application.ts';
 import { RunningServices } from './application/running-services.ts';
@@ -154,7 +155,7 @@ export class DockerRuntime implements Runtime {
   ): Promise<void> {
     // For a stack's node, `service` only provides the image for idle helper containers.
     const idleImage = await this.#resources.image(service, signal);
-    await this.#createAndJoinClosedNetwork(namespace, signal);
+    await this.#createAndJoinClosedNetwork(namespace, stack, signal);
     this.#resources.failIfOver(`starting ${stack.project.file}`);
     this.#stack = new RunningStack(
       this.#docker,
@@ -167,9 +168,11 @@ export class DockerRuntime implements Runtime {
       setupWait,
     );
     for (const name of this.#stack.services) {
-      // The container of a role is only a template, and never runs. Every image is pulled here if
-      // it is missing, since the rewritten file forbids Compose to pull.
+      // The container of a role is only a template, and never runs.
       if (!isRole(stack, name)) this.#members.add(name, this.#stack.container(name));
+    }
+    // The rewritten file forbids Compose to pull.
+    for (const [name] of servicesOf(stack)) {
       await this.#resources.image({ image: imageOf(stack.project, name) }, signal);
     }
     const engine = this.#resources.engineAccess();
@@ -185,7 +188,11 @@ export class DockerRuntime implements Runtime {
     await this.#stack.up(signal);
   }
 
-  async #createAndJoinClosedNetwork(namespace: string, signal: AbortSignal): Promise<void> {
+  async #createAndJoinClosedNetwork(
+    namespace: string,
+    { replicated }: Stack,
+    signal: AbortSignal,
+  ): Promise<void> {
     const settings = {
       ...CLOSED_NETWORK,
       Name: closedNetworkOf(this.project),
@@ -197,9 +204,10 @@ export class DockerRuntime implements Runtime {
       signal,
     );
     const Container = this.#namespaces.idleContainerOf(namespace).id;
+    const Aliases = replicated ? [LINKS_HOST, ...replicated.hostNames] : [];
     const join = (abortSignal: AbortSignal) => {
       // dockerode accepts the signal, though its types do not say so.
-      const options = { Container, abortSignal };
+      const options = { Container, EndpointConfig: { Aliases }, abortSignal };
       return network.connect(options);
     };
     await call('joining the closed network', join, START_LIMIT);

@@ -6,12 +6,14 @@
  * way owners and modes stay as a mount would show them, files that only a server's user may read
  * are included, and sockets are left out.
  */
+
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { Container, MountSettings } from 'dockerode';
 import { InfrastructureError, messageOf, UsageError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { IsolateOptions } from '../stack/isolate.ts';
+import type { PathCopy } from '../stack/mounts.ts';
 import { call, callUnlessGone } from './call.ts';
 import { isDesktop } from './engine-kind.ts';
 import { readContainerFile, writeContainerFiles } from './files.ts';
@@ -103,14 +105,21 @@ export class StackCopier {
   }
 
   /**
-   * Copies a file to `path` in a container that has not started yet.
+   * Copies a file into a container that has not started yet.
    * @throws InfrastructureError
    */
-  async copyFile(source: string, container: Container, path: string): Promise<void> {
+  async copyFile(
+    { source, target: path, edit }: Extract<PathCopy, { target: string }>,
+    container: Container,
+  ): Promise<void> {
     await using from = await this.#mount({ Type: 'bind', Source: source, ReadOnly: true });
     const file = await readContainerFile(from.container, MOUNTED_AT);
     if (!file) throw new InfrastructureError(`Docker cannot read ${source}`);
-    await writeContainerFiles(container, [{ ...file, path }]);
+    // Latin-1 has a character for each byte, so an edit keeps the bytes of any other encoding.
+    const content = edit
+      ? Buffer.from(edit(file.content.toString('latin1')), 'latin1')
+      : file.content;
+    await writeContainerFiles(container, [{ ...file, content, path }]);
   }
 
   /**

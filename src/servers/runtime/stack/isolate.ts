@@ -9,6 +9,7 @@ import { withAdminLogin } from './access.ts';
 import { hasOpenNetwork } from './check-isolable.ts';
 import { isolateMounts, namedVolumesIn, type PathCopy } from './mounts.ts';
 import { hostNamesOf, imageOf, type Mount, type Service } from './project.ts';
+import { mountsOfReplica, replicaNameOf } from './replica.ts';
 import { isCopiedKey, NETWORK_KEYS } from './service-keys.ts';
 import { isRole, portOf, type Stack, type StackServer, servicesOf } from './stack.ts';
 
@@ -38,9 +39,9 @@ export interface IsolatedStack {
 }
 
 export const namespaceOwnerOf = (server: string): string => `${server}-netns`;
-/** The `host:port` of a server within Docker. */
-export const addressInStack = (stack: Stack, server: StackServer): string =>
-  `${namespaceOwnerOf(server.name)}:${portOf(stack, server)}`;
+/** The `host:port` of a server within Docker, or that of its replica `service`. */
+export const addressInStack = (stack: Stack, server: StackServer, service = server.name): string =>
+  `${namespaceOwnerOf(service)}:${portOf(stack, server)}`;
 export const containerName = (run: string, service: string): string => `${run}-${service}-1`;
 export const closedNetworkOf = (run: string): string => `${run}-closed`;
 export const volumeName = (run: string, volume: string): string => `${run}_${volume}`;
@@ -52,10 +53,24 @@ export const isolateStack = (
   stack: Stack,
   { run, labels, idleImage }: IsolateOptions,
 ): IsolatedStack => {
-  const { project, servers } = stack;
+  const { project, servers, replicated } = stack;
   const startedServices = servicesOf(stack);
-  const isServer = (name: string): boolean => servers.some((server) => server.name === name);
   const mounts = new Map(startedServices.map(([name]) => [name, isolateMounts(stack, name)]));
+  const replica = replicated && replicaNameOf(stack, replicated.name);
+  if (replicated && replica) {
+    // A health check may write, and the test itself waits until the replica is in sync.
+    const healthcheck = { disable: true };
+    startedServices.push([
+      replica,
+      { ...(project.services[replicated.name] as Service), healthcheck },
+    ]);
+    mounts.set(replica, mountsOfReplica(isolateMounts(stack, replicated.name)));
+  }
+  const originalOf = (name: string): string => (name === replica && replicated?.name) || name;
+  const isServer = (name: string): boolean =>
+    servers.some((server) => server.name === originalOf(name));
+  /** The host names of these two belong to our Toxiproxy, which leads them to the primary. */
+  const isReplicated = (name: string): boolean => originalOf(name) === replicated?.name;
 
   const runSettingsOf = (name: string): Settings => ({
     container_name: containerName(run, name),
@@ -72,7 +87,7 @@ export const isolateStack = (
     const { network_mode: mode = 'bridge' } = service;
     const settings = filterKeys(service, (key) => NETWORK_KEYS.includes(key));
     const networks = {
-      default: { aliases: hostNamesOf(project, name) },
+      default: { aliases: isReplicated(name) ? [] : hostNamesOf(project, name) },
       ...(hasOpenNetwork(service) && { open: {} }),
     };
     if (mode === 'bridge') return { ...settings, networks };
@@ -90,7 +105,7 @@ export const isolateStack = (
       ? { network_mode: `service:${namespaceOwnerOf(name)}` }
       : networkSettingsOf(name, service)),
     ...runSettingsOf(name),
-    image: imageOf(project, name),
+    image: imageOf(project, originalOf(name)),
     depends_on: filterKeys(
       service.depends_on,
       (dependency) => dependency in project.services && !isRole(stack, dependency),
@@ -108,6 +123,8 @@ export const isolateStack = (
     // container's id.
     hostname: name,
     ...networkSettingsOf(name, service),
+    // Docker's DNS answers for a container's host name too.
+    ...(isReplicated(name) && { hostname: namespaceOwnerOf(name) }),
     ...runSettingsOf(namespaceOwnerOf(name)),
     image: idleImage,
     entrypoint: ['sleep', 'infinity'],

@@ -7,12 +7,14 @@
  * otherwise gets a copy of the folder's files. A regular file is copied into the container, or
  * mounted read-only.
  */
+
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { startsEmpty } from './data-folders.ts';
+import { disablesNeededCommands, withNeededCommands } from './disabled-commands.ts';
 import { kindAt, statOf, unescaped } from './host-paths.ts';
 import type { Mount, Project, Service } from './project.ts';
-import { type Stack, servicesOf } from './stack.ts';
+import { redisServersIn, type Stack, servicesOf } from './stack.ts';
 
 /**
  * In bytes. A larger file is mounted read-only, since we take it for an input such as a dump, and
@@ -28,7 +30,7 @@ const ENGINE_PATH = /^\/(etc\/(hosts|hostname|resolv\.conf)$|(dev|proc|sys)\/)/;
  */
 export type PathCopy = { readonly source: string } & (
   | { readonly volume: string }
-  | { readonly target: string }
+  | { readonly target: string; readonly edit?: (text: string) => string }
 );
 
 export interface IsolatedMounts {
@@ -51,6 +53,7 @@ const isInside = (path: string, folder: string): boolean =>
 export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
   const started = servicesOf(stack);
   const service = stack.project.services[name] as Service;
+  const isRedis = redisServersIn(stack).some((server) => server.name === name);
   const isSetup = (serviceName: string): boolean => stack.setups.includes(serviceName);
   const othersThatMount = (source: string | undefined): string[] =>
     started.flatMap(([other, { volumes }]) =>
@@ -107,11 +110,18 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
     const stats = statOf(source);
     // A file that the service may write is copied. So is a file with an SELinux option, since
     // mounting it would change the label of the user's file.
-    const needsCopy = !read_only || bind?.selinux !== undefined;
+    const needsEdit = isRedis && disablesNeededCommands(source);
+    const needsCopy = needsEdit || !read_only || bind?.selinux !== undefined;
     if (needsCopy && stats?.isFile() && stats.size <= LARGEST_COPIED_FILE && canHoldFile(target)) {
       return {
         volumes: [],
-        copies: [{ source: unescaped(source), target: unescaped(target) }],
+        copies: [
+          {
+            source: unescaped(source),
+            target: unescaped(target),
+            ...(needsEdit && { edit: withNeededCommands }),
+          },
+        ],
       };
     }
     // Any other file is mounted read-only. SELinux's shared label (`z`) is kept. The private one

@@ -61,6 +61,10 @@ export interface Stack {
   readonly support: readonly string[];
   /** Sentences about what the test cannot honour in the file, such as an address outside it. */
   readonly caveats?: readonly string[];
+  /** The user has asked for failovers of its Redis servers, with `--on managed`. */
+  readonly failsOver?: true;
+  /** The server that has a replica in this run. Its host names lead to the current primary. */
+  readonly replicated?: StackServer;
 }
 
 /** How long the setups of a stack may take, and where that wait is shown. */
@@ -89,6 +93,9 @@ export const servicesOf = ({
  */
 export const tcpPortsIn = (exposed: readonly string[]): number[] =>
   exposed.filter((port) => !port.endsWith('/udp')).map((port) => Number.parseInt(port, 10));
+
+export const redisServersIn = ({ servers }: Pick<Stack, 'servers'>): StackServer[] =>
+  servers.filter(({ product }) => product === 'redis');
 
 export const isRole = ({ application }: Stack, service: string): boolean =>
   application.some(({ name }) => name === service);
@@ -195,6 +202,9 @@ export const stackInWords = (stack: Stack): string => {
       application.length > 0 && server.port === undefined
         ? server.name
         : `${server.name}:${portOf(stack, server)}`,
+    ),
+    'with a replica for the failovers:': (stack.failsOver ? redisServersIn(stack) : []).map(
+      ({ name }) => name,
     ),
     'without faults:': support,
     'run first:': setups,

@@ -8,7 +8,7 @@ import { type AppCall, quietTimeOf } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Round } from '../trials/round.ts';
-import { isReplicated } from './plan-lost-writes.ts';
+import { type IsReplicated, replicatedIn } from './replicated.ts';
 
 /** A request may wait for a replica, or for a new primary, until a timeout of its own has passed. */
 const REPLY_LIMIT: Millis = 12_000;
@@ -19,7 +19,7 @@ const RETRY_PAUSE: Millis = 500;
 const hasReturned = (call: AppCall): boolean => call.returned() !== undefined;
 
 /** Whether the call has written anything that a failover cannot forget. */
-export const hasChangedData = (call: AppCall): boolean =>
+export const hasChangedData = (call: AppCall, isReplicated: IsReplicated): boolean =>
   !lastingWrites(call.queries()).every(isReplicated);
 
 /**
@@ -29,6 +29,7 @@ export const hasChangedData = (call: AppCall): boolean =>
 export const hasStoppedForOtherReason = (
   queries: readonly Exchange[],
   { requests: places }: CallProfile,
+  isReplicated: IsReplicated,
 ): boolean => {
   const hasMetLag = queries
     .filter(isReplicated)
@@ -78,7 +79,7 @@ export const resend = (bed: DataBed, round: Round, retry: PlannedCall): Promise<
     const call = round.made.at(-1) as AppCall;
     await awaitOrGiveUp(bed, call);
     await round.finish();
-    return call.returned()?.reply.outcome !== 'unknown' || hasChangedData(call);
+    return call.returned()?.reply.outcome !== 'unknown' || hasChangedData(call, replicatedIn(bed));
   };
   return bed.until(hasArrived, RETRY_LIMIT, RETRY_PAUSE);
 };

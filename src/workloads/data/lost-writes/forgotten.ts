@@ -14,7 +14,7 @@ import {
   keysOfWrite,
 } from './forgotten-keys.ts';
 import type { Loss } from './harm.ts';
-import { isReplicated } from './plan-lost-writes.ts';
+import type { IsReplicated } from './replicated.ts';
 
 export interface Forgotten {
   readonly writes: readonly Exchange[];
@@ -28,7 +28,7 @@ export interface Forgotten {
   readonly hasJobEscaped: boolean;
 }
 
-export const replicatedWritesOf = (call: AppCall): Exchange[] =>
+export const replicatedWritesOf = (call: AppCall, isReplicated: IsReplicated): Exchange[] =>
   lastingWrites(call.possibleQueries()).filter(
     (write) => isReplicated(write) && (usesRows(write) || keysOfWrite(write).length > 0),
   );

@@ -43,6 +43,7 @@ import {
   hasSurplus,
   type LostWriteFacts,
 } from './lost-write-answer.ts';
+import { type IsReplicated, replicatedIn } from './replicated.ts';
 import { enqueuesJob, haveWorkersReturned, pollersAmong } from './workers.ts';
 
 const JOB_WAS_DONE = 'the test could not keep the job waiting until the primary had died';
@@ -163,7 +164,7 @@ export class LostWriteTrial {
     const readKeys = await bed.stores.watchKeys();
     await round.start(FIRST_CALL);
     await round.finish();
-    const writes = replicatedWritesOf(round.made[0] as AppCall);
+    const writes = replicatedWritesOf(round.made[0] as AppCall, this.#isReplicated);
     return { round, saved, families: familiesChangedBy(writes, await readKeys()) };
   }
 
@@ -185,6 +186,10 @@ export class LostWriteTrial {
     });
   }
 
+  get #isReplicated(): IsReplicated {
+    return replicatedIn(this.#context.bed);
+  }
+
   async #confirmWhileReplicaLags(
     round: Round,
     failover: LaggingFailover,
@@ -200,11 +205,16 @@ export class LostWriteTrial {
 
     await round.start(FIRST_CALL);
     const call = round.made[0] as AppCall;
-    await awaitConfirmation(bed, call, request, () => replicatedWritesOf(call).length > 0);
+    await awaitConfirmation(
+      bed,
+      call,
+      request,
+      () => replicatedWritesOf(call, this.#isReplicated).length > 0,
+    );
     if (afterJob && call.returned()) await round.finish();
     await bed.testbed.proxy.catchUp();
 
-    const writes = replicatedWritesOf(call);
+    const writes = replicatedWritesOf(call, this.#isReplicated);
     const families = familiesChangedBy(writes, await readKeys());
     const isConfirmed = call.returned()?.reply.outcome === 'accepted';
     return {
@@ -212,7 +222,8 @@ export class LostWriteTrial {
       families,
       blamed: deciding.length > 0 ? deciding : families,
       isConfirmed,
-      isRefusedAnyway: !isConfirmed && hasStoppedForOtherReason(call.queries(), request),
+      isRefusedAnyway:
+        !isConfirmed && hasStoppedForOtherReason(call.queries(), request, this.#isReplicated),
       hasJobEscaped:
         holdsJob &&
         enqueuesJob(bed, writes, request) &&
@@ -253,7 +264,7 @@ export class LostWriteTrial {
 
     // A client that has its confirmation need not try again, so a retry must not mend an invariant.
     const hasBrokenInvariant = waited !== undefined && (await this.#hasFalseInvariant());
-    const hasLeftNothing = !isConfirmed && !hasChangedData(call);
+    const hasLeftNothing = !isConfirmed && !hasChangedData(call, this.#isReplicated);
     if (hasBrokenInvariant || hasLeftNothing) {
       return { ...seen, afterRetry: undefined, hasRetryFailed: false };
     }

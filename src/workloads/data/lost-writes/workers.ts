@@ -6,10 +6,10 @@ import type { CallProfile } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { namesIn } from '../learn/data-access.ts';
-import { isReplicated } from './plan-lost-writes.ts';
+import { replicatedIn } from './replicated.ts';
 
 const sentToReplicated = (bed: DataBed, instance: string, from: Nanos): Exchange[] =>
-  bed.sentBy(instance, from).filter(isReplicated);
+  bed.sentBy(instance, from).filter(replicatedIn(bed));
 
 /** A subscription is none: a worker may listen for cancellations, and still poll for its jobs. */
 const blockingReadsOf = (bed: DataBed, instance: string): Exchange[] =>
@@ -21,7 +21,8 @@ export const pollersAmong = (bed: DataBed, { requests: places }: CallProfile): s
     (instance) =>
       blockingReadsOf(bed, instance).length === 0 &&
       places.some(
-        (place) => place.isQueue && isReplicated(place) && place.worker === bed.workerOf(instance),
+        (place) =>
+          place.isQueue && replicatedIn(bed)(place) && place.worker === bed.workerOf(instance),
       ),
   );
 

@@ -4,10 +4,21 @@
  * the rival out, and never destroys the data itself.
  */
 
-import { lockLossNamed, type ServerFailure } from '../../../faults/server-failures/lock-losses.ts';
-import { type CallProfile, DATA_NODE, type DataFault, isDataApart } from '../../../model/data.ts';
+import {
+  type LockLoss,
+  lockLossNamed,
+  type ServerFailure,
+} from '../../../faults/server-failures/lock-losses.ts';
+import {
+  type CallProfile,
+  DATA_NODE,
+  type DataFault,
+  type DataTrial,
+  isDataApart,
+} from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import { timeIn } from '../../../model/service.ts';
+import { failingServersOf, whyNoReplicaIn } from '../../../model/stack-redis.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { VICTIM } from '../../../model/trial.ts';
@@ -43,8 +54,15 @@ export const faultFor = (
     return { kind: 'terminate-contender', contender: VICTIM, exitWithin };
   }
   const lockLoss = lockLossNamed(fault);
-  if (!lockLoss) return undefined;
-  // The remaining faults hit the lock's server. `DATA_NODE` is the database of `--data`.
+  return lockLoss && serverFaultFor(fault, lockLoss, targets);
+};
+
+const serverFaultFor = (
+  fault: DataFault,
+  lockLoss: LockLoss,
+  targets: FaultTargets,
+): FaultSpec | string => {
+  // `DATA_NODE` is the database of `--data`.
   const [lockServer] = targets.barriers.filter((node) => node !== DATA_NODE);
   if (lockServer === undefined) {
     const { data } = targets.service.source;
@@ -53,7 +71,10 @@ export const faultFor = (
       ? `the test injects no faults into ${server}`
       : 'the test found no lock that this could take away, since no request had to wait for another';
   }
-  const failure = lockLoss.on(targets.service.on, targets.profile.lease);
+  const { on, stack } = targets.service;
+  const hasReplica = replicatedServerFor(fault, targets).replicatedServer !== undefined;
+  if (stack && lockLoss.needs === 'replicas' && !hasReplica) return whyNoReplicaIn(stack);
+  const failure = lockLoss.on(hasReplica ? 'managed' : on, targets.profile.lease);
   if ('whyNot' in failure) return failure.whyNot;
   const harmsData =
     needsDataElsewhere(failure, lockServer, targets) && !hasDataElsewhere(lockServer, targets);
@@ -62,6 +83,16 @@ export const faultFor = (
   return lockLoss.needs === 'replicas'
     ? onShardOf(inject, lockServer, targets)
     : onFewestServers(inject, lockServer, targets);
+};
+
+/** Empty unless this fault fails over a Redis of the user's compose file, which has the lock. */
+export const replicatedServerFor = (
+  fault: DataFault,
+  { service, barriers }: FaultTargets,
+): Pick<DataTrial, 'replicatedServer'> => {
+  const [lockServer = ''] = barriers.filter((node) => node !== DATA_NODE);
+  const failsOver = fault === 'failover' && failingServersOf(service.stack).includes(lockServer);
+  return failsOver ? { replicatedServer: lockServer } : {};
 };
 
 const WOULD_LOSE_DATA = 'the same server stores your data, and that would be lost in any case';

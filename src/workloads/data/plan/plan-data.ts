@@ -14,7 +14,7 @@ import { holds } from '../../../model/expectation.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { instancesOf } from '../../../model/roles.ts';
-import type { Story } from '../../../model/scenario.ts';
+import type { Recovery, Story } from '../../../model/scenario.ts';
 import { type TopologyKind, topologiesLike } from '../../../model/topology.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { DataService } from '../data-service.ts';
@@ -68,6 +68,13 @@ const serversOfCases = (cases: readonly PlannedTrial[]): Pick<Story, 'servers'> 
   return replica ? { servers: { nodes: { [replica]: PREFERRED } } } : {};
 };
 
+const failingServerOfCases = (
+  cases: readonly PlannedTrial[],
+): Pick<Recovery, 'server' | 'failingTopology'> => {
+  const [server] = cases.flatMap(({ trial }) => trial.data?.replicatedServer ?? []);
+  return server === undefined ? {} : { server, failingTopology: 'managed' };
+};
+
 /**
  * Only a failover needs all the servers of `--on`. Other trials run on a single server of that
  * kind, if there is such a topology.
@@ -98,23 +105,34 @@ export const storyOfCases = (
   ...serversOfCases(cases),
   steps: cases.map(({ name, trial }) => ({ name, when: { on: 'previous' }, trial })),
   // Only the invariants count. No lock need be granted afterwards, or be held during a fault.
-  recovery: { grants: 0, within: 1_000 },
+  recovery: { grants: 0, within: 1_000, ...failingServerOfCases(cases) },
   coverage: { faultsMeetLiveLock: false },
   expect: holds('its invariants hold whatever happens to a request'),
 });
 
-/** Describes a query in a trial's name: the shape `UPDATE stock 0b0b0b` gives `update-stock`. */
-export const slugOf = ({ shape, followedBy = shape }: CallQuery): string =>
-  followedBy
-    .replace(/ [\da-f]{6}$/, '')
+const slugOfText = (text: string): string =>
+  text
     .toLowerCase()
     .replaceAll(/[^a-z\d]+/g, '-')
     .slice(0, 30)
     .replace(/-$/, '');
 
+/** Describes a query in a trial's name: the shape `UPDATE stock 0b0b0b` gives `update-stock`. */
+export const slugOf = ({ shape, followedBy = shape }: CallQuery): string =>
+  slugOfText(followedBy.replace(/ [\da-f]{6}$/, ''));
+
 /** A query's number in its call makes the name unique, as in `race-at-3-update-stock`. */
 const nameOf = (
-  { fault, at, beforeCommit, beforeReply, oneInstance, jobDeadline, afterJob }: DataTrial,
+  {
+    fault,
+    at,
+    beforeCommit,
+    beforeReply,
+    oneInstance,
+    jobDeadline,
+    afterJob,
+    replicatedServer,
+  }: DataTrial,
   { requests: places }: CallProfile,
 ): string =>
   [
@@ -124,6 +142,7 @@ const nameOf = (
     jobDeadline !== undefined && !interruptsCall(fault) && 'past-its-job-timeout',
     beforeCommit && 'before-its-commit',
     beforeReply && 'before-its-reply',
+    replicatedServer && `of-${slugOfText(replicatedServer)}`,
     afterJob && 'after-its-job',
     oneInstance && 'in-one-instance',
   ]
@@ -161,13 +180,18 @@ export const ON_FRESH_SERVERS: DataCase = {
 
 /** The same fault between two calls, which shows whether it destroys data by itself. */
 export const faultControlOf = ({ name, trial, ...serverNeeds }: DataCase): DataCase => {
-  const { fault, pair, laggingReplica } = trial.data;
+  const { fault, pair, laggingReplica, replicatedServer } = trial.data;
   return {
     ...serverNeeds,
     name: `${name}-control`,
     trial: {
       ...trial,
-      data: { fault, ...(pair && { pair }), ...(laggingReplica && { laggingReplica }) },
+      data: {
+        fault,
+        ...(pair && { pair }),
+        ...(laggingReplica && { laggingReplica }),
+        ...(replicatedServer && { replicatedServer }),
+      },
     },
   };
 };

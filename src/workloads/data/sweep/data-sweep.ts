@@ -104,7 +104,8 @@ export class DataSweep {
           DATA_FAULTS[fault].some((id) => isChosen(id, options.only)),
         );
 
-    const losesWrites = this.#faults.includes('failover') && hasAbility(service.on, 'replication');
+    const hasReplica = hasAbility(service.on, 'replication') || service.stack?.failsOver;
+    const losesWrites = this.#faults.includes('failover') && hasReplica;
     this.#allFaults = losesWrites ? [...this.#faults, LOST_WRITE] : this.#faults;
     // `--shard` divides the pairs among the machines. If there is only one request, every machine
     // keeps its pair, and the trials are divided instead.

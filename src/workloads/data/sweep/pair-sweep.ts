@@ -248,7 +248,7 @@ export class PairSweep {
   planLostWrites(mayStandbyLag: boolean): FaultPlan {
     if (!this.isSelf) return { cases: [] };
     if (this.isSticky) return { cases: [], skipped: NEEDS_OTHER_INSTANCE };
-    const plan = planLostWrites(this.profile, this.#options.service.on, mayStandbyLag);
+    const plan = planLostWrites(this.profile, this.#options.service, mayStandbyLag);
     return { ...plan, cases: plan.cases.map((dataCase) => this.aimed(dataCase)) };
   }
 

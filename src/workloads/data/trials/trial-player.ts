@@ -198,7 +198,8 @@ export class TrialPlayer {
     const { pair = ONLY_PAIR } = data;
     const script = scriptOf(trial, {
       ...profilesOfTrial(this.#profile, data).held,
-      topology: this.#nemesis.begin.topology as TopologyKind,
+      topology: (this.#nemesis.begin.failingTopology ??
+        this.#nemesis.begin.topology) as TopologyKind,
     });
     try {
       const { replayChecks } = this.#starter;

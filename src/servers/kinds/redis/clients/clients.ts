@@ -16,7 +16,7 @@ import { Forwarder, type ServerConnection } from '../../../forwarder.ts';
 import type { ClientAddresses, ClientSupport } from '../../../kind.ts';
 import { forwarderTo } from '../../../refusing-forwarder.ts';
 import { RedisConnection } from '../connection.ts';
-import { resolveAddress } from '../managed/address-record.ts';
+import { openMovingAddress } from '../managed/moving-address.ts';
 import { firstMajorityOf } from '../promotion.ts';
 import { connectAuthenticated, needsAuthentication } from './authenticated-connection.ts';
 import { addressTranslator } from './translate.ts';
@@ -37,15 +37,12 @@ const withoutCredentials = async (address: Endpoint, open: Open): Promise<Addres
     ? open(new Forwarder({ connect: async () => connectAuthenticated(address) })).listening()
     : address;
 
-/** A managed Redis has one address. An open connection stays with its server when that moves. */
 const managedAddresses = async (
   record: Address,
   servers: LockServers,
   open: Open,
 ): Promise<ClientAddresses> => {
-  const ledger = open(new RedisConnection('the ledger', record));
-  const target = async () => (await resolveAddress(ledger, servers.nodes)).address;
-  const url = await movingUrl(servers, open, target);
+  const url = urlOf(await openMovingAddress(record, servers, open));
   return { nodes: [url], url, sentinels: [], variables: { REDIS_URL: url, REDIS_URLS: url } };
 };
 

@@ -2,6 +2,7 @@
 
 import { until } from '../../../../model/deadline.ts';
 import type { Millis } from '../../../../model/time.ts';
+import type { Address } from '../../../../model/topology.ts';
 import type { Node } from '../../../cluster.ts';
 import { type RedisServer, redisOf } from '../server.ts';
 import { WATCH_CLIENT } from '../watch-client.ts';
@@ -13,18 +14,27 @@ const LONGEST_PAUSE: Millis = 20_000;
 
 type ReplicationState = 'primary' | 'replica' | 'syncing' | 'silent';
 
+export interface MemberSettings {
+  /** The link through which the other server reaches this one. */
+  readonly replicationLink: Address;
+  /**
+   * Settings that the server gets whenever it begins to follow or to be followed, since a restart
+   * forgets them. Our own servers have theirs in their command.
+   */
+  readonly forReplication?: Readonly<Record<string, string>>;
+}
+
 export class Member {
   readonly name: string;
   readonly #node: Node;
   readonly #redis: RedisServer;
-  readonly #replicationPort: number;
+  readonly #settings: MemberSettings;
 
-  /** @param replicationPort the port of the link through which the other server reaches it */
-  constructor(node: Node, replicationPort: number) {
+  constructor(node: Node, settings: MemberSettings) {
     this.name = node.name;
     this.#node = node;
     this.#redis = redisOf(node);
-    this.#replicationPort = replicationPort;
+    this.#settings = settings;
   }
 
   /**
@@ -43,11 +53,20 @@ export class Member {
   }
 
   async lead(): Promise<void> {
+    await this.prepareReplication();
     await this.#redis.call('REPLICAOF', 'NO', 'ONE');
   }
 
   async follow(primary: Member): Promise<void> {
-    await this.#redis.call('REPLICAOF', primary.name, primary.#replicationPort);
+    const { host, port } = primary.#settings.replicationLink;
+    await this.prepareReplication();
+    await this.#redis.call('REPLICAOF', host, port);
+  }
+
+  async prepareReplication(): Promise<void> {
+    for (const [name, value] of Object.entries(this.#settings.forReplication ?? {})) {
+      await this.#redis.call('CONFIG', 'SET', name, value);
+    }
   }
 
   /** Writes wait until the result is disposed of. */

@@ -14,8 +14,6 @@ import {
   newOrigin,
 } from '../../../../model/time.ts';
 import type { OldConnections, Succession } from '../../../server.ts';
-import type { RedisConnection } from '../connection.ts';
-import { moveAddress } from './address-record.ts';
 import type { Member } from './member.ts';
 
 const USUAL_PROMOTION_DELAY: Millis = 2_000;
@@ -26,7 +24,8 @@ const STRAGGLER_TIME: Millis = 1_000;
 interface ProviderOptions {
   readonly primary: Member;
   readonly replica: Member;
-  readonly ledger: RedisConnection;
+  /** Lets new connections reach this server. */
+  readonly moveAddress: (primary: string) => Promise<void>;
   /** How long the primary must be down before the replica is promoted. */
   readonly promoteAfter: Millis | undefined;
 }
@@ -34,7 +33,7 @@ interface ProviderOptions {
 export class Provider implements Succession {
   readonly title = 'primary';
   readonly followsProof = 'its ROLE is slave, and it is in sync';
-  readonly #ledger: RedisConnection;
+  readonly #moveAddress: ProviderOptions['moveAddress'];
   #promoteAfter = USUAL_PROMOTION_DELAY;
   readonly #clock = clockFrom(newOrigin());
   readonly #stopped = new AbortController();
@@ -45,10 +44,10 @@ export class Provider implements Succession {
   /** Changes of roles run one at a time, so each must check again that it is still needed. */
   readonly #change = pLimit(1);
 
-  constructor({ primary, replica, ledger, promoteAfter }: ProviderOptions) {
+  constructor({ primary, replica, moveAddress, promoteAfter }: ProviderOptions) {
     this.#primary = primary;
     this.#replica = replica;
-    this.#ledger = ledger;
+    this.#moveAddress = moveAddress;
     this.promoteAfter(promoteAfter);
   }
 
@@ -144,7 +143,7 @@ export class Provider implements Succession {
   async #promote(): Promise<void> {
     const promoted = this.#replica;
     await promoted.lead();
-    await moveAddress(this.#ledger, promoted.name);
+    await this.#moveAddress(promoted.name);
     this.#replica = this.#primary;
     this.#primary = promoted;
     this.#downSince = undefined;

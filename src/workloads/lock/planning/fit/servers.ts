@@ -65,12 +65,16 @@ export const possibleWithServerCount: Rule = ({ story, lock, topology, externalS
   return undefined;
 };
 
-/** Only on a server that the test sets up can it change the settings, the files or the clock. */
+/** Only on a server that the test sets up can it change the settings, files, clock or network. */
 const needsOurServer = (story: Story): boolean => {
-  const { independent: _, ...settings } = story.servers ?? {};
-  const needsClockOrDisk = (spec: FaultSpec): boolean =>
-    checkFault(spec).needs.processControls || (spec.kind === 'kill' && spec.lose !== undefined);
-  return Object.keys(settings).length > 0 || faultsOf(story).some(needsClockOrDisk);
+  // `promoteAfter` is a setting of the provider, which is our own code.
+  const { independent: _, promoteAfter: __, ...settings } = story.servers ?? {};
+  const isInvasive = (spec: FaultSpec): boolean => {
+    const { processControls, nodesWithOwnLinks } = checkFault(spec).needs;
+    const losesDisk = spec.kind === 'kill' && spec.lose !== undefined;
+    return processControls || losesDisk || nodesWithOwnLinks.length > 0;
+  };
+  return Object.keys(settings).length > 0 || faultsOf(story).some(isInvasive);
 };
 
 /**
