@@ -31,3 +31,32 @@ it('gives each server runs of its own', () => {
 it('leaves out a server that sends its clients past the proxy', () => {
   expect(played({}, 'other', own('commands', 'kafka {announce}', 'kafka'), {})).toBe('');
 });
+
+const compose = (failsOver: boolean, servers: Record<string, string>) =>
+  ({
+    kind: 'compose',
+    servers: Object.entries(servers).map(([name, product]) => ({ name, product })),
+    ...(failsOver && { failsOver }),
+  }) as unknown as UsersServers;
+
+it('fails over each Redis of a compose file, and interrupts its other servers', () => {
+  const stack = compose(true, { db: 'postgresql', cache: 'redis', 'job-queue': 'redis' });
+  const recoveryKinds = { only: ['recovery/killed', 'recovery/closed'] } as const;
+  expect(played({}, 'other', stack, { recoveryKinds })).toBe(
+    'killed-cache killed-job-queue closed-db',
+  );
+  expect(failoverCaseOf('slow-election-job-queue')).toEqual({
+    failover: 'slow-election',
+    server: 'job-queue',
+  });
+  expect(failoverCaseOf('frozen-with-sentinel')).toEqual({ failover: 'frozen-with-sentinel' });
+});
+
+it('names the option that gives the Redis of a compose file a replica', () => {
+  const stack = compose(false, { db: 'postgresql', cache: 'redis' });
+  expect(played({}, 'other', stack, {})).toBe('closed-db closed-cache');
+  expect(chooseFailovers({}, 'other', stack, {})[0]).toMatchObject({
+    failover: 'killed',
+    whyNot: expect.stringContaining('add --on managed'),
+  });
+});
