@@ -18,6 +18,16 @@ it.each([
     { on: 'single', data: MONGO },
     { on: 'single', data: MONGO, infra: 'local' },
   ],
+  [{ data: 'redis' }, { on: 'single' }],
+  [{ on: 'managed', data: 'redis' }, { on: 'managed' }],
+  [
+    { on: 'postgresql', data: 'redis' },
+    { on: 'postgresql', data: 'redis' },
+  ],
+  [
+    { on: 'mysql', data: 'redis' },
+    { server: ['mysql'], data: 'redis' },
+  ],
   [{ data: 'mongodb' }, { server: ['mongodb'] }],
   [
     { on: 'postgresql', data: 'mongodb' },

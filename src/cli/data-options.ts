@@ -3,19 +3,13 @@
 import { DATA_NODE, DATABASES, standaloneDatabaseIn } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
-import { hasAbility, type Product, TOPOLOGY_KINDS } from '../model/topology.ts';
+import { productOfOn } from '../model/topology.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
 type ServerChoice = Pick<ParsedOptions, 'on' | 'data' | 'infra' | 'server' | 'servers' | 'nodes'>;
 
 const hasOwnServers = ({ server, servers, nodes }: ServerChoice): boolean =>
   Boolean(server ?? servers ?? nodes);
-
-/** Undefined for any other kind of server, such as etcd. */
-export const productOfOn = (on: string | undefined): Product | undefined =>
-  TOPOLOGY_KINDS.some((kind) => kind === on && hasAbility(kind, 'redis'))
-    ? 'redis'
-    : DATABASES.find((name) => on?.startsWith(name));
 
 /** Turns an option such as `--on mysql` into the special `--server mysql`. */
 const withDatabaseAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {

@@ -64,9 +64,6 @@ export const situationIn = (name: string): string => name.replace(/\/.*/, '');
 export const kindNameOf = (failover: FailoverCase): KindName =>
   `recovery/${failoverNameOf(failover)}`;
 
-const caseOfKind = (name: string): FailoverCase =>
-  failoverCaseOf(name.replace('recovery/', '') as FailoverName);
-
 /** Whether a value of `--skip` is meant for a situation or a kind, and not for a scenario. */
 export const skipsSituation = (name: string): boolean =>
   SITUATION_IDS.some((id) => id === situationIn(name)) && !ALSO_SCENARIOS.includes(name);
@@ -77,12 +74,12 @@ export const skipsSituation = (name: string): boolean =>
  */
 export const covers = (name: string, other: string): boolean => {
   if (name === other.toLowerCase() || name === situationIn(other)) return true;
-  return situationIn(other) === 'recovery' && name === `recovery/${caseOfKind(other).failover}`;
+  return INTERRUPTION_IDS.some((id) => name === `recovery/${id}` && other.startsWith(`${name}-`));
 };
 
 const isKnownKind = (name: string): boolean => {
   if (KIND_NAMES.some((kind) => kind === name)) return true;
-  const { failover, server } = caseOfKind(name);
+  const { failover, server } = failoverCaseOf(name.replace('recovery/', '') as FailoverName);
   return situationIn(name) === 'recovery' && isInterruption(failover) && Boolean(server);
 };
 

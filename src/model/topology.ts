@@ -89,6 +89,12 @@ export const PRODUCT_NAMES: Readonly<Record<Product, string>> = {
   mongodb: 'MongoDB',
 };
 
+/** The product behind a value of `--on`. Undefined for any other kind of server, such as etcd. */
+export const productOfOn = (on: string | undefined): Product | undefined =>
+  arrangementOf(on ?? '')?.abilities.includes('redis')
+    ? 'redis'
+    : PRODUCTS.find((product) => on?.startsWith(product));
+
 /** What a compose file or a start command tells about a server, if the test knows its protocol. */
 export interface KnownServer extends Pick<Credentials, 'username' | 'password'> {
   readonly product: Product;

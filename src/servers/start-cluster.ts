@@ -120,7 +120,7 @@ export const startCluster = async ({
         ? 'the setup of the servers to succeed'
         : `the ${name} servers to be ready for clients`;
     const { dataNode } = plan;
-    const [ready, dataServer] = await Promise.all([
+    const [ready, openDataLink] = await Promise.all([
       Promise.all(
         kinds.map(
           async (kind) =>
@@ -147,6 +147,7 @@ export const startCluster = async ({
       ),
     );
     const stackAddresses = await StackAddresses.of(plan.nodes, runtime);
+    const dataServer = openDataLink?.();
     const shared = { runtime, plan, nodes, namespaces, dataServer, stackAddresses };
     const dataNodes = replicatedDataNodesOf(plan);
     const isOfData = ([kind]: (typeof ready)[number]): boolean =>
@@ -216,19 +217,20 @@ const connect = (runtime: Runtime, plan: NodePlan): Node => ({
 /** A server of a stack may first create its data folder, which takes MySQL a long time. */
 const readyLimitOf = ({ stack }: NodePlan): Millis => (stack ? STACK_READY_LIMIT : READY_LIMIT);
 
-/** @returns its admin link, which is closed, and connects again when it is used */
+/** @returns a function that opens its admin link, so that a start that fails leaves none open */
 const startDataNode = async (
   plan: NodePlan,
   runtime: Runtime,
   signal: AbortSignal,
-): Promise<Server> => {
+): Promise<() => Server> => {
   await runtime.startNodes([plan], signal);
   const node = connect(runtime, plan);
   await using server = node.server;
   // A server of unknown kind asks the runtime whether its process still runs.
   if (server instanceof OtherServer) server.startedBy(runtime);
   await waitForAnswer(node, runtime, readyLimitOf(plan), signal);
-  return server;
+  // Such a server has no connection to close, and remembers the way in which it answers.
+  return () => (server instanceof OtherServer ? server : adminLinkTo(runtime, plan));
 };
 
 /** We never stop an external server, so it always counts as running. */

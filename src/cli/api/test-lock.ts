@@ -44,7 +44,7 @@ interface LockOptions
   readonly setup?: string;
   /** How long the setup may take, in milliseconds. Default: 10 minutes. */
   readonly setupTimeout?: Millis;
-  /** A server for the data, beside those of the lock: `postgresql`, `mysql`, `mongodb`, or a start command. */
+  /** A server for the data, beside those of the lock: `postgresql`, `mysql`, `mongodb`, `redis`, or a start command. */
   readonly data?: string;
   /**
    * Databases that your application may use and change, although the test has not started them.

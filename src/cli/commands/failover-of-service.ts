@@ -5,6 +5,7 @@
 
 import { UsageError } from '../../model/errors.ts';
 import { flagOf, optionsWhere } from '../../model/options/table.ts';
+import { list } from '../../model/phrases.ts';
 import { FAILOVER_SITUATIONS } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { situationIn } from '../../model/situation-names.ts';
@@ -34,7 +35,7 @@ export const isFailoverOfWebService = (typed: Typed, configuration: Configuratio
 export const testFailoverOfWebService = (
   { flags: { scenario: _, ...typed }, command }: Typed,
   {
-    ofTest: { racesOnly, require: required = [], ...ofTest } = {},
+    ofTest: { racesOnly, only, require: required = [], ...ofTest } = {},
     ...configuration
   }: Configuration,
   scenarios: readonly Scenario[],
@@ -46,7 +47,14 @@ export const testFailoverOfWebService = (
     });
   }
   if (racesOnly) say('Left out `races-only` of the configuration, since a failover is a fault.');
+  if (only) say('Left out `only` of the configuration, since this command plays all failovers.');
   const require = required.filter((name) => FAILOVER_SITUATIONS.includes(situationIn(name)));
+  const unrequired = required.filter((name) => !require.includes(name));
+  if (unrequired.length > 0) {
+    say(
+      `Left out ${list(unrequired)} of \`require\` in the configuration, since this command plays only failovers.`,
+    );
+  }
   return runTestCommand(
     { ...typed, only: FAILOVER_SITUATIONS },
     { ...configuration, ofTest: { ...ofTest, require } },

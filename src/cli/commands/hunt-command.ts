@@ -241,7 +241,8 @@ export const addHuntCommand = (
       }
       const configuration = readConfiguration(scenarios);
       const configured = withConfiguration({ flags: typed, command }, configuration);
-      for (const notice of configurationNotices('hunt', configuration, configured)) say(notice);
+      for (const notice of configurationNotices('hunt', configuration, configured, typed))
+        say(notice);
       const flags: RunFlags = withStoredOptions(
         withSecretsKnown(withDefaults(configured.flags), configured.command),
         configuration.flags,

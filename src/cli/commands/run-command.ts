@@ -112,7 +112,7 @@ export const addRunCommand = (
       });
       return;
     }
-    if (!isRepeat) configurationNotices('run', configuration, configured).forEach(say);
+    if (!isRepeat) configurationNotices('run', configuration, configured, flags).forEach(say);
     const effective = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
     const completeFlags = withStoredOptions(withDefaults(effective.flags), configuration.flags);
     const knownFlags = withSecretsKnown(completeFlags, effective.command);

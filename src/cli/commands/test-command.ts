@@ -74,15 +74,14 @@ export const runTestCommand = async (
   // `test` always runs all built-in scenarios. Of the configured ones, it adds the user's own
   // files.
   const scenario = [ALL, ...(flags.scenario ?? []).filter(isScenarioFile)];
+  const usedFlags = withRulesOfRecheck(configured.flags);
   const used = {
     ...configured,
-    flags: { ...configured.flags, ...(scenario.length > 1 && { scenario }) },
+    flags: { ...usedFlags, ...(scenario.length > 1 && { scenario }) },
   };
-  for (const notice of configurationNotices('test', configuration, used)) say(notice);
-  const completeFlags = withStoredOptions(
-    { ...withDefaults(withRulesOfRecheck(configured.flags)), scenario },
-    flags,
-  );
+  for (const notice of configurationNotices('test', configuration, used, commandLine.flags))
+    say(notice);
+  const completeFlags = withStoredOptions({ ...withDefaults(usedFlags), scenario }, flags);
   process.exitCode = await testAll(
     withSecretsKnown(completeFlags, configured.command),
     scenarios,

@@ -23,6 +23,7 @@ import {
   type ServerOption,
   serverOrStackOption,
 } from '../run-flags.ts';
+import { takesPlaceOfData, withExchangedServers } from './exchanged-servers.ts';
 import type { Configuration } from './read-configuration.ts';
 
 type Flags = Partial<RunFlags>;
@@ -104,6 +105,8 @@ const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
   if (serverOrStackOption(typed)) {
     for (const option of ['on', 'infra', ...SERVER_OPTIONS] as const) delete remaining[option];
   }
+  // One server would serve for both options, so the file's second server is gone.
+  if (takesPlaceOfData(typed, remaining)) delete remaining.data;
   const isBuiltInLock = typed.lock && !typed.lock.some(isModule);
   // Built-in locks cannot use `--server` or `--stack`. `--on` and `--own-redis` name other servers.
   if (isBuiltInLock || typed.on !== undefined || typed.nodes) {
@@ -151,9 +154,14 @@ const merged = (configured: Flags, typed: Flags): Flags => {
  */
 export const withConfiguration = (
   typed: Configuration,
-  { flags, ofTest: testOnlyFlags = {}, command }: Configuration,
+  configured: Configuration,
   neededServerOption?: () => ServerOption | undefined,
 ): Configuration => {
+  const {
+    flags,
+    ofTest: testOnlyFlags = {},
+    command,
+  } = withExchangedServers(configured, typed.flags);
   if (neededServerOption) {
     const unstored = flagsForRepeat(typed.flags, flags, neededServerOption);
     return { ...typed, flags: merged(unstored, typed.flags) };

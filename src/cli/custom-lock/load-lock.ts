@@ -51,6 +51,7 @@ import { unusedLoadsNotice } from '../requests/unused-requests.ts';
 import { type RunFlags, serverOrStackOption, setsUpAsProgram } from '../run-flags.ts';
 import { rolesIn } from './role-options.ts';
 import { serviceOptionsIn } from './service-options.ts';
+import { checkPlaceholdersFilled } from './unfilled-placeholders.ts';
 
 /**
  * The options that are stored with the source. `--setup` is among them if it must run with the
@@ -105,15 +106,13 @@ export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Sou
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
   const options = sourceOptionsOf(flags, roles !== undefined);
-  if (isProgram) {
-    const application = { ...(service && { service }), ...(roles && { roles }) };
-    return [{ kind: 'program', command, ...application, ...options }];
-  }
-  return [...new Set(files.map((file) => resolve(file)))].map((file) => ({
-    kind: 'module',
-    file,
-    ...options,
-  }));
+  const application = { ...(service && { service }), ...(roles && { roles }) };
+  const modules = [...new Set(files.map((file) => resolve(file)))];
+  const sources: Source[] = isProgram
+    ? [{ kind: 'program', command, ...application, ...options }]
+    : modules.map((file) => ({ kind: 'module', file, ...options }));
+  for (const source of sources) checkPlaceholdersFilled(source, flags);
+  return sources;
 };
 
 const nothingToTest = (premise: string): UsageError =>

@@ -28,14 +28,17 @@ const failoversWith = (given: Flags) => {
   return chooseFailovers({ data: 'postgresql' }, flags.on ?? 'single', undefined, flags);
 };
 
+const OF_DATA = 'killed-data slow-election-data demoted-data frozen-data';
+
 describe('the kinds of recovery', () => {
   it.each<[Flags, string]>([
     [{ on: 'managed', only: ['recovery/demoted'] }, 'demoted'],
     [{ only: ['recovery/silent'] }, 'silent silent-data'],
     [{ only: ['recovery/closed-data'], require: ['recovery/closed-data'] }, 'closed-data'],
     [{ only: ['recovery/closed'], skip: ['recovery/closed-data'] }, 'closed'],
-    [{ only: ['recovery', 'recovery/closed'] }, 'closed silent closed-data silent-data'],
-    [{ require: ['recovery'], skip: ['recovery/silent'] }, 'closed closed-data'],
+    [{ only: ['recovery', 'recovery/closed'] }, `closed silent closed-data silent-data ${OF_DATA}`],
+    [{ require: ['recovery'], skip: ['recovery/silent'] }, `closed closed-data ${OF_DATA}`],
+    [{ on: 'managed', only: ['recovery/killed-data'] }, 'killed-data'],
     [{ on: 'sentinel', only: ['recovery/frozen'] }, 'frozen'],
     [{ skip: ['recovery/closed'] }, ''],
   ])('with %j are "%s"', (flags, kinds) => {
@@ -63,7 +66,13 @@ it.each<[Flags, string]>([
   [{ skip: ['recovery/killed'] }, '--skip recovery/killed: there is no replica'],
   [{ only: ['recovery/closed-data'], skip: ['recovery/closed'] }, 'asks for what --skip'],
   [{ require: ['failover'], skip: ['failover/all'] }, '--require failover asks for what'],
-  [{ only: ['recovery'], skip: ['recovery/closed', 'recovery/silent'] }, 'leaves no kind'],
+  [
+    {
+      only: ['recovery'],
+      skip: `closed silent ${OF_DATA}`.split(' ').map((id) => `recovery/${id}`),
+    },
+    'leaves no kind',
+  ],
   [{ only: ['recovery/closed'], require: ['recovery/silent'] }, 'is not among --only'],
   [{ require: ['recovery/closed'] }, 'only all the kinds of recovery that it plays'],
   [{ skip: ['recovery'], recoverWithin: 5_000 }, '--skip recovery leaves it out'],
@@ -72,7 +81,7 @@ it.each<[Flags, string]>([
   expect(() => failoversWith(flags)).toThrow(message);
 });
 
-it.each(['recovery/', 'recovery/closed-', 'recovery/killed-data', 'deploy/closed-db', 'closed-db'])(
+it.each(['recovery/', 'recovery/closed-', 'recovery/killed-db', 'deploy/closed-db', 'closed-db'])(
   'does not know the name %s',
   (name) => expect(() => situationNamed('--only')(name)).toThrow('not known'),
 );

@@ -87,9 +87,18 @@ const recurring = (items: readonly string[]): Set<string> =>
 const commandsIn = (instance: string, { begin, traffic, from, to }: Calm): Exchange[] =>
   traffic.sentBy(instance, from, to).filter((command) => isDataCommand(command, begin));
 
+/** Reading a database's catalog is no part of the work, but a request that does so needs the server. */
+const readsCatalog = (instance: string, { begin, traffic, from, to, subject }: Calm): boolean =>
+  subject.kind === 'data' &&
+  traffic
+    .sentBy(instance, from, to)
+    .filter(({ node, traits }) => begin.nodes.includes(node) && traits.reads?.length).length >=
+    FEWEST_REPEATS;
+
 /** A single command may belong to a rare chore, for which the test would not wait afterwards. */
 export const usesServer = (instance: string, calm: Calm): boolean =>
   commandsIn(instance, calm).length > 1 ||
+  readsCatalog(instance, calm) ||
   (calm.states.get(instance) ?? []).some(({ kind }) => kind === 'ephemeral');
 
 /** The commands of a lock program are the test's orders, and a logged leader has no other work. */

@@ -5,6 +5,7 @@
 
 import {
   byReportOrder,
+  type FailoverCase,
   type FailoverName,
   failoverCaseOf,
   failoverInWords,
@@ -16,6 +17,7 @@ import { anyOf, plural } from '../../model/phrases.ts';
 import { RECOVERY_PREFIX, type RecoveryFacts, type RecoveryResult } from '../../model/recovery.ts';
 import { LEFT_OUT_BY_ONLY, LEFT_OUT_BY_SKIP } from '../../model/situation-names.ts';
 import { ENDED_EARLY } from '../../model/test-facts.ts';
+import { PRODUCT_NAMES, PRODUCTS, productOfOn } from '../../model/topology.ts';
 import { type RunResult, SLOW } from '../../model/verdict.ts';
 import type { Answer, QuestionAnswer } from './answer.ts';
 import { saying } from './answer-parts.ts';
@@ -99,8 +101,28 @@ export const failoverInProgress = (result: RunResult): string | undefined => {
   return `${RECOVERY_PREFIX}${failoverNameOf(recovery)}: ${row.label}${details}`;
 };
 
+/** A failover that was not played names its server as the rows of the others do. */
+const untriedInWords = (untried: FailoverCase, runs: readonly ScoredRun[]): string => {
+  const results = runs.map(({ result }) => result);
+  const { topology, recovery } = results.find((one) => one.recovery?.failingTopology) ?? {};
+  const dataProduct = PRODUCTS.find((name) =>
+    results.some(({ dataServer }) => dataServer === PRODUCT_NAMES[name]),
+  );
+  const product = untried.server === undefined ? productOfOn(topology) : dataProduct;
+  const { failingTopology } = recovery ?? {};
+  return failoverInWords({
+    ...untried,
+    ...(product && { product }),
+    ...(failingTopology && { failingTopology }),
+  });
+};
+
 /** @param isAll no failover has a result */
-const gapsOf = (untried: RecoveryFacts['untried'], isAll: boolean): string[] =>
+const gapsOf = (
+  untried: RecoveryFacts['untried'],
+  isAll: boolean,
+  runs: readonly ScoredRun[],
+): string[] =>
   [...grouped(untried, ({ why }) => why)].map(([why, alike]) => {
     const isChoice = why === LEFT_OUT_BY_ONLY || why === LEFT_OUT_BY_SKIP;
     if (isChoice && alike.length > MOST_NAMED) {
@@ -110,7 +132,7 @@ const gapsOf = (untried: RecoveryFacts['untried'], isAll: boolean): string[] =>
     const when =
       isAll && alike.length === untried.length
         ? 'after any kind of failover'
-        : `if ${anyOf(cases.map(failoverInWords))}`;
+        : `if ${anyOf(cases.map((one) => untriedInWords(one, runs)))}`;
     return `whether each instance works again ${when} (${why})`;
   });
 
@@ -199,7 +221,7 @@ export const recoveryAnswerOf = (
     whyUnfinished,
     rows: rows.map(withOverlap),
     gaps: [
-      ...gapsOf([...unplayed, ...facts.untried], rows.length === 0),
+      ...gapsOf([...unplayed, ...facts.untried], rows.length === 0, allRuns),
       ...(rows.some(hasSilence) ? [NO_PACKET_LOSS] : []),
       ...(rows.length > 0 && runs.some(isOnConsul) ? [RARE_HEARTBEAT] : []),
     ],

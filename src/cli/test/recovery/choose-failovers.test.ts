@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { failoverCaseOf, failoverNameOf } from '../../../model/failovers.ts';
+import { failoverCaseOf, failoverInWords, failoverNameOf } from '../../../model/failovers.ts';
 import type { UsersServers } from '../../../testbed/users-servers.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 
@@ -30,4 +30,38 @@ it('gives each server runs of its own', () => {
 
 it('leaves out a server that sends its clients past the proxy', () => {
   expect(played({}, 'other', own('commands', 'kafka {announce}', 'kafka'), {})).toBe('');
+});
+
+it('fails the server of --data over only if the user names the recovery', () => {
+  const data = 'postgresql';
+  expect(played({ data }, 'single', undefined, {})).toBe('closed closed-data');
+  expect(played({ data }, 'single', undefined, { require: ['recovery'] })).toBe(
+    'closed silent closed-data silent-data killed-data slow-election-data demoted-data frozen-data',
+  );
+  expect(played({ data: 'redis' }, 'postgresql', undefined, { only: ['recovery'] })).toContain(
+    'planned-data twice-data',
+  );
+  expect(played({ data: 'mysql' }, 'single', undefined, { only: ['recovery'] })).toBe(
+    'closed silent closed-data silent-data',
+  );
+});
+
+it('says which of two servers fails', () => {
+  const choice = {
+    only: ['recovery'],
+    recoveryKinds: { only: ['recovery/frozen', 'recovery/frozen-data'], skipped: [] },
+  } as const;
+  const [ofRedis, ofData, ...others] = chooseFailovers(
+    { data: 'postgresql' },
+    'sentinel',
+    undefined,
+    choice,
+  ).filter((listed) => !('whyNot' in listed));
+  expect(others).toEqual([]);
+  expect(ofRedis && failoverInWords({ ...ofRedis, product: 'redis' })).toBe(
+    'the Redis primary freezes',
+  );
+  expect(ofData && failoverInWords({ ...ofData, product: 'postgresql' })).toBe(
+    'the PostgreSQL primary freezes',
+  );
 });
