@@ -60,7 +60,7 @@ export interface FailoverCase {
   readonly failover: FailoverId;
   /** The server of `--data`, or one of the user's several. Absent for the servers of `--on`. */
   readonly server?: string;
-  /** The topology of the failing server. Set if the servers of both `--on` and `--data` fail over. */
+  /** The topology of the failing server. Set if both `--on` and `--data` can fail over. */
   readonly failingTopology?: TopologyKind;
 }
 

@@ -468,16 +468,16 @@ class StartedCluster implements Cluster {
     );
   }
 
-  /** Ends what `ofData` does not share with its cluster. */
+  /** Ends what this view of the cluster does not share with the other. */
   async #stopWatching(): Promise<void> {
     for (const supervision of this.#supervisions) supervision[Symbol.dispose]();
     await Promise.all(this.#probes.map((probe) => probe[Symbol.asyncDispose]()));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    const views: StartedCluster[] = this.ofData ? [this, this.ofData] : [this];
     await Promise.all([
-      this.#stopWatching(),
-      this.ofData && this.ofData.#stopWatching(),
+      ...views.map((view) => view.#stopWatching()),
       disconnect([...this.nodes.values()]),
       this.#dataServer?.[Symbol.asyncDispose](),
     ]);

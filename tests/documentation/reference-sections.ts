@@ -53,7 +53,7 @@ const MESSAGES: Record<MessageKind, string> = {
 export const CONFIGURATION = [
   '## The configuration file',
   'You can keep your options in `redlock-chaos.yaml` (or `.yml`) in the working folder, or under the key `redlock-chaos` in `package.json`. Then `npx redlock-chaos test` needs no arguments.',
-  `An option on the command line replaces the same option in the file. The exceptions are ${codes(optionsWhere(({ mergesByName }) => mergesByName).map(flagOf))}, which are merged by name, so \`--env DEBUG=1\` keeps the other variables of the file. \`--process\` and \`--service\` say what to test, and so they replace all those of the file. A typed option can also make other keys obsolete, as \`--on\` does with \`server\`. The command then names each key that it has left out.`,
+  `An option on the command line replaces the same option in the file. The exceptions are ${codes(optionsWhere(({ mergesByName }) => mergesByName).map(flagOf))}, which are merged by name, so \`--env DEBUG=1\` keeps the other variables of the file. \`--process\` and \`--service\` say what to test, and so they replace all those of the file. A typed option can also make other keys obsolete, as \`--on\` does with \`server\`. The command then names each key, or entry of a list, that it has left out. If \`--on\` and \`--data\` exchange the two servers of the file, the placeholders in the file keep their servers.`,
   fenced(
     'yaml',
     `command: python app.py
@@ -195,7 +195,7 @@ export const VARIABLES = [
 
 export const PLACEHOLDERS = [
   '## Placeholders',
-  'The test fills in these placeholders for each instance. They work in the command of your program, in your shell commands such as `--load`, in the values of `--env`, and in a file that you pass as `--env CONFIG=@config.yml`. Other braces stay as they are, and so do `${name}`, `#{name}`, `%{name}` and `{{name}}`.',
+  'The test fills in these placeholders for each instance. They work in the command of your program, in your shell commands such as `--load`, in the values of `--env`, and in a file that you pass as `--env CONFIG=@config.yml`. Other braces stay as they are, and so do `${name}`, `#{name}`, `%{name}` and `{{name}}`. But if a name in braces stands where an address belongs, and the test has no such server, the command exits with 64 before it starts anything. Examples are `DB={data}` without `--data`, and `redis://{cache}`. To pass such a value on unchanged, set the variable in your shell, and give `--env` only its name.',
   tableOf(['placeholder', 'value'], {
     '{listen}, {listen2}, {listen3}': 'Free ports of this instance. Requests go to `{listen}`.',
     '{server}, {host}, {port}': 'The address of the server. `{server}` is `host:port`.',

@@ -228,7 +228,7 @@ const recoveryResult = z.object({
   failover: failoverId,
   server: z.exactOptional(z.string().describe('the failing server, if the program has several')),
   failingTopology: z.exactOptional(
-    nameOf<TopologyKind>('its topology, if the servers of both --on and --data fail over'),
+    nameOf<TopologyKind>('its topology, if the servers of both --on and --data can fail over'),
   ),
   product: z.exactOptional(z.enum(PRODUCTS)),
   limitMillis: z.exactOptional(z.number().describe('--recover-within')),

@@ -14,6 +14,10 @@ const LOAD = [
   'SELECT true',
 ];
 const SETUP = ['--setup', `node '${join(import.meta.dirname, 'database.mjs')}' setup`];
+const NO_STANDBY = [
+  '--skip',
+  'recovery/killed-data,recovery/slow-election-data,recovery/demoted-data,recovery/frozen-data',
+];
 
 it.concurrent('passes a pool that leaves a killed and a frozen PostgreSQL', async () => {
   const options = [...SETUP, ...ORDER, '--shard', '2/2'];
@@ -23,7 +27,15 @@ it.concurrent('passes a pool that leaves a killed and a frozen PostgreSQL', asyn
 });
 
 it.concurrent('fails a single connection to --data at its limit, and skips the unused Redis', async () => {
-  const options = [...SETUP, ...LOAD, '--data', 'postgresql', '--recover-within', '3s'];
+  const options = [
+    ...SETUP,
+    ...LOAD,
+    '--data',
+    'postgresql',
+    '--recover-within',
+    '3s',
+    ...NO_STANDBY,
+  ];
   const { code, outcomes, story } = await testRecovery(
     'single',
     options,

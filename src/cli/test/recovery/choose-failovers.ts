@@ -32,9 +32,9 @@ const failsDataOver = (listed: ListedFailover): boolean => dataTopologyOf(listed
 const isOnRequest = (listed: ListedFailover): boolean =>
   listed.failover === 'silent' || failsDataOver(listed);
 
-/** If both servers fail over, each run says which of them it is about. */
+/** If both servers can fail over, each run says which of them it is about. */
 const withTopologies = (failovers: ListedFailover[], on: TopologyKind): ListedFailover[] =>
-  failovers.filter(isPlayed).some(failsDataOver)
+  failovers.some(failsDataOver)
     ? failovers.map((listed) => (listed.server ? listed : { ...listed, failingTopology: on }))
     : failovers;
 
