@@ -61,8 +61,8 @@ export interface FailoverCase {
   /** The server of `--data`, or one of the user's several. Absent for the servers of `--on`. */
   readonly server?: string;
   /**
-   * The topology of the failing server. Set for a Redis of a compose file, and if the servers of
-   * both `--on` and `--data` fail over.
+   * The topology of the failing server. Set for a Redis of a compose file, and if both `--on` and
+   * `--data` can fail over.
    */
   readonly failingTopology?: TopologyKind;
 }

@@ -3,6 +3,7 @@
  * or one *kind* of a situation, such as `recovery/demoted`.
  */
 
+import { DATA_NODE } from './data.ts';
 import { UsageError } from './errors.ts';
 import {
   FAILOVER_IDS,
@@ -12,6 +13,7 @@ import {
   failoverCaseOf,
   failoverNameOf,
   INTERRUPTION_IDS,
+  isInterruption,
 } from './failovers.ts';
 import { isChosen, SITUATION_IDS, type SituationId } from './question.ts';
 
@@ -73,11 +75,14 @@ export const skipsSituation = (name: string): boolean =>
 
 /**
  * Whether the first name includes the second. `recovery/closed` includes the same kind on each
- * server, such as `recovery/closed-data`.
+ * server, such as `recovery/closed-data`. `recovery/killed` is about the servers of `--on`, so it
+ * includes each Redis of a compose file, but not `recovery/killed-data`.
  */
 export const covers = (name: string, other: string): boolean => {
   if (name === other.toLowerCase() || name === situationIn(other)) return true;
-  return situationIn(other) === 'recovery' && name === `recovery/${caseOfKind(other).failover}`;
+  if (situationIn(other) !== 'recovery') return false;
+  const { failover, server } = caseOfKind(other);
+  return name === `recovery/${failover}` && (isInterruption(failover) || server !== DATA_NODE);
 };
 
 const isKnownKind = (name: string): boolean => {

@@ -24,6 +24,7 @@ import {
   type ServerOption,
   serverOrStackOption,
 } from '../run-flags.ts';
+import { takesPlaceOfData, withExchangedServers } from './exchanged-servers.ts';
 import type { Configuration } from './read-configuration.ts';
 
 type Flags = Partial<RunFlags>;
@@ -100,17 +101,25 @@ const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
     delete remaining[option];
 };
 
-const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
+const dropReplacedServers = (
+  remaining: MutableFlags,
+  { flags: typed, command }: Configuration,
+): void => {
+  const hasTypedProgram = command.length > 0 || (typed.process ?? typed.lock) !== undefined;
   // A typed `--server` or `--stack` replaces every configured choice of servers. An `on` that
   // belongs to the configured compose file only asks for a failover, and stays.
   if (serverOrStackOption(typed)) {
     if (!(typed.servers && failsStackOver(remaining))) delete remaining.on;
     for (const option of ['infra', ...SERVER_OPTIONS] as const) delete remaining[option];
   }
+  // One server would serve for both options, so the file's second server is gone.
+  if (takesPlaceOfData(typed, remaining)) delete remaining.data;
   // Built-in locks cannot use `--server` or `--stack`. `--on` and `--own-redis` name other servers.
   const excludesOwnServers = (typed.lock && !typed.lock.some(isModule)) || typed.nodes;
   if (excludesOwnServers || typed.on !== undefined) delete remaining.server;
-  if (excludesOwnServers || (typed.on ?? 'managed') !== 'managed') delete remaining.servers;
+  // With a typed program, `--on managed` means a Redis of ours, and not that of the compose file.
+  const failsFileOver = typed.on === 'managed' && !hasTypedProgram;
+  if (excludesOwnServers || (typed.on !== undefined && !failsFileOver)) delete remaining.servers;
 };
 
 const dropRunningServers = (remaining: MutableFlags, typed: Flags): void => {
@@ -155,9 +164,14 @@ const merged = (configured: Flags, typed: Flags): Flags => {
  */
 export const withConfiguration = (
   typed: Configuration,
-  { flags, ofTest: testOnlyFlags = {}, command }: Configuration,
+  configured: Configuration,
   neededServerOption?: () => ServerOption | undefined,
 ): Configuration => {
+  const {
+    flags,
+    ofTest: testOnlyFlags = {},
+    command,
+  } = withExchangedServers(configured, typed.flags);
   if (neededServerOption) {
     const unstored = flagsForRepeat(typed.flags, flags, neededServerOption);
     return { ...typed, flags: merged(unstored, typed.flags) };
@@ -167,7 +181,7 @@ export const withConfiguration = (
   dropContradictedSituations(remaining, typed.flags);
   dropReplacedLock(remaining, typed);
   dropReplacedRequests(remaining, typed.flags);
-  dropReplacedServers(remaining, typed.flags);
+  dropReplacedServers(remaining, typed);
   dropRunningServers(remaining, typed.flags);
   // Only the commands other than `test` still have `testOnlyFlags` here, because `test` has merged
   // them into `flags`. Those commands make no serial check, so they need `settle` only for an

@@ -51,5 +51,10 @@ it('prefers typed servers to configured ones', () => {
     setup: 'init',
   });
   expect(merged({ on: 'single' }, SERVERS)).toEqual({ on: 'single' });
+  const failingOver = { ...SERVERS, on: 'managed' } as const;
+  expect(merged({ on: 'managed' }, SERVERS)).toEqual(failingOver);
+  expect(merged(SERVERS, { servers: ['other.yml'], on: 'managed' })).toEqual(failingOver);
+  expect(merged(SERVERS, { on: 'managed' })).toEqual(SERVERS);
+  expect(merged({ on: 'managed', lock: ['./lock.mjs'] }, SERVERS)).not.toHaveProperty('servers');
   expect(merged({}, SERVERS, () => 'servers')).toEqual(SERVERS);
 });
