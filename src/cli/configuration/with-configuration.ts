@@ -101,11 +101,12 @@ const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
     delete remaining[option];
 };
 
-const dropReplacedServers = (
-  remaining: MutableFlags,
-  { flags: typed, command }: Configuration,
-): void => {
-  const hasTypedProgram = command.length > 0 || (typed.process ?? typed.lock) !== undefined;
+/** With a typed program, `--on managed` means a Redis of ours, and not that of the compose file. */
+const doesOnReplaceStack = ({ flags: { on, process, lock }, command }: Configuration): boolean =>
+  on === 'managed' ? command.length > 0 || (process ?? lock) !== undefined : on !== undefined;
+
+const dropReplacedServers = (remaining: MutableFlags, typedOptions: Configuration): void => {
+  const { flags: typed } = typedOptions;
   // A typed `--server` or `--stack` replaces every configured choice of servers. An `on` that
   // belongs to the configured compose file only asks for a failover, and stays.
   if (serverOrStackOption(typed)) {
@@ -117,9 +118,7 @@ const dropReplacedServers = (
   // Built-in locks cannot use `--server` or `--stack`. `--on` and `--own-redis` name other servers.
   const excludesOwnServers = (typed.lock && !typed.lock.some(isModule)) || typed.nodes;
   if (excludesOwnServers || typed.on !== undefined) delete remaining.server;
-  // With a typed program, `--on managed` means a Redis of ours, and not that of the compose file.
-  const failsFileOver = typed.on === 'managed' && !hasTypedProgram;
-  if (excludesOwnServers || (typed.on !== undefined && !failsFileOver)) delete remaining.servers;
+  if (excludesOwnServers || doesOnReplaceStack(typedOptions)) delete remaining.servers;
 };
 
 const dropRunningServers = (remaining: MutableFlags, typed: Flags): void => {

@@ -81,9 +81,14 @@ it.each<[Flags, string]>([
   expect(() => failoversWith(flags)).toThrow(message);
 });
 
-it.each(['recovery/', 'recovery/closed-', 'recovery/killed-db', 'deploy/closed-db', 'closed-db'])(
-  'does not know the name %s',
-  (name) => expect(() => situationNamed('--only')(name)).toThrow('not known'),
+it.each([
+  'recovery/',
+  'recovery/closed-',
+  'recovery/quorum-lost-db',
+  'deploy/closed-db',
+  'closed-db',
+])('does not know the name %s', (name) =>
+  expect(() => situationNamed('--only')(name)).toThrow('not known'),
 );
 
 it('turns the lagging standby on only by its own name', () => {

@@ -41,7 +41,7 @@ const compose = (failsOver: boolean, servers: Record<string, string>) =>
 
 it('fails over each Redis of a compose file, and interrupts its other servers', () => {
   const stack = compose(true, { db: 'postgresql', cache: 'redis', 'job-queue': 'redis' });
-  const recoveryKinds = { only: ['recovery/killed', 'recovery/closed'] } as const;
+  const recoveryKinds = { only: ['recovery/killed', 'recovery/closed'], skipped: [] } as const;
   expect(played({}, 'other', stack, { recoveryKinds })).toBe(
     'killed-cache killed-job-queue closed-db',
   );
