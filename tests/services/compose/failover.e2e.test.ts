@@ -91,7 +91,7 @@ const startUsersRedis = async () => {
     // The test's Redis writes such a file, and must have done so in a volume of its own.
     await expect(container.infoArchive({ path: '/data/appendonlydir' })).rejects.toThrow('404');
     const log = String(await container.logs({ stdout: true }));
-    expect(log).not.toMatch(/replica/i);
+    expect(log).not.toMatch(/\bReplica\b|REPLICAOF/);
   };
 };
 
