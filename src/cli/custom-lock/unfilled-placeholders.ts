@@ -2,7 +2,7 @@
  * Refuses a placeholder for a server that the test does not start. The program would get the braces
  * as its address, and the test would blame it for the errors.
  *
- * Braces also belong to JSON, to scripts and to the hash tags of Redis, and those may have any name.
+ * Braces also belong to JSON, to scripts and to the hash tags of Redis, which may have any name.
  * So a name counts only where an address belongs.
  */
 
@@ -79,16 +79,22 @@ const templatesIn = (source: Source, flags: RunFlags): Template[] => {
   ];
 };
 
-/** An HTTP request gets no address but `{listen}`. Its body may be a template of the application. */
-const ADDRESS_IN_REQUEST =
-  /(?<![$#%{])\{(?:data\.(?:host|port)|listen[2-9])\}|(?<=\/\/)\{(?:data|server)\}|(?<![$#%{])\{work\}(?=\/)|(?<=")\{work\}(?=")/;
+/**
+ * An HTTP request gets no address but `{listen}`. Its body may carry a template of the application,
+ * so only these forms count.
+ */
+const ADDRESSES_IN_REQUEST = [
+  /(?<![$#%{])\{(?:data\.host|data\.port|listen[2-9])\}/,
+  /(?<=\/\/)\{(?:data|server)\}/,
+  /(?<![$#%{])\{work\}(?=\/)|(?<=")\{work\}(?=")/,
+];
 
 const checkHttpRequests = (source: Source): void => {
   for (const request of appRequestsOf(serviceOptionsOf(source))) {
     if (!('http' in request)) continue;
     const { path, headers = {}, body = '' } = request.http;
-    const [found] =
-      ADDRESS_IN_REQUEST.exec([path, ...Object.values(headers), body].join('\n')) ?? [];
+    const text = [path, ...Object.values(headers), body].join('\n');
+    const [found] = ADDRESSES_IN_REQUEST.flatMap((pattern) => pattern.exec(text) ?? []);
     if (found === undefined) continue;
     throw new UsageError(
       `nothing fills ${found} in the request "${request.name}", since an HTTP request gets only {listen} and {job}`,
