@@ -24,6 +24,11 @@ export const KEY_STORING_ROLES: readonly NodeRole[] = NODE_ROLES.filter(
   (role) => roleDefinition(role).storesKeys,
 );
 
+/** The sentinels of `--on sentinel`, in the order of `REDIS_SENTINELS`, in which most clients try them. */
+export const SENTINEL_NAMES = ['sentinel-1', 'sentinel-2', 'sentinel-3'] as const;
+/** Their name for the primary and its replicas, as in our docker-compose.yml. */
+export const SENTINEL_GROUP = 'locks';
+
 /**
  * The name of an arrangement of servers, such as `sentinel` or `etcd-single`. `other`: the user's
  * servers, of any kind.

@@ -48,7 +48,7 @@ it('takes the processes and the setup from a Procfile that was saved on Windows'
     'web.js': 'connect(process.env.DATABASE_URL, process.env.REDIS_URL)',
   });
   expect(flags.process).toEqual({ web: 'node web.js', worker: lines[1]?.slice('worker: '.length) });
-  expect(flags).toMatchObject({ on: 'single', data: 'postgresql', setup: 'node migrate.js' });
+  expect(flags).toMatchObject({ on: 'managed', data: 'postgresql', setup: 'node migrate.js' });
   expect(text).toContain('Left out clock');
   expect(text).toMatch(/test --record\n.*redlock-chaos test --request 'POST \/orders'/s);
 });
@@ -98,7 +98,7 @@ it('starts the jar of Spring Boot, which migrates by itself', () => {
     'pom.xml': artifacts.map((name) => `<artifactId>${name}</artifactId>`).join('\n'),
     mvnw: '',
   });
-  expect(flags.on).toBe('postgresql-single');
+  expect(flags.on).toBe('postgresql');
   expect(flags.setup).toBeUndefined();
   expect(text).toContain('create its tables when it starts');
   expect(text).toContain('./mvnw -DskipTests package');
@@ -121,7 +121,7 @@ it.each<[string, Files, object, string]>([
         web: 'cd backend && exec .venv/bin/python manage.py runserver --noreload 127.0.0.1:$PORT',
         worker: 'cd backend && exec .venv/bin/celery -A shop worker --concurrency 1',
       },
-      on: 'single',
+      on: 'managed',
       data: 'postgresql',
       setup: 'cd backend && .venv/bin/python manage.py migrate',
     },
@@ -167,7 +167,7 @@ it.each<[string, Files, object, string]>([
   [
     'Spring Boot',
     below('server', { ...SPRING, mvnw: '' }),
-    { process: { web: 'cd server && exec java -jar target/*.jar' }, on: 'postgresql-single' },
+    { process: { web: 'cd server && exec java -jar target/*.jar' }, on: 'postgresql' },
     '`cd server && ./mvnw -DskipTests package`',
   ],
   [
@@ -320,14 +320,14 @@ const fillIn = (value: string): void =>
   });
 
 it.each<[string, Files, object]>([
-  ['Flask', { 'requirements.txt': 'flask\npymysql\nredis' }, { on: 'single', data: 'mysql' }],
+  ['Flask', { 'requirements.txt': 'flask\npymysql\nredis' }, { on: 'managed', data: 'mysql' }],
   [
     'Go with assets',
     { 'go.mod': 'pgx', ...FRONTEND, ...below('examples', SPRING) },
-    { on: 'postgresql-single' },
+    { on: 'postgresql' },
   ],
   ['Laravel', { artisan: '', '.env.example': 'DB_CONNECTION=mysql' }, { on: 'mysql' }],
-  ['.NET', { 'src/Shop/Shop.csproj': 'Include="Npgsql"' }, { on: 'postgresql-single' }],
+  ['.NET', { 'src/Shop/Shop.csproj': 'Include="Npgsql"' }, { on: 'postgresql' }],
   [
     'FastAPI in a subfolder',
     below('api', { 'pyproject.toml': 'asyncpg', 'alembic.ini': '' }),
@@ -354,7 +354,7 @@ it.each<[string, Files]>([
 
 it.each([
   ['mongoose', { on: 'mongodb' }, 'mongodb://{host}:{port}/app?directConnection=true'],
-  ['mongodb ioredis', { on: 'single', data: 'mongodb' }, expect.stringContaining('{data.port}')],
+  ['mongodb ioredis', { on: 'managed', data: 'mongodb' }, expect.stringContaining('{data.port}')],
 ])('gives a project with %s a MongoDB, and leads it to a recording', (packages, servers, url) => {
   const { text, flags } = initIn({
     'package.json': packageJson({ start: 'node a.js' }, ...packages.split(' ')),

@@ -3,6 +3,7 @@
  * tell `init` which servers and which job queue the application uses.
  */
 
+import type { Database } from '../../model/data.ts';
 import { manifestsIn } from '../../testbed/manifests.ts';
 import { type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
 
@@ -14,6 +15,8 @@ export interface Servers {
   readonly sql: 'postgresql' | 'mysql' | undefined;
   readonly hasRedis: boolean;
   readonly hasMongo: boolean;
+  /** Its Redis is found through Sentinel. */
+  readonly hasSentinel?: boolean;
 }
 
 /** A project with both drivers mostly offers a choice, and the test can do a little more with SQL. */
@@ -23,49 +26,40 @@ export const hasAnyServer = ({ sql, hasRedis, hasMongo }: Servers): boolean =>
   sql !== undefined || hasRedis || hasMongo;
 
 const POSTGRESQL =
-  /^(pg|pgx|pq|postgres(ql)?|postgrex|pg-promise|psycopg[\w-]*|asyncpg|npgsql|(tokio|deadpool)-postgres|(ext-pdo_)?pgsql|postgis|r2dbc-postgresql)$/;
+  /^(pg|pgx|pq|postgres(ql)?|postgrex|pg-promise|psycopg[\w-]*|asyncpg|npgsql|(tokio|deadpool)-postgres|(ext-pdo_)?pgsql|postgis|pgvector|pgautoupgrade|timescaledb|r2dbc-postgresql)$/;
 const MYSQL = /^(mysql[\w-]*|pymysql|mariadb(-java-client)?|r2dbc-(mysql|mariadb)|trilogy|myxql)$/;
 const REDIS =
   /^(ioredis|([\w-]+[-_])?redis|redisson[\w-]*|predis|jedis|redigo|bull(mq)?|bee-queue|sidekiq|resque|(django[-_])?rq|asynq|redis-(rs|session|client|store|rails|om)[\w-]*|redix|valkey|stackexchangeredis)$/;
 const MONGO =
   /^(mongo(ose|id|engine|-driver)?|([\w-]+-)?(mongodb|pymongo|mongoengine)|mongodb-?driver[\w-]*|motor|beanie)$/;
 
-const serversAmong = (names: readonly string[]): Servers => {
-  const has = (library: RegExp): boolean => names.some((name) => library.test(name));
-  const mysql = has(MYSQL) ? 'mysql' : undefined;
+const DRIVERS = [
+  ['postgresql', POSTGRESQL],
+  ['mysql', MYSQL],
+  ['mongodb', MONGO],
+] as const;
+
+/** The databases to which these names of libraries or images belong. */
+export const databasesAmong = (names: readonly string[]): Database[] =>
+  DRIVERS.filter(([, driver]) => names.some((name) => driver.test(name))).map(([name]) => name);
+
+export const serversAmong = (names: readonly string[]): Servers => {
+  const databases = databasesAmong(names);
   return {
-    sql: has(POSTGRESQL) ? 'postgresql' : mysql,
-    hasRedis: has(REDIS),
-    hasMongo: has(MONGO),
+    sql: databases.find((database) => database !== 'mongodb'),
+    hasRedis: names.some((name) => REDIS.test(name)),
+    hasMongo: databases.includes('mongodb'),
   };
 };
 
-export const serversIn = (files: ProjectFiles): Servers => {
-  // Prisma brings its own drivers, and names the database in its schema.
+/** The dependencies, with the database of Prisma, which brings its own drivers. */
+export const librariesIn = (files: ProjectFiles): string[] => {
   const [, provider = ''] =
     /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(files.read('prisma/schema.prisma')) ?? [];
-  return serversAmong([provider, ...dependenciesIn(files)]);
+  return [provider, ...dependenciesIn(files)];
 };
 
-const SETTINGS_FILE = /(^|\/)((docker-)?compose[\w.-]*\.ya?ml|\.env[\w.-]*)$/;
-const SERVER_IN_SETTINGS =
-  /^[ \t]*(?:image: *["']?(?:\S*\/)?|(?:DB_CONNECTION|DATABASE_URL)=["']?)([a-z]+)/gm;
-
-/**
- * A driver may come with the language, as in PHP. So if the dependencies show no database, the
- * images of the compose files and the `.env` files decide.
- */
-export const withConfiguredServers = (servers: Servers, project: ProjectFiles): Servers => {
-  if (servers.sql || servers.hasMongo) return servers;
-  const settings = project
-    .list(1)
-    .filter((path) => SETTINGS_FILE.test(path))
-    .map(project.read);
-  const configured = serversAmong(
-    [...settings.join('\n').matchAll(SERVER_IN_SETTINGS)].map(([, name = '']) => name),
-  );
-  return { ...configured, hasRedis: servers.hasRedis || configured.hasRedis };
-};
+export const serversIn = (files: ProjectFiles): Servers => serversAmong(librariesIn(files));
 
 const NODE_SERVER =
   /^(express|fastify|koa|hono|restify|@hapi\/hapi|@(nestjs|adonisjs)\/core|@prisma\/client)$/;

@@ -1,7 +1,7 @@
 /**
  * `redlock-chaos init` without an argument: looks at the project in the working folder, and writes
  * a `redlock-chaos.yaml` for it. What it cannot find out, it leaves as a blank to fill in.
- * Nothing of the project is run or changed.
+ * Nothing of the project is run, and none of its files is changed.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';

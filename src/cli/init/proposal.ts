@@ -1,5 +1,6 @@
 /** Turns a proposal into two texts: `redlock-chaos.yaml`, and the message to the user. */
 import { Document, visit } from 'yaml';
+import { list } from '../../model/phrases.ts';
 import { BLANK } from '../configuration/blanks.ts';
 
 export const FILE = 'redlock-chaos.yaml';
@@ -13,6 +14,14 @@ export interface Setting {
   readonly isExample?: boolean;
 }
 
+/** What `run --scenario failover` does to each server of the project, by their names. */
+export interface Failover {
+  /** These have a replica, which takes over. */
+  readonly promoted: readonly string[];
+  /** These have none, so only their connections are interrupted. */
+  readonly interrupted: readonly string[];
+}
+
 export interface Proposal {
   /** What was found, and what the test cannot honour, with one or two sentences for each line. */
   readonly findings: readonly string[];
@@ -23,6 +32,7 @@ export interface Proposal {
   readonly pageChanges?: readonly string[];
   /** The servers whose data the test cannot restore, which rules out a recording. */
   readonly unrestorable?: readonly string[];
+  readonly failover?: Failover;
 }
 
 export const canRecord = ({ unrestorable = [] }: Proposal): boolean => unrestorable.length === 0;
@@ -37,7 +47,7 @@ const CLIENT: Setting = {
 const REQUEST: Setting = {
   key: 'request',
   value: 'POST /orders',
-  comment: 'A request that changes data, for a test without a client.',
+  comment: 'A request that changes data and can be repeated, for a test without a client.',
   isExample: true,
 };
 
@@ -107,10 +117,31 @@ const STEP_WITHOUT_CLIENT = `click through your application while the test recor
 
 Or ${STEP_WITH_REQUEST}`;
 
+const hasClient = ({ settings }: Proposal): boolean => {
+  const client = clientIn(settings);
+  return client !== undefined && !client.isExample;
+};
+
 const nextStepOf = (proposal: Proposal): string => {
   if (!canRecord(proposal)) return STEP_WITH_REQUEST;
-  const client = clientIn(proposal.settings);
-  return client && !client.isExample ? STEP_WITH_CLIENT : STEP_WITHOUT_CLIENT;
+  return hasClient(proposal) ? STEP_WITH_CLIENT : STEP_WITHOUT_CLIENT;
+};
+
+const failoverInWords = ({ promoted, interrupted }: Failover): string => {
+  const actions = [
+    ...(promoted.length > 0 ? [`fails over ${list(promoted)}`] : []),
+    ...(interrupted.length > 0 ? [`interrupts the connections to ${list(interrupted)}`] : []),
+  ];
+  return actions.join(', and ') || 'tests a failover';
+};
+
+const failoverStepOf = (proposal: Proposal): string => {
+  const { failover = { promoted: [], interrupted: [] } } = proposal;
+  const command = `This command ${failoverInWords(failover)}:\n\n  npx redlock-chaos run --scenario failover\n`;
+  if (hasClient(proposal)) return command;
+  const lines = configurationText(proposal).split('\n');
+  const line = lines.findIndex((text) => text.startsWith(`# ${REQUEST.key}:`)) + 1;
+  return `For a failover, write one request into line ${line}, and remove its #. Choose one that changes data each time, and gives your worker a job if you have one. ${command}`;
 };
 
 export const proposalInWords = (proposal: Proposal): string => {
@@ -120,5 +151,5 @@ export const proposalInWords = (proposal: Proposal): string => {
     todo.length === 0
       ? `Now ${nextStep}`
       : `Before the first test:\n${todo.map((step) => `- ${step}\n`).join('')}\nThen ${nextStep}`;
-  return `${proposal.findings.join('\n')}\n\nWrote ${FILE}. ${rest}`;
+  return `${proposal.findings.join('\n')}\n\nWrote ${FILE}. ${rest}\n${failoverStepOf(proposal)}`;
 };

@@ -13,14 +13,25 @@ import type { Proposal } from './proposal.ts';
 
 const MOST_NAMED = 5;
 
-const variablesAdvice = ({ sql, hasRedis }: Servers, framework: Framework | undefined): string => {
+/** The variables in which the project names each server. Empty if it names none. */
+export interface ServerVariables {
+  readonly sql: readonly string[];
+  readonly redis: readonly string[];
+}
+
+const variablesAdvice = (
+  { sql, hasRedis }: Servers,
+  framework: Framework | undefined,
+  named: ServerVariables,
+): string => {
+  const namesOr = (names: readonly string[], usual: string) => (names.length > 0 ? names : [usual]);
   const frameworkVariables = Object.keys(framework?.env ?? {}).filter((name) =>
     name.endsWith('_URL'),
   );
   const areServersUnknown = sql === undefined && !hasRedis;
   const usualVariables = [
-    ...(sql || areServersUnknown ? ['DATABASE_URL'] : []),
-    ...(hasRedis ? ['REDIS_URL'] : []),
+    ...(sql || areServersUnknown ? namesOr(named.sql, 'DATABASE_URL') : []),
+    ...(hasRedis ? namesOr(named.redis, 'REDIS_URL') : []),
   ];
   const names = [
     ...new Set([
@@ -45,11 +56,17 @@ const otherDatabasesAdvice = (): string[] => {
   ];
 };
 
-export const proposeAddresses = (servers: Servers, framework: Framework | undefined): Proposal => ({
+export const proposeAddresses = (
+  servers: Servers,
+  framework: Framework | undefined,
+  named: ServerVariables,
+): Proposal => ({
   findings: [],
   settings: [],
   todo: [
-    ...(isOnMongo(servers) && !servers.hasRedis ? [] : [variablesAdvice(servers, framework)]),
+    ...(isOnMongo(servers) && !servers.hasRedis
+      ? []
+      : [variablesAdvice(servers, framework, named)]),
     ...otherDatabasesAdvice(),
   ],
 });

@@ -2,23 +2,30 @@
  * Chooses how the test runs the application. It takes the containers of the compose file if it can
  * use them on this machine. Otherwise it says why not, and proposes local processes.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { findEndpoint } from '../../servers/runtime/docker/endpoint.ts';
 import { filesToMerge } from '../../servers/runtime/stack/compose-files.ts';
+import type { Project } from '../../servers/runtime/stack/project.ts';
 import { MissingServiceError, NoApplicationError } from '../../servers/runtime/stack/roles.ts';
 import type { ProjectFiles } from '../../testbed/project-files.ts';
 import { findComposeFile } from './find-compose-file.ts';
 import { FILE, type Proposal } from './proposal.ts';
 import { proposeContainers } from './propose-containers.ts';
 import { hasKnownCommands, proposeProcesses } from './propose-processes.ts';
-import { profilesNoteOf, readComposeProject, unsetNoteOf } from './read-compose-project.ts';
+import { withPublishedApplication } from './published-services.ts';
+import {
+  copyMissingEnvFiles,
+  profilesNoteOf,
+  readComposeProject,
+  unsetNoteOf,
+} from './read-compose-project.ts';
 
 /** The text alone may show that the file has only servers, and that needs no Docker. */
 const mayHaveApplication = (file: string, files: ProjectFiles): boolean =>
   filesToMerge([file]).some((path) =>
-    /\b(build|include|extends|redlock-chaos\.role)["']?\s*[:=]/.test(
+    /\b(build|include|extends|depends_on|redlock-chaos\.role)["']?\s*[:=]/.test(
       files.read(path).replace(/#.*/g, ''),
     ),
   );
@@ -35,16 +42,27 @@ const checkHasEngine = (file: string): void => {
   );
 };
 
+/** An application that the file builds comes before one in a published image. */
+const proposeOwnOrPublished = (project: Project, hasSource: boolean): Proposal => {
+  try {
+    return proposeContainers(project);
+  } catch (error) {
+    const published =
+      error instanceof NoApplicationError && withPublishedApplication(project, hasSource);
+    if (!published) throw error;
+    return proposeContainers(published);
+  }
+};
+
 /**
  * Undefined if the file has no application.
  * @throws UsageError or InfrastructureError if the test cannot use the file
  */
-const proposeForCompose = (file: string): Proposal | undefined => {
-  checkHasEngine(file);
+const proposeForProject = (file: string, hasSource: boolean): Proposal | undefined => {
   const project = readComposeProject(file);
   const profilesNote = profilesNoteOf(project);
   try {
-    const proposal = proposeContainers(project);
+    const proposal = proposeOwnOrPublished(project, hasSource);
     const notes = [profilesNote, unsetNoteOf(project)].filter((note) => note !== undefined);
     return { ...proposal, findings: [...proposal.findings, ...notes] };
   } catch (cause) {
@@ -65,15 +83,32 @@ const withReason = (proposal: Proposal, ...sentences: string[]): Proposal => ({
   findings: [...sentences, ...proposal.findings],
 });
 
+/** The files that are made from their examples stay only if the test will use the containers. */
+const proposeForCompose = (file: string, hasSource: boolean): Proposal | undefined => {
+  checkHasEngine(file);
+  const copies = copyMissingEnvFiles(file);
+  let proposal: Proposal | undefined;
+  try {
+    proposal = proposeForProject(file, hasSource);
+  } finally {
+    if (proposal === undefined) for (const { path } of copies) rmSync(path);
+  }
+  const notes = copies.map(
+    ({ path, example }) => `Copied ${example} to ${path}, since ${file} needs that file.`,
+  );
+  return proposal && withReason(proposal, ...notes);
+};
+
 /** @throws UsageError if the Procfile is needed, and cannot be read */
 export const proposeApplication = (files: ProjectFiles): Proposal => {
   try {
     const file = findComposeFile();
     if (file === undefined) return proposeProcesses(files);
     // Without a command for this machine, a ready-made image may still be the application.
-    const isWorthReading = mayHaveApplication(file, files) || !hasKnownCommands(files);
+    const hasSource = hasKnownCommands(files);
+    const isWorthReading = mayHaveApplication(file, files) || !hasSource;
     return (
-      (isWorthReading ? proposeForCompose(file) : undefined) ??
+      (isWorthReading ? proposeForCompose(file, hasSource) : undefined) ??
       withReason(
         proposeProcesses(files),
         `${file} does not build your application, so the test runs it on this machine.`,

@@ -7,7 +7,7 @@ import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
 import { servicesUsedBy } from '../../servers/runtime/stack/addresses.ts';
 import { chooseApplicationStack } from '../../servers/runtime/stack/application-stack.ts';
-import type { Project } from '../../servers/runtime/stack/project.ts';
+import { builderOf, type Project } from '../../servers/runtime/stack/project.ts';
 import { programOf } from '../../servers/runtime/stack/service-program.ts';
 import { type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
 import { filesInContainer, filesInFolder } from '../../testbed/project-files.ts';
@@ -116,6 +116,14 @@ const PREPARATION: Setting = {
   isExample: true,
 };
 
+const proposeUnknownSetup = (stack: Stack, isPublished: boolean, howToWrite: string) => {
+  const value = usualMigration(stack)?.command ?? UNKNOWN_SETUP.value;
+  const setup = { ...UNKNOWN_SETUP, value, comment: `${UNKNOWN_SETUP.comment}\n${howToWrite}` };
+  if (!isPublished) return { findings: [NO_MIGRATION], settings: [setup] };
+  const finding = `${stack.application[0]?.name} runs a published image, which may create its tables when it starts. If it does not, put the command into \`setup\`.`;
+  return { findings: [finding], settings: [setup, PREPARATION] };
+};
+
 /**
  * If the stack creates its tables by itself, the setup only adds rows. Otherwise it first runs the
  * migration that the team has documented, or else the framework's usual one.
@@ -138,14 +146,15 @@ const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
   const documented = documentedCalls(documentationFiles.map(here.read).join('\n'), firstRole);
   const files = filesInContainer(project, firstRole);
   const existingMigrationNote = setupServiceNote ?? describeInitScripts(stack);
+  // A published image need not have the files of this folder, so their conventions are only a hint.
+  const isPublished = builderOf(project, firstRole) === undefined;
+  const usual = isPublished ? undefined : usualMigration(stack);
   const migration = existingMigrationNote
     ? undefined
-    : (documented.find(({ command }) => migrates(command, files)) ?? usualMigration(stack));
+    : (documented.find(({ command }) => migrates(command, files)) ?? usual);
   const howToWrite = `Write it as you would after \`docker compose run ${firstRole}\`.`;
-  if (existingMigrationNote === undefined && migration === undefined) {
-    const comment = `${UNKNOWN_SETUP.comment}\n${howToWrite}`;
-    return { findings: [NO_MIGRATION], settings: [{ ...UNKNOWN_SETUP, comment }] };
-  }
+  if (existingMigrationNote === undefined && migration === undefined)
+    return proposeUnknownSetup(stack, isPublished, howToWrite);
 
   const seed = documented.find((call) => call !== migration && addsExampleRows(call.command));
   const calls = [migration, seed].filter((call) => call !== undefined);
@@ -166,6 +175,12 @@ const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
   };
 };
 
+const MANAGED_REDIS: Setting = {
+  key: 'on',
+  value: 'managed',
+  comment: 'Gives your Redis a replica that can take over, as a hosted Redis has.',
+};
+
 /** @throws UsageError if the project has no application or no server, or cannot be isolated */
 export const proposeContainers = (project: Project): Proposal => {
   const fullStack = chooseApplicationStack(project, { services: [], servers: [] });
@@ -177,6 +192,8 @@ export const proposeContainers = (project: Project): Proposal => {
   const setup = proposeSetup(stack);
   const unrestorable = stack.servers.filter(({ product }) => !product).map(({ name }) => name);
   const hasDatabase = stack.servers.some(({ product }) => product && product !== 'redis');
+  const redises = stack.servers.filter(({ product }) => product === 'redis');
+  const otherServers = stack.servers.filter((server) => !redises.includes(server));
   const needsState = unrestorable.length === stack.servers.length;
   return {
     findings: [
@@ -199,12 +216,17 @@ export const proposeContainers = (project: Project): Proposal => {
         value: services,
         comment: 'The services to test, with two instances each. The first gets the requests.',
       },
+      ...(redises.length > 0 ? [MANAGED_REDIS] : []),
       ...variables.settings,
       ...setup.settings,
       ...(needsState ? [BLANK_STATE] : []),
     ],
     todo: [...variables.todo, ...(hasDatabase || needsState ? [] : [NO_DATABASE])],
     unrestorable,
+    failover: {
+      promoted: redises.map(({ name }) => name),
+      interrupted: otherServers.map(({ name }) => name),
+    },
     pageChanges: variables.pageChanges,
   };
 };

@@ -1,6 +1,7 @@
 /**
  * Proposes a configuration for an application that runs as processes on the user's machine. The
- * commands come from its Procfile or its framework, and the servers from its dependencies.
+ * commands come from its Procfile or its framework, and the servers from its dependencies and
+ * its variables.
  */
 
 import { posix } from 'node:path';
@@ -9,16 +10,18 @@ import { MOST_ROLES } from '../../model/roles.ts';
 import { commandToCopyExample } from '../../servers/runtime/stack/env-files.ts';
 import type { ProjectFiles } from '../../testbed/project-files.ts';
 import { type Application, applicationIn, commandIn, processIn } from './application-folder.ts';
-import { serversIn, withConfiguredServers } from './dependencies.ts';
+import { librariesIn } from './dependencies.ts';
 import { type Framework, frameworkIn, localPython } from './frameworks.ts';
 import { migrates, migrationIn, springMigrates } from './migrations.ts';
 import { parseProcfile } from './procfile.ts';
 import { NO_MIGRATION, type Proposal, UNKNOWN_SETUP } from './proposal.ts';
 import { proposeAddresses } from './propose-addresses.ts';
-import { proposeServers } from './propose-servers.ts';
+import { failoverOf, proposeServers } from './propose-servers.ts';
 import { proposeProcessVariables } from './propose-variables.ts';
 import { proposeBlankProcess } from './unknown-framework.ts';
+import { serversOfProject } from './variables/named-servers.ts';
 import { overrideChanges } from './variables/overriding-files.ts';
+import { variablesOfProject } from './variables/project-variables.ts';
 
 const proposalOf = (fields: Partial<Proposal>): Proposal => ({
   findings: [],
@@ -106,13 +109,14 @@ const proposeEnvFile = (
 
 const readProject = (project: ProjectFiles) => {
   const application = applicationIn(project);
-  const servers = withConfiguredServers(serversIn(application.files), project);
+  const projectVariables = variablesOfProject(project);
+  const servers = serversOfProject(librariesIn(application.files), projectVariables, project);
   const framework = frameworkIn(application.files, servers);
   // The commands of a Procfile run in the folder of that file.
   const folder = project.has('Procfile') ? '.' : application.folder;
   const files = project.within(folder);
   const procfile = files.has('Procfile') ? parseProcfile(files.read('Procfile')) : undefined;
-  return { application, servers, framework, folder, files, procfile };
+  return { application, projectVariables, servers, framework, folder, files, procfile };
 };
 
 export const hasKnownCommands = (project: ProjectFiles): boolean => {
@@ -122,7 +126,8 @@ export const hasKnownCommands = (project: ProjectFiles): boolean => {
 
 /** @throws UsageError if the Procfile cannot be read */
 export const proposeProcesses = (project: ProjectFiles): Proposal => {
-  const { application, servers, framework, folder, files, procfile } = readProject(project);
+  const { application, projectVariables, servers, framework, folder, files, procfile } =
+    readProject(project);
   const commands = (procfile ?? framework)?.processes ?? {};
   const processes = Object.fromEntries(
     Object.entries(commands).map(([name, command]) => [name, processIn(folder, command)]),
@@ -133,7 +138,7 @@ export const proposeProcesses = (project: ProjectFiles): Proposal => {
   const migratesInCommand = Object.values(commands).some((command) => migrates(command, files));
   const build = framework?.build && commandIn(application.folder, framework.build);
   const leftOutNote = `Left out ${list(schedulers)}, since two instances of a scheduler would enqueue each job twice.`;
-  const variables = proposeProcessVariables(project, servers, framework?.env);
+  const variables = proposeProcessVariables(projectVariables, servers, framework?.env);
   const setup =
     servers.sql || releaseCommand
       ? proposeSetup(application, migratesInCommand, releaseCommand)
@@ -149,7 +154,7 @@ export const proposeProcesses = (project: ProjectFiles): Proposal => {
     otherApplications(application),
     proposalOf({ findings: schedulers.length > 0 ? [leftOutNote] : [] }),
     proposeServers(servers),
-    proposeAddresses(servers, framework),
+    proposeAddresses(servers, framework, variables.serverVariables),
     variables,
     setup,
     proposeEnvFile(application.folder, allCommands, Object.keys(variables.env)),
@@ -160,6 +165,7 @@ export const proposeProcesses = (project: ProjectFiles): Proposal => {
     settings: proposals.flatMap(({ settings }) => settings),
     todo: proposals.flatMap(({ todo }) => todo),
     pageChanges: proposals.flatMap(({ pageChanges = [] }) => pageChanges),
+    failover: failoverOf(servers),
     unrestorable: proposals.flatMap(({ unrestorable = [] }) => unrestorable),
   };
 };

@@ -4,12 +4,19 @@ import { list } from '../../model/phrases.ts';
 import { PRODUCT_NAMES } from '../../model/topology.ts';
 import { BLANK } from '../configuration/blanks.ts';
 import { isOnMongo, type Servers } from './dependencies.ts';
-import { NO_DATABASE, type Proposal, type Setting } from './proposal.ts';
+import { type Failover, NO_DATABASE, type Proposal, type Setting } from './proposal.ts';
 
-const REDIS: Setting = {
+const MANAGED_REDIS: Setting = {
   key: 'on',
-  value: 'single',
-  comment: 'The test starts its own Redis, and passes REDIS_URL. `single` is one server.',
+  value: 'managed',
+  comment:
+    'The test starts a Redis with a replica behind one address, as a hosted Redis has, and passes REDIS_URL.\nIf your production is different, write `single`, `sentinel` or `cluster`.',
+};
+
+const SENTINEL: Setting = {
+  key: 'on',
+  value: 'sentinel',
+  comment: 'The test starts three Redis and three sentinels.',
 };
 
 const UNKNOWN_SERVERS: Proposal = {
@@ -19,31 +26,36 @@ const UNKNOWN_SERVERS: Proposal = {
       key: 'on',
       value: BLANK,
       comment:
-        'Write the server that has your data: postgresql-single, mysql, mongodb or single (one Redis).\nFor another server, replace the line by `server: COMMAND`. SQLite cannot be tested.',
+        'Write the server that has your data: postgresql, mysql, mongodb or managed (Redis).\nFor another server, replace the line by `server: COMMAND`. SQLite cannot be tested.',
     },
   ],
   todo: [],
 };
 
 const ON_DATABASE: Readonly<Record<Database, string>> = {
-  postgresql: 'postgresql-single',
+  postgresql: 'postgresql',
   mysql: 'mysql',
   mongodb: 'mongodb',
 };
 
-const settingsFor = (database: Database | undefined, hasRedis: boolean): Setting[] => {
-  if (database === undefined) return [REDIS];
+const settingsFor = (
+  database: Database | undefined,
+  { hasRedis, hasSentinel }: Servers,
+): Setting[] => {
+  const redis = hasSentinel ? SENTINEL : MANAGED_REDIS;
+  if (database === undefined) return [redis];
   const variable = database === 'mongodb' ? 'MONGODB_URL and MONGODB_URI' : 'DATABASE_URL';
+  const standby = database === 'postgresql' ? ' with a standby' : '';
   return hasRedis
     ? [
-        REDIS,
+        redis,
         { key: 'data', value: database, comment: `The database beside Redis, in ${variable}.` },
       ]
     : [
         {
           key: 'on',
           value: ON_DATABASE[database],
-          comment: `The test starts its own database, and passes ${variable}.`,
+          comment: `The test starts its own database${standby}, and passes ${variable}.`,
         },
       ];
 };
@@ -61,7 +73,16 @@ export const proposeServers = (servers: Servers): Proposal => {
       `Its dependencies and settings show that it uses ${list(names)}.`,
       ...(sql && hasMongo ? [MONGO_BESIDE_SQL] : []),
     ],
-    settings: settingsFor(database, hasRedis),
+    settings: settingsFor(database, servers),
     todo: database ? [] : [NO_DATABASE],
   };
+};
+
+export const failoverOf = (servers: Servers): Failover => {
+  const database = isOnMongo(servers) ? 'mongodb' : servers.sql;
+  const names = database ? [PRODUCT_NAMES[database]] : [];
+  const redis = servers.hasRedis ? ['Redis'] : [];
+  return database === 'postgresql'
+    ? { promoted: [...redis, ...names], interrupted: [] }
+    : { promoted: redis, interrupted: names };
 };

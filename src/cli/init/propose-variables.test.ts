@@ -75,10 +75,121 @@ it('says that a host needs its port', () => {
   );
 });
 
-it('only names the variables if the test starts no Redis', () => {
-  const { env, text } = initIn({ '.env': 'REDIS_HOST=a', 'package.json': packageJson({}, 'pg') });
-  expect(env).toBeUndefined();
-  expect(text).toContain('REDIS_HOST (.env)');
+const WITHOUT_DRIVERS = { 'package.json': packageJson({}, 'some-product') };
+const DATA = '{data.host}:{data.port}';
+const SENTINELS = ['{sentinel-1}', '{sentinel-2}', '{sentinel-3}'];
+
+it.each<[string, object]>([
+  [
+    'APP_STORE=postgresql+asyncpg://a:s3cret@a/b?ssl=require\nAPP_QUEUE=rediss://:s3cret@a/1',
+    {
+      on: 'managed',
+      data: 'postgresql',
+      env: {
+        APP_STORE: `postgresql+asyncpg://postgres@${DATA}/postgres`,
+        APP_QUEUE: 'redis://{server}/1',
+      },
+    },
+  ],
+  [
+    'QUEUE_REDIS_HOST=\nQUEUE_REDIS_PORT=\nDB_POSTGRESDB_HOST=a\nDB_POSTGRESDB_PORT=1\nDB_POSTGRESDB_USER=a',
+    {
+      on: 'managed',
+      data: 'postgresql',
+      env: {
+        QUEUE_REDIS_HOST: '{host}',
+        QUEUE_REDIS_PORT: '{port}',
+        DB_POSTGRESDB_HOST: '{data.host}',
+        DB_POSTGRESDB_PORT: '{data.port}',
+        DB_POSTGRESDB_USER: 'postgres',
+      },
+    },
+  ],
+  [
+    'DATABASE_URL="postgresql+psycopg://a/b" # local\r\nTEST_DATABASE_URL=postgresql://a/c',
+    {
+      on: 'postgresql',
+      env: { DATABASE_URL: 'postgresql+psycopg://postgres@{host}:{port}/postgres' },
+    },
+  ],
+  [
+    'SHOP_URL=jdbc:mariadb://a/b?password=s3cret\nSHOP_USER=a\nSHOP_PASSWORD=s3cret',
+    {
+      on: 'mysql',
+      env: {
+        SHOP_URL: 'jdbc:mariadb://{host}:{port}/app?user=app',
+        SHOP_USER: 'app',
+        SHOP_PASSWORD: '',
+      },
+    },
+  ],
+  [
+    'DSN=a:s3cret@tcp(a:3306)/b?parseTime=true',
+    { on: 'mysql', env: { DSN: 'app@tcp({host}:{port})/app?parseTime=true' } },
+  ],
+  [
+    'DSN="host=a password=s3cret dbname=b"',
+    {
+      on: 'postgresql',
+      env: { DSN: 'host={host} port={port} user=postgres dbname=postgres sslmode=disable' },
+    },
+  ],
+  [
+    'STORE_HOST=a\nSTORE_PORT=5432',
+    { on: 'postgresql', env: { STORE_HOST: '{host}', STORE_PORT: '{port}' } },
+  ],
+  [
+    'BROKER=sentinel://:s3cret@a:1/2;sentinel://:s3cret@b:1/2\nBROKER_MASTER_NAME=a',
+    {
+      on: 'sentinel',
+      env: {
+        BROKER: SENTINELS.map((one) => `sentinel://${one}/2`).join(';'),
+        BROKER_MASTER_NAME: 'locks',
+      },
+    },
+  ],
+  [
+    'CACHE=redis+sentinel://a:1,b:1/main/3\nREDIS_SENTINELS=a:1,b:1',
+    {
+      on: 'sentinel',
+      env: {
+        CACHE: `redis+sentinel://${SENTINELS.join()}/locks/3`,
+        REDIS_SENTINELS: SENTINELS.join(),
+      },
+    },
+  ],
+  [
+    'REDIS_URL=redis://a\nREDIS_SENTINELS=\n# DATABASE_URL=mysql://a',
+    { on: 'managed', env: undefined },
+  ],
+])('believes %j although no dependency names a server', (example, expected) => {
+  const { on, data, env } = initIn({ ...WITHOUT_DRIVERS, '.env.example': example });
+  expect({ on, data, env }).toEqual(expected);
+});
+
+it('lets the variables choose among the drivers, and names the database that it leaves out', () => {
+  const { on, text } = initIn({
+    'package.json': packageJson({}, 'pg', 'mysql2'),
+    '.env': 'DATABASE_URL=mysql://a/b',
+    '.env.example': 'REPORTS=postgres://a/b',
+  });
+  expect(on).toBe('mysql');
+  expect(text).toContain('does not start the database in REPORTS (.env.example)');
+});
+
+it('starts no Redis for a variable that the source reads without a default', () => {
+  const files = { 'package.json': packageJson({}, 'pg'), 'a.js': 'process.env.REDIS_HOST' };
+  expect(initIn(files).on).toBe('postgresql');
+});
+
+it('prints the command for a failover, and the line of the missing request', () => {
+  const { text } = initIn({});
+  expect(text).toMatch(
+    /fails over Redis and PostgreSQL:\s+npx redlock-chaos run --scenario failover/,
+  );
+  const line = Number(/request into line (\d+)/.exec(text)?.[1]);
+  const lines = readFileSync('redlock-chaos.yaml', 'utf8').split('\n');
+  expect(lines[line - 1]).toBe('# request: POST /orders');
 });
 
 it("points the application's own address at the instance, and names other local servers", () => {

@@ -1,21 +1,28 @@
-/** Proposes the `env` that keeps an application away from the user's own Redis and web server. */
+/** Proposes the `env` that keeps an application away from the user's own servers. */
 import { list } from '../../model/phrases.ts';
+import { SENTINEL_GROUP } from '../../model/topology.ts';
 import { accessOf } from '../../servers/runtime/stack/access.ts';
 import { addressesIn } from '../../servers/runtime/stack/addresses.ts';
 import { hostNamesOf, type Service } from '../../servers/runtime/stack/project.ts';
 import { type Variables, variablesOf } from '../../servers/runtime/stack/service-program.ts';
 import type { Stack } from '../../servers/runtime/stack/stack.ts';
-import { filesInContainer, type ProjectFiles } from '../../testbed/project-files.ts';
+import { filesInContainer } from '../../testbed/project-files.ts';
 import { firstFew } from './clients/client.ts';
 import { isOnMongo, type Servers } from './dependencies.ts';
 import type { Proposal } from './proposal.ts';
+import type { ServerVariables } from './propose-addresses.ts';
 import { type LocalUrls, localUrlsIn, portValues } from './variables/local-urls.ts';
 import { mongoValues } from './variables/mongo-variables.ts';
-import { type ProjectVariable, variablesOfProject } from './variables/project-variables.ts';
-import { redisAddressesIn, redisValues, siblingsOf } from './variables/redis-variables.ts';
+import {
+  type ProjectVariable,
+  siblingsOf,
+  variablesOfProject,
+} from './variables/project-variables.ts';
+import { redisAddressesIn, redisValues } from './variables/redis-variables.ts';
+import { sentinelValues } from './variables/sentinel-variables.ts';
 import { sqlValues } from './variables/sql-variables.ts';
 
-interface VariablesProposal extends Required<Omit<Proposal, 'unrestorable'>> {
+interface VariablesProposal extends Required<Omit<Proposal, 'unrestorable' | 'failover'>> {
   readonly env: Variables;
 }
 
@@ -27,11 +34,11 @@ const adviceOn = (variables: readonly ProjectVariable[], sentence: (names: strin
     : [];
 
 const proposalOf = (
-  redis: StoreProposal,
+  servers: StoreProposal,
   urls: LocalUrls,
   otherValues: Variables = {},
 ): VariablesProposal => {
-  const env = { ...otherValues, ...redis.env, ...urls.env };
+  const env = { ...servers.env, ...otherValues, ...urls.env };
   const comment = 'Further variables. The test fills in the placeholders in braces.';
   const finding = (values: Variables, purpose: string): string[] =>
     Object.keys(values).length > 0
@@ -40,40 +47,52 @@ const proposalOf = (
   return {
     env,
     findings: [
-      ...finding(redis.env, "so that your application uses the test's Redis"),
+      ...finding(servers.env, "so that your application uses the test's servers"),
       ...finding(urls.env, 'so that redirects lead to the instance under test'),
     ],
     settings: Object.keys(env).length > 0 ? [{ key: 'env', value: env, comment }] : [],
-    todo: [...redis.todo, ...urls.todo],
+    todo: [...servers.todo, ...urls.todo],
     pageChanges: urls.pageChanges,
   };
 };
 
+const portAdvice = (hosts: readonly ProjectVariable[]): string[] =>
+  adviceOn(
+    // Spring reads the variable for the port even if the project does not name it.
+    hosts.filter(({ name }) => !name.startsWith('SPRING_')),
+    (names) =>
+      `Found no variable for the port of ${names}. Let your application read the one under \`env\`, since the usual port would be that of your own server.`,
+  );
+
 const redisOfProcesses = (
   variables: readonly ProjectVariable[],
-  { hasRedis }: Servers,
+  { hasRedis, hasSentinel }: Servers,
 ): StoreProposal => {
+  if (!hasRedis) return { env: {}, todo: [] };
   const addresses = redisAddressesIn(variables);
-  if (!hasRedis) {
-    const todo = adviceOn(
-      addresses.filter(({ value }) => value !== ''),
-      (names) =>
-        `Your project names a Redis in ${names}, but its dependencies show no client, so the test starts none. If it uses Redis, write \`on: single\`, name your database under \`data\`, and pass {host} and {port} under \`env\`.`,
-    );
-    return { env: {}, todo };
-  }
   // The test sets these two itself.
   const { REDIS_URL: _, REDIS_URLS: __, ...env } = redisValues(addresses, variables);
-  // Spring reads the variable for the port even if the project does not name it.
-  const hosts = addresses.filter(
-    ({ form, name }) => form === 'host' && !name.startsWith('SPRING_'),
+  const portless = addresses.filter(
+    (one) => one.form === 'host' && siblingsOf(one, ['PORT'], variables).length === 0,
   );
-  const todo = adviceOn(
-    hosts.filter((host) => siblingsOf(host, ['PORT'], variables).length === 0),
+  if (!hasSentinel) return { env, todo: portAdvice(portless) };
+  return {
+    env: { ...env, ...sentinelValues(variables) },
+    todo: [
+      ...portAdvice(portless),
+      `The test's sentinels call their primary ${SENTINEL_GROUP}. If your code names it, let it read REDIS_SENTINEL_NAME.`,
+    ],
+  };
+};
+
+const sqlOfProcesses = (variables: readonly ProjectVariable[], servers: Servers): StoreProposal => {
+  const { env, portless, ofOtherProduct } = sqlValues(variables, servers);
+  const otherAdvice = adviceOn(
+    ofOtherProduct,
     (names) =>
-      `Found no variable for the port of ${names}. Let your application read the one under \`env\`, since port 6379 would be your own Redis.`,
+      `The test does not start the database in ${names}. If your application uses that one, change \`on\` or \`data\`, and set its variables under \`env\`.`,
   );
-  return { env, todo };
+  return { env, todo: [...portAdvice(portless), ...otherAdvice] };
 };
 
 const mongoOfProcesses = (
@@ -93,19 +112,35 @@ const mongoOfProcesses = (
   };
 };
 
+/** `serverVariables` are the names under which the project itself expects its servers. */
 export const proposeProcessVariables = (
-  project: ProjectFiles,
+  variables: readonly ProjectVariable[],
   servers: Servers,
   ofFramework: Variables | undefined,
-): VariablesProposal => {
-  const variables = variablesOfProject(project);
+): VariablesProposal & { readonly serverVariables: ServerVariables } => {
   const mongo = mongoOfProcesses(variables, servers);
+  const sql = sqlOfProcesses(variables, servers);
+  const redis = redisOfProcesses(variables, servers);
+  // The framework knows its database's driver best, but not the number of a Redis database.
+  const env = { ...sql.env, ...ofFramework, ...mongo.env, ...redis.env };
+  const ofProject = Object.keys({ ...sql.env, ...mongo.env, ...redis.env });
   const proposal = proposalOf(
-    redisOfProcesses(variables, servers),
+    {
+      env: Object.fromEntries(ofProject.map((name) => [name, env[name] ?? ''])),
+      todo: [...mongo.todo, ...sql.todo, ...redis.todo],
+    },
     localUrlsIn(variables, 'processes'),
-    { ...portValues(variables), ...sqlValues(variables, servers), ...ofFramework, ...mongo.env },
+    { ...portValues(variables), ...env },
   );
-  return { ...proposal, todo: [...mongo.todo, ...proposal.todo] };
+  const addressesOf = (values: Variables, usual: string): string[] =>
+    Object.keys(values)
+      .filter((name) => values[name]?.includes('{'))
+      .concat(variables.some(({ name }) => name === usual) ? usual : []);
+  const serverVariables = {
+    sql: addressesOf(sql.env, 'DATABASE_URL'),
+    redis: addressesOf(redis.env, 'REDIS_URL'),
+  };
+  return { ...proposal, serverVariables };
 };
 
 const redisOfContainers = (variables: readonly ProjectVariable[], stack: Stack): StoreProposal => {

@@ -1,11 +1,10 @@
 /** The kinds of failover under Redis Sentinel. */
 
 import type { Millis } from '../../model/time.ts';
+import { SENTINEL_NAMES } from '../../model/topology.ts';
 import { COMMON_FAILOVERS, type Failovers, PATIENT_SERVERS, slowElection } from './failover.ts';
 import { delayed, FREEZE_PRIMARY, heal, inject, KILL_PRIMARY, promotion } from './steps.ts';
 
-/** In the order of `REDIS_SENTINELS`, in which most clients try them. */
-const SENTINELS = ['sentinel-1', 'sentinel-2', 'sentinel-3'] as const;
 /** The sentinels need about one more second to agree on the failure and to promote a replica. */
 const SLOW_FAILURE_TIMEOUT: Millis = 14_000;
 /** Clients get this long to notice the death of one sentinel, and to turn to the next. */
@@ -13,7 +12,7 @@ const BETWEEN_DEATHS: Millis = 1_000;
 const WITHOUT_SENTINELS: Millis = 4_000;
 const CALM_AFTER_RETURN: Millis = 3_000;
 
-const deaths = SENTINELS.map((name, index) => {
+const deaths = SENTINEL_NAMES.map((name, index) => {
   const death = inject(`kill-${name}`, { kind: 'kill', nodes: name });
   return index === 0 ? death : delayed(BETWEEN_DEATHS, death);
 });
@@ -29,7 +28,10 @@ export const SENTINEL_FAILOVERS: Failovers = {
   frozen: { ...frozen, servers: PATIENT_SERVERS },
   'frozen-with-sentinel': {
     servers: PATIENT_SERVERS,
-    steps: [inject('freeze', { ...FREEZE_PRIMARY, nodes: ['primary', SENTINELS[0]] }), promotion()],
+    steps: [
+      inject('freeze', { ...FREEZE_PRIMARY, nodes: ['primary', SENTINEL_NAMES[0]] }),
+      promotion(),
+    ],
   },
   'sentinels-restart': {
     servers: PATIENT_SERVERS,

@@ -137,16 +137,19 @@ const serverValues = (
 ): ((name: string) => string | undefined) => {
   const { servers, addresses } = serverAddresses;
   const names = servers.nodes.map(({ name }) => name);
+  const sentinels = addresses.sentinels.map(({ host, port }) => `${host}:${port}`);
+  const sentinelNames = sentinels.map((_, index) => `sentinel-${index + 1}`);
   // Three values for each server and three for the default, in the order of `serverPlaceholders`.
   const parts = [
     ...names.map((_, index) => addresses.nodes[index] ?? addresses.url),
+    ...sentinels,
     addresses.url,
   ].flatMap(addressHostAndPortOf);
   // Our own servers always have a default address. The user's (`other`) do only if there is one
   // server.
   const hasDefault = on !== 'other' || names.length === 1;
   const values: Values = new Map(
-    serverPlaceholders(names, hasDefault)
+    serverPlaceholders([...names, ...sentinelNames], hasDefault)
       .map((name, index) => [name, parts[index] ?? ''] as const)
       .reverse(), // in a Map the last entry wins, so after reversing, a server called `host` overrides the default
   );

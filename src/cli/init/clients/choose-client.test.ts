@@ -254,7 +254,7 @@ it('prefers a client that needs no change, and names the others', () => {
   });
   expect(client).toContain('newman');
   expect(text).toContain('Also found the Playwright suite.');
-  expect(text).toMatch(/npx redlock-chaos test\n$/);
+  expect(text).toMatch(/chaos test\n\nThis command fails over .*run --scenario failover\n$/s);
 });
 
 it("takes neither other people's code nor other JSON for a client", () => {

@@ -83,6 +83,7 @@ export const withClient = ({ pageChanges = [], ...proposal }: Proposal): Proposa
       : []),
   ];
   return {
+    ...proposal,
     findings: [...proposal.findings, ...findings.map(printable)],
     settings: [...proposal.settings, ...settingsOf(client)],
     todo: [...todo, ...(isReady ? advice.map(printable) : [])],

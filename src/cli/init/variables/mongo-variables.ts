@@ -6,6 +6,11 @@ import type { ProjectVariable } from './project-variables.ts';
 const URL_NAME = /(MONGO\w*|^DATABASE|^DB)_(UR[LI]|DSN|CONNECTION(_STRING)?)$/;
 const PART_NAME = /(?:MONGO_?(?:DB_)?|^DB_|^DATABASE_)(HOST|PORT)$/;
 
+const MONGO_URL = /^mongodb(\+srv)?:/;
+
+export const namesMongo = ({ name, value }: ProjectVariable): boolean =>
+  MONGO_URL.test(value) || /(^|_)MONGO_?(DB_)?HOST$/.test(name);
+
 /** It includes the variables that the test sets by itself, if the project names them. */
 export const mongoValues = (
   variables: readonly ProjectVariable[],
@@ -19,7 +24,7 @@ export const mongoValues = (
   );
   return Object.fromEntries(
     variables.flatMap(({ name, value }) => {
-      if (/^mongodb(\+srv)?:/.test(value) || URL_NAME.test(name)) return [[name, url]];
+      if (MONGO_URL.test(value) || URL_NAME.test(name)) return [[name, url]];
       const [, part] = PART_NAME.exec(name) ?? [];
       return part ? [[name, placeholderOf(part.toLowerCase())]] : [];
     }),

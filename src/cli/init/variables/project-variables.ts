@@ -82,7 +82,10 @@ const readIn = (file: string, text: string): ProjectVariable[] => {
 export const isEnvFile = (path: string): boolean =>
   ENV_FILE.test(posix.basename(path)) && !SOURCE_FILE.test(path);
 
-/** `.env.local` overrides `.env`, and an example counts only where both are silent. */
+/**
+ * `.env.local` overrides `.env`, and an example counts only where both are silent. Of two
+ * examples, the one with the longer name is a variant, such as `.env.example.azure`.
+ */
 const rankOf = (path: string): number =>
   EXAMPLE.test(path) ? 2 : Number(!path.endsWith('.local'));
 
@@ -94,7 +97,7 @@ export const variablesOfProject = (files: ProjectFiles): ProjectVariable[] => {
   const mentions = [
     ...paths
       .filter(isEnvFile)
-      .sort((one, other) => rankOf(one) - rankOf(other))
+      .sort((one, other) => rankOf(one) - rankOf(other) || one.length - other.length)
       .flatMap((path) => assignedIn(path, files.read(path))),
     ...paths
       .filter((path) => SOURCE_FILE.test(path))
@@ -105,3 +108,19 @@ export const variablesOfProject = (files: ProjectFiles): ProjectVariable[] => {
     (ofName) => ofName.find(({ value }) => value !== '') ?? ofName.slice(0, 1),
   );
 };
+
+/** The word that makes a name that of an address. */
+export const ADDRESS_WORD =
+  /(HOST(NAME)?|URL|URI|DSN|ADDR(ESS)?|SERVER(?!_[A-Z])|ENDPOINT|CONNECTION_STRING)(?=_|$)/i;
+
+/** The name for another part of the same connection, such as QUEUE_PORT for QUEUE_HOST. */
+export const siblingName = (name: string, word: string): string => name.replace(ADDRESS_WORD, word);
+
+export const siblingsOf = (
+  { name }: ProjectVariable,
+  words: readonly string[],
+  variables: readonly ProjectVariable[],
+): ProjectVariable[] =>
+  variables.filter(
+    (other) => other.name !== name && words.some((word) => other.name === siblingName(name, word)),
+  );

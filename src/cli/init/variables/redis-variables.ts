@@ -2,21 +2,24 @@
  * Recognises the variables that lead an application to Redis, and gives them placeholders for the
  * test's Redis. Of an old value, only the number of its database is kept.
  */
-import type { ProjectVariable } from './project-variables.ts';
+import {
+  ADDRESS_WORD,
+  type ProjectVariable,
+  siblingName,
+  siblingsOf,
+} from './project-variables.ts';
 
 /** A variable that has a whole URL, a `host:port`, or only a host. */
 export interface RedisAddress extends ProjectVariable {
   readonly form: 'url' | 'address' | 'host';
 }
 
-const REDIS_URL = /^(redis|valkey)(s|cache|\+socket)?:\/\//;
+const REDIS_URL = /^(?<wrapper>async\+)?(redis|valkey)(s|cache|\+(socket|unix|tls|ssl))?:\/\//;
 const REDIS_NAME = /(^|_)(REDIS(CLOUD|TOGO)?|VALKEY)(_|HOST)/i;
 /** These have Redis in their names, and need more than the address of one plain Redis. */
 const OTHER_SERVICE = /(^|_)(SENTINELS?|CLUSTER|REST|COMMANDER|INSIGHT|EXPORTER)(_|$)/i;
 /** Without a value that says otherwise, these mean Redis in a project that uses it. */
 const USUALLY_REDIS = /^((CELERY_)?BROKER_URL|CELERY_BROKER|CACHE_URL)$/;
-const ADDRESS_WORD =
-  /(HOST(NAME)?|URL|URI|DSN|ADDR(ESS)?|SERVER|ENDPOINT|CONNECTION_STRING)(?=_|$)/i;
 const LOGIN_WORDS = ['PASSWORD', 'PASS', 'PASSWD', 'PWD', 'AUTH', 'USER', 'USERNAME'];
 const TLS_WORDS = ['TLS', 'SSL'].flatMap((word) => [
   word,
@@ -24,18 +27,6 @@ const TLS_WORDS = ['TLS', 'SSL'].flatMap((word) => [
   `ENABLE_${word}`,
   `${word}_ENABLED`,
 ]);
-
-/** The name for another part of the same connection, such as QUEUE_PORT for QUEUE_HOST. */
-const siblingName = (name: string, word: string): string => name.replace(ADDRESS_WORD, word);
-
-export const siblingsOf = (
-  { name }: ProjectVariable,
-  words: readonly string[],
-  variables: readonly ProjectVariable[],
-): ProjectVariable[] =>
-  variables.filter(
-    (other) => other.name !== name && words.some((word) => other.name === siblingName(name, word)),
-  );
 
 const formOf = (
   variable: ProjectVariable,
@@ -51,7 +42,7 @@ const formOf = (
   const [word] = ADDRESS_WORD.exec(name.toUpperCase()) ?? [];
   const [port] = siblingsOf(variable, ['PORT'], variables);
   const isRedis = REDIS_NAME.test(name) || port?.value === '6379' || /^redis$|:6379$/.test(value);
-  const isOtherValue = /^(?!unix)\w+:\/\/|^(\d+|true|false)$/i.test(value);
+  const isOtherValue = /^(?!unix)[\w+:-]+:\/\/|^(\d+|true|false)$/i.test(value);
   if (word === undefined || !isRedis || isOtherValue) return undefined;
   if (/^[\w.-]+:\d+$/.test(value)) return 'address';
   if (/^(UR|DSN|CONNECTION)/.test(word)) return 'url';
@@ -64,6 +55,17 @@ export const redisAddressesIn = (variables: readonly ProjectVariable[]): RedisAd
     return form ? [{ ...variable, form }] : [];
   });
 
+/** Whether the variable shows by itself that the project uses Redis, which an empty broker does not. */
+export const namesRedis = (
+  variable: ProjectVariable,
+  variables: readonly ProjectVariable[],
+): boolean =>
+  formOf(variable, variables) !== undefined &&
+  !(variable.value === '' && USUALLY_REDIS.test(variable.name));
+
+export const databaseNumberOf = (url: string): string | undefined =>
+  /(?:\/|[?&]db=)(\d{1,3})\/?(?:$|[?&#][^@]*$)/.exec(url)?.[1];
+
 interface TestRedis {
   /** Its name in the compose file, if it is from there. */
   readonly service?: string;
@@ -74,8 +76,9 @@ const addressEntries = ({ name, value, form }: RedisAddress, { service }: TestRe
   const server = `{${service ?? 'server'}}`;
   if (form === 'address') return [[name, server]];
   if (form === 'url') {
-    const [, database] = /(?:\/|[?&]db=)(\d{1,3})\/?(?:$|[?&][^@]*$)/.exec(value) ?? [];
-    return [[name, `redis://${server}${database ? `/${database}` : ''}`]];
+    const database = databaseNumberOf(value);
+    const { wrapper = '' } = REDIS_URL.exec(value)?.groups ?? {};
+    return [[name, `${wrapper}redis://${server}${database ? `/${database}` : ''}`]];
   }
   const prefix = service ? `${service}.` : '';
   return [

@@ -15,7 +15,14 @@ import { checkIsolable } from './check-isolable.ts';
 import { labelledKindOf, ROLE_LABEL } from './labels.ts';
 import { withHooksAsServices } from './pre-start.ts';
 import { isIntermediary, productOf } from './products.ts';
-import { builderOf, dependenciesOf, type Project, replicasOf, type Service } from './project.ts';
+import {
+  builderOf,
+  dependenciesOf,
+  imageOf,
+  type Project,
+  replicasOf,
+  type Service,
+} from './project.ts';
 import { type Purpose, purposeOf } from './purposes.ts';
 import { chooseRoles, MissingServiceError, type Purposes } from './roles.ts';
 import type { Variables } from './service-program.ts';
@@ -49,6 +56,11 @@ interface Survey {
 
 const hasPurpose = ({ purposes }: Survey, name: string, ...wanted: Purpose[]): boolean =>
   wanted.includes(purposes.get(name) as Purpose);
+
+/** Whether the project builds the service's image, or a role runs the same published one. */
+const hasOwnImage = ({ project, roles }: Survey, name: string): boolean =>
+  builderOf(project, name) !== undefined ||
+  roles.some((role) => imageOf(project, role) === imageOf(project, name));
 
 /** A database that is neither SQL nor Redis. */
 const isOtherStore = (survey: Survey, name: string): boolean =>
@@ -89,7 +101,7 @@ const chooseServers = (survey: Survey, named: readonly string[]): string[] => {
   const actsForRoles = (name: string): boolean =>
     roles.includes(name) ||
     isIntermediary(project, name) ||
-    (builderOf(project, name) !== undefined && hasPurpose(survey, name, 'setup', 'own code'));
+    (hasOwnImage(survey, name) && hasPurpose(survey, name, 'setup', 'own code'));
   const used = reachedFrom(roles, (name) =>
     actsForRoles(name) ? servicesUsedBy(project, name) : [],
   );
@@ -134,7 +146,7 @@ const chooseOtherServices = (survey: Survey, servers: readonly string[]): string
   const wanted = available.filter(
     (name) =>
       ['setup', 'support'].includes(labelledKindOf(project, name) ?? '') ||
-      (hasPurpose(survey, name, 'scheduler') && builderOf(project, name) !== undefined) ||
+      (hasPurpose(survey, name, 'scheduler') && hasOwnImage(survey, name)) ||
       ((hasPurpose(survey, name, 'backing') || isOtherStore(survey, name)) &&
         isUnclaimed(survey, name)),
   );
@@ -143,9 +155,7 @@ const chooseOtherServices = (survey: Survey, servers: readonly string[]): string
     const used = servicesUsedBy(project, name);
     // If the file does not show what a setup uses, it counts only if it is the team's own code.
     const preparesStack =
-      used.length === 0
-        ? builderOf(project, name) !== undefined
-        : used.some((other) => running.includes(other));
+      used.length === 0 ? hasOwnImage(survey, name) : used.some((other) => running.includes(other));
     // A setup that waits for a role cannot run, since the roles start after the setups.
     const waitsForRole = dependenciesOf(project, name).some((other) => roles.includes(other));
     return hasPurpose(survey, name, 'setup') && preparesStack && !waitsForRole;

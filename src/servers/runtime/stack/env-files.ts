@@ -12,20 +12,31 @@ import { statOf } from './host-paths.ts';
 
 const EXAMPLE_WORD = /[-_.]?(example|sample|template|dist|tmpl|tpl|defaults?)/i;
 
+const stemOf = (path: string): string =>
+  basename(path).replace(EXAMPLE_WORD, '').replace(/^\./, '');
+
+/** The examples beside a missing file whose names begin like its own. Empty if the file exists. */
+const examplesOf = (file: string): string[] => {
+  const folder = dirname(file);
+  if (statOf(file) || !statOf(folder)?.isDirectory()) return [];
+  return readdirSync(folder)
+    .filter((name) => EXAMPLE_WORD.test(name) && stemOf(name).startsWith(stemOf(file)))
+    .map((name) => join(folder, name));
+};
+
+/** The example for exactly this missing file, so `.env.example` and not `.env.example.mysql`. */
+export const exampleOf = (file: string): string | undefined =>
+  examplesOf(file).find((example) => stemOf(example) === stemOf(file));
+
 /**
  * The command that makes a missing file from its example, in backticks: `cp .env.example .env`.
  * Undefined if the file exists, or has no example beside it.
  */
 export const commandToCopyExample = (file: string): string | undefined => {
-  const folder = dirname(file);
-  if (statOf(file) || !statOf(folder)?.isDirectory()) return undefined;
-  const stemOf = (name: string): string => name.replace(EXAMPLE_WORD, '').replace(/^\./, '');
-  const wanted = stemOf(basename(file));
-  const examples = readdirSync(folder).filter((name) => EXAMPLE_WORD.test(name));
-  // A project may offer several, such as `.env.example.mysql`. Then the user must choose.
-  const exact = examples.find((name) => stemOf(name) === wanted);
-  const sources = exact ? [exact] : examples.filter((name) => stemOf(name).startsWith(wanted));
-  const commands = sources.map((name) => `\`${shellWords(['cp', join(folder, name), file])}\``);
+  const exact = exampleOf(file);
+  // Without an exact example, the user must choose among the others.
+  const sources = exact ? [exact] : examplesOf(file);
+  const commands = sources.map((source) => `\`${shellWords(['cp', source, file])}\``);
   return commands.join(' or ') || undefined;
 };
 

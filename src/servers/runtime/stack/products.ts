@@ -102,7 +102,10 @@ const productOfSettings = (name: string, service: Service): Product | undefined 
     const hasServerVariable = Object.keys(variablesOf(service)).some((key) => variable?.test(key));
     const isBuiltWithServerName =
       service.build && (image.test(name) || /^(db|database)$/.test(name));
-    const keepsData = service.volumes.some(({ target }) => dataFolder?.test(target));
+    const ownFolder = product === 'postgresql' ? variablesOf(service)['PGDATA'] : undefined;
+    const keepsData = service.volumes.some(
+      ({ target }) => dataFolder?.test(target) || target === ownFolder,
+    );
     const isBuiltWithServerPort =
       service.build && service.ports.some(({ target }) => target === port);
     return hasServerVariable && (isBuiltWithServerName || keepsData || isBuiltWithServerPort);

@@ -51,7 +51,8 @@ const SETUP_WORD =
 const SETUP_COMMAND =
   /\b(migrate|migrations?:(run|up|latest)|db:(prepare|setup|create|seed|push|schema:load)|db (push|seed|upgrade)|alembic\b.* upgrade|loaddata|seed|ecto\.setup|flyway|liquibase|goose\b.* up|dbmate)\b/;
 
-export const SCHEDULER_WORD = /^((celery)?beat|cron(tab|jobs?)?|clock(work)?|(rq)?schedul(er|e))$/;
+export const SCHEDULER_WORD =
+  /^((celery)?beat|cron(tab|jobs?)?|clock(work)?|housekeeping|(rq)?schedul(er|e))$/;
 export const SCHEDULER_COMMAND =
   /\bcelery\b.* beat\b|\b(crond?|supercronic|clockwork|rqscheduler|schedule:work)\b/;
 

@@ -1,0 +1,68 @@
+/**
+ * Decides which servers a project uses. Its dependencies may name none, since a driver can come
+ * with the language or inside a packaged product. So its variables and its compose files count too.
+ */
+import type { Database } from '../../../model/data.ts';
+import type { ProjectFiles } from '../../../testbed/project-files.ts';
+import { databasesAmong, type Servers, serversAmong } from '../dependencies.ts';
+import { namesMongo } from './mongo-variables.ts';
+import { isEnvFile, type ProjectVariable } from './project-variables.ts';
+import { namesRedis } from './redis-variables.ts';
+import { sentinelAddressesIn } from './sentinel-variables.ts';
+import { sqlNamedBy } from './sql-variables.ts';
+
+const COMPOSE_FILE = /(^|\/)(docker-)?compose[\w.-]*\.ya?ml$/;
+const IMAGE = /^[ \t]*image: *["']?(?:\S*\/)?([a-z]+)/gm;
+/** A variable that chooses a driver, such as `DB_CONNECTION=mysql` or `DB_TYPE=postgresdb`. */
+const DRIVER_CHOICE =
+  /(^|_)(DB|DATABASE)(_(CONNECTION|TYPE|ENGINE|DIALECT|DRIVER|CLIENT|ADAPTER))?$/;
+
+const imagesIn = (project: ProjectFiles): string[] =>
+  project
+    .list(1)
+    .filter((path) => COMPOSE_FILE.test(path))
+    .flatMap((path) => [...project.read(path).matchAll(IMAGE)].map(([, name = '']) => name));
+
+/** A variable that the source reads without a default often belongs to an optional feature. */
+const isInUse = ({ value, file }: ProjectVariable): boolean => value !== '' || isEnvFile(file);
+
+/** The databases that the variables name, beginning with those of the file that counts most. */
+const databasesNamedBy = (variables: readonly ProjectVariable[]): Database[] => {
+  const chosen = variables
+    .filter(({ name, value }) => DRIVER_CHOICE.test(name) && /^[\w.]+$/.test(value))
+    .flatMap(({ value }) => databasesAmong(value.replace(/(?<=postgres)db$/, '').split('.')));
+  const addressed = variables.flatMap((variable) =>
+    namesMongo(variable) ? 'mongodb' : (sqlNamedBy(variable, variables) ?? []),
+  );
+  return [...chosen, ...addressed];
+};
+
+/**
+ * @param libraries the application's dependencies. If they have drivers, the variables only choose
+ *   among those, since an example often lists every database that a product supports.
+ */
+export const serversOfProject = (
+  libraries: readonly string[],
+  allVariables: readonly ProjectVariable[],
+  project: ProjectFiles,
+): Servers => {
+  const variables = allVariables.filter(isInUse);
+  const drivers = databasesAmong(libraries);
+  const named = databasesNamedBy(variables);
+  // With a driver in the dependencies, a compose file's other servers may be those of its tools.
+  const images = drivers.length > 0 ? [] : imagesIn(project);
+  const databases =
+    drivers.length > 0
+      ? [...named.filter((database) => drivers.includes(database)), ...drivers]
+      : [...named, ...(named.length > 0 ? [] : databasesAmong(images))];
+  const hasSentinel = sentinelAddressesIn(variables).length > 0;
+  return {
+    sql: databases.find((database) => database !== 'mongodb'),
+    hasMongo: databases.includes('mongodb'),
+    hasRedis:
+      hasSentinel ||
+      serversAmong([...libraries, ...images]).hasRedis ||
+      variables.some((variable) => namesRedis(variable, variables)),
+    hasSentinel,
+  };
+};
