@@ -3,14 +3,17 @@
  * or one *kind* of a situation, such as `recovery/demoted`.
  */
 
+import { DATA_NODE } from './data.ts';
 import { UsageError } from './errors.ts';
 import {
   FAILOVER_IDS,
   type FailoverCase,
+  type FailoverId,
   type FailoverName,
   failoverCaseOf,
   failoverNameOf,
   INTERRUPTION_IDS,
+  isInterruption,
 } from './failovers.ts';
 import { isChosen, SITUATION_IDS, type SituationId } from './question.ts';
 
@@ -20,10 +23,21 @@ export const LAGGING_STANDBY = 'failover/lagging-standby';
 export type KindName = `recovery/${FailoverName}` | typeof LAGGING_STANDBY;
 export type SituationName = SituationId | KindName;
 
+/** The kinds that may hit one of several servers, whose name then follows. */
+const KINDS_OF_ONE_SERVER: readonly FailoverId[] = [
+  'killed',
+  'slow-election',
+  'demoted',
+  'frozen',
+  'planned',
+  'twice',
+  ...INTERRUPTION_IDS,
+];
+
 /** Any other kind has the name of a server in it, which only the test knows. */
 const KIND_NAMES: readonly KindName[] = [
   ...FAILOVER_IDS.map((id) => `recovery/${id}` as const),
-  ...INTERRUPTION_IDS.map((id) => `recovery/${id}-data` as const),
+  ...KINDS_OF_ONE_SERVER.map((id) => `recovery/${id}-data` as const),
   LAGGING_STANDBY,
 ];
 
@@ -52,23 +66,31 @@ export const situationIn = (name: string): string => name.replace(/\/.*/, '');
 export const kindNameOf = (failover: FailoverCase): KindName =>
   `recovery/${failoverNameOf(failover)}`;
 
+const caseOfKind = (name: string): FailoverCase =>
+  failoverCaseOf(name.replace('recovery/', '') as FailoverName);
+
 /** Whether a value of `--skip` is meant for a situation or a kind, and not for a scenario. */
 export const skipsSituation = (name: string): boolean =>
   SITUATION_IDS.some((id) => id === situationIn(name)) && !ALSO_SCENARIOS.includes(name);
 
 /**
  * Whether the first name includes the second. `recovery/closed` includes the same kind on each
- * server, such as `recovery/closed-data`.
+ * server, such as `recovery/closed-data`. `recovery/killed` is about the servers of `--on`, so it
+ * includes each Redis of a compose file, but not `recovery/killed-data`.
  */
 export const covers = (name: string, other: string): boolean => {
   if (name === other.toLowerCase() || name === situationIn(other)) return true;
-  return INTERRUPTION_IDS.some((id) => name === `recovery/${id}` && other.startsWith(`${name}-`));
+  if (situationIn(other) !== 'recovery') return false;
+  const { failover, server } = caseOfKind(other);
+  return name === `recovery/${failover}` && (isInterruption(failover) || server !== DATA_NODE);
 };
 
 const isKnownKind = (name: string): boolean => {
   if (KIND_NAMES.some((kind) => kind === name)) return true;
-  const { server } = failoverCaseOf(name.replace('recovery/', '') as FailoverName);
-  return situationIn(name) === 'recovery' && Boolean(server);
+  const { failover, server } = caseOfKind(name);
+  return (
+    situationIn(name) === 'recovery' && KINDS_OF_ONE_SERVER.includes(failover) && Boolean(server)
+  );
 };
 
 const hintFor = (name: string): string => {

@@ -136,7 +136,9 @@ const serverValues = (
   serverAddresses: ServerAddresses,
 ): ((name: string) => string | undefined) => {
   const { servers, addresses } = serverAddresses;
-  const names = servers.nodes.map(({ name }) => name);
+  // To the user, a Redis of their compose file and its replica are one server.
+  const replica = on === 'other' ? servers.pair?.replica : undefined;
+  const names = servers.nodes.map(({ name }) => name).filter((name) => name !== replica);
   const sentinels = addresses.sentinels.map(({ host, port }) => `${host}:${port}`);
   const sentinelNames = sentinels.map((_, index) => `sentinel-${index + 1}`);
   // Three values for each server and three for the default, in the order of `serverPlaceholders`.
@@ -156,7 +158,7 @@ const serverValues = (
   // Some scenarios of `--on etcd` start only one member. There `{etcd-2}` stands for that one.
   const hasOneMember = on !== 'other' && names.length === 1;
   // `{data}`, `{data.host}` and `{data.port}` stand for the database of `--data`.
-  const { data } = servers;
+  const { data } = addresses;
   const dataValues = new Map(
     data &&
       serverPlaceholders([DATA_NODE], false).map((name, index) => [
@@ -171,7 +173,7 @@ const serverValues = (
 };
 
 interface ServerAddresses {
-  readonly servers: Pick<LockServers, 'nodes' | 'data'>;
+  readonly servers: Pick<LockServers, 'nodes' | 'pair'>;
   readonly addresses: ClientAddresses;
 }
 
