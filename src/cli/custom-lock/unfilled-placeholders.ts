@@ -13,7 +13,12 @@ import { list } from '../../model/phrases.ts';
 import { placeholderNamesIn } from '../../model/placeholder.ts';
 import { rolesOf } from '../../model/roles.ts';
 import { appRequestsOf } from '../../model/service.ts';
-import { KEY_STORING_ROLES, PRODUCT_NAMES, productOfOn } from '../../model/topology.ts';
+import {
+  KEY_STORING_ROLES,
+  PRODUCT_NAMES,
+  productOfOn,
+  SENTINEL_NAMES,
+} from '../../model/topology.ts';
 import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import { isFreePort, serverPlaceholders, templatesOf } from '../../testbed/drivers/placeholders.ts';
@@ -118,7 +123,8 @@ const serversOf = (source: Source, flags: RunFlags): Servers => {
   if (flags.on === undefined) return { names: undefined, hasDefault: true };
   const { nodes } = planCluster(readBuiltInServers(flags), { topologies: [flags.on], apart: [] });
   const names = nodes.flatMap(({ name, role }) => (KEY_STORING_ROLES.includes(role) ? name : []));
-  return { names, hasDefault: true };
+  const sentinels = flags.on === 'sentinel' ? SENTINEL_NAMES : [];
+  return { names: [...names, ...sentinels], hasDefault: true };
 };
 
 const isFilled = (name: string, { data }: Source, { names, hasDefault }: Servers): boolean => {
