@@ -5,6 +5,7 @@
 
 import type { RequestOutcome } from './app-request.ts';
 import type { FailoverCase, FailoverName } from './failovers.ts';
+import type { RouteLeftOut } from './recording.ts';
 import type { RecoveryActivity } from './recovery-activity.ts';
 import type { RecoveryAdvice } from './recovery-advice.ts';
 import type { Millis, Nanos } from './time.ts';
@@ -20,7 +21,7 @@ export interface LoadLine {
   readonly instance: string;
   /** Counts the requests to this instance, in the order in which they were sent. */
   readonly number: number;
-  /** The name of its `--request` or `--load`. */
+  /** The name of its `--request` or `--load`, or its recorded route. */
   readonly request: string;
   readonly from: Nanos;
   readonly outcome: RequestOutcome;
@@ -109,6 +110,13 @@ export interface TroubleInChain {
   readonly folder?: string;
 }
 
+/** Which requests of a recorded client the runs repeat. */
+export interface StreamedRoutes {
+  readonly routes: readonly string[];
+  /** The other routes that have changed data. */
+  readonly leftOut: readonly Pick<RouteLeftOut, 'route' | 'why'>[];
+}
+
 /** What `test` knows about the recovery beside its runs. */
 export interface RecoveryFacts {
   /** The failovers that this command was to play. Those without a run are unfinished. */
@@ -118,6 +126,7 @@ export interface RecoveryFacts {
   /** The failovers after which an invariant was false without proving a bug, each with the reason. */
   readonly unconfirmed?: readonly { readonly failover: FailoverName; readonly why: string }[];
   readonly troubleInChains?: readonly TroubleInChain[];
+  readonly recorded?: StreamedRoutes;
   /** The failovers that do not apply, each with the reason as a clause. */
   readonly untried: readonly { readonly failover: FailoverName; readonly why: string }[];
 }

@@ -19,6 +19,7 @@ import { dataWorkload } from './data/data-workload.ts';
 import { topologyOfCases } from './data/plan/plan-data.ts';
 import type { RecordingTerminal } from './data/recording/recorder.ts';
 import { recordingsFor } from './data/recording/recordings.ts';
+import { StreamedClient } from './data/stream/recorded/streamed-client.ts';
 import { streamWorkload } from './data/stream/stream-workload.ts';
 import { serialChecksOf } from './data/sweep/fresh-orders.ts';
 import { withInvariants } from './data/with-invariants.ts';
@@ -51,7 +52,10 @@ export const workloadOfRecipe = (
     return workloadOf(scenario.stories.managed ? onManaged(builtIn) : builtIn);
   }
   const streamed = isRecoveryScenario(scenario) && dataServiceOf(customLock);
-  if (streamed && !isSelfDriven(streamed.source.service ?? {})) return streamWorkload(streamed);
+  if (streamed && !isSelfDriven(streamed.source.service ?? {})) {
+    const recordings = recordingsFor(streamed.source.service, terminal);
+    return streamWorkload({ ...streamed, client: recordings && new StreamedClient(recordings) });
+  }
   const isTestOfData = Object.values(scenario.stories).some(testsData);
   const service = isTestOfData && dataServiceOf(customLock);
   if (!service) return workloadOf(customLockDefinition(customLock));

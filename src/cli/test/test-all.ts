@@ -148,8 +148,7 @@ export const testAll = async (
   try {
     using _ = display.show();
     await using recovery = new RecoveryTest(source, test, deadline.signal);
-    if (isOnlyRecovery(flags.only))
-      await beginRecoveryAlone(source, recovery, test, deadline.signal);
+    if (isOnlyRecovery(flags.only)) await beginRecoveryAlone(source, recovery, test, deadline);
     else await testDataAndLock({ source, scenarios, retries, recovery }, deadline, test);
     await recovery.finished();
     checkLockIsSupported(test);
@@ -196,9 +195,13 @@ const testDataAndLock = async (
     test.display.leaveOut('races', 'faults');
     return await testTheLock(signal);
   }
-  beginRecoveryOfService(data, recovery);
+  let endRestOfTest = (): void => {};
+  const restOfTest = new Promise<void>((resolve) => {
+    endRestOfTest = resolve;
+  });
+  beginRecoveryOfService(data, recovery, test.context.flags, restOfTest);
   // `testData` decides whether the lock is worth testing too.
-  await testData(data, { testLock: testTheLock, signal }, test);
+  await testData(data, { testLock: testTheLock, signal }, test).finally(endRestOfTest);
   if (!signal.aborted) recovery.leaveOut(data.service.on, NO_VISIBLE_WORK);
 };
 

@@ -15,7 +15,12 @@ import { isJobTrial } from '../../model/job-trials.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { duration } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
-import { RECOVERY_PREFIX, type RecoveryFacts, type TroubleInChain } from '../../model/recovery.ts';
+import {
+  RECOVERY_PREFIX,
+  type RecoveryFacts,
+  type StreamedRoutes,
+  type TroubleInChain,
+} from '../../model/recovery.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import {
   ALL_SCENARIOS,
@@ -237,6 +242,10 @@ export class TestRecord {
   leaveUnconfirmed(failover: FailoverName, why: string): void {
     const { unconfirmed = [] } = this.#recovery ?? {};
     this.#recovery &&= { ...this.#recovery, unconfirmed: [...unconfirmed, { failover, why }] };
+  }
+
+  noteStreamedRoutes(recorded: StreamedRoutes): void {
+    this.#recovery &&= { ...this.#recovery, recorded };
   }
 
   noteTroubleInChain(trouble: TroubleInChain): void {

@@ -301,6 +301,12 @@ export const testFactsSchema = z.object({
           )
           .describe('what went wrong after other failovers on the same processes, but not alone'),
       ),
+      recorded: z.exactOptional(
+        z.object({
+          routes: names('the routes of a recorded client that were repeated during the failovers'),
+          leftOut: z.array(z.object({ route: z.string(), why: z.string() })),
+        }),
+      ),
       untried: z.array(z.object({ failover: failoverName, why: z.string() })),
     }),
   ),

@@ -205,7 +205,9 @@ const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFa
   const ofAllParts = first.ofAllParts ?? second.ofAllParts;
   const unconfirmed = [first, second].flatMap((part) => part.unconfirmed ?? []);
   const troubleInChains = [first, second].flatMap((part) => part.troubleInChains ?? []);
+  const recorded = first.recorded ?? second.recorded;
   return {
+    ...(recorded && { recorded }),
     ...(troubleInChains.length > 0 && { troubleInChains }),
     ...(ofAllParts && { ofAllParts }),
     ...(unconfirmed.length > 0 && { unconfirmed }),

@@ -6,6 +6,7 @@
 import { grouped } from '../../model/grouped.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { RecordingFacts, RouteLeftOut } from '../../model/recording.ts';
+import type { StreamedRoutes } from '../../model/recovery.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { firstNames } from './first-names.ts';
 
@@ -22,6 +23,18 @@ export const recordingInWords = ({ requests, writing, routes }: RecordingFacts):
       : 'It could replay none of them.';
   return `The test recorded ${plural(requests, 'request')}, of which ${writing} changed data. ${chosen}`;
 };
+
+/** Empty if no route can be repeated, which the answer of `recovery` says. */
+export const streamInWords = (streamed: StreamedRoutes | undefined): string[] =>
+  streamed?.routes.length
+    ? [`For the situation recovery, the test repeats ${list(streamed.routes)} of your client.`]
+    : [];
+
+/** Each gap follows the words "Not tested:". */
+export const gapsOfStream = (streamed: StreamedRoutes | undefined): string[] =>
+  routesByReason(streamed?.leftOut ?? []).map(
+    ([why, routes]) => `the recovery of ${firstNames(routes)} (${why})`,
+  );
 
 /** Each sentence keeps the test from passing. */
 export const brokenReplaysInWords = (facts: RecordingFacts | undefined): string[] =>

@@ -20,6 +20,7 @@ import { type RunResult, SLOW } from '../../model/verdict.ts';
 import type { Answer, QuestionAnswer } from './answer.ts';
 import { saying } from './answer-parts.ts';
 import { MOST_NAMED, whenInWords } from './failovers-in-words.ts';
+import { gapsOfStream } from './recording-in-words.ts';
 import { withOverlap } from './recovery-overlaps.ts';
 import { CLASS_LABELS, type ScoredRun, scoredRun } from './scored-run.ts';
 import { storedWorkInHeadline, UNCONFIRMED, withStoredWork } from './stored-work.ts';
@@ -200,6 +201,7 @@ export const recoveryAnswerOf = (
     rows: rows.map(withOverlap),
     gaps: [
       ...gapsOf([...unplayed, ...facts.untried], rows.length === 0),
+      ...gapsOfStream(facts.recorded),
       ...(rows.some(hasSilence) ? [NO_PACKET_LOSS] : []),
       ...(rows.length > 0 && runs.some(isOnConsul) ? [RARE_HEARTBEAT] : []),
     ],

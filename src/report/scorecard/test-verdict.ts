@@ -16,6 +16,7 @@ import { commandsOfFinding, countsInWords } from './finding-in-words.ts';
 import { findingsOfTest, isOpen, type TestFinding } from './findings.ts';
 import type { Headline } from './headline.ts';
 import { recheckAnswerOf } from './recheck-answer.ts';
+import { streamInWords } from './recording-in-words.ts';
 import { exitCodeOfTest } from './test-exit-code.ts';
 import { gapsOfTest, unfinishedRaces } from './test-gaps.ts';
 import { headlineOfTest } from './test-headline.ts';
@@ -133,7 +134,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     // If the data goes wrong with one request at a time, an objection already says that nothing
     // else was tested.
     untested: facts.endedBy === CALLS_IN_TURN ? [] : gaps,
-    method: dataInWords(facts),
+    method: [...dataInWords(facts), ...streamInWords(facts.recovery?.recorded)],
     sweep: sweepInWords(facts.sweep),
     ...pin,
     ...replayOf(results),

@@ -1,51 +1,67 @@
 /** Chooses the workload with which the recovery of the user's program is tested. */
 
 import { type Source, serviceOptionsOf } from '../../../model/custom-lock.ts';
-import { UsageError } from '../../../model/errors.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../../model/options/server-options.ts';
-import { checksData, isSelfDriven, recordsClient } from '../../../model/service.ts';
+import { checksData, isSelfDriven } from '../../../model/service.ts';
 import { LEFT_OUT_BY_ONLY } from '../../../model/situation-names.ts';
 import { stackInWords } from '../../../servers/runtime/stack/stack.ts';
 import { workloadOf } from '../../../workloads/catalogue.ts';
 import { DEFAULT_TTL } from '../../../workloads/data/data-service.ts';
+import { recordingsFor } from '../../../workloads/data/recording/recordings.ts';
 import { customLockDefinition } from '../../../workloads/lock/planning/custom-lock-definition.ts';
 import { checkProgram, serversFor } from '../../custom-lock/load-lock.ts';
 import { usersServersIn } from '../../external-servers/external-servers.ts';
 import { preflightOf } from '../../run/choose-runs.ts';
 import type { LearnedData } from '../../run/data-preflight.ts';
+import { recordingTerminalOf } from '../../run/recording-terminal.ts';
+import type { RunFlags } from '../../run-flags.ts';
 import { partWithoutRuns } from '../../selection/part-of-cells.ts';
 import type { TestContext } from '../test-context.ts';
+import type { TimeLimit } from '../time-limit.ts';
 import type { RecoveryTest } from './test-recovery.ts';
 
-const NEEDS_WRITTEN_REQUEST =
-  'a recorded request works only on restored data; name one that can be repeated, with --request';
+const namesRecovery = ({ only = [], require: required = [], recoverWithin }: RunFlags): boolean =>
+  recoverWithin !== undefined || [...only, ...required].includes('recovery');
 
-/** A service that works by itself gets no requests, and its recovery begins with its lock's test. */
+/**
+ * A service that works by itself gets no requests, and its recovery begins with its lock's test. A
+ * recording may have more races than the time allows, so its failovers come last unless the user has
+ * asked for them.
+ * @param restOfTest resolves when the test's other parts have ended
+ */
 export const beginRecoveryOfService = (
-  { service, deployment }: LearnedData,
+  { service, deployment, recordings }: LearnedData,
   recovery: RecoveryTest,
+  flags: RunFlags,
+  restOfTest: Promise<void>,
 ): void => {
-  const options = serviceOptionsOf(service.source);
-  if (recordsClient(options)) recovery.leaveOut(service.on, NEEDS_WRITTEN_REQUEST);
-  else if (!isSelfDriven(options)) recovery.beginStream(service, { deployment });
+  if (recordings) {
+    const start = {
+      deployment,
+      isUntried: true,
+      ...(!namesRecovery(flags) && { after: restOfTest }),
+    };
+    recovery.beginStream(service, start, recordings);
+  } else if (!isSelfDriven(serviceOptionsOf(service.source))) {
+    recovery.beginStream(service, { deployment });
+  }
 };
 
 /**
- * For `--only recovery`. A web service then needs no first run, and the preflight of any other
- * program measures no lease.
+ * For `--only recovery`. A web service then needs no first run, since its first failover can record
+ * its client. The preflight of any other program measures no lease.
  * @throws UsageError if no failover can be played
  */
 export const beginRecoveryAlone = async (
   source: Source,
   recovery: RecoveryTest,
   { context, record, display }: TestContext,
-  signal: AbortSignal,
+  { signal, stop }: TimeLimit,
 ): Promise<void> => {
   const { flags } = context;
   const { env = {}, ttl = DEFAULT_TTL, shard } = flags;
   const options = serviceOptionsOf(source);
   checkProgram(source);
-  if (recordsClient(options)) throw new UsageError(`--only recovery: ${NEEDS_WRITTEN_REQUEST}`);
   record.skipLock(LEFT_OUT_BY_ONLY);
   display.leaveOut('races', 'faults', 'scenarios', 'queries');
   if (shard) context.record.shard = partWithoutRuns({ ...flags, shard }, source);
@@ -55,7 +71,8 @@ export const beginRecoveryAlone = async (
     const on = usersServers
       ? 'other'
       : await serversFor(source, env, CUSTOM_LOCK_SERVERS, flags.on);
-    return recovery.beginStream({ source, on, ttl }, { isUntried: true });
+    const recordings = recordingsFor(options, recordingTerminalOf(context, stop));
+    return recovery.beginStream({ source, on, ttl }, { isUntried: true }, recordings);
   }
   const lock = await preflightOf(source, [], context, signal);
   recovery.begin(workloadOf(customLockDefinition(lock)), lock.on);

@@ -10,8 +10,8 @@ import { failoverInProgress } from '../../../report/scorecard/recovery-answer.ts
 import type { Chain } from '../../../run/conductor/chain/chain.ts';
 import { type ExecuteOptions, execute, type RunHandle } from '../../../run/conductor/execute.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
-import type { DataService } from '../../../workloads/data/data-service.ts';
 import {
+  type StreamedService,
   type StreamOptions,
   streamWorkload,
 } from '../../../workloads/data/stream/stream-workload.ts';
@@ -27,7 +27,7 @@ export interface PlayerOptions {
   readonly test: TestContext;
   readonly execution: Omit<ExecuteOptions, 'signal'>;
   /** Undefined unless the program is a web service. */
-  readonly service: DataService | undefined;
+  readonly service: StreamedService | undefined;
   readonly failoverCount: number;
   readonly playAlone: (failover: PlannedFailover) => void;
   readonly signal: AbortSignal;

@@ -10,16 +10,23 @@ import { pause } from '../../../model/deadline.ts';
 import { CrashError, UsageError } from '../../../model/errors.ts';
 import { type FailoverName, failoverNameOf } from '../../../model/failovers.ts';
 import { isOnlyRecovery } from '../../../model/question.ts';
+import type { StreamedRoutes } from '../../../model/recovery.ts';
 import { whyLeftOut } from '../../../model/situation-names.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { RunResult } from '../../../model/verdict.ts';
+import { streamInWords } from '../../../report/scorecard/recording-in-words.ts';
 import { canFollow } from '../../../run/conductor/chain/chain.ts';
 import type { Workload } from '../../../run/workload.ts';
 import type { Deployment } from '../../../testbed/deployment.ts';
 import type { UsersServers } from '../../../testbed/users-servers.ts';
 import type { DataService } from '../../../workloads/data/data-service.ts';
-import { streamWorkload } from '../../../workloads/data/stream/stream-workload.ts';
+import type { Recordings } from '../../../workloads/data/recording/recordings.ts';
+import { StreamedClient } from '../../../workloads/data/stream/recorded/streamed-client.ts';
+import {
+  type StreamedService,
+  streamWorkload,
+} from '../../../workloads/data/stream/stream-workload.ts';
 import { usersServersIn } from '../../external-servers/external-servers.ts';
 import { timeLimitOf } from '../../hunt/hunt-bed.ts';
 import { executionOf } from '../../run/data-preflight.ts';
@@ -35,10 +42,12 @@ import { forecastInWords } from './forecast.ts';
 import { type PlannedFailover, planFailovers } from './plan-failovers.ts';
 
 interface Start {
-  /** No run has shown yet that the program works. */
+  /** No run has shown yet that the program works, or that it has requests for a stream. */
   readonly isUntried?: boolean;
-  /** That of the test's other runs, if it is known. */
+  /** That of the test's other runs, if there were any. */
   readonly deployment?: Deployment;
+  /** The runs are planned at once, but start only when this has resolved. */
+  readonly after?: Promise<void>;
 }
 
 const isIdleAfter = async (time: Millis, signal: AbortSignal): Promise<boolean> => {
@@ -54,7 +63,7 @@ export class RecoveryTest implements AsyncDisposable {
   #player: FailoverPlayer | undefined;
   #runs: Promise<void> | undefined;
   /** Undefined unless the program is a web service. */
-  #service: DataService | undefined;
+  #service: StreamedService | undefined;
 
   /** @param signal also aborts at the time limit */
   constructor(source: Source, test: TestContext, signal: AbortSignal) {
@@ -76,9 +85,13 @@ export class RecoveryTest implements AsyncDisposable {
   }
 
   /** Like `begin`, for a web service. It gets a stream of its requests. */
-  beginStream(service: DataService, start: Start): void {
-    this.#service = service;
-    this.begin(streamWorkload(service), service.on, start);
+  beginStream(service: DataService, start: Start, recordings?: Recordings): void {
+    const onChoice = (routes: StreamedRoutes): void => {
+      this.#test.record.noteStreamedRoutes(routes);
+      for (const sentence of streamInWords(routes)) this.#test.context.say(sentence);
+    };
+    this.#service = { ...service, client: recordings && new StreamedClient(recordings, onChoice) };
+    this.begin(streamWorkload(this.#service), service.on, start);
   }
 
   /** Records why the failovers that these servers allow are not played. */
@@ -144,7 +157,7 @@ export class RecoveryTest implements AsyncDisposable {
   async #runAll(
     workload: Workload,
     on: TopologyKind,
-    { isUntried = false, deployment }: Start,
+    { isUntried = false, deployment, after }: Start,
   ): Promise<void> {
     const { context, scheduler, phases } = this.#test;
     const { flags, record } = context;
@@ -153,9 +166,10 @@ export class RecoveryTest implements AsyncDisposable {
     const usersServers = deployment ? deployment.usersServers : this.#usersServers();
     const failovers = this.#plan(workload, on, usersServers, seed);
     if (failovers.length === 0) return;
+    await after;
     const servers = { infra: flags.infra, composeFile: flags.composeFile, usersServers };
     // The first run of the test has already said where the servers run.
-    const say = isUntried ? context.say : () => {};
+    const say = isUntried && !deployment ? context.say : () => {};
     const execution = { ...(await executionOf(servers, { ...context, say }, deployment)), seed };
     if (flags.only) scheduler.setLimits(concurrencyOf(flags)(execution.deployment.mode));
 
@@ -186,7 +200,7 @@ export class RecoveryTest implements AsyncDisposable {
       now: phases.now,
     });
     const unplayed = await chains.playAll();
-    if (chains.isUntried) this.#endAfterFirst(player.firstResult, unplayed);
+    if (chains.isUntried) this.#endAfterFirst(player.firstResult, unplayed, !deployment);
   }
 
   #forecast(took: Millis, failoverCount: number, chainCount: number): void {
@@ -200,13 +214,18 @@ export class RecoveryTest implements AsyncDisposable {
   }
 
   /** The first run has not got its instances to work, and the others would not either. */
-  #endAfterFirst(result: RunResult | undefined, others: readonly PlannedFailover[]): void {
+  #endAfterFirst(
+    result: RunResult | undefined,
+    others: readonly PlannedFailover[],
+    isWholeTest: boolean,
+  ): void {
     if (!result || this.#signal.aborted) return;
     const { failure, lastLines = [], recovery } = result;
-    if (failure !== undefined) {
+    if (failure !== undefined && isWholeTest) {
       const error = isUnfit(result) ? new UsageError(failure) : new CrashError(failure, lastLines);
       throw error.unshortened();
     }
-    for (const { id } of others) this.#test.record.leaveOutFailover(id, recovery?.text ?? '');
+    const why = failure ?? recovery?.text ?? '';
+    for (const { id } of others) this.#test.record.leaveOutFailover(id, why);
   }
 }

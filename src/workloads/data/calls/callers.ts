@@ -50,6 +50,8 @@ export interface Caller extends AsyncDisposable {
    * belongs to the next call. Undefined during a round, and always for a service.
    */
   restsAt(instance: string): number | undefined;
+  /** The port on which the instance takes requests. It is 0 if it has none. */
+  portOf(instance: string): number;
   /** Drops what was held for an instance. Call it between its death and its next start. */
   forget(instance: string): Promise<void>;
 }
@@ -115,6 +117,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
       call: (instance, sending) =>
         clients.send(instance, sending).finally(() => serving.doubt(instance)),
       restsAt: () => undefined,
+      portOf: (instance) => portOf(shellOf(instance)),
       async forget() {},
       [Symbol.asyncDispose]: close,
     };
@@ -183,6 +186,7 @@ export const loopCaller = async (
       return { outcome: 'accepted', inShort: ROUND, inFull: ROUND, steps: [] };
     },
     restsAt,
+    portOf: () => 0,
     async forget(instance) {
       const previousTrap = await setStop(instance);
       // Closing drops the dead instance's query, which lifting alone would pass on to the server.

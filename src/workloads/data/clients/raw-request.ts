@@ -7,7 +7,12 @@
 import { type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
 import { addAbortSignal, Duplex, Writable } from 'node:stream';
-import { bytesOfHead, type RequestHead } from '../../../servers/http-passing.ts';
+import {
+  bytesOfHead,
+  type Field,
+  fieldsOf,
+  type RequestHead,
+} from '../../../servers/http-passing.ts';
 import type { HttpAnswer } from './reply.ts';
 import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
 
@@ -19,8 +24,16 @@ export interface RawRequest {
   readonly replacedPort?: number;
 }
 
+export interface RawAnswer extends HttpAnswer {
+  readonly fields: readonly Field[];
+}
+
 /** These headers have the port to which the client has connected. */
 const WITH_PORT = /^(?:host|origin|referer)$/i;
+
+/** Whether HTTP promises that the method only reads. An application need not keep that promise. */
+export const isSafeMethod = (method: string): boolean =>
+  ['GET', 'HEAD', 'OPTIONS'].includes(method);
 
 export const withoutFields = (head: RequestHead, names: RegExp): RequestHead => ({
   ...head,
@@ -56,7 +69,7 @@ export const sendRaw = async (
   { head, body, replacedPort }: RawRequest,
   signal: AbortSignal,
   startsWhen?: () => Promise<void>,
-): Promise<HttpAnswer | undefined> => {
+): Promise<RawAnswer | undefined> => {
   const socket = await connectToInstance(port).catch(() => undefined);
   await startsWhen?.();
   if (!socket) return undefined;
@@ -66,7 +79,8 @@ export const sendRaw = async (
       Buffer.concat([bytesOfHead(replacedPort ? withPort(head, replacedPort, port) : head), body]),
     );
     const reply = await replied;
-    return reply && (await answerIn(reply));
+    const answer = reply && (await answerIn(reply));
+    return answer && { ...answer, fields: fieldsOf(reply.rawHeaders) };
   } finally {
     socket.destroy();
   }

@@ -10,8 +10,9 @@
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { usesRows } from '../../../history/call-queries.ts';
 import { type TableChanges, textOfRow } from '../../../model/table-changes.ts';
+import { isSafeMethod } from '../clients/raw-request.ts';
 import { haveSameItems } from './race-plan.ts';
-import { isSafeMethod, type RecordedRequest } from './recording.ts';
+import type { RecordedRequest } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
 
 export const onlyAddsKeyedRows = (changes: readonly TableChanges[]): boolean =>

@@ -2,8 +2,9 @@
 
 import { doesWorkOf } from '../../../history/call-queries.ts';
 import { grouped } from '../../../model/grouped.ts';
+import { isSafeMethod } from '../clients/raw-request.ts';
 import { canConflict } from '../plan/pairs.ts';
-import { isSafeMethod, type RecordedRequest } from './recording.ts';
+import type { RecordedRequest } from './recording.ts';
 import type { ReplayedGroup, Variant } from './replayer.ts';
 
 /** A recorded request, and the variant whose work it should do. */

@@ -25,7 +25,7 @@ const WORKER_SAMPLE: Millis = 100;
  * How long a job may keep the client's next request waiting. A worker's first job may have much
  * code to load.
  */
-const LONGEST_JOB: Millis = 10_000;
+export const LONGEST_JOB: Millis = 10_000;
 
 /** A query is a job's if it comes after the reply, or from another instance than the client's. */
 export const isOfJob = ({ by, at }: Exchange, repliedAt: Nanos): boolean =>

@@ -16,14 +16,16 @@ import type { RequestHead } from '../../../servers/http-passing.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { portOf } from '../clients/clients.ts';
+import { isSafeMethod } from '../clients/raw-request.ts';
 import type { HttpAnswer } from '../clients/reply.ts';
 import { isOfJob, type JobFollower } from './job-follower.ts';
-import { digestOfWrites, distinctShapesOf, isSafeMethod, type Recording } from './recording.ts';
+import { digestOfWrites, distinctShapesOf, type Recording } from './recording.ts';
 import { type HandledRequest, RecordingProxy } from './recording-proxy.ts';
 import * as words from './recording-words.ts';
 import { RequestList } from './request-list.ts';
 import { idsOf, RouteNamer } from './routes.ts';
 import { hostForClient, LOOPBACK_IP, runClient, urlOf } from './run-client.ts';
+import { Visits } from './visits.ts';
 import { writtenIn } from './written-names.ts';
 
 const LINES_OF_FAILED_CLIENT = 15;
@@ -60,6 +62,7 @@ class Recorder {
   readonly #jobs: JobFollower;
   readonly #list: RequestList;
   readonly #routes = new RouteNamer();
+  readonly #visits = new Visits();
   readonly #counts = { requests: 0, writing: 0 };
   readonly #host: string;
   readonly #statuses = new Set<number | undefined>();
@@ -125,6 +128,7 @@ class Recorder {
     // of the recording, so a replay must replace it with the instance's.
     const message = { head, body, ...(hasWaited && { replacedPort: port }) };
     const route = this.#routes.routeOf(message, changes);
+    const visit = this.#visits.add(message, answer);
     const unfit = whyUnfit(handled);
     const { hasWritten, unseen } = this.#writesOf(handled, tables);
     const why = this.#list.whySkipped(route, head) ?? unfit ?? unseen;
@@ -152,6 +156,7 @@ class Recorder {
       ...request,
       route,
       message,
+      visit,
       status,
       redirect,
       tables,
@@ -234,6 +239,7 @@ class Recorder {
       leftOut,
       strays,
       writes: this.#writes,
+      background: this.#jobs.background,
       hasOtherActivity: hasIdleQueries || this.#hasSeenJob || bed.workers.length > 0,
       end,
       counts: this.#counts,

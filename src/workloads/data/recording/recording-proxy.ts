@@ -8,14 +8,21 @@ import { mayWrite } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import { VICTIM } from '../../../model/trial.ts';
-import { framedBodyOf, headOf, type RequestHead } from '../../../servers/http-passing.ts';
+import {
+  type Field,
+  fieldsOf,
+  framedBodyOf,
+  headOf,
+  type RequestHead,
+} from '../../../servers/http-passing.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { isIdle } from '../calls/readiness.ts';
 import { HttpForwarder } from '../clients/http-forwarder.ts';
-import type { HttpAnswer } from '../clients/reply.ts';
+import type { RawAnswer } from '../clients/raw-request.ts';
+import { isSafeMethod } from '../clients/raw-request.ts';
 import type { JobFollower } from './job-follower.ts';
-import { isSafeMethod, type RecordedRequest } from './recording.ts';
+import type { RecordedRequest } from './recording.ts';
 import { headersForClient } from './redirects.ts';
 import { LARGEST_BODY } from './request-list.ts';
 import { TurnQueue } from './turn-queue.ts';
@@ -36,7 +43,7 @@ export interface HandledRequest
   readonly head: RequestHead;
   /** Undefined if it is too large to keep. */
   readonly body: Buffer | undefined;
-  readonly answer: HttpAnswer | undefined;
+  readonly answer: RawAnswer | undefined;
   readonly isStream: boolean;
 }
 
@@ -132,6 +139,7 @@ export class RecordingProxy implements AsyncDisposable {
     this.#noteStrays();
     const from = bed.now;
     let isStream = false;
+    let fields: Field[] = [];
     let repliedAt: Nanos | undefined;
     const answered = this.#forwarder
       .forward({
@@ -141,6 +149,7 @@ export class RecordingProxy implements AsyncDisposable {
         // A browser that leaves a page hangs up on a write that the application still carries out.
         outlivesClient: () => !isSafe && !isStream && incoming.complete,
         headersFor: (reply) => {
+          fields = fieldsOf(reply.rawHeaders);
           isStream = /^text\/event-stream/i.test(reply.headers['content-type'] ?? '');
           return headersForClient(reply, {
             request: incoming.headers,
@@ -180,7 +189,7 @@ export class RecordingProxy implements AsyncDisposable {
       to: bed.now,
       head,
       body,
-      answer,
+      answer: answer && { ...answer, fields },
       before,
       after,
       sent: this.#sentSince(from),

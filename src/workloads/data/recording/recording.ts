@@ -1,12 +1,14 @@
 /** A recording, as it stays in memory. */
 
 import { createHash } from 'node:crypto';
+import type { Background } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { RequestLocator, RouteLeftOut, UsualAnswer } from '../../../model/recording.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Generators, SavedData } from '../../../testbed/stores.ts';
 import type { RawRequest } from '../clients/raw-request.ts';
+import type { Visit } from './visits.ts';
 
 /** What has happened on the servers while a request was handled. */
 export interface Activity {
@@ -18,6 +20,7 @@ export interface Activity {
 
 export interface RecordedRequest extends RequestLocator, UsualAnswer, Activity {
   readonly message: RawRequest;
+  readonly visit: Visit;
   /** Equal for requests with the same route, status and queries. */
   readonly kind: string;
   readonly before: SavedData;
@@ -41,16 +44,14 @@ export interface Recording {
   readonly strays: readonly Exchange[];
   /** The lasting writes of all turns, even of requests that are left out. */
   readonly writes: readonly Exchange[];
+  /** What the instances sent while they were idle, before the client began. */
+  readonly background: Background;
   /** The application has workers, or has sent a query that no request was waiting for. */
   readonly hasOtherActivity: boolean;
   /** The data and the id generators at its end. */
   readonly end: SavedData;
   readonly generators: Generators;
 }
-
-/** Whether HTTP promises that the method only reads. An application need not keep that promise. */
-export const isSafeMethod = (method: string): boolean =>
-  ['GET', 'HEAD', 'OPTIONS'].includes(method);
 
 export const distinctShapesOf = (queries: readonly Exchange[]): string[] =>
   [...new Set(queries.map(({ shape }) => shape))].sort();

@@ -6,8 +6,9 @@
 
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { grouped } from '../../../model/grouped.ts';
+import { isSafeMethod } from '../clients/raw-request.ts';
 import { obstaclesOf } from './candidate-pairs.ts';
-import { distinctShapesOf, isSafeMethod, type RecordedRequest } from './recording.ts';
+import { distinctShapesOf, type RecordedRequest } from './recording.ts';
 import type { ReplayedGroup, Replayer, RequestOnData, Variant } from './replayer.ts';
 import { RouteNamer } from './routes.ts';
 import { essentialAmong } from './written-names.ts';

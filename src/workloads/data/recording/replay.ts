@@ -11,7 +11,7 @@ import type { DataBed } from '../calls/data-bed.ts';
 import type { Sessions } from '../clients/clients.ts';
 import { UNPREPARED } from '../clients/preparation.ts';
 import type { RawRequest } from '../clients/raw-request.ts';
-import type { CallReply } from '../clients/reply.ts';
+import type { CallReply, HttpAnswer } from '../clients/reply.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Activity, RecordedRequest } from './recording.ts';
 import { leadsTo, RouteNamer } from './routes.ts';
@@ -85,12 +85,17 @@ const hasExpiredToken = ({ head }: RawRequest, now: number): boolean =>
       1_000 * Number(/"exp": ?(\d+)/.exec(Buffer.from(claims, 'base64url').toString())?.[1]) <= now,
   );
 
+export const asksForLogin = ({
+  status,
+  location = '',
+}: Pick<HttpAnswer, 'status' | 'location'>): boolean =>
+  [401, 403, 419].includes(status) || /log-?in|sign[-_]?in|auth/i.test(location);
+
 const likelyReasonFor = ({ looks }: CallReply, message: RawRequest, now: number): string => {
-  const { status = 0, location = '' } = looks ?? {};
   if (hasExpiredToken(message, now))
     return 'because its token has expired. Let tokens last for an hour in the test';
-  if (status === 429) return 'probably because of a rate limit';
-  return [401, 403, 419].includes(status) || /log-?in|sign[-_]?in|auth/i.test(location)
+  if (looks?.status === 429) return 'probably because of a rate limit';
+  return looks && asksForLogin(looks)
     ? 'probably because its token has expired or works only once, or because its session was kept in memory and has ended'
     : 'probably because it depends on something that is not restored, such as the time, a file or the memory of an instance';
 };

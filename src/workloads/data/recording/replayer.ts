@@ -8,6 +8,7 @@ import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { AppCall, Calls, Rhythm } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { isSafeMethod } from '../clients/raw-request.ts';
 import { accessOf } from '../learn/data-access.ts';
 import { profileOfWarmCalls } from '../learn/learn-request.ts';
 import { learnRhythm } from '../learn/learn-rhythm.ts';
@@ -16,7 +17,6 @@ import { withoutAgedWrites } from './aged-writes.ts';
 import { changesInWords } from './page-views.ts';
 import {
   distinctShapesOf,
-  isSafeMethod,
   located,
   locatorOf,
   type RecordedRequest,

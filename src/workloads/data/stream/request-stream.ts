@@ -10,15 +10,14 @@ import { SIDES, type Side } from '../../../model/app-request.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import type { Gap } from '../../../model/event.ts';
 import type { LoadLine } from '../../../model/recovery.ts';
-import { appRequestsOf, startLimitOf } from '../../../model/service.ts';
+import { startLimitOf } from '../../../model/service.ts';
 import { sum } from '../../../model/sum.ts';
 import { every } from '../../../model/ticks.ts';
 import type { Millis } from '../../../model/time.ts';
-import type { Caller } from '../calls/callers.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { isUnavailable, untilAvailable } from '../calls/late-start.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
-import { HOMES, type Sessions } from '../clients/clients.ts';
+import { HOMES } from '../clients/clients.ts';
 import { type CallReply, noReply } from '../clients/reply.ts';
 import type { Tally } from './measures.ts';
 
@@ -30,18 +29,18 @@ const SHORTEST_HANG: Millis = 1_000;
 /** A request is given up after so many such times, so no more than these are open at once. */
 const MOST_OPEN_REQUESTS = 10;
 
-interface PreparedRequest {
-  readonly index: number;
+export interface StreamedRequest {
   readonly name: string;
-  readonly sessions: Sessions;
+  send(side: Side, signal: AbortSignal): Promise<CallReply>;
+  /** Makes one login that the request does not need yet. Absent if it never logs in again. */
+  logInAside?(signal: AbortSignal): Promise<void>;
 }
 
 export class RequestStream implements AsyncDisposable {
   readonly #bed: DataBed;
-  readonly #caller: Caller;
   readonly #record: (line: LoadLine | Gap) => void;
   readonly #stop = new AbortController();
-  readonly #requests: PreparedRequest[] = [];
+  readonly #requests: StreamedRequest[] = [];
   readonly #unaskedInstances = new Set<string>();
   readonly #sentCounts = new Map<string, number>();
   readonly #openRequests = new Set<Promise<void>>();
@@ -53,43 +52,38 @@ export class RequestStream implements AsyncDisposable {
   #flow: Promise<void> | undefined;
   #error: unknown;
 
-  constructor(bed: DataBed, caller: Caller, record: (line: LoadLine | Gap) => void) {
+  constructor(bed: DataBed, record: (line: LoadLine | Gap) => void) {
     this.#bed = bed;
-    this.#caller = caller;
     this.#record = record;
   }
 
   /**
-   * Prepares each request, and tries whether it can be sent again and again.
-   * @returns why one cannot, as a clause. Undefined if all can.
+   * Tries whether the request can be sent again and again, and adds it if so.
+   * @returns why it cannot, as a clause
    * @throws PreparationError
    */
-  async prepare(): Promise<string | undefined> {
+  async add(request: StreamedRequest): Promise<string | undefined> {
     const bed = this.#bed;
-    for (const [index, { name }] of appRequestsOf(bed.options).entries()) {
-      const prepare = () => this.#caller.prepare([index, index], HOMES);
-      const request = { index, name, sessions: await untilAvailable(bed, prepare, () => false) };
-      // The first request loads code and opens connections, so it may be slow, or even fail.
-      const first = await untilAvailable(
-        bed,
-        () => this.#tryOut(request),
-        ({ failure }) => isUnavailable(failure),
-      );
-      if (first.failure) await endOfLoadingAll(bed);
-      const { failure, longest } = await this.#tryOut(request);
-      if (failure) {
-        const advice = isUnavailable(failure)
-          ? 'if the service needs longer to get ready, raise --start-timeout'
-          : 'name a request that can be repeated';
-        return `"${name}" fails even without a fault (${failure.inShort}); ${advice}`;
-      }
-      this.#hangTime = Math.max(this.#hangTime, Math.ceil(3 * longest));
-      this.#requests.push(request);
+    // The first request loads code and opens connections, so it may be slow, or even fail.
+    const first = await untilAvailable(
+      bed,
+      () => this.#tryOut(request),
+      ({ failure }) => isUnavailable(failure),
+    );
+    if (first.failure) await endOfLoadingAll(bed);
+    const { failure, longest } = await this.#tryOut(request);
+    if (failure) {
+      const advice = isUnavailable(failure)
+        ? 'if the service needs longer to get ready, raise --start-timeout'
+        : 'name a request that can be repeated';
+      return `"${request.name}" fails even without a fault (${failure.inShort}); ${advice}`;
     }
+    this.#hangTime = Math.max(this.#hangTime, Math.ceil(3 * longest));
+    this.#requests.push(request);
     return undefined;
   }
 
-  async #tryOut(request: PreparedRequest): Promise<{ failure?: CallReply; longest: Millis }> {
+  async #tryOut(request: StreamedRequest): Promise<{ failure?: CallReply; longest: Millis }> {
     const bed = this.#bed;
     let longest = 0;
     let failure: CallReply | undefined;
@@ -133,7 +127,7 @@ export class RequestStream implements AsyncDisposable {
    * @returns how often it was accepted
    */
   async sendApart(name: string, count: number): Promise<number> {
-    const request = this.#requests.find((candidate) => candidate.name === name) as PreparedRequest;
+    const request = this.#requests.find((candidate) => candidate.name === name) as StreamedRequest;
     const sides = SIDES.filter((side) => !this.#unaskedInstances.has(HOMES[side]));
     let accepted = 0;
     for (let sent = 0; sent < count; sent += 1) {
@@ -142,6 +136,16 @@ export class RequestStream implements AsyncDisposable {
       if (outcome === 'accepted') accepted += 1;
     }
     return accepted;
+  }
+
+  /**
+   * Makes each login that the stream may need later.
+   * @returns whether there is any
+   */
+  async logInAside(): Promise<boolean> {
+    const limit = startLimitOf(this.#bed.options);
+    for (const request of this.#requests) await request.logInAside?.(this.#signalFor(limit));
+    return this.#requests.some((request) => request.logInAside);
   }
 
   /** Resolves when the open requests have ended or hang. Disposing of the result resumes the stream. */
@@ -160,11 +164,14 @@ export class RequestStream implements AsyncDisposable {
     else this.#unaskedInstances.add(instance);
   }
 
-  #send({ index, sessions }: PreparedRequest, side: Side, limit: Millis): Promise<CallReply> {
-    const signal = abortedAfter(limit, AbortSignal.any([this.#stop.signal, this.#bed.signal]));
-    this.#caller.assign([index, index], sessions);
+  #signalFor(limit: Millis): AbortSignal {
+    return abortedAfter(limit, AbortSignal.any([this.#stop.signal, this.#bed.signal]));
+  }
+
+  #send(request: StreamedRequest, side: Side, limit: Millis): Promise<CallReply> {
+    const signal = this.#signalFor(limit);
     // The command of a `--load` throws when it is given up.
-    return this.#caller.call(HOMES[side], { side, signal }).catch((error: unknown) => {
+    return request.send(side, signal).catch((error: unknown) => {
       if (!signal.aborted) throw error;
       return noReply('the test has given the request up');
     });
@@ -199,7 +206,7 @@ export class RequestStream implements AsyncDisposable {
     }
   }
 
-  async #sendUnlessItHangs(request: PreparedRequest, side: Side): Promise<void> {
+  async #sendUnlessItHangs(request: StreamedRequest, side: Side): Promise<void> {
     if (this.#openRequests.size > 0) this.overlapping += 1;
     const ended = new AbortController();
     const sending = this.#sendAndRecord(request, side)
@@ -215,7 +222,7 @@ export class RequestStream implements AsyncDisposable {
     await pause(this.#hangTime, ended.signal).catch(() => {});
   }
 
-  async #sendAndRecord(request: PreparedRequest, side: Side): Promise<void> {
+  async #sendAndRecord(request: StreamedRequest, side: Side): Promise<void> {
     const bed = this.#bed;
     const instance = HOMES[side];
     const number = (this.#sentCounts.get(instance) ?? 0) + 1;

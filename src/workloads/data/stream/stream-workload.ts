@@ -1,6 +1,6 @@
 /**
  * The data's workload as the situation `recovery` needs it. The service gets a stream of its
- * requests, and the test counts what they have stored. No data is restored, and no query held back.
+ * requests, and the test counts what they have stored. No query is held back.
  */
 
 import { openTogether } from '../../../model/open-together.ts';
@@ -13,13 +13,20 @@ import { awaitLateWorkers } from '../calls/late-start.ts';
 import type { DataService } from '../data-service.ts';
 import { dataWorkload, serviceRunOf } from '../data-workload.ts';
 import { storyOfCases } from '../plan/plan-data.ts';
+import type { StreamedClient } from './recorded/streamed-client.ts';
 import { RequestStream } from './request-stream.ts';
 import { WorkCounter } from './work-counter.ts';
+import { addWrittenRequests } from './written-requests.ts';
 
 /** Makes a run a control, which sends the same stream and injects no fault. */
 export interface StreamControl {
   readonly requests: number;
   readonly onCount: (count: CountLine) => void;
+}
+
+export interface StreamedService extends DataService {
+  /** Undefined unless the requests come from a recorded client. */
+  readonly client?: StreamedClient | undefined;
 }
 
 export interface StreamOptions {
@@ -68,7 +75,7 @@ const stageOf = (
 });
 
 const openStreamStage = (
-  { source, on }: DataService,
+  { source, on, client }: StreamedService,
   context: WorkloadContext,
   { control, onDoubt }: StreamOptions,
 ): Promise<Stage & AsyncDisposable> =>
@@ -82,9 +89,10 @@ const openStreamStage = (
     };
     const caller = open(await requestCaller(bed));
     await startInstances(bed, caller);
-    const stream = open(new RequestStream(bed, caller, (line) => bed.write(line)));
+    const stream = open(new RequestStream(bed, (line) => bed.write(line)));
     bed.showStep('sending the first requests');
-    const whyNoRollCall = await stream.prepare();
+    const whyNoRollCall = await (client?.fill(stream, bed, caller) ??
+      addWrittenRequests(stream, bed, caller));
     if (whyNoRollCall !== undefined) return { whyNoRollCall, [Symbol.asyncDispose]: close };
 
     await awaitLateWorkers(bed);
@@ -97,7 +105,7 @@ const openStreamStage = (
     return { ...stage, [Symbol.asyncDispose]: close };
   });
 
-export const streamWorkload = (service: DataService, options: StreamOptions = {}): Workload => {
+export const streamWorkload = (service: StreamedService, options: StreamOptions = {}): Workload => {
   const workload = dataWorkload(service);
   const story = storyOfCases([], service);
   return {
@@ -109,6 +117,8 @@ export const streamWorkload = (service: DataService, options: StreamOptions = {}
       return { ...keys, proxied: { ...keys.proxied, mode: 'recovery', concernsAllKeys: true } };
     },
     open: async (context) =>
-      serviceRunOf(service, context, (onTopology) => openStreamStage(onTopology, context, options)),
+      serviceRunOf(service, context, ({ on }) =>
+        openStreamStage({ ...service, on }, context, options),
+      ),
   };
 };

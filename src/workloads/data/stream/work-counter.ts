@@ -121,6 +121,12 @@ export class WorkCounter {
 
     const batches: Batch[] = [];
     this.#before = (await this.#awaitRest()).quantities;
+    // A later login would spoil a measure that it moves too, such as the rows of an audit log.
+    if (await this.#stream.logInAside()) {
+      const { quantities: after } = await this.#awaitRest();
+      batches.push({ request: 'login', accepted: 0, before: this.#before, after });
+      this.#before = after;
+    }
     for (const request of this.#stream.requestNames) {
       for (const size of BATCH_SIZES) {
         const batch = await this.#sendBatch(request, size, this.#before);

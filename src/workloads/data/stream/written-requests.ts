@@ -1,0 +1,32 @@
+/** Gives a stream the requests of `--request` and `--load`. */
+
+import { appRequestsOf } from '../../../model/service.ts';
+import type { Caller } from '../calls/callers.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { untilAvailable } from '../calls/late-start.ts';
+import { HOMES } from '../clients/clients.ts';
+import type { RequestStream } from './request-stream.ts';
+
+/**
+ * @returns why one of them cannot be sent again and again, as a clause. Undefined if all can.
+ * @throws PreparationError
+ */
+export const addWrittenRequests = async (
+  stream: RequestStream,
+  bed: DataBed,
+  caller: Caller,
+): Promise<string | undefined> => {
+  for (const [index, { name }] of appRequestsOf(bed.options).entries()) {
+    const prepare = () => caller.prepare([index, index], HOMES);
+    const sessions = await untilAvailable(bed, prepare, () => false);
+    const whyNot = await stream.add({
+      name,
+      send(side, signal) {
+        caller.assign([index, index], sessions);
+        return caller.call(HOMES[side], { side, signal });
+      },
+    });
+    if (whyNot !== undefined) return whyNot;
+  }
+  return undefined;
+};
