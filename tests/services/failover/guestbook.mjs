@@ -28,9 +28,7 @@ const formOf = ({ csrf }) => `<form><input type="hidden" name="csrf" value="${cs
 const redirect = (location, headers) => [302, { ...headers, location }];
 
 const sign = async () => {
-  const signing = redis.incr('entries');
-  // The mistake: it confirms an entry that it could not store.
-  await (form === 'swallows' ? Promise.race([signing.catch(report), sleep(200)]) : signing);
+  await redis.incr('entries');
   return redirect('/entries');
 };
 

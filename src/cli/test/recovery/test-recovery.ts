@@ -86,11 +86,8 @@ export class RecoveryTest implements AsyncDisposable {
 
   /** Like `begin`, for a web service. It gets a stream of its requests. */
   beginStream(service: DataService, start: Start, recordings?: Recordings): void {
-    const onChoice = (routes: StreamedRoutes): void => {
-      this.#test.record.noteStreamedRoutes(routes);
-      for (const sentence of streamInWords(routes)) this.#test.context.say(sentence);
-    };
-    this.#service = { ...service, client: recordings && new StreamedClient(recordings, onChoice) };
+    const client = recordings && this.#clientOf(recordings, start);
+    this.#service = { ...service, client };
     this.begin(streamWorkload(this.#service), service.on, start);
   }
 
@@ -108,6 +105,21 @@ export class RecoveryTest implements AsyncDisposable {
     this.#end.abort(new Error('the test has ended'));
     await this.#runs?.catch(() => {});
     await this.#player?.[Symbol.asyncDispose]();
+  }
+
+  #clientOf(recordings: Recordings, { deployment }: Start): StreamedClient {
+    const { record, context } = this.#test;
+    const onChoice = (routes: StreamedRoutes): void => {
+      record.noteStreamedRoutes(routes);
+      for (const sentence of streamInWords(routes)) context.say(sentence);
+    };
+    const warnings = new Set<string>();
+    const onWarning = (warning: string): void => {
+      if (!warnings.has(warning)) context.say(`Warning: ${warning}`);
+      warnings.add(warning);
+    };
+    // If the test has other runs, the first of them has given the warnings.
+    return new StreamedClient(recordings, deployment ? { onChoice } : { onChoice, onWarning });
   }
 
   #usersServers(): UsersServers | undefined {

@@ -41,6 +41,8 @@ export interface LockKeySpec {
   readonly concernsAllKeys?: boolean;
   /** The one server that this failover hits, if the program has several. */
   readonly failingServer?: string | undefined;
+  /** The server of `--data` is proxied too, although it is not the one that fails. */
+  readonly includesDataServer?: boolean;
   /** True for an application in which no lock was found. Its keys may then be on any server. */
   readonly isLockUnknown?: boolean;
   /** True if the lock shares its key with the user's data, so that no value may be recorded. */

@@ -74,6 +74,8 @@ export const sendRaw = async (
   await startsWhen?.();
   if (!socket) return undefined;
   try {
+    // On a socket that is destroyed already, the wait for a reply would never end.
+    if (signal.aborted) return undefined;
     const replied = replyOn(addAbortSignal(signal, socket), head.method);
     socket.write(
       Buffer.concat([bytesOfHead(replacedPort ? withPort(head, replacedPort, port) : head), body]),

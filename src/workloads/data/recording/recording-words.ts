@@ -31,7 +31,7 @@ export const fillsCache = (tables: readonly string[]): string =>
   `it only fills a cache in ${list(tables)}, once in each instance and with the same rows`;
 
 export const clientFailed = (how: string): string =>
-  `Your client failed (${how}), so it may not have sent all its requests. The test raced the requests that it did send.`;
+  `Your client failed (${how}), so it may not have sent all its requests. The test used the requests that it did send.`;
 
 export const strayWrites = (names: readonly string[]): string =>
   `The application wrote ${list(names)} outside any recorded request, and that was not raced. The cause may be a WebSocket, a timer, or a link that leads your client past the recording.`;

@@ -80,7 +80,7 @@ const openStreamStage = (
   { control, onDoubt }: StreamOptions,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
-    const bed = open(await DataBed.open({ ...context, source, on }));
+    const bed = open(await DataBed.open({ ...context, source, on, onWarning: client?.onWarning }));
     // With the serial check, the test sees the status of each HTTP request of a `--load`.
     bed.options = { ...bed.options, verifySerial: true };
     context.bed.work.onCall = (call) => {
@@ -113,8 +113,13 @@ export const streamWorkload = (service: StreamedService, options: StreamOptions 
     plan: () => ({ topology: service.on, story, expectation: story.expect, lockOptions: {} }),
     keysIn(plan, names) {
       const keys = workload.keysIn(plan, names);
+      // Only its queries show whether a recorded request does its work again.
+      const includesDataServer = service.client !== undefined;
       // The stream lasts for minutes, and a sample of its queries is enough.
-      return { ...keys, proxied: { ...keys.proxied, mode: 'recovery', concernsAllKeys: true } };
+      return {
+        ...keys,
+        proxied: { ...keys.proxied, mode: 'recovery', concernsAllKeys: true, includesDataServer },
+      };
     },
     open: async (context) =>
       serviceRunOf(service, context, ({ on }) =>

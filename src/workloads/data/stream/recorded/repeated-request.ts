@@ -14,10 +14,12 @@ import type { StreamedRequest } from '../request-stream.ts';
 import { ClientSession, type Login, type Transport } from './client-session.ts';
 import { type KnownAnswers, LOGGED_OUT, replyOfRepeat } from './recorded-reply.ts';
 
-/** An application may limit the rate of logins, and hashing a password takes the processor. */
-const LOGIN_PAUSE: Millis = 1_000;
-/** Most other refusals have nothing to do with the session, although a CSRF check may answer 422. */
-const LOGIN_PAUSE_AFTER_REFUSAL: Millis = 10_000;
+/**
+ * The least time between two logins that do not help. An application may limit their rate, and
+ * hashing a password takes the processor. A refusal seldom has to do with the session, although a
+ * CSRF check may answer 422.
+ */
+const LOGIN_PAUSES = { 'logged-out': 1_000, refused: 10_000 } satisfies Record<string, Millis>;
 /** The recorded session, that of the other instance, and a new one. */
 const SESSIONS_TO_TRY = 3;
 
@@ -43,8 +45,10 @@ export interface Connection {
 interface Seat {
   session: ClientSession;
   readonly triedSessions: WeakSet<ClientSession>;
-  /** Undefined while the instance accepts the session. */
-  turnedAway?: { readonly nextLoginAt: Nanos; readonly pause: Millis } | undefined;
+  /** How the instance has answered the last request that it has not failed on. */
+  lastAnswer: 'accepted' | keyof typeof LOGIN_PAUSES;
+  /** When the last login has ended, or `under-way`. A slow login must not be joined by more. */
+  lastLogin: Nanos | 'under-way' | 'none';
 }
 
 export class RepeatedRequest implements StreamedRequest {
@@ -58,20 +62,30 @@ export class RepeatedRequest implements StreamedRequest {
     this.#request = request;
     this.#connection = connection;
     const session = ClientSession.asRecorded();
-    const seat = (): Seat => ({ session, triedSessions: new WeakSet() });
+    const seat = (): Seat => ({
+      session,
+      triedSessions: new WeakSet(),
+      lastAnswer: 'accepted',
+      lastLogin: 'none',
+    });
     this.#seats = { 1: seat(), 2: seat() };
   }
 
   async #sessionFor(seat: Seat, transport: Transport): Promise<ClientSession> {
     const { now, newestSessions } = this.#connection;
     const { visit, login } = this.#request;
-    const { turnedAway } = seat;
-    if (!turnedAway) return seat.session;
+    const { lastAnswer, lastLogin } = seat;
+    if (lastAnswer === 'accepted') return seat.session;
     const newest = newestSessions.get(visit.user);
     if (newest && !seat.triedSessions.has(newest)) return newest;
-    if (!login || now() < turnedAway.nextLoginAt) return seat.session;
-    seat.turnedAway = { ...turnedAway, nextLoginAt: now() + millisToNanos(turnedAway.pause) };
-    return ClientSession.after(login, transport);
+    if (!login || lastLogin === 'under-way') return seat.session;
+    const pause = millisToNanos(LOGIN_PAUSES[lastAnswer]);
+    if (lastLogin !== 'none' && now() < lastLogin + pause) return seat.session;
+    seat.lastLogin = 'under-way';
+    const session = await ClientSession.after(login, transport);
+    await session.fetchTokensOf(visit, transport);
+    seat.lastLogin = now();
+    return session;
   }
 
   async send(side: Side, signal: AbortSignal): Promise<CallReply> {
@@ -85,14 +99,14 @@ export class RepeatedRequest implements StreamedRequest {
     if (reloadsPages) await session.reloadPagesOf(visit, transport);
     const answer = await session.send(visit, transport);
     const reply = replyOfRepeat({ from, to: now(), answer }, this.#request, refusedIf);
-    const isLoggedOut = reply.inShort.endsWith(LOGGED_OUT);
     if (reply.outcome === 'accepted') {
       if (session !== seat.session) newestSessions.set(visit.user, session);
       seat.session = session;
-      seat.turnedAway = undefined;
-    } else if (isLoggedOut || reply.outcome === 'refused') {
-      const pause = isLoggedOut ? LOGIN_PAUSE : LOGIN_PAUSE_AFTER_REFUSAL;
-      seat.turnedAway = { nextLoginAt: seat.turnedAway?.nextLoginAt ?? 0, pause };
+      seat.lastAnswer = 'accepted';
+    } else if (session === seat.session) {
+      // A late reply to a session that has been replaced says nothing about the new one.
+      if (reply.inShort.endsWith(LOGGED_OUT)) seat.lastAnswer = 'logged-out';
+      else if (reply.outcome === 'refused') seat.lastAnswer = 'refused';
     }
     return reply;
   }

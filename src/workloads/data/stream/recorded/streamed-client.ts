@@ -35,13 +35,21 @@ const connectionTo = (bed: DataBed, caller: Caller): Connection => ({
   newestSessions: new Map(),
 });
 
+interface Listeners {
+  readonly onChoice?: (routes: StreamedRoutes) => void;
+  /** Gets a remark that the user should read, such as that the client has failed. */
+  readonly onWarning?: (warning: string) => void;
+}
+
 export class StreamedClient {
+  readonly onWarning: Listeners['onWarning'];
   readonly #recordings: Recordings;
-  readonly #onChoice: ((routes: StreamedRoutes) => void) | undefined;
+  readonly #onChoice: Listeners['onChoice'];
   readonly #turns = new TurnQueue();
   #choice: (Choice & { readonly recording: Recording }) | undefined;
 
-  constructor(recordings: Recordings, onChoice?: (routes: StreamedRoutes) => void) {
+  constructor(recordings: Recordings, { onChoice, onWarning }: Listeners = {}) {
+    this.onWarning = onWarning;
     this.#recordings = recordings;
     this.#onChoice = onChoice;
   }

@@ -1,0 +1,53 @@
+/** The failovers of a service whose requests come from a recorded client with a login. */
+// @module-tag nightly
+// @sample logs in again
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { redlockChaos } from '../../../src/cli/command.fixture.ts';
+import type { RunResult } from '../../../src/model/verdict.ts';
+
+const testGuestbook = async (form: string, paths: string, ...options: string[]) => {
+  const client = `node '${join(import.meta.dirname, 'guest.mjs')}' ${paths}`;
+  const service = ['node', join(import.meta.dirname, 'guestbook.mjs'), ...form.split(' ')];
+  const { stdout, stderr, code } = await redlockChaos(
+    ...['test', '--json', '--retries', '0', '--infra', 'local', '--on', 'managed'],
+    ...['--client', client, '--only', 'recovery/killed', ...options, '--', ...service],
+  );
+  const { runs, test } = JSON.parse(stdout);
+  return { code, run: runs[0] as RunResult, facts: test.recovery, said: stderr + stdout };
+};
+
+it.concurrent('logs in again when a failover has ended the sessions', async () => {
+  const { code, run, facts, said } = await testGuestbook('forgotten', '/entries /payments');
+  expect(run.recovery?.text, said).toMatch(/^works again.* stored \(key:entries\)/);
+  expect(run.recovery?.work).toSatisfy(
+    ({ confirmed, measures }) => measures[0].stored >= confirmed,
+  );
+  expect(facts.recorded).toEqual({
+    routes: ['POST /entries'],
+    leftOut: [
+      { route: 'POST /login', why: 'it is part of the login' },
+      { route: 'POST /payments', why: expect.stringContaining('did not write') },
+    ],
+  });
+  const stored = readdirSync(run.folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'));
+  expect(stored.join() + said).not.toContain('open-sesame');
+  expect(code).toBe(0);
+});
+
+it.concurrent('proves an instance stuck, although its restart ends its sessions', {
+  timeout: 400_000,
+}, async () => {
+  const { code, run, said } = await testGuestbook('memory gives-up', '/entries');
+  expect(run.recovery?.outcome, said).toBe('stuck');
+  expect(code).toBe(2);
+});
+
+it.concurrent('gives no answer if only the login can be repeated', async () => {
+  const { code, run, said } = await testGuestbook('redis', '/payments');
+  expect(run.recovery?.text, said).toContain('can be repeated');
+  expect(code).toBe(3);
+});
