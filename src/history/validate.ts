@@ -25,7 +25,7 @@ import { FAILOVER_IDS } from '../model/failovers.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
 import { JOB_TRIALS } from '../model/job-trials.ts';
 import { LOST_WRITE_HARMS } from '../model/lost-writes.ts';
-import { LOCK_KINDS, QUERY_USES } from '../model/query-traits.ts';
+import { LOCKING_METHODS, QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
@@ -336,7 +336,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         hasUnknownEffects: optional(isTrue),
         rowLock: optional(oneOf('update', 'share')),
         skipsLocked: optional(isTrue),
-        takesLock: optional(oneOf(...LOCK_KINDS)),
+        takesLock: optional(oneOf(...LOCKING_METHODS)),
         releasesLock: optional(isTrue),
         isOnPaths: optional(isTrue),
         deletesPaths: optional(isTrue),

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { CAUSE_KINDS, DATA_FAULT_NAMES, QUERY_PURPOSES } from './data.ts';
-import { LOCK_KINDS } from './query-traits.ts';
+import { LOCKING_METHODS } from './query-traits.ts';
 
 const flag = z.literal(true).optional();
 const signatures = z.array(z.string());
@@ -24,7 +24,7 @@ const query = z.strictObject({
   role: z.enum(QUERY_PURPOSES).optional(),
   isShared: flag,
   isLocked: flag,
-  takesLock: z.enum(LOCK_KINDS).optional(),
+  takesLock: z.enum(LOCKING_METHODS).optional(),
   mayReadToken: flag,
   isFirstOnly: flag,
   touches: names.optional(),

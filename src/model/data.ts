@@ -6,7 +6,7 @@
 import type { Pair, Side } from './app-request.ts';
 import type { Difference } from './duty.ts';
 import type { LostWrites } from './lost-writes.ts';
-import type { LockKind } from './query-traits.ts';
+import type { LockingMethod } from './query-traits.ts';
 import type { QuestionId } from './question.ts';
 import type { RecordedCall, RecordedPair } from './recording.ts';
 import type { Millis, Nanos } from './time.ts';
@@ -138,7 +138,7 @@ export interface CallQuery {
   /** The call has a lock at this point, which its queries show. */
   readonly isLocked?: true;
   /** The kind of lock that it takes, unless it does so with a script. */
-  readonly takesLock?: LockKind;
+  readonly takesLock?: LockingMethod;
   /**
    * It reads from the server of the call's lock, after the call has asked for that lock and before
    * it writes its data. So it may fetch a fencing token.

@@ -29,8 +29,8 @@ export type QueryUse = (typeof QUERY_USES)[number];
  * - `queue`: it adds such a key to a queue, whose oldest entry holds the lock. So its success does
  *   not mean that the lock is granted.
  */
-export const LOCK_KINDS = ['session', 'transaction', 'key', 'ephemeral', 'queue'] as const;
-export type LockKind = (typeof LOCK_KINDS)[number];
+export const LOCKING_METHODS = ['session', 'transaction', 'key', 'ephemeral', 'queue'] as const;
+export type LockingMethod = (typeof LOCKING_METHODS)[number];
 
 /**
  * The columns of an UPDATE are recorded up to this number. With more, it saves a whole row, and the
@@ -65,7 +65,7 @@ export interface QueryTraits {
   readonly rowLock?: 'update' | 'share';
   /** It has `SKIP LOCKED`. */
   readonly skipsLocked?: true;
-  readonly takesLock?: LockKind;
+  readonly takesLock?: LockingMethod;
   /** It releases an advisory lock or the lock of its key, or it ends a session with its locks. */
   readonly releasesLock?: true;
   /**

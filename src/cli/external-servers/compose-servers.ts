@@ -135,7 +135,7 @@ export const describeStack = async (
   source: Source,
   say: (line: string) => void,
 ): Promise<void> => {
-  say(stackInWords(stack));
+  for (const line of stackInWords(stack)) say(line);
   // A container finds the servers by their names in any case.
   if (stack.application.length > 0) return;
   // No link exists yet. Dummy addresses are enough to find out whether the names can be set up.

@@ -197,7 +197,7 @@ export const proposeContainers = (project: Project): Proposal => {
   const needsState = unrestorable.length === stack.servers.length;
   return {
     findings: [
-      `Found ${stackInWords(stack)}`,
+      `Found ${stackInWords(stack).join('\n')}`,
       ...(leftOut.length > 0
         ? [`A test has at most ${MOST_ROLES} services, so \`services\` lacks ${list(leftOut)}.`]
         : []),

@@ -151,7 +151,7 @@ const learnData = async (
   const execution = await executionOf({ infra, usersServers, composeFile }, context);
   const { deployment } = execution;
   if (deployment.usersServers?.kind === 'compose') {
-    context.say(stackInWords(deployment.usersServers));
+    for (const line of stackInWords(deployment.usersServers)) context.say(line);
   }
   const service: DataService = {
     source,

@@ -67,7 +67,8 @@ export const beginRecoveryAlone = async (
   if (shard) context.record.shard = partWithoutRuns({ ...flags, shard }, source);
   if (source.kind === 'program' && checksData(options) && !isSelfDriven(options)) {
     const usersServers = usersServersIn(flags, source);
-    if (usersServers?.kind === 'compose') context.say(stackInWords(usersServers));
+    for (const line of usersServers?.kind === 'compose' ? stackInWords(usersServers) : [])
+      context.say(line);
     const on = usersServers
       ? 'other'
       : await serversFor(source, env, CUSTOM_LOCK_SERVERS, flags.on);

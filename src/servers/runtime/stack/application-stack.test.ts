@@ -20,7 +20,7 @@ const stackOf = (services: object, choice: Partial<ApplicationChoice> = {}) =>
     ...choice,
   });
 const words = (services: object, choice?: Partial<ApplicationChoice>): string =>
-  stackInWords(stackOf(services, choice)).replace('compose.yml: ', '');
+  stackInWords(stackOf(services, choice)).join('\n').replace('compose.yml: ', '');
 
 const ALONE = 'testing web; faults hit db:5432';
 const BOTH = 'testing web (which gets the requests) and jobs; faults hit db:5432';

@@ -11,7 +11,7 @@ import { chooseStack, stackInWords } from './stack.ts';
 const DB = { expose: ['5432'] };
 const role = (name: string) => ({ labels: { 'redlock-chaos.role': name } });
 const chosen = (services: object): string =>
-  stackInWords(chooseStack(projectOf({ db: DB, ...services }), ['db']));
+  stackInWords(chooseStack(projectOf({ db: DB, ...services }), ['db'])).join('\n');
 
 it.each([
   ['an application', { app: { ...after('db'), network_mode: 'host' } }, 'not started: app'],

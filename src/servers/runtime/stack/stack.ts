@@ -187,9 +187,9 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
 
 /**
  * Describes the choice to the user: `compose.yml: faults hit db:5432; run first: migrate; not
- * started: app.` Each caveat follows on a line of its own.
+ * started: app.` Each caveat follows as a further line.
  */
-export const stackInWords = (stack: Stack): string => {
+export const stackInWords = (stack: Stack): string[] => {
   const { project, application, servers, setups, support, caveats = [] } = stack;
   const started = new Map(servicesOf(stack));
   const groups = {
@@ -213,5 +213,5 @@ export const stackInWords = (stack: Stack): string => {
   const parts = Object.entries(groups).flatMap(([title, names]) =>
     names.length > 0 ? [`${title} ${list(names)}`] : [],
   );
-  return [`${project.file}: ${parts.join('; ')}.`, ...caveats].join('\n');
+  return [`${project.file}: ${parts.join('; ')}.`, ...caveats];
 };

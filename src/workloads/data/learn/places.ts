@@ -78,7 +78,7 @@ const purposesIn = (
   };
 };
 
-/** @param certain the queries without those that background work sends too */
+/** Returns a function that says whether a query takes a lock, or reads its fencing token. */
 const lockFactsIn = (queries: readonly Exchange[], certain: readonly Exchange[]) => {
   const locks = locksIn(queries);
   const tokenReads = tokenReadsIn(certain);
