@@ -200,7 +200,7 @@ export const PLACEHOLDERS = [
     '{listen}, {listen2}, {listen3}': 'Free ports of this instance. Requests go to `{listen}`.',
     '{server}, {host}, {port}': 'The address of the server. `{server}` is `host:port`.',
     '{NAME}, {NAME.host}, {NAME.port}':
-      'The address of the server of that name, such as `etcd-2`, a named `--server`, or a service of `--stack`.',
+      'The address of the server of that name, such as `etcd-2` or `sentinel-1`, a named `--server`, or a service of `--stack`.',
     '{data}, {data.host}, {data.port}': 'The address of the database of `--data`.',
     '{work}': 'The same address as `WORK_URL`.',
     '{folder}': 'An empty folder of this instance, which survives its restarts.',
