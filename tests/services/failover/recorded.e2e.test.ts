@@ -7,15 +7,25 @@ import { expect, it } from 'vitest';
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';
 import type { RunResult } from '../../../src/model/verdict.ts';
 
-const testGuestbook = async (form: string, paths: string, ...options: string[]) => {
+const testGuestbook = async (
+  form: string,
+  paths: string,
+  options = ['--only', 'recovery/killed'],
+) => {
   const client = `node '${join(import.meta.dirname, 'guest.mjs')}' ${paths}`;
   const service = ['node', join(import.meta.dirname, 'guestbook.mjs'), ...form.split(' ')];
   const { stdout, stderr, code } = await redlockChaos(
     ...['test', '--json', '--retries', '0', '--infra', 'local', '--on', 'managed'],
-    ...['--client', client, '--only', 'recovery/killed', ...options, '--', ...service],
+    ...['--client', client, ...options, '--', ...service],
   );
   const { runs, test } = JSON.parse(stdout);
-  return { code, run: runs[0] as RunResult, facts: test.recovery, said: stderr + stdout };
+  return {
+    code,
+    data: test.data,
+    run: runs[0] as RunResult,
+    facts: test.recovery,
+    said: stderr + stdout,
+  };
 };
 
 it.concurrent('logs in again when a failover has ended the sessions', async () => {
@@ -27,7 +37,7 @@ it.concurrent('logs in again when a failover has ended the sessions', async () =
   expect(facts.recorded).toEqual({
     routes: ['POST /entries'],
     leftOut: [
-      { route: 'POST /login', why: 'it is part of the login' },
+      { route: 'POST /login', why: 'part of the login' },
       { route: 'POST /payments', why: expect.stringContaining('did not write') },
     ],
   });
@@ -50,4 +60,11 @@ it.concurrent('gives no answer if only the login can be repeated', async () => {
   const { code, run, said } = await testGuestbook('redis', '/payments');
   expect(run.recovery?.text, said).toContain('can be repeated');
   expect(code).toBe(3);
+});
+
+it.concurrent('finishes the lost-write trial of a request that works only once', async () => {
+  const options = ['--only', 'failover', '--route', 'POST /payments'];
+  const { code, data, said } = await testGuestbook('redis', '/payments', options);
+  expect(data.doubt, said).toBeUndefined();
+  expect(code).toBe(0);
 });

@@ -211,8 +211,10 @@ export class TrialPlayer {
         this.#playOrder(step, order),
       );
       const outcome = await this.#playRounds({ step, data, script, check });
+      // A further check would restore the data, which is impossible on a new primary.
+      const canCheckAgain = data.fault !== LOST_WRITE && !(hasFault && outcome.result === 'broken');
       const hasAged =
-        !(hasFault && outcome.result === 'broken') &&
+        canCheckAgain &&
         (await replayChecks?.checkTrial(
           step,
           pair,

@@ -34,7 +34,7 @@ describe('chooseRequests', () => {
       await choose([[candidateOf('login'), login], [candidateOf('once', user)]], login),
     ).toEqual({
       routes: [],
-      reasons: { login: 'it is part of the login', once: 'a repeat got 409' },
+      reasons: { login: 'part of the login', once: 'a repeat got 409' },
     });
   });
 

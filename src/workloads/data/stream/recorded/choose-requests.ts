@@ -9,7 +9,7 @@ import type { Repeatable } from './repeated-request.ts';
 const MOST_ROUTES = 3;
 const MOST_TRIED_ROUTES = 15;
 
-const IS_LOGIN = 'it is part of the login';
+const IS_LOGIN = 'part of the login';
 const NOT_NEEDED = `the test repeats at most ${MOST_ROUTES} routes; choose them with --route`;
 const NOT_TRIED = `the test tries at most ${MOST_TRIED_ROUTES} routes; choose them with --route`;
 
