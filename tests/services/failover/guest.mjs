@@ -1,4 +1,4 @@
-// node guest.mjs PATH...: the client of guestbook.mjs. It logs in, and submits the form of each path.
+// node guest.mjs PATH...: the client of guestbook.mjs. It logs in, and submits each path's form.
 let cookie = '';
 
 const send = async (path, options) => {

@@ -1,5 +1,5 @@
-// node guestbook.mjs SESSIONS [FORM]: a web service with a login and CSRF tokens, whose entries are in
-// Redis. SESSIONS is `memory`, `redis`, or `forgotten`, where each reconnection ends all sessions.
+// node guestbook.mjs SESSIONS [gives-up]: a web service with a login and CSRF tokens, whose entries
+// are in Redis. SESSIONS is `memory`, `redis`, or `forgotten`, where a reconnection ends them all.
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';

@@ -25,8 +25,8 @@ const namesRecovery = ({ only = [], require: required = [], recoverWithin }: Run
 
 /**
  * A service that works by itself gets no requests, and its recovery begins with its lock's test. A
- * recording may have more races than the time allows, so its failovers come last unless the user has
- * asked for them.
+ * recording may have more races than the time allows, so its failovers come last unless the user
+ * has asked for them.
  * @param restOfTest resolves when the test's other parts have ended
  */
 export const beginRecoveryOfService = (

@@ -38,7 +38,10 @@ const nameAndValueOf = (text: string): Field => {
 };
 
 export const cookiesSentIn = ({ head }: RawRequest): Field[] =>
-  head.fields.filter(isCookieField).flatMap(([, line]) => line.split(';').map(nameAndValueOf));
+  head.fields
+    .filter(isCookieField)
+    .flatMap(([, line]) => line.split(';').map(nameAndValueOf))
+    .filter(([name]) => name !== '');
 
 export const cookiesSetIn = (fields: readonly Field[]): Field[] =>
   fields.filter(isSetCookieField).map(([, line]) => nameAndValueOf(line.replace(/;.*/s, '')));

@@ -143,7 +143,7 @@ export class Visits {
     const headerSources = tokens.flatMap(({ place, origin }) =>
       place === 'header' && 'source' in origin ? origin.source : [],
     );
-    // A cookie such as `locale=en` may have been set for another user first, so the longest decides.
+    // A cookie such as `locale=en` may be shared by several users, so the longest decides.
     const [longest] = cookies.toSorted((one, other) => other[1].length - one[1].length);
     const predecessor = this.#cookieSetters.get(longest?.join('=') ?? '') ?? headerSources[0];
     const visit: Visit = {

@@ -28,7 +28,7 @@ export const tablesWithNewRows = (changes: readonly TableChanges[]): string[] =>
     added.length > removed.length ? plainName(table) : [],
   );
 
-/** An `UPDATE` that leaves its row as it was counts too, since it needs the primary as any other. */
+/** An `UPDATE` that leaves its row as it was counts too, since it still needs the primary. */
 export const namesWrittenBy = (sent: readonly Exchange[], background: Background): string[] =>
   namesOfWrites(lastingWrites(withoutBackground(sent, background)));
 

@@ -5,7 +5,7 @@ import type { Candidate, RouteCandidates } from './candidates.ts';
 import type { RepeatCheck } from './repeat-check.ts';
 import type { Repeatable } from './repeated-request.ts';
 
-/** Each further request makes every run longer, since each must be seen many times before the fault. */
+/** Each further request makes every run longer, since it must come many times before the fault. */
 const MOST_ROUTES = 3;
 const MOST_TRIED_ROUTES = 15;
 
@@ -35,7 +35,7 @@ const tryRoute = async (candidates: RouteCandidates, check: Check): Promise<Chos
   return reasons[0] as string;
 };
 
-/** A route that uses a server which no chosen one uses goes first, or that server would be untested. */
+/** A route goes first if no chosen one uses its server, which would otherwise stay untested. */
 const nextAmong = (waiting: readonly RouteCandidates[], chosen: readonly Chosen[]) => {
   const used = new Set(chosen.flatMap(({ candidate }) => [...candidate.stores]));
   const addsStore = ([{ stores }]: RouteCandidates) => [...stores].some((one) => !used.has(one));

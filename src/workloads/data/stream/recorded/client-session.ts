@@ -119,8 +119,8 @@ export class ClientSession {
     await this.fetchTokensOf(visit, transport, depth);
     const answer = await transport(this.#messageOf(visit));
     if (!answer) return undefined;
-    // An application that cannot reach its sessions may delete the cookie. Without a login to repeat,
-    // that would end a session which works again after the failover.
+    // An application that cannot reach its sessions may delete the cookie. Without a login to
+    // repeat, that would end a session which works again after the failover.
     const cookies = cookiesSetIn(answer.fields).filter(([, value]) => !DELETED.test(value));
     for (const [name, value] of cookies) this.#cookies.set(name, value);
     for (const handout of visit.handouts) {

@@ -1,6 +1,6 @@
 /**
- * Says how a repeat of a recorded request has ended. A status below 400 is not enough for a success,
- * since an application may turn a user away with a redirect to its login, or with a page.
+ * Says how a repeat of a recorded request has ended. A status below 400 is not enough for a
+ * success, since an application may turn a user away with a redirect to its login, or with a page.
  */
 
 import type { UsualAnswer } from '../../../../model/recording.ts';

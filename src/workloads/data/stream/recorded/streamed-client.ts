@@ -1,6 +1,6 @@
 /**
  * Gives each run of `recovery` the requests of a recorded client. The first run chooses them, and
- * records the client unless the test has done that. Every run begins on the data that the client left.
+ * records the client unless the test has done that. Every run begins on the client's last data.
  */
 
 import { SIDES, type Side } from '../../../../model/app-request.ts';
