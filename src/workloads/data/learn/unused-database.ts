@@ -11,6 +11,9 @@ import type { DataBed } from '../calls/data-bed.ts';
 const OTHER_DATABASE =
   'The application may have used another database, such as your own or a SQLite file, so check that one for changes.';
 
+const UNSEEN_QUERIES =
+  'The test cannot see queries that go through another service, such as PgBouncer, or to a SQLite file.';
+
 const hasReached = (bed: DataBed, isServer: (node: string) => boolean): boolean =>
   bed.instances.some((instance) => bed.sentBy(instance, 0).some(({ node }) => isServer(node)));
 
@@ -96,7 +99,9 @@ export const warnOfOtherDatabases = (bed: DataBed, request?: string): void => {
     );
   }
   if (!hasHadNoQuery(bed)) return;
-  bed.warn(`No instance sent a query to the test's ${databaseIn(bed)}. ${OTHER_DATABASE}`);
+  // A container cannot reach the user's own database.
+  const explanation = bed.testbed.containers ? UNSEEN_QUERIES : OTHER_DATABASE;
+  bed.warn(`No instance sent a query to the test's ${databaseIn(bed)}. ${explanation}`);
 };
 
 /**
