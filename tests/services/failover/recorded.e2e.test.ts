@@ -4,8 +4,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { redlockChaos } from '../../../src/cli/command.fixture.ts';
+import { RunningCommand } from '../../../src/cli/command.fixture.ts';
 import type { RunResult } from '../../../src/model/verdict.ts';
+
+const textIn = (folder: string): string =>
+  readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'))
+    .join();
 
 const testGuestbook = async (
   form: string,
@@ -14,22 +20,19 @@ const testGuestbook = async (
 ) => {
   const client = `node '${join(import.meta.dirname, 'guest.mjs')}' ${paths}`;
   const service = ['node', join(import.meta.dirname, 'guestbook.mjs'), ...form.split(' ')];
-  const { stdout, stderr, code } = await redlockChaos(
+  using command = new RunningCommand([
     ...['test', '--json', '--retries', '0', '--infra', 'local', '--on', 'managed'],
     ...['--client', client, ...options, '--', ...service],
-  );
+  ]);
+  const { stdout, stderr, code } = await command.finished;
   const { runs, test } = JSON.parse(stdout);
-  return {
-    code,
-    data: test.data,
-    run: runs[0] as RunResult,
-    facts: test.recovery,
-    said: stderr + stdout,
-  };
+  const [run] = runs as [RunResult];
+  const said = stderr + stdout;
+  return { code, data: test.data, run, facts: test.recovery, said, stored: textIn(run.folder) };
 };
 
 it.concurrent('logs in again when a failover has ended the sessions', async () => {
-  const { code, run, facts, said } = await testGuestbook('forgotten', '/entries /payments');
+  const { code, run, facts, said, stored } = await testGuestbook('forgotten', '/entries /payments');
   expect(run.recovery?.text, said).toMatch(/^works again.* stored \(key:entries\)/);
   expect(run.recovery?.work).toSatisfy(
     ({ confirmed, measures }) => measures[0].stored >= confirmed,
@@ -41,10 +44,7 @@ it.concurrent('logs in again when a failover has ended the sessions', async () =
       { route: 'POST /payments', why: expect.stringContaining('did not write') },
     ],
   });
-  const stored = readdirSync(run.folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'));
-  expect(stored.join() + said).not.toContain('open-sesame');
+  expect(stored + said).not.toContain('open-sesame');
   expect(code).toBe(0);
 });
 
