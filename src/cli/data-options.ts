@@ -3,6 +3,7 @@
 import { DATA_NODE, DATABASES, standaloneDatabaseIn } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
+import { productOfOn } from '../model/topology.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
 type ServerChoice = Pick<ParsedOptions, 'on' | 'data' | 'infra' | 'server' | 'servers' | 'nodes'>;
@@ -54,6 +55,13 @@ const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
   return withDatabaseAsServer({ ...rest, on: on ?? defaultServers } as Flags);
 };
 
+/** As with a database, one Redis serves for both options. */
+const withRedis = <Flags extends ServerChoice>(flags: Flags): Flags => {
+  const { on = 'single', data: _, ...rest } = flags;
+  if (hasOwnServers(flags) || productOfOn(on) !== 'redis') return withDatabaseAsServer(flags);
+  return { ...rest, on } as Flags;
+};
+
 /**
  * Rewrites the options so that they name exactly the servers to start. If the data's server is the
  * only one, it holds the lock too: `--data postgresql` alone becomes `--on postgresql-single`.
@@ -61,6 +69,7 @@ const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
  */
 export const withImpliedServers = <Flags extends ServerChoice>(flags: Flags): Flags => {
   if (flags.data === undefined) return withDatabaseAsServer(flags);
+  if (flags.data === 'redis') return withRedis(flags);
   const isKnownDatabase = DATABASES.some((name) => name === flags.data);
   return isKnownDatabase ? withDatabase(flags) : withDataCommand(flags);
 };

@@ -24,6 +24,11 @@ export const KEY_STORING_ROLES: readonly NodeRole[] = NODE_ROLES.filter(
   (role) => roleDefinition(role).storesKeys,
 );
 
+/** The sentinels of `--on sentinel`, in the order of `REDIS_SENTINELS`, in which most clients try them. */
+export const SENTINEL_NAMES = ['sentinel-1', 'sentinel-2', 'sentinel-3'] as const;
+/** Their name for the primary and its replicas, as in our docker-compose.yml. */
+export const SENTINEL_GROUP = 'locks';
+
 /**
  * The name of an arrangement of servers, such as `sentinel` or `etcd-single`. `other`: the user's
  * servers, of any kind.
@@ -89,6 +94,12 @@ export const PRODUCT_NAMES: Readonly<Record<Product, string>> = {
   mongodb: 'MongoDB',
 };
 
+/** The product behind a value of `--on`. Undefined for any other kind of server, such as etcd. */
+export const productOfOn = (on: string | undefined): Product | undefined =>
+  arrangementOf(on ?? '')?.abilities.includes('redis')
+    ? 'redis'
+    : PRODUCTS.find((product) => on?.startsWith(product));
+
 /** What a compose file or a start command tells about a server, if the test knows its protocol. */
 export interface KnownServer extends Pick<Credentials, 'username' | 'password'> {
   readonly product: Product;
@@ -126,18 +137,32 @@ export interface LockServers {
   readonly natMap: Readonly<Record<string, Address>>;
   /** For a managed Redis: the server that knows to which of `nodes` its one address leads. */
   readonly addressRecord?: Address;
+  /** For a managed Redis: its two nodes, by the roles in which they have started. */
+  readonly pair?: { readonly primary: string; readonly replica: string };
   /** These addresses refuse connections while their servers are dead, and forwarders must too. */
   readonly refusesWhileDead?: true;
   /** The server of `--data`. */
   readonly data?: Address;
+  /** Takes the place of `data` in a run in which that server fails over. */
+  readonly replicatedData?: { readonly on: TopologyKind; readonly servers: LockServers };
   readonly announced?: readonly AnnouncedAddress[];
 }
+
+/** Gives the replicated servers of `--data` other addresses. The result is to be spread. */
+export const mapReplicatedData = (
+  { replicatedData }: LockServers,
+  change: (servers: LockServers) => LockServers,
+): Pick<LockServers, 'replicatedData'> =>
+  replicatedData
+    ? { replicatedData: { ...replicatedData, servers: change(replicatedData.servers) } }
+    : {};
 
 /**
  * The address by which a server in the user's compose file knows itself, and the link that a client
  * must reach when it dials that.
  */
 export interface AnnouncedAddress {
+  readonly node: string;
   readonly hostNames: readonly string[];
   readonly port: number;
   readonly link: Address;

@@ -30,6 +30,8 @@ export interface StartContext {
    * @throws InfrastructureError with the last log line of one that does not
    */
   start(nodes: readonly NodePlan[], limit?: Millis): Promise<void>;
+  /** Points a forward of the plan to another `host:port`, which closes its connections. */
+  redirectForward(name: string, upstream: string): Promise<void>;
 }
 
 export interface ReadyServers {
@@ -53,6 +55,8 @@ export interface ClientAddresses {
   readonly nodes: readonly string[];
   /** The URL of the only server, or of a forwarder that leads to the current primary. */
   readonly url: string;
+  /** The server of `--data`, or a forwarder that leads to its current primary. */
+  readonly data?: Address;
   readonly sentinels: readonly Address[];
   /** The name by which the sentinels know the primary and its replicas. */
   readonly group?: string;

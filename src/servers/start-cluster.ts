@@ -19,7 +19,7 @@ import { kindOf, startedKindsOf } from './kinds.ts';
 import { knownServersOf } from './known-servers.ts';
 import { type ClientLink, type Link, type NamespaceLinks, openLinks } from './links/links.ts';
 import type { LockKeySpec } from './links/proxy/lock-keys.ts';
-import { lockNodesOf } from './lock-nodes.ts';
+import { lockNodesOf, replicatedDataNodesOf } from './lock-nodes.ts';
 import { STORE_PRODUCTS } from './products.ts';
 import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
 import type { Program } from './runtime/programs.ts';
@@ -114,13 +114,16 @@ export const startCluster = async ({
       signal,
       withRole,
       start,
+      async redirectForward(name, upstream) {
+        await Promise.all(namespaces.map((namespace) => namespace.redirectForward(name, upstream)));
+      },
     };
     const describeWait = ({ name }: StartedKind): string =>
       name === 'other'
         ? 'the setup of the servers to succeed'
         : `the ${name} servers to be ready for clients`;
     const { dataNode } = plan;
-    const [ready, dataServer] = await Promise.all([
+    const [ready, openDataLink] = await Promise.all([
       Promise.all(
         kinds.map(
           async (kind) =>
@@ -146,15 +149,19 @@ export const startCluster = async ({
         checkReachable(nodes.get(name) as Node, endpoint, links, signal),
       ),
     );
+    const stackAddresses = await StackAddresses.of(plan.nodes, runtime);
+    const dataServer = openDataLink?.();
+    const shared = { runtime, plan, nodes, namespaces, dataServer, stackAddresses };
+    const dataNodes = replicatedDataNodesOf(plan);
+    const isOfData = ([kind]: (typeof ready)[number]): boolean =>
+      withRole(...kind.roles).some(({ name }) => dataNodes.includes(name));
     return new StartedCluster({
-      runtime,
-      plan,
-      nodes,
+      ...shared,
       lockNodes: lockNodesOf(plan, keys),
-      namespaces,
-      ready,
-      dataServer,
-      stackAddresses: await StackAddresses.of(plan.nodes, runtime),
+      ready: ready.filter((servers) => !isOfData(servers)),
+      ofData:
+        plan.dataTopology &&
+        new StartedCluster({ ...shared, lockNodes: dataNodes, ready: ready.filter(isOfData) }),
     });
   } catch (cause) {
     failed.abort(cause);
@@ -213,19 +220,20 @@ const connect = (runtime: Runtime, plan: NodePlan): Node => ({
 /** A server of a stack may first create its data folder, which takes MySQL a long time. */
 const readyLimitOf = ({ stack }: NodePlan): Millis => (stack ? STACK_READY_LIMIT : READY_LIMIT);
 
-/** @returns its admin link, which is closed, and connects again when it is used */
+/** @returns a function that opens its admin link, so that a start that fails leaves none open */
 const startDataNode = async (
   plan: NodePlan,
   runtime: Runtime,
   signal: AbortSignal,
-): Promise<Server> => {
+): Promise<() => Server> => {
   await runtime.startNodes([plan], signal);
   const node = connect(runtime, plan);
   await using server = node.server;
   // A server of unknown kind asks the runtime whether its process still runs.
   if (server instanceof OtherServer) server.startedBy(runtime);
   await waitForAnswer(node, runtime, readyLimitOf(plan), signal);
-  return server;
+  // Such a server has no connection to close, and remembers the way in which it answers.
+  return () => (server instanceof OtherServer ? server : adminLinkTo(runtime, plan));
 };
 
 /** We never stop an external server, so it always counts as running. */
@@ -276,6 +284,7 @@ interface StartedClusterOptions {
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
   readonly dataServer: Server | undefined;
   readonly stackAddresses: StackAddresses;
+  readonly ofData?: StartedCluster | undefined;
 }
 
 class StartedCluster implements Cluster {
@@ -287,6 +296,7 @@ class StartedCluster implements Cluster {
   readonly succession?: NonNullable<Cluster['succession']>;
   readonly shards?: readonly Shard[];
   readonly lockNodes: readonly Node[];
+  readonly ofData: StartedCluster | undefined;
   readonly #plan: ClusterPlan;
   readonly #namespaces: readonly NamespaceLinks[];
   readonly #ready: readonly ReadyServers[];
@@ -304,7 +314,9 @@ class StartedCluster implements Cluster {
     ready,
     dataServer,
     stackAddresses,
+    ofData,
   }: StartedClusterOptions) {
+    this.ofData = ofData;
     this.runtime = runtime;
     this.nodes = nodes;
     this.links = namespaces.flatMap(({ links }) => links);
@@ -320,6 +332,7 @@ class StartedCluster implements Cluster {
     this.#ready = ready.map(([, servers]) => servers);
     this.#supervisions = this.#ready.flatMap((servers) => servers.supervise?.() ?? []);
     this.versions = {
+      ...ofData?.versions,
       ...Object.fromEntries(
         ready.flatMap(([{ name }, { version }]) =>
           version === undefined ? [] : [[name, version]],
@@ -387,15 +400,19 @@ class StartedCluster implements Cluster {
   }
 
   serversFor(contender: string): ReturnType<Cluster['serversFor']> {
-    const usedLinks = this.#linksOf(contender);
-    const { dataNode } = this.#plan;
+    const { ofData } = this;
+    const { dataNode, dataTopology: on } = this.#plan;
+    const usedLinks = this.#linksOf(contender).filter(
+      ({ to }) => !ofData?.lockNodes.some(({ name }) => name === to),
+    );
     const lockNodeNames = new Set(this.lockNodes.map(({ name }) => name));
     return Object.assign(
       {
         nodes: usedLinks
-          .filter(({ to }) => lockNodeNames.has(to))
+          .filter(({ to }) => lockNodeNames.has(to) || this.node(to).role === 'other')
           .map((link) => ({ name: link.to, address: link.address })),
         ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
+        ...(ofData && on && { replicatedData: { on, servers: ofData.serversFor(contender) } }),
         // Defaults. A kind that needs more, such as Redis with Sentinel, overrides them below.
         sentinels: [],
         natMap: {},
@@ -426,9 +443,14 @@ class StartedCluster implements Cluster {
     ]);
   }
 
+  /** The test's own connection over a link needs the login of a server from the user's stack. */
+  #withLogin({ to, address }: ClientLink): Endpoint {
+    return { ...address, ...this.#plan.nodes.find(({ name }) => name === to)?.access };
+  }
+
   probe(link: Link): Probe {
     const { role, server } = this.node(link.to);
-    const probe = kindOf(role).probe(`the link ${link.name}`, link.address, server);
+    const probe = kindOf(role).probe(`the link ${link.name}`, this.#withLogin(link), server);
     this.#probes.push(probe);
     return probe;
   }
@@ -436,7 +458,7 @@ class StartedCluster implements Cluster {
   async takesWrite(node: string, contender: string): Promise<boolean> {
     const link = this.#linksOf(contender).find(({ to }) => to === node);
     if (!link) return false;
-    return kindOf(this.node(node).role).takesWrite?.(node, link.address) ?? false;
+    return kindOf(this.node(node).role).takesWrite?.(node, this.#withLogin(link)) ?? false;
   }
 
   async answers(node: string): Promise<boolean> {
@@ -454,12 +476,18 @@ class StartedCluster implements Cluster {
     );
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  /** Ends what this view of the cluster does not share with the other. */
+  async #stopWatching(): Promise<void> {
     for (const supervision of this.#supervisions) supervision[Symbol.dispose]();
+    await Promise.all(this.#probes.map((probe) => probe[Symbol.asyncDispose]()));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const views: StartedCluster[] = this.ofData ? [this, this.ofData] : [this];
     await Promise.all([
+      ...views.map((view) => view.#stopWatching()),
       disconnect([...this.nodes.values()]),
       this.#dataServer?.[Symbol.asyncDispose](),
-      ...this.#probes.map((probe) => probe[Symbol.asyncDispose]()),
     ]);
   }
 }

@@ -18,11 +18,13 @@ import {
 } from '../requests/service-flags.ts';
 import {
   ALL,
+  failsStackOver,
   type RunFlags,
   SERVER_OPTIONS,
   type ServerOption,
   serverOrStackOption,
 } from '../run-flags.ts';
+import { takesPlaceOfData, withExchangedServers } from './exchanged-servers.ts';
 import type { Configuration } from './read-configuration.ts';
 
 type Flags = Partial<RunFlags>;
@@ -99,17 +101,27 @@ const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
     delete remaining[option];
 };
 
-const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
-  // A typed `--server` or `--stack` replaces every configured choice of servers.
+/** With a typed program, `--on managed` means a Redis of ours, and not that of the compose file. */
+const doesOnReplaceStack = ({ flags: { on, process, lock }, command }: Configuration): boolean =>
+  on === 'managed' ? command.length > 0 || (process ?? lock) !== undefined : on !== undefined;
+
+const dropReplacedServers = (remaining: MutableFlags, typedOptions: Configuration): void => {
+  const { flags: typed } = typedOptions;
+  // A typed `--server` or `--stack` replaces every configured choice of servers. An `on` that
+  // belongs to the configured compose file only asks for a failover, and stays.
   if (serverOrStackOption(typed)) {
-    for (const option of ['on', 'infra', ...SERVER_OPTIONS] as const) delete remaining[option];
+    if (!(typed.servers && failsStackOver(remaining))) delete remaining.on;
+    for (const option of ['infra', ...SERVER_OPTIONS] as const) delete remaining[option];
   }
-  const isBuiltInLock = typed.lock && !typed.lock.some(isModule);
+  // One server would serve for both options, so the file's second server is gone.
+  if (takesPlaceOfData(typed, remaining)) delete remaining.data;
   // Built-in locks cannot use `--server` or `--stack`. `--on` and `--own-redis` name other servers.
-  if (isBuiltInLock || typed.on !== undefined || typed.nodes) {
-    delete remaining.server;
-    delete remaining.servers;
-  }
+  const excludesOwnServers = (typed.lock && !typed.lock.some(isModule)) || typed.nodes;
+  if (excludesOwnServers || typed.on !== undefined) delete remaining.server;
+  if (excludesOwnServers || doesOnReplaceStack(typedOptions)) delete remaining.servers;
+};
+
+const dropRunningServers = (remaining: MutableFlags, typed: Flags): void => {
   // Any `--infra` but `external` asks us to start the servers, instead of using running ones.
   if (typed.infra !== undefined && typed.infra !== 'external') {
     delete remaining.nodes;
@@ -151,9 +163,14 @@ const merged = (configured: Flags, typed: Flags): Flags => {
  */
 export const withConfiguration = (
   typed: Configuration,
-  { flags, ofTest: testOnlyFlags = {}, command }: Configuration,
+  configured: Configuration,
   neededServerOption?: () => ServerOption | undefined,
 ): Configuration => {
+  const {
+    flags,
+    ofTest: testOnlyFlags = {},
+    command,
+  } = withExchangedServers(configured, typed.flags);
   if (neededServerOption) {
     const unstored = flagsForRepeat(typed.flags, flags, neededServerOption);
     return { ...typed, flags: merged(unstored, typed.flags) };
@@ -163,7 +180,8 @@ export const withConfiguration = (
   dropContradictedSituations(remaining, typed.flags);
   dropReplacedLock(remaining, typed);
   dropReplacedRequests(remaining, typed.flags);
-  dropReplacedServers(remaining, typed.flags);
+  dropReplacedServers(remaining, typed);
+  dropRunningServers(remaining, typed.flags);
   // Only the commands other than `test` still have `testOnlyFlags` here, because `test` has merged
   // them into `flags`. Those commands make no serial check, so they need `settle` only for an
   // invariant.

@@ -10,8 +10,8 @@ import { failoverInProgress } from '../../../report/scorecard/recovery-answer.ts
 import type { Chain } from '../../../run/conductor/chain/chain.ts';
 import { type ExecuteOptions, execute, type RunHandle } from '../../../run/conductor/execute.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
-import type { DataService } from '../../../workloads/data/data-service.ts';
 import {
+  type StreamedService,
   type StreamOptions,
   streamWorkload,
 } from '../../../workloads/data/stream/stream-workload.ts';
@@ -27,7 +27,7 @@ export interface PlayerOptions {
   readonly test: TestContext;
   readonly execution: Omit<ExecuteOptions, 'signal'>;
   /** Undefined unless the program is a web service. */
-  readonly service: DataService | undefined;
+  readonly service: StreamedService | undefined;
   readonly failoverCount: number;
   readonly playAlone: (failover: PlannedFailover) => void;
   readonly signal: AbortSignal;
@@ -47,12 +47,14 @@ interface Attempt {
 
 /**
  * A fault may find that it does not apply, as when no instance has a subscription. Nor need the work
- * use every server. But replicas are chosen for their failover, so that stays unfinished if unused.
+ * use every server. But the replicas of `--on` are chosen for their failover, so that stays
+ * unfinished if unused.
  */
 const whyInapplicable = (result: RunResult, hasFaultBegun: boolean): string | undefined => {
   const { failure = '', recovery } = result;
   if (hasFaultBegun && isUnfit(result)) return failure;
-  return recovery?.isUnused && isInterruption(recovery.failover) ? recovery.text : undefined;
+  if (!recovery?.isUnused) return undefined;
+  return isInterruption(recovery.failover) || recovery.server ? recovery.text : undefined;
 };
 
 const removeFolder = ({ folder }: RunResult): void =>

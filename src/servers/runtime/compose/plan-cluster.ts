@@ -27,6 +27,10 @@ import type { ComposeFile, ComposeProxy, ComposeService } from './file.ts';
 
 export interface ClusterRequirements {
   readonly topologies: readonly TopologyKind[];
+  /** The topology of the server of `--data`, if that fails over. It is of another kind of server. */
+  readonly dataTopology?: TopologyKind | undefined;
+  /** A Redis of the user's stack that fails over, and needs the places of a managed Redis. */
+  readonly replicatedServer?: string | undefined;
   /**
    * The nodes that are kept apart: each gets a network namespace of its own, and so links of its
    * own.
@@ -233,7 +237,10 @@ const withOnlyNeededPorts = (
 /** The servers of these topologies, and the ledger's server. */
 export const servicesFor = (
   file: ComposeFile,
-  requirements: Pick<ClusterRequirements, 'topologies' | 'servers'>,
+  requirements: Pick<
+    ClusterRequirements,
+    'topologies' | 'dataTopology' | 'replicatedServer' | 'servers'
+  >,
 ): [string, ComposeService][] => {
   const wanted = new Set<NodeRole>([
     'ledger',
@@ -250,7 +257,10 @@ export const servicesFor = (
       .filter(([, { labels }]) => labels['redlock-chaos.role'] === role)
       .slice(0, countOf(role)),
   );
-  return services.filter((entry) => chosen.includes(entry));
+  const second = requirements.replicatedServer ? 'managed' : requirements.dataTopology;
+  const ofSecond = second ? servicesFor(file, { topologies: [second] }) : [];
+  const names = [...chosen, ...ofSecond].map(([name]) => name);
+  return services.filter(([name]) => names.includes(name));
 };
 
 /**
@@ -343,6 +353,8 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
   return {
     namespaces,
     nodes,
+    ...(requirements.dataTopology && { dataTopology: requirements.dataTopology }),
+    ...(requirements.replicatedServer && { replicatedServer: requirements.replicatedServer }),
     externalNodes: [],
     outages: requirements.outages ?? true,
     settings: requirements.servers ?? {},

@@ -198,7 +198,8 @@ export class TrialPlayer {
     const { pair = ONLY_PAIR } = data;
     const script = scriptOf(trial, {
       ...profilesOfTrial(this.#profile, data).held,
-      topology: this.#nemesis.begin.topology as TopologyKind,
+      topology: (this.#nemesis.begin.failingTopology ??
+        this.#nemesis.begin.topology) as TopologyKind,
     });
     try {
       const { replayChecks } = this.#starter;
@@ -211,8 +212,10 @@ export class TrialPlayer {
         this.#playOrder(step, order),
       );
       const outcome = await this.#playRounds({ step, data, script, check });
+      // A further check would restore the data, which is impossible on a new primary.
+      const canCheckAgain = data.fault !== LOST_WRITE && !(hasFault && outcome.result === 'broken');
       const hasAged =
-        !(hasFault && outcome.result === 'broken') &&
+        canCheckAgain &&
         (await replayChecks?.checkTrial(
           step,
           pair,
