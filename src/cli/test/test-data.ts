@@ -16,6 +16,7 @@ import {
 } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
+import { FAILOVER_SITUATIONS } from '../../model/question.ts';
 import { entriesForOthers } from '../../model/recheck.ts';
 import { rolesOf } from '../../model/roles.ts';
 import { recordsClient, type ServiceOptions } from '../../model/service.ts';
@@ -36,6 +37,8 @@ import type { TestContext } from './test-context.ts';
 
 const MOST_WARNINGS = 8;
 const HAS_NO_JOBS = 'its calls to {work} do not tell one job from the next (see --call-key)';
+const RACES_ARE_SLOW =
+  'each race needs fresh servers here, so the test has not looked for a lock in that way; `test` without --only does';
 const LEFT_OUT_BY_RECHECK = 'left out by --recheck';
 const NEEDS_LOAD = 'to test that, add --load with a command that sends the request';
 const NEEDS_OWN_TEST =
@@ -226,7 +229,11 @@ export const testData = async (
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
   if (flags.only?.includes('failover')) await sweep.loseWritesFirst();
-  await sweep.race();
+  // For a failover, the races only serve to find a lock. Without a sign of one, they are not worth a
+  // start of the application each.
+  const asksOnlyAboutFailover = flags.only?.every((id) => FAILOVER_SITUATIONS.includes(id));
+  if (asksOnlyAboutFailover && !canRestoreData && !hasLock) sweep.skipRaces(RACES_ARE_SLOW);
+  else await sweep.race();
   phases.beginFaults();
   const coveredSituations = await sweep.planFaults();
   if (signal.aborted) return;

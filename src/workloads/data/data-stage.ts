@@ -267,7 +267,13 @@ export const openDataStage = (
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
     const bed = open(
-      await DataBed.open({ ...context, source, on, onWarning: company.director?.onWarning }),
+      await DataBed.open({
+        ...context,
+        source,
+        on,
+        hasWorkedBefore: knownProfile !== undefined,
+        onWarning: company.director?.onWarning,
+      }),
     );
     const instances = open(new Instances(bed, company));
     // Calls to the work address are answered at once.

@@ -23,6 +23,7 @@ import {
 import { UNPREPARED } from '../clients/preparation.ts';
 import type { CallReply } from '../clients/reply.ts';
 import { type DataBed, POLL_INTERVAL } from './data-bed.ts';
+import { untilAvailable } from './late-start.ts';
 import { endOfStart, endOfWorkerStart, ServingCheck } from './readiness.ts';
 
 const ROUND = 'one round of its loop';
@@ -73,6 +74,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
     /** For each instance, how often it had ended (`lifeOf`) when it was last seen to be ready. */
     const readyLives = new Map<string, number>();
     const serving = new ServingCheck(bed);
+    let hasPrepared = false;
     const workerReady = async (worker: string): Promise<void> => {
       if (readyLives.get(worker) === bed.lifeOf(worker)) return;
       using _ = bed.showStart(worker);
@@ -111,8 +113,14 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
         await endOfStart(bed, instance, limit);
         readyLives.set(instance, bed.lifeOf(instance));
       },
-      prepare: (pair, homes) =>
-        clients.prepare(pair, homes).finally(() => serving.doubt(...WEB_INSTANCES)),
+      async prepare(pair, homes) {
+        const attempt = () =>
+          clients.prepare(pair, homes).finally(() => serving.doubt(...WEB_INSTANCES));
+        // Only the first preparation can meet instances that are still starting.
+        const isPatient = !hasPrepared && bed.hasWorkedBefore;
+        hasPrepared = true;
+        return await (isPatient ? untilAvailable(bed, attempt, () => false) : attempt());
+      },
       assign: (pair, sessions) => clients.assign(pair, sessions),
       call: (instance, sending) =>
         clients.send(instance, sending).finally(() => serving.doubt(instance)),

@@ -55,6 +55,8 @@ const OWN_PORT_HINT =
 interface DataBedOptions {
   readonly source: Source;
   readonly on: TopologyKind;
+  /** An earlier run has prepared and sent the same requests. */
+  readonly hasWorkedBefore?: boolean;
   readonly bed: Testbed;
   readonly history: LiveHistory;
   /** The folder that has the output of the instances. */
@@ -71,6 +73,7 @@ export class DataBed implements AsyncDisposable {
   /** It has the variables of the first instance, and bypasses the proxy and all faults. */
   readonly shell: Shell;
   readonly hasSetup: boolean;
+  readonly hasWorkedBefore: boolean;
   readonly source: Source;
   /** Empty if the application is a single command. */
   readonly roles: RoleNames;
@@ -100,13 +103,24 @@ export class DataBed implements AsyncDisposable {
   readonly #used = { names: new Set<string>(), until: 0 };
 
   private constructor(
-    { source, on, bed, history, logs, progress, onWarning, signal }: DataBedOptions,
+    {
+      source,
+      on,
+      hasWorkedBefore = false,
+      bed,
+      history,
+      logs,
+      progress,
+      onWarning,
+      signal,
+    }: DataBedOptions,
     { shell, shellOfStores }: Readonly<Record<'shell' | 'shellOfStores', Shell>>,
     close: () => Promise<void>,
   ) {
     this.source = source;
     this.options = serviceOptionsOf(source);
     this.hasSetup = source.setup !== undefined;
+    this.hasWorkedBefore = hasWorkedBefore;
     this.roles = rolesOf(source).map(({ name }) => name);
     this.instances = instancesOf(source);
     this.workers = this.instances.filter((instance) => this.workerOf(instance) !== undefined);
@@ -138,7 +152,7 @@ export class DataBed implements AsyncDisposable {
       shell,
       signal,
     });
-    // Whether an instance works again after a failover can be told without any data.
+    // A run of `recovery` compares no data, so it needs no store that the test can read.
     if (!history.watch.run.begin.failover) this.comparedData.requireData();
     history.watch.onEvent((event) => {
       this.#countUpsets(event);

@@ -28,7 +28,14 @@ export const isUnavailable = (reply: CallReply | undefined): boolean => {
 };
 
 /**
- * Repeats an attempt until `--start-timeout`, for as long as it or its preparation gets 503.
+ * A server may listen before it has its routes, and answer 404 meanwhile. So a preparation that has
+ * worked in an earlier run may fail in any way at first.
+ */
+const mayBeTooEarly = (bed: DataBed, error: unknown): boolean =>
+  error instanceof PreparationError && (bed.hasWorkedBefore || UNAVAILABLE.test(error.message));
+
+/**
+ * Repeats an attempt until `--start-timeout`, for as long as it or its preparation comes too early.
  * @returns the result of the last attempt
  */
 export const untilAvailable = async <Result>(
@@ -46,10 +53,9 @@ export const untilAvailable = async <Result>(
       const result = await attempt();
       if (!isTooEarly(result) || !hasTime()) return result;
     } catch (error) {
-      const isEarly = error instanceof PreparationError && UNAVAILABLE.test(error.message);
-      if (!isEarly || !hasTime()) throw error;
+      if (!mayBeTooEarly(bed, error) || !hasTime()) throw error;
     }
-    wait ??= bed.showWait('the service to stop answering 503', output);
+    wait ??= bed.showWait('the service to get ready for its requests', output);
   }
 };
 

@@ -75,12 +75,20 @@ const stageOf = (
 });
 
 const openStreamStage = (
-  { source, on, client }: StreamedService,
+  { source, on, client, profile }: StreamedService,
   context: WorkloadContext,
   { control, onDoubt }: StreamOptions,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
-    const bed = open(await DataBed.open({ ...context, source, on, onWarning: client?.onWarning }));
+    const bed = open(
+      await DataBed.open({
+        ...context,
+        source,
+        on,
+        hasWorkedBefore: profile !== undefined,
+        onWarning: client?.onWarning,
+      }),
+    );
     // With the serial check, the test sees the status of each HTTP request of a `--load`.
     bed.options = { ...bed.options, verifySerial: true };
     context.bed.work.onCall = (call) => {

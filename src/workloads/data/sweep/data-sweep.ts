@@ -243,6 +243,11 @@ export class DataSweep {
     for (const pairs of canShareRuns ? [groups.flat()] : groups) await this.#racePairs(pairs);
   }
 
+  /** Call it in place of `race`. No place is then known at which a lost lock could do harm. */
+  skipRaces(reason: string): void {
+    for (const { tally } of this.#pairs) tally.setPlan('race', { cases: [], skipped: reason });
+  }
+
   /** The first races of these recorded pairs, and the search for more. Routine writes must wait. */
   #withPairSearch(pairs: readonly PairSweep[]): DataCase[] {
     const races = this.#firstRacesOf(pairs.filter(({ isRoutine }) => !isRoutine));
