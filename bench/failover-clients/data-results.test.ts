@@ -21,8 +21,9 @@ it.each<[Partial<Tally>, string]>([
 
 // Its note declares unconfirmed writes, and nothing else.
 const pair = readPairs().find(({ defaults }) => defaults.name === 'ioredis.single.defaults');
-if (!pair?.proposal) throw new Error('clients.yaml has no settings for ioredis');
-const { defaults, proposal } = pair;
+const [proposal] = pair?.proposals ?? [];
+if (!pair || !proposal) throw new Error('clients.yaml has no settings for ioredis');
+const { defaults } = pair;
 
 const resultFor = (row: Row, change: Partial<Tally>): DataResult => ({
   subject: row.name,

@@ -3,8 +3,7 @@ import type { Millis } from '../../src/model/time.ts';
 import type { Method, RunConditions } from '../harness/results.ts';
 import { type Role, rolesOf, type Tallies } from './check-data.ts';
 import { addedHarms, type Harm, type Tally } from './harms.ts';
-import { resultOf } from './remedies.ts';
-import { hasDataCheck, type Pair, type Row, stallOf } from './rows.ts';
+import { hasDataCheck, type Pair, type Proposal, type Row, resultOf, stallOf } from './rows.ts';
 
 /** A line of `data-results.jsonl`. */
 export interface DataResult extends RunConditions, Pick<Method, 'build'> {
@@ -26,6 +25,8 @@ export const dataResultOf = (row: Row, results: readonly DataResult[]): DataResu
 /** One stall with a client's defaults, beside the same stall with our settings. */
 export interface Comparison {
   readonly pair: Pair;
+  /** Undefined if the client needs no settings. */
+  readonly proposal: Proposal | undefined;
   readonly role: Role;
   readonly defaults: Tally | undefined;
   readonly settings: Tally | undefined;
@@ -36,17 +37,20 @@ export const comparisonsOf = (
   results: readonly DataResult[],
 ): Comparison[] =>
   pairs.filter(hasDataCheck).flatMap((pair) =>
-    rolesOf(pair.client).map((role) => ({
-      pair,
-      role,
-      defaults: dataResultOf(pair.defaults, results)?.tallies[role],
-      settings: pair.proposal && dataResultOf(pair.proposal.row, results)?.tallies[role],
-    })),
+    (pair.proposals.length > 0 ? pair.proposals : [undefined]).flatMap((proposal) =>
+      rolesOf(pair.client).map((role) => ({
+        pair,
+        proposal,
+        role,
+        defaults: dataResultOf(pair.defaults, results)?.tallies[role],
+        settings: proposal && dataResultOf(proposal.row, results)?.tallies[role],
+      })),
+    ),
   );
 
 /** The harms that our settings have added to those of the defaults, and that their note omits. */
-export const undeclaredHarms = ({ pair, defaults, settings }: Comparison): Harm[] => {
+export const undeclaredHarms = ({ proposal, defaults, settings }: Comparison): Harm[] => {
   if (!defaults || !settings) return [];
-  const declared = pair.proposal?.declaredHarms ?? [];
+  const declared = proposal?.declaredHarms ?? [];
   return addedHarms(defaults, settings).filter((harm) => !declared.includes(harm));
 };

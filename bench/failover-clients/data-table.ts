@@ -4,7 +4,7 @@ import { list } from '../../src/model/phrases.ts';
 import { paragraphs, table } from '../harness/markdown.ts';
 import { type Comparison, comparisonsOf, type DataResult, dataResultOf } from './data-results.ts';
 import { HARMS, type Harm, harmsIn, type Tally } from './harms.ts';
-import { type Mode, type Pair, rowsOf } from './rows.ts';
+import { labelOf, type Mode, type Pair, rowsOf } from './rows.ts';
 
 const PLACES: Record<Mode, string> = {
   address: '',
@@ -31,10 +31,11 @@ export const tallyText = (tally: Tally | undefined): string => {
   return [`${tally.sent} / ${tally.confirmed} / ${tally.stored}`, ...harms].join(', ');
 };
 
-const lineOf = ({ pair, role, defaults, settings }: Comparison): string[] => {
-  const { client, mode, proposal } = pair;
+const lineOf = ({ pair, proposal, role, defaults, settings }: Comparison): string[] => {
+  const { client, mode } = pair;
+  const form = proposal && pair.proposals.length > 1 ? `, ${labelOf(proposal)}` : '';
   return [
-    `${CLIENTS[client.id].title}${role === 'worker' ? ' worker' : ''}${PLACES[mode]}`,
+    `${CLIENTS[client.id].title}${role === 'worker' ? ' worker' : ''}${PLACES[mode]}${form}`,
     `${client.stallSeconds} s`,
     tallyText(defaults),
     proposal ? tallyText(settings) : 'none needed',

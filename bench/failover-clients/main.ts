@@ -23,8 +23,8 @@ import { checkData, subjectOf } from './check-data.ts';
 import { type DataResult, dataResultOf } from './data-results.ts';
 import { measure, type Result } from './measure.ts';
 import { cellText, withTables } from './page.ts';
-import { renderMeasured, resultOf } from './remedies.ts';
-import { hasDataCheck, type Row, readPairs, rowsOf, stallOf } from './rows.ts';
+import { renderMeasured } from './remedies.ts';
+import { hasDataCheck, onlyOf, type Row, readPairs, resultOf, rowsOf, stallOf } from './rows.ts';
 
 const SUITE = 'failover-clients';
 const GUIDE = join(ROOT, 'docs', 'start', 'test-a-failover.md');
@@ -49,8 +49,8 @@ const runsFolder = ({ out }: SharedFlags): string =>
 const measureAll = async (rows: readonly Row[], file: string, flags: SharedFlags) => {
   const build = identifyBuild();
   const jobs = flags.jobs === undefined ? [] : ['--jobs', String(flags.jobs)];
-  const options = ['--only', 'recovery', '--for', flags.for, '--infra', flags.infra, ...jobs];
   await each(rows, flags.parallel, async (row) => {
+    const options = ['--only', onlyOf(row), '--for', flags.for, '--infra', flags.infra, ...jobs];
     const stored = flags.again ? undefined : resultOf(row, storedIn<Result>(file));
     const hasSameOptions = isDeepStrictEqual(stored?.options, options);
     if (stored && hasSameOptions && isSameBuild(stored.build, build)) return;
@@ -116,9 +116,13 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
     if (flags.only !== 'recovery') await checkAllData(chosen, dataFile, flags);
     if (flags.only !== 'data') await measureAll(chosen, file, flags);
   }
-  const results = storedIn<Result>(file);
-  write(MEASURED, renderMeasured(pairs, results), flags);
-  write(GUIDE, withTables(readFileSync(GUIDE, 'utf8'), pairs, results, storedIn(dataFile)), flags);
+  const evidence = {
+    pairs,
+    results: storedIn<Result>(file),
+    dataResults: storedIn<DataResult>(dataFile),
+  };
+  write(MEASURED, renderMeasured(evidence), flags);
+  write(GUIDE, withTables(readFileSync(GUIDE, 'utf8'), evidence), flags);
 };
 
 await exitOnError(

@@ -6,6 +6,7 @@ import type { FailoverId } from '../../src/model/failovers.ts';
 import type { RecoveryOutcome, RecoveryResult } from '../../src/model/recovery.ts';
 import { shellWords } from '../../src/model/shell-words.ts';
 import type { Millis } from '../../src/model/time.ts';
+import { miscountOf } from '../../src/model/work-count.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { interruption } from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
@@ -23,6 +24,8 @@ export interface Cell {
   readonly hasCrashed?: true;
   /** The last errors of the instances that crashed. */
   readonly errors?: readonly string[];
+  /** Confirmed work is missing, or more is stored than was sent. */
+  readonly miscount?: 'lost' | 'repeated';
   /** The test's own words. */
   readonly text: string;
 }
@@ -35,7 +38,12 @@ export interface Result extends RunConditions, Pick<Method, 'options' | 'build'>
   readonly cells: Partial<Record<FailoverId, Cell>>;
 }
 
-export const cellOf = ({ outcome, isSlow, instances, text }: RecoveryResult): Cell => ({
+const countOf = ({ work }: RecoveryResult): Pick<Cell, 'miscount'> => {
+  const miscount = miscountOf(work);
+  return miscount ? { miscount } : {};
+};
+
+const recoveryOf = ({ outcome, isSlow, instances, text }: RecoveryResult): Cell => ({
   outcome,
   ...(outcome === 'recovered' && {
     afterMillis: recoveryTimeOf(instances),
@@ -46,6 +54,11 @@ export const cellOf = ({ outcome, isSlow, instances, text }: RecoveryResult): Ce
     errors: instances.flatMap(({ crashes, lastError }) => (crashes > 0 && lastError) || []),
   }),
   text,
+});
+
+export const cellOf = (recovery: RecoveryResult): Cell => ({
+  ...recoveryOf(recovery),
+  ...countOf(recovery),
 });
 
 const SETUP = ['--setup', shellWords(['psql', '-c', CREATE_TABLES.join('; ')])];

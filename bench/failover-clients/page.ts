@@ -1,14 +1,23 @@
 /** The generated part of docs/start/test-a-failover.md. */
 import { CLIENTS, type Setup } from '../../src/model/clients/clients.ts';
+import { releasesInWords } from '../../src/model/clients/versions.ts';
 import { FAILOVER_IDS } from '../../src/model/failovers.ts';
 import { grouped } from '../../src/model/grouped.ts';
 import { list } from '../../src/model/phrases.ts';
 import { methodOf, paragraphs, table, withResults } from '../harness/markdown.ts';
-import type { DataResult } from './data-results.ts';
 import { dataTableOf } from './data-table.ts';
 import type { Cell, Result } from './measure.ts';
-import { isSound, measuredOf, resultOf } from './remedies.ts';
-import { type Client, type Mode, type Pair, plainVersion, rowsOf } from './rows.ts';
+import { type Evidence, isSound, measuredOf } from './remedies.ts';
+import {
+  type Client,
+  labelOf,
+  type Mode,
+  type Pair,
+  type Proposal,
+  plainVersion,
+  resultOf,
+  rowsOf,
+} from './rows.ts';
 
 const HEADINGS: Record<Setup, string> = {
   managed: 'A managed Redis',
@@ -32,14 +41,17 @@ export const cellText = (cell: Cell | undefined): string => {
   if (cell.afterMillis === undefined) return '**stuck**';
   const seconds = Math.max(1, Math.ceil(cell.afterMillis / 1_000));
   const text = `${cell.hasCrashed ? 'crash, ' : ''}${seconds} s`;
+  if (cell.miscount) return `**${text}, work ${cell.miscount}**`;
   return isSound(cell) ? text : `**${text}**`;
 };
 
 const tableOf = (pairs: readonly Pair[], results: readonly Result[]): string => {
-  const lines = pairs.flatMap(rowsOf).map((row) => ({
-    label: row.form === 'defaults' ? titleOf(row.client) : '↳ our settings',
-    cells: resultOf(row, results)?.cells ?? {},
-  }));
+  const lines = pairs
+    .flatMap(({ client, defaults, proposals }) => [
+      { label: titleOf(client), row: defaults },
+      ...proposals.map((proposal) => ({ label: `↳ ${labelOf(proposal)}`, row: proposal.row })),
+    ])
+    .map(({ label, row }) => ({ label, cells: resultOf(row, results)?.cells ?? {} }));
   const failovers = FAILOVER_IDS.filter((id) => lines.some(({ cells }) => cells[id]));
   return table(
     ['client', ...failovers.map((id) => `\`${id}\``)],
@@ -47,10 +59,10 @@ const tableOf = (pairs: readonly Pair[], results: readonly Result[]): string => 
   );
 };
 
-const whereNoneHelps = (pairs: readonly Pair[], results: readonly Result[]): string =>
+const whereNoneHelps = (pairs: readonly Pair[], evidence: Evidence): string =>
   pairs
     .flatMap((pair) => {
-      const { failovers } = measuredOf(pair, results);
+      const { failovers } = measuredOf(pair, evidence);
       const ids = FAILOVER_IDS.filter((id) => failovers[id] === 'none-helps');
       if (ids.length === 0) return [];
       const names = list(ids.map((id) => `\`${id}\``));
@@ -58,11 +70,19 @@ const whereNoneHelps = (pairs: readonly Pair[], results: readonly Result[]): str
     })
     .join(' ');
 
-const adviceOf = ({ proposal }: Pair): string => {
-  if (!proposal) return 'The defaults recovered from every failover, so we propose no settings.';
-  const { language, lines, note } = proposal.settings;
-  return paragraphs([`\`\`\`${language}`, ...lines, '```'].join('\n'), note);
-};
+const INTRODUCTIONS = { code: '', url: 'In its URL:', django: "In Django's settings:" };
+
+const proposalText = ({ settings: { form, language, lines, note, since } }: Proposal): string =>
+  paragraphs(
+    INTRODUCTIONS[form],
+    [`\`\`\`${language}`, ...lines, '```'].join('\n'),
+    Object.keys(since).length > 0 ? `This needs at least ${releasesInWords(since)}. ${note}` : note,
+  );
+
+const adviceOf = ({ proposals }: Pair): string =>
+  proposals.length > 0
+    ? paragraphs(...proposals.map(proposalText))
+    : 'The defaults recovered from every failover, so we propose no settings.';
 
 const settingsOf = (client: Client, pairs: readonly Pair[]): string => {
   const byMode = new Map(pairs.map((pair) => [pair.mode, adviceOf(pair)]));
@@ -75,25 +95,27 @@ const settingsOf = (client: Client, pairs: readonly Pair[]): string => {
   );
 };
 
-const recoveryTablesOf = (pairs: readonly Pair[], results: readonly Result[]): string =>
+const recoveryTablesOf = ({ pairs, results, dataResults }: Evidence): string =>
   paragraphs(
-    methodOf(pairs.flatMap(rowsOf).flatMap((row) => resultOf(row, results) ?? [])),
+    methodOf(
+      pairs
+        .flatMap(rowsOf)
+        .flatMap((row) => resultOf(row, results) ?? [])
+        // The tables show which kinds a row has played.
+        .map((result) => ({ ...result, options: result.options.with(1, 'recovery') })),
+    ),
     ...Object.entries(HEADINGS).flatMap(([setup, heading]) => {
       const onSetup = pairs.filter((pair) => pair.setup === setup);
-      return [`### ${heading}`, tableOf(onSetup, results), whereNoneHelps(onSetup, results)];
+      const withoutRemedy = whereNoneHelps(onSetup, { pairs, results, dataResults });
+      return [`### ${heading}`, tableOf(onSetup, results), withoutRemedy];
     }),
     '### Our settings',
     ...[...grouped(pairs, ({ client }) => client)].map(([client, own]) => settingsOf(client, own)),
   );
 
-export const withTables = (
-  page: string,
-  pairs: readonly Pair[],
-  results: readonly Result[],
-  dataResults: readonly DataResult[],
-): string =>
+export const withTables = (page: string, evidence: Evidence): string =>
   withResults(
-    withResults(page, 'failover-clients', recoveryTablesOf(pairs, results)),
+    withResults(page, 'failover-clients', recoveryTablesOf(evidence)),
     'failover-clients -- --only data',
-    dataTableOf(pairs, dataResults),
+    dataTableOf(evidence.pairs, evidence.dataResults),
   );

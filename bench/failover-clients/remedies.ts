@@ -1,18 +1,15 @@
 /** Decides from the results what a report may say about each client. */
 import type { MeasuredClient, Remedy } from '../../src/model/clients/remedy.ts';
-import { FAILOVER_IDS } from '../../src/model/failovers.ts';
+import { FAILOVER_IDS, type FailoverId } from '../../src/model/failovers.ts';
+import { comparisonsOf, type DataResult, undeclaredHarms } from './data-results.ts';
+import { addedHarms, type Harm } from './harms.ts';
 import type { Cell, Result } from './measure.ts';
-import { type Pair, plainVersion, type Row } from './rows.ts';
-
-/** The newest result of the row. One that was measured with other code or packages is void. */
-export const resultOf = <Stored extends Pick<Result, 'subject' | 'digest'>>(
-  row: Row,
-  results: readonly Stored[],
-): Stored | undefined =>
-  results.findLast(({ subject, digest }) => subject === row.name && digest === row.digest);
+import { type Pair, type Proposal, plainVersion, resultOf } from './rows.ts';
 
 export const isSound = ({ outcome, isSlow, hasCrashed }: Cell): boolean =>
   outcome === 'recovered' && !isSlow && !hasCrashed;
+
+const isRight = (cell: Cell): boolean => isSound(cell) && !cell.miscount;
 
 /** @param unmended the errors with which the settings have crashed, in any failover */
 export const kindOf = (
@@ -23,6 +20,7 @@ export const kindOf = (
   if (!defaults || defaults.outcome === 'open') return 'unmeasured';
   if (isSound(defaults)) return 'defaults-recover';
   if (!settings || settings.outcome === 'open') return 'unmeasured';
+  if (settings.miscount) return 'none-helps';
   // Such a crash depends on the moment, so the settings were only lucky in this run.
   if (defaults.errors?.some((error) => unmended.includes(error))) return 'none-helps';
   // Even a slow recovery is a remedy for an instance that would stay stuck.
@@ -30,24 +28,68 @@ export const kindOf = (
   return isSound(settings) || (endsOutage && !settings.hasCrashed) ? 'settings' : 'none-helps';
 };
 
-export const measuredOf = (pair: Pair, results: readonly Result[]): MeasuredClient => {
-  const { client, setup, defaults, proposal } = pair;
-  const withDefaults = resultOf(defaults, results)?.cells;
-  const withSettings = proposal && resultOf(proposal.row, results)?.cells;
-  const unmended = Object.values(withSettings ?? {}).flatMap(({ errors = [] }) => errors);
-  const kinds = FAILOVER_IDS.map((id) => [
-    id,
-    kindOf(withDefaults?.[id], withSettings?.[id], unmended),
-  ]);
-  const failovers = Object.fromEntries(kinds.filter(([, kind]) => kind !== 'unmeasured'));
-  const settings = proposal && { settings: proposal.settings };
-  return { client: client.id, setup, version: plainVersion(client), ...settings, failovers };
+/** The stored results of both parts of the benchmark. */
+export interface Evidence {
+  readonly pairs: readonly Pair[];
+  readonly results: readonly Result[];
+  readonly dataResults: readonly DataResult[];
+}
+
+/** No warning makes up for these. */
+const INEXCUSABLE: readonly Harm[] = ['lost', 'half'];
+
+/** Whether its lines have passed the data check, on this setup or on the one that stands for it. */
+const keepsData = ({ row }: Proposal, { pairs, dataResults }: Evidence): boolean => {
+  const comparisons = comparisonsOf(pairs, dataResults).filter(
+    ({ pair, proposal }) => pair.client === row.client && proposal?.row.variant === row.variant,
+  );
+  return comparisons.every((comparison) => {
+    const { defaults, settings } = comparison;
+    if (!defaults || !settings || undeclaredHarms(comparison).length > 0) return false;
+    return !addedHarms(defaults, settings).some((harm) => INEXCUSABLE.includes(harm));
+  });
+};
+
+/** One proposal that helps is enough, however the others have done. */
+const BEST_FIRST = ['settings', 'defaults-recover', 'none-helps'] as const;
+
+export const measuredOf = (pair: Pair, evidence: Evidence): MeasuredClient => {
+  const { client, setup, defaults, proposals } = pair;
+  const withDefaults = resultOf(defaults, evidence.results)?.cells;
+  const trials = proposals.map((proposal) => {
+    const cells = resultOf(proposal.row, evidence.results)?.cells ?? {};
+    const unmended = Object.values(cells).flatMap(({ errors = [] }) => errors);
+    const isSafe = keepsData(proposal, evidence);
+    const kindIn = (id: FailoverId): Remedy['kind'] => {
+      const kind = kindOf(withDefaults?.[id], cells[id], unmended);
+      return kind === 'settings' && !isSafe ? 'none-helps' : kind;
+    };
+    const recovers = FAILOVER_IDS.filter(
+      (id) => kindIn(id) === 'settings' || (isSafe && cells[id] && isRight(cells[id])),
+    );
+    return { kindIn, settings: { ...proposal.settings, recovers, meets: proposal.meets } };
+  });
+  const failovers = FAILOVER_IDS.flatMap((id) => {
+    const kinds = [
+      kindOf(withDefaults?.[id], undefined),
+      ...trials.map(({ kindIn }) => kindIn(id)),
+    ];
+    const best = BEST_FIRST.find((kind) => kinds.includes(kind));
+    return best ? [[id, best]] : [];
+  });
+  return {
+    client: client.id,
+    setup,
+    version: plainVersion(client),
+    settings: trials.flatMap(({ settings }) => (settings.recovers.length > 0 ? settings : [])),
+    failovers: Object.fromEntries(failovers),
+  };
 };
 
 /** The text of src/model/clients/measured.json. */
-export const renderMeasured = (pairs: readonly Pair[], results: readonly Result[]): string =>
+export const renderMeasured = (evidence: Evidence): string =>
   `${JSON.stringify(
-    pairs.map((pair) => measuredOf(pair, results)),
+    evidence.pairs.map((pair) => measuredOf(pair, evidence)),
     null,
     2,
   )}\n`;

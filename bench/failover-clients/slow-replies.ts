@@ -8,7 +8,8 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import type { Address, LockServers } from '../../src/model/topology.ts';
 
 /** The commands with which the services, their probes and their workers change data. */
-const WRITE = /\r\n(INCR|INCRBY|DEL|LPUSH|ZADD|ZREM|BRPOP|BZPOPMIN|EVAL|EVALSHA)\r\n/i;
+const WRITE =
+  /\r\n(INCR|INCRBY|DEL|[LR]PUSH|ZADD|ZREM|B[LR]POP|BRPOPLPUSH|BLMOVE|BZPOPMIN|EVAL|EVALSHA)\r\n/i;
 const HOST = '127.0.0.1';
 
 export class SlowReplies implements AsyncDisposable {

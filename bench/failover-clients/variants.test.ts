@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { linesOf, onlyVariant } from './variants.ts';
+import { linesOf, onlyVariant, parametersOf } from './variants.ts';
 
 const PROGRAM = `switch (variant) {
   case 'plain':
@@ -29,6 +29,13 @@ it('cuts out the lines of one case, without its last return', () => {
 it('ends a case without braces at the next line that is not indented further', () => {
   const program = '\tcase "a":\n\t\tif x:\n\t\t\ty()\n\nserve()\n';
   expect(linesOf(program, 'a')).toEqual(['if x:', '  y()']);
+});
+
+it('adds the declarations of a variant, and leaves out what only serves the program', () => {
+  const declaration = '// printed with "a"\ntype T int\n\n// end of the printed lines\n';
+  const program = `${declaration}\tcase "a":\n\t\tx() // not printed\n\t\turl += "&b=1"\n`;
+  expect(linesOf(program, 'a')).toEqual(['type T int', '', 'url += "&b=1"']);
+  expect(parametersOf(program, 'a')).toBe('?b=1');
 });
 
 it('refuses a variant that the program lacks', () => {

@@ -8,7 +8,18 @@ const CASE = /^( *)case ['"]([\w-]+)['"].*\n((?:\n*\1 .*\n)*)/gm;
 
 const withSpaces = (source: string): string => source.replaceAll('\t', '  ');
 
-/** The body of the variant's `case`, without the `return` that hands the client to the program. */
+/** Go declares types and methods outside a function, so they stand between two comments. */
+const DECLARATIONS = /^\/\/ printed with "([\w-]+)"\n(.*?)^\/\/ end of the printed lines$/gms;
+
+const declarationsOf = (source: string, variant: string): string[] =>
+  [...withSpaces(source).matchAll(DECLARATIONS)]
+    .filter((match) => match[1] === variant)
+    .flatMap(([, , text = '']) => [...text.trimEnd().split('\n'), '']);
+
+/**
+ * The body of the variant's `case`, without what only hands the settings to the program: its last
+ * `return`, and the lines that end in the comment "not printed".
+ */
 export const linesOf = (source: string, variant: string): string[] => {
   const body = [...withSpaces(source).matchAll(CASE)].find((match) => match[2] === variant)?.[3];
   if (!body) throw new Error(`the program has no lines under case "${variant}"`);
@@ -16,8 +27,17 @@ export const linesOf = (source: string, variant: string): string[] => {
   const lines = body
     .trimEnd()
     .split('\n')
+    .filter((line) => !line.endsWith(' not printed'))
     .map((line) => line.slice(indent));
-  return lines.at(-1)?.startsWith('return ') ? lines.slice(0, -1) : lines;
+  const printed = lines.at(-1)?.startsWith('return ') ? lines.slice(0, -1) : lines;
+  return [...declarationsOf(source, variant), ...printed];
+};
+
+/** The parameters that the variant's `case` appends to its URL, with a leading `?`. */
+export const parametersOf = (source: string, variant: string): string => {
+  const [, parameters] = /url \+= "[?&](.+)"/.exec(linesOf(source, variant).join('\n')) ?? [];
+  if (!parameters) throw new Error(`the case "${variant}" appends nothing to its URL`);
+  return `?${parameters}`;
 };
 
 /** The source without the other variants, whose changes leave this one's results valid. */

@@ -8,6 +8,7 @@
  */
 
 import { z } from 'zod';
+import { LAYER_IDS } from '../model/clients/layers.ts';
 import { contractSchema } from '../model/contract-schema.ts';
 import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
 import { DATA_FAULT_NAMES, KEPT_OUT, VERIFY_MOMENTS, VERIFY_RESULTS } from '../model/data.ts';
@@ -300,6 +301,15 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   dependencies: fields({
     instance: text,
     clients: list(fields({ name: text, product: text, file: text })),
+    project: optional(
+      fields({
+        clientsInCode: list(text),
+        versions: values(text),
+        urlVariables: list(fields({ name: text, product: text })),
+        cacheSettings: optional(text),
+        celerySettings: optional(text),
+      }),
+    ),
   }),
   ephemeral: fields({ keys: list(fields({ family: text, session: text, since: number })) }),
   observed: fields({
@@ -365,6 +375,8 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
       fields({
         library: optional(text),
         version: optional(text),
+        statements: optional(oneOf('asyncpg', 'pgx')),
+        layer: optional(oneOf(...LAYER_IDS)),
         queue: optional(oneOf('bullmq', 'celery')),
       }),
     ),

@@ -1,5 +1,8 @@
 /** What a client must change to come through a failover, and how the test has recognised it. */
 
+import type { ClientNeed } from './clients/client-needs.ts';
+import type { ClientId } from './clients/clients.ts';
+import type { LayerId } from './clients/layers.ts';
 import type { Remedy } from './clients/remedy.ts';
 
 /** What a query reveals about the code that has sent it. */
@@ -7,25 +10,47 @@ export interface ClientClue {
   /** The library's own name for itself, such as `ioredis`. */
   readonly library?: string;
   readonly version?: string;
-  /** The query names a key as this job queue names its own. */
+  /** The query's prepared statement is named as this driver names its own. */
+  readonly statements?: 'asyncpg' | 'pgx';
+  /** The query names a key or a channel as this layer names its own. */
+  readonly layer?: LayerId;
+  /** Older histories have this in the place of `layer`. They do not tell Bull from BullMQ. */
   readonly queue?: 'bullmq' | 'celery';
 }
 
 /** The `application_name` of PostgreSQL's JDBC driver. The other drivers send none by default. */
 export const JDBC_DRIVER = 'PostgreSQL JDBC Driver';
 
+export interface Dependency {
+  /** A `ClientId`, or the package of a client that the benchmark lacks. */
+  readonly name: string;
+  /** `redis` or `postgresql`. */
+  readonly product: string;
+  /** Such as `package.json`. */
+  readonly file: string;
+}
+
+/** What decides in which form a project can take a client's settings. */
+export interface ProjectTraits {
+  /** The clients that its own source files use. Any other is created by a package. */
+  readonly clientsInCode: readonly string[];
+  /** By client: the version that is installed or pinned. */
+  readonly versions: Readonly<Record<string, string>>;
+  /** The variables in which the instance gets the URL of a server. */
+  readonly urlVariables: readonly { readonly name: string; readonly product: string }[];
+  /** The file of Django's settings that has `CACHES`. */
+  readonly cacheSettings?: string;
+  /** The file of Django's settings from which Celery reads the names with the prefix `CELERY_`. */
+  readonly celerySettings?: string;
+}
+
 /** The client libraries that the project of an instance depends on. */
 export interface DependenciesLine {
   readonly type: 'dependencies';
   readonly instance: string;
-  readonly clients: readonly {
-    /** A `ClientId`, or the package of a client that the benchmark lacks. */
-    readonly name: string;
-    /** `redis` or `postgresql`. */
-    readonly product: string;
-    /** Such as `package.json`. */
-    readonly file: string;
-  }[];
+  readonly clients: readonly Dependency[];
+  /** Older histories lack it. */
+  readonly project?: ProjectTraits;
 }
 
 export interface RecognisedClient {
@@ -37,22 +62,18 @@ export interface RecognisedClient {
   readonly isUncertain?: true;
 }
 
-/** What any client must do. Each text follows "The client must". */
-export const CLIENT_NEEDS = {
-  'leave-read-only':
-    'close a connection on which the server says that it is read-only, and open a new one',
-  'time-out': 'close a connection that stays silent for some seconds, and open a new one',
-  reconnect:
-    'connect again for as long as it takes, with short pauses, and look up the server before each attempt',
-  'stay-up':
-    'report a lost connection or a failed query to code that handles the error, so that the process does not exit',
-} as const;
-export type ClientNeed = keyof typeof CLIENT_NEEDS;
-
 export interface RecoveryAdvice {
   readonly need: ClientNeed;
   /** Absent if the test has not recognised it. */
   readonly client?: RecognisedClient;
   /** What the benchmark has seen of this client in this kind of failover. */
   readonly remedy: Remedy;
+  /** Where the settings go: the variables that have a URL, or the file of Django's settings. */
+  readonly places?: readonly string[];
+  /** The project's versions that are too old for the settings, or older than the measured one. */
+  readonly olderVersions?: Partial<Record<ClientId, string>>;
+  /** The settings are code, but the test has found no source file that uses this client. */
+  readonly isOutsideCode?: true;
+  /** This client is still connected to the failed server, but has sent nothing since the fault. */
+  readonly isUntried?: true;
 }

@@ -105,9 +105,26 @@ it.each<[Partial<RecoveryAdvice>, string]>([
     'recovers from this with its defaults',
   ],
   [{ remedy: { kind: 'none-helps', version: '9.9' } }, 'No setting that our benchmark tried'],
+  [
+    { remedy: { kind: 'defaults-recover', version: '9.9' }, olderVersions: { ioredis: '4.0' } },
+    'You have ioredis 4.0',
+  ],
   [{ remedy: { kind: 'unmeasured' } }, 'has not measured ioredis'],
 ])('describes what the client must do for %j', async (change, words) => {
   const text = adviceLinesOf(await stuckRun('frozen', { ...ADVICE, ...change })).join(' ');
   expect(text).toContain(words);
   expect(text).toContain('must close a connection that stays silent');
+});
+
+it('says where the parameters of a URL go, and that the version is too old for them', async () => {
+  const settings = { language: 'text', lines: ['?a=1'], since: { ioredis: '5.4.0' } };
+  const run = await stuckRun('frozen', {
+    ...ADVICE,
+    remedy: { kind: 'settings', version: '9.9', form: 'url', ...settings },
+    places: ['QUEUE_URL'],
+    olderVersions: { ioredis: '5.3.2' },
+  });
+  expect(adviceLinesOf(run).join(' ')).toContain(
+    'They need at least ioredis 5.4.0. You have ioredis 5.3.2, so upgrade first. Add them to the URL in QUEUE_URL:',
+  );
 });

@@ -1,87 +1,91 @@
-/** Finds the clients of Redis and PostgreSQL among the dependencies of the user's project. */
+/** Finds the clients of Redis and PostgreSQL in the user's project, and how it sets them up. */
 
 import { basename, dirname, relative } from 'node:path';
 import { CLIENTS, type ClientId } from '../model/clients/clients.ts';
 import { commandOf, type Source } from '../model/custom-lock.ts';
-import type { DependenciesLine } from '../model/recovery-advice.ts';
+import type { DependenciesLine, Dependency, ProjectTraits } from '../model/recovery-advice.ts';
 import { runsInContainers } from '../model/roles.ts';
-import { type Manifest, manifestsIn } from './manifests.ts';
+import { type ClientSigns, LANGUAGES, type Language } from './client-languages.ts';
+import { manifestsIn } from './manifests.ts';
 import { filesInFolder, nearestOf, type ProjectFiles } from './project-files.ts';
 
-type Clients = DependenciesLine['clients'];
+/** The search for source files must not hold up a run, however large the project is. */
+const SOURCE_DEPTH = 4;
+const MOST_SOURCES = 1_500;
 
-interface Language {
-  readonly manifest: RegExp;
-  /** Matches a word of a command that starts a program in this language. */
-  readonly program: RegExp;
-  readonly measured: Partial<Record<ClientId, RegExp>>;
-  /** By product: the clients that the benchmark lacks. Beside one of them, no client is certain. */
-  readonly others: Readonly<Record<string, RegExp>>;
+const URL_SCHEMES = { redis: /^rediss?:\/\//, postgresql: /^postgres(ql)?(\+\w+)?:\/\// };
+
+interface SourceFile {
+  readonly file: string;
+  readonly text: string;
 }
 
-const LANGUAGES: readonly Language[] = [
-  {
-    manifest: /^package\.json$/,
-    program: /^(node|npm|npx|pnpm|yarn|tsx|bun)$|\.[cm]?[jt]s$/,
-    measured: {
-      ioredis: /^ioredis$/,
-      'node-redis': /^(redis|@redis\/client)$/,
-      bullmq: /^(@nestjs\/)?bullmq$/,
-      'node-postgres': /^pg$/,
-    },
-    others: {
-      redis: /^(bull|bee-queue|iovalkey)$/,
-      postgresql: /^(postgres|@prisma\/client|knex|sequelize|typeorm|pg-promise)$/,
-    },
-  },
-  {
-    manifest: /^(requirements|pyproject|Pipfile)/,
-    program: /^(python[\d.]*|uv|poetry|gunicorn|uvicorn|celery|flask)$|\.py$/,
-    measured: {
-      'redis-py': /^redis$/,
-      celery: /^celery$/,
-      sqlalchemy: /^((flask[-_])?sqlalchemy|sqlmodel)$/,
-    },
-    others: { redis: /^(valkey|aioredis)$/, postgresql: /^(django|asyncpg|peewee)$/ },
-  },
-  {
-    manifest: /^go\.mod$/,
-    program: /^go$/,
-    measured: { 'go-redis': /^go-redis$/ },
-    others: { redis: /^(redigo|rueidis)$/, postgresql: /^(pgx|pq)$/ },
-  },
-  {
-    manifest: /^(pom\.xml|build\.gradle)/,
-    program: /^(java|mvnw?|gradlew?)$/,
-    measured: {
-      lettuce: /^(lettuce-core|spring-boot-starter-data-redis(-reactive)?)$/,
-      redisson: /^redisson/,
-      hikaricp: /^(hikaricp|spring-boot-starter-(jdbc|jooq|data-jdbc|data-jpa))$/,
-    },
-    others: { redis: /^jedis$/, postgresql: /^(r2dbc-postgresql|c3p0|commons-dbcp2|tomcat-jdbc)$/ },
-  },
-  {
-    manifest: /^(Gemfile|composer\.json|mix\.exs)$/,
-    program: /^(ruby|bundle|rails|php|mix)$/,
-    measured: {},
-    others: { redis: /^(redis|predis|redix)$/, postgresql: /^(pg|postgrex)$/ },
-  },
-];
+/** What a project shows of one client. */
+interface Traces {
+  readonly id: ClientId;
+  /** The manifest that lists it. Django's caches are chosen in a source file instead. */
+  readonly namedIn: string | undefined;
+  readonly installed: { readonly version: string; readonly file: string } | undefined;
+  readonly isInCode: boolean;
+}
 
-const clientsOf = (
-  { manifest, measured, others }: Language,
-  manifests: readonly Manifest[],
-): Clients =>
-  manifests
-    .filter(({ file }) => manifest.test(file))
-    .flatMap(({ file, words }) => [
-      ...Object.entries(measured)
-        .filter(([, library]) => words.some((word) => library.test(word)))
-        .map(([name]) => ({ name, product: CLIENTS[name as ClientId].product, file })),
-      ...Object.entries(others).flatMap(([product, library]) =>
-        words.filter((word) => library.test(word)).map((name) => ({ name, product, file })),
-      ),
-    ]);
+const sourcesIn = ({ source, measured }: Language, files: ProjectFiles): SourceFile[] =>
+  (Object.keys(measured).length > 0 ? files.list(SOURCE_DEPTH) : [])
+    .filter((file) => source.test(file))
+    .slice(0, MOST_SOURCES)
+    .map((file) => ({ file, text: files.read(file) }));
+
+const dependencyOf = (name: ClientId, file: string | undefined): Dependency[] =>
+  file === undefined ? [] : [{ name, product: CLIENTS[name].product, file }];
+
+const readLanguage = (language: Language, files: ProjectFiles, command: readonly string[]) => {
+  const manifests = manifestsIn(files).filter(({ file }) => language.manifest.test(file));
+  const sources = sourcesIn(language, files);
+  const findPackage = language.packagesIn?.(files, command);
+  const measured = Object.entries(language.measured) as [ClientId, ClientSigns][];
+  const traces = measured.map(([id, { listed, code, package: name }]): Traces => {
+    const source = sources.find(({ text }) => code.test(text));
+    const manifest = manifests.find(({ words }) => words.some((word) => listed?.test(word)));
+    return {
+      id,
+      namedIn: (listed ? manifest : source)?.file,
+      installed: name === undefined ? undefined : findPackage?.(name),
+      isInCode: source !== undefined,
+    };
+  });
+  const others = manifests.flatMap(({ file, words }) =>
+    Object.entries(language.others).flatMap(([product, library]) =>
+      words.filter((word) => library.test(word)).map((name) => ({ name, product, file })),
+    ),
+  );
+  const named = traces.flatMap(({ id, namedIn }) => dependencyOf(id, namedIn));
+  // A project that only installs an application lists no client, and gets them with that package.
+  const brought = traces
+    .filter(({ id }) => language.measured[id]?.listed)
+    .flatMap(({ id, installed }) => dependencyOf(id, installed?.file));
+  const listed = [...named, ...others];
+  const unlisted = brought.filter(({ product }) => !listed.some((own) => own.product === product));
+  return { clients: [...listed, ...unlisted], traces, sources };
+};
+
+const djangoSettingsIn = (
+  sources: readonly SourceFile[],
+): Pick<ProjectTraits, 'cacheSettings' | 'celerySettings'> => {
+  const fileWith = (pattern: RegExp) => sources.find(({ text }) => pattern.test(text))?.file;
+  const cacheSettings = fileWith(/^[ \t]*CACHES\b[^=\n]*=/m);
+  const hasPrefix = fileWith(/namespace\s*=\s*['"]CELERY['"]/) !== undefined;
+  const celerySettings =
+    hasPrefix && (fileWith(/^[ \t]*CELERY_BROKER_URL\b[^=\n]*=/m) ?? fileWith(/^CELERY_\w+ =/m));
+  return { ...(cacheSettings && { cacheSettings }), ...(celerySettings && { celerySettings }) };
+};
+
+/** Only their names are kept, since a URL may have a password. */
+const urlVariablesIn = (variables: Readonly<Record<string, unknown>>) =>
+  Object.entries(variables).flatMap(([name, value]) =>
+    Object.entries(URL_SCHEMES).flatMap(([product, scheme]) =>
+      scheme.test(String(value)) ? { name, product } : [],
+    ),
+  );
 
 /** The files from the folder of the script that a command names, such as `api/server.js`. */
 const filesNear = (words: readonly string[], files: ProjectFiles): ProjectFiles => {
@@ -97,12 +101,16 @@ const filesNear = (words: readonly string[], files: ProjectFiles): ProjectFiles 
   return isJavaScript ? near.within(dirname(nearestOf(near, ['package.json']) ?? '.')) : near;
 };
 
-/** Only the language of the instance's command counts, if the command shows it. */
+/**
+ * Only the language of the instance's command counts, if the command shows it.
+ * @param variables those that the user gives the instance
+ */
 export const clientDependenciesOf = (
   source: Source,
   instance: string,
+  variables: Readonly<Record<string, unknown>>,
   files: ProjectFiles = filesInFolder('.'),
-): Clients => {
+): Required<Pick<DependenciesLine, 'clients' | 'project'>> => {
   const command = source.kind === 'module' ? [source.file] : commandOf(source, instance);
   // The command of a role is one text for the shell. For a container, it is only the role's name.
   const words = runsInContainers(source)
@@ -111,8 +119,22 @@ export const clientDependenciesOf = (
   const named = LANGUAGES.filter(({ program }) =>
     words.some((word) => program.test(basename(word))),
   );
-  const manifests = manifestsIn(filesNear(words, files));
-  return (named.length > 0 ? named : LANGUAGES)
-    .flatMap((language) => clientsOf(language, manifests))
-    .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index);
+  const near = filesNear(words, files);
+  const findings = (named.length > 0 ? named : LANGUAGES).map((language) =>
+    readLanguage(language, near, words),
+  );
+  const traces = findings.flatMap((finding) => finding.traces);
+  return {
+    clients: findings
+      .flatMap(({ clients }) => clients)
+      .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index),
+    project: {
+      clientsInCode: traces.flatMap(({ id, isInCode }) => (isInCode ? id : [])),
+      versions: Object.fromEntries(
+        traces.flatMap(({ id, installed }) => (installed ? [[id, installed.version]] : [])),
+      ),
+      urlVariables: urlVariablesIn(variables),
+      ...djangoSettingsIn(findings.flatMap(({ sources }) => sources)),
+    },
+  };
 };

@@ -30,6 +30,25 @@ match sys.argv[1]:
             "socket_timeout": 3,
             "socket_connect_timeout": 3,
         }
+    case "address-django":
+        import redis
+
+        def fail_after_timeout(error, interval):
+            if isinstance(error, redis.TimeoutError):
+                raise error
+
+        CELERY_TASK_PUBLISH_RETRY_POLICY = {
+            "max_retries": 3,
+            "interval_start": 0,
+            "interval_step": 0.2,
+            "errback": fail_after_timeout,
+        }
+        CELERY_BROKER_CHANNEL_ERROR_RETRY = True
+        CELERY_BROKER_TRANSPORT_OPTIONS = {
+            "socket_timeout": 3,
+            "socket_connect_timeout": 3,
+        }
+        app.config_from_object(dict(globals()), namespace="CELERY")  # not printed
     case "sentinel-defaults":
         app.conf.broker_transport_options = {"master_name": name}
     case "sentinel-settings":

@@ -16,9 +16,16 @@ match sys.argv[1]:
     case "address-settings":
         client = redis.Redis.from_url(
             url,
+            socket_timeout=3,
             retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0),
             retry_on_error=[redis.ReadOnlyError],
         )
+    case "address-url-timeout":
+        url += "?socket_timeout=3"
+        client = redis.Redis.from_url(url)
+    case "address-url":
+        url += "?socket_timeout=3&retry_on_error=ReadOnlyError"
+        client = redis.Redis.from_url(url)
     case "sentinel-defaults":
         client = redis.Sentinel(sentinels).master_for(name)
     case "cluster-defaults":

@@ -60,7 +60,7 @@ export class FailoverRecord {
   /** The successful commands of those in `leaders`. */
   readonly leaderCommands: OfInstance[] = [];
   /** By instance. */
-  readonly dependencies = new Map<string, EventOf<'dependencies'>['clients']>();
+  readonly dependencies = new Map<string, EventOf<'dependencies'>>();
   readonly printed: (EventOf<'printed'> & Moment)[] = [];
   readonly servers: FailoverServers;
   readonly sessions = new Sessions();
@@ -306,7 +306,7 @@ export class FailoverRecord {
   #seeProcess(event: HistoryEvent, line: number): void {
     const instance = instanceIn(event);
     if (event.type === 'printed') this.printed.push({ ...event, line });
-    if (event.type === 'dependencies') this.dependencies.set(event.instance, event.clients);
+    if (event.type === 'dependencies') this.dependencies.set(event.instance, event);
     if (event.type === 'kill') {
       this.#killed.add(event.contender);
       this.#comebacks.killed.add(event.contender);

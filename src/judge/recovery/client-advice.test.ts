@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { remedyFor } from '../../model/clients/remedy.ts';
 import {
   type ClientClue,
   JDBC_DRIVER,
   type RecognisedClient,
 } from '../../model/recovery-advice.ts';
+import { cluesIn } from './connection-clues.ts';
 import { BOTH, FailoverHistory, SERVICE } from './failover-history.fixture.ts';
 import { recogniseClient } from './recognise-client.ts';
 
@@ -16,10 +16,15 @@ it.each<[ClientClue, string[], string]>([
   [{ library: 'node-redis' }, ['ioredis'], 'node-redis'],
   [{ library: 'jedis' }, ['lettuce'], 'jedis'],
   [{ library: 'redis-py' }, ['celery'], 'redis-py'],
-  [{ library: 'redis-py', queue: 'celery' }, ['celery'], 'Celery'],
-  [{ library: 'ioredis', queue: 'bullmq' }, [], 'BullMQ? ioredis?'],
-  [{ library: 'ioredis', queue: 'bullmq' }, ['bull'], 'ioredis'],
-  [{ library: 'node-redis', queue: 'bullmq' }, ['bullmq'], 'node-redis'],
+  [{ library: 'redis-py', layer: 'celery' }, ['celery'], 'Celery'],
+  [{ library: 'ioredis', layer: 'bull-or-bullmq' }, [], 'BullMQ? Bull?'],
+  [{ library: 'ioredis', layer: 'bull-or-bullmq' }, ['bull'], 'Bull'],
+  [{ library: 'ioredis', layer: 'bull' }, [], 'Bull'],
+  [{ layer: 'asynq' }, [], 'asynq?'],
+  [{ layer: 'django' }, ['redis-py', 'django-redis'], 'django-redis'],
+  [{ statements: 'pgx' }, ['pq'], 'pgx'],
+  [{ statements: 'asyncpg' }, ['sqlalchemy'], 'SQLAlchemy with asyncpg'],
+  [{ library: 'node-redis', layer: 'bullmq' }, ['bullmq'], 'node-redis'],
   [{ library: JDBC_DRIVER }, ['hikaricp'], 'HikariCP'],
   [{ library: JDBC_DRIVER }, [], 'HikariCP?'],
   [{ library: JDBC_DRIVER }, ['c3p0'], JDBC_DRIVER],
@@ -28,6 +33,15 @@ it.each<[ClientClue, string[], string]>([
   [{}, [], ''],
 ])('takes %j with the dependencies %j for "%s"', (clue, names, expected) => {
   expect(recogniseClient(clue, listed(names)).map(inShort).join(' ')).toBe(expected);
+});
+
+it("tells Bull from BullMQ by another of the instance's connections", () => {
+  const clues = cluesIn([
+    { connection: 1, client: { layer: 'bull-or-bullmq' } },
+    { connection: 2, client: { layer: 'bull' } },
+    { connection: 2, client: { layer: 'bull-or-bullmq' } },
+  ]);
+  expect([...clues.values()].map(({ layer }) => layer)).toEqual(['bull', 'bull']);
 });
 
 type Reply = readonly [node: string, text: string];
@@ -47,7 +61,7 @@ const serve = (history: FailoverHistory, own: Reply, queue: Reply) => (name: str
     });
   });
 
-const failedOver = (fault: 'kill' | 'planned-failover' = 'planned-failover') => {
+const failedOver = (fault: Parameters<FailoverHistory['failOver']>[0] = 'planned-failover') => {
   const history = new FailoverHistory({ ...SERVICE, failover: 'demoted' });
   const clients = listed(['bullmq', 'ioredis']);
   for (const instance of BOTH)
@@ -79,13 +93,44 @@ it.each<[Reply, Reply, string[] | undefined]>([
 
 it.each([
   [2, undefined],
-  [40, [remedyFor('ioredis', 'managed', 'demoted')]],
+  [40, ['settings']],
 ])('asks the benchmark only about a slow recovery (%d s)', async (seconds, remedies) => {
   const history = failedOver();
   history.during(seconds, serve(history, READONLY, WORKS));
   history.during(4, serve(history, WORKS, WORKS));
   const { recovery } = await history.judge();
-  expect(recovery?.clientAdvice?.map(({ remedy }) => remedy)).toEqual(remedies);
+  expect(recovery?.clientAdvice?.map(({ remedy }) => remedy.kind)).toEqual(remedies);
+});
+
+it('also names a client that the failing requests no longer reach', async () => {
+  const history = failedOver();
+  history.during(90, (name) =>
+    history.request(name, 500, () => history.command(name, 'old', { reply: 'READONLY' })),
+  );
+  history.step('overdue');
+  const { recovery } = await history.judge();
+  expect(recovery?.clientAdvice?.map(({ client, isUntried }) => [client?.name, isUntried])).toEqual(
+    [
+      ['ioredis', undefined],
+      ['BullMQ', true],
+    ],
+  );
+});
+
+it.each([
+  [false, ['ioredis time-out']],
+  [true, undefined],
+])('advises a timeout only if the silent connection stays open (%s)', async (closes, expected) => {
+  const history = failedOver('pause');
+  for (const name of BOTH) {
+    history.command(name, 'old', { reply: null, client: 'own', clue: { library: 'ioredis' } });
+    if (closes) history.close(name, 'old', 'own');
+    for (const client of ['queue', '']) history.close(name, 'old', client);
+    history.command(name, 'new');
+  }
+  history.during(30, (name) => history.request(name, 503));
+  history.during(4, serve(history, WORKS, WORKS));
+  expect(await adviceIn(history)).toEqual(expected);
 });
 
 it('does not choose between two clients after a crash', async () => {

@@ -2,70 +2,88 @@
 
 import { failingTopologyOf } from '../../history/failover/failing-server.ts';
 import type { RunState } from '../../history/run-state.ts';
-import { remedyFor } from '../../model/clients/remedy.ts';
+import type { ClientNeed } from '../../model/clients/client-needs.ts';
 import { isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
-import type { ClientClue, RecoveryAdvice } from '../../model/recovery-advice.ts';
+import type { RecoveryAdvice } from '../../model/recovery-advice.ts';
 import { type NeedyInstance, needyInstancesIn } from './client-need.ts';
-import { troubleOf } from './command-trouble.ts';
-import { type Candidate, recogniseClient } from './recognise-client.ts';
+import { cluesIn } from './connection-clues.ts';
+import { fitRemedy } from './fit-remedy.ts';
+import { type Candidate, clientIdOf, recogniseClient } from './recognise-client.ts';
+import {
+  stuckConnectionsOf,
+  untriedConnectionsOf,
+  workingConnectionsOf,
+} from './suspect-connections.ts';
 
 const UNMEASURED = { kind: 'unmeasured' } as const;
 
-/** The connections that still fail or hang at the end, or that have stayed open since they did. */
-const stuckConnectionsOf = (instance: NeedyInstance): number[] => {
-  const { record, need, from, latelyFrom, to } = instance;
-  if (need === 'stay-up') return [];
-  const lately = Math.max(latelyFrom, (from + to) / 2);
-  return troubleOf(instance)
-    .filter(({ command, ...trouble }) => {
-      const staysBehind =
-        record.servers.formerPrimaries.includes(command.node) &&
-        record.traffic.staysConnected(command, to);
-      return trouble.from <= to && (trouble.to >= lately || staysBehind);
-    })
-    .map(({ command }) => command.connection);
+const adviceFor = (
+  instance: NeedyInstance,
+  { product, failover, outcome }: RecoveryResult,
+  setup: string,
+): RecoveryAdvice[] => {
+  const { name, record, need, to } = instance;
+  const { clients = [], project } = record.dependencies.get(name) ?? {};
+  const dependencies = clients.filter((client) => client.product === product);
+  const clues = cluesIn(record.traffic.sentBy(name, 0, to));
+  const announced = Object.fromEntries(
+    [...clues.values()].flatMap(({ library = '', version }) => {
+      const id = clientIdOf(library);
+      return id && version ? [[id, version]] : [];
+    }),
+  );
+  const clientsOn = (connections: readonly number[]): Candidate[] => {
+    const candidates = [...new Set(connections)].flatMap((connection) =>
+      recogniseClient(clues.get(connection) ?? {}, dependencies),
+    );
+    return [...grouped(candidates, (client) => client.name).values()].map(
+      (alike) => alike.find(({ isUncertain }) => !isUncertain) ?? alike[0],
+    );
+  };
+  const advise = ({ id, ...client }: Candidate, need: ClientNeed): RecoveryAdvice => ({
+    need,
+    client,
+    ...(id
+      ? fitRemedy({ client: id, setup, failover, need }, project, announced)
+      : { remedy: UNMEASURED }),
+  });
+
+  const stuck = stuckConnectionsOf(instance);
+  if (stuck.length === 0) {
+    // After a crash, or without any traffic, nothing shows which of several clients is at fault.
+    const used = clientsOn(record.commandsOf(name, 0, record.faultAt).map((own) => own.connection));
+    if (used.length === 0) return [{ need, remedy: UNMEASURED }];
+    const doubt = used.length > 1 && ({ isUncertain: true } as const);
+    return used.map((client) => advise({ ...client, ...doubt }, need));
+  }
+  const culprits = clientsOn(stuck);
+  if (culprits.length === 0) return [{ need, remedy: UNMEASURED }];
+  const working = clientsOn(workingConnectionsOf(instance));
+  const untried = (outcome === 'recovered' ? [] : untriedConnectionsOf(instance)).flatMap((own) =>
+    clientsOn([own.connection])
+      .filter((client) => ![...culprits, ...working].some((other) => other.name === client.name))
+      .map((client): RecoveryAdvice => ({ ...advise(client, own.need), isUntried: true })),
+  );
+  return [
+    ...culprits.map((client) => advise(client, need)),
+    ...untried.filter(({ client, remedy }) => remedy.kind === 'settings' && !client?.isUncertain),
+  ];
 };
 
-const clientsOf = (instance: NeedyInstance, product: string | undefined): Candidate[] => {
-  const { name, record, to } = instance;
-  const dependencies = (record.dependencies.get(name) ?? []).filter(
-    (client) => client.product === product,
-  );
-  const clues = new Map<number, ClientClue>();
-  for (const { connection, client } of record.traffic.sentBy(name, 0, to)) {
-    if (client) clues.set(connection, { ...clues.get(connection), ...client });
-  }
-  const stuck = stuckConnectionsOf(instance);
-  const used = record.commandsOf(name, 0, record.faultAt).map(({ connection }) => connection);
-  const candidates = [...new Set(stuck.length > 0 ? stuck : used)].flatMap((connection) =>
-    recogniseClient(clues.get(connection) ?? {}, dependencies),
-  );
-  const clients = [...grouped(candidates, (client) => client.name).values()].map(
-    (alike) => alike.find(({ isUncertain }) => !isUncertain) ?? alike[0],
-  );
-  // After a crash, or without any traffic, nothing shows which of several clients is at fault.
-  const isAmbiguous = stuck.length === 0 && clients.length > 1;
-  return isAmbiguous ? clients.map((client) => ({ ...client, isUncertain: true })) : clients;
-};
+const doubtOf = ({ client, isUntried }: RecoveryAdvice): number =>
+  Number(client?.isUncertain === true) * 2 + Number(isUntried === true);
 
 /** Empty if all went well, or if no setting of a client is about what went wrong. */
 export const adviceOn = (run: RunState, recovery: RecoveryResult): RecoveryAdvice[] => {
   const record = run.rollCall.afterFailover;
   if (!record || record.blindness || recovery.instances.length === 0) return [];
   const setup = isInterruption(recovery.failover) ? 'single' : failingTopologyOf(run.begin);
-  const advice = needyInstancesIn(run, record, recovery).flatMap((instance): RecoveryAdvice[] => {
-    const { need } = instance;
-    const clients = clientsOf(instance, recovery.product);
-    if (clients.length === 0) return [{ need, remedy: UNMEASURED }];
-    return clients.map(({ id, ...client }) => ({
-      need,
-      client,
-      remedy: id ? remedyFor(id, setup, recovery.failover) : UNMEASURED,
-    }));
-  });
+  const advice = needyInstancesIn(run, record, recovery).flatMap((instance) =>
+    adviceFor(instance, recovery, setup),
+  );
   return [...grouped(advice, ({ need, client }) => `${need} ${client?.name}`).values()].map(
-    (alike) => alike.find(({ client }) => !client?.isUncertain) ?? alike[0],
+    (alike) => alike.reduce((best, other) => (doubtOf(other) < doubtOf(best) ? other : best)),
   );
 };

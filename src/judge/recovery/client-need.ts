@@ -3,11 +3,13 @@
 import { failoverErrorOf, hasSessions } from '../../history/failover/commands.ts';
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { laggardsAt, laggardsIn } from '../../history/failover/laggards.ts';
-import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
+import { SUBSCRIBES } from '../../history/failover/listening.ts';
+import { isOpen, isSilent, type Laggard, symptomOf } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { ClientNeed } from '../../model/clients/client-needs.ts';
 import { isInterruption } from '../../model/failovers.ts';
 import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
-import type { ClientNeed } from '../../model/recovery-advice.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import { precautionAgainst } from './stuck-instances.ts';
@@ -32,6 +34,29 @@ const failsToConnect = ({ name, record, comeback, from, to }: Laggard): boolean 
   return !hasConnected && (keepsTrying || comeback.workedAt !== undefined);
 };
 
+/**
+ * A client that has closed its silent connections, and has not gone back to that server, has its
+ * timeout. Something else then keeps the instance from working, such as a circuit breaker.
+ */
+const staysWithSilence = (laggard: Laggard): boolean => {
+  const { name, record, from, to } = laggard;
+  return record.traffic
+    .sentBy(name, 0, to)
+    .filter((command) => isSilent(command, laggard))
+    .some((command) => command.at > (from + to) / 2 || isOpen(command, laggard));
+};
+
+export const isSubscription = ({ shape }: Exchange): boolean => SUBSCRIBES.test(shape);
+
+/** If the connection has closed, the client knows, and the user's code must subscribe again. */
+const needOfSubscriber = (
+  command: Exchange | undefined,
+  laggard: Laggard,
+): ClientNeed | undefined =>
+  command && isSilent(command, laggard) && isOpen(command, laggard)
+    ? 'watch-subscription'
+    : undefined;
+
 const needOf = (laggard: Laggard): ClientNeed | undefined => {
   const symptom = symptomOf(laggard);
   const { kind, command } = symptom;
@@ -42,7 +67,9 @@ const needOf = (laggard: Laggard): ClientNeed | undefined => {
       if (error === 'NOSCRIPT') return undefined;
       return error === 'MOVED' ? 'reconnect' : 'leave-read-only';
     case 'waits-for-frozen':
-      return 'time-out';
+      return staysWithSilence(laggard) ? 'time-out' : undefined;
+    case 'lost-subscription':
+      return needOfSubscriber(command, laggard);
     case 'keeps-exiting':
       return 'stay-up';
     case 'never-reconnected':

@@ -1,9 +1,10 @@
 /** The schemas of a failover's count, drawing and advice in the JSON document. */
 
 import { z } from 'zod';
+import { CLIENT_NEEDS, type ClientNeed } from '../../model/clients/client-needs.ts';
+import { FORMS } from '../../model/clients/remedy.ts';
 import { OVERLAP_VERDICTS } from '../../model/recovery.ts';
 import { ACTIVITY_STATES, type ActivityState, MOST_STEPS } from '../../model/recovery-activity.ts';
-import { CLIENT_NEEDS, type ClientNeed } from '../../model/recovery-advice.ts';
 
 const sentAndConfirmed = {
   sent: z.number().describe('the requests or jobs that the test has sent'),
@@ -58,6 +59,8 @@ export const recoveryActivity = z
 
 const version = z.string().describe('the version that the benchmark has measured');
 
+const versions = z.record(z.string(), z.string());
+
 export const recoveryAdvice = z.object({
   need: z.enum(Object.keys(CLIENT_NEEDS) as ClientNeed[]).describe('what any client must do'),
   client: z.exactOptional(
@@ -74,10 +77,22 @@ export const recoveryAdvice = z.object({
       lines: z.array(z.string()),
       language: z.string(),
       note: z.exactOptional(z.string()),
+      form: z.exactOptional(
+        z.enum(FORMS).describe("code, a URL's parameters, or Django's settings"),
+      ),
+      since: z.exactOptional(versions.describe('the oldest releases that have these settings')),
     }),
     z.object({ kind: z.enum(['defaults-recover', 'none-helps']), version }),
     z.object({ kind: z.literal('unmeasured') }),
   ]),
+  places: z.exactOptional(z.array(z.string()).describe('the variables or the file to change')),
+  olderVersions: z.exactOptional(
+    versions.describe("the project's versions that are older than since, or else than version"),
+  ),
+  isOutsideCode: z.exactOptional(z.literal(true).describe('no source file uses this client')),
+  isUntried: z.exactOptional(
+    z.literal(true).describe('it is still connected to the failed server, but has not used it'),
+  ),
 });
 
 export const recoveryOverlap = z

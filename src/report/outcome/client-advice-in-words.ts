@@ -1,14 +1,12 @@
 /** Words the advice on each client. Failovers with the same remedy share one paragraph. */
 
+import { CLIENT_NEEDS } from '../../model/clients/client-needs.ts';
 import type { Settings } from '../../model/clients/remedy.ts';
+import { releasesInWords } from '../../model/clients/versions.ts';
 import { failoverInWords } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
-import { anyOf } from '../../model/phrases.ts';
-import {
-  CLIENT_NEEDS,
-  type RecognisedClient,
-  type RecoveryAdvice,
-} from '../../model/recovery-advice.ts';
+import { anyOf, list } from '../../model/phrases.ts';
+import type { RecognisedClient, RecoveryAdvice } from '../../model/recovery-advice.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { recoveriesIn } from './recovery-in-words.ts';
 
@@ -37,32 +35,77 @@ const recognitionInWords = (client: RecognisedClient | undefined): string => {
   return `The client ${client.isUncertain ? 'may be' : 'is'} ${client.name}: ${client.evidence}.`;
 };
 
+const versionsInWords = ({ since = {} }: Settings, { olderVersions }: RecoveryAdvice): string[] => {
+  const own = olderVersions && releasesInWords(olderVersions);
+  if (Object.keys(since).length === 0) {
+    return own ? [`Your ${own} is older than the measured version, and may lack a setting.`] : [];
+  }
+  const oldest = `They need at least ${releasesInWords(since)}.`;
+  return own ? [oldest, `You have ${own}, so upgrade first.`] : [oldest];
+};
+
+const OUTSIDE_CODE =
+  "The test has found no source file of yours that uses this client, and we know no parameters of a URL that do the same. If the application is somebody else's, ask its maintainers for these settings. Until then, restart an instance that is stuck.";
+
+/** Ends with a colon, since the lines follow. */
+const instructionOf = ({ form }: Settings, places: readonly string[]): string => {
+  if (form === 'url') {
+    return places.length > 0
+      ? `Add them to the URL in ${list(places)}:`
+      : "No variable of this test has the server's URL. If your application can take one, add them to it:";
+  }
+  if (form === 'django') return `Add them to the end of ${places[0] ?? "Django's settings"}:`;
+  return 'Use them where the client is created:';
+};
+
+const settingsParagraphOf = (
+  alike: readonly [AdviceOnFailover, ...AdviceOnFailover[]],
+  measured: string,
+  settings: Settings,
+): AdviceParagraph => {
+  const isCertain = alike.every(({ client }) => !client?.isUncertain);
+  // The crash may come from the user's own code, which no setting mends.
+  const needs = needsInWords(alike.filter(({ need }) => !isCertain || need === 'stay-up'));
+  const what = settings.form === 'url' ? 'parameters' : 'lines';
+  const sentences = [
+    needs,
+    alike.every(({ isUntried }) => isUntried)
+      ? 'It was still connected to the failed server, but had not used that connection again, so it may be the next to fail.'
+      : '',
+    `With these ${what}, ${measured} recovers in our benchmark if ${whenInWords(alike)}.`,
+    ...versionsInWords(settings, alike[0]),
+    alike.every(({ isOutsideCode }) => isOutsideCode) ? OUTSIDE_CODE : '',
+    isCertain
+      ? instructionOf(settings, [...new Set(alike.flatMap(({ places = [] }) => places))])
+      : `If this is ${alike[0].client?.name}, use them:`,
+  ];
+  return { text: sentences.filter(Boolean).join(' '), settings };
+};
+
 /** @param alike all have the same client and remedy */
 const paragraphOf = (
   alike: readonly [AdviceOnFailover, ...AdviceOnFailover[]],
 ): AdviceParagraph => {
-  const [{ client, remedy }] = alike;
+  const [{ client, remedy, olderVersions }] = alike;
   const needs = needsInWords(alike);
   if (!client) return { text: needs };
   if (remedy.kind === 'unmeasured') {
-    return { text: `${needs} Our benchmark has not measured ${client.name} in this case.` };
+    return {
+      text: `${needs} Our benchmark has not measured ${client.name} in this case, so we name no setting.`,
+    };
   }
   const measured = `${client.name} ${remedy.version}`;
   switch (remedy.kind) {
-    case 'settings': {
-      const proof = `With these lines, ${measured} recovers in our benchmark if ${whenInWords(alike)}`;
-      const isAlwaysCertain = alike.every((advice) => !advice.client?.isUncertain);
-      // The crash may come from the user's own code, which no setting mends.
-      const onCrashes = needsInWords(alike.filter(({ need }) => need === 'stay-up'));
-      const text = isAlwaysCertain
-        ? `${onCrashes} ${proof}:`.trimStart()
-        : `${needs} ${proof}. If this is ${client.name}, use them:`;
-      return { text, settings: remedy };
-    }
-    case 'defaults-recover':
+    case 'settings':
+      return settingsParagraphOf(alike, measured, remedy);
+    case 'defaults-recover': {
+      const check = olderVersions
+        ? `. You have ${releasesInWords(olderVersions)}, so try an upgrade. Also check your own options,`
+        : ', so check your version, your own options';
       return {
-        text: `${needs} In our benchmark, ${measured} recovers from this with its defaults, so check your version, your own options and how your code handles errors.`,
+        text: `${needs} In our benchmark, ${measured} recovers from this with its defaults${check} and how your code handles errors.`,
       };
+    }
     default:
       return {
         text: `${needs} No setting that our benchmark tried has mended this for ${measured}. Make sure that an instance is restarted if it exits, or if it can no longer write to the server.`,

@@ -13,7 +13,9 @@ import { eventsBetween } from '../../history/tail.ts';
 import { hidesHolds, isBlindness, MOST_PROXY_BYTES_OF_DATA } from '../../model/conversation.ts';
 import { BlindProxyError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
 import type { Begin } from '../../model/event.ts';
+import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
+import { roleOf } from '../../model/roles.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { runSubjectOf } from '../../model/run-subject.ts';
 import {
@@ -378,14 +380,20 @@ export class Conductor implements Disposable {
   }
 
   /** The judge names the client from these lines, even where the project's files are missing. */
-  #recordDependencies({ containers }: Testbed): void {
+  #recordDependencies({ containers, variables: environment }: Testbed): void {
     const { plan, clock } = this.#options;
     const { begin, writer } = this.#history;
-    const source = plan.workload.program?.source;
-    if (!source || !begin.failover) return;
-    for (const instance of contenderNames(plan.story.workload.contenders)) {
-      const clients = clientDependenciesOf(source, instance, containers?.filesOf(instance));
-      writer.append({ type: 'dependencies', instance, clients }, clock.now());
+    const { program } = plan.workload;
+    if (!program || !begin.failover) return;
+    const { source } = program;
+    const instances = contenderNames(plan.story.workload.contenders);
+    for (const ofRole of grouped(instances, (name) => roleOf(source, name)).values()) {
+      const [first] = ofRole;
+      const variables = { ...containers?.environmentOf(first), ...environment };
+      const found = clientDependenciesOf(source, first, variables, containers?.filesOf(first));
+      for (const instance of ofRole) {
+        writer.append({ type: 'dependencies', instance, ...found }, clock.now());
+      }
     }
   }
 

@@ -117,6 +117,12 @@ export class Containers implements AsyncDisposable {
     return filesInContainer(this.#application.project, name);
   }
 
+  /** The variables that the compose file gives this instance. */
+  environmentOf(instance: string): Readonly<Record<string, unknown>> {
+    const { name } = roleOf(this.#program.source, instance) as Role;
+    return this.#application.project.services[name]?.environment ?? {};
+  }
+
   /** Prepares the container of an instance, whose output goes into the folder `logs`. */
   async add(
     instance: string,

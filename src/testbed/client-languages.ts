@@ -1,0 +1,121 @@
+/** How the clients of Redis and PostgreSQL show in a project, for each language. */
+
+import type { ClientId } from '../model/clients/clients.ts';
+import {
+  type FindPackage,
+  goPackagesIn,
+  nodePackagesIn,
+  pythonPackagesIn,
+} from './package-versions.ts';
+import type { ProjectFiles } from './project-files.ts';
+
+export interface ClientSigns {
+  /** Matches a word of a manifest. */
+  readonly listed?: RegExp;
+  /** The package whose version is the client's. */
+  readonly package?: string;
+  /** Matches a source file that uses the client. */
+  readonly code: RegExp;
+}
+
+export interface Language {
+  readonly manifest: RegExp;
+  /** Matches a word of a command that starts a program in this language. */
+  readonly program: RegExp;
+  readonly source: RegExp;
+  readonly packagesIn?: (files: ProjectFiles, words: readonly string[]) => FindPackage;
+  readonly measured: Partial<Record<ClientId, ClientSigns>>;
+  /** By product: the clients that the benchmark lacks. Beside one of them, no client is certain. */
+  readonly others: Readonly<Record<string, RegExp>>;
+}
+
+const inNode = (name: string, names = name): ClientSigns => ({
+  listed: new RegExp(`^(${names})$`),
+  package: name,
+  code: new RegExp(`(from |(require|import)\\()['"](${names})['"]`),
+});
+
+const inPython = (name: string, names = name): ClientSigns => ({
+  listed: new RegExp(`^(${names.replaceAll('-', '[-_]')})$`),
+  package: name,
+  code: new RegExp(`^[ \\t]*(from|import) (${names.replaceAll('-', '_')})\\b`, 'm'),
+});
+
+const inGo = (word: string, module: string): ClientSigns => ({
+  listed: new RegExp(`^${word}$`),
+  package: module,
+  code: new RegExp(`"github\\.com/([\\w-]+/)?${word}[/"]`),
+});
+
+/** Spring creates its clients from settings that belong to the project, so any source counts. */
+const inJava = (listed: RegExp): ClientSigns => ({ listed, code: /./ });
+
+export const LANGUAGES: readonly Language[] = [
+  {
+    manifest: /^package\.json$/,
+    program: /^(node|npm|npx|pnpm|yarn|tsx|bun)$|\.[cm]?[jt]s$/,
+    source: /\.[cm]?[jt]s$/,
+    packagesIn: nodePackagesIn,
+    measured: {
+      ioredis: inNode('ioredis'),
+      'node-redis': inNode('redis', 'redis|@redis/client'),
+      bullmq: inNode('bullmq', '(@nestjs/)?bullmq'),
+      bull: inNode('bull', '(@nestjs/)?bull'),
+      'node-postgres': inNode('pg'),
+    },
+    others: {
+      redis: /^(bee-queue|iovalkey)$/,
+      postgresql: /^(postgres|@prisma\/client|knex|sequelize|typeorm|pg-promise)$/,
+    },
+  },
+  {
+    manifest: /^(requirements|pyproject|Pipfile)/,
+    program: /^(python[\d.]*|uv|poetry|gunicorn|uvicorn|celery|flask)$|\.py$/,
+    source: /\.py$/,
+    packagesIn: pythonPackagesIn,
+    measured: {
+      'redis-py': inPython('redis'),
+      celery: inPython('celery'),
+      'celery-results': inPython('celery'),
+      rq: inPython('rq', '(django-)?rq'),
+      dramatiq: inPython('dramatiq'),
+      'django-cache': { package: 'django', code: /django\.core\.cache\.backends\.redis\b/ },
+      'django-redis': { package: 'django-redis', code: /django_redis\.cache\b/ },
+      'flask-caching': inPython('flask-caching'),
+      sqlalchemy: inPython('sqlalchemy', '(flask-)?sqlalchemy|sqlmodel'),
+      'sqlalchemy-asyncpg': { package: 'sqlalchemy', code: /create_async_engine/ },
+      asyncpg: inPython('asyncpg'),
+    },
+    others: { redis: /^(valkey|aioredis)$/, postgresql: /^(django|peewee)$/ },
+  },
+  {
+    manifest: /^go\.mod$/,
+    program: /^go$/,
+    source: /\.go$/,
+    packagesIn: goPackagesIn,
+    measured: {
+      'go-redis': inGo('go-redis', 'github.com/redis/go-redis/v9'),
+      asynq: inGo('asynq', 'github.com/hibiken/asynq'),
+      pgx: inGo('pgx', 'github.com/jackc/pgx/v5'),
+    },
+    others: { redis: /^(redigo|rueidis)$/, postgresql: /^pq$/ },
+  },
+  {
+    manifest: /^(pom\.xml|build\.gradle)/,
+    program: /^(java|mvnw?|gradlew?)$/,
+    source: /\.(java|kt)$|^(pom\.xml|build\.gradle)/,
+    measured: {
+      lettuce: inJava(/^(lettuce-core|spring-boot-starter-data-redis(-reactive)?)$/),
+      redisson: inJava(/^redisson/),
+      hikaricp: inJava(/^(hikaricp|spring-boot-starter-(jdbc|jooq|data-jdbc|data-jpa))$/),
+    },
+    others: { redis: /^jedis$/, postgresql: /^(r2dbc-postgresql|c3p0|commons-dbcp2|tomcat-jdbc)$/ },
+  },
+  {
+    manifest: /^(Gemfile|composer\.json|mix\.exs)$/,
+    program: /^(ruby|bundle|rails|php|mix)$/,
+    source: /\.(rb|php|ex)$/,
+    measured: {},
+    others: { redis: /^(redis|predis|redix)$/, postgresql: /^(pg|postgrex)$/ },
+  },
+];
