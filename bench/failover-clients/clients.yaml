@@ -181,7 +181,7 @@
   failovers: [demoted, frozen, silent]
   modes:
     address:
-      - note: Put them beside your Celery application, or into Django's settings. They concern only the workers. A command that fails is sent once more on a new connection, which is harmless for a result. We have not measured chords, whose counter such a command could move twice. The broker has its own settings.
+      - note: Put them beside your Celery application, or into Django's settings. They concern only the workers, and not the subscription on which a caller waits for its results. A command that fails is sent once more on a new connection, which is harmless for a result. We have not measured chords, whose counter such a command could move twice. The broker has its own settings.
         since: { redis-py: "4.1.0" }
         meets: [time-out]
 
@@ -203,6 +203,20 @@
         harms:
           lost: A worker that gives up a slow connection can lose the job that was on its way.
           unconfirmed: A call of enqueue that has failed may still have added its job.
+
+- id: dramatiq
+  version: "2.2.1"
+  language: python
+  isQueue: true
+  worker:
+    sources: [dramatiq_failover.py, order_service.py, work_address.py]
+    package: dramatiq
+    with: { redis: "5.2.1" }
+  failovers: [demoted, frozen, silent]
+  modes:
+    address:
+      - note: Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice. We propose no socket_timeout, because a worker with one lost a message when our benchmark stalled the server.
+        since: { redis-py: "4.1.0" }
 
 - id: asynq
   version: "v0.26.0"
@@ -248,6 +262,21 @@
     address:
       - form: django
         note: Do the same for each other cache on Redis. Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice.
+        since: { redis-py: "4.1.0" }
+        meets: [time-out]
+        harms: *may-have-run
+
+- id: flask-caching
+  version: "2.5.1"
+  language: python
+  worker:
+    sources: [flask_caching_failover.py, order_service.py]
+    package: flask-caching
+    with: { redis: "5.2.1" }
+  failovers: [demoted, frozen, silent]
+  modes:
+    address:
+      - note: They must run before Cache(app) or init_app. Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice.
         since: { redis-py: "4.1.0" }
         meets: [time-out]
         harms: *may-have-run

@@ -21,7 +21,6 @@ match sys.argv[1]:
     case "address-settings":
         client = redis.Redis.from_url(
             url,
-            socket_timeout=3,
             retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0),
             retry_on_error=[redis.ReadOnlyError],
         )

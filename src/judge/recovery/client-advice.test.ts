@@ -133,6 +133,22 @@ it.each([
   expect(await adviceIn(history)).toEqual(expected);
 });
 
+it('advises no timeout if only a subscriber gets no replies', async () => {
+  const history = failedOver('pause');
+  for (const name of BOTH) for (const client of ['queue', '']) history.close(name, 'old', client);
+  const subscribe = {
+    shape: 'SUBSCRIBE',
+    reply: null,
+    client: 'own',
+    clue: { library: 'ioredis' },
+  };
+  history.during(90, (name) =>
+    history.request(name, 500, () => history.command(name, 'old', subscribe)),
+  );
+  history.step('overdue');
+  expect(await adviceIn(history)).toEqual(['ioredis watch-subscription']);
+});
+
 it('does not choose between two clients after a crash', async () => {
   const history = failedOver('kill');
   history.write('c1', { type: 'rerun', code: 1 });

@@ -3,7 +3,7 @@
 import { failoverErrorOf, hasSessions } from '../../history/failover/commands.ts';
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { laggardsAt, laggardsIn } from '../../history/failover/laggards.ts';
-import { SUBSCRIBES } from '../../history/failover/listening.ts';
+import { SUBSCRIBES, UNSUBSCRIBES } from '../../history/failover/listening.ts';
 import { isOpen, isSilent, type Laggard, symptomOf } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -46,7 +46,18 @@ const staysWithSilence = (laggard: Laggard): boolean => {
     .some((command) => command.at > (from + to) / 2 || isOpen(command, laggard));
 };
 
-export const isSubscription = ({ shape }: Exchange): boolean => SUBSCRIBES.test(shape);
+export const isSubscription = ({ shape }: Exchange): boolean =>
+  SUBSCRIBES.test(shape) || UNSUBSCRIBES.test(shape);
+
+/** A subscriber does not wait for its replies, so a timeout would never expire on its connection. */
+const needInSilence = (laggard: Laggard): ClientNeed | undefined => {
+  if (!staysWithSilence(laggard)) return undefined;
+  const unanswered = laggard.record
+    .commandsOf(laggard.name, 0, laggard.to)
+    .filter((command) => !command.reply && isSilent(command, laggard) && isOpen(command, laggard));
+  const isSubscriber = unanswered.length > 0 && unanswered.every(isSubscription);
+  return isSubscriber ? 'watch-subscription' : 'time-out';
+};
 
 /** If the connection has closed, the client knows, and the user's code must subscribe again. */
 const needOfSubscriber = (
@@ -67,7 +78,7 @@ const needOf = (laggard: Laggard): ClientNeed | undefined => {
       if (error === 'NOSCRIPT') return undefined;
       return error === 'MOVED' ? 'reconnect' : 'leave-read-only';
     case 'waits-for-frozen':
-      return staysWithSilence(laggard) ? 'time-out' : undefined;
+      return needInSilence(laggard);
     case 'lost-subscription':
       return needOfSubscriber(command, laggard);
     case 'keeps-exiting':

@@ -1,7 +1,7 @@
 /** Finds the connections whose client has kept an instance from working, or will do so next. */
 
 import { wasServed } from '../../history/failover/commands.ts';
-import { isOpen, isSilent, symptomOf } from '../../history/failover/symptom.ts';
+import { isOpen, isSilent } from '../../history/failover/symptom.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ClientNeed } from '../../model/clients/client-needs.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -10,9 +10,15 @@ import { troubleOf } from './command-trouble.ts';
 
 /** The connections that still fail or hang at the end, or that have stayed open since they did. */
 export const stuckConnectionsOf = (instance: NeedyInstance): number[] => {
-  const { record, need, from, latelyFrom, to } = instance;
+  const { name, record, need, from, latelyFrom, to } = instance;
   if (need === 'stay-up') return [];
-  if (need === 'watch-subscription') return [symptomOf(instance).command?.connection ?? []].flat();
+  if (need === 'watch-subscription') {
+    return record
+      .commandsOf(name, 0, to)
+      .filter((command) => isSubscription(command) && isSilent(command, instance))
+      .filter((command) => isOpen(command, instance))
+      .map(({ connection }) => connection);
+  }
   const lately = Math.max(latelyFrom, (from + to) / 2);
   return troubleOf(instance)
     .filter(({ command, ...trouble }) => {

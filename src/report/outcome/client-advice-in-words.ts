@@ -63,7 +63,7 @@ const settingsParagraphOf = (
   measured: string,
   settings: Settings,
 ): AdviceParagraph => {
-  const isCertain = alike.every(({ client }) => !client?.isUncertain);
+  const isCertain = alike.some(({ client }) => !client?.isUncertain);
   // The crash may come from the user's own code, which no setting mends.
   const needs = needsInWords(alike.filter(({ need }) => !isCertain || need === 'stay-up'));
   const what = settings.form === 'url' ? 'parameters' : 'lines';
@@ -75,9 +75,8 @@ const settingsParagraphOf = (
     `With these ${what}, ${measured} recovers in our benchmark if ${whenInWords(alike)}.`,
     ...versionsInWords(settings, alike[0]),
     alike.every(({ isOutsideCode }) => isOutsideCode) ? OUTSIDE_CODE : '',
-    isCertain
-      ? instructionOf(settings, [...new Set(alike.flatMap(({ places = [] }) => places))])
-      : `If this is ${alike[0].client?.name}, use them:`,
+    isCertain ? '' : `If this is ${alike[0].client?.name}, they apply to you.`,
+    instructionOf(settings, [...new Set(alike.flatMap(({ places = [] }) => places))]),
   ];
   return { text: sentences.filter(Boolean).join(' '), settings };
 };
