@@ -56,12 +56,12 @@
       - form: url
         row: url-timeout
         failovers: [frozen, silent]
-        note: Write & in the place of ? if the URL has parameters already. socket_timeout must be longer than the slowest script or blocking command of your application, so raise it if calls then time out.
+        note: Write & in the place of ? if the URL has parameters already. socket_timeout must be longer than the slowest script or blocking command of your application, so raise it if calls then time out. If the application also gets this server as a host and a port, look for a setting that takes a URL in their place.
         since: { redis-py: "2.10.6" }
         meets: [time-out]
         harms: *may-have-run
       - form: url
-        note: These parameters also replace a silent connection. Write & in the place of ? if the URL has some already. socket_timeout must be longer than the slowest script or blocking command of your application. An older redis-py misreads retry_on_error in a URL, so do not add it there.
+        note: These parameters also replace a silent connection. Write & in the place of ? if the URL has some already. socket_timeout must be longer than the slowest script or blocking command of your application. An older redis-py misreads retry_on_error in a URL, so do not add it there. If the application also gets this server as a host and a port, look for a setting that takes a URL in their place.
         since: { redis-py: "8.2.0" }
         meets: [time-out]
         harms:
