@@ -110,7 +110,10 @@ const END_SESSION =
   'When an instance steps down, release its lock or close its session, also after an error. A session that is still renewed keeps every instance out, including its own.';
 
 const STOPPED_PART =
-  'Find the code that sends this command. Its client may have given up connecting, or an error may have ended its loop. Let both go on for as long as it takes, or let the process exit, so that it is restarted.';
+  'Find the code that sends this command. An error may have ended its loop, or switched it to a fallback for good, or a client of its own may have given up connecting. Let it try again for as long as it takes, or let the process exit, so that it is restarted.';
+
+const IDLE =
+  'It has reached the server again, so look at the code that does its work. An error may have ended its loop, or left it waiting on the old connection. If the loop cannot go on, let the process exit, so that it is restarted.';
 
 /** Empty where the usual title and advice of a hung instance are all that is known. */
 export const bugInWords = (
@@ -162,7 +165,7 @@ export const bugInWords = (
             title: "A part of an instance's work stops for good after a failover",
             advice: STOPPED_PART,
           }
-        : {};
+        : { advice: IDLE };
     default:
       return {};
   }
