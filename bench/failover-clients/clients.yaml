@@ -1,4 +1,4 @@
-# The clients of docs/start/test-a-failover.md. `modes` has an entry for each mode that a client supports,
+# The clients of docs/results/failover-clients.md. `modes` has an entry for each mode that a client supports,
 # which is `no-settings` if its defaults recover from every failover.
 #
 # A report prints the `note` below the settings, so it should say what they cost. It ends with the

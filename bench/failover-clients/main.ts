@@ -1,6 +1,6 @@
 /**
  * `npm run bench:failover-clients`: plays each failover against each client, and checks what a stall
- * does to its data. It writes the tables of `docs/start/test-a-failover.md`, and the remedies that
+ * does to its data. It writes the tables of `docs/results/failover-clients.md`, and the remedies that
  * the product prints.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -27,7 +27,7 @@ import { renderMeasured } from './remedies.ts';
 import { hasDataCheck, onlyOf, type Row, readPairs, resultOf, rowsOf, stallOf } from './rows.ts';
 
 const SUITE = 'failover-clients';
-const GUIDE = join(ROOT, 'docs', 'start', 'test-a-failover.md');
+const GUIDE = join(ROOT, 'docs', 'results', 'failover-clients.md');
 const MEASURED = join(ROOT, 'src', 'model', 'clients', 'measured.json');
 
 interface Flags extends SharedFlags {

@@ -1,4 +1,4 @@
-/** The generated part of docs/start/test-a-failover.md. */
+/** The generated part of docs/results/failover-clients.md. */
 import { CLIENTS, type Setup } from '../../src/model/clients/clients.ts';
 import { releasesInWords } from '../../src/model/clients/versions.ts';
 import { FAILOVER_IDS } from '../../src/model/failovers.ts';

@@ -22,7 +22,7 @@ it("the product's remedies follow from the programs and the stored results", () 
 });
 
 it("the guide's tables follow from the programs and the stored results", () => {
-  const guide = read('docs/start/test-a-failover.md');
+  const guide = read('docs/results/failover-clients.md');
   expect(guide).toBe(withTables(guide, evidence));
 });
 
