@@ -108,6 +108,22 @@ const trialsFindRepeatedWork = (learnedProfile: CallProfile): boolean =>
   hasWorkEffects(learnedProfile) &&
   profilesIn(learnedProfile).every(({ loop, isAsync }) => !loop && !isAsync);
 
+/**
+ * For a failover, the races only serve to find a lock of the application. Without a sign of one,
+ * they are not worth a start of that application each. The lock of a queue on its job is none.
+ */
+const raceIfNeeded = async (
+  sweep: DataSweep,
+  learnedProfile: CallProfile,
+  { only }: RunFlags,
+): Promise<void> => {
+  const isWorthRacing = ({ restores, requests: places }: CallProfile): boolean =>
+    restores || places.some(({ role, isQueue }) => role === 'lock' && !isQueue);
+  const asksOnlyAboutFailover = only?.every((id) => FAILOVER_SITUATIONS.includes(id));
+  if (!asksOnlyAboutFailover || profilesIn(learnedProfile).some(isWorthRacing)) await sweep.race();
+  else sweep.skipRaces(RACES_ARE_SLOW);
+};
+
 /** The trials of this part, for the live display. */
 const workOf = (sweep: DataSweep, part: 'races' | 'faults'): TestWork[] =>
   sweep.progress
@@ -229,11 +245,7 @@ export const testData = async (
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
   if (flags.only?.includes('failover')) await sweep.loseWritesFirst();
-  // For a failover, the races only serve to find a lock. Without a sign of one, they are not worth a
-  // start of the application each.
-  const asksOnlyAboutFailover = flags.only?.every((id) => FAILOVER_SITUATIONS.includes(id));
-  if (asksOnlyAboutFailover && !canRestoreData && !hasLock) sweep.skipRaces(RACES_ARE_SLOW);
-  else await sweep.race();
+  await raceIfNeeded(sweep, learnedProfile, flags);
   phases.beginFaults();
   const coveredSituations = await sweep.planFaults();
   if (signal.aborted) return;

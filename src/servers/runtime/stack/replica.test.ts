@@ -9,7 +9,11 @@ import { after, projectOf } from './stack.fixture.ts';
 const OPTIONS = { run: 'run', labels: {}, idleImage: 'idle' };
 
 const isolatedWithReplica = (redis: object, others: object = {}) => {
-  const project = projectOf({ web: after('cache'), cache: { image: 'redis:7', ...redis }, ...others });
+  const project = projectOf({
+    web: after('cache'),
+    cache: { image: 'redis:7', ...redis },
+    ...others,
+  });
   const stack = chooseApplicationStack(project, { services: ['web'], servers: [] });
   const [replicated] = stack.servers;
   return isolateStack({ ...stack, ...(replicated && { replicated }) }, OPTIONS);
@@ -38,9 +42,15 @@ it('has the image and the settings of its primary, and shares only read-only vol
 });
 
 it('leaves the host names to the forward that follows the primary', () => {
-  const { services } = isolatedWithReplica({ hostname: 'queue', container_name: 'shop-cache' }).file;
+  const { services } = isolatedWithReplica({
+    hostname: 'queue',
+    container_name: 'shop-cache',
+  }).file;
   for (const name of ['cache-netns', 'cache-replica-netns']) {
-    expect(services[name]).toMatchObject({ hostname: name, networks: { default: { aliases: [] } } });
+    expect(services[name]).toMatchObject({
+      hostname: name,
+      networks: { default: { aliases: [] } },
+    });
   }
 });
 

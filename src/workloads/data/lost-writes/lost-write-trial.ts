@@ -49,7 +49,7 @@ import { enqueuesJob, haveWorkersReturned, pollersAmong } from './workers.ts';
 const JOB_WAS_DONE = 'the test could not keep the job waiting until the primary had died';
 const WORKERS_ARE_AWAY =
   'no worker came back after the failover, so its job may only be waiting; see the situation recovery';
-const REFUSED_ANYWAY =
+export const REFUSED_ANYWAY =
   'the request was refused before its writes, as by a rate limit, so there was nothing to forget';
 const RETRY_FAILED = 'the request kept failing after the failover; see the situation recovery';
 

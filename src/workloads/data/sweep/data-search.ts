@@ -11,6 +11,7 @@ import {
   type Suspicion,
 } from '../../../search/search.ts';
 import type { DataService } from '../data-service.ts';
+import { REFUSED_ANYWAY } from '../lost-writes/lost-write-trial.ts';
 import { pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, isPairSearch } from '../plan/plan-data.ts';
 import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
@@ -68,6 +69,11 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   serialFacts = NO_SERIAL_FACTS;
   readonly #options: DataSearchOptions;
   readonly #sightings = new Sightings();
+  /**
+   * The trials `lost-write` whose request was refused. An instance may remember the experiments that
+   * came before it, as a quota in its memory does, so their next try is the first request of its run.
+   */
+  readonly #refusedTrials = new Set<string>();
   readonly #prover: Prover;
   readonly #pairs: SweptPairs;
 
@@ -107,6 +113,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
 
   #record({ name }: DataCase, outcome: TrialOutcome): void {
     this.outcomes.set(name, outcome);
+    if ('why' in outcome && outcome.why === REFUSED_ANYWAY) this.#refusedTrials.add(name);
     this.serialFacts = joinedSerialFacts(this.serialFacts, outcome.serial);
   }
 
@@ -123,8 +130,10 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
    */
   async run(cases: readonly DataCase[], { isWanted, onStep }: BatchHooks): Promise<PlayedBatch> {
     const { runs, signal } = this.#options;
-    const run = await runs.take(cases[0] as DataCase);
-    const batch = new PlayedBatch(run, (dataCase) => runs.take(dataCase));
+    const runFor = (dataCase: DataCase) =>
+      runs.take(this.#refusedTrials.has(dataCase.name) ? { ...dataCase, isCold: true } : dataCase);
+    const run = await runFor(cases[0] as DataCase);
+    const batch = new PlayedBatch(run, runFor);
     const playFrom = async (dataCase: DataCase | undefined): Promise<boolean> => {
       if (!dataCase) return true;
       onStep?.(dataCase.name);
