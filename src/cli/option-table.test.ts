@@ -9,7 +9,9 @@ import { createProgram } from './program.ts';
 
 it.each(['test', 'run', 'hunt'] as const)('%s has exactly its options of the table', (name) => {
   const command = createProgram(SCENARIOS).commands.find((one) => one.name() === name);
-  expect(new Set(command?.options.map((option) => option.attributeName()))).toEqual(
+  const names = command?.options.map((option) => option.attributeName());
+  // `--help-all` only prints, as `--help` does.
+  expect(new Set(names?.filter((option) => option !== 'helpAll'))).toEqual(
     new Set(optionsWhere(({ groups }) => groups[name])),
   );
 });
