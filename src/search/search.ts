@@ -141,6 +141,8 @@ export interface SearchOptions<Trial, Suspected, Run = RunResult> {
 export interface RoundOptions<Trial> extends TimeEstimates<Trial> {
   /** Is called at each step of a run. `waiting` counts the trials that no run has taken yet. */
   readonly onProgress?: (progress: { readonly waiting: number; readonly timeLeft: Millis }) => void;
+  /** Once this is true, the trials that no run has begun are dropped. */
+  readonly isOver?: () => boolean;
   /** Gets the trials of a batch that need no further run, once its suspicions are decided. */
   readonly onDone?: (trials: {
     readonly tried: readonly Trial[];
@@ -198,7 +200,7 @@ export class Search<
     const { admit, signal, onInternalError } = this.#options;
     const queue = new TrialQueue(trials, round);
     this.#queues.push(queue);
-    queue.drop((trial) => this.isNeedless(trial));
+    this.#dropNeedless(queue, round);
     await runBatches(queue, {
       admit,
       signal,
@@ -229,12 +231,17 @@ export class Search<
     return decided;
   }
 
+  #dropNeedless(queue: TrialQueue<Trial>, { isOver }: RoundOptions<Trial>): void {
+    queue.drop((trial) => isOver?.() === true || this.isNeedless(trial));
+  }
+
   async #tryBatch(
     batch: Batch<Trial>,
     queue: TrialQueue<Trial>,
-    { onProgress, onDone }: RoundOptions<Trial>,
+    round: RoundOptions<Trial>,
     runsAtOnce: () => number,
   ): Promise<'done' | 'overloaded'> {
+    const { onProgress, onDone } = round;
     const { signal, discard, onNoAnswer } = this.#options;
     const result = await this.#rules.run(batch.planned, {
       onStep: () => onProgress?.({ waiting: queue.size, timeLeft: queue.timeLeft(runsAtOnce()) }),
@@ -246,7 +253,7 @@ export class Search<
 
     const { judged, absent, failed, unreached, discovered, suspicions, whyNoAnswer, isOverloaded } =
       await this.#rules.outcomeOf(result, batch.taken);
-    const dropNeedlessTrials = (): void => queue.drop((trial) => this.isNeedless(trial));
+    const dropNeedlessTrials = (): void => this.#dropNeedless(queue, round);
     queue.giveBack(unreached, failed);
     if (discovered) queue.addLast(discovered);
     dropNeedlessTrials();

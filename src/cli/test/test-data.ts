@@ -22,6 +22,7 @@ import { rolesOf } from '../../model/roles.ts';
 import { recordsClient, type ServiceOptions } from '../../model/service.ts';
 import { isKindNamed, LAGGING_STANDBY, remainingSituations } from '../../model/situation-names.ts';
 import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
+import type { Millis } from '../../model/time.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
 import { withProfile } from '../../workloads/data/data-service.ts';
@@ -37,8 +38,9 @@ import type { TestContext } from './test-context.ts';
 
 const MOST_WARNINGS = 8;
 const HAS_NO_JOBS = 'its calls to {work} do not tell one job from the next (see --call-key)';
+const RACES_BESIDE_FAILOVER: Millis = 60_000;
 const RACES_ARE_SLOW =
-  'each race needs fresh servers here, so the test has not looked for a lock in that way; `test` without --only does';
+  'its races take long, and a lock that only they would show was not looked for; `test` without --only plays them all';
 const LEFT_OUT_BY_RECHECK = 'left out by --recheck';
 const NEEDS_LOAD = 'to test that, add --load with a command that sends the request';
 const NEEDS_OWN_TEST =
@@ -109,19 +111,18 @@ const trialsFindRepeatedWork = (learnedProfile: CallProfile): boolean =>
   profilesIn(learnedProfile).every(({ loop, isAsync }) => !loop && !isAsync);
 
 /**
- * For a failover, the races only serve to find a lock of the application. Without a sign of one,
- * they are not worth a start of that application each. The lock of a queue on its job is none.
+ * For a failover, the races only serve to find a lock of the application, and those of a large one
+ * take half an hour. So without a sign of such a lock they get a minute, and no time at all if each
+ * would need fresh servers. The lock of a queue on its job is no such sign.
  */
-const raceIfNeeded = async (
-  sweep: DataSweep,
-  learnedProfile: CallProfile,
-  { only }: RunFlags,
-): Promise<void> => {
-  const isWorthRacing = ({ restores, requests: places }: CallProfile): boolean =>
-    restores || places.some(({ role, isQueue }) => role === 'lock' && !isQueue);
-  const asksOnlyAboutFailover = only?.every((id) => FAILOVER_SITUATIONS.includes(id));
-  if (!asksOnlyAboutFailover || profilesIn(learnedProfile).some(isWorthRacing)) await sweep.race();
-  else sweep.skipRaces(RACES_ARE_SLOW);
+const race = (sweep: DataSweep, learnedProfile: CallProfile, { only }: RunFlags): Promise<void> => {
+  const profiles = profilesIn(learnedProfile);
+  const hasOwnLock = profiles.some(({ requests: places }) =>
+    places.some(({ role, isQueue }) => role === 'lock' && !isQueue),
+  );
+  if (hasOwnLock || !only?.every((id) => FAILOVER_SITUATIONS.includes(id))) return sweep.race();
+  const limit = profiles.some(({ restores }) => restores) ? RACES_BESIDE_FAILOVER : 0;
+  return sweep.raceAtMost(limit, RACES_ARE_SLOW);
 };
 
 /** The trials of this part, for the live display. */
@@ -245,7 +246,7 @@ export const testData = async (
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
   if (flags.only?.includes('failover')) await sweep.loseWritesFirst();
-  await raceIfNeeded(sweep, learnedProfile, flags);
+  await race(sweep, learnedProfile, flags);
   phases.beginFaults();
   const coveredSituations = await sweep.planFaults();
   if (signal.aborted) return;

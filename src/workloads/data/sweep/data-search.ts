@@ -38,6 +38,8 @@ export interface DataSearchOptions extends Omit<ProverOptions, 'racesOf' | 'reco
 /** What the search needs of the sweep's pairs. */
 interface SweptPairs {
   readonly racesOf: (dataCase: DataCase) => PairRaces;
+  /** The time for the races is up, so that none may begin. */
+  readonly areRacesOver: () => boolean;
   /** Takes a profile with further pairs, and returns the trials that are to be queued for them. */
   readonly extend: (profile: CallProfile) => DataCase[];
   /** Frees the memory of this trial's pair, if all its races have their answers. */
@@ -121,7 +123,9 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   #trialAfter(dataCase: DataCase): DataCase | undefined {
     const { fault, at } = dataCase.trial.data;
     if (fault !== 'race') return rivalHoldsAfter(dataCase, this.outcomes.get(dataCase.name))[0];
-    return at?.isFirstOnly ? undefined : this.#pairs.racesOf(dataCase).next;
+    return at?.isFirstOnly || this.#pairs.areRacesOver()
+      ? undefined
+      : this.#pairs.racesOf(dataCase).next;
   }
 
   /**
@@ -146,6 +150,12 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       return goesOn && playFrom(this.#trialAfter(dataCase));
     };
     for (const dataCase of cases) {
+      if (
+        dataCase !== cases[0] &&
+        dataCase.trial.data.fault === 'race' &&
+        this.#pairs.areRacesOver()
+      )
+        break;
       // Another run may have taken the trial meanwhile.
       if ((await isWanted?.(dataCase.name, '')) === false) continue;
       if (isPairSearch(dataCase)) {

@@ -86,6 +86,7 @@ export class DataSweep {
   /** Whether a run that has finished its trials may get more, and so is worth keeping. */
   #hasMoreTrials = true;
   #areDeploysPlanned = false;
+  #areRacesOver = (): boolean => false;
 
   constructor(options: DataSweepOptions) {
     const { service, profile, runs, signal, ignored, shard, onInternalError } = options;
@@ -94,6 +95,7 @@ export class DataSweep {
       { ...options, currentProfile: () => this.#options.profile },
       {
         racesOf: (dataCase) => this.#pairOf(dataCase).races,
+        areRacesOver: () => this.#areRacesOver(),
         extend: (extended) => this.#extend(extended),
         retire: (dataCase) => this.#retire(this.#pairOf(dataCase)),
       },
@@ -243,9 +245,18 @@ export class DataSweep {
     for (const pairs of canShareRuns ? [groups.flat()] : groups) await this.#racePairs(pairs);
   }
 
-  /** Call it in place of `race`. No place is then known at which a lost lock could do harm. */
-  skipRaces(reason: string): void {
-    for (const { tally } of this.#pairs) tally.setPlan('race', { cases: [], skipped: reason });
+  /**
+   * Like `race`, for a test that can do without the races. None begins after `limit`, and the pairs
+   * that are unfinished then count as left out, for this reason.
+   */
+  async raceAtMost(limit: Millis, reason: string): Promise<void> {
+    const end = performance.now() + limit;
+    this.#areRacesOver = () => performance.now() >= end;
+    await this.race();
+    if (!this.#areRacesOver() || this.#options.signal.aborted) return;
+    for (const { tally } of this.#pairs.filter(({ isRaced }) => !isRaced)) {
+      tally.setPlan('race', { cases: [], skipped: reason });
+    }
   }
 
   /** The first races of these recorded pairs, and the search for more. Routine writes must wait. */
@@ -296,6 +307,7 @@ export class DataSweep {
     const isSticky = profilesIn(this.#options.profile).some(({ recorded }) => recorded?.isSticky);
     return this.#tryAll(races, {
       mostRuns: isSticky ? 1 : mostRunsFor('races'),
+      isOver: () => this.#areRacesOver(),
       timeOf: (race) => {
         const ofPairs = isPairSearch(race) ? this.timeOfLaterPairs : this.#pairTimes.get(race);
         // The serial orders and the repeats of a pair take about as long again as its races.
