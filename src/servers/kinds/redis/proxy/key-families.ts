@@ -12,8 +12,12 @@ const MOST_CHANNELS = 100;
 /** `keysOf` does not know the keys of these, since no lock uses them. */
 const KEY_COMES_FIRST = setOf('XAUTOCLAIM XCLAIM XPENDING XRANGE XREVRANGE ZREVRANGE PFADD SETBIT');
 
+/** A worker with several queues changes their order, for fairness or with each start. */
+const TAKES_FROM_ANY = setOf('BLPOP BRPOP BZPOPMIN BZPOPMAX BLMPOP BZMPOP LMPOP ZMPOP');
+
 const keysIn = (name: string, words: readonly string[]): readonly string[] => {
   const keys = keysOf(name, words);
+  if (keys && TAKES_FROM_ANY.has(name)) return keys.toSorted().slice(0, 1);
   if (keys) return keys.slice(0, SUBSCRIPTIONS.has(name) ? MOST_CHANNELS : 1);
   if (KEY_COMES_FIRST.has(name)) return words.slice(1, 2);
   if (!name.startsWith('XREAD')) return [];
