@@ -86,6 +86,7 @@ export class DataSweep {
   /** Whether a run that has finished its trials may get more, and so is worth keeping. */
   #hasMoreTrials = true;
   #areDeploysPlanned = false;
+  #areRacesCutShort = false;
   #areRacesOver = (): boolean => false;
 
   constructor(options: DataSweepOptions) {
@@ -166,7 +167,8 @@ export class DataSweep {
       rules: this.#rules,
       takeovers: [...this.#takeovers.values()],
       doubt: this.#latestDoubt,
-      showsLock: this.showsLock,
+      // The races are cut short only if the application has no lock but that of its queue.
+      showsLock: this.showsLock && !this.#areRacesCutShort,
       hasBaseline: acceptance !== undefined,
     });
   }
@@ -256,6 +258,7 @@ export class DataSweep {
     if (!this.#areRacesOver() || this.#options.signal.aborted) return;
     for (const { tally } of this.#pairs.filter(({ isRaced }) => !isRaced)) {
       tally.setPlan('race', { cases: [], skipped: reason });
+      this.#areRacesCutShort = true;
     }
   }
 
