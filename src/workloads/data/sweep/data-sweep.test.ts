@@ -26,7 +26,11 @@ import {
 import { LiveRuns } from './live-runs.ts';
 
 /** Makes the whole sweep with one place, and checks that it never has a second run up. */
-const sweepWith = async (play: Play, options: Partial<DataSweepOptions> = {}) => {
+const sweepWith = async (
+  play: Play,
+  options: Partial<DataSweepOptions> = {},
+  race = (sweep: DataSweep) => sweep.race(),
+) => {
   const fakes = new FakeRuns(play);
   const places = new Slots(1);
   const first = await fakes.start();
@@ -43,7 +47,7 @@ const sweepWith = async (play: Play, options: Partial<DataSweepOptions> = {}) =>
     onFind: (_, trial) => finds.push(trial),
     ...options,
   });
-  await sweep.race();
+  await race(sweep);
   if (!options.signal?.aborted && !options.isRacesOnly) {
     await sweep.planFaults();
     await sweep.injectFaults();
@@ -109,6 +113,22 @@ it('takes equal values for chance, unless every repeat has them', async () => {
   expect((await sweepWith((_, name) => (name === SUSPECT ? equal : HOLDS))).finds).toEqual([
     SUSPECT,
   ]);
+});
+
+describe('races with a time limit', () => {
+  const raceFor = (limit: number) => (sweep: DataSweep) => sweep.raceAtMost(limit, 'too slow');
+
+  it('are left out, and not unfinished, once that has passed', async () => {
+    const { facts, trialsOf } = await sweepWith(racy, { only: ['failover'] }, raceFor(0));
+    expect(trialsOf('race')).toEqual([]);
+    expect(facts.faults['race']).toMatchObject({ held: 0, skipped: 'too slow' });
+    expect(verdictOf(facts).objections).not.toContain('Not finished');
+  });
+
+  it('find a race before it', async () => {
+    const { finds } = await sweepWith(racy, { only: ['failover'] }, raceFor(3_600_000));
+    expect(finds).toEqual([SUSPECT]);
+  });
 });
 
 describe('a correct service', () => {
