@@ -93,6 +93,8 @@ const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
   return { result: mayBeMissing ? 'absent' : 'open', why };
 };
 
+const replacesPrimary = (fault: string): boolean => fault === LOST_WRITE || fault === 'failover';
+
 const whyUntestedIn = ({ round, whyUntested }: EndedRound): string | undefined => {
   if (round.hasCaughtBackground) return 'the test held back a request of background work';
   if (round.hasPrefetched) return PREFETCHED;
@@ -213,7 +215,8 @@ export class TrialPlayer {
       );
       const outcome = await this.#playRounds({ step, data, script, check });
       // A further check would restore the data, which is impossible on a new primary.
-      const canCheckAgain = data.fault !== LOST_WRITE && !(hasFault && outcome.result === 'broken');
+      const canCheckAgain =
+        !replacesPrimary(data.fault) && !(hasFault && outcome.result === 'broken');
       const hasAged =
         canCheckAgain &&
         (await replayChecks?.checkTrial(
