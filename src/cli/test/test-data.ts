@@ -115,14 +115,20 @@ const trialsFindRepeatedWork = (learnedProfile: CallProfile): boolean =>
  * take half an hour. So without a sign of such a lock they get a minute, and no time at all if each
  * would need fresh servers. The lock of a queue on its job is no such sign.
  */
-const race = (sweep: DataSweep, learnedProfile: CallProfile, { only }: RunFlags): Promise<void> => {
+const race = (
+  sweep: DataSweep,
+  learnedProfile: CallProfile,
+  { only }: RunFlags,
+  now: () => Millis,
+): Promise<void> => {
   const profiles = profilesIn(learnedProfile);
   const hasOwnLock = profiles.some(({ requests: places }) =>
     places.some(({ role, isQueue }) => role === 'lock' && !isQueue),
   );
   if (hasOwnLock || !only?.every((id) => FAILOVER_SITUATIONS.includes(id))) return sweep.race();
   const limit = profiles.some(({ restores }) => restores) ? RACES_BESIDE_FAILOVER : 0;
-  return sweep.raceAtMost(limit, RACES_ARE_SLOW);
+  const end = now() + limit;
+  return sweep.raceUntil(() => now() >= end, RACES_ARE_SLOW);
 };
 
 /** The trials of this part, for the live display. */
@@ -246,7 +252,7 @@ export const testData = async (
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
   if (flags.only?.includes('failover')) await sweep.loseWritesFirst();
-  await race(sweep, learnedProfile, flags);
+  await race(sweep, learnedProfile, flags, phases.now);
   phases.beginFaults();
   const coveredSituations = await sweep.planFaults();
   if (signal.aborted) return;

@@ -116,17 +116,17 @@ it('takes equal values for chance, unless every repeat has them', async () => {
 });
 
 describe('races with a time limit', () => {
-  const raceFor = (limit: number) => (sweep: DataSweep) => sweep.raceAtMost(limit, 'too slow');
+  const race = (isOver: boolean) => (sweep: DataSweep) => sweep.raceUntil(() => isOver, 'too slow');
 
   it('are left out, and not unfinished, once that has passed', async () => {
-    const { facts, trialsOf } = await sweepWith(racy, { only: ['failover'] }, raceFor(0));
+    const { facts, trialsOf } = await sweepWith(racy, { only: ['failover'] }, race(true));
     expect(trialsOf('race')).toEqual([]);
     expect(facts.faults['race']).toMatchObject({ held: 0, skipped: 'too slow' });
     expect(verdictOf(facts).objections).not.toContain('Not finished');
   });
 
   it('find a race before it', async () => {
-    const { finds } = await sweepWith(racy, { only: ['failover'] }, raceFor(3_600_000));
+    const { finds } = await sweepWith(racy, { only: ['failover'] }, race(false));
     expect(finds).toEqual([SUSPECT]);
   });
 });

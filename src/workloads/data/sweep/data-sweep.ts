@@ -248,12 +248,11 @@ export class DataSweep {
   }
 
   /**
-   * Like `race`, for a test that can do without the races. None begins after `limit`, and the pairs
+   * Like `race`, for a test that can do without the races. None begins once `isOver`, and the pairs
    * that are unfinished then count as left out, for this reason.
    */
-  async raceAtMost(limit: Millis, reason: string): Promise<void> {
-    const end = performance.now() + limit;
-    this.#areRacesOver = () => performance.now() >= end;
+  async raceUntil(isOver: () => boolean, reason: string): Promise<void> {
+    this.#areRacesOver = isOver;
     await this.race();
     if (!this.#areRacesOver() || this.#options.signal.aborted) return;
     for (const { tally } of this.#pairs.filter(({ isRaced }) => !isRaced)) {
