@@ -1,6 +1,7 @@
 /** Tells the search how to play and confirm the trials of the data. */
 
 import type { CallProfile } from '../../../model/data.ts';
+import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import type { Occurrence } from '../../../model/occurrence.ts';
 import { joinedSerialFacts, NO_SERIAL_FACTS, type SeenOnce } from '../../../model/test-facts.ts';
 import {
@@ -72,8 +73,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   readonly #options: DataSearchOptions;
   readonly #sightings = new Sightings();
   /**
-   * The trials `lost-write` whose request was refused. An instance may remember the experiments that
-   * came before it, as a quota in its memory does, so their next try is the first request of its run.
+   * The trials `lost-write` whose request or preparation was refused. An instance may remember the
+   * experiments before it, as a rate limit in its memory does, so their next try has none.
    */
   readonly #refusedTrials = new Set<string>();
   readonly #prover: Prover;
@@ -113,9 +114,11 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     return `${fault} ${subjectOf(dataCase, fault === 'race')}`;
   }
 
-  #record({ name }: DataCase, outcome: TrialOutcome): void {
+  #record({ name, trial }: DataCase, outcome: TrialOutcome): void {
     this.outcomes.set(name, outcome);
-    if ('why' in outcome && outcome.why === REFUSED_ANYWAY) this.#refusedTrials.add(name);
+    const isRefused =
+      outcome.result === 'open' && (outcome.isUnprepared || outcome.why === REFUSED_ANYWAY);
+    if (isRefused && trial.data.fault === LOST_WRITE) this.#refusedTrials.add(name);
     this.serialFacts = joinedSerialFacts(this.serialFacts, outcome.serial);
   }
 

@@ -65,7 +65,8 @@ export type TrialOutcome = {
   /**
    * There is no answer. With `isVacuous`, the checks passed, but the calls have not tested them.
    * With `spoilsRun`, later trials need fresh servers and instances. With `hasAged`, a recorded
-   * request has begun to make a further write, which the samples lacked.
+   * request has begun to make a further write, which the samples lacked. With `isUnprepared`, the
+   * command of `--prepare` has failed.
    */
   | {
       readonly result: 'open';
@@ -73,5 +74,6 @@ export type TrialOutcome = {
       readonly isVacuous?: true;
       readonly spoilsRun?: true;
       readonly hasAged?: true;
+      readonly isUnprepared?: true;
     }
 );

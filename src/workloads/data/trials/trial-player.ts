@@ -105,9 +105,9 @@ const isPlainPass = (outcome: TrialOutcome): boolean =>
   outcome.result === 'holds' && !outcome.warnings && !outcome.serial?.unjudged.length;
 
 const outcomeOfError = (error: unknown, race: RaceLine | undefined): TrialOutcome => {
-  if (error instanceof PreparationError || error instanceof StateError) {
-    return { result: 'open', why: error.message };
-  }
+  if (error instanceof PreparationError)
+    return { result: 'open', why: error.message, isUnprepared: true };
+  if (error instanceof StateError) return { result: 'open', why: error.message };
   if (error instanceof BrokenReplayError) {
     return { result: 'open', why: error.message, ...(error.needsNewRun && { spoilsRun: true }) };
   }
