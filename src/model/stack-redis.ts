@@ -1,4 +1,4 @@
-/** Says which servers of the user's compose file can fail over, for those who plan the runs. */
+/** Says which Redis services of the user's compose file get a replica, and why a server gets none. */
 
 export interface StackRedis {
   /** The names of the file's Redis services. It may have none. */

@@ -60,11 +60,13 @@ const readLanguage = (language: Language, files: ProjectFiles, command: readonly
   );
   const named = traces.flatMap(({ id, namedIn }) => dependencyOf(id, namedIn));
   // A project that only installs an application lists no client, and gets them with that package.
-  const brought = traces
+  const installedClients = traces
     .filter(({ id }) => language.measured[id]?.listed)
     .flatMap(({ id, installed }) => dependencyOf(id, installed?.file));
   const listed = [...named, ...others];
-  const unlisted = brought.filter(({ product }) => !listed.some((own) => own.product === product));
+  const unlisted = installedClients.filter(
+    ({ product }) => !listed.some((own) => own.product === product),
+  );
   return { clients: [...listed, ...unlisted], traces, sources };
 };
 
@@ -103,7 +105,7 @@ const filesNear = (words: readonly string[], files: ProjectFiles): ProjectFiles 
 
 /**
  * Only the language of the instance's command counts, if the command shows it.
- * @param variables those that the user gives the instance
+ * @param variables the instance's environment variables, from `--env` and from the compose file
  */
 export const clientDependenciesOf = (
   source: Source,

@@ -30,7 +30,7 @@ const OVERVIEW: HelpOverview = {
       OPTIONS.on.flags,
       'Start these servers, such as `single` (one Redis), `managed` (Redis with a replica), `sentinel`, `cluster` or `postgresql`.',
     ],
-    [OPTIONS.data.flags, 'Start `postgresql`, `mysql` or `mongodb` beside them.'],
+    [OPTIONS.data.flags, 'Also start `postgresql`, `mysql`, `mongodb` or `redis`.'],
     [OPTIONS.servers.flags, 'Test the application in this compose file.'],
     [OPTIONS.setup.flags, 'Create your tables and rows with this command.'],
     [OPTIONS.env.flags, 'Give your program an environment variable.'],

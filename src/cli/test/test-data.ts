@@ -40,7 +40,7 @@ const MOST_WARNINGS = 8;
 const HAS_NO_JOBS = 'its calls to {work} do not tell one job from the next (see --call-key)';
 const RACES_BESIDE_FAILOVER: Millis = 60_000;
 const RACES_ARE_SLOW =
-  'its races take long, and a lock that only they would show was not looked for; `test` without --only plays them all';
+  'the races take long for this application, so the test left them out, and may have missed a lock that only a race reveals; `test` without --only tries them all';
 const LEFT_OUT_BY_RECHECK = 'left out by --recheck';
 const NEEDS_LOAD = 'to test that, add --load with a command that sends the request';
 const NEEDS_OWN_TEST =

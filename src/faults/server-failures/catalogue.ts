@@ -63,26 +63,26 @@ const listed = (failovers: Failovers, server?: string): ListedFailover[] =>
 const interruptionsOfEach = (servers: readonly string[]): ListedFailover[] =>
   servers.flatMap((server) => listed(interruptionsOf({ server }), server));
 
-/** The server of `--data` fails over as it would with `--on`, while those of `--on` keep working. */
+/** The kinds in which one of several servers fails over, while the others keep working. */
+const failoversOfOne = (server: string, failingTopology: TopologyKind) =>
+  listed(FAILOVERS_BY_TOPOLOGY[failingTopology] ?? {}, server).flatMap((failover) =>
+    'steps' in failover ? { ...failover, failingTopology } : [],
+  );
+
+/** The server of `--data` fails over as it would with `--on`. */
 export const failoversOfData = (on: TopologyKind, data: string | undefined): ListedFailover[] => {
   const failingTopology = replicatedTopologyOf(data);
   if (!failingTopology) return [];
   const electsByItself = on === 'sentinel' || on === 'cluster';
-  return listed(FAILOVERS_BY_TOPOLOGY[failingTopology] ?? {}, DATA_NODE)
-    .flatMap((failover) => ('steps' in failover ? failover : []))
-    .map((failover) => ({
-      ...failover,
-      failingTopology,
-      ...(electsByItself && { servers: { ...PATIENT_SERVERS, ...failover.servers } }),
-    }));
+  return failoversOfOne(DATA_NODE, failingTopology).map((failover) => ({
+    ...failover,
+    ...(electsByItself && { servers: { ...PATIENT_SERVERS, ...failover.servers } }),
+  }));
 };
 
-/** Each Redis fails over as a managed one, while the file's other servers keep working. */
+/** Each Redis of a compose file fails over as a managed one. Its other servers are interrupted. */
 const failoversInStack = (names: readonly string[], redis: readonly string[]): ListedFailover[] => [
-  ...redis
-    .flatMap((server) => listed(MANAGED_FAILOVERS, server))
-    .flatMap((failover) => ('steps' in failover ? failover : []))
-    .map((failover) => ({ ...failover, failingTopology: 'managed' as const })),
+  ...redis.flatMap((server) => failoversOfOne(server, 'managed')),
   ...interruptionsOfEach(names.filter((name) => !redis.includes(name))),
 ];
 

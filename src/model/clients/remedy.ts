@@ -38,7 +38,10 @@ export type Remedy =
 export interface MeasuredSettings extends Required<Settings> {
   /** The failovers from which they have recovered, with the data right. */
   readonly recovers: readonly FailoverId[];
-  /** The needs that they meet, among those that a recovery in the benchmark does not prove. */
+  /**
+   * What these settings make the client do, such as pinging a subscription. It is stated by hand,
+   * since a program of the benchmark can recover without ever needing that.
+   */
   readonly meets: readonly ClientNeed[];
 }
 

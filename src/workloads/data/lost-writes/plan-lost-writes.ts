@@ -7,7 +7,7 @@ import { failingServersOf } from '../../../model/stack-redis.ts';
 import type { DataService } from '../data-service.ts';
 import { caseOf, laggingReplicaOf } from '../plan/plan-data.ts';
 import type { FaultPlan } from '../plan/plan-faults.ts';
-import { type IsReplicated, isOnServersOfOn } from './replicated.ts';
+import { type IsReplicated, isOnLockServer } from './replicated.ts';
 
 type Trial = DataTrial & { readonly fault: typeof LOST_WRITE };
 
@@ -42,7 +42,7 @@ export const planLostWrites = (
     ? failingServersOf(stack).flatMap((replicatedServer) =>
         trialsOf(profile, ({ node }) => node === replicatedServer, { fault, replicatedServer }),
       )
-    : trialsOf(profile, isOnServersOfOn, { fault, ...laggingReplicaOf(profile, on) });
+    : trialsOf(profile, isOnLockServer, { fault, ...laggingReplicaOf(profile, on) });
   if (trials.length === 0) return skip(NOTHING_REPLICATED);
   return { cases: trials.map((data) => caseOf(data, profile, KILL_PRIMARY)) };
 };

@@ -9,6 +9,7 @@
  */
 
 import { polledTablesOf } from '../../../history/background.ts';
+import { failingTopologyOf } from '../../../history/failover/failing-server.ts';
 import { ONLY_PAIR, type Pair } from '../../../model/app-request.ts';
 import {
   type CallProfile,
@@ -200,8 +201,7 @@ export class TrialPlayer {
     const { pair = ONLY_PAIR } = data;
     const script = scriptOf(trial, {
       ...profilesOfTrial(this.#profile, data).held,
-      topology: (this.#nemesis.begin.failingTopology ??
-        this.#nemesis.begin.topology) as TopologyKind,
+      topology: failingTopologyOf(this.#nemesis.begin) as TopologyKind,
     });
     try {
       const { replayChecks } = this.#starter;
