@@ -55,6 +55,31 @@ it('takes a job that has not changed its row for missing work, and not for a sur
   expect(harmOf(trial, sample)).toBe('missing');
 });
 
+it('sees a number that two rows share, although the job of one of them is lost', () => {
+  const order = (number: string, billed: string) => added('orders', { number, billed });
+  const trial = resultOf([order('1', 'no'), order('1', 'yes')], ['orders'], ['orders', 'orders']);
+  const whole = ['orders', 'orders'];
+  const sample = resultOf([order('1', 'yes'), order('2', 'yes')], whole, whole);
+  expect(harmOf(trial, sample)).toBe('number');
+});
+
+it('takes two counters that a lost job has left equal for missing work', () => {
+  const counters = (successes: string) => [
+    added('statistics', { name: 'loaded', count: '1' }),
+    added('statistics', { name: 'succeeded', count: successes }),
+  ];
+  const whole = ['statistics', 'statistics'];
+  const trial = resultOf(counters('1'), ['statistics'], whole);
+  expect(harmOf(trial, resultOf(counters('2'), whole, whole))).toBe('missing');
+});
+
+it('takes two rows that still have their placeholder for missing work', () => {
+  const rows = (...numbers: string[]) => numbers.map((number) => added('invoices', { number }));
+  const whole = ['invoices', 'invoices'];
+  const trial = resultOf(rows('0', '0'), ['invoices'], ['invoices']);
+  expect(harmOf(trial, resultOf(rows('1', '2'), whole, whole))).toBe('missing');
+});
+
 it('names no harm if only a fencing token is lower', () => {
   const calls = [['wallets'], ['wallets']];
   const wallet = (fence: string) => [changed('wallets', { cents: '40', fence })];

@@ -47,35 +47,60 @@ const hasRepeatedWrite = (mismatch: Mismatch, samples: readonly Result[], loss: 
     .some((write) => isTooFrequent(write) && tables.some((table) => mayWriteTo(write, table)));
 };
 
-/** For each column of the new rows, its values that have a digit and do not vary by themselves. */
-const numbersIn = ({ changes }: Result): Map<string, string[]> => {
-  const cells = changes
+const isSteady = (value: string | null): value is string =>
+  value !== null && !value.startsWith(DESCRIBED);
+
+const hasDigit = (value: string): boolean => /\d/.test(value);
+
+interface NumberCell {
+  readonly table: string;
+  readonly column: string;
+  readonly value: string;
+  /** The row's other steady values, which are equal for the rows of two equal requests. */
+  readonly restOfRow: string;
+}
+
+const textOfCell = ({ table, column, value }: NumberCell): string => [table, column, value].join();
+
+/** The values of the new rows that have a digit, and do not vary by themselves. */
+const numbersIn = ({ changes }: Result): NumberCell[] =>
+  changes
     .filter(({ kind }) => kind === 'new')
-    .flatMap(({ table, values }) =>
-      Object.entries(values).flatMap(([column, value]) =>
-        value && /\d/.test(value) && !value.startsWith(DESCRIBED) ? { table, column, value } : [],
-      ),
-    );
-  return new Map(
-    [...grouped(cells, ({ table, column }) => `${table} ${column}`)].map(([name, alike]) => [
-      name,
-      alike.map(({ value }) => value),
-    ]),
+    .flatMap(({ table, values }) => {
+      const cells = Object.entries(values).flatMap(([column, value]) =>
+        isSteady(value) ? { column, value } : [],
+      );
+      const restOfRow = JSON.stringify(cells.filter(({ value }) => !hasDigit(value)));
+      return cells.flatMap((cell) => (hasDigit(cell.value) ? { table, ...cell, restOfRow } : []));
+    });
+
+/**
+ * The numbers that tell otherwise equal rows apart. Rows that differ anyway, such as one counter for
+ * each kind of event, may well have the same number once a job is lost.
+ */
+const serialNumbersIn = (result: Result): NumberCell[] => {
+  const columns = grouped(numbersIn(result), ({ table, column, restOfRow }) =>
+    [table, column, restOfRow].join(),
   );
+  return [...columns.values()]
+    .filter((cells) => cells.length > 1)
+    .filter((cells) => new Set(cells.map(({ value }) => value)).size === cells.length)
+    .flat();
 };
 
-const hasDuplicate = (values: readonly string[]): boolean => new Set(values).size < values.length;
+const countsOf = (result: Result): Map<string, number> =>
+  new Map([...grouped(numbersIn(result), textOfCell)].map(([text, { length }]) => [text, length]));
 
 /** Whether two new rows share a value in a column in which the serial order gives each its own. */
 const hasNumberTwice = (mismatch: Mismatch, loss: Loss): boolean => {
   const { trial, nearest } = mismatch;
   const tables = keptTablesOf(mismatch, loss);
-  const inTurn = numbersIn(nearest);
-  const hasEqualNumbers = [...numbersIn(trial)].some(([name, values]) => {
-    const usual = inTurn.get(name) ?? [];
-    const isOwnForEach = usual.length >= values.length && !hasDuplicate(usual);
-    return tables.includes(name.split(' ')[0] as string) && isOwnForEach && hasDuplicate(values);
-  });
+  const inTurn = countsOf(nearest);
+  const inTrial = countsOf(trial);
+  const hasEqualNumbers = serialNumbersIn(nearest)
+    .filter(({ table }) => tables.includes(table))
+    .map(textOfCell)
+    .some((text) => (inTrial.get(text) ?? 0) > (inTurn.get(text) ?? 0));
   // Values that vary by themselves, such as `2030-01-02/7`, are compared only by their equality.
   const hasEqualTokens = differingFacts(nearest, trial).relations.some(
     ({ kind, name, table, items }) =>
