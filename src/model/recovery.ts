@@ -84,6 +84,11 @@ export interface RecoveryResult extends FailoverCase {
   readonly usesFormerPrimary?: true;
   /** The outcome as a clause, such as `works again after 400 ms; 31 requests failed`. */
   readonly text: string;
+  /**
+   * The clauses of `text` that are no figures, such as a crash. Present if each instance has
+   * recovered, except in the runs of earlier releases.
+   */
+  readonly remarks?: readonly string[];
   readonly instances: readonly InstanceRecovery[];
   /** Absent in the runs of earlier releases, and if the run has ended before its count. */
   readonly work?: WorkCount;
@@ -117,6 +122,15 @@ export interface StreamedRoutes {
   readonly leftOut: readonly Pick<RouteLeftOut, 'route' | 'why'>[];
 }
 
+/** A failover that was not planned, or was left out later. */
+export interface UntriedFailover {
+  readonly failover: FailoverName;
+  /** A clause. */
+  readonly why: string;
+  /** These servers fail over, but never in this way. */
+  readonly cannotOccur?: true;
+}
+
 /** What `test` knows about the recovery beside its runs. */
 export interface RecoveryFacts {
   /** The failovers that this command was to play. Those without a run are unfinished. */
@@ -127,6 +141,5 @@ export interface RecoveryFacts {
   readonly unconfirmed?: readonly { readonly failover: FailoverName; readonly why: string }[];
   readonly troubleInChains?: readonly TroubleInChain[];
   readonly recorded?: StreamedRoutes;
-  /** The failovers that do not apply, each with the reason as a clause. */
-  readonly untried: readonly { readonly failover: FailoverName; readonly why: string }[];
+  readonly untried: readonly UntriedFailover[];
 }

@@ -105,7 +105,7 @@ it('counts one bug for one mistake, and keeps within 80 columns', () => {
     { width: 80, color: false, unicode: true },
   );
   expect(text).toMatch(
-    /^\n 1 bug and 1 warning\n\n ✗ 1 {2}An update is lost +shop\/orders.py:41 +2 pairs +race-ffff\n/,
+    / 1 bug\.\n\n 1 bug and 1 warning\n\n ✗ 1 {2}An update is lost +shop\/orders.py:41 +2 pairs +race-ffff\n/,
   );
   expect(text).toContain('has 1 bug.');
   expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);

@@ -100,7 +100,7 @@ describe('a service without a lock', () => {
     const text = printed(greenTest());
     expect(text.match(/✓/g)).toHaveLength(6);
     expect(text).toMatch(
-      /Not tested – what happens if a deploy .* – what every such test leaves out/,
+      /Not tested \(.* what every such test leaves out\) – what happens if a deploy/,
     );
     expect(text).not.toMatch(/not tested:|a clock jumps/);
     expect(text).toContain('Your data survives the 6 tested situations.');
@@ -109,7 +109,7 @@ describe('a service without a lock', () => {
   it('reads once that the time ran out, with what is left and the time to give', () => {
     const text = printed(lateTest);
     expect(text.match(/ran out|ended early|gave no/g)).toEqual(['ran out']);
-    expect(text).toMatch(/^ Your service \(node app\.js\) .* Not part of this test – /);
+    expect(text).toMatch(/^ No full answer\. .* Not part of this test /);
     expect(text).toMatch(/Not finished – 9 races – what happens/);
     expect(text).toContain(
       '(--for 4m). It went to start and setup (40 s), learning the requests (20 s) and races (3 min). At this pace the test needs at least 50 min, since it has not planned all faults yet. Run it again with --for 60m or more.',

@@ -82,8 +82,8 @@ export const shortened = (answer: string, parts: readonly Part[]): string => {
   return parts.flatMap(linesOf).join('\n');
 };
 
-/** What the README shows of the failover of its shop: the proof, and the first rows. */
+/** What the README shows of the failover of its shop: the headline, the proof and the table. */
 export const README_PARTS: readonly Part[] = [
-  { from: /\(fault-/, before: /To fix:/ },
-  { from: /what if/, before: /the primary freezes/ },
+  { from: /can go wrong/, before: /To fix:/ },
+  { from: /what if/, before: /promotion/ },
 ];

@@ -132,7 +132,7 @@ describe('--races-only', () => {
     expect(lockPreflight.preflightOf).not.toHaveBeenCalled();
     expect([exitCode, scorecardOf(report).test?.exitCode, fakes.up]).toEqual([0, 0, 0]);
     expect(printed(report)).toMatch(
-      /Not tested – faults, such as [^–]* --races-only\) No bugs found\. The test tried races, and no faults\./,
+      /Not tested – faults, such as [^–]* --races-only\) .*No bugs found\. The test tried races, and no faults\./,
     );
     for (const render of [renderMarkdown, renderJunit, renderGithub])
       expect(render(report)).toMatch(/no faults/);

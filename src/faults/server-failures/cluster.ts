@@ -5,6 +5,7 @@ import {
   COMMON_FAILOVERS,
   type Failover,
   type Failovers,
+  impossible,
   NO_SENTINELS,
   PATIENT_SERVERS,
   slowElection,
@@ -32,9 +33,9 @@ const { killed, frozen, planned, twice } = COMMON_FAILOVERS;
 export const CLUSTER_FAILOVERS: Failovers = {
   killed: onEachUsedShard(killed),
   'slow-election': slowElection(SLOW_FAILURE_TIMEOUT),
-  demoted: {
-    whyNot: 'in Redis Cluster, a demoted primary redirects its clients; --on managed tries it',
-  },
+  demoted: impossible(
+    'in Redis Cluster, a demoted primary redirects its clients; --on managed tries it',
+  ),
   frozen: onEachUsedShard(frozen),
   'frozen-with-sentinel': NO_SENTINELS,
   'sentinels-restart': NO_SENTINELS,

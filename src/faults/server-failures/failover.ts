@@ -26,7 +26,11 @@ export interface Failover {
 export interface NotPlayed {
   /** A clause for the user. */
   readonly whyNot: string;
+  /** These servers fail over, but never in this way. */
+  readonly cannotOccur?: true;
 }
+
+export const impossible = (whyNot: string): NotPlayed => ({ whyNot, cannotOccur: true });
 
 /** What each kind of failover is on one topology. A kind that means nothing there is absent. */
 export type Failovers = Readonly<Partial<Record<FailoverId, Failover | NotPlayed>>>;
@@ -65,6 +69,4 @@ export const slowElection = (promoteAfter: Millis): Failover => ({
   steps: [inject('kill', { ...KILL_PRIMARY, how: 'hang' }), promotion()],
 });
 
-export const NO_SENTINELS: NotPlayed = {
-  whyNot: 'these servers have no sentinels; --on sentinel tries it',
-};
+export const NO_SENTINELS = impossible('these servers have no sentinels; --on sentinel tries it');

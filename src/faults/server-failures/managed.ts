@@ -3,6 +3,7 @@
 import {
   COMMON_FAILOVERS,
   type Failovers,
+  impossible,
   LONG_GAP,
   NO_SENTINELS,
   slowElection,
@@ -17,8 +18,7 @@ export const MANAGED_FAILOVERS: Failovers = {
   },
   'frozen-with-sentinel': NO_SENTINELS,
   'sentinels-restart': NO_SENTINELS,
-  'subscription-killed': {
-    whyNot:
-      'behind one address, every subscription is on the primary, and dies when that is killed',
-  },
+  'subscription-killed': impossible(
+    'behind one address, every subscription is on the primary, and dies when that is killed',
+  ),
 };

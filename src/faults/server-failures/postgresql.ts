@@ -2,7 +2,7 @@
 
 import type { Step } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { type Failover, type Failovers, LONG_GAP } from './failover.ts';
+import { type Failover, type Failovers, impossible, LONG_GAP } from './failover.ts';
 import {
   delayed,
   FREEZE_PRIMARY,
@@ -32,5 +32,5 @@ export const POSTGRESQL_FAILOVERS: Failovers = {
     heal('return', 'stop'),
   ),
   frozen: promotedAfter(USUAL_GAP, inject('freeze', FREEZE_PRIMARY)),
-  twice: { whyNot: 'PostgreSQL has only one standby here' },
+  twice: impossible('PostgreSQL has only one standby here'),
 };

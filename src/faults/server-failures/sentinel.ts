@@ -2,7 +2,13 @@
 
 import type { Millis } from '../../model/time.ts';
 import { SENTINEL_NAMES } from '../../model/topology.ts';
-import { COMMON_FAILOVERS, type Failovers, PATIENT_SERVERS, slowElection } from './failover.ts';
+import {
+  COMMON_FAILOVERS,
+  type Failovers,
+  impossible,
+  PATIENT_SERVERS,
+  slowElection,
+} from './failover.ts';
 import { delayed, FREEZE_PRIMARY, heal, inject, KILL_PRIMARY, promotion } from './steps.ts';
 
 /** The sentinels need about one more second to agree on the failure and to promote a replica. */
@@ -22,9 +28,9 @@ const { killed, frozen, planned, twice } = COMMON_FAILOVERS;
 export const SENTINEL_FAILOVERS: Failovers = {
   killed: { ...killed, servers: PATIENT_SERVERS },
   'slow-election': slowElection(SLOW_FAILURE_TIMEOUT),
-  demoted: {
-    whyNot: 'Sentinel closes the connections of a demoted primary; --on managed tries it',
-  },
+  demoted: impossible(
+    'Sentinel closes the connections of a demoted primary; --on managed tries it',
+  ),
   frozen: { ...frozen, servers: PATIENT_SERVERS },
   'frozen-with-sentinel': {
     servers: PATIENT_SERVERS,
@@ -42,9 +48,9 @@ export const SENTINEL_FAILOVERS: Failovers = {
       promotion(),
     ],
   },
-  'subscription-killed': {
-    whyNot: 'subscriptions are on the primary here, and the test already kills that',
-  },
+  'subscription-killed': impossible(
+    'subscriptions are on the primary here, and the test already kills that',
+  ),
   planned: { ...planned, servers: PATIENT_SERVERS },
   twice: { ...twice, servers: PATIENT_SERVERS },
 };

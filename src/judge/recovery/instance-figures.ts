@@ -108,12 +108,21 @@ const longSessionInWords = ({ begin, traffic }: FailoverRecord): string[] => {
     : [];
 };
 
-/** Such as `works again after 400 ms; 31 requests failed`. */
-export const recoveryInWords = (
+/** Such as `works again after 400 ms` and `31 requests failed`. */
+export const figuresInWords = (instances: readonly InstanceRecovery[]): string[] => {
+  const standbys = instances.filter(({ isStandby }) => isStandby);
+  return [
+    `works again after ${duration(recoveryTimeOf(instances))}`,
+    ...failedRequestsInWords(instances),
+    ...(standbys.length > 0 ? [`${namesOf(standbys)} took over as a standby`] : []),
+  ];
+};
+
+/** What a reader should know about a recovery beside its figures. */
+export const remarksOn = (
   instances: readonly InstanceRecovery[],
   record: FailoverRecord,
-): string => {
-  const standbys = instances.filter(({ isStandby }) => isStandby);
+): string[] => {
   const openCount = record.loads.filter(({ isCutOff }) => isCutOff).length;
   const isUnreadable = record.traffic.all.some(
     ({ node, topic }) => topic === 'burst' && record.begin.nodes.includes(node),
@@ -122,13 +131,10 @@ export const recoveryInWords = (
     .filter((name) => record.wasConnected(name) && !record.comebacks.has(name))
     .map((name) => record.shownName(name));
   return [
-    `works again after ${duration(recoveryTimeOf(instances))}`,
-    ...failedRequestsInWords(instances),
     ...(openCount > 0 ? [`${plural(openCount, 'request')} had no reply yet`] : []),
     ...crashesInWords(instances),
-    ...(standbys.length > 0 ? [`${namesOf(standbys)} took over as a standby`] : []),
     ...(unjudged.length > 0 ? [`not judged, for lack of work: ${list(unjudged)}`] : []),
     ...longSessionInWords(record),
     ...(isUnreadable && record.subject.kind === 'data' ? [UNREADABLE] : []),
-  ].join('; ');
+  ];
 };

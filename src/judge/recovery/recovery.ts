@@ -15,7 +15,13 @@ import {
   stuckInWords,
   unprovedInWords,
 } from './failure-in-words.ts';
-import { crashesInWords, figuresOf, recoveryInWords, recoveryTimeOf } from './instance-figures.ts';
+import {
+  crashesInWords,
+  figuresInWords,
+  figuresOf,
+  recoveryTimeOf,
+  remarksOn,
+} from './instance-figures.ts';
 import { lateAmong } from './late-instances.ts';
 import { oldConnectionsInWords, oldWritersIn } from './old-connections.ts';
 import { stuckFinding } from './stuck-finding.ts';
@@ -49,6 +55,9 @@ const failureOf = (stuck: Stuck, run: RunState): Omit<JudgedRecovery, 'instances
   return { outcome: 'late', ...failure, advice: adviceOnLateness(stuck) };
 };
 
+const MAYBE_IDLE =
+  'that is above the limit, but the instance may only have been waiting for its next request or job';
+
 const successOf = (
   instances: readonly InstanceRecovery[],
   record: FailoverRecord,
@@ -57,25 +66,27 @@ const successOf = (
   const { recoverWithin: limit } = record.begin;
   const time = recoveryTimeOf(instances);
   const stall = nanosToMillis(record.stalledUntil(record.readyAt + millisToNanos(time)));
-  const text = [
-    recoveryInWords(instances, record),
+  const remarks = [
+    ...remarksOn(instances, record),
     ...oldConnectionsInWords(run),
     ...(stall > 0
       ? [`the test itself stood still for ${duration(stall)} on this busy machine`]
       : []),
-  ].join('; ');
+  ];
+  const text = [...figuresInWords(instances), ...remarks].join('; ');
   if (limit === undefined) {
     const isSlow = millisToNanos(time - stall) > TIME_TO_FOLLOW;
-    return { outcome: 'recovered', ...(isSlow && { isSlow }), text };
+    return { outcome: 'recovered', ...(isSlow && { isSlow }), text, remarks };
   }
-  if (time <= limit)
-    return { outcome: 'recovered', text: `${text}; the limit is ${duration(limit)}` };
-  return stall > 0
-    ? { outcome: 'open', text }
-    : {
-        outcome: 'recovered',
-        text: `${text}; that is above the limit, but the instance may only have been waiting for its next request or job`,
-      };
+  if (time <= limit) {
+    return { outcome: 'recovered', text: `${text}; the limit is ${duration(limit)}`, remarks };
+  }
+  if (stall > 0) return { outcome: 'open', text };
+  return {
+    outcome: 'recovered',
+    text: `${text}; ${MAYBE_IDLE}`,
+    remarks: [...remarks, MAYBE_IDLE],
+  };
 };
 
 /** @param record the run's record, whose roll call has begun */

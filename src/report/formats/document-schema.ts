@@ -237,6 +237,9 @@ const recoveryResult = z.object({
     .enum(RECOVERY_OUTCOMES)
     .describe('stuck is a bug, unprepared a missing precaution, and late a missed limit'),
   isSlow: z.exactOptional(z.literal(true)),
+  remarks: z.exactOptional(
+    z.array(z.string()).describe('the clauses of text that are no figures, such as a crash'),
+  ),
   usesFormerPrimary: z.exactOptional(
     z
       .literal(true)
@@ -310,7 +313,15 @@ export const testFactsSchema = z.object({
           leftOut: z.array(z.object({ route: z.string(), why: z.string() })),
         }),
       ),
-      untried: z.array(z.object({ failover: failoverName, why: z.string() })),
+      untried: z.array(
+        z.object({
+          failover: failoverName,
+          why: z.string(),
+          cannotOccur: z.exactOptional(
+            z.literal(true).describe('these servers never fail over in this way'),
+          ),
+        }),
+      ),
     }),
   ),
   recoverWithin: z.exactOptional(z.number().describe('--recover-within, in milliseconds')),

@@ -4,6 +4,7 @@
  * "what if" questions, and the remaining groups folded away.
  */
 
+import { EXIT } from '../../model/errors.ts';
 import { failoverInWords } from '../../model/failovers.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import { ADVICE_TITLE, adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
@@ -69,8 +70,8 @@ const signOf = (run: ScoredRun): string => {
 
 /** The sign before the headline. A CI job that fails always gets a cross or a warning. */
 const headlineSign = ({ headline, groups, failure, test }: Scorecard): string => {
-  // The command `test` has a verdict of its own, which the headline's colour shows.
-  if (test) return { red: SIGNS.failed, yellow: SIGNS.error, green: SIGNS.passed }[headline.colour];
+  if (test?.exitCode === EXIT.asExpected) return SIGNS.passed;
+  if (test) return headline.colour === 'red' ? SIGNS.failed : SIGNS.error;
   const failed = groups.flatMap(({ runs }) => runs).filter(({ status }) => status !== 'passed');
   const hasNoRuns = groups.length === 0;
   const hasEndedEarly = failure !== undefined;
@@ -305,7 +306,7 @@ export const renderMarkdown = (reported: Reported): string => {
     ({ scenario, lock, reason }) => `${shortTitleOf({ scenario, lock })}: ${reason}`,
   );
   return `${[
-    `## ${headlineSign(card)} redlock-chaos: ${headlineInWords(headline, code)}`,
+    `## ${headlineSign(card)} redlock-chaos: ${card.test ? prose(headlineInWords(headline)) : headlineInWords(headline, code)}`,
     ...(failure === undefined ? [] : [codeBlock([`Not all runs could be made: ${failure}`])]),
     ...(lock?.isCustom
       ? [`Your ${subject.noun}: ${code(lock.shortName)} on ${prose(servers)}.`]

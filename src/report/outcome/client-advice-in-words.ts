@@ -119,7 +119,13 @@ const clientParagraphsOf = (runs: readonly RunResult[]): AdviceParagraph[] => {
   return [...grouped(advice, ({ client }) => client?.name).values()].flatMap((ofClient) => {
     const { client } = ofClient.find((entry) => !entry.client?.isUncertain) ?? ofClient[0];
     const byRemedy = grouped(ofClient, ({ remedy }) => JSON.stringify(remedy));
-    return [{ text: recognitionInWords(client) }, ...[...byRemedy.values()].map(paragraphOf)];
+    return [...byRemedy.values()]
+      .map(paragraphOf)
+      .map((paragraph, at) =>
+        at === 0
+          ? { ...paragraph, text: `${recognitionInWords(client)} ${paragraph.text}` }
+          : paragraph,
+      );
   });
 };
 

@@ -1,4 +1,5 @@
 import { anyOf } from '../../model/phrases.ts';
+import type { RecoveryResult } from '../../model/recovery.ts';
 import type { Answer } from './answer.ts';
 
 export const MOST_NAMED = 3;
@@ -8,3 +9,7 @@ export const whenInWords = (rows: readonly Answer[]): string =>
   rows.length > MOST_NAMED
     ? `after ${rows.length} kinds of failover`
     : `if ${anyOf(rows.map(({ question }) => question))}`;
+
+/** The result behind a row of `recovery`. */
+export const recoveryOf = ({ runs: [run] }: Answer): RecoveryResult | undefined =>
+  run?.result.recovery;

@@ -1,27 +1,8 @@
 import { expect, it } from 'vitest';
-import { FailoverHistory, SERVICE } from '../../judge/recovery/failover-history.fixture.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { runWith, testWith } from '../failover.fixture.ts';
 import { scorecardOf } from './scorecard.ts';
-
-/** A run whose instances get this reply from this node after the failover. */
-const runWith = async (node: string, reply: string, isCutShort = false): Promise<RunResult> => {
-  const history = new FailoverHistory(SERVICE);
-  const serve = (server: string, text: string) => (instance: string) =>
-    history.request(instance, text === 'OK' ? 201 : 500, () =>
-      history.command(instance, server, { reply: text }),
-    );
-  history.during(3, serve('old', 'OK'));
-  history.failOver('planned-failover');
-  history.during(40, serve(node, reply));
-  if (reply !== 'OK' && !isCutShort) history.step('overdue');
-  return {
-    ...(await history.judge({ isCutShort })),
-    ...{ scenario: 'recovery/killed', lock: 'node app.js', topology: 'managed', infra: 'local' },
-    ...{ seed: '1', phases: [], versions: {}, images: {}, folder: 'run' },
-    ...(isCutShort && { exitCode: 4, failure: 'the run did not end within 1 min' }),
-  };
-};
 
 const RUNS = {
   recovered: await runWith('new', 'OK'),
@@ -31,16 +12,7 @@ const RUNS = {
 };
 
 const answerTo = (run: RunResult, facts: Partial<TestFacts> = {}) =>
-  scorecardOf({
-    runs: [run],
-    skipped: [],
-    test: {
-      ...{ required: [], ignored: [], occasional: [], unfinished: [], isOutOfTime: false },
-      sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no lock' },
-      recovery: { planned: ['killed'], untried: [] },
-      ...facts,
-    },
-  }).test;
+  scorecardOf(testWith([run], facts)).test;
 
 const exitCodesOf = (run: RunResult, facts: Partial<TestFacts> = {}) =>
   [{}, { only: ['recovery'] }, { required: ['recovery'] }].map(
@@ -58,12 +30,6 @@ it.each([
 
 it('lets --ignore pass the bug, unless the recovery is required', () => {
   expect(exitCodesOf(RUNS.stuck, { ignored: ['liveness:hung-instance'] })).toEqual([0, 0, 2]);
-});
-
-it('names a missing precaution in the last line', () => {
-  expect(answerTo(RUNS.unprepared)?.headline.parts).toEqual([
-    'No bugs found. A precaution is missing: an instance stays stuck if the primary is killed',
-  ]);
 });
 
 it('lists each failover without a run, and gives no pass while a planned one is missing', () => {

@@ -14,29 +14,35 @@ import {
 } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { anyOf, plural } from '../../model/phrases.ts';
-import { RECOVERY_PREFIX, type RecoveryFacts, type RecoveryResult } from '../../model/recovery.ts';
+import {
+  RECOVERY_PREFIX,
+  type RecoveryFacts,
+  type RecoveryResult,
+  type UntriedFailover,
+} from '../../model/recovery.ts';
 import { LEFT_OUT_BY_ONLY, LEFT_OUT_BY_SKIP } from '../../model/situation-names.ts';
 import { ENDED_EARLY } from '../../model/test-facts.ts';
 import { PRODUCT_NAMES, PRODUCTS, productOfOn } from '../../model/topology.ts';
 import { type RunResult, SLOW } from '../../model/verdict.ts';
 import type { Answer, QuestionAnswer } from './answer.ts';
 import { saying } from './answer-parts.ts';
-import { MOST_NAMED, whenInWords } from './failovers-in-words.ts';
+import { MOST_NAMED, recoveryOf, whenInWords } from './failovers-in-words.ts';
 import { gapsOfStream } from './recording-in-words.ts';
 import { withOverlap } from './recovery-overlaps.ts';
 import { CLASS_LABELS, type ScoredRun, scoredRun } from './scored-run.ts';
-import { storedWorkInHeadline, UNCONFIRMED, withStoredWork } from './stored-work.ts';
+import { UNCONFIRMED, withStoredWork } from './stored-work.ts';
 
 export interface RecoveryAnswer extends QuestionAnswer {
   readonly rows: readonly Answer[];
   /** Each follows the words "Not tested:". */
   readonly gaps: readonly string[];
+  /** Those of `gaps` that every test on these servers has, so that a short answer can omit them. */
+  readonly usualGaps: readonly string[];
   /** Undefined if every planned failover has an answer. */
   readonly whyUnfinished: string | undefined;
 }
 
 const QUESTION = 'each instance must work again after a failover';
-const SO_FAR = 'works so far';
 const NO_SCENARIOS = { skipped: [], notRun: [], isAccepted: false } as const;
 
 const conclusionOf = (
@@ -45,7 +51,8 @@ const conclusionOf = (
 ): Pick<Answer, 'outcome' | 'colour' | 'label' | 'bugRuns'> => {
   switch (outcome) {
     case 'recovered':
-      if (usesFormerPrimary) return { outcome: 'survives', colour: 'yellow', label: SO_FAR };
+      if (usesFormerPrimary)
+        return { outcome: 'survives', colour: 'yellow', label: 'works so far' };
       return isSlow
         ? { outcome: 'survives', colour: 'yellow', label: SLOW }
         : { outcome: 'survives', colour: 'green', label: 'survives' };
@@ -118,24 +125,29 @@ const untriedInWords = (untried: FailoverCase, runs: readonly ScoredRun[]): stri
   });
 };
 
+interface Gap {
+  readonly text: string;
+  readonly isUsual?: boolean;
+}
+
 /** @param isAll no failover has a result */
 const gapsOf = (
-  untried: RecoveryFacts['untried'],
+  untried: readonly UntriedFailover[],
   isAll: boolean,
   runs: readonly ScoredRun[],
-): string[] =>
-  [...grouped(untried, ({ why }) => why)].map(([why, alike]) => {
+): Gap[] => {
+  const whenOf = (alike: readonly UntriedFailover[], why: string): string => {
     const isChoice = why === LEFT_OUT_BY_ONLY || why === LEFT_OUT_BY_SKIP;
-    if (isChoice && alike.length > MOST_NAMED) {
-      return `whether each instance works again after the other kinds of failover (${why})`;
-    }
+    if (isChoice && alike.length > MOST_NAMED) return 'after the other kinds of failover';
+    if (isAll && alike.length === untried.length) return 'after any kind of failover';
     const cases = alike.map(({ failover }) => failoverCaseOf(failover)).sort(byReportOrder);
-    const when =
-      isAll && alike.length === untried.length
-        ? 'after any kind of failover'
-        : `if ${anyOf(cases.map((one) => untriedInWords(one, runs)))}`;
-    return `whether each instance works again ${when} (${why})`;
-  });
+    return `if ${anyOf(cases.map((one) => untriedInWords(one, runs)))}`;
+  };
+  return [...grouped(untried, ({ why }) => why)].map(([why, alike]) => ({
+    text: `whether each instance works again ${whenOf(alike, why)} (${why})`,
+    isUsual: alike.every(({ cannotOccur }) => cannotOccur),
+  }));
+};
 
 const NO_PACKET_LOSS =
   'whether each instance works again if the host of the primary vanishes (the test drops no packets, so a new connection never times out, and TCP keepalives are answered)';
@@ -144,7 +156,7 @@ const RARE_HEARTBEAT =
   "whether a service stays healthy in Consul's catalog, if its heartbeat comes less often than every 5 s (state its period with --once-per)";
 
 const isOnConsul = ({ result }: ScoredRun): boolean => result.topology.startsWith('consul');
-const failoverOf = ({ runs: [run] }: Answer) => run?.result.recovery?.failover;
+const failoverOf = (row: Answer) => recoveryOf(row)?.failover;
 const hasPromotion = (row: Answer): boolean => !isInterruption(failoverOf(row));
 const hasSilence = (row: Answer): boolean =>
   ['frozen', 'leader-frozen', 'silent'].includes(failoverOf(row) ?? '');
@@ -213,6 +225,12 @@ export const recoveryAnswerOf = (
   const ofChosen = facts.untried.filter(({ why }) => why !== LEFT_OUT_BY_ONLY);
   const whyNoRow =
     rows.length === 0 ? ((ofChosen.at(-1) ?? facts.untried.at(-1))?.why ?? ENDED_EARLY) : undefined;
+  const gaps: Gap[] = [
+    ...gapsOf([...unplayed, ...facts.untried], rows.length === 0, allRuns),
+    ...gapsOfStream(facts.recorded).map((text) => ({ text })),
+    ...(rows.some(hasSilence) ? [{ text: NO_PACKET_LOSS, isUsual: true }] : []),
+    ...(rows.length > 0 && runs.some(isOnConsul) ? [{ text: RARE_HEARTBEAT }] : []),
+  ];
   return {
     ...NO_SCENARIOS,
     id: 'recovery',
@@ -221,34 +239,7 @@ export const recoveryAnswerOf = (
     ...summaryOf(rows, whyUnfinished ?? whyNoRow),
     whyUnfinished,
     rows: rows.map(withOverlap),
-    gaps: [
-      ...gapsOf([...unplayed, ...facts.untried], rows.length === 0, allRuns),
-      ...gapsOfStream(facts.recorded),
-      ...(rows.some(hasSilence) ? [NO_PACKET_LOSS] : []),
-      ...(rows.length > 0 && runs.some(isOnConsul) ? [RARE_HEARTBEAT] : []),
-    ],
+    gaps: gaps.map(({ text }) => text),
+    usualGaps: gaps.flatMap(({ text, isUsual }) => (isUsual ? text : [])),
   };
 };
-
-const instancesInHeadline = (answer: RecoveryAnswer): string[] => {
-  const { outcome, effect, rows } = answer;
-  if (outcome === 'precaution') return [`A precaution is missing: ${effect}`];
-  if (outcome === 'not-tested')
-    return ['It is not known whether each instance works again after every failover'];
-  const slow = rows.filter(({ label }) => label === SLOW);
-  const slowNote =
-    outcome === 'survives' && slow.length > 0 ? `, but slowly ${whenInWords(slow)}` : '';
-  const atRisk = rows.filter(({ label }) => label === SO_FAR);
-  return [
-    `${effect.replace(/^./, (letter) => letter.toUpperCase())}${slowNote}`,
-    ...(atRisk.length > 0
-      ? [
-          `An instance stays on the former primary ${whenInWords(atRisk)}, where its next write would fail`,
-        ]
-      : []),
-  ];
-};
-
-/** The sentences for the headline of a test that passes. Empty if no failover has a result. */
-export const recoveryInHeadline = (answer: RecoveryAnswer | undefined): string[] =>
-  answer?.rows.length ? [...instancesInHeadline(answer), ...storedWorkInHeadline(answer.rows)] : [];

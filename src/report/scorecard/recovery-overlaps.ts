@@ -7,7 +7,6 @@
 import { failoverInWords } from '../../model/failovers.ts';
 import type { Answer } from './answer.ts';
 import { saying } from './answer-parts.ts';
-import { whenInWords } from './failovers-in-words.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 
 export const withOverlap = (row: Answer): Answer => {
@@ -28,16 +27,6 @@ export const withOverlap = (row: Answer): Answer => {
     ...saying(`${overlap.text}; ${row.effect}`),
     ...(isBug && { bugRuns: [run] }),
   };
-};
-
-/** The sentence for the headline of a test that passes. Empty if no holders overlapped. */
-export const overlapsInHeadline = (
-  answer: { readonly rows: readonly Answer[] } | undefined,
-): string[] => {
-  const rows = (answer?.rows ?? []).filter(({ runs }) =>
-    runs.some(({ result }) => result.recovery?.overlap),
-  );
-  return rows.length > 0 ? [`Work can run twice at once ${whenInWords(rows)}`] : [];
 };
 
 /** The advice on each overlap that is no bug, since a bug has its advice with its proof. */

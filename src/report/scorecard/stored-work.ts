@@ -4,10 +4,9 @@ import { DATA_NODE } from '../../model/data.ts';
 import { type FailoverName, failoverNameOf, isInterruption } from '../../model/failovers.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
 import { arrangementOf, PRODUCT_NAMES } from '../../model/topology.ts';
-import { countInWords, miscountOf } from '../../model/work-count.ts';
+import { miscountOf } from '../../model/work-count.ts';
 import type { Answer } from './answer.ts';
 import { saying } from './answer-parts.ts';
-import { whenInWords } from './failovers-in-words.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 
 const WARNINGS = { lost: 'work is lost', repeated: 'work is repeated' } as const;
@@ -40,35 +39,6 @@ export const withStoredWork = (
   }
   const miscount = miscountOf(work);
   return miscount ? { ...row, colour: 'yellow', label: WARNINGS[miscount] } : row;
-};
-
-const recoveryOf = ({ runs: [run] }: Answer): RecoveryResult | undefined => run?.result.recovery;
-
-/** The sentences for the headline of a test that passes. */
-export const storedWorkInHeadline = (rows: readonly Answer[]): string[] => {
-  const miscounts = (['lost', 'repeated'] as const).flatMap((miscount) => {
-    const wrong = rows.filter((row) => miscountOf(recoveryOf(row)?.work) === miscount);
-    const work = wrong[0] && recoveryOf(wrong[0])?.work;
-    if (!work) return [];
-    const figures = wrong.length === 1 ? `: ${countInWords(work)}` : '';
-    const subject =
-      miscount === 'lost' ? 'Less work is stored than was confirmed' : 'Work is repeated';
-    return `${subject} ${whenInWords(wrong)}${figures}`;
-  });
-  const seenOnce = rows.filter(({ label }) => label === UNCONFIRMED);
-  const unconfirmed = seenOnce.filter((row) => recoveryOf(row)?.falseInvariant);
-  const onlyInChain = seenOnce.filter((row) => !unconfirmed.includes(row));
-  return [
-    ...miscounts,
-    ...(unconfirmed.length > 0
-      ? [`An invariant was false ${whenInWords(unconfirmed)}, which is not confirmed`]
-      : []),
-    ...(onlyInChain.length > 0
-      ? [
-          `A problem was seen once ${whenInWords(onlyInChain)}, on processes that had been through other failovers before. It did not happen again on fresh processes`,
-        ]
-      : []),
-  ];
 };
 
 const replicaOf = (topology: string, failovers: string, hasLagTrial: boolean): string[] => {

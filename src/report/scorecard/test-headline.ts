@@ -3,19 +3,16 @@
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmOf } from '../../judge/verdict/mistakes.ts';
 import { EXIT } from '../../model/errors.ts';
-import { RISKS } from '../../model/failures.ts';
-import { anyOf, list, plural } from '../../model/phrases.ts';
+import { list, plural } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { Answer } from './answer.ts';
 import { isDataBug, isJobBug, uncomparedInWords, unconfirmedInWords } from './data-answers.ts';
-import { risksOf } from './effects.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
 import type { Headline } from './headline.ts';
-import { recoveryInHeadline } from './recovery-answer.ts';
-import { overlapsInHeadline } from './recovery-overlaps.ts';
 import type { ScoredRun } from './scored-run.ts';
 import { exitCodeOfFailures } from './test-exit-code.ts';
 import { withoutInvariants } from './test-gaps.ts';
+import { gravestNewsOf, newsOf } from './test-news.ts';
 import { forbiddenWarnings } from './test-objections.ts';
 import type { TestResults } from './test-results.ts';
 
@@ -34,36 +31,39 @@ const survivalInWords = (
   return `Your ${judged} survives ${situations}${data && withoutInvariants(tested).length === 0 ? ', and your invariants held' : ''}`;
 };
 
-/** For a test that passed: what can still happen to the work. Empty if no question was tested. */
-const risksInWords = (results: TestResults): string[] => {
-  const { situations: rows } = results;
-  const runs = results.runs.filter(({ result }) => !result.recovery);
+const asSentence = (clause: string): string => clause.replace(/^./, (one) => one.toUpperCase());
+
+/** What has gone well, for a test that has no other news. */
+const passesInWords = (results: TestResults): string[] => {
+  const { situations: rows, recovery, facts } = results;
   const tested = rows.filter(({ outcome }) => outcome !== 'not-tested');
-  const harmed = tested.filter(({ outcome }) => outcome !== 'survives');
-  if (results.facts.isRacesOnly) {
-    const hasWarnings = harmed.some(({ hasOnlyCaveats }) => hasOnlyCaveats);
-    return [...(hasWarnings ? ['There are warnings'] : []), 'The test tried races, and no faults'];
-  }
-  const situations = plural(tested.length, 'tested situation');
-  const risks = risksOf(harmed.length > 0 ? harmed.flatMap((row) => row.runs) : runs);
-  const canHappen = `Work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
-  // The test passed, so a row of the data that does not survive has only warnings.
-  if (harmed.length > 0 && harmed.every(({ isOfData }) => isOfData)) {
-    return [`There are warnings for ${harmed.length} of ${situations}`];
-  }
-  if (harmed.length > 0) return [`${canHappen} in ${harmed.length} of ${situations}`];
-  const survives = survivalInWords(tested, tested.length === rows.length, results);
+  const survivesAll =
+    !facts.isRacesOnly &&
+    tested.length > 0 &&
+    tested.every(({ outcome }) => outcome === 'survives');
   return [
-    ...(tested.length > 0 ? [survives] : []),
-    ...(risks.length > 0 ? [`${canHappen} in other scenarios`] : []),
+    ...(survivesAll ? [survivalInWords(tested, tested.length === rows.length, results)] : []),
+    ...(recovery?.outcome === 'survives' ? [asSentence(recovery.effect)] : []),
   ];
 };
 
-/** A lost job passes as a limit, but a reader of only the last line must still learn of it. */
-const lostWorkInWords = ({ situations }: TestResults): string[] => {
-  const questions = situations.flatMap(({ losesWork, question }) => (losesWork ? question : []));
-  return questions.length > 0 ? [`Confirmed work is lost if ${anyOf(questions)}`] : [];
-};
+/** What a pass must not be taken for. */
+const limitsInWords = ({ facts, recovery }: TestResults): string[] => [
+  ...(facts.isRacesOnly ? ['The test tried races, and no faults'] : []),
+  ...uncomparedInWords(facts.data),
+  ...(recovery?.outcome === 'not-tested' && recovery.rows.length > 0
+    ? ['It is not known whether each instance works again after every failover']
+    : []),
+];
+
+/** Good news never stands as a sentence of its own before bad news. */
+const withBut = (goodNews: string, [first, ...more]: readonly string[]): string[] =>
+  first === undefined ? [goodNews] : [`${goodNews}, but ${first}`, ...more.map(asSentence)];
+
+const headlineOf = (colour: Headline['colour'], sentences: readonly string[]): Headline => ({
+  colour,
+  parts: [sentences.join('. ')],
+});
 
 const bugsInWords = (bugs: readonly ScoredRun[], { facts, subject }: TestResults): string => {
   const { ignored } = facts;
@@ -95,15 +95,16 @@ const exceptionsInWords = (ignored: readonly string[], facts: TestFacts): string
   return exceptions.length > 0 ? `, except ${exceptions.join(', and ')}` : '';
 };
 
-export const headlineOfTest = (results: TestResults, exitCode: number): Headline => {
-  const { runs, answers, facts, subject, isIncomplete, isPart } = results;
-  // Runs that do not pass, by the class of their failure. A run without a class proved nothing.
-  const failing = (wanted: FailureClass | undefined): ScoredRun[] =>
-    runs.filter(({ status, failureClass }) => status !== 'passed' && failureClass === wanted);
-  const bugs = failing('bug');
-  const unexplained = failing('cause-unknown');
-  const slow = failing('too-slow');
-  const unproved = failing(undefined);
+/** The runs that do not pass, with this class of failure. A run without a class proved nothing. */
+const failingAmong = (runs: readonly ScoredRun[], wanted?: FailureClass): ScoredRun[] =>
+  runs.filter(({ status, failureClass }) => status !== 'passed' && failureClass === wanted);
+
+/** A sentence for each reason why the test fails. */
+const failuresInWords = (results: TestResults): string[] => {
+  const { runs, answers, facts, subject } = results;
+  const bugs = failingAmong(runs, 'bug');
+  const unexplained = failingAmong(runs, 'cause-unknown');
+  const slow = failingAmong(runs, 'too-slow');
   const unmetRequirements = answers.filter(
     ({ id, outcome, hasOnlyCaveats }) =>
       facts.required.includes(id) &&
@@ -111,40 +112,38 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
       outcome !== 'survives' &&
       outcome !== 'not-tested',
   );
-  const failures = [
+  return [
     bugs.length > 0 && bugsInWords(bugs, results),
     forbiddenWarnings(facts).length > 0 && `Your ${subject.noun} has warnings`,
     unexplained.length > 0 && `${plural(unexplained.length, 'run')} failed for an unknown cause`,
     slow.length > 0 && `Your ${subject.judged} is too slow in ${plural(slow.length, 'run')}`,
     unmetRequirements.length > 0 &&
       `Your ${subject.judged} fails --require ${unmetRequirements.map(({ id }) => id).join(',')}`,
-  ].filter(Boolean);
-  if (failures.length > 0) return { colour: 'red', parts: [failures.join('. ')] };
+  ].filter((failure) => failure !== false);
+};
+
+export const headlineOfTest = (results: TestResults, exitCode: number): Headline => {
+  const { runs, facts, isIncomplete, isPart } = results;
+  const failures = failuresInWords(results);
+  const gravestNews = gravestNewsOf(results).map(asSentence);
+  if (failures.length > 0) return headlineOf('red', [...failures, ...gravestNews]);
   const ignored = facts.ignored.filter((name) =>
     runs.some(({ mistakes }) => mistakes.some((mistake) => mistake.name === name)),
   );
   const except = exceptionsInWords(ignored, facts);
+  const news = newsOf(results);
   if (exitCode === EXIT.asExpected) {
-    return {
-      colour: 'green',
-      parts: [
-        [
-          `No bugs found${isPart ? ' in this part' : ''}${except}`,
-          ...risksInWords(results),
-          ...lostWorkInWords(results),
-          ...uncomparedInWords(facts.data),
-          ...recoveryInHeadline(results.recovery),
-          ...overlapsInHeadline(results.recovery),
-        ].join('. '),
-      ],
-    };
+    return headlineOf(news.length > 0 ? 'yellow' : 'green', [
+      ...withBut(`No bugs found${isPart ? ' in this part' : ''}${except}`, news),
+      ...(news.length > 0 ? [] : passesInWords(results)),
+      ...limitsInWords(results),
+    ]);
   }
   if (facts.data?.seenOnce) {
-    return {
-      colour: 'yellow',
-      parts: [`No full answer: ${unconfirmedInWords(facts.data.seenOnce)}`],
-    };
+    const doubt = `No full answer: ${unconfirmedInWords(facts.data.seenOnce)}`;
+    return headlineOf('yellow', [doubt, ...gravestNews]);
   }
+  const unproved = failingAmong(runs);
   const whyIncomplete = isIncomplete
     ? 'not all runs could be made'
     : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
@@ -153,10 +152,10 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
     results.situations.some(({ outcome }) => outcome !== 'not-tested') ||
     runs.some(({ result }) => result.verdict !== 'inconclusive');
   const soFar = hasAnyResult
-    ? `No bugs found so far${except}`
-    : 'Nothing has been tested to the end, so this says nothing about bugs';
-  return {
-    colour: 'yellow',
-    parts: [`No full answer${whyIncomplete ? `: ${whyIncomplete}` : ''}. ${soFar}`],
-  };
+    ? withBut(`No bugs found so far${except}`, news)
+    : ['Nothing has been tested to the end, so this says nothing about bugs', ...gravestNews];
+  return headlineOf('yellow', [
+    `No full answer${whyIncomplete ? `: ${whyIncomplete}` : ''}`,
+    ...soFar,
+  ]);
 };

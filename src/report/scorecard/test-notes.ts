@@ -22,7 +22,8 @@ const IDEMPOTENCY_ADVICE =
 const UNPROVED_OVERLAP =
   'An overlap has an unknown cause. Its fault can end even a correct lock, so it proves no bug. To fail on it, name its situation with --require.';
 
-const STUCK_INSTANCE = 'To fail the test while an instance stays stuck, add --require recovery.';
+const STUCK_INSTANCE =
+  'A missing precaution is no bug. To fail the test on a stuck instance, add --require recovery.';
 
 /** A job's UUID is shortened to its first part, which is enough to find it in the run's events. */
 const UUID = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g;
@@ -73,10 +74,11 @@ const baselineNotesOf = ({ baseline, data }: TestFacts): string[] =>
 const isTolerated = ({ status, isIgnored }: ScoredRun): boolean =>
   status === 'passed' && !isIgnored;
 
+/** A failover with advice on its client needs no note, since that advice is more exact. */
 const precautionNoteOf = (tolerated: readonly ScoredRun[]): string[] => {
   const precautions = new Set(
-    tolerated.flatMap(({ failureClass, result: { precaution } }) =>
-      failureClass === 'precaution' && precaution
+    tolerated.flatMap(({ failureClass, result: { precaution, recovery } }) =>
+      failureClass === 'precaution' && precaution && !recovery?.clientAdvice
         ? (PRECAUTIONS[precaution]?.inShort ?? precaution)
         : [],
     ),

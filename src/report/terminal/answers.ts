@@ -3,7 +3,7 @@
 import type { Answer } from '../scorecard/answer.ts';
 import type { AnswerPart } from '../scorecard/answer-parts.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
-import { padTo } from '../text/columns.ts';
+import { padTo, widest, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
@@ -15,34 +15,55 @@ const signOf = ({ colour }: AnswerRow, style: Style): string =>
 
 type AnswerRow = Pick<Answer, 'question' | 'label' | 'colour' | 'parts'>;
 
-/** `noteOn` supplies a remark to put after the name of a run. */
-export const drawAnswers = (
-  table: readonly AnswerRow[],
+const INDENT_BELOW = ' '.repeat(5);
+/** A longer question gets lines of its own, and does not widen the column of the others. */
+const MAX_QUESTION_WIDTH = 48;
+
+interface TableOptions<Row> {
+  readonly title?: string;
+  /** A remark to put after the name of a run. */
+  readonly noteOn?: (run: ScoredRun) => string;
+  /** Lines that stand below a row. */
+  readonly below?: (row: Row) => readonly string[];
+}
+
+export const drawAnswers = <Row extends AnswerRow>(
+  table: readonly Row[],
   style: Style,
-  { title = 'What if', noteOn = (_: ScoredRun): string => '' } = {},
+  { title = 'What if', noteOn = () => '', below = () => [] }: TableOptions<Row> = {},
 ): string[] => {
   if (table.length === 0) return [];
-  const questionWidth = Math.max(...table.map(({ question }) => question.length));
-  const isStacked = style.width < MIN_WIDTH_FOR_COLUMNS;
-  const indent = ' '.repeat(isStacked ? 5 : 3 + questionWidth + 2);
+  const isInColumn = (question: string): boolean =>
+    style.width >= MIN_WIDTH_FOR_COLUMNS && widthOf(question) <= MAX_QUESTION_WIDTH;
+  const questionWidth = widest(
+    table.map(({ question }) => style.text(question)).filter(isInColumn),
+  );
   const inWords = (part: AnswerPart): string =>
     typeof part === 'string' ? part : `${part.name}${part.run ? noteOn(part.run) : ''}`;
-  const rows = table.flatMap((answer) => {
-    const { question, label, parts, colour } = answer;
+  const rowLines = (row: Row): string[] => {
+    const { label, parts, colour } = row;
+    const question = style.text(row.question);
+    const effect = style.text(parts.map(inWords).join(''));
     const paint = colour === 'grey' ? style.bold : style[colour];
-    const [first = '', ...continuation] = wrap(
-      style.text(`${label}: ${parts.map(inWords).join('')}`),
-      style.width,
-      indent,
-    );
-    const start = ` ${paint(signOf(answer, style))} `;
-    const text = first.trimStart().replace(label, paint(label));
-    return [
-      ...(isStacked
-        ? [start + question, indent + text]
-        : [`${start}${padTo(question, questionWidth)}  ${text}`]),
-      ...continuation,
-    ];
-  });
-  return [...wrap(style.text(title), style.width, ' ').map(style.bold), ...rows];
+    const wrapAnswer = (indent: string): string[] =>
+      wrap(`${label}: ${effect}`, style.width, indent).map((line, at) =>
+        at === 0 ? line.replace(label, paint(label)) : line,
+      );
+    const sign = ` ${paint(signOf(row, style))} `;
+    if (!isInColumn(question)) {
+      const [first = '', ...more] = wrap(question, style.width, '   ');
+      return [sign + first.trimStart(), ...more, ...wrapAnswer(INDENT_BELOW)];
+    }
+    const start = `${sign}${padTo(question, questionWidth)}  `;
+    const [first = '', ...more] = wrapAnswer(' '.repeat(3 + questionWidth + 2));
+    // A long answer takes fewer lines below its question than in the narrow column.
+    const linesBelow = wrap(effect, style.width, INDENT_BELOW);
+    return linesBelow.length < more.length
+      ? [`${start}${paint(label)}:`, ...linesBelow]
+      : [start + first.trimStart(), ...more];
+  };
+  return [
+    ...wrap(style.text(title), style.width, ' ').map(style.bold),
+    ...table.flatMap((row) => [...rowLines(row), ...below(row)]),
+  ];
 };

@@ -41,16 +41,8 @@ export const renderConclusion = (
     return crash + renderTestAnswer(card, card.test, commandRuns.test, style);
   }
   if (card.test) {
-    const refusals = commandRuns.test?.refusedCommands;
-    return (
-      crash +
-      renderScorecard(
-        card,
-        { ...scorecardOptions, occasional: new Set(commandRuns.test?.occasional) },
-        options,
-      ) +
-      (refusals === undefined ? '' : paragraph(wrap(refusals, style.width, ' ')))
-    );
+    const occasional = new Set(commandRuns.test?.occasional);
+    return crash + renderScorecard(card, { ...scorecardOptions, occasional }, options);
   }
   const headline = paragraph(headlineLines(card, style));
   const scope = paragraph(card.scope.questions.flatMap((text) => wrap(text, style.width, ' ')));

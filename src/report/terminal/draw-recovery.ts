@@ -6,6 +6,7 @@
  *      c1 ██████░░░░░░xxxxxxxx▄█████ 574 ms, 6 failed
  */
 
+import { stripVTControlCharacters } from 'node:util';
 import { failoverInWords } from '../../model/failovers.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
@@ -62,9 +63,15 @@ const figuresInShort = (instance: InstanceRecovery): string =>
     ...(instance.crashes > 0 ? [plural(instance.crashes, 'crash', 'crashes')] : []),
   ].join(', ');
 
-const drawFailover = (recovery: RecoveryResult, style: Style): string[] => {
-  const { activity } = recovery;
-  if (!activity) return [];
+const shownTimeOf = (activity: RecoveryActivity): string =>
+  `(${duration(stepCountOf(activity) * activity.stepMillis)} shown)`;
+
+/** The row of the events, and then the lanes. */
+const drawActivity = (
+  activity: RecoveryActivity,
+  recovery: RecoveryResult,
+  style: Style,
+): [events: string, ...lanes: string[]] => {
   const stepCount = stepCountOf(activity);
   const names = activity.lanes.map((lane) => style.text(laneName(lane)));
   const nameWidth = Math.max(0, ...names.map(widthOf)) + 1;
@@ -82,19 +89,43 @@ const drawFailover = (recovery: RecoveryResult, style: Style): string[] => {
     const fits = margin.length + stepCount + 1 + figures.length <= style.width;
     return fits ? `${row} ${figures}` : [row, margin + figures];
   });
-  const title = `If ${failoverInWords(recovery)} (${duration(stepCount * activity.stepMillis)} shown)`;
+  return [margin + style.bold(eventRow(activity)), ...lanes];
+};
+
+const drawFailover = (recovery: RecoveryResult, style: Style): string[] => {
+  const { activity } = recovery;
+  if (!activity) return [];
+  const title = `If ${failoverInWords(recovery)} ${shownTimeOf(activity)}`;
   return [
     ...wrap(style.text(title), style.width, INDENT),
-    margin + style.bold(eventRow(activity)),
-    ...lanes,
+    ...drawActivity(activity, recovery, style),
   ];
 };
 
-const drawLegend = (activities: readonly RecoveryActivity[], style: Style): string[] => {
-  const { states, letters, hasBackground } = legendOf(activities);
+const INDENT_BELOW_ROW = '  ';
+
+/** For a failover whose row in a table already names it. */
+export const drawBelowRow = (recovery: RecoveryResult, style: Style): string[] => {
+  const { activity } = recovery;
+  if (!activity) return [];
+  const width = style.width - INDENT_BELOW_ROW.length;
+  const [events, ...lanes] = drawActivity(activity, recovery, { ...style, width });
+  const shownTime = `  ${shownTimeOf(activity)}`;
+  const fits = widthOf(stripVTControlCharacters(events) + shownTime) <= width;
+  return [fits ? events + style.dim(shownTime) : events, ...lanes].map(
+    (line) => INDENT_BELOW_ROW + line,
+  );
+};
+
+/** Empty if none of the failovers has a drawing. */
+export const drawLegend = (recoveries: readonly RecoveryResult[], style: Style): string[] => {
+  const { states, letters, hasBackground } = legendOf(
+    recoveries.flatMap(({ activity }) => activity ?? []),
+  );
   const entries = [
     ...states.map((state) => [signsOf(state, 1, style), ACTIVITY_STATES[state]] as const),
     ...letters.map((letter) => [style.bold(letter), EVENTS[letter]] as const),
+    ...(hasBackground ? [['', BACKGROUND_IN_WORDS] as const] : []),
   ];
   const lines: string[] = [];
   let room = 0;
@@ -102,20 +133,22 @@ const drawLegend = (activities: readonly RecoveryActivity[], style: Style): stri
     const width = `${INDENT}x ${words}`.length;
     const start = width <= room ? lines.pop() : '';
     room = (start ? room : style.width) - width;
-    lines.push(`${start}${INDENT}${sign} ${style.dim(words)}`);
+    lines.push(`${start}${INDENT}${sign && `${sign} `}${style.dim(words)}`);
   }
-  const note = `At the right: the time to recover once the server was ready, and any failed requests.${hasBackground ? ` ${BACKGROUND_IN_WORDS}.` : ''}`;
-  return [...lines, ...wrap(note, style.width, INDENT).map(style.dim)];
+  return lines;
 };
+
+const FIGURES_IN_WORDS =
+  'At the right: the time to recover once the server was ready, and any failed requests.';
 
 /** Empty if no run has a failover to draw. */
 export const drawRecoveries = (runs: readonly RunResult[], style: Style): string[] => {
   const recoveries = recoveriesIn(runs);
-  const activities = recoveries.flatMap(({ activity }) => activity ?? []);
-  if (activities.length === 0) return [];
+  if (!recoveries.some(({ activity }) => activity)) return [];
   return [
     ...recoveries.flatMap((recovery) => drawFailover(recovery, style)),
     '',
-    ...drawLegend(activities, style),
+    ...drawLegend(recoveries, style),
+    ...wrap(FIGURES_IN_WORDS, style.width, INDENT).map(style.dim),
   ];
 };

@@ -20,7 +20,7 @@ import { drawProof } from './proof.ts';
 import { drawShortDifference, drawShortProof } from './short-proof.ts';
 
 /** Further warnings stay in the list, and `report` shows each by its id. */
-const MAX_WARNINGS_DRAWN = 4;
+const MAX_WARNINGS_DRAWN = 1;
 
 const signOf = (finding: TestFinding, style: Style): string => {
   if (!isOpen(finding)) return style.dim(style.aside);
@@ -147,42 +147,49 @@ const legendLines = (drawn: readonly TestFinding[], hidden: number, style: Style
     ...orderInWords({ rows, order: [], ignorable: [] }),
     ...(hidden > 0 ? [`The proof is left out for ${plural(hidden, 'more warning')}.`] : []),
   ];
-  const [first] = drawn;
-  if (!first) return [];
   return [
     ...wrap(sentences.join(' '), style.width, ' ').map(style.dim),
     ...[...new Set(drawn.flatMap(({ breach }) => breach.code?.hint ?? []))].flatMap((hint) =>
       wrap(style.text(hint), style.width, ' '),
     ),
-    ...offerLines('To see a finding in full:', `npx redlock-chaos report ${first.id}`, style),
   ];
 };
 
-/**
- * Returns the lines of each paragraph. `isWhole` asks for every proof in full, and not shortened.
- */
-export const drawFindings = (
-  { findings, counts }: TestVerdict,
-  isWhole: boolean,
+/** The paragraphs above the proofs: how many findings there are, and a line for each. */
+const overviewOf = (findings: readonly TestFinding[], counts: string, style: Style): string[][] => [
+  wrap(counts, style.width, ' ').map(style.bold),
+  [
+    ...listLines(findings.filter(isOpen), style),
+    ...findings.filter((one) => !isOpen(one)).map((finding) => acceptedLine(finding, style)),
+  ],
+];
+
+/** Returns the lines of each paragraph, with every proof in full. */
+export const drawWholeFindings = ({ findings, counts }: TestVerdict, style: Style): string[][] =>
+  findings.length === 0
+    ? []
+    : [
+        ...overviewOf(findings, counts, style),
+        ...findings
+          .filter(isOpen)
+          .map((finding, at) => drawFinding(finding, `${at + 1}  `, true, style)),
+      ];
+
+/** Returns the lines of each paragraph. A single finding needs no list above its proof. */
+export const drawShortFindings = (
+  { findings, counts = '' }: Pick<TestVerdict, 'findings'> & { readonly counts?: string },
   style: Style,
 ): string[][] => {
   if (findings.length === 0) return [];
   const open = findings.filter(isOpen);
-  const hidden = isWhole
-    ? []
-    : open.filter(({ level }) => level === 'warning').slice(MAX_WARNINGS_DRAWN);
+  const hidden = open.filter(({ level }) => level === 'warning').slice(MAX_WARNINGS_DRAWN);
   const drawn = open.filter((finding) => !hidden.includes(finding));
-  return [
-    wrap(counts, style.width, ' ').map(style.bold),
-    [
-      ...listLines(open, style),
-      ...findings
-        .filter((finding) => !isOpen(finding))
-        .map((finding) => acceptedLine(finding, style)),
-    ],
-    ...drawn.map((finding, at) => drawFinding(finding, `${at + 1}  `, isWhole, style)),
-    isWhole ? [] : legendLines(drawn, hidden.length, style),
-  ];
+  const proofs = drawn.map((finding, at) => drawFinding(finding, `${at + 1}  `, false, style));
+  const legend = legendLines(drawn, hidden.length, style);
+  const [onlyProof] = proofs;
+  return onlyProof && findings.length === 1
+    ? [[...onlyProof, ...legend]]
+    : [...overviewOf(findings, counts, style), ...proofs, legend];
 };
 
 export const renderWholeFindings = (findings: readonly TestFinding[], style: Style): string =>

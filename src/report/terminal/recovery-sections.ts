@@ -15,22 +15,25 @@ import { offerLines } from './offer.ts';
 /** The settings are never wrapped, so that they can be copied. */
 export const drawClientAdvice = (runs: readonly RunResult[], style: Style): string[] => {
   const paragraph = (text = ''): string[] => wrap(style.text(text), style.width, '   ');
-  const lines = adviceParagraphsOf(runs).flatMap(({ text, settings }) => {
-    if (!settings) return paragraph(text);
-    const code = settings.lines.map((line) => `     ${style.bold(style.text(line))}`.trimEnd());
-    return [
-      ...paragraph(text),
-      '',
-      ...code,
-      '',
-      ...(settings.note ? [...paragraph(settings.note), ''] : []),
-    ];
-  });
-  return lines.at(-1) === '' ? lines.slice(0, -1) : lines;
+  return adviceParagraphsOf(runs).flatMap(({ text, settings }) => [
+    ...paragraph(text),
+    ...(settings?.lines ?? []).map((line) => `       ${style.bold(style.text(line))}`.trimEnd()),
+    ...paragraph(settings?.note),
+  ]);
 };
 
+const runsOf = ({ recovery }: Scorecard): RunResult[] =>
+  (recovery?.runs ?? []).map(({ result }) => result);
+
+const titled = (title: string, lines: readonly string[], style: Style): string[] =>
+  lines.length === 0 ? [] : [` ${style.bold(title)}`, ...lines];
+
+export const adviceSection = (card: Scorecard, style: Style): string[] =>
+  titled(ADVICE_TITLE, drawClientAdvice(runsOf(card), style), style);
+
 /** One command is enough to try a fix. A bug matters more than a missing precaution. */
-const replayOffer = (runs: readonly RunResult[], style: Style): string[] => {
+export const replayOffer = (card: Scorecard, style: Style): string[] => {
+  const runs = runsOf(card);
   const failed = recoveriesIn(runs).filter(
     ({ outcome }) => outcome !== 'recovered' && outcome !== 'open',
   );
@@ -41,13 +44,8 @@ const replayOffer = (runs: readonly RunResult[], style: Style): string[] => {
   return offerLines(text, replayCommand(`.redlock-chaos/${basename(run.folder)}`, run), style);
 };
 
-export const recoverySections = ({ recovery }: Scorecard, style: Style): string[][] => {
-  const runs = (recovery?.runs ?? []).map(({ result }) => result);
-  const titled = (title: string, lines: readonly string[]): string[] =>
-    lines.length === 0 ? [] : [` ${style.bold(title)}`, ...lines];
-  return [
-    titled('The work of each instance over time', drawRecoveries(runs, style)),
-    titled(ADVICE_TITLE, drawClientAdvice(runs, style)),
-    replayOffer(runs, style),
-  ];
-};
+export const recoverySections = (card: Scorecard, style: Style): string[][] => [
+  titled('The work of each instance over time', drawRecoveries(runsOf(card), style), style),
+  adviceSection(card, style),
+  replayOffer(card, style),
+];

@@ -13,11 +13,11 @@ import { widthOf } from '../text/columns.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
-import { drawFindings } from './findings.ts';
+import { drawWholeFindings } from './findings.ts';
 import { drawGroup, isByChance } from './group.ts';
 import { offerLines } from './offer.ts';
 import { recoverySections } from './recovery-sections.ts';
-import { offersOnBugs } from './test-answer.ts';
+import { noteLines, offersOnBugs } from './test-answer.ts';
 
 export interface ScorecardOptions {
   /** Also explains the runs that need no action. */
@@ -53,7 +53,7 @@ export const renderScorecard = (
   const offersBaseline = !hasAccepted && !isPartial && !test;
   const sections = [
     card.lock ? subjectLines(card, style) : [],
-    ...(test ? drawFindings(test, true, style) : [headlineLines(card, style)]),
+    ...(test ? drawWholeFindings(test, style) : [headlineLines(card, style)]),
     ...card.remainingGroups
       .filter(isExplained)
       .map((group) => drawGroup(group, { occasional, verbose }, style)),
@@ -85,14 +85,13 @@ export const renderScorecard = (
 
 /** The verdict of `test`. It is printed last, so that it is still on the screen. */
 const answerOfTest = (card: Scorecard, test: TestVerdict, style: Style): string[][] => [
+  noteLines(test, style),
+  card.scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' ')),
   [
     ...(test.pin === undefined ? [] : offerLines(PIN_IN_WORDS, test.pin, style)),
     ...offersOnBugs(card, test, style),
   ],
-  [
-    ...headlineLines(card, style),
-    ...card.scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' ')),
-  ],
+  headlineLines(card, style),
 ];
 
 const subjectLines = ({ lock, servers, subject }: Scorecard, style: Style): string[] => {

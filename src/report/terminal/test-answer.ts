@@ -1,41 +1,26 @@
 /**
- * Renders the result of `redlock-chaos test` on one screen: the findings with their proofs, a table
- * of what each fault does to the user's work, what was not tested, and the headline with what to do
- * next. `--verbose` prints the longer scorecard instead.
+ * Renders the result of `redlock-chaos test` on about one screen: the findings with their proofs, a
+ * table of what each fault does to the user's work, what was not tested, and what to do next. The
+ * headline stands first for the reader of a log, and last for the reader of a terminal. `--verbose`
+ * prints the longer scorecard instead.
  */
 
 import { processOf } from '../../model/incarnation.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
-import type { Answer } from '../scorecard/answer.ts';
-import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
-import { HOW_TRIALS_WORK } from '../scorecard/data-answers.ts';
 import { isOpen } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
-import { type Group, type Scorecard, testedInWords } from '../scorecard/scorecard.ts';
-import { replicaInWords } from '../scorecard/stored-work.ts';
+import type { Group, Scorecard } from '../scorecard/scorecard.ts';
 import { isUsualGap } from '../scorecard/test-gaps.ts';
 import { NOT_FINISHED, objectionInWords } from '../scorecard/test-objections.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
-import { drawAnswers } from './answers.ts';
 import { type BugNumbers, bugNumbersOf } from './bug-numbers.ts';
-import { drawFindings } from './findings.ts';
+import { drawShortFindings } from './findings.ts';
 import { drawGroup } from './group.ts';
 import { offerLines } from './offer.ts';
-import { recoverySections } from './recovery-sections.ts';
-
-const DETAILS = 'Details: npx redlock-chaos report --open (a page), or report --verbose';
-
-const USUAL_GAPS = 'what every such test leaves out (report --verbose lists it)';
-
-/** Explains the last row of the table, whose name says little by itself. */
-const noteOnOtherScenarios = ({ table }: Scorecard): string[] =>
-  table.some(({ question }) => question === OTHER_SCENARIOS)
-    ? [
-        `The row "${OTHER_SCENARIOS}" has the runs that fit no single row above, such as a run with several different faults.`,
-      ]
-    : [];
+import { adviceSection, replayOffer } from './recovery-sections.ts';
+import { drawTestTable } from './test-table.ts';
 
 /** If there are bugs, suggests how to check a fix, and how to let them pass until then. */
 export const offersOnBugs = (
@@ -111,53 +96,61 @@ const failureLines = (
   );
 };
 
-/** The failovers answer a question of their own, so they get their own heading. */
-const tableLines = (card: Scorecard, bugs: BugNumbers, style: Style): string[] => {
-  const failovers = card.recovery?.rows ?? [];
-  const situations = card.table.filter((row) => !failovers.includes(row));
-  const draw = (rows: readonly Answer[], title: string): string[] =>
-    drawAnswers(
-      rows.map((row) => ({ ...row, parts: [row.effect, bugs.referenceIn(row)] })),
-      style,
-      { title },
-    );
-  if (situations.length === 0) {
-    return draw(failovers, `${testedInWords(card)}: does each instance work again if`);
-  }
-  return [
-    ...draw(situations, `${testedInWords(card)}: what if`),
-    ...draw(failovers, 'Does each instance work again if'),
-  ];
-};
-
 const joinedSections = (sections: readonly (readonly string[])[]): string =>
   `\n${sections.flatMap((section) => (section.length > 0 ? section.join('\n') : [])).join('\n\n')}\n`;
 
+const headlineLines = ({ headline }: TestVerdict, style: Style): string[] =>
+  wrap(style.text(`${headlineInWords(headline)}.`), style.width, ' ').map((line) =>
+    style.bold(style[headline.colour](line)),
+  );
+
+export const noteLines = ({ remedies }: TestVerdict, style: Style): string[] =>
+  listLines('Notes on what does not fail the test', remedies, style);
+
 /** A recheck answers one question, so it has no table, and draws no finding that was known before. */
 const renderRecheckAnswer = (test: TestVerdict, style: Style): string => {
-  const { headline, objections } = test;
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
-  // The first paragraph counts the known findings too.
-  const [, ...findings] = drawFindings(
-    { ...test, findings: test.findings.filter(isOpen) },
-    false,
-    style,
-  );
   return joinedSections([
-    ...findings,
+    [...headlineLines(test, style), ...test.objections.map(objectionInWords).flatMap(lines)],
+    ...drawShortFindings({ findings: test.findings.filter(isOpen) }, style),
     test.method.flatMap(lines),
-    listLines('Notes on what does not fail the test', test.remedies, style),
+    noteLines(test, style),
     listLines('Not tested', test.untested, style),
-    [
-      ...lines(`${headlineInWords(headline)}.`).map((line) =>
-        style.bold(style[headline.colour](line)),
-      ),
-      ...objections.map(objectionInWords).flatMap(lines),
-    ],
+    headlineLines(test, style),
   ]);
 };
 
-/** The headline stands below the table, where the terminal still shows it. */
+const gapLines = (
+  card: Scorecard,
+  test: TestVerdict,
+  facts: TestFacts,
+  style: Style,
+): string[][] => {
+  const unfinished = test.objections.flatMap((objection) => objection.unfinished ?? []);
+  const gaps = test.untested.filter(
+    (gap) => !isUsualGap(gap, facts, card.subject) && !card.recovery?.usualGaps.includes(gap),
+  );
+  const title = unfinished.length > 0 ? 'Not part of this test' : 'Not tested';
+  const usualGaps = 'what every such test leaves out';
+  const hasUsualGaps = gaps.length < test.untested.length;
+  return [
+    listLines(NOT_FINISHED, unfinished, style),
+    gaps.length > 0 || !hasUsualGaps
+      ? listLines(
+          hasUsualGaps ? `${title} (report --verbose adds ${usualGaps})` : title,
+          gaps,
+          style,
+        )
+      : listLines(title, [`${usualGaps} (report --verbose lists it)`], style),
+  ];
+};
+
+const detailsInWords = ({ findings }: TestVerdict): string => {
+  const id = findings.find(isOpen)?.id;
+  const commands = id ? `report ${id}, report --open` : 'report --open (a page),';
+  return `Details: npx redlock-chaos ${commands} or report --verbose`;
+};
+
 export const renderTestAnswer = (
   card: Scorecard,
   test: TestVerdict,
@@ -165,51 +158,29 @@ export const renderTestAnswer = (
   style: Style,
 ): string => {
   if (test.recheck) return renderRecheckAnswer(test, style);
-  const { groups, headline } = card;
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
   // Instances that are named after their role, such as `worker-1`, need no explanation.
   const hasRoles = card.answers.some(({ ofRoles }) => ofRoles);
   const bugs = bugNumbersOf(card, facts.ignored);
-  const gaps = test.untested.filter((gap) => !isUsualGap(gap, facts, card.subject));
-  const untested = gaps.length < test.untested.length ? [...gaps, USUAL_GAPS] : gaps;
-  const table = tableLines(card, bugs, style);
-  const unfinished = test.objections.flatMap((objection) => objection.unfinished ?? []);
-  const sections = [
-    ...drawFindings(test, false, style),
+  return joinedSections([
+    headlineLines(test, style),
+    ...drawShortFindings(test, style),
     ...card.remainingGroups
       // Only the reader can tell whether an unexplained overlap matters, even if it passes.
       .filter(({ needsAction, name }) => needsAction || name === 'cause-unknown')
       // The row of a late failover says all that its group would.
       .filter(({ name, runs }) => name !== 'slow' || runs.some(({ result }) => !result.recovery))
       .map((group) => failureLines(group, bugs, hasRoles, style)),
-    table.length === 0
-      ? lines(
-          card.lock ? `${testedInWords(card)}: the test did not finish any situation.` : '',
-        ).map(style.bold)
-      : [
-          ...table,
-          ...[
-            ...replicaInWords(card.recovery?.rows ?? []),
-            ...noteOnOtherScenarios(card),
-            ...bugs.note,
-            // How trials work is the same in every test, so the short answer leaves it out.
-            ...test.method.filter((text) => !text.startsWith(HOW_TRIALS_WORK)),
-          ]
-            .flatMap((text) => wrap(style.text(text), style.width, '   '))
-            .map(style.dim),
-        ],
-    ...recoverySections(card, style),
-    listLines('Notes on what does not fail the test', test.remedies, style),
-    listLines(NOT_FINISHED, unfinished, style),
-    listLines(unfinished.length > 0 ? 'Not part of this test' : 'Not tested', untested, style),
+    drawTestTable(card, bugs, style),
+    adviceSection(card, style),
+    noteLines(test, style),
+    ...gapLines(card, test, facts, style),
     [
-      ...lines(`${headlineInWords(headline)}.`).map((line) =>
-        style.bold(style[headline.colour](line)),
-      ),
-      ...offersOnBugs(card, test, style),
       ...test.objections.flatMap(({ text }) => lines(text)),
-      ...(groups.length > 0 ? lines(DETAILS).map(style.dim) : []),
+      ...offersOnBugs(card, test, style),
+      ...replayOffer(card, style),
+      ...(card.groups.length > 0 ? lines(detailsInWords(test)).map(style.dim) : []),
+      ...headlineLines(test, style),
     ],
-  ];
-  return joinedSections(sections);
+  ]);
 };

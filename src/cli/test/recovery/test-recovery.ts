@@ -10,7 +10,7 @@ import { pause } from '../../../model/deadline.ts';
 import { CrashError, UsageError } from '../../../model/errors.ts';
 import { type FailoverName, failoverNameOf } from '../../../model/failovers.ts';
 import { isOnlyRecovery } from '../../../model/question.ts';
-import type { StreamedRoutes } from '../../../model/recovery.ts';
+import type { StreamedRoutes, UntriedFailover } from '../../../model/recovery.ts';
 import { whyLeftOut } from '../../../model/situation-names.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
@@ -132,9 +132,10 @@ export class RecoveryTest implements AsyncDisposable {
 
   #recordPlan(all: readonly ListedFailover[], planned: FailoverName[], whyNone?: string): void {
     const { context, record, display } = this.#test;
-    const untried = all.flatMap((listed) => {
-      const why = 'whyNot' in listed ? listed.whyNot : whyNone;
-      return why === undefined ? [] : { failover: failoverNameOf(listed), why };
+    const untried = all.flatMap((listed): UntriedFailover | [] => {
+      const failover = failoverNameOf(listed);
+      if (!('whyNot' in listed)) return whyNone === undefined ? [] : { failover, why: whyNone };
+      return { failover, why: listed.whyNot, ...(listed.cannotOccur && { cannotOccur: true }) };
     });
     const ofAllParts = all.filter((listed) => !('whyNot' in listed)).map(failoverNameOf);
     record.planRecovery({ planned, untried, ...(context.flags.shard && { ofAllParts }) });

@@ -1,0 +1,119 @@
+/**
+ * Lists what has gone wrong in a test, as clauses for its headline. Much of that fails no test, and
+ * a reader of only the headline must still learn of it.
+ */
+
+import { RISKS } from '../../model/failures.ts';
+import { LOST_WRITE } from '../../model/lost-writes.ts';
+import { anyOf, plural } from '../../model/phrases.ts';
+import type { RecoveryResult } from '../../model/recovery.ts';
+import { miscountOf } from '../../model/work-count.ts';
+import type { Answer } from './answer.ts';
+import { risksOf } from './effects.ts';
+import { recoveryOf, whenInWords } from './failovers-in-words.ts';
+import { findingsOfTest, isOpen } from './findings.ts';
+import { UNCONFIRMED } from './stored-work.ts';
+import type { TestResults } from './test-results.ts';
+
+interface Trouble {
+  readonly shows: (recovery: RecoveryResult, row: Answer) => unknown;
+  /** @param when such as `if the primary freezes` */
+  readonly inWords: (when: string) => string;
+}
+
+/** The worst comes first. */
+const TROUBLES_IN_FAILOVER: readonly Trouble[] = [
+  {
+    shows: ({ outcome }) => outcome === 'stuck',
+    inWords: (when) => `an instance stays stuck ${when}`,
+  },
+  {
+    shows: ({ outcome }) => outcome === 'late',
+    inWords: (when) => `an instance misses the limit ${when}`,
+  },
+  {
+    shows: ({ outcome }) => outcome === 'unprepared',
+    inWords: (when) => `an instance lacks a precaution, and stays stuck ${when}`,
+  },
+  {
+    shows: ({ outcome, instances }) =>
+      outcome === 'open' && instances.some(({ afterMillis }) => afterMillis === undefined),
+    inWords: (when) => `an instance was not seen to recover ${when}`,
+  },
+  {
+    shows: ({ work }) => miscountOf(work) === 'lost',
+    inWords: (when) => `less work is stored than was confirmed ${when}`,
+  },
+  {
+    shows: ({ work }) => miscountOf(work) === 'repeated',
+    inWords: (when) => `work is repeated ${when}`,
+  },
+  { shows: ({ overlap }) => overlap, inWords: (when) => `work can run twice at once ${when}` },
+  {
+    shows: ({ falseInvariant }, { label }) => label === UNCONFIRMED && falseInvariant,
+    inWords: (when) => `an invariant was false ${when}, which is not confirmed`,
+  },
+  {
+    shows: ({ falseInvariant }, { label }) => label === UNCONFIRMED && !falseInvariant,
+    inWords: (when) => `a problem was seen once ${when}, and not again on fresh processes`,
+  },
+  {
+    shows: ({ usesFormerPrimary }) => usesFormerPrimary,
+    inWords: (when) =>
+      `an instance stays on the former primary ${when}, where its next write would fail`,
+  },
+  { shows: ({ isSlow }) => isSlow, inWords: (when) => `an instance is slow to recover ${when}` },
+];
+
+const lostWorkInWords = ({ situations }: TestResults): string[] => {
+  const questions = situations.flatMap(({ losesWork, question }) => (losesWork ? question : []));
+  return questions.length > 0 ? [`confirmed work is lost if ${anyOf(questions)}`] : [];
+};
+
+/** Lost work and the trouble of instances, which are worth naming even beside a bug. */
+export const gravestNewsOf = (results: TestResults): string[] => [
+  ...lostWorkInWords(results),
+  ...TROUBLES_IN_FAILOVER.flatMap(({ shows, inWords }) => {
+    const rows = (results.recovery?.rows ?? []).filter((row) => {
+      const recovery = recoveryOf(row);
+      return recovery && shows(recovery, row);
+    });
+    return rows.length > 0 ? inWords(whenInWords(rows)) : [];
+  }),
+];
+
+/** The warnings of a failover that loses work are left out, since `lostWorkInWords` names that. */
+const warningsInWords = ({ facts, situations }: TestResults): string[] => {
+  const namesLoss = situations.some(({ losesWork }) => losesWork);
+  const [first, ...others] = findingsOfTest(facts)
+    .filter((finding) => finding.level === 'warning' && isOpen(finding))
+    .filter(({ fault }) => !namesLoss || fault !== LOST_WRITE);
+  if (!first) return [];
+  return others.length === 0
+    ? [`there is a warning: "${first.title}"`]
+    : [`there are ${others.length + 1} warnings, such as "${first.title}"`];
+};
+
+/** What can happen to the work in spite of the lock. A row of the data has a warning instead. */
+const risksInWords = ({ situations, runs, facts }: TestResults): string[] => {
+  if (facts.isRacesOnly) return [];
+  const tested = situations.filter(({ outcome }) => outcome !== 'not-tested');
+  const harmed = tested.filter(({ outcome }) => outcome !== 'survives');
+  const risks = risksOf(
+    harmed.length > 0
+      ? harmed.flatMap((row) => row.runs)
+      : runs.filter(({ result }) => !result.recovery),
+  );
+  const canHappen = `work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
+  if (harmed.length === 0) return risks.length > 0 ? [`${canHappen} in other scenarios`] : [];
+  return harmed.every(({ isOfData }) => isOfData)
+    ? []
+    : [`${canHappen} in ${harmed.length} of ${plural(tested.length, 'tested situation')}`];
+};
+
+/** All that a test without a failure has to tell. */
+export const newsOf = (results: TestResults): string[] => [
+  ...gravestNewsOf(results),
+  ...risksInWords(results),
+  ...warningsInWords(results),
+];
