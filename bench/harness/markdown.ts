@@ -35,14 +35,21 @@ const sharingOf = (results: readonly Conditions[]): string => {
   return `, and a load average of ${[...range].join(' to ')}`;
 };
 
+/** The stored results have the commit and the date of each row, so a page names only their span. */
+const whenOf = (results: readonly Conditions[]): string => {
+  const [build, ...otherBuilds] = new Set(results.map((result) => result.build));
+  const [first, ...later] = [...new Set(results.map(({ date }) => date.slice(0, 10)))].sort();
+  const days = later.length === 0 ? `on ${first}` : `from ${first} to ${later.at(-1)}`;
+  return otherBuilds.length === 0 ? `at commit ${build}, ${days}` : days;
+};
+
 /** Results should share their method. Where they differ, the sentence lists each value. */
 export const methodOf = (results: readonly Conditions[]): string => {
   if (results.length === 0) return '';
   const all = (part: (result: Conditions) => string | number): string =>
     list([...new Set(results.map(part).map(String))]);
   const command = all(({ options }) => `\`test ${options.join(' ')}\``);
-  const when = `at commit ${all(({ build }) => build)}, on ${all(({ date }) => date.slice(0, 10))}`;
-  return `Each row was measured once with ${command}, ${when}. The machine had ${all(({ cores }) => cores)} cores${sharingOf(results)}.`;
+  return `Each row was measured once with ${command}, ${whenOf(results)}. The machine had ${all(({ cores }) => cores)} cores${sharingOf(results)}.`;
 };
 
 const END = '<!-- end of results -->';
