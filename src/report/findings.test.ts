@@ -64,18 +64,23 @@ const testWith = (
 const { replay: _, ...OF_TEST } = FORMATS;
 
 describe.each(Object.entries(OF_TEST))('%s', (format, render) => {
-  it('has a lost update first, with its line and its pairs, and a warning with its proof', async () => {
+  it('has a lost update first, with its line and its pairs, and then a warning', async () => {
     const text = await render(testWith([WARNING, WRONG, ...LOST]));
     expect([...new Set(text.match(/race-[\da-f]{4}/g))]).toEqual([
       'race-ffff',
       'race-0000',
       'race-90be',
     ]);
-    expect(text).toMatch(
-      /shop\/orders\.py:41 in pay.*pay with refund now.*Lock in one order.*UPDATE orders/s,
-    );
+    expect(text).toMatch(/shop\/orders\.py:41 in pay.*pay with refund now.*Lock in one order/s);
     expect(text).not.toContain('--ignore');
     expect(text.match(/Lock the row/g)).toHaveLength(3);
+  });
+
+  it('has the proof of a warning, unless that is crowded out of the short answer', async () => {
+    const proof = /Lock in one order.*UPDATE orders/s;
+    expect(await render(testWith([WARNING]))).toMatch(proof);
+    const crowded = await render(testWith([WARNING, WRONG, ...LOST]));
+    expect(proof.test(crowded)).toBe(format !== 'answer');
   });
 
   it("keeps the user's text as text", async () => {

@@ -1,6 +1,7 @@
 /** The texts of a finding that all formats share. Each format escapes them itself. */
 
 import { grouped } from '../../model/grouped.ts';
+import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { differenceTable, orderInWords } from '../outcome/difference-in-words.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
@@ -35,7 +36,10 @@ export const cellsOfFinding = ({ places, pairs }: TestFinding): [place: string, 
 
 /** The lines between the title and the proof. */
 export const introductionOf = (finding: TestFinding, maxPairs = MAX_PAIRS): string[] => {
-  const { breach, pairs, notes, accepted } = finding;
+  const { breach, notes, accepted } = finding;
+  // A failover that forgets writes meets one request, which races with no other.
+  const isOfOne = finding.fault === LOST_WRITE;
+  const pairs = finding.pairs.map((pair) => (isOfOne ? pair.replace(/ with itself$/, '') : pair));
   const [pairInProof, ...otherPairs] = pairs;
   const hiddenCount = otherPairs.length - maxPairs;
   const shown =
@@ -44,7 +48,8 @@ export const introductionOf = (finding: TestFinding, maxPairs = MAX_PAIRS): stri
   // is shown unless it only repeats the finding's title.
   const titleAddsNothing =
     breach.title?.toLowerCase().endsWith(finding.title.toLowerCase()) ?? true;
-  const requests = pairInProof && titleAddsNothing ? `Requests: ${pairInProof}` : breach.title;
+  const label = isOfOne ? 'Request' : 'Requests';
+  const requests = pairInProof && titleAddsNothing ? `${label}: ${pairInProof}` : breach.title;
   return [
     ...codeInWords(breach.code, finding.places),
     ...(requests

@@ -44,10 +44,8 @@ export const withStoredWork = (
 const replicaOf = (topology: string, failovers: string, hasLagTrial: boolean): string[] => {
   if (arrangementOf(topology)?.failover?.loses === 'nothing') return [];
   if (topology === 'postgresql') return [`In ${failovers}, the standby was synchronous.`];
-  const trial = hasLagTrial
-    ? 'The situation failover does.'
-    : 'It does that only for the servers of --on.';
-  return [`In ${failovers}, the test did not make the replica lag. ${trial}`];
+  const exception = hasLagTrial ? 'in "the servers fail over"' : 'for the servers of --on';
+  return [`In ${failovers}, the replica did not lag. The test tries that only ${exception}.`];
 };
 
 /** Says which replica the counted failovers had. Empty if none was counted, or none can lag. */

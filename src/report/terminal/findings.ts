@@ -1,6 +1,5 @@
 /** Draws the list of a test's findings, and then each finding with its proof. */
 
-import { plural } from '../../model/phrases.ts';
 import { orderInWords } from '../outcome/difference-in-words.ts';
 import { legendOf } from '../outcome/proof-in-words.ts';
 import {
@@ -74,13 +73,16 @@ const acceptedLine = (finding: TestFinding, style: Style): string => {
   return ` ${signOf(finding, style)} ${style.dim(cutTo(text, style.width - 3))}`;
 };
 
+type ProofLength = 'whole' | 'short' | 'none';
+
 const evidenceLines = (
   { breach, title }: TestFinding,
-  isWhole: boolean,
+  length: ProofLength,
   style: Style,
 ): string[] => {
   const { difference, summary = '' } = breach;
-  if (!isWhole) {
+  if (length === 'none') return [];
+  if (length === 'short') {
     return [
       ...(difference ? [...drawShortDifference(difference, title, style), ''] : []),
       ...drawShortProof(breach, style),
@@ -105,10 +107,11 @@ const shortIntroductionOf = (finding: TestFinding): string[] =>
 const drawFinding = (
   finding: TestFinding,
   numberLabel: string,
-  isWhole: boolean,
+  length: ProofLength,
   style: Style,
 ): string[] => {
   const { title, id, breach } = finding;
+  const isWhole = length === 'whole';
   const paragraph = (text: string): string[] => wrap(style.text(text), style.width, '   ');
   const prefix = ` ${signOf(finding, style)} ${numberLabel}`;
   return [
@@ -123,7 +126,7 @@ const drawFinding = (
       ? introductionOf(finding, Number.POSITIVE_INFINITY)
       : shortIntroductionOf(finding)
     ).flatMap(paragraph),
-    ...evidenceLines(finding, isWhole, style),
+    ...evidenceLines(finding, length, style),
     ...(breach.advice ? paragraph(`To fix: ${breach.advice}`) : []),
     ...(isWhole ? commandsOfFinding(finding) : []).flatMap(([purpose, command]) =>
       offerLines(purpose, command, style, '   '),
@@ -135,7 +138,7 @@ const drawFinding = (
  * The notes below all short proofs, such as what the mark `>` means, so that no proof has to repeat
  * them.
  */
-const legendLines = (drawn: readonly TestFinding[], hidden: number, style: Style): string[] => {
+const legendLines = (drawn: readonly TestFinding[], style: Style): string[] => {
   const proof = drawn.flatMap(({ breach }) => breach.proof);
   const rows = drawn.flatMap(({ breach }) => breach.difference?.rows ?? []);
   const sentences = [
@@ -145,7 +148,6 @@ const legendLines = (drawn: readonly TestFinding[], hidden: number, style: Style
     ...legendOf({ proof }),
     // Without an order, this gives only the note on hidden values.
     ...orderInWords({ rows, order: [], ignorable: [] }),
-    ...(hidden > 0 ? [`The proof is left out for ${plural(hidden, 'more warning')}.`] : []),
   ];
   return [
     ...wrap(sentences.join(' '), style.width, ' ').map(style.dim),
@@ -172,20 +174,27 @@ export const drawWholeFindings = ({ findings, counts }: TestVerdict, style: Styl
         ...overviewOf(findings, counts, style),
         ...findings
           .filter(isOpen)
-          .map((finding, at) => drawFinding(finding, `${at + 1}  `, true, style)),
+          .map((finding, at) => drawFinding(finding, `${at + 1}  `, 'whole', style)),
       ];
 
-/** Returns the lines of each paragraph. A single finding needs no list above its proof. */
+/**
+ * Returns the lines of each paragraph. A single finding needs no list above its proof.
+ * @param isCrowded the answer has no room for the proof of a warning
+ */
 export const drawShortFindings = (
   { findings, counts = '' }: Pick<TestVerdict, 'findings'> & { readonly counts?: string },
+  isCrowded: boolean,
   style: Style,
 ): string[][] => {
   if (findings.length === 0) return [];
   const open = findings.filter(isOpen);
   const hidden = open.filter(({ level }) => level === 'warning').slice(MAX_WARNINGS_DRAWN);
   const drawn = open.filter((finding) => !hidden.includes(finding));
-  const proofs = drawn.map((finding, at) => drawFinding(finding, `${at + 1}  `, false, style));
-  const legend = legendLines(drawn, hidden.length, style);
+  const proved = drawn.filter(({ level }) => !isCrowded || level !== 'warning');
+  const proofs = drawn.map((finding, at) =>
+    drawFinding(finding, `${at + 1}  `, proved.includes(finding) ? 'short' : 'none', style),
+  );
+  const legend = legendLines(proved, style);
   const [onlyProof] = proofs;
   return onlyProof && findings.length === 1
     ? [[...onlyProof, ...legend]]
@@ -193,4 +202,6 @@ export const drawShortFindings = (
 };
 
 export const renderWholeFindings = (findings: readonly TestFinding[], style: Style): string =>
-  findings.map((finding) => `\n${drawFinding(finding, '', true, style).join('\n')}\n\n`).join('');
+  findings
+    .map((finding) => `\n${drawFinding(finding, '', 'whole', style).join('\n')}\n\n`)
+    .join('');

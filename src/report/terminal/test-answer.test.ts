@@ -94,6 +94,13 @@ describe('beside an instance that stays stuck', () => {
     expect([text.match(/✓/g)?.length, text.match(/ shown\)/g)?.length]).toEqual([1, 1]);
   });
 
+  it('a second one is drawn only if there is room', () => {
+    const drawingsOf = (stuckIn: readonly RecoveryResult['failover'][]) =>
+      printed(stuckIn.map((failover) => changed(unprepared, { failover }))).match(/ shown\)/g);
+    expect(drawingsOf(['demoted', 'frozen'])).toHaveLength(2);
+    expect(drawingsOf(['killed', 'slow-election', 'demoted', 'frozen', 'planned'])).toHaveLength(1);
+  });
+
   it('a pass with a remark keeps its row, as does one of an earlier release', () => {
     const [first, second, ...others] = PASSES as [RunResult, RunResult, ...RunResult[]];
     const { remarks: _, ...earlier } = second.recovery as RecoveryResult;

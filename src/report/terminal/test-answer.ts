@@ -112,7 +112,7 @@ const renderRecheckAnswer = (test: TestVerdict, style: Style): string => {
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
   return joinedSections([
     [...headlineLines(test, style), ...test.objections.map(objectionInWords).flatMap(lines)],
-    ...drawShortFindings({ findings: test.findings.filter(isOpen) }, style),
+    ...drawShortFindings({ findings: test.findings.filter(isOpen) }, false, style),
     test.method.flatMap(lines),
     noteLines(test, style),
     listLines('Not tested', test.untested, style),
@@ -151,27 +151,27 @@ const detailsInWords = ({ findings }: TestVerdict): string => {
   return `Details: npx redlock-chaos ${commands} or report --verbose`;
 };
 
-export const renderTestAnswer = (
+const renderSections = (
   card: Scorecard,
   test: TestVerdict,
   facts: TestFacts,
+  isCrowded: boolean,
   style: Style,
 ): string => {
-  if (test.recheck) return renderRecheckAnswer(test, style);
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
   // Instances that are named after their role, such as `worker-1`, need no explanation.
   const hasRoles = card.answers.some(({ ofRoles }) => ofRoles);
   const bugs = bugNumbersOf(card, facts.ignored);
   return joinedSections([
     headlineLines(test, style),
-    ...drawShortFindings(test, style),
+    ...drawShortFindings(test, isCrowded, style),
     ...card.remainingGroups
       // Only the reader can tell whether an unexplained overlap matters, even if it passes.
       .filter(({ needsAction, name }) => needsAction || name === 'cause-unknown')
       // The row of a late failover says all that its group would.
       .filter(({ name, runs }) => name !== 'slow' || runs.some(({ result }) => !result.recovery))
       .map((group) => failureLines(group, bugs, hasRoles, style)),
-    drawTestTable(card, bugs, style),
+    drawTestTable(card, bugs, isCrowded, style),
     adviceSection(card, style),
     noteLines(test, style),
     ...gapLines(card, test, facts, style),
@@ -183,4 +183,19 @@ export const renderTestAnswer = (
       ...headlineLines(test, style),
     ],
   ]);
+};
+
+/** A longer answer is *crowded*. It still keeps the proof of each bug, and each remedy. */
+const LINES_ON_SCREEN = 40;
+
+export const renderTestAnswer = (
+  card: Scorecard,
+  test: TestVerdict,
+  facts: TestFacts,
+  style: Style,
+): string => {
+  if (test.recheck) return renderRecheckAnswer(test, style);
+  const answer = renderSections(card, test, facts, false, style);
+  const fits = answer.trim().split('\n').length <= LINES_ON_SCREEN;
+  return fits ? answer : renderSections(card, test, facts, true, style);
 };

@@ -18,10 +18,13 @@ import { drawBelowRow, drawLegend } from './draw-recovery.ts';
 const isWorthDrawing = ({ outcome, isSlow }: RecoveryResult): boolean =>
   outcome !== 'recovered' || isSlow === true;
 
-const drawnIn = (row: Answer): RecoveryResult[] => {
-  const recovery = recoveryOf(row);
-  return recovery && isWorthDrawing(recovery) ? [recovery] : [];
-};
+/** A crowded answer draws only one failover, and prefers one that fails the test. */
+const drawnAmong = (rows: readonly Answer[], isCrowded: boolean): RecoveryResult[] =>
+  rows
+    .toSorted((one, other) => Number(other.colour === 'red') - Number(one.colour === 'red'))
+    .flatMap((row) => recoveryOf(row) ?? [])
+    .filter(isWorthDrawing)
+    .slice(0, isCrowded ? 1 : undefined);
 
 /** Explains the last row of the situations, whose name says little by itself. */
 const noteOnOtherScenarios = ({ table }: Scorecard): string[] =>
@@ -40,7 +43,12 @@ const notesOn = (card: Scorecard, bugs: BugNumbers): string[] => [
 ];
 
 /** The failovers answer a question of their own, so they get their own heading. */
-export const drawTestTable = (card: Scorecard, bugs: BugNumbers, style: Style): string[] => {
+export const drawTestTable = (
+  card: Scorecard,
+  bugs: BugNumbers,
+  isCrowded: boolean,
+  style: Style,
+): string[] => {
   const tested = testedInWords(card);
   if (card.table.length === 0) {
     const text = card.lock ? `${tested}: the test did not finish any situation.` : '';
@@ -50,6 +58,7 @@ export const drawTestTable = (card: Scorecard, bugs: BugNumbers, style: Style): 
   const situations = card.table.filter((row) => !failovers.includes(row));
   const withReferences = (rows: readonly Answer[]): Answer[] =>
     rows.map((row) => ({ ...row, parts: [row.effect, bugs.referenceIn(row)] }));
+  const drawn = drawnAmong(failovers, isCrowded);
   const hasOnlyGoodNews = card.headline.colour === 'green';
   return [
     ...drawAnswers(withReferences(situations), style, { title: `${tested}: what if` }),
@@ -61,10 +70,13 @@ export const drawTestTable = (card: Scorecard, bugs: BugNumbers, style: Style): 
           situations.length === 0
             ? `${tested}: does each instance work again if`
             : 'Does each instance work again if',
-        below: (row) => drawnIn(row).flatMap((recovery) => drawBelowRow(recovery, style)),
+        below: (row) =>
+          drawn.flatMap((recovery) =>
+            recovery === recoveryOf(row) ? drawBelowRow(recovery, style) : [],
+          ),
       },
     ),
-    ...drawLegend(failovers.flatMap(drawnIn), style),
+    ...drawLegend(drawn, style),
     ...notesOn(card, bugs)
       .flatMap((text) => wrap(style.text(text), style.width, '   '))
       .map(style.dim),
