@@ -243,5 +243,7 @@ export const changesInWords = (
     `${removed} not needed any more`,
     `${changes.length - added - removed} kept`,
   ];
-  return `${file}: ${parts.join(', ')}.${unexplained > 0 ? ` ${plural(unexplained, 'entry has', 'entries have')} no reason yet: write one.` : ''}`;
+  const nextStep =
+    added > 0 ? ' Commit the file, and leave out --update-baseline from now on.' : '';
+  return `${file}: ${parts.join(', ')}.${nextStep}${unexplained > 0 ? ` ${plural(unexplained, 'entry has', 'entries have')} no reason yet: write one.` : ''}`;
 };

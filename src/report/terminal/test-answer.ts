@@ -52,7 +52,7 @@ export const offersOnBugs = (
         )
       : []),
     ...(open.some(({ level }) => level !== 'seen-once')
-      ? offerLines('To accept these findings, and fail only on new ones, add', toAccept, style)
+      ? offerLines('To fail only on new findings, run once with', toAccept, style)
       : []),
   ];
 };

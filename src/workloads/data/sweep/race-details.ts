@@ -13,7 +13,7 @@ import { type DataCase, inTurnOf, probeOf } from '../plan/plan-data.ts';
 import type { PlayedBatch } from './played-batch.ts';
 
 const ONLY_ACROSS_INSTANCES =
-  'The test saw this race only across two instances. Within one, the same trial passes, as it would with a lock in memory, a single connection, or a server that handles one request at a time.';
+  'The test saw this race only across two instances. Within one, the same trial passes, as it would with a lock in memory, a single connection, or a server that handles one request at a time. That does not prove one instance safe, since the test cannot reorder the queries of a single connection.';
 
 const TWO_OF_ONE_ROUTE =
   'These are two different requests that your client sent to this route, such as those of two users, or with two idempotency keys.';
