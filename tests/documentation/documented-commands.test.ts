@@ -234,7 +234,11 @@ it.each(COMMANDS)('%s', async (documented) => {
     writeFileSync('redlock-chaos.yaml', 'stack: compose.yml\n');
   }
   // These need the configuration of a project, which their page has written.
-  if (/chaos (?:test|run --scenario failover(?: --on managed)?)$/.test(documented)) {
+  if (
+    /chaos (?:test(?: --races-only| --report \S+)*|run --scenario failover(?: --on managed)?)$/.test(
+      documented,
+    )
+  ) {
     writeFileSync(
       'redlock-chaos.yaml',
       'command: python app.py\non: managed\nrequest: POST /buy\n',
