@@ -414,6 +414,19 @@ describe('with an invariant', () => {
     const held = { trials: 5, held: 5 };
     const ofCalls = { requests: 6, faults: { race: held, pause: held } };
     const afterRuns = { requests: 0, faults: {} };
+    const lateJob = {
+      check: 'delivery',
+      text: '',
+      contenders: [],
+      lines: [],
+      counts: false,
+    } as const;
+    const overdue = {
+      ...passed('pause-holder'),
+      checks: [
+        { ...check('delivery', 'pass', '', ''), findings: [{ ...lateJob, caveat: 'job overdue' }] },
+      ],
+    };
     const gap = 'your data when a deploy stops an instance';
 
     it.each([
@@ -430,6 +443,13 @@ describe('with an invariant', () => {
         [{ ...PRECAUTION, asked: { question: 'long-work' as const } }],
         false,
       ],
+      [
+        ', but there are warnings for 1 of 2 tested situations',
+        { requests: 6, faults: { race: { ...held, warned: 1 }, pause: held } },
+        [],
+        false,
+      ],
+      [', but work can be lost in 1 of 2 tested situations', ofCalls, [overdue], false],
       ['. Your lock survives the 1 tested situation', afterRuns, [passed('deploy')], true],
       [
         '. Your service survives the 1 tested situation, and your invariants held',

@@ -16,6 +16,9 @@ export const LABELS: Readonly<Record<AnswerOutcome, string>> = {
   'not-tested': 'not tested',
 };
 
+/** The label of a situation in which the data has only warnings. */
+export const WARNING = 'warning';
+
 export interface Answer extends QuestionRuns {
   readonly question: string;
   /** The worst failure decides, if there are several. */

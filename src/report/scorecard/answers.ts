@@ -18,7 +18,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { isToleratedMistake } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
-import { type Answer, LABELS, type QuestionAnswer } from './answer.ts';
+import { type Answer, LABELS, type QuestionAnswer, WARNING } from './answer.ts';
 import { type AnswerPart, joined, namesOf, saying, titled } from './answer-parts.ts';
 import { type Blame, blameAmong } from './blame.ts';
 import { dataSurvives, dataTrialsOf, isDataBug, whyDataIsOpen } from './data-answers.ts';
@@ -197,7 +197,7 @@ const passOfData = (trials: DataFaultFacts | undefined): Conclusion => {
     outcome: 'limit',
     hasOnlyCaveats: true,
     colour: 'yellow',
-    label: 'warning',
+    label: WARNING,
     ...saying(
       `${repeated > 0 ? `a call to the API is repeated in ${repeated}` : `the result differs in ${warned}`} of ${plural(held, 'trial')}${unjudgedNote}`,
     ),

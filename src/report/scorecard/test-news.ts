@@ -8,7 +8,7 @@ import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { anyOf, plural } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
 import { miscountOf } from '../../model/work-count.ts';
-import type { Answer } from './answer.ts';
+import { type Answer, WARNING } from './answer.ts';
 import { risksOf } from './effects.ts';
 import { recoveryOf, whenInWords } from './failovers-in-words.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
@@ -82,23 +82,33 @@ export const gravestNewsOf = (results: TestResults): string[] => [
   }),
 ];
 
+const testedAmong = (rows: readonly Answer[]): Answer[] =>
+  rows.filter(({ outcome }) => outcome !== 'not-tested');
+
+const shareInWords = (some: readonly Answer[], rows: readonly Answer[]): string =>
+  `${some.length} of ${plural(testedAmong(rows).length, 'tested situation')}`;
+
+const hasWarning = ({ label }: Answer): boolean => label === WARNING;
+
 /** The warnings of a failover that loses work are left out, since `lostWorkInWords` names that. */
 const warningsInWords = ({ facts, situations }: TestResults): string[] => {
   const namesLoss = situations.some(({ losesWork }) => losesWork);
   const [first, ...others] = findingsOfTest(facts)
     .filter((finding) => finding.level === 'warning' && isOpen(finding))
     .filter(({ fault }) => !namesLoss || fault !== LOST_WRITE);
-  if (!first) return [];
+  if (!first) {
+    const warned = situations.filter(hasWarning);
+    return warned.length > 0 ? [`there are warnings for ${shareInWords(warned, situations)}`] : [];
+  }
   return others.length === 0
     ? [`there is a warning: "${first.title}"`]
     : [`there are ${others.length + 1} warnings, such as "${first.title}"`];
 };
 
-/** What can happen to the work in spite of the lock. A row of the data has a warning instead. */
+/** What can happen to the work, unless a warning or the lost work says that already. */
 const risksInWords = ({ situations, runs, facts }: TestResults): string[] => {
   if (facts.isRacesOnly) return [];
-  const tested = situations.filter(({ outcome }) => outcome !== 'not-tested');
-  const harmed = tested.filter(({ outcome }) => outcome !== 'survives');
+  const harmed = testedAmong(situations).filter(({ outcome }) => outcome !== 'survives');
   const risks = risksOf(
     harmed.length > 0
       ? harmed.flatMap((row) => row.runs)
@@ -106,9 +116,8 @@ const risksInWords = ({ situations, runs, facts }: TestResults): string[] => {
   );
   const canHappen = `work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
   if (harmed.length === 0) return risks.length > 0 ? [`${canHappen} in other scenarios`] : [];
-  return harmed.every(({ isOfData }) => isOfData)
-    ? []
-    : [`${canHappen} in ${harmed.length} of ${plural(tested.length, 'tested situation')}`];
+  const isSaid = harmed.every((row) => hasWarning(row) || (row.isOfData && row.losesWork));
+  return isSaid ? [] : [`${canHappen} in ${shareInWords(harmed, situations)}`];
 };
 
 /** All that a test without a failure has to tell. */
