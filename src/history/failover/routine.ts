@@ -183,7 +183,8 @@ const partOf = (sightings: readonly DatedSighting[], calm: Calm): Part | undefin
   if (rhythm.kind !== 'regular') return undefined;
   const { kind, id, group, family, key } = sightings[0] as DatedSighting;
   const pause = rhythm.longestPause;
-  const mustRepeat = calm.partPeriod !== undefined;
+  // Earlier releases, which recorded no period, waited for a command to repeat only in a web service.
+  const mustRepeat = calm.partPeriod !== undefined || calm.subject.kind === 'data';
   const isAttempt = sightings.every(({ isRefusedAttempt }) => isRefusedAttempt);
   const request = requestBehind(sightings, calm);
   return { kind, id, group, family, key, pause, mustRepeat, isAttempt, request };
