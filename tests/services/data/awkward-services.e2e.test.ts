@@ -47,10 +47,12 @@ it.concurrent.each(['id-blocks', 'slow-start'] as const)(
 );
 
 it.concurrent('names the port, the output and the option if an instance never listens', async () => {
-  using command = new RunningCommand(testOf('never-listens', { more: ['--start-timeout', '2s'] }));
+  // On a busy machine, Node.js needs several seconds before the service can print anything.
+  const more = ['--start-timeout', '15s'];
+  using command = new RunningCommand(testOf('never-listens', { more }));
   const { code, stderr } = await command.finished;
   expect(code, stderr).toBe(4);
-  expect(stderr).toMatch(/c\d did not listen on port \d+ within 2.0 s/);
+  expect(stderr).toMatch(/c\d did not listen on port \d+ within 15 s/);
   expect(stderr).toContain('waiting for the licence server');
   expect(stderr).toContain('raise --start-timeout');
 });
