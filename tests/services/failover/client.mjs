@@ -11,6 +11,8 @@ const CORRECT = {
 const OPTIONS = {
   defaults: {},
   'gives-up': { ...CORRECT, retryStrategy: () => null },
+  // The others send a command again after a timeout, so an order may be counted twice.
+  'sends-once': { ...CORRECT, maxRetriesPerRequest: 0 },
   // No mistake: it only waits for long before it connects again.
   slow: { ...CORRECT, retryStrategy: () => 70_000 },
 };

@@ -35,7 +35,9 @@ it.concurrent('names the scheduled job that stays dead in a service that answers
 });
 
 it.concurrent('starts a slow service once for several failovers, and waits for its 503 to end', async () => {
-  const options = [...ORDER, '--env', 'START_DELAY=13000', '--jobs', '1'];
+  // A wrong count would be checked again on fresh processes, which takes a second start.
+  const client = ['--env', 'CLIENT=sends-once'];
+  const options = [...ORDER, ...client, '--env', 'START_DELAY=13000', '--jobs', '1'];
   const kinds = ['--skip', 'recovery/frozen,recovery/slow-election'];
   const test = await testRecovery('managed', [...options, ...kinds], 'web.mjs warms-up');
   const { code, outcomes, runs, story, stderr } = test;
