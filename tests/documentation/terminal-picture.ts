@@ -82,8 +82,9 @@ export const shortened = (answer: string, parts: readonly Part[]): string => {
   return parts.flatMap(linesOf).join('\n');
 };
 
-/** What the README shows of the failover of its shop: the headline, the proof and the table. */
+/** What the README shows of the failover of its shop: the headline, the proof and the stuck row. */
 export const README_PARTS: readonly Part[] = [
   { from: /can go wrong/, before: /To fix:/ },
-  { from: /what if/, before: /promotion/ },
+  { from: /Does each instance/, before: /✓/ },
+  { from: /missing precaution/, before: /promotion/ },
 ];
