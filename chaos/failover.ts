@@ -133,9 +133,11 @@ export default defineScenario({
     },
   },
   expect: {
+    // The repeated token may go to an attempt that has timed out, and then no holder gets it.
     'cluster-fenced': violates(
-      ['mutual-exclusion:split-brain', 'fencing'],
+      'mutual-exclusion:split-brain',
       'the promoted replica lacks the key and the last increment, and issues the same token again',
+      'fencing',
     ),
     'postgres-row': violates(
       'mutual-exclusion:split-brain',
