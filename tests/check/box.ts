@@ -8,12 +8,14 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   readlinkSync,
   rmdirSync,
   rmSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { engineAnswers } from '../../src/servers/runtime/docker/engine.ts';
 import { SHORT_PATH_START } from '../../src/servers/runtime/short-path.ts';
 import { type CommandResult, runCommand } from './run-command.ts';
@@ -41,6 +43,17 @@ const removeShortPathsInto = (folder: string): void => {
     }
   }
 };
+
+const isTemporaryFolderOfProcess = (folder: string): boolean =>
+  process.platform === 'linux' &&
+  readdirSync('/proc').some((pid) => {
+    try {
+      return readFileSync(`/proc/${pid}/environ`, 'utf8').includes(`TMPDIR=${folder}\0`);
+    } catch {
+      // It is no process, or has just ended.
+      return false;
+    }
+  });
 
 export interface BoxNeeds {
   /** The machine's network, for example to reach a registry. */
@@ -109,6 +122,15 @@ export class Boxes implements Disposable {
     );
     rmSync(folder, { recursive: true });
     return result;
+  }
+
+  /**
+   * A watchdog begins its work when its unit test has ended, and would write into the folder during
+   * its removal. It is no child of the check, so no event tells of its end.
+   */
+  async awaitWatchdogs(): Promise<void> {
+    const limit = AbortSignal.timeout(10_000);
+    while (!limit.aborted && isTemporaryFolderOfProcess(this.folder)) await sleep(100);
   }
 
   [Symbol.dispose](): void {

@@ -47,3 +47,4 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   });
 }
 process.exitCode = (await new Check(options, boxes, jobs).run()) ? 0 : 1;
+await boxes.awaitWatchdogs();
