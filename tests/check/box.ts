@@ -8,7 +8,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
-  readFileSync,
   readlinkSync,
   rmdirSync,
   rmSync,
@@ -17,6 +16,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { engineAnswers } from '../../src/servers/runtime/docker/engine.ts';
+import { everyPid } from '../../src/servers/runtime/group-members.ts';
+import { HAS_PROC } from '../../src/servers/runtime/proc-stat.ts';
+import { procFile } from '../../src/servers/runtime/process-family.ts';
 import { SHORT_PATH_START } from '../../src/servers/runtime/short-path.ts';
 import { type CommandResult, runCommand } from './run-command.ts';
 
@@ -45,15 +47,7 @@ const removeShortPathsInto = (folder: string): void => {
 };
 
 const isTemporaryFolderOfProcess = (folder: string): boolean =>
-  process.platform === 'linux' &&
-  readdirSync('/proc').some((pid) => {
-    try {
-      return readFileSync(`/proc/${pid}/environ`, 'utf8').includes(`TMPDIR=${folder}\0`);
-    } catch {
-      // It is no process, or has just ended.
-      return false;
-    }
-  });
+  HAS_PROC && everyPid().some((pid) => procFile(pid, 'environ').includes(`TMPDIR=${folder}\0`));
 
 export interface BoxNeeds {
   /** The machine's network, for example to reach a registry. */

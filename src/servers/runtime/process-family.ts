@@ -67,7 +67,7 @@ export const markOwnProcess = (): void => {
   spawnSync('/bin/sh', ['-c', markingCommand(String(process.pid))], { stdio: 'ignore' });
 };
 
-const procFile = (pid: number, name: string): string => {
+export const procFile = (pid: number, name: string): string => {
   try {
     return readFileSync(`/proc/${pid}/${name}`, 'latin1');
   } catch {
