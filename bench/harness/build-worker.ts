@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { basename, extname, join, parse } from 'node:path';
@@ -133,8 +133,9 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
         `module worker\n\ngo 1.26\n\n${packages.map((pin) => `require ${pin.join(' ')}\n`).join('')}`,
       ),
     compile: ({ folder, sources }) => {
-      run(folder, 'go', 'build', '-mod=mod', '-buildvcs=false', '-o', 'program', ...sources);
-      return [join(folder, 'program')];
+      const program = join(folder, parse(sources[0]).name);
+      run(folder, 'go', 'build', '-mod=mod', '-buildvcs=false', '-o', program, ...sources);
+      return [program];
     },
   },
   '.java': {
@@ -169,20 +170,21 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   '.rs': {
     folder: 'rust',
     protocol: [],
-    install: ({ folder, sources, packages }) => {
+    // Cargo installs the packages when it compiles.
+    install: () => {},
+    compile: ({ folder, sources, packages }) => {
+      const { name: program } = parse(sources[0]);
       const dependencies = packages.map(([spec, version]) => {
         const [name, ...features] = spec.split('+');
         return `${name} = { version = "=${version}", features = ${JSON.stringify(features)} }\n`;
       });
-      const head = `[package]\nname = "program"\nedition = "2021"\n[[bin]]\nname = "program"\npath = "${sources[0]}"\n`;
+      const head = `[package]\nname = "program"\nedition = "2021"\n[[bin]]\nname = "${program}"\npath = "${sources[0]}"\n`;
       writeFileSync(
         join(folder, 'Cargo.toml'),
         `${head}[profile.dev]\ndebug = false\n[dependencies]\n${dependencies.join('')}`,
       );
-    },
-    compile: ({ folder }) => {
       run(folder, 'cargo', 'build', '--quiet', '--target-dir', 'target');
-      return [join(folder, 'target', 'debug', 'program')];
+      return [join(folder, 'target', 'debug', program)];
     },
   },
 };
@@ -230,21 +232,30 @@ const languageOf = (source: string): Language => {
 export const sourcePath = (source: string): string =>
   join(WORKERS, languageOf(source).folder, source);
 
-export const buildWorker = (recipe: Recipe, version: string): Worker => {
+/**
+ * Programs with the same packages share one folder, so that those are installed once.
+ * @param text is built in the place of the program's own text
+ */
+export const buildWorker = (recipe: Recipe, version: string, text?: string): Worker => {
   const [program] = recipe.sources;
   const language = languageOf(program);
   const sources: Recipe['sources'] = [...recipe.sources, ...language.protocol];
-  const originals = sources.map((source) => join(WORKERS, language.folder, source));
+  const texts = sources.map((source) =>
+    source === program && text !== undefined
+      ? text
+      : readFileSync(join(WORKERS, language.folder, source), 'utf8'),
+  );
   const packages = [[recipe.package, version] as const, ...Object.entries(recipe.with)];
   const installed = digestOf([packages, recipe.runtime]);
-  const digest = digestOf([installed, originals.map((file) => readFileSync(file, 'utf8'))]);
+  const digest = digestOf([installed, texts]);
   const folder = join(
     CACHE,
     `${recipe.package.replace(/^@|\+.*/g, '').replace(/[/:]/g, '-')}-${version}`,
-    parse(program).name,
+    `${basename(language.folder)}-${installed}`,
   );
-  const path = join(folder, 'worker');
-  once(join(folder, '.compiled'), digest, () => {
+  const launcher = join(folder, 'launchers', parse(program).name);
+  const path = join(launcher, 'worker');
+  once(join(launcher, '.compiled'), digest, () => {
     console.error(`building ${program} with ${recipe.package} ${version}`);
     mkdirSync(CACHE, { recursive: true });
     const prefix = recipe.runtime && installRuntime(recipe.runtime);
@@ -259,7 +270,10 @@ export const buildWorker = (recipe: Recipe, version: string): Worker => {
       mkdirSync(folder, { recursive: true });
       language.install(build);
     });
-    for (const file of originals) copyFileSync(file, join(folder, basename(file)));
+    for (const [index, source] of sources.entries()) {
+      writeFileSync(join(folder, basename(source)), texts[index] ?? '');
+    }
+    mkdirSync(launcher, { recursive: true });
     writeFileSync(path, `#!/bin/sh\nexec ${shellWords(language.compile(build))} "$@"\n`, {
       mode: 0o755,
     });
