@@ -1,15 +1,19 @@
 # The clients of docs/results/failover-clients.md. `modes` has an entry for each mode that a client supports,
 # which is `no-settings` if its defaults recover from every failover.
 #
-# A report prints the `note` below the settings, so it should say what they cost. It ends with the
-# sentences under `harms`, which must name each way in which the settings can leave the data worse
-# than the defaults do. harms.ts defines those ways.
+# A report prints a note below the settings, which has three parts:
+# - Its first sentence joins the clauses under `costs`. They must name each check on a healthy server
+#   that the settings fail. healthy/outcomes.ts defines those checks. Under `misuse` stands a place
+#   where the lines must not go, which the product cannot always see.
+# - The `note` says what else a user must know.
+# - The sentences under `harms` must name each way in which a stall can leave the data worse than
+#   the defaults do. harms.ts defines those ways.
 #
-# A mode may have a list of settings, one for each `form`: code, a URL's parameters, or Django's
-# settings. A report prints the first of a form that has helped, so put the safest first.
+# A mode may have a list of settings, one for each `form`: code, code for asyncio, a URL's parameters,
+# or Django's settings. A report prints the first of a form that fits, so put the safest first.
 #
-# `since` has the oldest release with all these settings. Read it from that release and the one
-# before it. `failovers` limits the kinds that are played, and so those that get a remedy.
+# `since` has the oldest releases on which the settings are measured. A project with an older one gets
+# no lines. `failovers` limits the kinds that are played, and so those that get a remedy.
 #
 # `stallSeconds` is the length of the stall in the data check, 8 by default. It must outlast every
 # timeout of the settings, and should let a write time out twice.
@@ -17,55 +21,91 @@
   version: "6.2.0"
   language: js
   worker: { sources: [ioredis-failover.mjs, order-service.mjs], package: ioredis }
+  healthy: { source: ioredis-healthy.mjs }
   modes:
     address: &ioredis
-      note: socketTimeout must be longer than your slowest script or blocking command. Keep maxRetriesPerRequest at 0, which fails the waiting commands whenever the connection closes. Otherwise ioredis sends them again after each timeout, and a slow write can run many times.
-      since: { ioredis: "5.4.0" }
+      costs: &ioredis-costs
+        slow: &over-3-s a command or a blocking read now fails if it takes more than 3 s
+        blocking: *over-3-s
+        misuse: an ioredis before 5.4.2 would also drop idle connections
+      note: So raise socketTimeout above your slowest script or blocking command. Keep maxRetriesPerRequest at 0, which fails the waiting commands whenever the connection closes. Otherwise ioredis sends them again after each timeout, and a slow write can run many times.
+      since: { ioredis: "5.4.2" }
       harms: &may-have-run
         unconfirmed: A write that has failed may still have run, so repeat it only if that is harmless.
     sentinel: *ioredis
     cluster:
-      note: socketTimeout must be longer than your slowest script or blocking command. Keep retryDelayOnFailover at 0, which fails the waiting commands whenever a node's connection closes. Otherwise ioredis sends them again after each timeout, and a slow write can run many times.
-      since: { ioredis: "5.4.0" }
+      costs: *ioredis-costs
+      note: So raise socketTimeout above your slowest script or blocking command. Keep retryDelayOnFailover at 0, which fails the waiting commands whenever a node's connection closes. Otherwise ioredis sends them again after each timeout, and a slow write can run many times.
+      since: { ioredis: "5.4.2" }
       harms: *may-have-run
 
 - id: node-redis
   version: "6.4.0"
   language: js
   worker: { sources: [node-redis-failover.mjs, order-service.mjs], package: redis }
+  healthy: { source: node-redis-healthy.mjs }
   modes:
     address:
-      note: We found no option that makes node-redis give up a busy connection. So these lines delete an unused key every 3 s, and reconnect after READONLY or a timeout, which fails the waiting commands. Choose a key that your ACL lets you delete. Use another client for a replica, blocking commands, subscriptions and scripts that take 3 s.
+      since: { node-redis: "5.1.0" }
+      costs:
+        slow: &may-take-3-s a command or a blocking read can now fail if it takes more than 3 s
+        blocking: *may-take-3-s
+      note: Give such commands a client without these options, and not a duplicate. We found no option that makes node-redis give up a busy connection. So these lines delete an unused key every 3 s, and reconnect after READONLY or a timeout, which fails the waiting commands. Your ACL must allow that and PING. Do not use them for a replica.
       harms: *may-have-run
     sentinel:
+      since: { node-redis: "5.1.0" }
       note: The client then asks the sentinels for the primary every 3 s, and pings one each second. The timeout applies only to the sentinels.
     cluster:
-      note: We found no option that makes node-redis give up a busy connection. So these lines ping each primary every second, and reconnect after a timeout, which fails the waiting commands. Your ACL must allow PING. Use another client for blocking commands and scripts that take 3 s.
+      since: { node-redis: "6.4.0" }
+      costs:
+        slow: *over-3-s
+        blocking: *over-3-s
+      note: Give such commands a client without these options. We found no option that makes node-redis give up a busy connection. So these lines ping each primary every second, and reconnect after a timeout, which fails the waiting commands. Your ACL must allow PING.
       harms: *may-have-run
 
 - id: redis-py
   version: "8.2.1"
   language: python
   worker: { sources: [redis_py_failover.py, order_service.py], package: redis }
+  healthy: { source: redis_py_healthy.py }
   modes:
     address:
-      - note: Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice. socket_timeout must be longer than your slowest script or blocking command.
+      - costs:
+          slow: *over-3-s
+          blocking: *over-3-s
+          misuse: these lines do not mend a client for asyncio, which needs redis.asyncio.retry.Retry
+        note: &redis-py-note So raise socket_timeout above your slowest script or blocking command. Pass your other options to both calls. Each read-only connection fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice.
         since: { redis-py: "4.1.0" }
+        meets: [time-out]
+        harms: *may-have-run
+      - form: asyncio
+        costs: { slow: *over-3-s, blocking: *over-3-s }
+        note: *redis-py-note
+        since: { redis-py: "4.6.0" }
         meets: [time-out]
         harms: *may-have-run
       - form: url
         row: url-timeout
         failovers: [frozen, silent]
-        note: Write & in the place of ? if the URL has parameters already. socket_timeout must be longer than the slowest script or blocking command of your application, so raise it if calls then time out. If the application also gets this server as a host and a port, look for a setting that takes a URL in their place.
-        since: { redis-py: "2.10.6" }
+        costs:
+          slow: &in-url a command, a blocking read or a quiet subscription can now fail after 3 s
+          blocking: *in-url
+          quiet: *in-url
+          misuse: &not-for-celery Celery raises a TypeError if its broker shares this URL, as it often does with REDIS_URL
+        note: So use a URL that no queue and no subscriber reads, and raise socket_timeout if calls time out. Write & in the place of ? if the URL has parameters already. If the application also gets this server as a host and a port, look for a setting that takes a URL in their place.
+        since: { redis-py: "4.1.0" }
         meets: [time-out]
         harms: *may-have-run
       - form: url
-        note: These parameters also replace a silent connection. Write & in the place of ? if the URL has some already. socket_timeout must be longer than the slowest script or blocking command of your application. An older redis-py misreads retry_on_error in a URL, so do not add it there. If the application also gets this server as a host and a port, look for a setting that takes a URL in their place.
+        costs:
+          slow: &twice-in-url a command or a blocking read can now run twice or fail after 3 s
+          blocking: *twice-in-url
+          misuse: *not-for-celery
+        note: So use a URL that no queue and no subscriber reads, and raise socket_timeout if calls time out. These parameters also replace a silent connection. Write & in the place of ? if the URL has some already. An older redis-py misreads retry_on_error in a URL. If the application also gets this server as a host and a port, look for a setting that takes a URL in their place.
         since: { redis-py: "8.2.0" }
         meets: [time-out]
         harms:
-          repeated: This remedy has a risk. With retry_on_error in its URL, redis-py also sends a command once more after a timeout, and when our benchmark stalled the server, some writes ran twice. Only settings in code can turn that off.
+          repeated: With retry_on_error in its URL, redis-py also sends a command once more after a timeout, and when our benchmark stalled the server, some writes ran twice. Only settings in code can turn that off.
     sentinel: no-settings
     cluster: no-settings
 
@@ -73,6 +113,7 @@
   version: v9.24.1
   language: go
   worker: { sources: [go-redis-failover.go], package: github.com/redis/go-redis/v9 }
+  healthy: { source: go-redis-healthy.go }
   modes:
     address: no-settings
     sentinel: no-settings
@@ -85,23 +126,36 @@
   language: java
   worker: { sources: [LettuceFailover.java, OrderService.java], package: "io.lettuce:lettuce-core" }
   stallSeconds: 12
+  healthy: { source: LettuceHealthy.java }
   modes:
     address:
-      note: We found no option that makes Lettuce give up an open connection. So these lines delete an unused key every 3 s, and reconnect after READONLY or a timeout. REJECT_COMMANDS then fails the waiting commands, which Lettuce would otherwise send again. Choose a key that your ACL lets you delete. Use another client for a replica, MULTI, WATCH, blocking commands and scripts that take 3 s.
+      since: { lettuce: "6.2.6" }
+      costs:
+        slow: &lettuce-3-s a command, a blocking read or an attempt to connect now fails if it takes more than 3 s
+        blocking: *lettuce-3-s
+      note: Use a client without these lines for such commands, and for a replica, MULTI and WATCH. We found no option that makes Lettuce give up an open connection. So these lines delete an unused key every 3 s, and reconnect after READONLY or a timeout. REJECT_COMMANDS then fails the waiting commands, which Lettuce would otherwise send again. Choose a key that your ACL lets you delete.
       harms: *may-have-run
     sentinel:
-      note: A MasterReplica connection listens to the sentinels, which a plain one asks only when it connects. The timeout must be longer than your slowest script or blocking command, and also limits the first connection of a JVM that is still starting.
+      since: { lettuce: "6.2.6" }
+      costs: &lettuce-costs
+        slow: &lettuce-5-s a command, a blocking read or an attempt to connect now fails if it takes more than 5 s
+        blocking: *lettuce-5-s
+      note: So raise the timeout above your slowest script or blocking command. A MasterReplica connection listens to the sentinels, which a plain one asks only when it connects.
       harms: *may-have-run
     cluster:
-      note: The timeout must be longer than your slowest script or blocking command, and also limits the first connection of a JVM that is still starting. Each refresh connects to every node.
+      since: { lettuce: "6.2.6" }
+      costs: *lettuce-costs
+      note: So raise the timeout above your slowest script or blocking command. Each refresh connects to every node.
       harms: *may-have-run
 
 - id: redisson
   version: "4.8.0"
   language: java
   worker: { sources: [RedissonFailover.java, OrderService.java], package: "org.redisson:redisson" }
+  healthy: { source: RedissonHealthy.java }
   modes:
     address:
+      since: { redisson: "3.27.2" }
       note: Each connection then sends a PING every 3 s, and is closed if that gets no reply. We found no option for READONLY, so the other lines delete an unused key every 3 s, and close all connections if they get that error. Choose a key that your ACL lets you delete, and use another client for a replica.
       harms:
         repeated: Redisson sends most scripts again if their connection closes, as it does after its own timeout of 3 s, so such a script may run more than once.
@@ -118,16 +172,20 @@
     package: bullmq
     with: { ioredis: "6.2.0" }
   stallSeconds: 26
+  healthy: { source: bullmq-healthy.mjs }
   modes:
     address: &bullmq
+      costs: &bullmq-costs
+        slow: a call of a Queue now fails if it takes more than 12 s
       note: Give each Worker a connection with isWorker, and each Queue one without. A Queue then fails a call whose connection closes, instead of adding its job again. socketTimeout must be longer than drainDelay, and than the 10 s for which a worker may wait for a delayed job. A job whose delivery times out waits for the check for stalled jobs, and counts towards maxStalledCount.
-      since: { ioredis: "5.4.0" }
+      since: { bullmq: "5.0.0", ioredis: "5.4.2" }
       harms: &bullmq-harms
         unconfirmed: A call of add that has failed may still have added its job, so set a jobId if you repeat it.
     sentinel: *bullmq
     cluster:
+      costs: *bullmq-costs
       note: Give each Worker a connection with isWorker, and each Queue one without. A Queue then fails a call whose connection closes, instead of adding its job again. socketTimeout must be longer than drainDelay, and than the 10 s for which a worker may wait for a delayed job. A job whose delivery times out waits for the check for stalled jobs, and counts towards maxStalledCount. In two of our three runs with these lines, a worker stayed stuck after a primary was killed, and we do not know why. So also restart a worker that takes no jobs.
-      since: { ioredis: "5.4.0" }
+      since: { bullmq: "5.0.0", ioredis: "5.4.2" }
       harms: *bullmq-harms
 
 - id: bull
@@ -140,10 +198,13 @@
     with: { ioredis: "5.8.2" }
   stallSeconds: 18
   failovers: [demoted, frozen, silent]
+  healthy: { source: bull-healthy.mjs }
   modes:
     address:
-      - note: Set isWorker in a process that handles jobs. Any other then fails a call whose connection closes, instead of adding its job again. If you have a createClient already, add these options to it. socketTimeout must be longer than drainDelay, which is 5 s by default. A job whose delivery times out waits for the check for stalled jobs, and counts towards maxStalledCount.
-        since: { ioredis: "5.4.0" }
+      - costs:
+          slow: a call of a queue now fails if it takes more than 8 s
+        note: Set isWorker in a process that handles jobs. Any other then fails a call whose connection closes, instead of adding its job again. If you have a createClient already, add these options to it. socketTimeout must be longer than drainDelay, which is 5 s by default. A job whose delivery times out waits for the check for stalled jobs, and counts towards maxStalledCount.
+        since: { bull: "4.10.0", ioredis: "5.4.2" }
         meets: [time-out, watch-subscription]
         harms: *bullmq-harms
 
@@ -156,16 +217,22 @@
     package: celery
     with: { "kombu[redis]": "5.7.0", redis: "8.2.1" }
   stallSeconds: 12
+  healthy: { source: celery_healthy.py }
   modes:
     address:
       - &celery
-        note: Set these in the workers and in each program that sends tasks. The errback keeps Celery from sending a task again after a timeout. A worker can take a minute or more to leave a frozen server. A shorter health_check_interval would speed that up, but a worker that drops a slow connection loses the task that was on its way. A worker can still crash if it loses its connection while it acknowledges a task. A result backend has its own settings.
-        since: { celery: "5.3.0" }
+        costs: &celery-costs
+          slow: sending a task now fails if Redis takes more than 3 s to answer
+        note: Set these in the workers and in each program that sends tasks. The errback keeps Celery from sending a task again after a timeout. A worker can take a minute or more to leave a frozen server. A shorter health_check_interval would speed that up, but a worker that drops a slow connection loses the task that was on its way. With or without these lines, a worker can crash if it loses its connection while it acknowledges a task. A result backend has its own settings.
+        since: { celery: "5.3.0", redis-py: "4.6.0" }
+        oldestWith: { "kombu[redis]": "5.3.0" }
         harms: &celery-harms
           unconfirmed: A call of delay that has failed may still have sent its task.
       - form: django
-        note: They reach only a Celery application that reads these settings with namespace="CELERY". If you have transport options already, add these to them. The errback keeps Celery from sending a task again after a timeout. A worker can take a minute or more to leave a frozen server, and can still crash if it loses its connection while it acknowledges a task. A result backend has its own settings.
-        since: { celery: "5.3.0" }
+        costs: *celery-costs
+        note: They reach only a Celery application that reads these settings with namespace="CELERY". The errback keeps Celery from sending a task again after a timeout. A worker can take a minute or more to leave a frozen server. With or without these lines, it can crash if it loses its connection while it acknowledges a task. A result backend has its own settings.
+        since: { celery: "5.3.0", redis-py: "4.6.0" }
+        oldestWith: { "kombu[redis]": "5.3.0" }
         harms: *celery-harms
     sentinel: *celery
 
@@ -179,10 +246,14 @@
     with: { "kombu[redis]": "5.7.0", redis: "8.2.1" }
   stallSeconds: 12
   failovers: [demoted, frozen, silent]
+  healthy: { source: celery_results_healthy.py, hasWorker: false }
   modes:
     address:
-      - note: Put them beside your Celery application, or into Django's settings. They concern only the workers, and not the subscription on which a caller waits for its results. A command that fails is sent once more on a new connection, which is harmless for a result. We have not measured chords, whose counter such a command could move twice. The broker has its own settings.
-        since: { redis-py: "4.1.0" }
+      - costs:
+          slow: a command of the result backend is now sent once more if it takes more than 3 s, and then fails
+        note: That is harmless for a result, but we have not measured chords, whose counter such a command could move twice. Put the lines beside your Celery application, or into Django's settings. They concern only the workers, and not the subscription on which a caller waits for its results. The broker has its own settings.
+        since: { celery: "5.3.0", redis-py: "4.6.0" }
+        oldestWith: { "kombu[redis]": "5.3.0" }
         meets: [time-out]
 
 - id: rq
@@ -198,7 +269,6 @@
   modes:
     address:
       - note: We tried these lines, with worker_options passed to each Worker. They did not help, so no report prints them.
-        since: { redis-py: "4.1.0" }
         meets: [time-out]
         harms:
           lost: A worker that gives up a slow connection can lose the job that was on its way.
@@ -213,10 +283,11 @@
     package: dramatiq
     with: { redis: "5.2.1" }
   failovers: [demoted, frozen, silent]
+  healthy: { source: dramatiq_healthy.py }
   modes:
     address:
       - note: Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice. We propose no socket_timeout, because a worker with one lost a message when our benchmark stalled the server.
-        since: { redis-py: "4.1.0" }
+        since: { dramatiq: "1.15.0", redis-py: "4.1.0" }
 
 - id: asynq
   version: "v0.26.0"
@@ -228,10 +299,14 @@
     with: { github.com/redis/go-redis/v9: v9.24.1 }
   stallSeconds: 12
   failovers: [demoted, frozen, silent]
+  healthy: { source: asynq-healthy.go }
   modes:
     address:
-      - note: These are the options of a go-redis client. Pass that to NewServerFromRedisClient, or return it from the MakeRedisClient of your own RedisConnOpt if your asynq is older than 0.25. go-redis pings a subscription every 3 s, but never waits for the reply, so these lines limit every read. Use another client for a command that blocks without a time limit. With or without these lines, go-redis sends a command again after a timeout, so a slow server can make a task run twice.
-        since: { go-redis: "9.0.0" }
+      - costs:
+          blocking: &over-8-s a blocking read without a time limit, or ReceiveMessage on a quiet subscription, now fails after 8 s
+          quiet: *over-8-s
+        note: Use a client without these lines for such reads. These are the options of a go-redis client, which you pass to NewServerFromRedisClient. go-redis pings a subscription every 3 s, but never waits for the reply, so these lines limit every read. With or without these lines, go-redis sends a command again after a timeout, so a slow server can make a task run twice.
+        since: { asynq: "0.25.1", go-redis: "9.7.0" }
         meets: [watch-subscription]
 
 - id: django-cache
@@ -242,11 +317,14 @@
     package: django
     with: { redis: "5.2.1" }
   failovers: [demoted, frozen, silent]
+  healthy: { source: django_cache_healthy.py }
   modes:
     address:
       - form: django
+        costs:
+          slow: &cache-call a call of the cache now fails if it takes more than 3 s
         note: Do the same for each other cache on Redis. Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice.
-        since: { redis-py: "4.1.0" }
+        since: { django-cache: "4.1", redis-py: "4.1.0" }
         meets: [time-out]
         harms: *may-have-run
 
@@ -258,11 +336,17 @@
     package: django-redis
     with: { django: "5.2.20", redis: "5.2.1" }
   failovers: [demoted, frozen, silent]
+  healthy: { source: django_redis_healthy.py }
   modes:
     address:
       - form: django
+        costs:
+          slow: *cache-call
+          blocking: &on-cache-connection so does a blocking read or a quiet subscription on get_redis_connection
+          quiet: *on-cache-connection
         note: Do the same for each other cache on Redis. Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice.
-        since: { redis-py: "4.1.0" }
+        since: { django-redis: "5.2.0", redis-py: "4.1.0" }
+        oldestWith: { django: "4.0" }
         meets: [time-out]
         harms: *may-have-run
 
@@ -274,10 +358,12 @@
     package: flask-caching
     with: { redis: "5.2.1" }
   failovers: [demoted, frozen, silent]
+  healthy: { source: flask_caching_healthy.py }
   modes:
     address:
-      - note: They must run before Cache(app) or init_app. Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice.
-        since: { redis-py: "4.1.0" }
+      - costs: { slow: *cache-call }
+        note: The lines must run before Cache(app) or init_app. Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice.
+        since: { flask-caching: "2.0.2", redis-py: "4.1.0" }
         meets: [time-out]
         harms: *may-have-run
 
@@ -285,9 +371,10 @@
   version: "8.23.1"
   language: js
   worker: { sources: [pg-failover.mjs, order-service.mjs], package: pg }
+  healthy: { source: pg-healthy.mjs }
   modes:
     address:
-      note: The pool then replaces each connection after 10 s, which is how it gets rid of a read-only one. It waits until the connection is released, so no transaction is cut short. These lines set no time limit for a query that is already waiting. Do not add query_timeout unless you call release(error) after each error, because it leaves the transaction open, and the next request can commit half of it.
+      note: The pool now replaces each connection after 10 s, which is how it gets rid of a read-only one. It waits until the connection is released, so no transaction is cut short. These lines set no time limit. Do not add connectionTimeoutMillis unless it is longer than your longest wait for a free connection, which it also limits. Do not add query_timeout unless you call release(error) after each error, because it leaves the transaction open, and the next request can commit half of it.
       since: { node-postgres: "8.7.3" }
 
 - id: sqlalchemy
@@ -297,9 +384,12 @@
     sources: [sqlalchemy_failover.py, order_service.py]
     package: sqlalchemy
     with: { "psycopg[binary]": "3.3.11" }
+  healthy: { source: sqlalchemy_healthy.py }
   modes:
     address:
-      note: These lines are for psycopg 3. A write in a transaction that you made read-only also renews the pool. They set no time limit for a query that is already waiting.
+      since: { sqlalchemy: "2.0.0" }
+      oldestWith: { psycopg2-binary: "2.9.5" }
+      note: These lines are for psycopg 2 and 3, and belong after the creation of your engine. A write in a transaction that you made read-only also renews the pool. They set no time limit for a query that is already waiting.
 
 - id: sqlalchemy-asyncpg
   version: "2.1.10"
@@ -309,9 +399,14 @@
     package: sqlalchemy
     with: { asyncpg: "0.32.0", greenlet: "3.2.4" }
   failovers: [demoted, frozen, silent]
+  healthy: { source: sqlalchemy_asyncpg_healthy.py }
   modes:
     address:
-      - note: command_timeout must be longer than your longest query, including its waits for locks. A write in a transaction that you made read-only also renews the pool.
+      - costs:
+          slow: &slow-query a query now fails if it takes more than 3 s, including its waits for locks
+          blocking: *slow-query
+        note: So raise command_timeout above your longest query. The lines belong after the creation of your engine. A write in a transaction that you made read-only also renews the pool.
+        since: { sqlalchemy: "2.0.0", asyncpg: "0.27.0" }
         meets: [time-out]
         harms:
           unconfirmed: A COMMIT, or a statement outside a transaction, may still take effect after it has timed out.
@@ -323,9 +418,15 @@
     sources: [asyncpg_failover.py, async_order_service.py, order_service.py]
     package: asyncpg
   failovers: [demoted, frozen, silent]
+  healthy: { source: asyncpg_healthy.py }
   modes:
     address:
-      - note: Use acquire() in the place of pool.acquire(). It closes a connection that you hold for more than 3 s, so that the server rolls its transaction back. Raise that time above your longest transaction, and use another connection for LISTEN. A write in a transaction that you made read-only also renews the pool.
+      - costs:
+          slow: &held a connection is now closed if you hold it for more than 3 s, whether for a query, a lock or LISTEN
+          blocking: *held
+          quiet: *held
+        note: The server then rolls its transaction back. So raise that time above your longest transaction. Use acquire() in the place of pool.acquire(), except for LISTEN. A write in a transaction that you made read-only also renews the pool.
+        since: { asyncpg: "0.27.0" }
         meets: [time-out]
         harms:
           unconfirmed: A COMMIT, or a statement outside a transaction, may still take effect after it has timed out.
@@ -337,16 +438,18 @@
     sources: [pgx-failover.go, order-service.go]
     package: github.com/jackc/pgx/v5
   failovers: [demoted, frozen, silent]
+  healthy: { source: pgx-healthy.go }
   modes:
     address:
-      - note: config is that of pgxpool. The pool then replaces each connection after 10 s, which is how it gets rid of a read-only one. No option of pgx ends the wait for a silent server, so each query needs a context with a deadline, longer than your longest transaction. When that expires, pgx closes the connection.
-        since: { pgx: "5.0.0" }
+      - costs:
+          slow: &deadline a query now fails if it takes more than 3 s, including its waits for locks and for a free connection
+          blocking: *deadline
+          burst: *deadline
+        note: So raise that time above your longest transaction under load. config is that of pgxpool. The pool replaces each connection after 10 s, which is how it gets rid of a read-only one. No option of pgx ends the wait for a silent server, so each query needs a context with a deadline. When that expires, pgx closes the connection.
+        since: { pgx: "5.5.0" }
         meets: [time-out]
         harms:
           unconfirmed: A COMMIT, or a statement outside a transaction, may still take effect after it has timed out.
-      - form: url
-        note: Write & in the place of ? if the URL has parameters already. The pool then replaces each connection after 10 s, which is how it gets rid of a read-only one. Only pgxpool reads pool_max_conn_lifetime, and without it the server refuses the connection. No parameter limits a query that is already waiting.
-        since: { pgx: "5.0.0" }
 
 - id: hikaricp
   version: "7.1.0"
@@ -355,8 +458,14 @@
     sources: [HikariFailover.java, OrderService.java]
     package: com.zaxxer:HikariCP
     with: { "org.postgresql:postgresql": "42.7.15" }
+  healthy: { source: HikariHealthy.java }
   modes:
     address:
-      note: socketTimeout is in seconds, and must be longer than your longest query, including its waits for locks. It closes the connection, so the server rolls an open transaction back. Each read-only connection fails one write before the pool replaces it.
+      since: { hikaricp: "6.2.0" }
+      costs:
+        slow: *slow-query
+        blocking: *slow-query
+        quiet: getNotifications returns nothing after that time
+      note: So raise socketTimeout, which is in seconds, above your longest query. It closes the connection, so the server rolls an open transaction back. Each read-only connection fails one write before the pool replaces it.
       harms:
         unconfirmed: A COMMIT, or a statement outside a transaction, may still take effect after it has timed out.

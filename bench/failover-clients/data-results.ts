@@ -1,9 +1,10 @@
 /** The stored results of the data check, and what they say about our settings. */
 import type { Millis } from '../../src/model/time.ts';
 import type { Method, RunConditions } from '../harness/results.ts';
-import { type Role, rolesOf, type Tallies } from './check-data.ts';
+import type { Tallies } from './check-data.ts';
 import { addedHarms, type Harm, type Tally } from './harms.ts';
 import { hasDataCheck, type Pair, type Proposal, type Row, resultOf, stallOf } from './rows.ts';
+import { type Role, rolesOf } from './service.ts';
 
 /** A line of `data-results.jsonl`. */
 export interface DataResult extends RunConditions, Pick<Method, 'build'> {

@@ -4,13 +4,7 @@ import { list } from '../../src/model/phrases.ts';
 import { paragraphs, table } from '../harness/markdown.ts';
 import { type Comparison, comparisonsOf, type DataResult, dataResultOf } from './data-results.ts';
 import { HARMS, type Harm, harmsIn, type Tally } from './harms.ts';
-import { labelOf, type Mode, type Pair, rowsOf } from './rows.ts';
-
-const PLACES: Record<Mode, string> = {
-  address: '',
-  sentinel: ' on Sentinel',
-  cluster: ' on Cluster',
-};
+import { labelOf, type Pair, PLACES, rowsOf } from './rows.ts';
 
 const HARM_WORDS: Record<Harm, string> = {
   repeated: 'repeated',

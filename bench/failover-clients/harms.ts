@@ -10,6 +10,12 @@ export interface Stock {
   readonly halves?: number;
 }
 
+export const growthOf = (before: Stock, after: Stock): Stock => ({
+  stored: after.stored - before.stored,
+  ...(after.distinct !== undefined && { distinct: after.distinct - (before.distinct ?? 0) }),
+  ...(after.halves !== undefined && { halves: after.halves - (before.halves ?? 0) }),
+});
+
 /** The requests of one stall, each of which should store one write. */
 export interface Tally extends Stock {
   readonly sent: number;

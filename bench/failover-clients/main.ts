@@ -1,7 +1,7 @@
 /**
- * `npm run bench:failover-clients`: plays each failover against each client, and checks what a stall
- * does to its data. It writes the tables of `docs/results/failover-clients.md`, and the remedies that
- * the product prints.
+ * `npm run bench:failover-clients`: plays each failover against each client, and checks our
+ * settings for harm, in a stall and on a healthy server. It writes the tables of
+ * `docs/results/failover-clients.md`, and the remedies that the product prints.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -16,23 +16,45 @@ import {
   programFor,
   type SharedFlags,
 } from '../harness/benchmark.ts';
-import { buildWorker } from '../harness/build-worker.ts';
 import { identifyBuild, isSameBuild, ROOT } from '../harness/product.ts';
 import { conditionsSince, storedIn, storeResult } from '../harness/results.ts';
-import { checkData, subjectOf } from './check-data.ts';
+import { checkData } from './check-data.ts';
 import { type DataResult, dataResultOf } from './data-results.ts';
+import { checkHealthy } from './healthy/check-healthy.ts';
+import { buildProject, projectDigestOf } from './healthy/project.ts';
+import { type HealthyResult, healthyResultOf, healthyTrialsOf } from './healthy/results.ts';
 import { measure, type Result } from './measure.ts';
 import { cellText, withTables } from './page.ts';
 import { renderMeasured } from './remedies.ts';
-import { hasDataCheck, onlyOf, type Row, readPairs, resultOf, rowsOf, stallOf } from './rows.ts';
+import {
+  hasDataCheck,
+  oldestRowsOf,
+  onlyOf,
+  type Pair,
+  programOf,
+  type Row,
+  readPairs,
+  resultOf,
+  rowsOf,
+  stallOf,
+} from './rows.ts';
+import type { ServiceOptions } from './service.ts';
 
 const SUITE = 'failover-clients';
 const GUIDE = join(ROOT, 'docs', 'results', 'failover-clients.md');
 const MEASURED = join(ROOT, 'src', 'model', 'clients', 'measured.json');
 
+const PARTS = ['healthy', 'data', 'recovery'] as const;
+type Part = (typeof PARTS)[number];
+
 interface Flags extends SharedFlags {
-  readonly only?: 'recovery' | 'data';
+  readonly only?: Part;
+  readonly missing?: true;
 }
+
+/** Whether a stored result of the row's present code makes a new measurement needless. */
+const isEnough = (stored: { build: string } | undefined, build: string, flags: Flags): boolean =>
+  stored !== undefined && !flags.again && (flags.missing || isSameBuild(stored.build, build));
 
 const namesOf = ({ name, client, setup, form }: Row): string[] => [
   name,
@@ -46,14 +68,14 @@ const namesOf = ({ name, client, setup, form }: Row): string[] => [
 const runsFolder = ({ out }: SharedFlags): string =>
   resolve(out ?? join(ROOT, '.redlock-chaos', 'bench'), SUITE);
 
-const measureAll = async (rows: readonly Row[], file: string, flags: SharedFlags) => {
+const measureAll = async (rows: readonly Row[], file: string, flags: Flags) => {
   const build = identifyBuild();
   const jobs = flags.jobs === undefined ? [] : ['--jobs', String(flags.jobs)];
   await each(rows, flags.parallel, async (row) => {
     const options = ['--only', onlyOf(row), '--for', flags.for, '--infra', flags.infra, ...jobs];
-    const stored = flags.again ? undefined : resultOf(row, storedIn<Result>(file));
-    const hasSameOptions = isDeepStrictEqual(stored?.options, options);
-    if (stored && hasSameOptions && isSameBuild(stored.build, build)) return;
+    const stored = resultOf(row, storedIn<Result>(file));
+    const hasSameOptions = flags.missing || isDeepStrictEqual(stored?.options, options);
+    if (hasSameOptions && isEnough(stored, build, flags)) return;
     const result = await measure(row, { options, build }, runsFolder(flags));
     if ('error' in result) {
       console.log(`${row.name}: ERROR ${result.error}`);
@@ -66,34 +88,72 @@ const measureAll = async (rows: readonly Row[], file: string, flags: SharedFlags
   });
 };
 
-const checkAllData = async (rows: readonly Row[], file: string, flags: SharedFlags) => {
+/** One of the two checks that run a service without the product's `test`. */
+interface HarmCheck<Stored> {
+  /** Ends the name of the folder with a row's output. */
+  readonly name: Part;
+  readonly storedOf: (row: Row, results: Stored[]) => { build: string } | undefined;
+  /** @returns the fields that its results have beside the usual ones */
+  readonly run: (row: Row, options: ServiceOptions) => Promise<object>;
+}
+
+const DATA_CHECK: HarmCheck<DataResult> = {
+  name: 'data',
+  storedOf: dataResultOf,
+  run: async (row, options) => ({
+    digest: row.digest,
+    stallMillis: stallOf(row.client),
+    tallies: await checkData(row, options),
+  }),
+};
+
+const HEALTHY_CHECK: HarmCheck<HealthyResult> = {
+  name: 'healthy',
+  storedOf: healthyResultOf,
+  run: async (row, options) => ({
+    digest: projectDigestOf(row),
+    outcomes: await checkHealthy(row, options),
+  }),
+};
+
+const checkAll = async <Stored>(
+  check: HarmCheck<Stored>,
+  rows: readonly Row[],
+  file: string,
+  flags: Flags,
+) => {
   const build = identifyBuild();
   const { signal } = interruption;
   const infra = flags.infra === 'docker' ? 'docker' : 'local';
-  await each(rows.filter(hasDataCheck), flags.parallel, async (row) => {
+  await each(rows, flags.parallel, async (row) => {
     signal.throwIfAborted();
-    const stored = flags.again ? undefined : dataResultOf(row, storedIn(file));
-    if (stored && isSameBuild(stored.build, build)) return;
+    if (isEnough(check.storedOf(row, storedIn<Stored>(file)), build, flags)) return;
     const start = performance.now();
-    const folder = join(runsFolder(flags), `${row.name}.data`);
+    const folder = join(runsFolder(flags), `${row.name}.${check.name}`);
     try {
-      const tallies = await checkData(subjectOf(row), { infra, folder, signal });
-      const result: DataResult = {
-        subject: row.name,
-        digest: row.digest,
-        stallMillis: stallOf(row.client),
-        build,
-        ...conditionsSince(start),
-        tallies,
-      };
+      const seen = await check.run(row, { infra, folder, signal });
+      const result = { subject: row.name, build, ...conditionsSince(start), ...seen };
       storeResult(file, result);
-      console.log(`${row.name}, ${Math.round(result.took / 1_000)} s: ${JSON.stringify(tallies)}`);
+      console.log(`${row.name}, ${Math.round(result.took / 1_000)} s: ${JSON.stringify(seen)}`);
     } catch (error) {
       signal.throwIfAborted();
       console.log(`${row.name}: ERROR ${messageOf(error)}`);
       process.exitCode = 1;
     }
   });
+};
+
+/** The rows that each part measures, of those that the command line has chosen. */
+const rowsByPart = (pairs: readonly Pair[], names: readonly string[]): Record<Part, Row[]> => {
+  const trials = healthyTrialsOf(pairs).flatMap(({ row, defaults }) => [defaults, row]);
+  const all = {
+    healthy: [...new Map(trials.map((row) => [row.name, row])).values()],
+    data: pairs.flatMap(rowsOf).filter(hasDataCheck),
+    recovery: [...pairs.flatMap(rowsOf), ...pairs.flatMap(oldestRowsOf)],
+  };
+  const chosen = new Set(choose(Object.values(all).flat(), names, namesOf));
+  const among = (rows: readonly Row[]) => rows.filter((row) => chosen.has(row));
+  return { healthy: among(all.healthy), data: among(all.data), recovery: among(all.recovery) };
 };
 
 const write = (original: string, text: string, { out }: SharedFlags): void => {
@@ -107,19 +167,28 @@ const write = (original: string, text: string, { out }: SharedFlags): void => {
 
 const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const pairs = readPairs();
-  const file = resolve(flags.out ?? join(ROOT, 'bench'), SUITE, 'results.jsonl');
-  const dataFile = join(dirname(file), 'data-results.jsonl');
+  const folder = resolve(flags.out ?? join(ROOT, 'bench'), SUITE);
+  const files = {
+    healthy: join(folder, 'healthy', 'results.jsonl'),
+    data: join(folder, 'data-results.jsonl'),
+    recovery: join(folder, 'results.jsonl'),
+  };
   if (!flags.pageOnly) {
-    const chosen = choose(pairs.flatMap(rowsOf), names, namesOf);
-    for (const { client } of chosen) buildWorker(client.worker, client.version);
+    const byPart = rowsByPart(pairs, names);
+    const rowsIn = (part: Part) => ((flags.only ?? part) === part ? byPart[part] : []);
+    // A build blocks this process, and would so delay the relays of a check that is running.
+    rowsIn('healthy').forEach(buildProject);
+    [...rowsIn('data'), ...rowsIn('recovery')].forEach(programOf);
     if (flags.buildOnly) return;
-    if (flags.only !== 'recovery') await checkAllData(chosen, dataFile, flags);
-    if (flags.only !== 'data') await measureAll(chosen, file, flags);
+    await checkAll(HEALTHY_CHECK, rowsIn('healthy'), files.healthy, flags);
+    await checkAll(DATA_CHECK, rowsIn('data'), files.data, flags);
+    await measureAll(rowsIn('recovery'), files.recovery, flags);
   }
   const evidence = {
     pairs,
-    results: storedIn<Result>(file),
-    dataResults: storedIn<DataResult>(dataFile),
+    results: storedIn<Result>(files.recovery),
+    dataResults: storedIn<DataResult>(files.data),
+    healthyResults: storedIn<HealthyResult>(files.healthy),
   };
   write(MEASURED, renderMeasured(evidence), flags);
   write(GUIDE, withTables(readFileSync(GUIDE, 'utf8'), evidence), flags);
@@ -133,9 +202,10 @@ await exitOnError(
     .addOption(
       new Option(
         '--only <part>',
-        'measure only the failovers, or only the data after a stall',
-      ).choices(['recovery', 'data']),
+        'run only the checks on a healthy server, the data check, or the failovers',
+      ).choices(PARTS),
     )
+    .option('--missing', 'measure only the rows that have no result of their present code')
     .action(main)
     .parseAsync(),
 );

@@ -9,10 +9,9 @@ import type { Millis } from '../../src/model/time.ts';
 import { miscountOf } from '../../src/model/work-count.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { interruption } from '../harness/benchmark.ts';
-import { buildWorker } from '../harness/build-worker.ts';
 import { invoke } from '../harness/product.ts';
 import { conditionsSince, type Method, type RunConditions } from '../harness/results.ts';
-import type { Row } from './rows.ts';
+import { programOf, type Row } from './rows.ts';
 import { CREATE_TABLES } from './tables.ts';
 
 /** How the instances of one row came through one failover. */
@@ -63,8 +62,9 @@ export const cellOf = (recovery: RecoveryResult): Cell => ({
 
 const SETUP = ['--setup', shellWords(['psql', '-c', CREATE_TABLES.join('; ')])];
 
-const argumentsOf = ({ client, on, variant }: Row): string[] => {
-  const program = [buildWorker(client.worker, client.version).path, variant];
+const argumentsOf = (row: Row): string[] => {
+  const { client, on, variant } = row;
+  const program = [programOf(row), variant];
   const asRole = (role: string) => ['--process', `${role}=${shellWords([...program, role])}`];
   return [
     ...['--on', on, '--request', 'POST /orders'],

@@ -6,15 +6,19 @@ import { grouped } from '../../src/model/grouped.ts';
 import { list } from '../../src/model/phrases.ts';
 import { methodOf, paragraphs, table, withResults } from '../harness/markdown.ts';
 import { dataTableOf } from './data-table.ts';
+import { healthyTableOf } from './healthy/table.ts';
 import type { Cell, Result } from './measure.ts';
 import { type Evidence, isSound, measuredOf } from './remedies.ts';
 import {
   type Client,
+  KINDS_ON_OLDEST,
   labelOf,
   type Mode,
+  oldestRowsOf,
   type Pair,
   type Proposal,
   plainVersion,
+  remedyNameOf,
   resultOf,
   rowsOf,
 } from './rows.ts';
@@ -59,6 +63,26 @@ const tableOf = (pairs: readonly Pair[], results: readonly Result[]): string => 
   );
 };
 
+const oldestTableOf = ({ pairs, results }: Evidence): string =>
+  paragraphs(
+    'Our settings also ran on the oldest releases for which a report prints them, in the kinds of failover that leave a connection open.',
+    table(
+      ['client', 'releases', ...KINDS_ON_OLDEST.map((id) => `\`${id}\``)],
+      pairs.flatMap((pair) =>
+        pair.proposals
+          .filter(({ oldest }) => oldestRowsOf(pair).includes(oldest.row))
+          .map((proposal) => {
+            const cells = resultOf(proposal.oldest.row, results)?.cells ?? {};
+            return [
+              remedyNameOf(proposal),
+              releasesInWords(proposal.settings.since),
+              ...KINDS_ON_OLDEST.map((id) => cellText(cells[id])),
+            ];
+          }),
+      ),
+    ),
+  );
+
 const whereNoneHelps = (pairs: readonly Pair[], evidence: Evidence): string =>
   pairs
     .flatMap((pair) => {
@@ -70,7 +94,12 @@ const whereNoneHelps = (pairs: readonly Pair[], evidence: Evidence): string =>
     })
     .join(' ');
 
-const INTRODUCTIONS = { code: '', url: 'In its URL:', django: "In Django's settings:" };
+const INTRODUCTIONS = {
+  code: '',
+  asyncio: 'With asyncio:',
+  url: 'In its URL:',
+  django: "In Django's settings:",
+};
 
 const proposalText = ({ settings: { form, language, lines, note, since } }: Proposal): string =>
   paragraphs(
@@ -95,8 +124,9 @@ const settingsOf = (client: Client, pairs: readonly Pair[]): string => {
   );
 };
 
-const recoveryTablesOf = ({ pairs, results, dataResults }: Evidence): string =>
-  paragraphs(
+const recoveryTablesOf = (evidence: Evidence): string => {
+  const { pairs, results } = evidence;
+  return paragraphs(
     methodOf(
       pairs
         .flatMap(rowsOf)
@@ -106,16 +136,24 @@ const recoveryTablesOf = ({ pairs, results, dataResults }: Evidence): string =>
     ),
     ...Object.entries(HEADINGS).flatMap(([setup, heading]) => {
       const onSetup = pairs.filter((pair) => pair.setup === setup);
-      const withoutRemedy = whereNoneHelps(onSetup, { pairs, results, dataResults });
+      const withoutRemedy = whereNoneHelps(onSetup, evidence);
       return [`### ${heading}`, tableOf(onSetup, results), withoutRemedy];
     }),
+    '### The oldest releases',
+    oldestTableOf(evidence),
     '### Our settings',
     ...[...grouped(pairs, ({ client }) => client)].map(([client, own]) => settingsOf(client, own)),
   );
+};
 
-export const withTables = (page: string, evidence: Evidence): string =>
-  withResults(
-    withResults(page, 'failover-clients', recoveryTablesOf(evidence)),
-    'failover-clients -- --only data',
-    dataTableOf(evidence.pairs, evidence.dataResults),
+export const withTables = (page: string, evidence: Evidence): string => {
+  const sections = {
+    'failover-clients': recoveryTablesOf(evidence),
+    'failover-clients -- --only healthy': healthyTableOf(evidence.pairs, evidence.healthyResults),
+    'failover-clients -- --only data': dataTableOf(evidence.pairs, evidence.dataResults),
+  };
+  return Object.entries(sections).reduce(
+    (text, [section, tables]) => withResults(text, section, tables),
+    page,
   );
+};

@@ -2,19 +2,30 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { type RemedyQuestion, remedyFor } from '../../src/model/clients/remedy.ts';
+import {
+  type RemedyQuestion,
+  remedyWithoutSettings,
+  settingsFor,
+} from '../../src/model/clients/remedy.ts';
 import { ROOT } from '../harness/product.ts';
 import { storedIn } from '../harness/results.ts';
 import { comparisonsOf, type DataResult, undeclaredHarms } from './data-results.ts';
+import {
+  failedChecks,
+  type HealthyResult,
+  healthyTrialsOf,
+  outcomesOf,
+} from './healthy/results.ts';
 import type { Result } from './measure.ts';
 import { withTables } from './page.ts';
 import { isSound, measuredOf, renderMeasured } from './remedies.ts';
-import { type Pair, readPairs, resultOf, rowsOf } from './rows.ts';
+import { oldestRowsOf, type Pair, readPairs, resultOf, rowsOf } from './rows.ts';
 
 const pairs = readPairs();
 const results = storedIn<Result>(join(import.meta.dirname, 'results.jsonl'));
 const dataResults = storedIn<DataResult>(join(import.meta.dirname, 'data-results.jsonl'));
-const evidence = { pairs, results, dataResults };
+const healthyResults = storedIn<HealthyResult>(join(import.meta.dirname, 'healthy/results.jsonl'));
+const evidence = { pairs, results, dataResults, healthyResults };
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
 it("the product's remedies follow from the programs and the stored results", () => {
@@ -27,7 +38,9 @@ it("the guide's tables follow from the programs and the stored results", () => {
 });
 
 it('each row has a result of its present code', () => {
-  const unmeasured = pairs.flatMap(rowsOf).filter((row) => !resultOf(row, results));
+  const unmeasured = [...pairs.flatMap(rowsOf), ...pairs.flatMap(oldestRowsOf)].filter(
+    (row) => !resultOf(row, results),
+  );
   expect(unmeasured.map(({ name }) => name)).toEqual([]);
 });
 
@@ -44,6 +57,26 @@ it.each(
     expect(undeclaredHarms(comparison)).toEqual([]);
   },
 );
+
+it('each remedy passes the checks on a healthy server, or its first sentence has the cost', () => {
+  const failures = healthyTrialsOf(pairs).flatMap((trial) =>
+    failedChecks(outcomesOf(trial, healthyResults), trial.proposal.declaredCosts).map(
+      (check) => `${trial.row.name} ${check}`,
+    ),
+  );
+  expect(failures).toEqual([]);
+});
+
+it("each printed remedy names the oldest release of its client's own package", () => {
+  const packageOf = (id: string) =>
+    pairs.find(({ client }) => client.id === id)?.client.worker.package;
+  const unnamed = pairs.filter((pair) =>
+    measuredOf(pair, evidence).settings.some(
+      ({ since }) => !Object.keys(since).map(packageOf).includes(pair.client.worker.package),
+    ),
+  );
+  expect(unnamed.map(({ defaults }) => defaults.name)).toEqual([]);
+});
 
 it('a mode has settings only if its defaults have failed in some failover', () => {
   const nameOf = ({ client, mode }: Pair) => `${client.id}.${mode}`;
@@ -62,9 +95,19 @@ it('results of other code give no remedy', () => {
   ).toEqual([]);
 });
 
-it('settings without a data check give no remedy', () => {
-  const measured = pairs.map((pair) => measuredOf(pair, { ...evidence, dataResults: [] }));
+it.each(['dataResults', 'healthyResults'])('settings without %s give no remedy', (part) => {
+  const measured = pairs.map((pair) => measuredOf(pair, { ...evidence, [part]: [] }));
   expect(measured.flatMap(({ settings }) => settings)).toEqual([]);
+});
+
+it('settings are printed only for the kinds from which their oldest release has recovered', () => {
+  const kindsWith = (known: readonly Result[]) =>
+    pairs
+      .filter(({ client }) => client.id === 'ioredis')
+      .flatMap((pair) => measuredOf(pair, { ...evidence, results: known }).settings)
+      .flatMap(({ recovers }) => recovers.filter((id) => /demoted|frozen|silent/.test(id)));
+  expect(kindsWith(results)).toContain('silent');
+  expect(kindsWith(results.filter(({ subject }) => !subject.includes('@')))).toEqual([]);
 });
 
 it('each remedy has a cell in which its lines have recovered, with the count right', () => {
@@ -91,7 +134,10 @@ const remedyOf = (
   client: RemedyQuestion['client'],
   setup: string,
   failover: RemedyQuestion['failover'],
-) => remedyFor({ client, setup, failover, need: 'reconnect', forms: ['code'] });
+) => {
+  const question = { client, setup, failover, need: 'reconnect' } as const;
+  return settingsFor(question)[0] ?? remedyWithoutSettings(question);
+};
 
 it('a remedy has the lines of its setup, and only for a failover that needs them', () => {
   expect(remedyOf('ioredis', 'cluster', 'frozen')).toMatchObject({

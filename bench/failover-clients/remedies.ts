@@ -1,10 +1,25 @@
 /** Decides from the results what a report may say about each client. */
-import type { MeasuredClient, Remedy } from '../../src/model/clients/remedy.ts';
+import type { MeasuredClient, MeasuredKind } from '../../src/model/clients/remedy.ts';
 import { FAILOVER_IDS, type FailoverId } from '../../src/model/failovers.ts';
 import { comparisonsOf, type DataResult, undeclaredHarms } from './data-results.ts';
 import { addedHarms, type Harm } from './harms.ts';
+import {
+  failedChecks,
+  type HealthyResult,
+  type HealthyTrial,
+  healthyTrialsOf,
+  outcomesOf,
+} from './healthy/results.ts';
 import type { Cell, Result } from './measure.ts';
-import { type Pair, type Proposal, plainVersion, resultOf } from './rows.ts';
+import {
+  oldestRowsOf,
+  type Pair,
+  type Proposal,
+  plainVersion,
+  type Row,
+  resultOf,
+  rowsOf,
+} from './rows.ts';
 
 export const isSound = ({ outcome, isSlow, hasCrashed }: Cell): boolean =>
   outcome === 'recovered' && !isSlow && !hasCrashed;
@@ -16,7 +31,7 @@ export const kindOf = (
   defaults: Cell | undefined,
   settings: Cell | undefined,
   unmended: readonly string[] = [],
-): Remedy['kind'] => {
+): MeasuredKind => {
   if (!defaults || defaults.outcome === 'open') return 'unmeasured';
   if (isSound(defaults)) return 'defaults-recover';
   if (!settings || settings.outcome === 'open') return 'unmeasured';
@@ -28,12 +43,16 @@ export const kindOf = (
   return isSound(settings) || (endsOutage && !settings.hasCrashed) ? 'settings' : 'none-helps';
 };
 
-/** The stored results of both parts of the benchmark. */
+/** The stored results of all parts of the benchmark. */
 export interface Evidence {
   readonly pairs: readonly Pair[];
   readonly results: readonly Result[];
   readonly dataResults: readonly DataResult[];
+  readonly healthyResults: readonly HealthyResult[];
 }
+
+const isSameRemedy = (one: Row, other: Row): boolean =>
+  one.client === other.client && one.variant === other.variant;
 
 /** No warning makes up for these. */
 const INEXCUSABLE: readonly Harm[] = ['lost', 'half'];
@@ -41,7 +60,7 @@ const INEXCUSABLE: readonly Harm[] = ['lost', 'half'];
 /** Whether its lines have passed the data check, on this setup or on the one that stands for it. */
 const keepsData = ({ row }: Proposal, { pairs, dataResults }: Evidence): boolean => {
   const comparisons = comparisonsOf(pairs, dataResults).filter(
-    ({ pair, proposal }) => pair.client === row.client && proposal?.row.variant === row.variant,
+    ({ proposal }) => proposal && isSameRemedy(proposal.row, row),
   );
   return comparisons.every((comparison) => {
     const { defaults, settings } = comparison;
@@ -49,6 +68,33 @@ const keepsData = ({ row }: Proposal, { pairs, dataResults }: Evidence): boolean
     return !addedHarms(defaults, settings).some((harm) => INEXCUSABLE.includes(harm));
   });
 };
+
+/** Whether its lines have passed the checks on a healthy server, on their oldest and newest releases. */
+const isHarmless = ({ row, declaredCosts }: Proposal, { pairs, healthyResults }: Evidence) => {
+  const trials = healthyTrialsOf(pairs).filter((trial) => isSameRemedy(trial.row, row));
+  const passes = (trial: HealthyTrial) =>
+    failedChecks(outcomesOf(trial, healthyResults), declaredCosts).length === 0;
+  return trials.length > 0 && trials.every(passes);
+};
+
+/** The oldest releases do not play these kinds, so one that is like them speaks for them. */
+const LIKE_ON_OLDEST: Partial<Record<FailoverId, FailoverId>> = {
+  silent: 'frozen',
+  'frozen-with-sentinel': 'frozen',
+};
+
+/** The failovers from which its lines recover on the newest releases, but not on the oldest. */
+const missedOnOldest = ({ row }: Proposal, { pairs, results }: Evidence): FailoverId[] =>
+  pairs.flatMap((pair) => {
+    const newest = rowsOf(pair).find((other) => isSameRemedy(other, row));
+    const oldest = oldestRowsOf(pair).find((other) => isSameRemedy(other, row));
+    if (!newest || !oldest) return [];
+    const recovers = (own: Row, id: FailoverId): boolean => {
+      const cell = resultOf(own, results)?.cells[id];
+      return cell?.outcome === 'recovered' && !cell.hasCrashed && !cell.miscount;
+    };
+    return (oldest.failovers ?? []).filter((id) => recovers(newest, id) && !recovers(oldest, id));
+  });
 
 /** One proposal that helps is enough, however the others have done. */
 const BEST_FIRST = ['settings', 'defaults-recover', 'none-helps'] as const;
@@ -59,13 +105,15 @@ export const measuredOf = (pair: Pair, evidence: Evidence): MeasuredClient => {
   const trials = proposals.map((proposal) => {
     const cells = resultOf(proposal.row, evidence.results)?.cells ?? {};
     const unmended = Object.values(cells).flatMap(({ errors = [] }) => errors);
-    const isSafe = keepsData(proposal, evidence);
-    const kindIn = (id: FailoverId): Remedy['kind'] => {
+    const isSafe = keepsData(proposal, evidence) && isHarmless(proposal, evidence);
+    const missed = missedOnOldest(proposal, evidence);
+    const isProved = (id: FailoverId) => isSafe && !missed.includes(LIKE_ON_OLDEST[id] ?? id);
+    const kindIn = (id: FailoverId): MeasuredKind => {
       const kind = kindOf(withDefaults?.[id], cells[id], unmended);
-      return kind === 'settings' && !isSafe ? 'none-helps' : kind;
+      return kind === 'settings' && !isProved(id) ? 'none-helps' : kind;
     };
     const recovers = FAILOVER_IDS.filter(
-      (id) => kindIn(id) === 'settings' || (isSafe && cells[id] && isRight(cells[id])),
+      (id) => kindIn(id) === 'settings' || (isProved(id) && cells[id] && isRight(cells[id])),
     );
     return { kindIn, settings: { ...proposal.settings, recovers, meets: proposal.meets } };
   });

@@ -2,7 +2,7 @@
 import { abortedAfter, pause, until } from '../../src/model/deadline.ts';
 import type { Millis } from '../../src/model/time.ts';
 import type { Tally } from './harms.ts';
-import type { Route } from './stalls.ts';
+import type { Route } from './stores/store.ts';
 
 const INTERVAL: Millis = 1_000;
 /** How long a service may take to answer after a stall, and to confirm a request again. */

@@ -1,6 +1,7 @@
 /** Reads `clients.yaml` as rows: one client on one setup, with its defaults or our settings. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import type { ClientNeed } from '../../src/model/clients/client-needs.ts';
@@ -9,8 +10,9 @@ import { FORMS, type Settings } from '../../src/model/clients/remedy.ts';
 import { FAILOVER_IDS, type FailoverId, isInterruption } from '../../src/model/failovers.ts';
 import type { Millis } from '../../src/model/time.ts';
 import type { TopologyKind } from '../../src/model/topology.ts';
-import { digestOf, recipeSchema, sourcePath } from '../harness/build-worker.ts';
+import { buildWorker, digestOf, recipeSchema, sourcePath } from '../harness/build-worker.ts';
 import { HARMS, type Harm } from './harms.ts';
+import { CHECK_IDS, type CheckId } from './healthy/outcomes.ts';
 import { linesOf, onlyVariant, parametersOf } from './variants.ts';
 
 /** How a client finds the primary. */
@@ -29,11 +31,15 @@ const proposalSchema = z.strictObject({
   failovers: failoversSchema,
   /** What it sets explicitly, so that it can help even where the benchmark's defaults recover. */
   meets: z.array(z.enum(['time-out', 'watch-subscription'])).default([]),
+  /** For each check on a healthy server that they fail, a clause of the note's first sentence. */
+  costs: z.partialRecord(z.enum([...CHECK_IDS, 'misuse']), z.string().min(1)).default({}),
   note: z.string(),
   /** For each harm that the settings can do to the data, the sentences that end the note. */
   harms: z.partialRecord(z.enum(HARMS), z.string().min(1)).default({}),
-  /** By client: its oldest release that has all these settings. */
+  /** By client: the oldest release on which the settings are measured, and so printed. */
   since: z.partialRecord(clientIdSchema, z.string()).default({}),
+  /** The packages that those releases need in the place of the worker's `with`. */
+  oldestWith: z.record(z.string(), z.string()).optional(),
 });
 
 const adviceSchema = z.union([
@@ -49,6 +55,8 @@ const clientSchema = z.strictObject({
   /** Its program also runs as a worker beside the web service. */
   isQueue: z.boolean().default(false),
   worker: recipeSchema,
+  /** The project that pastes its lines for the checks on a healthy server. */
+  healthy: z.strictObject({ source: z.string(), hasWorker: z.boolean().optional() }).optional(),
   stallSeconds: z.number().default(8),
   failovers: failoversSchema,
   modes: z.partialRecord(modeSchema, adviceSchema),
@@ -75,10 +83,19 @@ const SERVERS: Record<'redis' | 'postgresql', readonly Servers[]> = {
   ],
 };
 
-const ROW_FORMS = { code: 'settings', url: 'url', django: 'django' } as const;
+const ROW_FORMS = { code: 'settings', asyncio: 'asyncio', url: 'url', django: 'django' } as const;
+
+/** These leave a connection open, so they are the kinds in which the settings have to act. */
+export const KINDS_ON_OLDEST: readonly FailoverId[] = ['demoted', 'frozen'];
+
+/** The version of a client's own package, and the further packages with their versions. */
+export interface Pins {
+  readonly version: string;
+  readonly with: Readonly<Record<string, string>>;
+}
 
 export interface Row extends Servers {
-  /** Such as `ioredis.cluster.defaults`. */
+  /** Such as `ioredis.cluster.defaults`, or `ioredis.cluster.defaults@5.4.2` for older packages. */
   readonly name: string;
   readonly client: Client;
   /** The end of its name, such as `defaults`, `settings` or `url`. */
@@ -87,6 +104,7 @@ export interface Row extends Servers {
   readonly failovers: readonly FailoverId[] | undefined;
   /** The program's argument. */
   readonly variant: string;
+  readonly pins: Pins;
   /** Changes with the packages, and with the code that this row runs. */
   readonly digest: string;
 }
@@ -94,7 +112,11 @@ export interface Row extends Servers {
 /** Our settings for one mode of a client, with the row that measures them. */
 export interface Proposal {
   readonly row: Row;
+  /** The same lines, and the defaults, on the oldest releases that the report names. */
+  readonly oldest: { readonly row: Row; readonly defaults: Row };
   readonly settings: Required<Settings>;
+  /** The checks on a healthy server whose failure the first sentence of its note states. */
+  readonly declaredCosts: readonly CheckId[];
   readonly meets: readonly ClientNeed[];
   /** The harms to the data that its note admits. */
   readonly declaredHarms: readonly Harm[];
@@ -113,6 +135,16 @@ export const rowsOf = ({ defaults, proposals }: Pair): Row[] => [
   ...proposals.map(({ row }) => row),
 ];
 
+/** A failover shows more than an interruption does, so a single server has no such rows. */
+export const oldestRowsOf = ({ setup, proposals }: Pair): Row[] =>
+  proposals.flatMap(({ row, oldest }) =>
+    setup === 'single' || oldest.row === row ? [] : oldest.row,
+  );
+
+/** Builds the program of a row, unless that has been done. Returns its path. */
+export const programOf = ({ client, pins }: Row): string =>
+  buildWorker({ ...client.worker, with: pins.with }, pins.version).path;
+
 /** The value of `--only`. */
 export const onlyOf = ({ failovers, setup }: Row): string =>
   failovers
@@ -126,39 +158,84 @@ export const hasDataCheck = ({ mode, setup }: Servers): boolean =>
 
 export const stallOf = ({ stallSeconds }: Client): Millis => stallSeconds * 1_000;
 
-const pairsOf = (client: Client): Pair[] => {
-  const { id, version, language, worker, modes } = client;
+type ProposalEntry = z.output<typeof proposalSchema>;
+
+/** Writes a plain version as the client's registry does, as in `v9.18.0`. */
+const likeVersionOf = (client: Client, version: string): string =>
+  client.version.replace(plainVersion(client), version);
+
+const oldestPinsOf = (client: Client, entry: ProposalEntry, clients: readonly Client[]): Pins => {
+  const named = clients.flatMap((other) => {
+    const version = entry.since[other.id];
+    return version === undefined ? [] : [[other.worker.package, likeVersionOf(other, version)]];
+  });
+  const { [client.worker.package]: version = client.version, ...others } =
+    Object.fromEntries(named);
+  return { version, with: { ...(entry.oldestWith ?? client.worker.with), ...others } };
+};
+
+const noteOf = ({ costs, note, harms }: ProposalEntry): string => {
+  const clauses = [...new Set(Object.values(costs))].join(', and ');
+  const cost = clauses && `${clauses[0]?.toUpperCase()}${clauses.slice(1)}.`;
+  return [cost, note, ...Object.values(harms)].filter(Boolean).join(' ');
+};
+
+const pairsOf = (client: Client, clients: readonly Client[]): Pair[] => {
+  const { id, language, worker, modes } = client;
+  const newest: Pins = { version: client.version, with: worker.with };
   const [program = '', ...imports] = worker.sources.map((source) =>
     readFileSync(sourcePath(source), 'utf8'),
   );
   return SERVERS[CLIENTS[id].product].flatMap((servers): Pair[] => {
     const advice = modes[servers.mode];
     if (advice === undefined) return [];
-    const rowOf = (form: string, failovers = client.failovers): Row => {
+    const rowOf = (form: string, failovers = client.failovers, pins = newest, suffix = ''): Row => {
       const variant = `${servers.mode}-${form}`;
-      const digest = digestOf([version, worker.with, onlyVariant(program, variant), imports]);
-      const name = `${id}.${servers.setup}.${form}`;
-      return { ...servers, name, client, form, failovers, variant, digest };
+      const digest = digestOf([pins.version, pins.with, onlyVariant(program, variant), imports]);
+      const name = `${id}.${servers.setup}.${form}${suffix}`;
+      return { ...servers, name, client, form, failovers, variant, pins, digest };
     };
-    const proposals = advice.map((proposal): Proposal => {
-      const { form, note, harms, since, meets } = proposal;
-      const row = rowOf(proposal.row ?? ROW_FORMS[form], proposal.failovers);
+    const defaults = rowOf('defaults');
+    const oldestOf = (entry: ProposalEntry, row: Row): Proposal['oldest'] => {
+      const pins = oldestPinsOf(client, entry, clients);
+      if (isDeepStrictEqual(pins, newest)) return { row, defaults };
+      const suffix = `@${Object.values(entry.since).join('+')}`;
+      const kinds = KINDS_ON_OLDEST.filter(
+        (kind) =>
+          (row.failovers?.includes(kind) ?? true) &&
+          (kind !== 'demoted' || servers.mode === 'address'),
+      );
+      return {
+        row: rowOf(row.form, kinds, pins, suffix),
+        defaults: rowOf('defaults', kinds, pins, suffix),
+      };
+    };
+    const proposals = advice.map((entry): Proposal => {
+      const { form, harms, costs, since, meets } = entry;
+      const row = rowOf(entry.row ?? ROW_FORMS[form], entry.failovers);
       const source =
         form === 'url'
           ? { lines: [parametersOf(program, row.variant)], language: 'text' }
           : { lines: linesOf(program, row.variant), language };
-      const settings = { ...source, form, since, note: [note, ...Object.values(harms)].join(' ') };
-      return { row, settings, meets, declaredHarms: HARMS.filter((harm) => harm in harms) };
+      return {
+        row,
+        oldest: oldestOf(entry, row),
+        settings: { ...source, form, since, note: noteOf(entry) },
+        meets,
+        declaredHarms: HARMS.filter((harm) => harm in harms),
+        declaredCosts: CHECK_IDS.filter((check) => check in costs),
+      };
     });
-    return [{ ...servers, client, defaults: rowOf('defaults'), proposals }];
+    return [{ ...servers, client, defaults, proposals }];
   });
 };
 
-export const readPairs = (): Pair[] =>
-  z
+export const readPairs = (): Pair[] => {
+  const clients = z
     .array(clientSchema)
-    .parse(parse(readFileSync(join(import.meta.dirname, 'clients.yaml'), 'utf8')))
-    .flatMap(pairsOf);
+    .parse(parse(readFileSync(join(import.meta.dirname, 'clients.yaml'), 'utf8')));
+  return clients.flatMap((client) => pairsOf(client, clients));
+};
 
 /** Without the decorations of Go and Maven, as in `v9.24.1` and `7.9.0.RELEASE`. */
 export const plainVersion = ({ version }: Client): string => version.replace(/^v|\.RELEASE$/g, '');
@@ -172,4 +249,23 @@ export const resultOf = <Stored extends { subject: string; digest: string }>(
 
 /** What the tables call a proposal. */
 export const labelOf = ({ settings: { form, lines } }: Proposal): string =>
-  ({ code: 'our settings', url: `\`${lines[0]}\``, django: "in Django's settings" })[form];
+  ({
+    code: 'our settings',
+    asyncio: 'with asyncio',
+    url: `\`${lines[0]}\``,
+    django: "in Django's settings",
+  })[form];
+
+/** What the tables put after a client's name. */
+export const PLACES: Record<Mode, string> = {
+  address: '',
+  sentinel: ' on Sentinel',
+  cluster: ' on Cluster',
+};
+
+/** Such as "Celery, in Django's settings", for a table that lists only settings. */
+export const remedyNameOf = (proposal: Proposal): string => {
+  const { client, mode } = proposal.row;
+  const form = proposal.settings.form === 'code' ? '' : `, ${labelOf(proposal)}`;
+  return `${CLIENTS[client.id].title}${PLACES[mode]}${form}`;
+};

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { linesOf, onlyVariant, parametersOf } from './variants.ts';
+import { linesOf, onlyVariant, parametersOf, withPastedLines } from './variants.ts';
 
 const PROGRAM = `switch (variant) {
   case 'plain':
@@ -36,6 +36,16 @@ it('adds the declarations of a variant, and leaves out what only serves the prog
   const program = `${declaration}\tcase "a":\n\t\tx() // not printed\n\t\turl += "&b=1"\n`;
   expect(linesOf(program, 'a')).toEqual(['type T int', '', 'url += "&b=1"']);
   expect(parametersOf(program, 'a')).toBe('?b=1');
+});
+
+it("pastes a variant's lines into the case of that name, at its depth", () => {
+  const source =
+    '// printed with "a"\ntype T int\n// end of the printed lines\n\tcase "a":\n\t\tx("$&")\n';
+  const project =
+    '// paste the declarations of "a"\n    case "a":\n        own()\n        # paste\n';
+  expect(withPastedLines(project, source)).toBe(
+    'type T int\n\n    case "a":\n        own()\n        x("$&")\n',
+  );
 });
 
 it('refuses a variant that the program lacks', () => {

@@ -20,7 +20,7 @@ const declarationsOf = (source: string, variant: string): string[] =>
  * The body of the variant's `case`, without what only hands the settings to the program: its last
  * `return`, and the lines that end in the comment "not printed".
  */
-export const linesOf = (source: string, variant: string): string[] => {
+const bodyOf = (source: string, variant: string): string[] => {
   const body = [...withSpaces(source).matchAll(CASE)].find((match) => match[2] === variant)?.[3];
   if (!body) throw new Error(`the program has no lines under case "${variant}"`);
   const indent = body.search(/\S/);
@@ -29,9 +29,31 @@ export const linesOf = (source: string, variant: string): string[] => {
     .split('\n')
     .filter((line) => !line.endsWith(' not printed'))
     .map((line) => line.slice(indent));
-  const printed = lines.at(-1)?.startsWith('return ') ? lines.slice(0, -1) : lines;
-  return [...declarationsOf(source, variant), ...printed];
+  return lines.at(-1)?.startsWith('return ') ? lines.slice(0, -1) : lines;
 };
+
+export const linesOf = (source: string, variant: string): string[] => [
+  ...declarationsOf(source, variant),
+  ...bodyOf(source, variant),
+];
+
+const PASTE = /^( *)(?:\/\/|#) paste$/m;
+const PASTE_DECLARATIONS = /^\/\/ paste the declarations of "([\w-]+)"$/gm;
+
+/**
+ * Pastes the printed lines of `source` into another program, as a user would. They replace the
+ * comment "paste" in the `case` of the same name.
+ */
+export const withPastedLines = (project: string, source: string): string =>
+  withSpaces(project)
+    .replace(CASE, (text, _indent, variant) =>
+      text.replace(PASTE, (_comment, indent) =>
+        bodyOf(source, variant)
+          .map((line) => `${indent}${line}`.trimEnd())
+          .join('\n'),
+      ),
+    )
+    .replace(PASTE_DECLARATIONS, (_comment, variant) => declarationsOf(source, variant).join('\n'));
 
 /** The parameters that the variant's `case` appends to its URL, with a leading `?`. */
 export const parametersOf = (source: string, variant: string): string => {

@@ -304,6 +304,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     project: optional(
       fields({
         clientsInCode: list(text),
+        usesAsyncio: optional(isTrue),
         versions: values(text),
         urlVariables: list(fields({ name: text, product: text })),
         cacheSettings: optional(text),

@@ -32,9 +32,11 @@ export interface Dependency {
 
 /** What decides in which form a project can take a client's settings. */
 export interface ProjectTraits {
-  /** The clients that its own source files use. Any other is created by a package. */
+  /** The clients and pools that its own source files set up. A package creates any other. */
   readonly clientsInCode: readonly string[];
-  /** By client: the version that is installed or pinned. */
+  /** Its source files use redis-py's client for asyncio. */
+  readonly usesAsyncio?: true;
+  /** By client: the version that is installed or pinned, or its beginning, such as `4`. */
   readonly versions: Readonly<Record<string, string>>;
   /** The variables in which the instance gets the URL of a server. */
   readonly urlVariables: readonly { readonly name: string; readonly product: string }[];
@@ -70,7 +72,7 @@ export interface RecoveryAdvice {
   readonly remedy: Remedy;
   /** Where the settings go: the variables that have a URL, or the file of Django's settings. */
   readonly places?: readonly string[];
-  /** The project's versions that are too old for the settings, or older than the measured one. */
+  /** The project's versions that are too old for our settings, or older than the measured one. */
   readonly olderVersions?: Partial<Record<ClientId, string>>;
   /** The settings are code, but the test has found no source file that uses this client. */
   readonly isOutsideCode?: true;

@@ -110,21 +110,30 @@ it.each<[Partial<RecoveryAdvice>, string]>([
     'You have ioredis 4.0',
   ],
   [{ remedy: { kind: 'unmeasured' } }, 'has not measured ioredis'],
+  [{ remedy: { kind: 'unfit', reason: 'client' } }, 'has not found that your own code'],
 ])('describes what the client must do for %j', async (change, words) => {
   const text = adviceLinesOf(await stuckRun('frozen', { ...ADVICE, ...change })).join(' ');
   expect(text).toContain(words);
   expect(text).toContain('must close a connection that stays silent');
 });
 
-it('says where the parameters of a URL go, and that the version is too old for them', async () => {
-  const settings = { language: 'text', lines: ['?a=1'], since: { ioredis: '5.4.0' } };
-  const run = await stuckRun('frozen', {
-    ...ADVICE,
-    remedy: { kind: 'settings', version: '9.9', form: 'url', ...settings },
-    places: ['QUEUE_URL'],
-    olderVersions: { ioredis: '5.3.2' },
-  });
+const since = { ioredis: '5.4.2' };
+const IN_URL = { kind: 'settings', version: '9.9', form: 'url', language: 'text', since } as const;
+
+it('says where the parameters of a URL go, and which version they need', async () => {
+  const remedy = { ...IN_URL, lines: ['?a=1'] };
+  const run = await stuckRun('frozen', { ...ADVICE, remedy, places: ['QUEUE_URL'] });
   expect(adviceLinesOf(run).join(' ')).toContain(
-    'They need at least ioredis 5.4.0. You have ioredis 5.3.2, so upgrade first. Add them to the URL in QUEUE_URL:',
+    'They need at least ioredis 5.4.2. Add them to the URL in QUEUE_URL:',
   );
+});
+
+it.each<[string, RecoveryAdvice['remedy']]>([
+  ['a new report', { kind: 'unfit', reason: 'version', since }],
+  ['a report that has stored them', { ...IN_URL, lines: ['?a=1'] }],
+])('prints no lines for a version that is too old, in %s', async (_, remedy) => {
+  const run = await stuckRun('frozen', { ...ADVICE, remedy, olderVersions: { ioredis: '5.3.2' } });
+  expect(adviceLinesOf(run)).toEqual([
+    expect.stringContaining('no settings for your ioredis 5.3.2. Ours need at least ioredis 5.4.2'),
+  ]);
 });

@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { clientDependenciesOf } from './client-dependencies.ts';
 import { filesInFolder } from './project-files.ts';
@@ -19,6 +19,18 @@ const PROJECT = {
   'tests/packaged/requirements.txt': 'scheduler',
   'tests/packaged/.venv/pyvenv.cfg': '',
   'tests/packaged/.venv/lib/python3.11/site-packages/redis-5.2.1.dist-info/METADATA': '',
+  'tests/knex/package.json':
+    '{ "dependencies": { "knex": "^3", "pg": "~8.6.1", "redis": "^4.6.0" } }',
+  'tests/knex/server.js': "import { types } from 'pg';\nimport { createClient } from 'redis';",
+  'tests/pool/package.json': '{ "dependencies": { "pg": ">=8" } }',
+  'tests/pool/server.js': "const pg = require('pg');\nconst pool = new pg.Pool();",
+  'tests/cluster/web.py': 'from rediscluster import RedisCluster',
+  'tests/cluster/.venv/pyvenv.cfg': '',
+  'tests/cluster/.venv/lib/python3.11/site-packages/redis-3.5.3.dist-info/METADATA': '',
+  'tests/cluster/.venv/lib/python3.11/site-packages/redis_py_cluster-2.1.0.dist-info/METADATA': '',
+  'tests/async/main.py': 'from redis import asyncio as aioredis',
+  'tests/queue/settings.py': 'CELERY_BROKER_URL = ""',
+  'tests/queue/celery.py': 'configure(namespace="CELERY")\napp.conf.broker_transport_options = own',
   'tests/shop/requirements.txt': 'Django==4.2.1\ncelery[redis]==5.2.7\ndjango-redis==5.2.0',
   'tests/shop/site/settings.py':
     'CACHES = {"default": {"BACKEND": "django_redis.cache.RedisCache"}}\nCELERY_BROKER_URL = ""',
@@ -81,4 +93,52 @@ it("finds Django's cache and Celery's prefix", () => {
     cacheSettings: 'site/settings.py',
     celerySettings: 'site/settings.py',
   });
+});
+
+it("leaves Django's settings alone if Celery gets its transport options in code", () => {
+  expect(foundIn('queue', 'celery worker').project.celerySettings).toBeUndefined();
+});
+
+it.each([
+  ['knex', ['node-redis'], { 'node-redis': '4', 'node-postgres': '8.6' }],
+  ['pool', ['node-postgres'], {}],
+])(
+  'finds what the code of %s sets up, and what its ranges say',
+  (name, clientsInCode, versions) => {
+    const { project } = foundIn(name, 'node server.js');
+    expect([project.clientsInCode, project.versions]).toEqual([clientsInCode, versions]);
+  },
+);
+
+it('finds an installed library that brings a measured driver with it', () => {
+  const { clients, project } = foundIn('cluster', 'python web.py');
+  expect(clients.map(({ name }) => name)).toEqual(['redis-py', 'redis-py-cluster']);
+  expect(project.clientsInCode).toEqual([]);
+});
+
+it.each([
+  ['async', true],
+  ['cluster', undefined],
+])("tells whether %s uses redis-py's client for asyncio", (name, usesAsyncio) => {
+  expect(foundIn(name, 'python -m main').project.usesAsyncio).toBe(usesAsyncio);
+});
+
+const artifact = (name: string, version: string) =>
+  `<artifactId>${name}</artifactId>\n  <version>${version}</version>`;
+const boot = (version: string) => artifact('spring-boot-starter-parent', version);
+
+it.each([
+  ['pom.xml', artifact('HikariCP', '5.0.1'), '5.0.1'],
+  ['pom.xml', `<pool>6.3.0</pool>${artifact('HikariCP', '$'.concat('{pool}'))}`, '6.3.0'],
+  ['pom.xml', boot('3.4.5'), '5'],
+  ['pom.xml', boot('3.5.0'), undefined],
+  ['pom.xml', `${boot('3.4.5')}<hikaricp.version>6.2.1</hikaricp.version>`, '6.2.1'],
+  ['build.gradle', "implementation 'com.zaxxer:HikariCP:4.0.3'", '4.0.3'],
+  ['build.gradle.kts', 'id("org.springframework.boot") version "2.7.18"', '4'],
+])('reads the version of HikariCP from a %s with %j', (file, text, version) => {
+  const project = mkdtempSync(join(folder, 'tests', 'java-'));
+  writeFileSync(join(project, file), text);
+  expect(foundIn(basename(project), 'java -jar app.jar').project.versions['hikaricp']).toBe(
+    version,
+  );
 });

@@ -13,6 +13,8 @@ import { filesInFolder, nearestOf, type ProjectFiles } from './project-files.ts'
 const SOURCE_DEPTH = 4;
 const MOST_SOURCES = 1_500;
 
+const ASYNCIO_CLIENT = /\bredis\.asyncio\b|^[ \t]*from redis import .*\basyncio\b/m;
+
 const URL_SCHEMES = { redis: /^rediss?:\/\//, postgresql: /^postgres(ql)?(\+\w+)?:\/\// };
 
 interface SourceFile {
@@ -43,8 +45,8 @@ const readLanguage = (language: Language, files: ProjectFiles, command: readonly
   const sources = sourcesIn(language, files);
   const findPackage = language.packagesIn?.(files, command);
   const measured = Object.entries(language.measured) as [ClientId, ClientSigns][];
-  const traces = measured.map(([id, { listed, code, package: name }]): Traces => {
-    const source = sources.find(({ text }) => code.test(text));
+  const traces = measured.map(([id, { listed, code, creates, package: name }]): Traces => {
+    const source = sources.find(({ text }) => code.test(text) && (creates?.test(text) ?? true));
     const manifest = manifests.find(({ words }) => words.some((word) => listed?.test(word)));
     return {
       id,
@@ -53,16 +55,20 @@ const readLanguage = (language: Language, files: ProjectFiles, command: readonly
       isInCode: source !== undefined,
     };
   });
-  const others = manifests.flatMap(({ file, words }) =>
-    Object.entries(language.others).flatMap(([product, library]) =>
-      words.filter((word) => library.test(word)).map((name) => ({ name, product, file })),
-    ),
-  );
+  const othersIn = (fileOf: (name: string) => string | undefined): Dependency[] =>
+    Object.entries(language.others).flatMap(([product, names]) =>
+      names.flatMap((name) => {
+        const file = fileOf(name);
+        return file === undefined ? [] : { name, product, file };
+      }),
+    );
+  const others = othersIn((name) => manifests.find(({ words }) => words.includes(name))?.file);
   const named = traces.flatMap(({ id, namedIn }) => dependencyOf(id, namedIn));
   // A project that only installs an application lists no client, and gets them with that package.
   const installedClients = traces
     .filter(({ id }) => language.measured[id]?.listed)
-    .flatMap(({ id, installed }) => dependencyOf(id, installed?.file));
+    .flatMap(({ id, installed }) => dependencyOf(id, installed?.file))
+    .concat(othersIn((name) => findPackage?.(name)?.file));
   const listed = [...named, ...others];
   const unlisted = installedClients.filter(
     ({ product }) => !listed.some((own) => own.product === product),
@@ -76,8 +82,14 @@ const djangoSettingsIn = (
   const fileWith = (pattern: RegExp) => sources.find(({ text }) => pattern.test(text))?.file;
   const cacheSettings = fileWith(/^[ \t]*CACHES\b[^=\n]*=/m);
   const hasPrefix = fileWith(/namespace\s*=\s*['"]CELERY['"]/) !== undefined;
+  // A setting with the prefix would hide the options that the code gives to the application itself.
+  const hasOptionsInCode = fileWith(/\b(broker_transport_options|task_publish_retry_policy)\b/);
   const celerySettings =
-    hasPrefix && (fileWith(/^[ \t]*CELERY_BROKER_URL\b[^=\n]*=/m) ?? fileWith(/^CELERY_\w+ =/m));
+    hasPrefix &&
+    !hasOptionsInCode &&
+    (fileWith(/^[ \t]*CELERY_BROKER_TRANSPORT_OPTIONS\b[^=\n]*=/m) ??
+      fileWith(/^[ \t]*CELERY_BROKER_URL\b[^=\n]*=/m) ??
+      fileWith(/^CELERY_\w+ =/m));
   return { ...(cacheSettings && { cacheSettings }), ...(celerySettings && { celerySettings }) };
 };
 
@@ -126,17 +138,19 @@ export const clientDependenciesOf = (
     readLanguage(language, near, words),
   );
   const traces = findings.flatMap((finding) => finding.traces);
+  const sources = findings.flatMap((finding) => finding.sources);
   return {
     clients: findings
       .flatMap(({ clients }) => clients)
       .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index),
     project: {
       clientsInCode: traces.flatMap(({ id, isInCode }) => (isInCode ? id : [])),
+      ...(sources.some(({ text }) => ASYNCIO_CLIENT.test(text)) && { usesAsyncio: true }),
       versions: Object.fromEntries(
         traces.flatMap(({ id, installed }) => (installed ? [[id, installed.version]] : [])),
       ),
       urlVariables: urlVariablesIn(variables),
-      ...djangoSettingsIn(findings.flatMap(({ sources }) => sources)),
+      ...djangoSettingsIn(sources),
     },
   };
 };

@@ -4,6 +4,7 @@ import type { ClientId } from '../model/clients/clients.ts';
 import {
   type FindPackage,
   goPackagesIn,
+  javaPackagesIn,
   nodePackagesIn,
   pythonPackagesIn,
 } from './package-versions.ts';
@@ -16,6 +17,8 @@ export interface ClientSigns {
   readonly package?: string;
   /** Matches a source file that uses the client. */
   readonly code: RegExp;
+  /** Must match that file too, if our settings are those of a pool that the library only offers. */
+  readonly creates?: RegExp;
 }
 
 export interface Language {
@@ -26,7 +29,7 @@ export interface Language {
   readonly packagesIn?: (files: ProjectFiles, words: readonly string[]) => FindPackage;
   readonly measured: Partial<Record<ClientId, ClientSigns>>;
   /** By product: the clients that the benchmark lacks. Beside one of them, no client is certain. */
-  readonly others: Readonly<Record<string, RegExp>>;
+  readonly others: Readonly<Record<string, readonly string[]>>;
 }
 
 const inNode = (name: string, names = name): ClientSigns => ({
@@ -48,7 +51,11 @@ const inGo = (word: string, module: string): ClientSigns => ({
 });
 
 /** Spring creates its clients from settings that belong to the project, so any source counts. */
-const inJava = (listed: RegExp): ClientSigns => ({ listed, code: /./ });
+const inJava = (artifact: string, listed: RegExp): ClientSigns => ({
+  listed,
+  package: artifact,
+  code: /./,
+});
 
 export const LANGUAGES: readonly Language[] = [
   {
@@ -61,11 +68,11 @@ export const LANGUAGES: readonly Language[] = [
       'node-redis': inNode('redis', 'redis|@redis/client'),
       bullmq: inNode('bullmq', '(@nestjs/)?bullmq'),
       bull: inNode('bull', '(@nestjs/)?bull'),
-      'node-postgres': inNode('pg'),
+      'node-postgres': { ...inNode('pg'), creates: /\bnew (\w+\.)*Pool\b/ },
     },
     others: {
-      redis: /^(bee-queue|iovalkey)$/,
-      postgresql: /^(postgres|@prisma\/client|knex|sequelize|typeorm|pg-promise)$/,
+      redis: ['bee-queue', 'iovalkey'],
+      postgresql: ['postgres', '@prisma/client', 'knex', 'sequelize', 'typeorm', 'pg-promise'],
     },
   },
   {
@@ -82,11 +89,14 @@ export const LANGUAGES: readonly Language[] = [
       'django-cache': { package: 'django', code: /django\.core\.cache\.backends\.redis\b/ },
       'django-redis': { package: 'django-redis', code: /django_redis\.cache\b/ },
       'flask-caching': inPython('flask-caching'),
-      sqlalchemy: inPython('sqlalchemy', '(flask-)?sqlalchemy|sqlmodel'),
+      sqlalchemy: {
+        ...inPython('sqlalchemy', '(flask-)?sqlalchemy|sqlmodel'),
+        creates: /\b(create_engine|SQLAlchemy)\(/,
+      },
       'sqlalchemy-asyncpg': { package: 'sqlalchemy', code: /create_async_engine/ },
-      asyncpg: inPython('asyncpg'),
+      asyncpg: { ...inPython('asyncpg'), creates: /\bcreate_pool\(/ },
     },
-    others: { redis: /^(valkey|aioredis)$/, postgresql: /^(django|peewee)$/ },
+    others: { redis: ['valkey', 'aioredis', 'redis-py-cluster'], postgresql: ['django', 'peewee'] },
   },
   {
     manifest: /^go\.mod$/,
@@ -96,26 +106,36 @@ export const LANGUAGES: readonly Language[] = [
     measured: {
       'go-redis': inGo('go-redis', 'github.com/redis/go-redis/v9'),
       asynq: inGo('asynq', 'github.com/hibiken/asynq'),
-      pgx: inGo('pgx', 'github.com/jackc/pgx/v5'),
+      pgx: { ...inGo('pgx', 'github.com/jackc/pgx/v5'), creates: /\/v5\/pgxpool"/ },
     },
-    others: { redis: /^(redigo|rueidis)$/, postgresql: /^pq$/ },
+    others: { redis: ['redigo', 'rueidis'], postgresql: ['pq'] },
   },
   {
     manifest: /^(pom\.xml|build\.gradle)/,
     program: /^(java|mvnw?|gradlew?)$/,
     source: /\.(java|kt)$|^(pom\.xml|build\.gradle)/,
+    packagesIn: javaPackagesIn,
     measured: {
-      lettuce: inJava(/^(lettuce-core|spring-boot-starter-data-redis(-reactive)?)$/),
-      redisson: inJava(/^redisson/),
-      hikaricp: inJava(/^(hikaricp|spring-boot-starter-(jdbc|jooq|data-jdbc|data-jpa))$/),
+      lettuce: inJava(
+        'lettuce-core',
+        /^(lettuce-core|spring-boot-starter-data-redis(-reactive)?)$/,
+      ),
+      redisson: inJava('redisson', /^redisson/),
+      hikaricp: inJava(
+        'hikaricp',
+        /^(hikaricp|spring-boot-starter-(jdbc|jooq|data-jdbc|data-jpa))$/,
+      ),
     },
-    others: { redis: /^jedis$/, postgresql: /^(r2dbc-postgresql|c3p0|commons-dbcp2|tomcat-jdbc)$/ },
+    others: {
+      redis: ['jedis'],
+      postgresql: ['r2dbc-postgresql', 'c3p0', 'commons-dbcp2', 'tomcat-jdbc'],
+    },
   },
   {
     manifest: /^(Gemfile|composer\.json|mix\.exs)$/,
     program: /^(ruby|bundle|rails|php|mix)$/,
     source: /\.(rb|php|ex)$/,
     measured: {},
-    others: { redis: /^(redis|predis|redix)$/, postgresql: /^(pg|postgrex)$/ },
+    others: { redis: ['redis', 'predis', 'redix'], postgresql: ['pg', 'postgrex'] },
   },
 ];

@@ -2,8 +2,9 @@
 
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isOlder } from '../model/clients/versions.ts';
 import { isRecord } from '../model/is-record.ts';
-import type { ProjectFiles } from './project-files.ts';
+import { nearestOf, type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 export interface Package {
   readonly version: string;
@@ -37,16 +38,25 @@ const pinsIn = (files: ProjectFiles, file: string, pin: RegExp): [string, Packag
     { version, file },
   ]);
 
+/** The part of a version that a range fixes, such as `4` for `^4.6.0` and `5.3` for `~5.3.1`. */
+const FIXED_BY_RANGE = /^(?:\^(\d+)|~(\d+(?:\.\d+)?)|=?(\d+(?:\.\d+)*))[\d.x]*$/;
+
 export const nodePackagesIn = (files: ProjectFiles): FindPackage => {
   const { packages: locked } = jsonIn(files.read('package-lock.json'));
+  const ranges = packageSectionIn(files, 'dependencies');
   return (name) => {
     const folder = `node_modules/${name}`;
-    const { version } = jsonIn(files.read(`${folder}/package.json`));
+    // In a workspace, the packages are installed in an enclosing folder.
+    const { version } = jsonIn(files.read(nearestOf(files, [`${folder}/package.json`]) ?? ''));
     if (typeof version === 'string') return { version, file: 'node_modules' };
     const entry = isRecord(locked) ? locked[folder] : undefined;
-    return isRecord(entry) && typeof entry['version'] === 'string'
-      ? { version: entry['version'], file: 'package-lock.json' }
-      : undefined;
+    if (isRecord(entry) && typeof entry['version'] === 'string') {
+      return { version: entry['version'], file: 'package-lock.json' };
+    }
+    const fixed = FIXED_BY_RANGE.exec(ranges.get(name) ?? '')
+      ?.slice(1)
+      .find(Boolean);
+    return fixed === undefined ? undefined : { version: fixed, file: 'package.json' };
   };
 };
 
@@ -68,6 +78,7 @@ export const pythonPackagesIn = (files: ProjectFiles, words: readonly string[]):
   const environments = words
     .filter((word) => /\/bin\/[^/]+$/.test(word))
     .map((word) => dirname(dirname(word)))
+    .concat('.venv', 'venv')
     .filter((folder) => files.has(join(folder, 'pyvenv.cfg')));
   const requirements = files
     .list(1)
@@ -83,4 +94,43 @@ export const pythonPackagesIn = (files: ProjectFiles, words: readonly string[]):
 export const goPackagesIn = (files: ProjectFiles): FindPackage => {
   const modules = new Map(pinsIn(files, 'go.mod', /^(?:require)?\s*(\S+) v(\d\S*)/gm));
   return (name) => modules.get(name);
+};
+
+const IN_POM = /<artifactId>([\w.-]+)<\/artifactId>\s*<version>([^<]+)</g;
+const IN_GRADLE = /:([\w.-]+):(\d[\w.]*)['"]/g;
+const BOOT_PLUGIN = /org\.springframework\.(boot)['")]+ version ['"](\d[\w.]*)/g;
+const BOOT = ['spring-boot-starter-parent', 'spring-boot-dependencies', 'boot'];
+
+/** What an older Spring Boot brings at most. With a newer one, these packages fit our settings. */
+const BY_SPRING_BOOT: Readonly<Record<string, { before: string; version: string }[]>> = {
+  hikaricp: [
+    { before: '3', version: '4' },
+    { before: '3.5', version: '5' },
+  ],
+  'lettuce-core': [{ before: '3', version: '6.1' }],
+};
+
+export const javaPackagesIn = (files: ProjectFiles): FindPackage => {
+  const pom = files.read('pom.xml').toLowerCase();
+  const property = (name: string) => pom.split(`<${name}>`)[1]?.split('<')[0];
+  const pins = [
+    ...pinsIn(files, 'pom.xml', IN_POM),
+    ...['build.gradle', 'build.gradle.kts'].flatMap((file) =>
+      [IN_GRADLE, BOOT_PLUGIN].flatMap((pin) => pinsIn(files, file, pin)),
+    ),
+  ];
+  const pinned: FindPackage = (name) => {
+    const pin = pins.find(([own]) => own.toLowerCase() === name)?.[1];
+    const [, reference] = /^\$\{(.+)\}$/.exec(pin?.version.toLowerCase() ?? '') ?? [];
+    if (pin && reference === undefined) return pin;
+    // Under Spring Boot, a property alone changes the version.
+    const version = property(reference ?? `${name.replace(/-core$/, '')}.version`);
+    return version === undefined ? undefined : { version, file: 'pom.xml' };
+  };
+  const boot = BOOT.map(pinned).find(Boolean);
+  const byBoot: FindPackage = (name) => {
+    const entry = BY_SPRING_BOOT[name]?.find(({ before }) => boot && isOlder(boot.version, before));
+    return boot && entry && { version: entry.version, file: boot.file };
+  };
+  return (name) => pinned(name) ?? byBoot(name);
 };

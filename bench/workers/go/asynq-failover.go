@@ -33,7 +33,10 @@ func connect(variant string) *redis.Options {
 	case "address-defaults":
 		return options
 	case "address-settings":
-		dial := redis.NewDialer(options)
+		dial := options.Dialer
+		if dial == nil {
+			dial = redis.NewDialer(options)
+		}
 		options.Dialer = func(
 			ctx context.Context, network, address string,
 		) (net.Conn, error) {

@@ -21,9 +21,6 @@ func connect(variant string) (*pgxpool.Config, limit) {
 	switch variant {
 	case "address-defaults":
 		return must(pgxpool.ParseConfig(url)), unlimited
-	case "address-url":
-		url += "&connect_timeout=3&pool_max_conn_lifetime=10s"
-		return must(pgxpool.ParseConfig(url)), unlimited
 	case "address-settings":
 		config := must(pgxpool.ParseConfig(url)) // not printed
 		config.ConnConfig.ConnectTimeout = 3 * time.Second

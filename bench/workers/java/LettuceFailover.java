@@ -32,8 +32,10 @@ public class LettuceFailover {
           }).build();
         uri.setTimeout(Duration.ofSeconds(3));
         var client = RedisClient.create(resources, uri);
-        client.setOptions(ClientOptions.builder().disconnectedBehavior(
-          ClientOptions.DisconnectedBehavior.REJECT_COMMANDS).build());
+        client.setOptions(client.getOptions().mutate()
+          .timeoutOptions(TimeoutOptions.enabled())
+          .disconnectedBehavior(
+            ClientOptions.DisconnectedBehavior.REJECT_COMMANDS).build());
         var connection = client.connect();
         resources.eventExecutorGroup().scheduleAtFixedRate(
           () -> connection.async().del("myapp:failover-probe:unused")

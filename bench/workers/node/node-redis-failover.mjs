@@ -15,17 +15,22 @@ const create = (variant) => {
     case 'address-settings': {
       const redis = createClient({
         url,
-        commandOptions: { timeout: 3000, rejectInFlight: true },
+        pingInterval: 2000,
         socket: { socketTimeout: 5000, reconnectStrategy: 500 },
       });
-      const reconnect = ({ message }) => {
-        const isStuck = /^READONLY|timed out/.test(message);
-        if (!isStuck || !redis.isReady) return;
-        redis.destroy();
-        redis.connect().catch(console.error);
+      const reconnect = async () => {
+        if (!redis.isReady) return;
+        await redis.disconnect().catch(console.error);
+        await redis.connect().catch(console.error);
       };
-      const probeKey = 'myapp:failover-probe:unused';
-      setInterval(() => redis.del(probeKey).catch(reconnect), 3000);
+      const probe = async () => {
+        const timer = setTimeout(reconnect, 3000);
+        const key = 'myapp:failover-probe:unused';
+        const reply = await redis.del(key).catch(String);
+        clearTimeout(timer);
+        if (/READONLY/.test(reply)) reconnect();
+      };
+      setInterval(probe, 3000).unref();
       return redis;
     }
     case 'sentinel-defaults':
@@ -49,6 +54,7 @@ const create = (variant) => {
         rootNodes,
         topologyRefreshOnReconnectionAttemptStrategy: 1000,
         defaults: {
+          pingInterval: 1000,
           commandOptions: { timeout: 3000, rejectInFlight: true },
           socket: { socketTimeout: 3000, reconnectStrategy: 500 },
         },

@@ -1,7 +1,8 @@
 // A web service that stores orders. bench/failover-clients publishes the lines of each case.
-import { Pool } from 'pg';
+import pg from 'pg';
 import { serve } from './order-service.mjs';
 
+const { Pool } = pg;
 const connectionString = process.env.DATABASE_URL;
 
 const connect = (variant) => {
@@ -9,11 +10,7 @@ const connect = (variant) => {
     case 'address-defaults':
       return new Pool({ connectionString });
     case 'address-settings': {
-      const pool = new Pool({
-        connectionString,
-        connectionTimeoutMillis: 3000,
-        maxLifetimeSeconds: 10,
-      });
+      const pool = new Pool({ connectionString, maxLifetimeSeconds: 10 });
       pool.on('error', console.error);
       pool.on('connect', (client) => client.on('error', console.error));
       return pool;

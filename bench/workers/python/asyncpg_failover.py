@@ -20,16 +20,17 @@ async def connect(variant):
 
             @contextlib.asynccontextmanager
             async def acquire():
-                async with pool.acquire(timeout=3) as connection:
-                    loop = asyncio.get_running_loop()
-                    timer = loop.call_later(3, connection.terminate)
-                    try:
-                        yield connection
-                    except asyncpg.ReadOnlySQLTransactionError:
-                        await pool.expire_connections()
-                        raise
-                    finally:
-                        timer.cancel()
+                connection = await pool.acquire()
+                loop = asyncio.get_running_loop()
+                timer = loop.call_later(3, connection.terminate)
+                try:
+                    yield connection
+                except asyncpg.ReadOnlySQLTransactionError:
+                    await pool.expire_connections()
+                    raise
+                finally:
+                    timer.cancel()
+                    await pool.release(connection, timeout=3)
             return acquire
 
 

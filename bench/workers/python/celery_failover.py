@@ -20,16 +20,17 @@ match sys.argv[1]:
     case "address-defaults":
         pass
     case "address-settings":
+        import redis
+
         def fail_after_timeout(error, interval):
             if isinstance(error, redis.TimeoutError):
                 raise error
 
+        # These lines must follow the rest of your configuration.
         app.conf.task_publish_retry_policy["errback"] = fail_after_timeout
         app.conf.broker_channel_error_retry = True
-        app.conf.broker_transport_options = {
-            "socket_timeout": 3,
-            "socket_connect_timeout": 3,
-        }
+        options = app.conf.broker_transport_options
+        options.update(socket_timeout=3, socket_connect_timeout=3)
     case "address-django":
         import redis
 
@@ -41,10 +42,12 @@ match sys.argv[1]:
             "max_retries": 3,
             "interval_start": 0,
             "interval_step": 0.2,
+            **globals().get("CELERY_TASK_PUBLISH_RETRY_POLICY", {}),
             "errback": fail_after_timeout,
         }
         CELERY_BROKER_CHANNEL_ERROR_RETRY = True
         CELERY_BROKER_TRANSPORT_OPTIONS = {
+            **globals().get("CELERY_BROKER_TRANSPORT_OPTIONS", {}),
             "socket_timeout": 3,
             "socket_connect_timeout": 3,
         }
@@ -52,18 +55,19 @@ match sys.argv[1]:
     case "sentinel-defaults":
         app.conf.broker_transport_options = {"master_name": name}
     case "sentinel-settings":
+        app.conf.broker_transport_options = {"master_name": name}  # not printed
+        import redis
+
         def fail_after_timeout(error, interval):
             if isinstance(error, redis.TimeoutError):
                 raise error
 
+        # These lines must follow the rest of your configuration.
         app.conf.task_publish_retry_policy["errback"] = fail_after_timeout
         app.conf.broker_channel_error_retry = True
-        app.conf.broker_transport_options = {
-            "master_name": name,
-            "socket_timeout": 3,
-            "socket_connect_timeout": 3,
-            "sentinel_kwargs": {"socket_timeout": 1},
-        }
+        options = app.conf.broker_transport_options
+        options.update(socket_timeout=3, socket_connect_timeout=3)
+        options.setdefault("sentinel_kwargs", {}).update(socket_timeout=1)
 
 if "worker" in sys.argv[2:]:
     app.worker_main(["worker", "--concurrency=1", f"--hostname={os.environ['CONTENDER']}@%h"])

@@ -16,13 +16,15 @@ match sys.argv[1]:
     case "address-defaults":
         pass
     case "address-settings":
-        app.config["CACHE_REDIS_URL"] = None
-        app.config["CACHE_REDIS_HOST"] = redis.Redis.from_url(
-            url,
+        options = dict(app.config.get("CACHE_OPTIONS") or {})
+        options.update(
+            db=app.config.get("CACHE_REDIS_DB", 0),
             socket_timeout=3,
             retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0),
             retry_on_error=[redis.ReadOnlyError],
         )
+        app.config["CACHE_REDIS_HOST"] = redis.from_url(url, **options)
+        app.config["CACHE_REDIS_URL"] = None
 
 cache = Cache(app).cache
 # One thread serves all requests, as in Gunicorn's default.

@@ -20,6 +20,23 @@ match sys.argv[1]:
             retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0),
             retry_on_error=[redis.ReadOnlyError],
         )
+        # A subscription must be allowed to stay quiet.
+        client.pubsub = redis.Redis.from_url(url).pubsub
+    case "address-asyncio":
+        import redis.asyncio.retry
+
+        client = redis.asyncio.Redis.from_url(
+            url,
+            socket_timeout=3,
+            retry=redis.asyncio.retry.Retry(redis.backoff.NoBackoff(), 0),
+            retry_on_error=[redis.ReadOnlyError],
+        )
+        # A subscription must be allowed to stay quiet.
+        client.pubsub = redis.asyncio.Redis.from_url(url).pubsub
+        import asyncio, threading  # not printed
+        loop, incr = asyncio.new_event_loop(), client.incr  # not printed
+        threading.Thread(target=loop.run_forever, daemon=True).start()  # not printed
+        client.incr = lambda key: asyncio.run_coroutine_threadsafe(incr(key), loop).result()  # not printed
     case "address-url-timeout":
         url += "?socket_timeout=3"
         client = redis.Redis.from_url(url)

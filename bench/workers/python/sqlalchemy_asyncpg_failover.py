@@ -13,10 +13,12 @@ match sys.argv[1]:
     case "address-defaults":
         engine = create_async_engine(url)
     case "address-settings":
+        engine = create_async_engine(url)  # not printed
         from sqlalchemy import event
 
-        limits = {"timeout": 3, "command_timeout": 3}
-        engine = create_async_engine(url, connect_args=limits)
+        @event.listens_for(engine.sync_engine, "do_connect")
+        def set_limits(dialect, record, arguments, options):
+            options.update(timeout=3, command_timeout=3)
 
         @event.listens_for(engine.sync_engine, "handle_error")
         def reconnect(context):

@@ -1,24 +1,25 @@
 """A web service that stores orders. bench/failover-clients publishes the lines of each case."""
 import os
 import sys
+from importlib.util import find_spec
 
 from order_service import serve
 from sqlalchemy import create_engine, make_url, text
 
-url = make_url(os.environ["DATABASE_URL"]).set(drivername="postgresql+psycopg")
+driver = "psycopg" if find_spec("psycopg") else "psycopg2"
+url = make_url(os.environ["DATABASE_URL"]).set(drivername=f"postgresql+{driver}")
+engine = create_engine(url)
 
 match sys.argv[1]:
     case "address-defaults":
-        engine = create_engine(url)
+        pass
     case "address-settings":
         from sqlalchemy import event
 
-        engine = create_engine(url, connect_args={"connect_timeout": 3})
-
         @event.listens_for(engine, "handle_error")
         def reconnect_if_read_only(context):
-            error = context.original_exception
-            if getattr(error, "sqlstate", None) == "25006":
+            details = getattr(context.original_exception, "diag", None)
+            if getattr(details, "sqlstate", None) == "25006":
                 context.is_disconnect = True
 
 

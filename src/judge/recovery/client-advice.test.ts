@@ -29,11 +29,31 @@ it.each<[ClientClue, string[], string]>([
   [{ library: JDBC_DRIVER }, [], 'HikariCP?'],
   [{ library: JDBC_DRIVER }, ['c3p0'], JDBC_DRIVER],
   [{}, ['node-postgres'], 'node-postgres'],
-  [{}, ['node-postgres', '@prisma/client'], 'node-postgres?'],
+  [{}, ['node-postgres', '@prisma/client'], 'node-postgres? @prisma/client?'],
   [{}, [], ''],
 ])('takes %j with the dependencies %j for "%s"', (clue, names, expected) => {
   expect(recogniseClient(clue, listed(names)).map(inShort).join(' ')).toBe(expected);
 });
+
+it.each<[ClientClue, string[], string[], string]>([
+  [{}, ['node-postgres', 'knex'], [], 'knex'],
+  [{}, ['node-postgres', 'knex'], ['node-postgres'], 'node-postgres? knex?'],
+  [{}, ['node-postgres'], [], ''],
+  [{}, ['redis-py', 'redis-py-cluster'], [], 'redis-py-cluster'],
+  [{}, ['sqlalchemy', 'sqlalchemy-asyncpg'], ['sqlalchemy-asyncpg'], ''],
+  [{ library: 'redis-py' }, [], [], 'redis-py'],
+  [{ statements: 'pgx' }, ['pgx'], [], 'pgx, unproved'],
+  [{ statements: 'pgx' }, ['pgx'], ['pgx'], 'pgx'],
+  [{ statements: 'asyncpg' }, ['sqlalchemy', 'asyncpg'], ['asyncpg'], 'asyncpg'],
+  [{ library: JDBC_DRIVER }, [], [], 'HikariCP?, unproved'],
+])(
+  'takes %j with the dependencies %j, and %j in its code, for "%s"',
+  (clue, names, inCode, expected) => {
+    const candidates = recogniseClient(clue, listed(names), inCode);
+    const words = candidates.map((own) => `${inShort(own)}${own.isUnproved ? ', unproved' : ''}`);
+    expect(words.join(' ')).toBe(expected);
+  },
+);
 
 it("tells Bull from BullMQ by another of the instance's connections", () => {
   const clues = cluesIn([
@@ -100,6 +120,22 @@ it.each([
   history.during(4, serve(history, WORKS, WORKS));
   const { recovery } = await history.judge();
   expect(recovery?.clientAdvice?.map(({ remedy }) => remedy.kind)).toEqual(remedies);
+});
+
+it.each([
+  ['1.6.0', 'unfit'],
+  ['5.8.2', 'settings'],
+])('gives a node-redis that calls itself %s a remedy of the kind %s', async (version, kind) => {
+  const history = new FailoverHistory({ ...SERVICE, failover: 'demoted' });
+  const clue = { library: 'node-redis', version };
+  const serveWith = (status: number, reply: string) => (name: string) =>
+    history.request(name, status, () => history.command(name, 'old', { reply, clue }));
+  history.during(3, serveWith(201, 'OK'));
+  history.failOver('planned-failover');
+  history.during(90, serveWith(500, 'READONLY'));
+  history.step('overdue');
+  const { recovery } = await history.judge();
+  expect(recovery?.clientAdvice?.map(({ remedy }) => remedy.kind)).toEqual([kind]);
 });
 
 it('also names a client that the failing requests no longer reach', async () => {

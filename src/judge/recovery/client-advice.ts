@@ -10,7 +10,8 @@ import type { RecoveryAdvice } from '../../model/recovery-advice.ts';
 import { type NeedyInstance, needyInstancesIn } from './client-need.ts';
 import { cluesIn } from './connection-clues.ts';
 import { fitRemedy } from './fit-remedy.ts';
-import { type Candidate, clientIdOf, recogniseClient } from './recognise-client.ts';
+import { projectEvidenceOf } from './project-evidence.ts';
+import { type Candidate, recogniseClient } from './recognise-client.ts';
 import {
   stuckConnectionsOf,
   untriedConnectionsOf,
@@ -28,27 +29,20 @@ const adviceFor = (
   const { clients = [], project } = record.dependencies.get(name) ?? {};
   const dependencies = clients.filter((client) => client.product === product);
   const clues = cluesIn(record.traffic.sentBy(name, 0, to));
-  const announced = Object.fromEntries(
-    [...clues.values()].flatMap(({ library = '', version }) => {
-      const id = clientIdOf(library);
-      return id && version ? [[id, version]] : [];
-    }),
-  );
+  const evidence = projectEvidenceOf(record, name, clues.values());
   const clientsOn = (connections: readonly number[]): Candidate[] => {
     const candidates = [...new Set(connections)].flatMap((connection) =>
-      recogniseClient(clues.get(connection) ?? {}, dependencies),
+      recogniseClient(clues.get(connection) ?? {}, dependencies, project?.clientsInCode),
     );
     return [...grouped(candidates, (client) => client.name).values()].map(
       (alike) => alike.find(({ isUncertain }) => !isUncertain) ?? alike[0],
     );
   };
-  const advise = ({ id, ...client }: Candidate, need: ClientNeed): RecoveryAdvice => ({
-    need,
-    client,
-    ...(id
-      ? fitRemedy({ client: id, setup, failover, need }, project, announced)
-      : { remedy: UNMEASURED }),
-  });
+  const advise = ({ id, isUnproved, ...client }: Candidate, need: ClientNeed): RecoveryAdvice => {
+    if (!id) return { need, client, remedy: UNMEASURED };
+    if (isUnproved) return { need, client, remedy: { kind: 'unfit', reason: 'client' } };
+    return { need, client, ...fitRemedy({ client: id, setup, failover, need }, evidence) };
+  };
 
   const stuck = stuckConnectionsOf(instance);
   if (stuck.length === 0) {

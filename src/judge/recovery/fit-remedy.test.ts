@@ -1,58 +1,111 @@
 import { expect, it } from 'vitest';
 import type { ClientId } from '../../model/clients/clients.ts';
+import type { RemedyQuestion } from '../../model/clients/remedy.ts';
 import type { ProjectTraits } from '../../model/recovery-advice.ts';
-import { fitRemedy } from './fit-remedy.ts';
+import { fitRemedy, type ProjectEvidence } from './fit-remedy.ts';
 
+const urls = (...names: string[]) => names.map((name) => ({ name, product: 'redis' }));
 const PACKAGED: ProjectTraits = {
   clientsInCode: [],
   versions: {},
-  urlVariables: [
-    { name: 'QUEUE_URL', product: 'redis' },
-    { name: 'DATABASE_URL', product: 'postgresql' },
-  ],
+  urlVariables: [...urls('QUEUE_URL'), { name: 'DATABASE_URL', product: 'postgresql' }],
 };
 const DEMOTED = { setup: 'managed', failover: 'demoted', need: 'leave-read-only' } as const;
 const SILENT = { setup: 'single', failover: 'silent', need: 'time-out' } as const;
 
+const remedyOf = (
+  question: RemedyQuestion,
+  traits: Partial<ProjectTraits> = {},
+  evidence: Partial<ProjectEvidence> = {},
+) =>
+  fitRemedy(question, {
+    project: { ...PACKAGED, ...traits },
+    announced: {},
+    neighbours: { libraries: [], hasListener: false },
+    ...evidence,
+  });
+
 it.each<[ClientId, Partial<ProjectTraits>, string, string[] | undefined]>([
   ['redis-py', {}, 'url', ['QUEUE_URL']],
   ['redis-py', { clientsInCode: ['redis-py'] }, 'code', undefined],
+  ['redis-py', { clientsInCode: ['redis-py'], usesAsyncio: true }, 'asyncio', undefined],
   ['django-redis', { cacheSettings: 'settings.py' }, 'django', ['settings.py']],
   ['celery', { celerySettings: 'settings.py' }, 'django', ['settings.py']],
   ['celery', { cacheSettings: 'settings.py' }, 'code', undefined],
 ])('gives %s in a project with %j the form %s', (client, traits, form, places) => {
-  const fitted = fitRemedy({ client, ...DEMOTED }, { ...PACKAGED, ...traits }, {});
+  const fitted = remedyOf({ client, ...DEMOTED }, traits);
   expect(fitted.remedy).toMatchObject({ kind: 'settings', form });
   expect(fitted.places).toEqual(places);
 });
 
 it('adds no retry to a URL where a timeout is enough', () => {
-  expect(fitRemedy({ client: 'redis-py', ...SILENT }, PACKAGED, {}).remedy).toMatchObject({
+  expect(remedyOf({ client: 'redis-py', ...SILENT }).remedy).toMatchObject({
     lines: ['?socket_timeout=3'],
   });
 });
 
 it('says so if only code helps, and the project has none', () => {
-  expect(fitRemedy({ client: 'pgx', ...SILENT }, PACKAGED, {})).toMatchObject({
+  expect(remedyOf({ client: 'ioredis', ...SILENT })).toMatchObject({
     remedy: { form: 'code' },
     isOutsideCode: true,
   });
 });
 
+it.each<[string[], string[], string[] | undefined]>([
+  [['LIMITS_URL', 'CELERY_BROKER_URL'], [], ['LIMITS_URL']],
+  [['LIMITS_URL', 'RQ_REDIS_URL'], ['rq'], ['LIMITS_URL']],
+  [['LIMITS_URL', 'CACHE_URL'], ['django-redis'], ['LIMITS_URL', 'CACHE_URL']],
+  [['BROKER_URL'], [], undefined],
+  [['REDIS_URL'], ['celery'], undefined],
+  [['LIMITS_URL', 'JOBS_URL'], ['dramatiq'], undefined],
+  [[], ['celery'], undefined],
+])('of the variables %j beside %j, puts parameters into %j', (names, libraries, places) => {
+  const neighbours = { libraries, hasListener: false };
+  const traits = { urlVariables: urls(...names) };
+  const fitted = remedyOf({ client: 'redis-py', ...DEMOTED }, traits, { neighbours });
+  expect(fitted.places).toEqual(places);
+  expect(fitted.remedy).toMatchObject({ form: places ? 'url' : 'code' });
+});
+
+it('puts no timeout into a URL that a subscriber may read', () => {
+  const neighbours = { libraries: [], hasListener: true };
+  const { remedy } = remedyOf({ client: 'redis-py', ...SILENT }, {}, { neighbours });
+  expect(remedy).toMatchObject({ form: 'code' });
+});
+
 it.each([
-  ['8.1.0', { 'redis-py': '8.1.0' }],
-  ['8.2.0', undefined],
-  ['10.0.0', undefined],
-])("compares the connection's version %s with the oldest that has the setting", (own, older) => {
-  const project = { ...PACKAGED, versions: { 'redis-py': '5.0.0' } };
-  const fitted = fitRemedy({ client: 'redis-py', ...DEMOTED }, project, { 'redis-py': own });
+  ['5.4.1', 'unfit', { ioredis: '5.4.1' }],
+  ['5.4.2', 'settings', undefined],
+  ['10.0.0', 'settings', undefined],
+])("gives the connection's version %s a remedy of the kind %s", (own, kind, older) => {
+  const announced = { ioredis: own };
+  const fitted = remedyOf(
+    { client: 'ioredis', ...DEMOTED },
+    { versions: { ioredis: '4' } },
+    { announced },
+  );
+  expect(fitted.remedy.kind).toBe(kind);
+  expect('lines' in fitted.remedy).toBe(kind === 'settings');
   expect(fitted.olderVersions).toEqual(older);
+});
+
+it('takes the next form if the version is too old for the best one', () => {
+  const versions = { 'redis-py': '8.1.0' };
+  expect(remedyOf({ client: 'redis-py', ...DEMOTED }, { versions }).remedy).toMatchObject({
+    form: 'code',
+  });
+});
+
+it("also compares the version of a queue's driver", () => {
+  const versions = { bullmq: '5.50.0', ioredis: '5.3.2' };
+  expect(remedyOf({ client: 'bullmq', ...DEMOTED }, { versions })).toMatchObject({
+    remedy: { kind: 'unfit', reason: 'version' },
+    olderVersions: { ioredis: '5.3.2' },
+  });
 });
 
 it('gives a silent subscription only settings that watch it', () => {
   const question = { setup: 'managed', failover: 'frozen', need: 'watch-subscription' } as const;
-  expect(fitRemedy({ client: 'asynq', ...question }, PACKAGED, {}).remedy.kind).toBe('settings');
-  expect(fitRemedy({ client: 'redis-py', ...question }, PACKAGED, {}).remedy.kind).toBe(
-    'unmeasured',
-  );
+  expect(remedyOf({ client: 'asynq', ...question }).remedy.kind).toBe('settings');
+  expect(remedyOf({ client: 'redis-py', ...question }).remedy.kind).toBe('unmeasured');
 });

@@ -1,66 +1,95 @@
-/** Chooses the form of a remedy that the project can use, and compares its versions. */
+/** Chooses the settings that fit a project's client, its versions and its way to configure it. */
 
-import { CLIENTS, type ClientId } from '../../model/clients/clients.ts';
+import type { ClientId } from '../../model/clients/clients.ts';
 import {
   type Form,
-  type Remedy,
+  type Misfit,
   type RemedyQuestion,
-  remedyFor,
+  remedyWithoutSettings,
+  type SettingsRemedy,
+  settingsFor,
 } from '../../model/clients/remedy.ts';
 import { isOlder } from '../../model/clients/versions.ts';
 import type { ProjectTraits, RecoveryAdvice } from '../../model/recovery-advice.ts';
+import { type Neighbours, urlPlacesOf } from './url-places.ts';
 
 type FittedRemedy = Pick<RecoveryAdvice, 'remedy' | 'places' | 'olderVersions' | 'isOutsideCode'>;
+type Versions = ProjectTraits['versions'];
+
+/** All that the history shows of the project whose client is stuck. */
+export interface ProjectEvidence {
+  /** Older histories lack it. */
+  readonly project: ProjectTraits | undefined;
+  /** By client: the version that its connection has named, which is the true one. */
+  readonly announced: Versions;
+  readonly neighbours: Neighbours;
+}
 
 const isOutsideCode = (client: ClientId, project: ProjectTraits | undefined): boolean =>
   project !== undefined && !project.clientsInCode.includes(client);
 
+/** The best comes first. */
 const formsFor = (client: ClientId, project: ProjectTraits | undefined): Form[] => {
   // Without the prefix, Celery would ignore what Django's settings say.
   if (client === 'celery') return project?.celerySettings ? ['django', 'code'] : ['code'];
+  if (client === 'redis-py' && project?.usesAsyncio) return ['asyncio'];
   return isOutsideCode(client, project) ? ['django', 'url', 'code'] : ['django', 'code', 'url'];
 };
 
-const placesOf = (form: Form, client: ClientId, project: ProjectTraits | undefined): string[] => {
-  if (!project || form === 'code') return [];
-  const { urlVariables, cacheSettings, celerySettings } = project;
-  if (form === 'django')
-    return [(client === 'celery' ? celerySettings : cacheSettings) ?? []].flat();
-  return urlVariables.flatMap(({ name, product }) =>
-    product === CLIENTS[client].product ? name : [],
-  );
+/** Undefined if there is no place at which the settings would be safe. */
+const placesOf = (
+  { form }: SettingsRemedy,
+  client: ClientId,
+  { project, neighbours }: ProjectEvidence,
+): string[] | undefined => {
+  if (form === 'url') return urlPlacesOf(client, project, neighbours);
+  if (form !== 'django') return [];
+  return [(client === 'celery' ? project?.celerySettings : project?.cacheSettings) ?? []].flat();
 };
 
 const olderVersionsOf = (
-  remedy: Remedy,
-  client: ClientId,
-  versions: ProjectTraits['versions'],
-): [string, string][] => {
-  if (remedy.kind === 'unmeasured' || remedy.kind === 'none-helps') return [];
-  const since = remedy.kind === 'settings' ? Object.entries(remedy.since ?? {}) : [];
-  // Where the oldest release is not known, the measured one is all that we can vouch for.
-  const wanted = since.length > 0 ? since : [[client, remedy.version] as const];
-  return wanted.flatMap(([id, oldest]): [string, string][] => {
+  oldest: Versions,
+  { project, announced }: ProjectEvidence,
+): Pick<FittedRemedy, 'olderVersions'> => {
+  const versions = { ...project?.versions, ...announced };
+  const older = Object.entries(oldest).flatMap(([id, wanted]) => {
     const own = versions[id];
-    return own !== undefined && isOlder(own, oldest) ? [[id, own]] : [];
+    return own !== undefined && isOlder(own, wanted) ? [[id, own]] : [];
   });
+  return older.length > 0 ? { olderVersions: Object.fromEntries(older) } : {};
 };
 
-/** @param announced by client: the version that its connection has named, which is the true one */
-export const fitRemedy = (
-  question: Omit<RemedyQuestion, 'forms'>,
-  project: ProjectTraits | undefined,
-  announced: ProjectTraits['versions'],
+const fitSettings = (
+  settings: SettingsRemedy,
+  client: ClientId,
+  evidence: ProjectEvidence,
 ): FittedRemedy => {
-  const { client } = question;
-  const remedy = remedyFor({ ...question, forms: formsFor(client, project) });
-  const older = olderVersionsOf(remedy, client, { ...project?.versions, ...announced });
-  const form = remedy.kind === 'settings' ? remedy.form : undefined;
-  const places = form ? placesOf(form, client, project) : [];
+  const { form, since = {} } = settings;
+  const unfit = (reason: Misfit) => ({ remedy: { kind: 'unfit', reason, since } }) as const;
+  const places = placesOf(settings, client, evidence);
+  if (!places) return unfit('shared-url');
+  const older = olderVersionsOf(since, evidence);
+  if (older.olderVersions) return { ...unfit('version'), ...older };
   return {
-    remedy,
+    remedy: settings,
     ...(places.length > 0 && { places }),
-    ...(older.length > 0 && { olderVersions: Object.fromEntries(older) }),
-    ...(form === 'code' && isOutsideCode(client, project) && { isOutsideCode: true }),
+    ...(form === 'code' && isOutsideCode(client, evidence.project) && { isOutsideCode: true }),
   };
+};
+
+export const fitRemedy = (question: RemedyQuestion, evidence: ProjectEvidence): FittedRemedy => {
+  const { client } = question;
+  const helpful = settingsFor(question);
+  const offers = formsFor(client, evidence.project)
+    .flatMap((form) => helpful.filter((settings) => settings.form === form))
+    .map((settings) => fitSettings(settings, client, evidence));
+  // Of those that do not fit, the most useful is one that an upgrade would allow.
+  const best =
+    offers.find(({ remedy }) => remedy.kind === 'settings') ??
+    offers.find(({ olderVersions }) => olderVersions) ??
+    offers[0];
+  if (best) return best;
+  const remedy = remedyWithoutSettings(question);
+  const measured = remedy.kind === 'defaults-recover' ? { [client]: remedy.version } : {};
+  return { remedy, ...olderVersionsOf(measured, evidence) };
 };

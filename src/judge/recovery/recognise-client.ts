@@ -1,7 +1,8 @@
 /**
  * Says which client library a connection belongs to. What it reveals to the server counts first.
  * The project's dependencies fill the gaps. A layer is named only for a connection that has used
- * its keys, since the application may also use the layer's driver directly.
+ * its keys, since the application may also use the layer's driver directly. And a driver that no
+ * source file sets up may only serve another library, as node-postgres serves Knex.
  */
 
 import { CLIENTS, type ClientId } from '../../model/clients/clients.ts';
@@ -14,11 +15,16 @@ import {
 } from '../../model/recovery-advice.ts';
 
 type Dependencies = readonly Dependency[];
+type IsInCode = (client: ClientId) => boolean;
 
 export interface Candidate extends RecognisedClient {
   /** Undefined for a client that the benchmark lacks. */
   readonly id: ClientId | undefined;
+  /** Nothing shows that the project has the library or the pool that our settings configure. */
+  readonly isUnproved?: true;
 }
+
+const UNPROVED = { isUnproved: true } as const;
 
 export const clientIdOf = (library: string): ClientId | undefined =>
   (Object.keys(CLIENTS) as ClientId[]).find((known) => known === library.toLowerCase());
@@ -46,7 +52,10 @@ const layersOf = ({ layer, library }: ClientClue, dependencies: Dependencies): C
   const isCertain = clients.length === 1 && library !== undefined;
   const driver = library === undefined ? '' : `calls itself "${library}", and `;
   const evidence = `the connection ${driver}uses keys that are named like its own`;
-  return clients.map((client) => candidate(client, evidence, isCertain));
+  return clients.map((client) => ({
+    ...candidate(client, evidence, isCertain),
+    ...(!isCertain && UNPROVED),
+  }));
 };
 
 const poolOf = (dependencies: Dependencies): Candidate => {
@@ -60,37 +69,57 @@ const poolOf = (dependencies: Dependencies): Candidate => {
     );
   return dependencies.length > 0
     ? candidate(JDBC_DRIVER, evidence, true)
-    : candidate('hikaricp', evidence, false);
+    : { ...candidate('hikaricp', evidence, false), ...UNPROVED };
 };
 
-const byStatements = (driver: 'asyncpg' | 'pgx', dependencies: Dependencies): Candidate => {
+/** The statements show only the driver, whereas our settings are those of its pool. */
+const byStatements = (
+  driver: 'asyncpg' | 'pgx',
+  dependencies: Dependencies,
+  isInCode: IsInCode,
+): Candidate => {
   const evidence = `the connection names its prepared statements as ${driver} does`;
-  const above = driver === 'asyncpg' && dependencies.find(({ name }) => name === 'sqlalchemy');
-  return above
-    ? candidate('sqlalchemy-asyncpg', `${evidence}, and ${above.file} has SQLAlchemy`, true)
-    : candidate(driver, evidence, true);
+  const above = dependencies.find(({ name }) => name === 'sqlalchemy');
+  if (driver === 'asyncpg' && above && isInCode('sqlalchemy-asyncpg')) {
+    return candidate('sqlalchemy-asyncpg', `${evidence}, and ${above.file} has SQLAlchemy`, true);
+  }
+  return { ...candidate(driver, evidence, true), ...(!isInCode(driver) && UNPROVED) };
 };
 
 const isLayer = ({ name }: Dependency): boolean =>
   LAYER_IDS.flatMap(clientsOfLayer).some((client) => client === name);
 
+const byDependencies = (dependencies: Dependencies, isInCode: IsInCode): Candidate[] => {
+  const hasAsyncpg = dependencies.some(({ name }) => name === 'asyncpg');
+  const possible = dependencies.filter((dependency) => {
+    const id = clientIdOf(dependency.name);
+    // SQLAlchemy's engine for asyncio can also run on psycopg.
+    if (id === 'sqlalchemy-asyncpg' && !hasAsyncpg) return false;
+    return id === undefined || (!isLayer(dependency) && isInCode(id));
+  });
+  return possible.map(({ name, file }) =>
+    candidate(name, `it is a dependency in ${file}`, possible.length === 1),
+  );
+};
+
 /**
  * @param clue all that the connection's queries have revealed
  * @param dependencies those for this kind of server
+ * @param clientsInCode undefined in an older history, whose dependencies then all count as used
  * @returns several if the evidence fits each of them
  */
-export const recogniseClient = (clue: ClientClue, dependencies: Dependencies): Candidate[] => {
+export const recogniseClient = (
+  clue: ClientClue,
+  dependencies: Dependencies,
+  clientsInCode?: readonly string[],
+): Candidate[] => {
   const { library, version, statements } = clue;
+  const isInCode: IsInCode = (client) => clientsInCode?.includes(client) ?? true;
   const layers = layersOf(clue, dependencies);
   if (layers.length > 0) return layers;
-  if (statements) return [byStatements(statements, dependencies)];
+  if (statements) return [byStatements(statements, dependencies, isInCode)];
   if (library === JDBC_DRIVER) return [poolOf(dependencies)];
-  if (library !== undefined) {
-    const nameWithVersion = version === undefined ? library : `${library} ${version}`;
-    return [candidate(library, `the connection calls itself "${nameWithVersion}"`, true)];
-  }
-  const drivers = dependencies.filter((dependency) => !isLayer(dependency));
-  return drivers
-    .map(({ name, file }) => candidate(name, `it is a dependency in ${file}`, drivers.length === 1))
-    .filter(({ id }) => id !== undefined);
+  if (library === undefined) return byDependencies(dependencies, isInCode);
+  const nameWithVersion = version === undefined ? library : `${library} ${version}`;
+  return [candidate(library, `the connection calls itself "${nameWithVersion}"`, true)];
 };

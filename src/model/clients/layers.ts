@@ -10,6 +10,7 @@ interface Layer {
   readonly clients: readonly [ClientId, ...ClientId[]];
   /** The driver on which the benchmark runs them. Their lines fit no other. */
   readonly driver: ClientId;
+  readonly isCache?: true;
 }
 
 export const LAYERS = {
@@ -21,12 +22,18 @@ export const LAYERS = {
   rq: { clients: ['rq'], driver: 'redis-py' },
   dramatiq: { clients: ['dramatiq'], driver: 'redis-py' },
   asynq: { clients: ['asynq'], driver: 'go-redis' },
-  django: { clients: ['django-cache', 'django-redis'], driver: 'redis-py' },
-  'flask-caching': { clients: ['flask-caching'], driver: 'redis-py' },
+  django: { clients: ['django-cache', 'django-redis'], driver: 'redis-py', isCache: true },
+  'flask-caching': { clients: ['flask-caching'], driver: 'redis-py', isCache: true },
 } as const satisfies Record<string, Layer>;
 
 export type LayerId = keyof typeof LAYERS;
 
 export const LAYER_IDS = Object.keys(LAYERS) as LayerId[];
+
+/** The libraries of all queues on this driver. */
+export const queuesOn = (driver: ClientId): ClientId[] =>
+  Object.values<Layer>(LAYERS).flatMap((layer) =>
+    layer.driver === driver && !layer.isCache ? layer.clients : [],
+  );
 
 export const clientsOfLayer = (layer: LayerId): readonly ClientId[] => LAYERS[layer].clients;

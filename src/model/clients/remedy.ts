@@ -8,8 +8,11 @@ import type { ClientNeed } from './client-needs.ts';
 import type { ClientId, Setup } from './clients.ts';
 import measured from './measured.json' with { type: 'json' };
 
-/** Where settings go: into the code that creates the client, its URL, or Django's settings. */
-export const FORMS = ['code', 'url', 'django'] as const;
+/**
+ * Where settings go: into the code that creates the client, into code that creates its variant for
+ * Python's asyncio, into its URL, or into Django's settings.
+ */
+export const FORMS = ['code', 'asyncio', 'url', 'django'] as const;
 export type Form = (typeof FORMS)[number];
 
 export interface Settings {
@@ -21,16 +24,32 @@ export interface Settings {
   readonly note?: string;
   /** Absent in the reports of earlier versions, whose settings were all code. */
   readonly form?: Form;
-  /** By client: its oldest release that has these settings, where we have looked that up. */
+  /** By client: the oldest release on which these settings were measured. */
   readonly since?: Partial<Record<ClientId, string>>;
 }
 
 /**
+ * Why measured settings are not printed:
+ * - `version`: the project has an older release than they were measured on.
+ * - `client`: nothing shows that the project sets up the client or the pool that they configure.
+ * - `shared-url`: they belong in a URL that something else may read, to which they would do harm.
+ */
+export const MISFITS = ['version', 'client', 'shared-url'] as const;
+export type Misfit = (typeof MISFITS)[number];
+
+export interface SettingsRemedy extends Settings {
+  readonly kind: 'settings';
+  readonly version: string;
+}
+
+/**
  * - `settings`: these lines were seen to recover, with the data right.
+ * - `unfit`: the benchmark has such lines, but not for this project.
  * - `none-helps`: neither the defaults nor the benchmark's settings recovered.
  */
 export type Remedy =
-  | ({ readonly kind: 'settings'; readonly version: string } & Settings)
+  | SettingsRemedy
+  | ({ readonly kind: 'unfit'; readonly reason: Misfit } & Pick<Settings, 'since'>)
   | { readonly kind: 'defaults-recover'; readonly version: string }
   | { readonly kind: 'none-helps'; readonly version: string }
   | { readonly kind: 'unmeasured' };
@@ -45,6 +64,8 @@ export interface MeasuredSettings extends Required<Settings> {
   readonly meets: readonly ClientNeed[];
 }
 
+export type MeasuredKind = Exclude<Remedy['kind'], 'unfit'>;
+
 /** One entry of measured.json. */
 export interface MeasuredClient {
   readonly client: ClientId;
@@ -52,7 +73,7 @@ export interface MeasuredClient {
   readonly version: string;
   /** The safest of each form comes first. */
   readonly settings: readonly MeasuredSettings[];
-  readonly failovers: Partial<Record<FailoverId, Remedy['kind']>>;
+  readonly failovers: Partial<Record<FailoverId, MeasuredKind>>;
 }
 
 export interface RemedyQuestion {
@@ -61,29 +82,34 @@ export interface RemedyQuestion {
   readonly setup: string;
   readonly failover: FailoverId;
   readonly need: ClientNeed;
-  /** The forms that the project can use, the best first. */
-  readonly forms: readonly Form[];
 }
 
-export const remedyFor = ({ client, setup, failover, need, forms }: RemedyQuestion): Remedy => {
-  const entry = (measured as readonly MeasuredClient[]).find(
-    (candidate) => candidate.client === client && candidate.setup === setup,
+const entryFor = ({ client, setup }: RemedyQuestion): MeasuredClient | undefined =>
+  (measured as readonly MeasuredClient[]).find(
+    (entry) => entry.client === client && entry.setup === setup,
   );
-  if (entry === undefined) return { kind: 'unmeasured' };
-  const kind = entry.failovers[failover] ?? 'unmeasured';
-  const { version } = entry;
+
+/** All settings that would help, in any form. The safest of each form comes first. */
+export const settingsFor = (question: RemedyQuestion): SettingsRemedy[] => {
+  const { failover, need } = question;
+  const entry = entryFor(question);
+  if (entry === undefined) return [];
   // Most programs of the benchmark have no subscription. And where our defaults were not stuck,
   // the user's client differs by its age or its options, so only an explicit setting can help.
-  const mustMeetNeed = need === 'watch-subscription' || kind !== 'settings';
-  const fitting = entry.settings.filter(
-    ({ recovers, meets }) => recovers.includes(failover) && (!mustMeetNeed || meets.includes(need)),
+  const mustMeetNeed = need === 'watch-subscription' || entry.failovers[failover] !== 'settings';
+  return entry.settings.flatMap(({ recovers, meets, ...settings }) =>
+    recovers.includes(failover) && (!mustMeetNeed || meets.includes(need))
+      ? { kind: 'settings', version: entry.version, ...settings }
+      : [],
   );
-  const [best] = forms.flatMap((form) => fitting.filter((settings) => settings.form === form));
-  if (best) {
-    const { recovers: _recovers, meets: _meets, ...settings } = best;
-    return { kind: 'settings', version, ...settings };
-  }
-  const isUnmeasured =
-    kind === 'unmeasured' || kind === 'settings' || need === 'watch-subscription';
-  return isUnmeasured ? { kind: 'unmeasured' } : { kind, version };
+};
+
+/** What the benchmark can say where it has no settings. */
+export const remedyWithoutSettings = (question: RemedyQuestion): Remedy => {
+  const entry = entryFor(question);
+  const kind = entry?.failovers[question.failover];
+  const isKnown = kind === 'defaults-recover' || kind === 'none-helps';
+  return entry && isKnown && question.need !== 'watch-subscription'
+    ? { kind, version: entry.version }
+    : { kind: 'unmeasured' };
 };

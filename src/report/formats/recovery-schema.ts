@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { CLIENT_NEEDS, type ClientNeed } from '../../model/clients/client-needs.ts';
-import { FORMS } from '../../model/clients/remedy.ts';
+import { FORMS, MISFITS } from '../../model/clients/remedy.ts';
 import { OVERLAP_VERDICTS } from '../../model/recovery.ts';
 import { ACTIVITY_STATES, type ActivityState, MOST_STEPS } from '../../model/recovery-activity.ts';
 
@@ -61,6 +61,8 @@ const version = z.string().describe('the version that the benchmark has measured
 
 const versions = z.record(z.string(), z.string());
 
+const since = z.exactOptional(versions.describe('the oldest releases that the settings fit'));
+
 export const recoveryAdvice = z.object({
   need: z.enum(Object.keys(CLIENT_NEEDS) as ClientNeed[]).describe('what any client must do'),
   client: z.exactOptional(
@@ -78,9 +80,16 @@ export const recoveryAdvice = z.object({
       language: z.string(),
       note: z.exactOptional(z.string()),
       form: z.exactOptional(
-        z.enum(FORMS).describe("code, a URL's parameters, or Django's settings"),
+        z
+          .enum(FORMS)
+          .describe("code, code for Python's asyncio, a URL's parameters, or Django's settings"),
       ),
-      since: z.exactOptional(versions.describe('the oldest releases that have these settings')),
+      since,
+    }),
+    z.object({
+      kind: z.literal('unfit'),
+      reason: z.enum(MISFITS).describe("why the benchmark's settings do not fit this project"),
+      since,
     }),
     z.object({ kind: z.enum(['defaults-recover', 'none-helps']), version }),
     z.object({ kind: z.literal('unmeasured') }),

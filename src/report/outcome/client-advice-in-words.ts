@@ -1,7 +1,7 @@
 /** Words the advice on each client. Failovers with the same remedy share one paragraph. */
 
 import { CLIENT_NEEDS } from '../../model/clients/client-needs.ts';
-import type { Settings } from '../../model/clients/remedy.ts';
+import type { Remedy, Settings } from '../../model/clients/remedy.ts';
 import { releasesInWords } from '../../model/clients/versions.ts';
 import { failoverInWords } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -35,17 +35,22 @@ const recognitionInWords = (client: RecognisedClient | undefined): string => {
   return `The client ${client.isUncertain ? 'may be' : 'is'} ${client.name}: ${client.evidence}.`;
 };
 
-const versionsInWords = ({ since = {} }: Settings, { olderVersions }: RecoveryAdvice): string[] => {
-  const own = olderVersions && releasesInWords(olderVersions);
-  if (Object.keys(since).length === 0) {
-    return own ? [`Your ${own} is older than the measured version, and may lack a setting.`] : [];
+const misfitInWords = (
+  { reason, since = {} }: Extract<Remedy, { kind: 'unfit' }>,
+  { olderVersions = {} }: RecoveryAdvice,
+): string => {
+  switch (reason) {
+    case 'version':
+      return `We know no settings for your ${releasesInWords(olderVersions)}. Ours need at least ${releasesInWords(since)}, so test again after an upgrade.`;
+    case 'client':
+      return 'The test has not found that your own code sets up this client or its pool, so we name no setting.';
+    case 'shared-url':
+      return 'Our settings would go into a URL that a queue or a subscriber may read too, and they would break that. So we name none.';
   }
-  const oldest = `They need at least ${releasesInWords(since)}.`;
-  return own ? [oldest, `You have ${own}, so upgrade first.`] : [oldest];
 };
 
 const OUTSIDE_CODE =
-  "The test has found no source file of yours that uses this client, and we know no parameters of a URL that do the same. If the application is somebody else's, ask its maintainers for these settings. Until then, restart an instance that is stuck.";
+  "The test has found no source file of yours that uses this client, and we know no parameters of a URL that fit your project. If the application is somebody else's, ask its maintainers for these settings. Until then, restart an instance that is stuck.";
 
 /** Ends with a colon, since the lines follow. */
 const instructionOf = ({ form }: Settings, places: readonly string[]): string => {
@@ -55,7 +60,7 @@ const instructionOf = ({ form }: Settings, places: readonly string[]): string =>
       : "No variable of this test has the server's URL. If your application can take one, add them to it:";
   }
   if (form === 'django') return `Add them to the end of ${places[0] ?? "Django's settings"}:`;
-  return 'Use them where the client is created:';
+  return 'Use them where the client is created, and keep your other options:';
 };
 
 const settingsParagraphOf = (
@@ -63,6 +68,7 @@ const settingsParagraphOf = (
   measured: string,
   settings: Settings,
 ): AdviceParagraph => {
+  const { since = {} } = settings;
   const isCertain = alike.some(({ client }) => !client?.isUncertain);
   // The crash may come from the user's own code, which no setting mends.
   const needs = needsInWords(alike.filter(({ need }) => !isCertain || need === 'stay-up'));
@@ -73,7 +79,7 @@ const settingsParagraphOf = (
       ? 'It was still connected to the failed server, but had not used that connection again, so it may be the next to fail.'
       : '',
     `With these ${what}, ${measured} recovers in our benchmark if ${whenInWords(alike)}.`,
-    ...versionsInWords(settings, alike[0]),
+    Object.keys(since).length > 0 ? `They need at least ${releasesInWords(since)}.` : '',
     alike.every(({ isOutsideCode }) => isOutsideCode) ? OUTSIDE_CODE : '',
     isCertain ? '' : `If this is ${alike[0].client?.name}, they apply to you.`,
     instructionOf(settings, [...new Set(alike.flatMap(({ places = [] }) => places))]),
@@ -93,14 +99,23 @@ const paragraphOf = (
       text: `${needs} Our benchmark has not measured ${client.name} in this case, so we name no setting.`,
     };
   }
+  if (remedy.kind === 'unfit') return { text: `${needs} ${misfitInWords(remedy, alike[0])}` };
   const measured = `${client.name} ${remedy.version}`;
   switch (remedy.kind) {
     case 'settings':
+      if (olderVersions) {
+        // An earlier report stored the lines although the project was too old for them.
+        const { since = { [client.name]: remedy.version } } = remedy;
+        const misfit = misfitInWords({ kind: 'unfit', reason: 'version', since }, alike[0]);
+        return { text: `${needs} ${misfit}` };
+      }
       return settingsParagraphOf(alike, measured, remedy);
     case 'defaults-recover': {
-      const check = olderVersions
-        ? `. You have ${releasesInWords(olderVersions)}, so try an upgrade. Also check your own options,`
-        : ', so check your version, your own options';
+      // An upgrade of the wrong library could break the right one.
+      const check =
+        olderVersions && !client.isUncertain
+          ? `. You have ${releasesInWords(olderVersions)}, so try an upgrade. Also check your own options,`
+          : ', so check your version, your own options';
       return {
         text: `${needs} In our benchmark, ${measured} recovers from this with its defaults${check} and how your code handles errors.`,
       };
