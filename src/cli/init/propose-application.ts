@@ -2,7 +2,7 @@
  * Chooses how the test runs the application. It takes the containers of the compose file if it can
  * use them on this machine. Otherwise it says why not, and proposes local processes.
  */
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { findEndpoint } from '../../servers/runtime/docker/endpoint.ts';
@@ -16,9 +16,9 @@ import { proposeContainers } from './propose-containers.ts';
 import { hasKnownCommands, proposeProcesses } from './propose-processes.ts';
 import { withPublishedApplication } from './published-services.ts';
 import {
-  copyMissingEnvFiles,
   profilesNoteOf,
   readComposeProject,
+  removeCopies,
   unsetNoteOf,
 } from './read-compose-project.ts';
 
@@ -58,8 +58,7 @@ const proposeOwnOrPublished = (project: Project, hasSource: boolean): Proposal =
  * Undefined if the file has no application.
  * @throws UsageError or InfrastructureError if the test cannot use the file
  */
-const proposeForProject = (file: string, hasSource: boolean): Proposal | undefined => {
-  const project = readComposeProject(file);
+const proposeForProject = (project: Project, hasSource: boolean): Proposal | undefined => {
   const profilesNote = profilesNoteOf(project);
   try {
     const proposal = proposeOwnOrPublished(project, hasSource);
@@ -73,7 +72,7 @@ const proposeForProject = (file: string, hasSource: boolean): Proposal | undefin
     if (cause instanceof NoApplicationError) return undefined;
     if (cause.suggests === undefined) throw cause;
     // The hint proposes an option, and `init` takes none.
-    const hint = `${cause.hint} Options go to \`npx redlock-chaos test --stack ${shellWords([file])}\`.`;
+    const hint = `${cause.hint} Options go to \`npx redlock-chaos test --stack ${shellWords(project.files.slice(0, 1))}\`.`;
     throw new UsageError(cause.message, { hint, cause });
   }
 };
@@ -86,15 +85,16 @@ const withReason = (proposal: Proposal, ...sentences: string[]): Proposal => ({
 /** The files that are made from their examples stay only if the test will use the containers. */
 const proposeForCompose = (file: string, hasSource: boolean): Proposal | undefined => {
   checkHasEngine(file);
-  const copies = copyMissingEnvFiles(file);
+  const { project, copies } = readComposeProject(file);
   let proposal: Proposal | undefined;
   try {
-    proposal = proposeForProject(file, hasSource);
+    proposal = proposeForProject(project, hasSource);
   } finally {
-    if (proposal === undefined) for (const { path } of copies) rmSync(path);
+    if (proposal === undefined) removeCopies(copies);
   }
   const notes = copies.map(
-    ({ path, example }) => `Copied ${example} to ${path}, since ${file} needs that file.`,
+    ({ path, example }) =>
+      `Copied ${example} to ${path}, since Compose refuses ${file} without it.`,
   );
   return proposal && withReason(proposal, ...notes);
 };

@@ -71,7 +71,7 @@ export const composeConfig = (files: readonly string[]): MergedFiles => {
   if (error) {
     throw new InfrastructureError(`docker compose config: ${error.message}`, { cause: error });
   }
-  if (status !== 0) throw composeComplaint(files, lastLineOf(stderr));
+  if (status !== 0) throw composeComplaint(files, stderr);
   const unset = [...stderr.matchAll(UNSET_VARIABLE)].map(([, name = '']) => name);
   return { json: stdout, unsetVariables: [...new Set(unset)].sort() };
 };

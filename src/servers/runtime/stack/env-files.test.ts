@@ -16,3 +16,24 @@ it.each([
   expect(error.message).toMatch(/its env_file \S+\.env does not exist$/);
   expect(error.hint).toMatch(hint);
 });
+
+it.each([
+  [
+    'failed to read .env: line 3: unterminated quoted value "s3cret\nmore s3cret\n',
+    'Compose cannot read .env: unterminated quoted value',
+  ],
+  [
+    'failed to read app.env: line 2: unexpected character "/" in variable name "s3cret/"',
+    'Compose cannot read app.env: line 2: unexpected character',
+  ],
+  [
+    'failed to read .env: Invalid template: "$s3cret"',
+    'Compose cannot read .env: Invalid template',
+  ],
+  [
+    'invalid interpolation format for services.web.environment.KEY.\nYou may need to escape any $ with another $.\ns3cret$',
+    'invalid interpolation format for services.web.environment.KEY',
+  ],
+])('leaves out the value in %j', (output, message) => {
+  expect(composeComplaint(['compose.yml'], output).message).toBe(`--stack compose.yml: ${message}`);
+});

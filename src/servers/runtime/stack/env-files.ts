@@ -1,6 +1,6 @@
 /**
- * Explains a missing `.env` or `env_file`. Teams keep those out of their repository, and commit an
- * example to copy, so a fresh checkout of their compose file often cannot be read.
+ * Explains why Compose has refused a file. The cause is often a missing `.env` or `env_file`, since
+ * teams keep those out of their repository, and commit an example to copy.
  */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
@@ -42,21 +42,54 @@ export const commandToCopyExample = (file: string): string | undefined => {
 
 const MISSING_FILE = /env file (.+?) not found|[Ff]ailed to load (.+?): .*no such file/;
 
-/**
- * The error for a compose file that Compose has refused with this line.
- * @throws UsageError if one of the files cannot be opened
- */
-export const composeComplaint = (files: readonly string[], line: string): UsageError => {
-  const option = `--stack ${files.join(', ')}`;
-  const [, path, pathInOlderMessage] = MISSING_FILE.exec(line) ?? [];
-  const missing = path ?? pathInOlderMessage;
-  if (missing !== undefined) {
-    const file = relative('.', missing);
-    const copyCommand = commandToCopyExample(file);
-    return new UsageError(`${option}: its env_file ${file} does not exist`, {
+export class MissingEnvFileError extends UsageError {
+  readonly path: string;
+
+  constructor(option: string, path: string) {
+    const copyCommand = commandToCopyExample(path);
+    super(`${option}: its env_file ${path} does not exist`, {
       hint: copyCommand ? `Make it with ${copyCommand}.` : 'Create it, as for `docker compose up`.',
     });
+    this.path = path;
   }
+}
+
+/**
+ * The complaints in which Compose goes on to quote a value, which may be a secret. The groups are
+ * the file and its line, or the key in the compose file.
+ */
+const UNREADABLE_FILE =
+  /[Ff]ailed to (?:read|load) (.+?): (line \d+: )?(unterminated quoted value|unexpected character|[Ii]nvalid template)/;
+const BAD_INTERPOLATION = /invalid interpolation format for ([^\s:]*[^\s:.])/i;
+
+const complaintWithoutValue = (option: string, output: string): UsageError | undefined => {
+  const [, key] = BAD_INTERPOLATION.exec(output) ?? [];
+  if (key !== undefined) {
+    return new UsageError(`${option}: invalid interpolation format for ${key}`, {
+      hint: 'Write a plain dollar sign as $$.',
+    });
+  }
+  const [, path, line = '', words = ''] = UNREADABLE_FILE.exec(output) ?? [];
+  if (path === undefined) return undefined;
+  // For an unclosed quote, Compose names the last line of the file.
+  const place = words.startsWith('unterminated') ? '' : line;
+  return new UsageError(`${option}: Compose cannot read ${relative('.', path)}: ${place}${words}`, {
+    hint: '`docker compose config` shows the place.',
+  });
+};
+
+/**
+ * The error for a compose file that Compose has refused with this output.
+ * @throws UsageError if one of the files cannot be opened
+ */
+export const composeComplaint = (files: readonly string[], output: string): UsageError => {
+  const option = `--stack ${files.join(', ')}`;
+  const line = output.trim().split('\n').at(-1)?.trim() || 'Compose has refused it';
+  const [, path, pathInOlderMessage] = MISSING_FILE.exec(line) ?? [];
+  const missing = path ?? pathInOlderMessage;
+  if (missing !== undefined) return new MissingEnvFileError(option, relative('.', missing));
+  const withoutValue = complaintWithoutValue(option, output);
+  if (withoutValue) return withoutValue;
   for (const file of files.filter(statOf)) {
     const damage = damageInYaml(file, readUserText(file), line);
     if (damage) return damage;

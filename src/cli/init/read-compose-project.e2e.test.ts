@@ -1,0 +1,40 @@
+/** Which files `init` makes for Compose. This needs the real Compose, but no engine. */
+import { readdirSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { lookForCompose } from '../../servers/runtime/stack/compose-program.ts';
+import { useWorkingFolder } from '../working-folder.fixture.ts';
+import { writeProject } from './folder.fixture.ts';
+import { readComposeProject } from './read-compose-project.ts';
+
+useWorkingFolder();
+
+const writeService = (settings: string): void =>
+  writeProject({
+    'compose.yaml': `services: { web: { image: shop, ${settings} } }`,
+    '.env.example': 'COMPOSE_PROJECT_NAME=other\nSHOP_TOKEN=example',
+    'app.env.example': 'MODE=example',
+  });
+
+const envFiles = (): string[] =>
+  readdirSync('.')
+    .filter((name) => name.endsWith('.env'))
+    .sort();
+
+describe.runIf(lookForCompose())('the examples of a compose project', () => {
+  it.each([
+    ['hostname: $SHOP_TOKEN', []],
+    ['hostname: $SHOP_TOKEN, env_file: app.env', ['app.env']],
+    ['env_file: .env', ['.env']],
+    [`hostname: "\${SHOP_TOKEN:?}", env_file: app.env`, ['.env', 'app.env']],
+  ])('are copied only as far as Compose refuses %s', (settings, copied) => {
+    writeService(settings);
+    readComposeProject('compose.yaml');
+    expect(envFiles()).toEqual(copied);
+  });
+
+  it('are not copied if that does not help', () => {
+    writeService('env_file: [app.env, missing.env]');
+    expect(() => readComposeProject('compose.yaml')).toThrow('missing.env does not exist');
+    expect(envFiles()).toEqual([]);
+  });
+});
