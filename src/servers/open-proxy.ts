@@ -68,7 +68,8 @@ export const openProxy = async (
   const servers = cluster.withRole(...KEY_STORING_ROLES).map((node): ProxiedServer => {
     const { name, role } = node;
     // The product is known only for some servers whose role is `other`.
-    const { product, password } = known[name] ?? {};
+    const { product, username, password } = known[name] ?? {};
+    const login = password && { password, ...(username && { username }) };
     const isOurs = role !== 'other' && plan.nodes.some((planned) => planned.name === name);
     const admin = isOurs || product === 'redis' ? cluster.addresses.get(name) : undefined;
     // An external server may speak TLS, as with a `rediss://` address of `--own-redis`.
@@ -78,7 +79,7 @@ export const openProxy = async (
       role,
       ignoresHandshakes: !speaksTls && ignoresHandshakes(node, product),
       isInStack: isInStack(name),
-      ...(admin && { admin: { ...admin, ...(password && { password }) } }),
+      ...(admin && { admin: { ...admin, ...login } }),
     };
   });
   if (options.keys.mode === 'recovery') {

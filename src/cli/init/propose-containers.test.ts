@@ -112,3 +112,13 @@ it('adds no rows to tables that exist only after the start', () => {
 it('says so if it finds no migration', () => {
   expect(setupFor({})).toMatch(/^Found nothing that creates the tables/);
 });
+
+it.each([
+  ['redis:7', ['managed'], { promoted: ['db'], interrupted: [] }],
+  ['redis:6.0', [], { promoted: [], interrupted: ['db'] }],
+])('asks for a replica of %s only if the test can attach one', (image, on, expected) => {
+  writeProject({ Dockerfile: DOCKERFILE });
+  const { settings, failover } = proposeContainers(projectOf({ db: { image }, web }));
+  expect(settings.filter(({ key }) => key === 'on').map(({ value }) => value)).toEqual(on);
+  expect(failover).toEqual(expected);
+});

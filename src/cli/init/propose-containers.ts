@@ -7,9 +7,10 @@ import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
 import { servicesUsedBy } from '../../servers/runtime/stack/addresses.ts';
 import { chooseApplicationStack } from '../../servers/runtime/stack/application-stack.ts';
+import { failoverObstacleOf } from '../../servers/runtime/stack/failover-obstacle.ts';
 import { builderOf, type Project } from '../../servers/runtime/stack/project.ts';
 import { programOf } from '../../servers/runtime/stack/service-program.ts';
-import { type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
+import { redisServersIn, type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
 import { filesInContainer, filesInFolder } from '../../testbed/project-files.ts';
 import {
   addsExampleRows,
@@ -181,6 +182,20 @@ const MANAGED_REDIS: Setting = {
   comment: 'Gives your Redis a replica that can take over, as a hosted Redis has.',
 };
 
+/** `on: managed` applies to every Redis of the stack, so one obstacle rules it out for all. */
+const proposeFailover = (stack: Stack) => {
+  const redises = redisServersIn(stack).map(({ name }) => name);
+  const findings = redises.flatMap((name) => {
+    const obstacle = failoverObstacleOf(stack.project, name);
+    return obstacle ? `The test gives Redis no replica, because ${name} ${obstacle}.` : [];
+  });
+  const promoted = findings.length === 0 ? redises : [];
+  const interrupted = stack.servers
+    .map(({ name }) => name)
+    .filter((name) => !promoted.includes(name));
+  return { findings, settings: promoted.length > 0 ? [MANAGED_REDIS] : [], promoted, interrupted };
+};
+
 /** @throws UsageError if the project has no application or no server, or cannot be isolated */
 export const proposeContainers = (project: Project): Proposal => {
   const fullStack = chooseApplicationStack(project, { services: [], servers: [] });
@@ -192,8 +207,7 @@ export const proposeContainers = (project: Project): Proposal => {
   const setup = proposeSetup(stack);
   const unrestorable = stack.servers.filter(({ product }) => !product).map(({ name }) => name);
   const hasDatabase = stack.servers.some(({ product }) => product && product !== 'redis');
-  const redises = stack.servers.filter(({ product }) => product === 'redis');
-  const otherServers = stack.servers.filter((server) => !redises.includes(server));
+  const { promoted, interrupted, ...replica } = proposeFailover(stack);
   const needsState = unrestorable.length === stack.servers.length;
   return {
     findings: [
@@ -201,6 +215,7 @@ export const proposeContainers = (project: Project): Proposal => {
       ...(leftOut.length > 0
         ? [`A test has at most ${MOST_ROLES} services, so \`services\` lacks ${list(leftOut)}.`]
         : []),
+      ...replica.findings,
       ...variables.findings,
       ...setup.findings,
       'Your application must reach its servers by their names in the compose file, since the copy that the test starts can reach nothing else.',
@@ -216,17 +231,14 @@ export const proposeContainers = (project: Project): Proposal => {
         value: services,
         comment: 'The services to test, with two instances each. The first gets the requests.',
       },
-      ...(redises.length > 0 ? [MANAGED_REDIS] : []),
+      ...replica.settings,
       ...variables.settings,
       ...setup.settings,
       ...(needsState ? [BLANK_STATE] : []),
     ],
     todo: [...variables.todo, ...(hasDatabase || needsState ? [] : [NO_DATABASE])],
     unrestorable,
-    failover: {
-      promoted: redises.map(({ name }) => name),
-      interrupted: otherServers.map(({ name }) => name),
-    },
+    failover: { promoted, interrupted },
     pageChanges: variables.pageChanges,
   };
 };

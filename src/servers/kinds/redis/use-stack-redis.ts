@@ -7,7 +7,7 @@
 import { DATA_NODE } from '../../../model/data.ts';
 import { DATA_PORT } from '../../data-server.ts';
 import type { ClusterPlan, NamespacePlan, NodePlan } from '../../runtime/plan.ts';
-import { accessOf } from '../../runtime/stack/access.ts';
+import { redisLoginOf } from '../../runtime/stack/access.ts';
 import { addressInStack } from '../../runtime/stack/isolate.ts';
 import type { Stack, StackServer } from '../../runtime/stack/stack.ts';
 import { useStackPair } from './managed/use-stack-pair.ts';
@@ -46,8 +46,7 @@ const withForwardTo = (
 /** The stack's Redis takes over the name and the links of our standalone one. */
 const useLoneRedis = (plan: ClusterPlan, stack: Stack, redis: StackServer): ClusterPlan => {
   const place = plan.nodes.find(({ role }) => role === 'independent') as NodePlan;
-  const { password } = accessOf(stack, redis);
-  const access = password === undefined ? {} : { password };
+  const access = redisLoginOf(stack, redis);
   const node: NodePlan = { ...place, stack, stackService: redis.name, access };
   const upstream = addressInStack(stack, redis);
   return {

@@ -3,12 +3,12 @@
  * restore and compare the data, and to see which query waits for a lock. So it takes the most
  * privileged login that the file gives, which need not be the application's.
  */
-import { readFileSync } from 'node:fs';
-import { posix } from 'node:path';
 import { addressesIn } from './addresses.ts';
-import { statOf, unescaped } from './host-paths.ts';
+import { fileInContainer } from './container-file.ts';
 import type { Project, Service } from './project.ts';
-import { type Variables, variablesOf } from './service-program.ts';
+import { redisDirectivesOf } from './redis-directives.ts';
+import { redisUserAmong } from './redis-users.ts';
+import { variablesOf } from './service-program.ts';
 import type { Stack, StackServer } from './stack.ts';
 
 /** A login. It holds a secret, so it must not be stored or shown. */
@@ -26,37 +26,6 @@ type LoginWithBlanks = { readonly [Key in keyof Access]?: string | undefined };
  * the value of `NAME`.
  */
 type ReadSetting = (...names: string[]) => string | undefined;
-
-/** Reads a file by its path in the server's container. */
-type ReadFile = (path: string) => string | undefined;
-
-const textOf = (hostPath: string | undefined): string | undefined => {
-  try {
-    if (hostPath === undefined || !statOf(hostPath)?.isFile()) return undefined;
-    return readFileSync(unescaped(hostPath), 'utf8');
-  } catch {
-    return undefined; // The server then refuses our login, and that error is shown.
-  }
-};
-
-/** The content of a file in the container, if it comes from a secret, a config or a mount. */
-const fileIn = (project: Project, service: Service, path: string): string | undefined => {
-  for (const [key, folder] of [
-    ['secrets', '/run/secrets'],
-    ['configs', '/'],
-  ] as const) {
-    const used = service[key]?.find(
-      ({ source, target = source }) => posix.resolve(folder, target) === path,
-    );
-    const { file, content, environment } = project[key]?.[used?.source ?? ''] ?? {};
-    const text = content ?? textOf(file) ?? process.env[environment ?? ''];
-    if (text !== undefined) return text;
-  }
-  const mount = service.volumes.findLast(
-    ({ type, target }) => type === 'bind' && `${path}/`.startsWith(posix.join(target, '/')),
-  );
-  return mount && textOf(posix.join(mount.source ?? '', posix.relative(mount.target, path)));
-};
 
 const postgresLogin = (setting: ReadSetting): LoginWithBlanks => {
   // In Bitnami's image, the user in POSTGRESQL_USERNAME is no superuser. These variables give the
@@ -130,45 +99,14 @@ const mongoLogin = (setting: ReadSetting): LoginWithBlanks => {
   return password === undefined ? {} : { username: username ?? 'root', password };
 };
 
-/** Fills in `$NAME`, `${NAME}` and `$(cat FILE)`, as the shell in the container would. */
-const expanded = (text: string, variables: Variables, read: ReadFile): string =>
-  text.replace(
-    /\$\((?:cat|<) *([^)]+)\)|\$\{(\w+)[^}]*\}|\$(\w+)/g,
-    (_, file: string | undefined, braced, bare) =>
-      (file === undefined ? variables[braced ?? bare] : read(expanded(file, variables, read))) ??
-      '',
-  );
+/** These images ignore REDIS_PASSWORD, which often comes from a shared `env_file`. */
+const OFFICIAL_REDIS = /^((docker\.io\/)?(library\/)?redis|(docker\.io\/)?valkey\/valkey)([:@]|$)/;
 
-/**
- * `requirepass` as an option or as a line of redis.conf. The groups are the password in double
- * quotes, in single quotes, and without quotes.
- */
-const REQUIREPASS = /(?:--|^\s*)requirepass[ =]+(?:"([^"]*)"|'([^']*)'|((?:\$\([^)]*\)|[^\s;])+))/m;
-
-/**
- * Looks for the password in this order: among the words of the command, in a shell script that the
- * command runs, in variables with options or the configuration file, and in a variable of its own.
- */
-const redisPassword = (
-  service: Service,
-  setting: ReadSetting,
-  read: ReadFile,
-): string | undefined => {
-  const words = [service.entrypoint ?? [], service.command ?? []].flat().map(unescaped);
-  if (words.includes('--requirepass')) return words[words.indexOf('--requirepass') + 1];
-  const script = words.join(' ');
-  const [inScript, doubleQuoted, singleQuoted, bare] = REQUIREPASS.exec(script) ?? [];
-  if (inScript)
-    return singleQuoted ?? expanded(doubleQuoted ?? bare ?? '', variablesOf(service), read);
-  const options = setting('REDIS_ARGS', 'REDIS_EXTRA_FLAGS', 'VALKEY_EXTRA_FLAGS');
-  const configuration = read(/\/\S+\.conf\b/.exec(script)?.[0] ?? '');
-  const [inOptions, ...forms] = REQUIREPASS.exec(`${options ?? ''}\n${configuration ?? ''}`) ?? [];
-  if (inOptions) return forms.find((form) => form !== undefined);
-  // The official images ignore these variables, which often come from a shared `env_file`.
-  const isOfficial = /^((docker\.io\/)?(library\/)?redis|(docker\.io\/)?valkey\/valkey)([:@]|$)/;
-  return isOfficial.test(service.image ?? '')
+const redisLogin = (project: Project, name: string, setting: ReadSetting): LoginWithBlanks => {
+  const imagePassword = OFFICIAL_REDIS.test(project.services[name]?.image ?? '')
     ? undefined
     : setting('REDIS_PASSWORD', 'VALKEY_PASSWORD');
+  return redisUserAmong(redisDirectivesOf(project, name), imagePassword);
 };
 
 /**
@@ -192,11 +130,11 @@ export const loginsOf = (stack: Stack, server: StackServer): Access[] => {
   if (server.product === undefined) return [];
   const service = withAdminLogin(stack.project.services[server.name] as Service, server);
   const variables = variablesOf(service);
-  const read = (path: string) => fileIn(stack.project, service, path)?.replace(/\n+$/, '');
+  const read = (path: string) => fileInContainer(stack.project, server.name, path);
   const setting: ReadSetting = (...names) =>
     names.map((name) => variables[name] || read(variables[`${name}_FILE`] ?? '')).find(Boolean);
   const logins: LoginWithBlanks[] = {
-    redis: () => [{ password: redisPassword(service, setting, read) }],
+    redis: () => [redisLogin(stack.project, server.name, setting)],
     postgresql: () => [postgresLogin(setting)],
     mysql: () => mysqlLogins(setting),
     mongodb: () => [mongoLogin(setting)],
@@ -213,3 +151,9 @@ export const loginsOf = (stack: Stack, server: StackServer): Access[] => {
 
 export const accessOf = (stack: Stack, server: StackServer): Access =>
   loginsOf(stack, server)[0] ?? {};
+
+/** The login for the test's own connections to a Redis, which select no database. */
+export const redisLoginOf = (stack: Stack, server: StackServer): Omit<Access, 'database'> => {
+  const { database: _, ...login } = accessOf(stack, server);
+  return login;
+};

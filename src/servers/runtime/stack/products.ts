@@ -8,6 +8,7 @@
  */
 import { PRODUCTS, type Product } from '../../../model/topology.ts';
 import { isAwaitedToExit, type Project, type Service } from './project.ts';
+import { redisDirectivesOf, valueAmong } from './redis-directives.ts';
 import { hasWord, type Program, programOf, variablesOf, wordsOf } from './service-program.ts';
 
 interface Signs {
@@ -21,7 +22,8 @@ interface Signs {
   readonly variable?: RegExp;
   readonly dataFolder?: RegExp;
   readonly port: number;
-  readonly portOption: RegExp;
+  /** Absent for Redis, whose directives have the port. */
+  readonly portOption?: RegExp;
   readonly portVariables: readonly string[];
 }
 
@@ -31,7 +33,6 @@ const SIGNS: Readonly<Record<Product, Signs>> = {
     server: /\b(redis|valkey|keydb)(-stack)?-server\b/,
     client: /\b(redis|valkey|keydb)-(cli|benchmark)\b/,
     port: 6379,
-    portOption: /--port[ =]["']?(\d+)/,
     portVariables: ['REDIS_PORT_NUMBER', 'VALKEY_PORT_NUMBER'],
   },
   postgresql: {
@@ -135,7 +136,7 @@ export const productOf = (project: Project, name: string): Product | undefined =
 
 export const usualPortOf = (product: Product): number => SIGNS[product].port;
 
-/** The port that a server's command or variables choose, as in `redis-server --port 6380`. */
+/** The port that a server's settings choose, as in `redis-server --port 6380`. */
 export const configuredPortOf = (
   project: Project,
   name: string,
@@ -144,7 +145,9 @@ export const configuredPortOf = (
   const { portOption, portVariables } = SIGNS[product];
   const variables = variablesOf(project.services[name] as Service);
   return [
-    portOption.exec(programOf(project, name).command)?.[1],
+    portOption
+      ? portOption.exec(programOf(project, name).command)?.[1]
+      : valueAmong(redisDirectivesOf(project, name), 'port'),
     ...portVariables.map((variable) => variables[variable]),
   ]
     .map(Number)

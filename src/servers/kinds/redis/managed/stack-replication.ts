@@ -23,6 +23,7 @@ export const settingsInStack = (
     forReplication: {
       // By default a primary waits five seconds for further replicas before it sends its data.
       'repl-diskless-sync-delay': '0',
+      ...(access?.username !== undefined && { masteruser: access.username }),
       ...(access?.password !== undefined && { masterauth: access.password }),
     },
   };

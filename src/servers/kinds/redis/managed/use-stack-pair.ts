@@ -4,7 +4,7 @@
  */
 
 import type { ClusterPlan, LinkPlan, NodePlan } from '../../../runtime/plan.ts';
-import { accessOf } from '../../../runtime/stack/access.ts';
+import { redisLoginOf } from '../../../runtime/stack/access.ts';
 import { addressInStack } from '../../../runtime/stack/isolate.ts';
 import { replicaNameOf } from '../../../runtime/stack/replica.ts';
 import { portOf, type Stack, type StackServer } from '../../../runtime/stack/stack.ts';
@@ -29,7 +29,7 @@ export const useStackPair = (
   names: 'of-services' | 'ours',
 ): ClusterPlan => {
   const redis = stack.replicated;
-  const { password } = accessOf(stack, redis);
+  const access = redisLoginOf(stack, redis);
   const ofStack = (place: NodePlan): NodePlan => {
     const service = place.role === 'primary' ? redis.name : replicaNameOf(stack, redis.name);
     return {
@@ -38,7 +38,7 @@ export const useStackPair = (
       processControls: false, // our library for clock and disk faults is not loaded into it
       stack,
       stackService: service,
-      access: password === undefined ? {} : { password },
+      access,
     };
   };
   const places = plan.nodes.filter(({ role }) => role === 'primary' || role === 'replica');

@@ -25,7 +25,8 @@ export class AdminConnection {
   readonly #awaited: ((reply: RespValue) => void)[] = [];
   #isClosed = false;
 
-  constructor({ host, port, password }: Endpoint, { intercept, onEnd }: AdminConnectionOptions) {
+  constructor(endpoint: Endpoint, { intercept, onEnd }: AdminConnectionOptions) {
+    const { host, port, username, password } = endpoint;
     // MONITOR sends its lines as status replies, which `MonitorReader` splits into words.
     const reader = new RespReader('server', { status: new MonitorReader() });
     const read = (chunk: Buffer): RespValue[] => {
@@ -46,7 +47,8 @@ export class AdminConnection {
       .on('close', () => {
         if (!this.#isClosed) onEnd();
       });
-    if (password !== undefined) this.send([encodeCommand('AUTH', password)], () => {});
+    const login = [username, password].filter((word) => word !== undefined);
+    if (password !== undefined) this.send([encodeCommand('AUTH', ...login)], () => {});
     // The name tells this connection from those of the clients under test.
     this.send([encodeCommand('CLIENT', 'SETNAME', WATCH_CLIENT)], () => {});
   }
