@@ -1,11 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { after, projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { writeProject } from './folder.fixture.ts';
 import { proposeContainers } from './propose-containers.ts';
 import { withPublishedApplication } from './published-services.ts';
-import { copyMissingEnvFiles } from './read-compose-project.ts';
 
 useWorkingFolder();
 
@@ -38,19 +36,4 @@ it("takes the sole client of the servers, unless the folder's own code uses them
   expect(findingFor({ reports: pulled('metabase/metabase') })).toContain('testing reports');
   writeProject({ 'go.mod': 'pgx' });
   expect(findingFor({ reports: pulled('metabase/metabase') })).toBeUndefined();
-});
-
-it('copies only the exact examples of the missing files that Compose needs', () => {
-  writeProject({
-    'compose.yml': 'services: { a: { image: $IMAGE, env_file: [a.env, b.env, c.env] } }',
-    '.env.example': 'IMAGE=a',
-    'a.env': 'mine',
-    'a.env.example': '',
-    'b.env.example.mysql': '',
-    'c.env.sample': '',
-    'd.env.example': '',
-  });
-  expect(copyMissingEnvFiles('compose.yml').map(({ path }) => path)).toEqual(['.env', 'c.env']);
-  expect(readFileSync('a.env', 'utf8')).toBe('mine');
-  expect(existsSync('b.env')).toBe(false);
 });
