@@ -26,10 +26,22 @@ export const hasAnyServer = ({ sql, hasRedis, hasMongo }: Servers): boolean =>
   sql !== undefined || hasRedis || hasMongo;
 
 const POSTGRESQL =
-  /^(pg|pgx|pq|postgres(ql)?|postgrex|pg-promise|psycopg[\w-]*|asyncpg|npgsql|(tokio|deadpool)-postgres|(ext-pdo_)?pgsql|postgis|pgvector|pgautoupgrade|timescaledb|r2dbc-postgresql)$/;
+  /^(pg|pgx|pq|postgres(ql)?|postgrex|pg-promise|psycopg[\w-]*|asyncpg|npgsql|(tokio|deadpool)-postgres|(ext-pdo_)?pgsql|postgis|pgvector|pgautoupgrade|timescaledb|r2dbc-postgresql|pg-boss|graphile-worker|procrastinate)$/;
 const MYSQL = /^(mysql[\w-]*|pymysql|mariadb(-java-client)?|r2dbc-(mysql|mariadb)|trilogy|myxql)$/;
-const REDIS =
-  /^(ioredis|([\w-]+[-_])?redis|redisson[\w-]*|predis|jedis|redigo|bull(mq)?|bee-queue|sidekiq|resque|(django[-_])?rq|asynq|redis-(rs|session|client|store|rails|om)[\w-]*|redix|valkey|stackexchangeredis)$/;
+/** Clients and adapters, such as `aioredis`, `@keyv/redis` and `spring-boot-starter-data-redis`. */
+const NAMED_AFTER_REDIS =
+  /(^|[-_/@])(io|aio|a|co|p|k|hi|php|stackexchange)?(redis(son)?|valkey|redlock)([-_/]|$)/;
+const OTHER_REDIS_CLIENT = /^(jedis|lettuce-core|redigo|rueidis|redix|redsync)$/;
+/** Queues, caches and the like that work only with Redis, and bring its client along. */
+const BUILT_ON_REDIS =
+  /(^|[-_/])(bull(mq)?|bee-queue|kue|rsmq|sidekiq|resque|rq2?|arq|saq|streaq|tasktiger|redbeat|cacheops|asynq|exq)([-_]|$)|^(horizon|walrus|pottery)$/;
+/** These stand in for a Redis, describe its types, or reach a hosted one over HTTP. */
+const NEEDS_NO_REDIS = /mock|fake|stub|instrumentation|upstash|^@?types[-/]/;
+
+const needsRedis = (name: string): boolean =>
+  [NAMED_AFTER_REDIS, OTHER_REDIS_CLIENT, BUILT_ON_REDIS].some((sign) => sign.test(name)) &&
+  !NEEDS_NO_REDIS.test(name);
+
 const MONGO =
   /^(mongo(ose|id|engine|-driver)?|([\w-]+-)?(mongodb|pymongo|mongoengine)|mongodb-?driver[\w-]*|motor|beanie)$/;
 
@@ -47,7 +59,7 @@ export const serversAmong = (names: readonly string[]): Servers => {
   const databases = databasesAmong(names);
   return {
     sql: databases.find((database) => database !== 'mongodb'),
-    hasRedis: names.some((name) => REDIS.test(name)),
+    hasRedis: names.some(needsRedis),
     hasMongo: databases.includes('mongodb'),
   };
 };
@@ -66,8 +78,8 @@ const NODE_SERVER =
 
 /** Whether its `package.json` is that of a service, and not that of a frontend or of tools. */
 export const isNodeService = (files: ProjectFiles): boolean =>
-  [...packageSectionIn(files, 'dependencies').keys()].some((name) =>
-    [NODE_SERVER, POSTGRESQL, MYSQL, REDIS, MONGO].some((library) => library.test(name)),
+  [...packageSectionIn(files, 'dependencies').keys()].some(
+    (name) => NODE_SERVER.test(name) || hasAnyServer(serversAmong([name])),
   );
 
 export const isSpringBoot = (files: ProjectFiles): boolean =>

@@ -6,7 +6,7 @@ import { dependenciesIn } from './dependencies.ts';
 import { localPython } from './frameworks.ts';
 import type { Proposal } from './proposal.ts';
 
-const QUEUE = /^(celery|rq|arq|dramatiq|huey|sidekiq|resque|asynq|horizon|bull(mq)?)$/;
+const QUEUE = /^(celery|rq|arq|saq|taskiq|dramatiq|huey|sidekiq|resque|asynq|horizon|bull(mq)?)$/;
 
 /** These are only examples, since the module or the option for the port is the project's choice. */
 const exampleFor = (files: ProjectFiles): string => {
