@@ -247,3 +247,23 @@ describe('in containers', () => {
     expect(text).toContain('JOBS');
   });
 });
+
+it.each<[string, Files, object | undefined]>([
+  [
+    'a scheme alone',
+    { '.env': 'DB_PREFIX=postgresql+asyncpg://\nQUEUE_SCHEME=redis://' },
+    undefined,
+  ],
+  [
+    'the unset parts beside a URL',
+    { '.env': 'DATABASE_URL=postgres://a/shop\nDATABASE_HOST=\nDATABASE_PORT=\nDATABASE_USER=' },
+    undefined,
+  ],
+  [
+    'the unset user beside a URL that has one',
+    { '.env': 'SHOP_DB_URL=postgres://me@a/shop\nSHOP_DB_USER=' },
+    { SHOP_DB_URL: 'postgres://postgres@{data.host}:{data.port}/postgres' },
+  ],
+])('leaves %s as it is', (_, files, env) => {
+  expect(initIn(files).env).toEqual(env);
+});

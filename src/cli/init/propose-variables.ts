@@ -14,6 +14,7 @@ import type { ServerVariables } from './propose-addresses.ts';
 import { type LocalUrls, localUrlsIn, portValues } from './variables/local-urls.ts';
 import { mongoValues } from './variables/mongo-variables.ts';
 import {
+  isBareScheme,
   type ProjectVariable,
   siblingsOf,
   variablesOfProject,
@@ -114,10 +115,11 @@ const mongoOfProcesses = (
 
 /** `serverVariables` are the names under which the project itself expects its servers. */
 export const proposeProcessVariables = (
-  variables: readonly ProjectVariable[],
+  allVariables: readonly ProjectVariable[],
   servers: Servers,
   ofFramework: Variables | undefined,
 ): VariablesProposal & { readonly serverVariables: ServerVariables } => {
+  const variables = allVariables.filter((variable) => !isBareScheme(variable));
   const mongo = mongoOfProcesses(variables, servers);
   const sql = sqlOfProcesses(variables, servers);
   const redis = redisOfProcesses(variables, servers);
@@ -174,6 +176,6 @@ export const proposeContainerVariables = (stack: Stack): VariablesProposal => {
   const ofFiles = variablesOfProject(filesInContainer(project, application[0]?.name ?? '')).filter(
     ({ name }) => !ofCompose.some((other) => other.name === name),
   );
-  const variables = [...ofCompose, ...ofFiles];
+  const variables = [...ofCompose, ...ofFiles].filter((variable) => !isBareScheme(variable));
   return proposalOf(redisOfContainers(variables, stack), localUrlsIn(variables, 'containers'));
 };

@@ -109,6 +109,10 @@ export const variablesOfProject = (files: ProjectFiles): ProjectVariable[] => {
   );
 };
 
+/** The application builds its URL from such a value, as in `DB_PREFIX=postgresql+asyncpg://`. */
+export const isBareScheme = ({ name, value }: ProjectVariable): boolean =>
+  /^[\w+:]+:\/\/$/.test(value) && !/(UR[LI]|DSN)$/.test(name);
+
 /** The word that makes a name that of an address. */
 export const ADDRESS_WORD =
   /(HOST(NAME)?|URL|URI|DSN|ADDR(ESS)?|SERVER(?!_[A-Z])|ENDPOINT|CONNECTION_STRING)(?=_|$)/i;

@@ -113,7 +113,9 @@ const loginEntries = (
   variables: readonly ProjectVariable[],
   database: TestDatabase,
 ) => {
-  const valuesFor = (words: string[], value: string, old = /^/) =>
+  // A URL with a user needs none of the parts that the project leaves unset.
+  const hasLogin = address.value.includes('@');
+  const valuesFor = (words: string[], value: string, old = hasLogin ? /./ : /^/) =>
     siblingsOf(address, words, variables)
       .filter((sibling) => old.test(sibling.value))
       .map(({ name }) => [name, value]);
@@ -141,9 +143,20 @@ const isPreset = ({ name, value }: ProjectVariable): boolean =>
   (name === 'DATABASE_URL' &&
     /^((postgres(ql)?|mysql):\/\/(?!.*[?&]schema=(?!public\b))|$)/.test(value));
 
+/**
+ * A project that has a URL may accept its parts instead, and refuse to get both. So a part stays
+ * unset if the project leaves it so.
+ */
+const isUnsetBesideUrl = (host: ProjectVariable, variables: readonly ProjectVariable[]): boolean =>
+  isHost(host) &&
+  host.value === '' &&
+  siblingsOf(host, ['URL', 'URI', 'DSN'], variables).length > 0;
+
+/** @param needsNoValue by default, the variables that the test sets itself */
 export const sqlValues = (
   variables: readonly ProjectVariable[],
   { sql, hasRedis }: Servers,
+  needsNoValue = isPreset,
 ): SqlValues => {
   const productOf = (variable: ProjectVariable) => sqlNamedBy(variable, variables);
   const ofOtherProduct = variables.filter(
@@ -159,7 +172,7 @@ export const sqlValues = (
     (isEmptyUrl(variable) || (isHost(variable) && hasPort(variable)));
   const addresses = variables
     .filter((one) => (productOf(one) ?? (meansAnyDatabase(one) ? sql : undefined)) === sql)
-    .filter((address) => !isPreset(address));
+    .filter((address) => !needsNoValue(address) && !isUnsetBesideUrl(address, variables));
   const entriesOf = (address: ProjectVariable) =>
     isHost(address)
       ? [
