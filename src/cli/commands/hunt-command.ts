@@ -28,6 +28,7 @@ import { contractOf } from '../../workloads/lock/planning/for-contract.ts';
 import { lockOn } from '../../workloads/lock/planning/plan-lock-run.ts';
 import { Sweep, type SweepProgress } from '../../workloads/lock/sweep/sweep.ts';
 import { configurationNotices } from '../configuration/configuration-notices.ts';
+import { checkCopiedAddresses } from '../configuration/copied-addresses.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { contractIn } from '../contract-options.ts';
@@ -243,6 +244,7 @@ export const addHuntCommand = (
       const configured = withConfiguration({ flags: typed, command }, configuration);
       for (const notice of configurationNotices('hunt', configuration, configured, typed))
         say(notice);
+      for (const warning of checkCopiedAddresses(configured.flags, typed)) say(warning);
       const flags: RunFlags = withStoredOptions(
         withSecretsKnown(withDefaults(configured.flags), configured.command),
         configuration.flags,

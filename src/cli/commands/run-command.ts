@@ -13,6 +13,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { configurationNotices } from '../configuration/configuration-notices.ts';
+import { checkCopiedAddresses } from '../configuration/copied-addresses.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { withChoices } from '../help/options-of-table.ts';
@@ -112,7 +113,10 @@ export const addRunCommand = (
       });
       return;
     }
-    if (!isRepeat) configurationNotices('run', configuration, configured, flags).forEach(say);
+    if (!isRepeat) {
+      configurationNotices('run', configuration, configured, flags).forEach(say);
+      checkCopiedAddresses(configured.flags, flags).forEach(say);
+    }
     const effective = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
     const completeFlags = withStoredOptions(withDefaults(effective.flags), configuration.flags);
     const knownFlags = withSecretsKnown(completeFlags, effective.command);

@@ -10,6 +10,7 @@ import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { configurationNotices } from '../configuration/configuration-notices.ts';
+import { checkCopiedAddresses } from '../configuration/copied-addresses.ts';
 import { type Configuration, readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { testHelp } from '../help/test-help.ts';
@@ -81,6 +82,7 @@ export const runTestCommand = async (
   };
   for (const notice of configurationNotices('test', configuration, used, commandLine.flags))
     say(notice);
+  for (const warning of checkCopiedAddresses(used.flags, commandLine.flags)) say(warning);
   const completeFlags = withStoredOptions({ ...withDefaults(usedFlags), scenario }, flags);
   process.exitCode = await testAll(
     withSecretsKnown(completeFlags, configured.command),

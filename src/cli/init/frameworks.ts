@@ -4,6 +4,7 @@
  */
 
 import { databaseVariables } from '../../servers/data-server.ts';
+import { WORKER_COMMAND } from '../../servers/runtime/stack/purposes.ts';
 import { manifestsIn } from '../../testbed/manifests.ts';
 import { nearestOf, type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
 import {
@@ -14,6 +15,7 @@ import {
   type Servers,
 } from './dependencies.ts';
 import { managePyIn, type Python } from './migrations.ts';
+import { commandOfScript, partsOf } from './parallel-commands.ts';
 
 export interface Framework {
   /** For the user, such as `Django with Celery`. */
@@ -205,11 +207,9 @@ const node: Recogniser = (files, servers) => {
   if (hasOtherLanguage && hasAnyServer(servers) && !isNodeService(files)) return undefined;
   const scripts = packageSectionIn(files, 'scripts');
   const commandFor = (script: RegExp, file: RegExp): string | undefined => {
-    const [name, text = ''] =
+    const [name] =
       [...scripts].find(([candidate, line]) => script.test(candidate) && !DAEMON.test(line)) ?? [];
-    // npm does not always pass a signal on, so a plain `node` is started directly.
-    if (name)
-      return /^node [^;&|]*$/.test(text) && !scripts.has(`pre${name}`) ? text : `npm run ${name}`;
+    if (name) return commandOfScript(name, scripts);
     const paths = files.list(1).filter((candidate) => file.test(candidate));
     // An app.js often only exports the application, and another file starts it.
     const path = paths.find((one) => files.read(one).includes('.listen(')) ?? paths[0];
@@ -222,7 +222,11 @@ const node: Recogniser = (files, servers) => {
     /^(src\/)?(web|server|app|index|main)\.[cm]?js$/,
   );
   if (web === undefined) return undefined;
-  const worker = commandFor(/^(start:)?workers?(:start)?$/, /^(src\/)?worker\.[cm]?js$/);
+  const parts = partsOf(web, files.locate('.'));
+  const startsWorker =
+    parts.length > 1 && parts.some(({ label, command }) => WORKER_COMMAND.test(label + command));
+  const worker =
+    !startsWorker && commandFor(/^(start:)?workers?(:start)?$/, /^(src\/)?worker\.[cm]?js$/);
   const libraries = dependenciesIn(files);
   const [, queue] = Object.entries(NODE_QUEUES).find(([name]) => libraries.includes(name)) ?? [];
   return {

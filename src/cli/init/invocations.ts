@@ -17,7 +17,9 @@ export interface Invocation extends Scope {
   readonly words: readonly string[];
 }
 
-const TOKEN = /\d?[<>]+&? *[^\s;&|]+|[;&|\n]+|(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s;&|<>])+/g;
+/** A redirection, an operator, or a word with its quotes. */
+export const TOKEN =
+  /\d?[<>]+&? *[^\s;&|]+|[;&|\n]+|(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s;&|<>])+/g;
 const QUOTED = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/g;
 const LAUNCHER =
   /^(?:npx|bunx|env|cross-env|exec|xvfb-run|(?:npm|pnpm|yarn) (?:exec|dlx)|(?:uv|poetry|pipenv|pdm) run|python[\d.]* -m)(?: (?:--|-[yqa]|--yes|--no[\w-]*))*(?= )/;
@@ -25,6 +27,12 @@ const PACKAGE_MANAGER = /^(npm|pnpm|yarn|bun)$/;
 const FOLDER_OPTIONS = ['--prefix', '--cwd', '--dir', '-C'];
 /** Ends the reading of scripts that call each other. */
 const DEEPEST_SCRIPT = 5;
+
+export const unquoted = (word: string): string =>
+  word.replace(
+    QUOTED,
+    (_, single, double, escaped) => single ?? double?.replace(/\\(["\\])/g, '$1') ?? escaped,
+  );
 
 /** Whether the test or the shell fills something into this text, which may be the test's address. */
 export const isComputed = (text: string): boolean => /[$`]|\{(url|listen)\}/.test(text);
@@ -55,7 +63,7 @@ const simpleCommandsOf = (script: string): string[][] => {
   const commands: string[][] = [[]];
   for (const [token] of script.replaceAll('\\\n', '').matchAll(TOKEN)) {
     if (/^[;&|\n]/.test(token)) commands.push([]);
-    else if (!/^\d?[<>]/.test(token)) commands.at(-1)?.push(token.replace(QUOTED, '$1$2$3'));
+    else if (!/^\d?[<>]/.test(token)) commands.at(-1)?.push(unquoted(token));
   }
   return commands.filter((words) => words.length > 0);
 };

@@ -12,6 +12,8 @@ export interface Setting {
   readonly comment: string;
   /** The setting is written as a comment, for the user to complete. */
   readonly isExample?: boolean;
+  /** Further entries of a map, which are written as comments below it. */
+  readonly exampleEntries?: Readonly<Record<string, string>>;
 }
 
 /** What `run --scenario failover` does to each server of the project, by their names. */
@@ -75,15 +77,22 @@ export const NO_DATABASE =
 
 const commented = (text: string): string => text.replace(/^(?=.)/gm, '# ');
 
-const settingText = ({ key, value, comment, isExample }: Setting): string => {
-  const document = new Document({ [key]: value });
+const yamlOf = (content: object): string => {
+  const document = new Document(content);
   visit(document, {
     Seq: (_, list) => {
       list.flow = true;
     },
   });
-  const text = document.toString({ lineWidth: 0, flowCollectionPadding: false });
-  return `${commented(comment)}\n${isExample ? commented(text) : text}`;
+  return document.toString({ lineWidth: 0, flowCollectionPadding: false });
+};
+
+const settingText = ({ key, value, comment, isExample, exampleEntries = {} }: Setting): string => {
+  const text = yamlOf({ [key]: value });
+  const examples = Object.entries(exampleEntries).map(([name, entry]) =>
+    commented(yamlOf({ [name]: entry })).replace(/^(?=.)/gm, '  '),
+  );
+  return `${commented(comment)}\n${isExample ? commented(text) : text}${examples.join('')}`;
 };
 
 const clientIn = (settings: readonly Setting[]): Setting | undefined =>

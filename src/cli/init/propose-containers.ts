@@ -12,6 +12,7 @@ import { builderOf, type Project } from '../../servers/runtime/stack/project.ts'
 import { programOf } from '../../servers/runtime/stack/service-program.ts';
 import { redisServersIn, type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
 import { filesInContainer, filesInFolder } from '../../testbed/project-files.ts';
+import { foreignAddressesIn } from './foreign-addresses.ts';
 import {
   addsExampleRows,
   type ComposeCall,
@@ -164,6 +165,15 @@ const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
     : 'Adds the rows that your requests need.';
   // Without any command, `seed` is written as an example for the user to replace.
   const value = scriptOf(calls, project, firstRole) || 'seed';
+  const foreign = foreignAddressesIn(
+    'the setup',
+    value,
+    stack.servers.flatMap(({ hostNames }) => hostNames),
+  );
+  if (foreign) {
+    const setup = { ...UNKNOWN_SETUP, value: foreign.shown, comment: foreign.reason };
+    return { findings: [foreign.reason], settings: [setup] };
+  }
   return {
     findings: [
       existingMigrationNote ??

@@ -9,15 +9,19 @@ import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
 import { commandToCopyExample } from '../../servers/runtime/stack/env-files.ts';
 import type { ProjectFiles } from '../../testbed/project-files.ts';
+import { BLANK } from '../configuration/blanks.ts';
 import { type Application, applicationIn, commandIn, processIn } from './application-folder.ts';
 import { librariesIn } from './dependencies.ts';
+import { foreignAddressesIn } from './foreign-addresses.ts';
 import { type Framework, frameworkIn, localPython } from './frameworks.ts';
 import { migrates, migrationIn, springMigrates } from './migrations.ts';
+import { rolesAmong } from './process-roles.ts';
 import { parseProcfile } from './procfile.ts';
 import { NO_MIGRATION, type Proposal, UNKNOWN_SETUP } from './proposal.ts';
 import { proposeAddresses } from './propose-addresses.ts';
 import { failoverOf, proposeServers } from './propose-servers.ts';
 import { proposeProcessVariables } from './propose-variables.ts';
+import { variablesInCommand, withOwnPort, withTestServers } from './replace-addresses.ts';
 import { proposeBlankProcess } from './unknown-framework.ts';
 import { serversOfProject } from './variables/named-servers.ts';
 import { overrideChanges } from './variables/overriding-files.ts';
@@ -48,6 +52,11 @@ const proposeSetup = (
   migratesInCommand: boolean,
   releaseCommand?: string,
 ) => {
+  const foreign = foreignAddressesIn('release', releaseCommand ?? '');
+  if (foreign) {
+    const setup = { ...UNKNOWN_SETUP, value: foreign.shown, comment: foreign.reason };
+    return proposalOf({ settings: [setup], todo: [foreign.reason] });
+  }
   if (releaseCommand !== undefined && CHANGES_FILES.test(releaseCommand)) {
     return proposalOf({
       settings: [{ ...UNKNOWN_SETUP, value: releaseCommand }],
@@ -70,21 +79,52 @@ const proposeSetup = (
   });
 };
 
+/**
+ * A command with a foreign address becomes a comment. In place of the first there is a blank, since
+ * the next process would otherwise get the requests.
+ */
+const processesSetting = (entries: readonly (readonly [string, string])[]) => {
+  const roles = entries.map(([name, command]) => ({
+    name,
+    command,
+    foreign: foreignAddressesIn(name, command),
+  }));
+  const value = roles.flatMap(({ name, command, foreign }, index) => {
+    if (!foreign) return [[name, command]];
+    return index === 0 ? [[name, BLANK]] : [];
+  });
+  const examples = roles.flatMap(({ name, foreign }) => (foreign ? [[name, foreign.shown]] : []));
+  const reasons = roles.flatMap(({ foreign }) => foreign?.reason ?? []);
+  const comment = `The test starts two instances of each. ${roles[0]?.name} gets the requests, and must listen on $PORT.`;
+  return {
+    setting: {
+      key: 'processes',
+      value: Object.fromEntries(value),
+      exampleEntries: Object.fromEntries(examples),
+      comment: [comment, ...reasons].join('\n'),
+    },
+    // The user is told the comment of a blank anyway.
+    todo: roles[0]?.foreign ? [] : reasons,
+  };
+};
+
 const proposeRoles = (origin: string, processes: Framework['processes']): Proposal => {
   const entries = Object.entries(processes);
   const names = entries.map(([name]) => name);
-  const comment = `The test starts two instances of each. ${names[0]} gets the requests, and must listen on $PORT.`;
-  const value = Object.fromEntries(entries.slice(0, MOST_ROLES));
+  const { setting, todo } = processesSetting(entries.slice(0, MOST_ROLES));
   const leftOutNote = `A test has at most ${MOST_ROLES} kinds of process, so it leaves out ${list(names.slice(MOST_ROLES))}.`;
   return proposalOf({
     findings: [
       `Found ${origin}, with the ${names.length === 1 ? 'process' : 'processes'} ${list(names)}.`,
       ...(names.length > MOST_ROLES ? [leftOutNote] : []),
     ],
-    settings: [{ key: 'processes', value, comment }],
-    todo: entries
-      .filter(([, command]) => CHANGES_FILES.test(command))
-      .map(([name]) => fileWarning(name, 'processes')),
+    settings: [setting],
+    todo: [
+      ...todo,
+      ...entries
+        .filter(([, command]) => CHANGES_FILES.test(command))
+        .map(([name]) => fileWarning(name, 'processes')),
+    ],
   });
 };
 
@@ -110,12 +150,17 @@ const proposeEnvFile = (
 const readProject = (project: ProjectFiles) => {
   const application = applicationIn(project);
   const projectVariables = variablesOfProject(project);
-  const servers = serversOfProject(librariesIn(application.files), projectVariables, project);
-  const framework = frameworkIn(application.files, servers);
   // The commands of a Procfile run in the folder of that file.
   const folder = project.has('Procfile') ? '.' : application.folder;
   const files = project.within(folder);
   const procfile = files.has('Procfile') ? parseProcfile(files.read('Procfile')) : undefined;
+  const ofProcfile = [...Object.values(procfile?.processes ?? {}), procfile?.release ?? ''];
+  const servers = serversOfProject(
+    librariesIn(application.files),
+    [...projectVariables, ...ofProcfile.flatMap(variablesInCommand)],
+    project,
+  );
+  const framework = frameworkIn(application.files, servers);
   return { application, projectVariables, servers, framework, folder, files, procfile };
 };
 
@@ -128,16 +173,23 @@ export const hasKnownCommands = (project: ProjectFiles): boolean => {
 export const proposeProcesses = (project: ProjectFiles): Proposal => {
   const { application, projectVariables, servers, framework, folder, files, procfile } =
     readProject(project);
-  const commands = (procfile ?? framework)?.processes ?? {};
+  const roles = rolesAmong((procfile ?? framework)?.processes ?? {}, folder);
+  const commands = roles.processes;
   const processes = Object.fromEntries(
-    Object.entries(commands).map(([name, command]) => [name, processIn(folder, command)]),
+    Object.entries(commands).map(([name, command]) => [
+      name,
+      processIn(folder, withOwnPort(withTestServers(command, servers))),
+    ]),
   );
   const origin = procfile ? 'a Procfile' : framework?.name;
-  const schedulers = procfile?.schedulers ?? [];
-  const releaseCommand = procfile?.release && commandIn(folder, withoutEmptying(procfile.release));
+  const release = procfile?.release && withoutEmptying(procfile.release);
+  const releaseCommand = release && commandIn(folder, withTestServers(release, servers));
+  const redirected = Object.entries({ ...commands, ...(release && { release }) })
+    .filter(([, command]) => withTestServers(command, servers) !== command)
+    .map(([name]) => name);
+  const redirectedNote = `In the command of ${list(redirected)}, the test's server takes the place of your own.`;
   const migratesInCommand = Object.values(commands).some((command) => migrates(command, files));
   const build = framework?.build && commandIn(application.folder, framework.build);
-  const leftOutNote = `Left out ${list(schedulers)}, since two instances of a scheduler would enqueue each job twice.`;
   const variables = proposeProcessVariables(projectVariables, servers, framework?.env);
   const setup =
     servers.sql || releaseCommand
@@ -152,7 +204,9 @@ export const proposeProcesses = (project: ProjectFiles): Proposal => {
       ? proposeBlankProcess(folder, files)
       : proposeRoles(folder === '.' ? origin : `${origin} in ${folder}`, processes),
     otherApplications(application),
-    proposalOf({ findings: schedulers.length > 0 ? [leftOutNote] : [] }),
+    proposalOf({
+      findings: [...roles.findings, ...(redirected.length > 0 ? [redirectedNote] : [])],
+    }),
     proposeServers(servers),
     proposeAddresses(servers, framework, variables.serverVariables),
     variables,

@@ -1,8 +1,10 @@
 /** Works out which servers the user has allowed, with an option or by passing their addresses. */
 
 import { serviceOptionsOf } from '../../model/custom-lock.ts';
+import { runsInContainers } from '../../model/roles.ts';
 import { appRequestsOf } from '../../model/service.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
+import { inStack } from '../../servers/stack-addresses.ts';
 import { scriptsOf, templatesOf, templateTextsOf } from '../drivers/placeholders.ts';
 import type { UsersProgram } from '../instance-resources.ts';
 import { serverVariableNames } from '../server-variables.ts';
@@ -67,13 +69,21 @@ export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowanc
     hasDatabase: Boolean(ownSqlServerOf(program, plan) ?? ownMongoOf(plan)),
     hasRedis: Boolean(ownRedisOf(program, plan)),
   };
+  // For a container, `db` is the test's service. On this machine, it may be the user's own.
+  const serviceNames = runsInContainers(source)
+    ? inStack([plan.nodes, plan.dataNode ?? []].flat()).flatMap(({ server }) => server.hostNames)
+    : [];
+  const isOutsideStack = (address: DatabaseAddress): boolean =>
+    'path' in address || !serviceNames.includes(address.host);
   const declared = [
-    ...texts.flatMap((text) => [...databaseUrlsIn(text), ...redisUrlsIn(text)]),
+    ...texts
+      .flatMap((text) => [...databaseUrlsIn(text), ...redisUrlsIn(text)])
+      .filter(isOutsideStack),
     ...(source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
   ];
   return {
     declared,
-    passed: [...passedDatabases({ ...settings, texts }), ...declared],
+    passed: [...passedDatabases({ ...settings, texts }).filter(isOutsideStack), ...declared],
     forClients: passedDatabases({
       ...settings,
       variables: {},

@@ -89,6 +89,19 @@ const hasPort = ({ port }: HostAddress, wanted: number | undefined): boolean =>
     ? Object.values(USUAL_PORTS).some((usual) => usual === wanted)
     : port === wanted;
 
+/** Whether `name` stands for `address`. Unlike `leadsTo`, this asks no name server. */
+export const isNameOf = (name: DatabaseAddress, address: DatabaseAddress): boolean => {
+  if ('path' in name || 'path' in address) {
+    return (
+      'path' in name && 'path' in address && realPathOf(name.path) === realPathOf(address.path)
+    );
+  }
+  const isSameHost =
+    name.host.toLowerCase() === address.host.toLowerCase() ||
+    (isLocalhost(name.host) && isLocalhost(address.host));
+  return isSameHost && (name.port === address.port || hasPort(name, address.port));
+};
+
 /** Whether a client that is given `address` may connect to `destination`. */
 export const leadsTo = async (
   address: DatabaseAddress,

@@ -1,5 +1,6 @@
 /** Looks for clients in the working folder, and adds the best of them to what `init` proposes. */
 import { list } from '../../../model/phrases.ts';
+import { foreignAddressesIn } from '../foreign-addresses.ts';
 import { canRecord, type Proposal, type Setting } from '../proposal.ts';
 import { brunoClients } from './bruno.ts';
 import { type Client, firstFew } from './client.ts';
@@ -15,6 +16,13 @@ import { scriptClients } from './scripts/script-clients.ts';
 const SUITE_FINDERS = [playwrightClients, pytestPlaywrightClients, cypressClients];
 const COLLECTION_FINDERS = [hurlClients, postmanClients, brunoClients];
 
+/** The command of a client may have the text of a script in it. */
+const withoutForeignAddresses = (client: Client): Client => {
+  const foreign = foreignAddressesIn(client.name, client.command);
+  if (!foreign) return client;
+  return { ...client, command: foreign.shown, changes: [...client.changes, foreign.reason] };
+};
+
 /**
  * Clients that need no change come first. Then suites and scripts come before collections, which
  * are often only lists of examples.
@@ -25,11 +33,9 @@ export const findClients = (pageChanges: readonly string[] = []): Client[] => {
     ...suite,
     changes: [...suite.changes, ...pageChanges],
   }));
-  return [
-    ...suites,
-    ...scriptClients(paths),
-    ...COLLECTION_FINDERS.flatMap((find) => find(paths)),
-  ].sort((one, other) => Math.sign(one.changes.length) - Math.sign(other.changes.length));
+  return [...suites, ...scriptClients(paths), ...COLLECTION_FINDERS.flatMap((find) => find(paths))]
+    .map(withoutForeignAddresses)
+    .sort((one, other) => Math.sign(one.changes.length) - Math.sign(other.changes.length));
 };
 
 /** The name of a file may have characters that would end a comment or command the terminal. */

@@ -30,7 +30,9 @@ const SIGNS: Readonly<Record<Sql, Signs>> = {
 };
 const PRODUCTS = Object.keys(SIGNS) as Sql[];
 
-const URL_START = /^(?<wrapper>jdbc:|r2dbc:(?:pool:)?)?(?<product>\w+)(?<driver>\+[\w+]+)?:\/\//;
+/** Celery writes `db+` before the URL of its result backend. */
+const URL_START =
+  /^(?<wrapper>jdbc:|r2dbc:(?:pool:)?|db\+)?(?<product>\w+)(?<driver>\+[\w+]+)?:\/\//;
 /** The forms of libpq, and of Go's MySQL driver. */
 const KEYWORDS = /^(?=.*\bhost=)(?=.*\bdbname=)[^;]*$/;
 const GO_ADDRESS = /@tcp\(/;

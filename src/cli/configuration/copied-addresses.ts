@@ -1,0 +1,76 @@
+/**
+ * Finds the addresses that `init` once copied from a project into its configuration. The database
+ * guard would take them for servers that the user has passed to the test on purpose.
+ */
+import { posix } from 'node:path';
+import { UsageError } from '../../model/errors.ts';
+import { shellWords } from '../../model/shell-words.ts';
+import { serverAddressesIn } from '../../testbed/database-guard/command-addresses.ts';
+import { addressInWords, isNameOf } from '../../testbed/database-guard/database-address.ts';
+import { allowedDatabasesIn } from '../../testbed/database-guard/passed-databases.ts';
+import { filesInFolder, packageSectionIn } from '../../testbed/project-files.ts';
+import type { Configuration } from './read-configuration.ts';
+
+type Flags = Configuration['flags'];
+
+/** As deep as `init` looks for the application. */
+const DEEPEST_FOLDER = 2;
+
+/** Without a port, `localhost` may be completed by a placeholder under `env`. */
+const addressesIn = (command: string) =>
+  serverAddressesIn(command, { hasDatabase: true, hasRedis: true });
+
+const commandsIn = (path: string): string[] => {
+  const files = filesInFolder(posix.dirname(path));
+  return posix.basename(path) === 'Procfile'
+    ? (files.read('Procfile').match(/(?<=^\s*[\w-]+\s*:).*/gm) ?? [])
+    : [...packageSectionIn(files, 'scripts').values()];
+};
+
+/** The first address of the command that also stands in a file of this name, and is not allowed. */
+const copiedAddressIn = (command: string, fileName: string, { allowDatabase = [] }: Flags) => {
+  const allowed = allowDatabase.flatMap(allowedDatabasesIn);
+  return addressesIn(command)
+    .filter((address) => !allowed.some((name) => isNameOf(name, address)))
+    .flatMap((address) =>
+      filesInFolder('.')
+        .list(DEEPEST_FOLDER)
+        .filter((path) => posix.basename(path) === fileName)
+        .filter((path) =>
+          commandsIn(path)
+            .flatMap(addressesIn)
+            .some((one) => isNameOf(one, address)),
+        )
+        .map((file) => ({ address: addressInWords(address), file })),
+    )[0];
+};
+
+const complaintAbout = (key: string, command: string, fileName: string, used: Flags) => {
+  const copied = copiedAddressIn(command, fileName, used);
+  return (
+    copied && {
+      message: `\`${key}\` in the configuration has the address ${copied.address} from ${copied.file}, so the test would change the data of a server that it did not start`,
+      hint: `Write a placeholder in its place, as in redis://{server}, or a variable such as $DATABASE_URL. If the test may change that data, add --allow-database ${shellWords([copied.address])}.`,
+    }
+  );
+};
+
+/**
+ * An address that the user has typed on the command line is never questioned.
+ * @returns warnings about the addresses in `setup`, and those from package.json
+ * @throws UsageError if a configured process has an address from a Procfile
+ */
+export const checkCopiedAddresses = (used: Flags, typed: Flags): string[] => {
+  const processes = Object.entries(typed.process ? {} : (used.process ?? {})).map(
+    ([name, command]) => [`processes.${name}`, command] as const,
+  );
+  for (const [key, command] of processes) {
+    const complaint = complaintAbout(key, command, 'Procfile', used);
+    if (complaint) throw new UsageError(complaint.message, { hint: complaint.hint });
+  }
+  const setup = typed.setup === undefined ? used.setup : undefined;
+  return [
+    ...processes.map(([key, command]) => complaintAbout(key, command, 'package.json', used)),
+    complaintAbout('setup', setup ?? '', 'Procfile', used),
+  ].flatMap((complaint) => (complaint ? `Take care: ${complaint.message}. ${complaint.hint}` : []));
+};
