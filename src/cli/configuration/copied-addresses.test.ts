@@ -12,6 +12,8 @@ it.each([
   [WORKER, '127.0.0.1:7000'],
   [`./jobs \${QUEUE:-redis://localhost:7000}`, 'localhost:7000'],
   ['./jobs --queue localhost:7000', 'localhost:7000'],
+  ['node mail.js localhost:7000', 'localhost:7000'],
+  ['./jobs --mail-queue 0.0.0.0:7000', '0.0.0.0:7000'],
   ['REDIS_HOST=a REDIS_PORT=7000 ./jobs', 'a:7000'],
   ['psql -h a -p 7000 -f a.sql && ./jobs', 'a:7000'],
   ['./jobs postgres://me:s3cret@a/shop', 'a:5432'],

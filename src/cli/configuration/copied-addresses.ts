@@ -9,6 +9,7 @@ import { serverAddressesIn } from '../../testbed/database-guard/command-addresse
 import { addressInWords, isNameOf } from '../../testbed/database-guard/database-address.ts';
 import { allowedDatabasesIn } from '../../testbed/database-guard/passed-databases.ts';
 import { filesInFolder, packageSectionIn } from '../../testbed/project-files.ts';
+import { procfileLinesIn } from '../init/procfile.ts';
 import type { Configuration } from './read-configuration.ts';
 
 type Flags = Configuration['flags'];
@@ -23,7 +24,7 @@ const addressesIn = (command: string) =>
 const commandsIn = (path: string): string[] => {
   const files = filesInFolder(posix.dirname(path));
   return posix.basename(path) === 'Procfile'
-    ? (files.read('Procfile').match(/(?<=^\s*[\w-]+\s*:).*/gm) ?? [])
+    ? procfileLinesIn(files.read('Procfile')).map(({ command }) => command)
     : [...packageSectionIn(files, 'scripts').values()];
 };
 

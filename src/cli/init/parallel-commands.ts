@@ -130,9 +130,9 @@ const ofScript = (name: string, scripts: Scripts, folder: string, depth: number)
   if (parts.length < 2) return [];
   const hook = scripts.has(`pre${name}`) ? [`npm run pre${name}`] : [];
   return parts.map((part) => {
-    const needsPath = [...part.before, part.command].some(
-      (one) => !NEEDS_NO_PACKAGE_PATH.test(one),
-    );
+    const needsPath =
+      part.before[0] !== PACKAGE_PATH &&
+      [...part.before, part.command].some((one) => !NEEDS_NO_PACKAGE_PATH.test(one));
     return { ...part, before: [...(needsPath ? [PACKAGE_PATH] : []), ...hook, ...part.before] };
   });
 };

@@ -74,6 +74,11 @@ it.each<[string, object]>([
   );
 });
 
+it('sends the requests to the program that listens', () => {
+  const files = { ...withStart('node mail.js & node orders.js'), 'orders.js': 'app.listen(port)' };
+  expect(initIn(files).processes).toMatchObject({ web: 'node orders.js', mail: 'node mail.js' });
+});
+
 it('names what it leaves out', () => {
   const { text } = initIn(
     withStart('concurrently npm:start:server npm:watch npm:cron redis-server'),

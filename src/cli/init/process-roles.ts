@@ -44,6 +44,8 @@ interface Program extends Part {
   readonly words: readonly string[];
   /** Equal for two commands that run the same thing. */
   readonly identity: string;
+  /** Whether the file that it runs opens a port. */
+  readonly listens: boolean;
 }
 
 const kindOf = (words: readonly string[], line: string, isPartOfLine: boolean): Kind => {
@@ -81,14 +83,17 @@ const programOf = (part: Part, folder: string, isPartOfLine: boolean): Program =
   const line = [program, ...args].join(' ');
   const runner = NODE_RUNNER.test(program) ? '' : program;
   const identity = JSON.stringify([ownFolder, invocation.variables, runner, args]);
-  return { ...part, words, kind: kindOf(words, line, isPartOfLine), identity };
+  const listens = filesInFolder(invocation.folder)
+    .read(file ?? '')
+    .includes('.listen(');
+  return { ...part, words, kind: kindOf(words, line, isPartOfLine), identity, listens };
 };
 
 /** A step such as a migration runs only before the main part, as it ran once for all of them. */
 const commandOf = ({ before, command }: Part, isMain: boolean): string => {
   const steps = before.filter((step) => isMain || SHELL_STEP.test(step));
   if (steps.length === 0) return command;
-  return [...new Set(steps), wordsOfCommand(command).at(-1)].join(' && ');
+  return [...steps, wordsOfCommand(command).at(-1)].join(' && ');
 };
 
 interface Role {
@@ -102,7 +107,15 @@ const mainOf = (name: string, programs: readonly Program[]): Program | undefined
   const ofKind = (kind: Kind) => programs.filter((program) => program.kind === kind);
   const candidates = [...ofKind('web'), ...ofKind('other')];
   if (name !== 'web') return ofKind('worker')[0] ?? candidates[0];
-  return candidates.find(({ words }) => words.some((word) => WEB_WORD.test(word))) ?? candidates[0];
+  const named = (pattern: RegExp) =>
+    candidates.find(({ words }) => words.some((word) => pattern.test(word)));
+  return (
+    named(WEB_WORD) ??
+    ofKind('web')[0] ??
+    candidates.find(({ listens }) => listens) ??
+    named(/^(app|index|main|serve)$/) ??
+    candidates[0]
+  );
 };
 
 const nameOf = ({ kind, words, label }: Program): string => {

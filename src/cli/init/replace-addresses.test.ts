@@ -53,7 +53,7 @@ it.each([
   ['psql -h a -p 7000 -f a.sql && ./jobs', 'a:7000'],
   ['./jobs "host=a dbname=shop password=s3cret"', 'a'],
   ['./jobs mysql://me:s3cret@a/shop', 'a:3306'],
-  ['./jobs -b amqp://me:s3cret@localhost//', 'localhost'],
+  ['./jobs -b amqp://me:s3cret@localhost//', 'localhost:5672'],
   ['./jobs --store shop.db', 'shop.db'],
 ])('writes `%s` only as a comment', (command, address) => {
   const { text, written } = initIn({

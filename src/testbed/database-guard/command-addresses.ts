@@ -3,7 +3,6 @@
  * whatever address a command has, so `init` must not copy one of these into the configuration.
  */
 
-import { statSync } from 'node:fs';
 import {
   addressInWords,
   type DatabaseAddress,
@@ -16,13 +15,35 @@ import { type PassedSettings, passedDatabases } from './passed-databases.ts';
 import { hasSqliteHeader } from './project-databases.ts';
 
 const WEB_URL = /\b(https?|wss?):\/\/[^\s"'`;&|]*/g;
-/** The guard cannot stop a worker that takes the jobs from one of these. */
-const BROKER_URL =
-  /\b(?:(?:py)?amqps?|kafka|nats|stomp|mqtts?|beanstalk|(?:redis\+)?sentinel):\/\/(?:[^\s/"'`]*@)?([\w.:[\]-]+)/g;
+/**
+ * The usual port of each scheme. The guard does not know these servers, so it could not stop a
+ * worker that takes the user's jobs from one of them.
+ */
+const BROKER_PORTS: Readonly<Record<string, number>> = {
+  amqp: 5672,
+  pyamqp: 5672,
+  amqps: 5671,
+  beanstalk: 11_300,
+  kafka: 9092,
+  mqtt: 1883,
+  nats: 4222,
+  sentinel: 26_379,
+};
+const SCHEME_AND_HOST = /\b([a-z]+):\/\/(?:[^\s/"'`]*@)?([\w.:[\]-]+)/g;
 
-/** The address is the program's own, or that of a service which keeps none of its data. */
+const brokersIn = (command: string): DatabaseAddress[] =>
+  [...command.matchAll(SCHEME_AND_HOST)]
+    .filter(([, scheme = '']) => Object.hasOwn(BROKER_PORTS, scheme))
+    .flatMap(([, scheme = '', host = '']) => hostAddressIn(host, BROKER_PORTS[scheme]) ?? []);
+
+/**
+ * Such an address is the program's own, or that of a service which keeps none of its data. The whole
+ * label must fit, since `--mail-queue` and `mail.js` may well be followed by a Redis.
+ */
 const HARMLESS_LABEL =
-  /^-[bS]$|^((APP|SERVER|WEB|API)_)(HOST|PORT)$|(^|[-_.])(bind|listen|runserver|https?|inspect|debug|metrics|statsd|prometheus|otel|health|smtp|e?mail)([-_.]|$)/i;
+  /^(-[bS]|runserver|(APP|SERVER|WEB|API)_(HOST|PORT))$|^(--|(?=[A-Z]+_))(bind|listen|https?|inspect|debug|metrics|statsd|prometheus|health|smtp|e?mail)([-_](host|port|addr|address|socket|server|brk))?$/i;
+const ALL_INTERFACES = /^(0\.0\.0\.0|\[::\]):/;
+const SERVER_LABEL = /redis|valkey|db|database|queue|broker|cache|store/i;
 const DATABASE_PORTS = [REDIS_PORT, ...Object.values(USUAL_PORTS)];
 const FIRST_UNPRIVILEGED_PORT = 1_024;
 
@@ -34,16 +55,15 @@ const LABELLED_WORD = /(?<=(?:^|[\s"'])([\w.-]+)[=\s]+["']?)[^\s"';&|=]+(?![^\s"
 
 const withoutHarmless = (command: string): string =>
   command.replace(WEB_URL, '').replace(LABELLED_WORD, (word, label: string) => {
-    const isHarmless = HARMLESS_LABEL.test(label) || /^(0\.0\.0\.0|\[::\]):/.test(word);
+    const isHarmless =
+      HARMLESS_LABEL.test(label) || (ALL_INTERFACES.test(word) && !SERVER_LABEL.test(label));
     return isHarmless && !hasDatabasePort(word) ? '""' : word;
   });
 
 /** The guard also takes `web.js` for a file, and `postgres:16` or `03:00` for a host with a port. */
 const isPlausible = (address: DatabaseAddress): boolean => {
   if ('path' in address) {
-    const { path } = address;
-    const isFile = statSync(path, { throwIfNoEntry: false })?.isFile();
-    return isFile ? hasSqliteHeader(path) : /\.sock(et)?$|\.s\.PGSQL\./.test(path);
+    return hasSqliteHeader(address.path) || /\.sock(et)?$|\.s\.PGSQL\./.test(address.path);
   }
   const { host, port = FIRST_UNPRIVILEGED_PORT } = address;
   return isLocalhost(host) || (port >= FIRST_UNPRIVILEGED_PORT && !/^\d+$/.test(host));
@@ -58,7 +78,7 @@ export const serverAddressesIn = (
   const addresses = [
     ...databaseUrlsIn(command),
     ...redisUrlsIn(command),
-    ...[...command.matchAll(BROKER_URL)].flatMap(([, host = '']) => hostAddressIn(host) ?? []),
+    ...brokersIn(command),
     ...passedDatabases({ ...test, texts, variables: {} }).filter(isPlausible),
   ];
   return [...new Map(addresses.map((address) => [addressInWords(address), address])).values()];

@@ -47,7 +47,8 @@ const settingsOf = ({ command, changes, recordPort }: Client): Setting[] => {
     'The test records the requests of this command, and races each request that changes data.',
     ...(isExample ? ['Before you use it:', ...changes.map((one) => `- ${printable(one)}`)] : []),
   ].join('\n');
-  const portComment = 'The client expects your application on this port, so it must be free.';
+  const portComment =
+    'The client expects your application on this port, so it must be free.\nWith this option, a request to another web server on this machine gets only a warning.';
   return [
     { key: 'client', value: command, comment, isExample },
     ...(recordPort
