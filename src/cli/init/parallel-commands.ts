@@ -27,7 +27,7 @@ const JOB_CONTROL = /^((wait|trap|sleep|exit|kill|fg|echo)\b|\w+=\$!$)/;
 const LAUNCHER =
   /^(exec|env|cross-env|npx|bunx|(npm|pnpm|yarn|bundle) exec|(uv|poetry|pipenv) run)( --?y(es)?| --)? +/;
 const ASSIGNMENT = /^(\w+=(?:"[^"]*"|'[^']*'|\S)*) +/;
-/** A script finds the programs of its dependencies, and so must a command that is taken out of it. */
+/** A command that is taken out of a script must still find the programs of its dependencies. */
 const PACKAGE_PATH = 'export PATH="$PWD/node_modules/.bin:$PATH"';
 const NEEDS_NO_PACKAGE_PATH =
   /^(cd \S+ && )?(\w+=\S* +)*(node|npm|pnpm|yarn|bun|cd|export) [^;&|]*$/;

@@ -138,7 +138,7 @@ const rolesOfLine = (name: string, command: string, folder: string): Role[] => {
   }));
 };
 
-/** The lines keep their names. A part is dropped if a line runs the same, and else gets a free name. */
+/** Drops a part that has a line of its own, and gives each other part a name that is free. */
 const distinct = (roles: readonly Role[]): Role[] => {
   const lines = roles.filter(({ isMain }) => isMain);
   const result = [...lines];

@@ -45,7 +45,7 @@ const copiesOf = (project: Project, name: string): Origin[] => {
   });
 };
 
-/** The text at this path, from a secret, a config, a mount or the Dockerfile, without its last newline. */
+/** It comes from a secret, a config, a mount or the Dockerfile, and lacks its last newline. */
 export const fileInContainer = (
   project: Project,
   name: string,
