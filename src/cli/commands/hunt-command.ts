@@ -244,7 +244,7 @@ export const addHuntCommand = (
       const configured = withConfiguration({ flags: typed, command }, configuration);
       for (const notice of configurationNotices('hunt', configuration, configured, typed))
         say(notice);
-      for (const warning of checkCopiedAddresses(configured.flags, typed)) say(warning);
+      checkCopiedAddresses(configured.flags, typed);
       const flags: RunFlags = withStoredOptions(
         withSecretsKnown(withDefaults(configured.flags), configured.command),
         configuration.flags,

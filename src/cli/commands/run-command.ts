@@ -115,7 +115,7 @@ export const addRunCommand = (
     }
     if (!isRepeat) {
       configurationNotices('run', configuration, configured, flags).forEach(say);
-      checkCopiedAddresses(configured.flags, flags).forEach(say);
+      checkCopiedAddresses(configured.flags, flags);
     }
     const effective = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
     const completeFlags = withStoredOptions(withDefaults(effective.flags), configuration.flags);

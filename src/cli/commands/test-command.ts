@@ -82,7 +82,7 @@ export const runTestCommand = async (
   };
   for (const notice of configurationNotices('test', configuration, used, commandLine.flags))
     say(notice);
-  for (const warning of checkCopiedAddresses(used.flags, commandLine.flags)) say(warning);
+  checkCopiedAddresses(used.flags, commandLine.flags);
   const completeFlags = withStoredOptions({ ...withDefaults(usedFlags), scenario }, flags);
   process.exitCode = await testAll(
     withSecretsKnown(completeFlags, configured.command),

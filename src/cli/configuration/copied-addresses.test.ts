@@ -23,15 +23,15 @@ it.each([
   expect(() => checkCopiedAddresses({ ...used, allowDatabase: ['localhost:1'] }, {})).toThrow(
     `\`processes.worker\` in the configuration has the address ${address} from api/Procfile`,
   );
-  expect(checkCopiedAddresses({ ...used, allowDatabase: [address] }, {})).toEqual([]);
+  expect(() => checkCopiedAddresses({ ...used, allowDatabase: [address] }, {})).not.toThrow();
 });
 
 it('accepts an address that the user has typed, or has written only in the configuration', () => {
   writeProject({ Procfile: `worker: ${WORKER}\n# mail: ./mail redis://localhost:7001` });
-  expect(checkCopiedAddresses({ process }, { process })).toEqual([]);
-  expect(checkCopiedAddresses({ process: { mail: './mail redis://localhost:7001' } }, {})).toEqual(
-    [],
-  );
+  expect(() => checkCopiedAddresses({ process }, { process })).not.toThrow();
+  expect(() =>
+    checkCopiedAddresses({ process: { mail: './mail redis://localhost:7001' } }, {}),
+  ).not.toThrow();
 });
 
 it.each([
@@ -40,14 +40,14 @@ it.each([
   'REDIS_HOST=localhost ./web',
 ])('accepts `%s`, which allows no database', (web) => {
   writeProject({ Procfile: `web: ${web}`, 'Procfile.md': '' });
-  expect(checkCopiedAddresses({ process: { web } }, {})).toEqual([]);
+  expect(() => checkCopiedAddresses({ process: { web } }, {})).not.toThrow();
 });
 
-it('warns of an address from package.json, and of one in the setup', () => {
+it('also refuses an address from package.json, and one in the setup', () => {
   const setup = './migrate postgres://localhost/shop';
   writeProject({ Procfile: `release: ${setup}`, 'package.json': packageJson({ worker: WORKER }) });
-  expect(checkCopiedAddresses({ process, setup }, {})).toEqual([
-    expect.stringContaining('127.0.0.1:7000 from package.json'),
-    expect.stringContaining('`setup` in the configuration has the address localhost:5432'),
-  ]);
+  expect(() => checkCopiedAddresses({ process }, {})).toThrow('127.0.0.1:7000 from package.json');
+  expect(() => checkCopiedAddresses({ setup }, {})).toThrow(
+    '`setup` in the configuration has the address localhost:5432',
+  );
 });

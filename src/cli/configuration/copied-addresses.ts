@@ -16,6 +16,7 @@ type Flags = Configuration['flags'];
 
 /** As deep as `init` looks for the application. */
 const DEEPEST_FOLDER = 2;
+const FILES_WITH_COMMANDS = ['Procfile', 'package.json'];
 
 /** Without a port, `localhost` may be completed by a placeholder under `env`. */
 const addressesIn = (command: string) =>
@@ -28,15 +29,15 @@ const commandsIn = (path: string): string[] => {
     : [...packageSectionIn(files, 'scripts').values()];
 };
 
-/** The first address of the command that also stands in a file of this name, and is not allowed. */
-const copiedAddressIn = (command: string, fileName: string, { allowDatabase = [] }: Flags) => {
+/** The first address of the command that also stands in one of these files, and is not allowed. */
+const copiedAddressIn = (command: string, { allowDatabase = [] }: Flags) => {
   const allowed = allowDatabase.flatMap(allowedDatabasesIn);
   return addressesIn(command)
     .filter((address) => !allowed.some((name) => isNameOf(name, address)))
     .flatMap((address) =>
       filesInFolder('.')
         .list(DEEPEST_FOLDER)
-        .filter((path) => posix.basename(path) === fileName)
+        .filter((path) => FILES_WITH_COMMANDS.includes(posix.basename(path)))
         .filter((path) =>
           commandsIn(path)
             .flatMap(addressesIn)
@@ -46,32 +47,24 @@ const copiedAddressIn = (command: string, fileName: string, { allowDatabase = []
     )[0];
 };
 
-const complaintAbout = (key: string, command: string, fileName: string, used: Flags) => {
-  const copied = copiedAddressIn(command, fileName, used);
-  return (
-    copied && {
-      message: `\`${key}\` in the configuration has the address ${copied.address} from ${copied.file}, so the test would change the data of a server that it did not start`,
-      hint: `Write a placeholder in its place, as in redis://{server}, or a variable such as $DATABASE_URL. If the test may change that data, add --allow-database ${shellWords([copied.address])}.`,
-    }
-  );
-};
-
 /**
  * An address that the user has typed on the command line is never questioned.
- * @returns warnings about the addresses in `setup`, and those from package.json
- * @throws UsageError if a configured process has an address from a Procfile
+ * @throws UsageError if a configured process or setup has an address from the project's files
  */
-export const checkCopiedAddresses = (used: Flags, typed: Flags): string[] => {
-  const processes = Object.entries(typed.process ? {} : (used.process ?? {})).map(
-    ([name, command]) => [`processes.${name}`, command] as const,
-  );
-  for (const [key, command] of processes) {
-    const complaint = complaintAbout(key, command, 'Procfile', used);
-    if (complaint) throw new UsageError(complaint.message, { hint: complaint.hint });
+export const checkCopiedAddresses = (used: Flags, typed: Flags): void => {
+  const processes = Object.entries(typed.process ? {} : (used.process ?? {}));
+  const commands = {
+    ...Object.fromEntries(processes.map(([name, command]) => [`processes.${name}`, command])),
+    setup: (typed.setup === undefined && used.setup) || '',
+  };
+  for (const [key, command] of Object.entries(commands)) {
+    const copied = copiedAddressIn(command, used);
+    if (!copied) continue;
+    throw new UsageError(
+      `\`${key}\` in the configuration has the address ${copied.address} from ${copied.file}, so the test would change the data of a server that it did not start`,
+      {
+        hint: `Write a placeholder in its place, as in redis://{server}, or a variable such as $DATABASE_URL. If the test may change that data, add --allow-database ${shellWords([copied.address])}.`,
+      },
+    );
   }
-  const setup = typed.setup === undefined ? used.setup : undefined;
-  return [
-    ...processes.map(([key, command]) => complaintAbout(key, command, 'package.json', used)),
-    complaintAbout('setup', setup ?? '', 'Procfile', used),
-  ].flatMap((complaint) => (complaint ? `Take care: ${complaint.message}. ${complaint.hint}` : []));
 };
