@@ -20,8 +20,14 @@ const NO_STANDBY = [
 ];
 
 it.concurrent('passes a pool that leaves a killed and a frozen PostgreSQL', async () => {
-  const options = [...SETUP, ...ORDER, '--shard', '2/2'];
-  const { code, outcomes, story } = await testRecovery('postgresql', options, 'database.mjs pool');
+  const options = [...SETUP, ...ORDER];
+  const kinds = ['killed', 'frozen'] as const;
+  const { code, outcomes, story } = await testRecovery(
+    'postgresql',
+    options,
+    'database.mjs pool',
+    kinds,
+  );
   expect(outcomes, story).toEqual({ killed: 'recovered', frozen: 'recovered' });
   expect(code).toBe(0);
 });

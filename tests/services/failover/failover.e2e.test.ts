@@ -1,11 +1,13 @@
 // @module-tag nightly
 // @sample passes lock.mjs on sentinel
+// @sample sees the defaults of ioredis
 import { expect, it } from 'vitest';
 import { ORDER, testRecovery } from './test-recovery.fixture.ts';
 
 it.concurrent('finds a web service that never reconnects', async () => {
-  const options = [...ORDER, '--env', 'CLIENT=gives-up', '--shard', '1/2'];
-  const { code, outcomes, story } = await testRecovery('managed', options, 'web.mjs');
+  const options = [...ORDER, '--env', 'CLIENT=gives-up'];
+  const kinds = ['slow-election', 'killed', 'frozen'] as const;
+  const { code, outcomes, story } = await testRecovery('managed', options, 'web.mjs', kinds);
   expect(outcomes, story).toEqual({
     'slow-election': 'stuck',
     killed: 'stuck',
@@ -15,19 +17,18 @@ it.concurrent('finds a web service that never reconnects', async () => {
 });
 
 // The limit ends the wait for a stuck instance, which would otherwise take 90 s.
-it.concurrent('sees the defaults of ioredis survive a killed primary, but not a demoted one', {
-  tags: ['quick'],
-}, async () => {
+it.concurrent('sees the defaults of ioredis survive a killed primary, but not a demoted one', async () => {
   const options = [...ORDER, '--env', 'CLIENT=defaults', '--recover-within', '10s'];
-  const part = ['--shard', '1/3'];
-  const { code, outcomes, story } = await testRecovery('managed', [...options, ...part], 'web.mjs');
+  const kinds = ['slow-election', 'demoted'] as const;
+  const { code, outcomes, story } = await testRecovery('managed', options, 'web.mjs', kinds);
   expect(outcomes, story).toEqual({ 'slow-election': 'recovered', demoted: 'late' });
   expect(code).toBe(2);
 });
 
 it.concurrent('names the scheduled job that stays dead in a service that answers', async () => {
-  const options = [...ORDER, '--shard', '3/6', '--recover-within', '3s'];
-  const { code, runs, story } = await testRecovery('managed', options, 'web.mjs dead-scheduler');
+  const options = [...ORDER, '--recover-within', '3s'];
+  const program = 'web.mjs dead-scheduler';
+  const { code, runs, story } = await testRecovery('managed', options, program, ['killed']);
   expect(runs[0]?.recovery?.instances[0]?.stoppedParts, story).toEqual([
     'ZRANGEBYSCORE schedule:*',
   ]);
@@ -48,12 +49,11 @@ it.concurrent('starts a slow service once for several failovers, and waits for i
   expect(code).toBe(0);
 });
 
-// A part of `--shard` plays only some of the failovers, which keeps these tests light.
 it.concurrent.for([
-  ['lock.mjs', 'sentinel', ['--shard', '3/3'], ['twice', 'frozen-with-sentinel']],
-  ['worker.mjs leader', 'cluster', ['--shard', '3/3'], ['killed', 'planned']],
-] as const)('passes %s on %s', async ([program, on, options, failovers]) => {
-  const { code, outcomes, story } = await testRecovery(on, options, program);
+  ['lock.mjs', 'sentinel', ['twice', 'frozen-with-sentinel']],
+  ['worker.mjs leader', 'cluster', ['killed', 'planned']],
+] as const)('passes %s on %s', async ([program, on, failovers]) => {
+  const { code, outcomes, story } = await testRecovery(on, [], program, failovers);
   expect(outcomes, story).toEqual(Object.fromEntries(failovers.map((id) => [id, 'recovered'])));
   expect(code).toBe(0);
 });

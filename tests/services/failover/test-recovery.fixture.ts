@@ -1,14 +1,21 @@
 import { join } from 'node:path';
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';
-import { failoverNameOf } from '../../../src/model/failovers.ts';
+import { type FailoverName, failoverNameOf } from '../../../src/model/failovers.ts';
 import type { RunResult } from '../../../src/model/verdict.ts';
 
 export const ORDER = ['--request', 'POST /orders'];
 
-export const testRecovery = async (on: string, options: readonly string[], program: string) => {
+/** @param kinds the failovers to play. Default: all that these servers have. */
+export const testRecovery = async (
+  on: string,
+  options: readonly string[],
+  program: string,
+  kinds?: readonly FailoverName[],
+) => {
+  const only = kinds?.map((kind) => `recovery/${kind}`).join() ?? 'recovery';
   const [file = '', ...form] = program.split(' ');
   const { stdout, stderr, code } = await redlockChaos(
-    ...['test', '--json', '--retries', '0', '--infra', 'local', '--on', on, '--only', 'recovery'],
+    ...['test', '--json', '--retries', '0', '--infra', 'local', '--on', on, '--only', only],
     ...[...options, '--', 'node', join(import.meta.dirname, file), ...form],
   );
   const runs: RunResult[] = JSON.parse(stdout).runs;
