@@ -19,11 +19,20 @@ export default defineConfig({
           name: 'unit',
           include: ['{src,tests,bench}/**/*.test.ts'],
           exclude: ['**/node_modules/**', '**/*.e2e.test.ts'],
-          tags: [{ name: 'full', description: 'The default check leaves it out.' }],
+          tags: [
+            { name: 'full', description: 'The default check leaves it out.' },
+            {
+              name: 'repository',
+              description:
+                'Reads source files that it does not import, so --changed always runs its file.',
+            },
+          ],
           // Loading all modules again for each file would take longer than the tests.
           isolate: false,
           // Tests run too briefly to repay the time that V8 spends on inlining.
           execArgv: ['--no-turbo-inlining'],
+          // No test needs another host, and each Node process would read the certificates.
+          env: { NODE_EXTRA_CA_CERTS: '' },
           // Ends a test that hangs. A busy machine stays far below it.
           testTimeout: 60_000,
         },

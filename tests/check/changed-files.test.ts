@@ -1,3 +1,4 @@
+// @module-tag repository
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +22,39 @@ it.each([
   ['src/testbed/README.md', []],
   ['src/judge/check-history.ts', []],
 ])('chooses the end-to-end files for a change of %s', (path, expected) => {
-  expect(filesForChanges([path], [HOST, STACK, RACES, RECORDING, ROLES])).toEqual(expected);
+  expect(filesForChanges([path], [HOST, STACK, RACES, RECORDING, ROLES], new Map())).toEqual(
+    expected,
+  );
+});
+
+const FAILOVER = 'tests/services/failover/failover.e2e.test.ts';
+const SOURCES = new Map([
+  ['src/run/conductor/roll-call/roll-call.ts', ''],
+  [
+    'src/run/conductor/chain/chain.ts',
+    "import '../../../model/lap.ts';\nimport '../../../model/time.ts';",
+  ],
+  ['src/model/lap.ts', "import './lap-count.ts';"],
+  ['src/model/lap.test.ts', "import './lap.ts';"],
+  ['src/model/lap-count.ts', ''],
+  ['src/model/time.ts', ''],
+  ['src/judge/judge.ts', "import '../model/time.ts';"],
+]);
+
+it.each([
+  ['a module in one of its folders', 'src/run/conductor/roll-call/roll-call.ts', true],
+  ['a module with its name', 'src/history/failover/failover-record.ts', true],
+  ['a module with the name of the recovery', 'src/run/planning/recovery-scenario.ts', true],
+  ['a server that fails over', 'src/servers/kinds/redis/managed/provider.ts', true],
+  ['a database that fails over', 'src/servers/kinds/postgresql/server.ts', true],
+  ['a module that only it imports', 'src/model/lap.ts', true],
+  ['a module that only it imports, through another', 'src/model/lap-count.ts', true],
+  ['a module that others import too', 'src/model/time.ts', false],
+  ['a module that nobody imports', 'src/judge/judge.ts', false],
+  ['a fixture with its name', 'src/report/failover.fixture.ts', false],
+  ['a page with its name', 'docs/guides/failover.md', false],
+])("decides on the failover's tests after a change to %s", (_, path, isChosen) => {
+  expect(filesForChanges([path], [FAILOVER], SOURCES)).toEqual(isChosen ? [FAILOVER] : []);
 });
 
 it('names only folders and tests that exist', () => {

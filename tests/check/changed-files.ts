@@ -1,6 +1,6 @@
-/** Chooses the end-to-end files for `--changed`, by the folders in which something has changed. */
+/** Chooses the end-to-end files for `--changed`, by the subject of each changed file. */
 import { execFileSync } from 'node:child_process';
-import { dirname } from 'node:path';
+import { filesBeside, importersIn, isProduct, type Sources } from './sources.ts';
 
 const DATA = ['tests/services/data/'];
 const FAILOVERS = ['tests/services/failover/', 'tests/services/recovery/'];
@@ -37,12 +37,14 @@ export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
   'src/logs/': ['src/cli/commands/check.'],
   'src/run/conductor/chain/': FAILOVERS,
   'src/run/conductor/roll-call/': [...FAILOVERS, ...WORKERS],
+  'src/run/nemesis/': [...SCENARIOS, ...FAILOVERS],
   'src/run/': SCENARIOS,
   'src/search/': [...CUSTOM_LOCKS, ...DATA],
   'src/servers/kinds/mongodb/': ['tests/services/mongodb/'],
   'src/servers/kinds/mysql/': ['tests/services/mysql/'],
-  'src/servers/kinds/postgresql/': ['tests/services/postgres/'],
-  'src/servers/kinds/': SCENARIOS,
+  'src/servers/kinds/postgresql/': ['tests/services/postgres/', ...FAILOVERS],
+  // Each kind of server carries out its own failovers.
+  'src/servers/kinds/': [...SCENARIOS, ...FAILOVERS],
   'src/servers/runtime/docker/': COMPOSE,
   'src/servers/runtime/stack/': [...COMPOSE, 'src/cli/external-servers/'],
   'src/testbed/containers/': COMPOSE,
@@ -56,26 +58,49 @@ export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
   'src/workloads/lock/': [...CUSTOM_LOCKS, 'tests/libraries/'],
 };
 
-/** The end-to-end files in the folder of `path`, or else in the nearest one above it that has any. */
-const filesBeside = (path: string, files: readonly string[]): string[] => {
-  const folder = dirname(path);
-  if (folder === '.') return [];
-  const found = files.filter((file) => dirname(file) === folder);
-  return found.length > 0 ? found : filesBeside(folder, files);
-};
+const testedBy = (path: string): readonly string[] =>
+  Object.entries(TESTED_BY).find(([start]) => path.startsWith(start))?.[1] ?? [];
 
-const filesForChange = (path: string, files: readonly string[]): string[] => {
-  if (files.includes(path)) return [path];
-  // No end-to-end test runs a unit test, or reads the README of a folder.
-  if (/\.test\.ts$|\/README\.md$/.test(path)) return [];
-  const [, starts = []] = Object.entries(TESTED_BY).find(([start]) => path.startsWith(start)) ?? [];
-  const elsewhere = files.filter((file) => starts.some((start) => file.startsWith(start)));
-  return [...filesBeside(path, files), ...elsewhere];
+/**
+ * The failover has code on every level, from the history to the command line, so folders cannot
+ * hold it all. A module belongs to it if its path says so, or if only such modules import it.
+ */
+const failoverCodeIn = (sources: Sources, changed: readonly string[]): ReadonlySet<string> => {
+  const importersOf = importersIn(sources);
+  const modules = [...sources.keys(), ...changed].filter(
+    (path) => path.startsWith('src/') && isProduct(path),
+  );
+  const code = new Set(
+    modules.filter((path) => /failover|recovery/.test(path) || testedBy(path) === FAILOVERS),
+  );
+  const servesOnlyFailover = (path: string): boolean => {
+    const importers = importersOf(path).filter(isProduct);
+    return importers.length > 0 && importers.every((importer) => code.has(importer));
+  };
+  for (let size = 0; size < code.size; ) {
+    size = code.size;
+    for (const path of modules.filter(servesOnlyFailover)) code.add(path);
+  }
+  return code;
 };
 
 /** Those of the end-to-end `files` that the `changed` paths concern. */
-export const filesForChanges = (changed: readonly string[], files: readonly string[]): string[] =>
-  [...new Set(changed.flatMap((path) => filesForChange(path, files)))].sort();
+export const filesForChanges = (
+  changed: readonly string[],
+  files: readonly string[],
+  sources: Sources,
+): string[] => {
+  const failoverCode = failoverCodeIn(sources, changed);
+  const filesForChange = (path: string): string[] => {
+    if (files.includes(path)) return [path];
+    // No end-to-end test runs a unit test, or reads the README of a folder.
+    if (/\.test\.ts$|\/README\.md$/.test(path)) return [];
+    const starts = [...testedBy(path), ...(failoverCode.has(path) ? FAILOVERS : [])];
+    const elsewhere = files.filter((file) => starts.some((start) => file.startsWith(start)));
+    return [...filesBeside(path, files), ...elsewhere];
+  };
+  return [...new Set(changed.flatMap(filesForChange))].sort();
+};
 
 /** What differs from the commit at which this branch left `base`, committed or not. */
 export const changedPaths = (base: string, cwd = '.'): string[] =>

@@ -175,8 +175,15 @@ export class Check {
 
   async #runJob(job: Job): Promise<void> {
     if ('script' in job) {
-      const result = await runCommand(['npm', 'run', '--silent', job.script]);
-      this.#report(job.script, result);
+      const result = await runCommand([
+        'npm',
+        'run',
+        '--silent',
+        job.script,
+        '--',
+        ...(job.paths ?? []),
+      ]);
+      this.#report(titleOf(job), result);
       this.#durations.store(job, result);
       if (!result.ok) {
         this.#summary.note('FAILED', job.script);

@@ -8,7 +8,7 @@ export interface Options {
   readonly breadth: Breadth;
   /** Only what has not passed in the last check. */
   readonly failed: boolean;
-  /** Only the end-to-end files for what has changed since this commit or branch. */
+  /** Only the jobs for what has changed since this commit or branch. */
   readonly since: string | undefined;
   /** A flaky test fails the check. */
   readonly strict: boolean;

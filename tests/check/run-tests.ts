@@ -58,6 +58,7 @@ const vitestWordsOf = (job: TestJob, config: string): string[] => {
   const words = [...VITEST, 'run', '--config', config, '--project', job.project];
   const patterns = namePatternsOf(job);
   if (job.file) words.push(job.file);
+  if (job.paths) words.push(...job.paths);
   if (patterns.length > 0) words.push('--testNamePattern', `(${patterns.join('|')})`);
   if (job.quick) words.push('--tagsFilter', 'quick');
   if (job.without) words.push('--tagsFilter', `!${job.without}`);

@@ -1,14 +1,22 @@
-/**
- * What an end-to-end test file needs, read from its source. `vitest.config.ts` describes the tags.
- */
+/** What a test file needs, read from its source. `vitest.config.ts` describes the tags. */
 import { existsSync, readFileSync } from 'node:fs';
 
 const sourceOf = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
 
-export const hasTag = (
-  file: string,
-  tag: 'alone' | 'long' | 'prepared' | 'outside' | 'docker' | 'quick' | 'nightly',
-): boolean => sourceOf(file).split('\n').includes(`// @module-tag ${tag}`);
+type Tag =
+  | 'alone'
+  | 'long'
+  | 'prepared'
+  | 'outside'
+  | 'docker'
+  | 'quick'
+  | 'nightly'
+  | 'repository';
+
+export const hasTagIn = (source: string, tag: Tag): boolean =>
+  source.split('\n').includes(`// @module-tag ${tag}`);
+
+export const hasTag = (file: string, tag: Tag): boolean => hasTagIn(sourceOf(file), tag);
 
 /** Whether the file or one of its tests has the tag `quick`. */
 export const hasQuickTests = (file: string): boolean =>

@@ -2,6 +2,7 @@
  * Every link and every mention of a page leads to a file and a heading that exist, in the
  * repository and in the installed package.
  */
+// @module-tag repository
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';

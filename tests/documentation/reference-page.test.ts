@@ -1,3 +1,4 @@
+// @module-tag repository
 import { expect, it } from 'vitest';
 import { productFiles, textOf } from './pages.fixture.ts';
 import { REFERENCE_PAGE, renderReferencePage } from './reference-page.ts';
