@@ -7,6 +7,7 @@
 // @sample kill-contender: gone
 // @sample block-loop: proved
 // @sample step-contender-clock: its wall clock
+// @sample stop-contender: every process
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -158,9 +159,7 @@ const prove = async (
   return proved;
 };
 
-it('stop-contender: every process of the group, and not where it goes on', {
-  tags: ['quick'],
-}, async () => {
+it('stop-contender: every process of the group, and not where it goes on', async () => {
   await withContender(async (field) => {
     expect(await prove(field, { kind: 'stop-contender', contender: 'the holder' })).toBe(true);
     expect(

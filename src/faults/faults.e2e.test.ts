@@ -7,6 +7,10 @@
 // @sample in docker mode each is proved
 // @sample local mode isolate-primary
 // @sample cut: not proved
+// @sample local mode each is proved where it landed, not proved where it was made not to, and healed: on one node
+// @sample local mode kill: not proved where something starts
+// @sample local mode cut-replication: not proved where a replica goes
+// @sample local mode cut-sentinels: they hear nothing
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -101,9 +105,7 @@ const clusterIn =
 describe.each(MODES)('faults in %s mode', (mode) => {
   const on = clusterIn(mode);
 
-  it('each is proved where it landed, not proved where it was made not to, and healed: on one node', {
-    tags: ['quick'],
-  }, async () => {
+  it('each is proved where it landed, not proved where it was made not to, and healed: on one node', async () => {
     const servers = { redis: { appendonly: 'yes', appendfsync: 'everysec' } };
     await withCluster(
       mode,
@@ -144,7 +146,7 @@ describe.each(MODES)('faults in %s mode', (mode) => {
     });
   });
 
-  it('kill: not proved where something starts the node again', { tags: ['quick'] }, async () => {
+  it('kill: not proved where something starts the node again', async () => {
     await on('independent', async (cluster) => {
       const fault = await aim(cluster, { kind: 'kill', nodes: 'redis-2' });
       await fault.inject();
@@ -189,9 +191,7 @@ describe.each(MODES)('faults in %s mode', (mode) => {
     });
   });
 
-  it('cut-replication: not proved where a replica goes around the proxy', {
-    tags: ['quick'],
-  }, async () => {
+  it('cut-replication: not proved where a replica goes around the proxy', async () => {
     await on('sentinel', async (cluster) => {
       const host = mode === 'local' ? cluster.runtime.address('nodes', 16406).host : '127.0.0.1';
       const replica = cluster.node('redis-7');
@@ -228,9 +228,7 @@ describe.each(MODES)('faults in %s mode', (mode) => {
     });
   });
 
-  it('cut-sentinels: they hear nothing of a primary that is well and replicates; not proved where the links are whole', {
-    tags: ['quick'],
-  }, async () => {
+  it('cut-sentinels: they hear nothing of a primary that is well and replicates; not proved where the links are whole', async () => {
     await on('sentinel', async (cluster) => {
       const replica = cluster.node('redis-7');
       for (const landed of [false, true]) {

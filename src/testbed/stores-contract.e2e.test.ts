@@ -53,15 +53,15 @@ const inMongo = async ({ data }: Bed): Promise<Items> => {
   };
 };
 
-const SUBJECTS: { name: string; database: Database; open: typeof inRedis; tags: string[] }[] = [
-  { name: 'Redis', database: 'postgresql', open: inRedis, tags: ['quick'] },
-  { name: 'PostgreSQL', database: 'postgresql', open: inSql('postgresql'), tags: ['quick'] },
-  { name: 'MySQL', database: 'mysql', open: inSql('mysql'), tags: [] },
-  { name: 'MongoDB', database: 'mongodb', open: inMongo, tags: [] },
+const SUBJECTS: { name: string; database: Database; open: typeof inRedis }[] = [
+  { name: 'Redis', database: 'postgresql', open: inRedis },
+  { name: 'PostgreSQL', database: 'postgresql', open: inSql('postgresql') },
+  { name: 'MySQL', database: 'mysql', open: inSql('mysql') },
+  { name: 'MongoDB', database: 'mongodb', open: inMongo },
 ];
 
-describe.for(SUBJECTS)('the store of $name', ({ database, open, tags }) => {
-  it('saves, compares and restores the data', { tags }, async ({ signal }) => {
+describe.for(SUBJECTS)('the store of $name', ({ database, open }) => {
+  it('saves, compares and restores the data', async ({ signal }) => {
     await using bed = await startServersAndStores(database, signal);
     const { stores } = bed;
     await using items = await open(bed);

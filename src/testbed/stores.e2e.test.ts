@@ -1,5 +1,3 @@
-// @module-tag quick
-
 import { expect, it } from 'vitest';
 import { clockFrom, millisToNanos } from '../model/time.ts';
 import { SetupDump } from './setup-dump.ts';

@@ -34,10 +34,10 @@ const LANGUAGES = [
 ];
 
 /** The starters that tests with the tag `quick` run. */
-const QUICK_LANGUAGES = ['python', 'module', 'wallet'];
+const QUICK_LANGUAGES = ['python'];
 
 /** The starters of the full check. Some of the others take minutes to build. */
-const FULL_LANGUAGES = [...QUICK_LANGUAGES, 'postgres'];
+const FULL_LANGUAGES = [...QUICK_LANGUAGES, 'module', 'wallet', 'postgres'];
 
 /** Go builds client-go faster without optimisation and debug information. */
 const QUICK_BUILD = {

@@ -2,7 +2,7 @@
  * The recorded histories on disk. A history is named by its path under tests/net, without the
  * extension: `built-in/failover.sentinel`.
  */
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
@@ -22,8 +22,6 @@ export const historyNames = (): string[] =>
 
 export const readHistory = (name: string): Buffer =>
   brotliDecompressSync(readFileSync(join(NET, name + EXTENSION)));
-
-export const storedSize = (name: string): number => statSync(join(NET, name + EXTENSION)).size;
 
 export const judgeHistory = (name: string): Promise<Judged> =>
   checkHistory(Readable.from([readHistory(name)]));

@@ -2,7 +2,8 @@
 import { expect, it } from 'vitest';
 import type { Judged } from '../../src/judge/check-history.ts';
 import { BREACH_NAMES, breachClassOf } from '../../src/model/failures.ts';
-import { historyNames, judgeHistory, pinPath, readPin, storedSize } from './histories.ts';
+import { isMechanism, PAIRS } from '../scenarios/pairs.fixture.ts';
+import { historyNames, judgeHistory, pinPath, readPin } from './histories.ts';
 import { readIndex } from './index-page.ts';
 import { MUTANTS, misjudges } from './mutants.ts';
 import { missingPairs, nameOf } from './pairs.ts';
@@ -33,23 +34,30 @@ const FIELDS = [
 
 const names = historyNames();
 
-const isOld = (name: string): boolean => name.startsWith('before-the-tap/');
-const isOfPair = (name: string): boolean => name.startsWith('built-in/') || isOld(name);
+const isOfPair = (name: string): boolean => /^(built-in|before-the-tap)\//.test(name);
 
-/** In compressed bytes. The long histories would take most of the time. */
-const LONG = 10_000;
+/** The pairs repeat each other, so the default check judges one for each mechanism. */
+const OF_MECHANISMS = PAIRS.filter(isMechanism).map(({ scenario, lock }) =>
+  nameOf({ scenario: scenario.name, lock }),
+);
 /**
- * No other verdict of the default check depends on the checks `grant`, `release`, `thresholds` and
- * `continuity` alone.
+ * No other verdict of the default check depends on the checks `grant`, `release`, `thresholds`,
+ * `continuity` and `fencing` alone.
  */
 const NEEDED_BY_MUTANTS = [
   'before-the-tap/waiter-dies-early.etcd-service',
   'before-the-tap/late-release.single-plain-del',
   'before-the-tap/retry-storm-fixed.redlock-reacquire',
   'built-in/lost-connection.postgres-session-reconnected',
+  'built-in/baseline.consul-lock-index',
+];
+/** No other pin of the default check has the breaches `grant:no-room` and `grant:minority`. */
+const NEEDED_BY_BREACHES = [
+  'built-in/baseline.semaphore-off-by-one',
+  'built-in/clock-jump-minority.redlock-one-vote',
 ];
 const isOnlyInFullCheck = (name: string): boolean =>
-  (isOld(name) || (isOfPair(name) && storedSize(name) > LONG)) && !NEEDED_BY_MUTANTS.includes(name);
+  isOfPair(name) && ![...OF_MECHANISMS, ...NEEDED_BY_MUTANTS, ...NEEDED_BY_BREACHES].includes(name);
 
 const inDefaultCheck = names.filter((name) => !isOnlyInFullCheck(name));
 

@@ -3,7 +3,6 @@
  * which takes minutes.
  */
 // @module-tag long
-// @module-tag quick
 // @module-tag outside
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

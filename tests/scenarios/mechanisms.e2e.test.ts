@@ -1,5 +1,4 @@
-/** One short run for each kind of server, fault and trigger. */
-// @module-tag quick
+/** One short run for each kind of server, fault and trigger that quick.e2e.test.ts lacks. */
 // @module-tag long
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../../src/cli/command.fixture.ts';

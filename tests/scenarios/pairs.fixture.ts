@@ -18,6 +18,7 @@ export interface Pair {
 
 /** Each group has a file of its name. */
 export type Group =
+  | 'quick'
   | 'mechanisms'
   | 'timed'
   | 'redis'
@@ -56,16 +57,22 @@ const SERVERS: Readonly<Partial<Record<TopologyKind, Servers>>> = {
   'consul-single': CONSUL,
 };
 
-/**
- * The pairs of the default check: short runs that together use every kind of server, fault and
- * trigger.
- */
-export const MECHANISMS = [
-  'partition on etcd',
-  'failover on cluster',
+/** The pairs of the default check. */
+const QUICK = [
+  'fenced-holder on single-fenced',
   'failover on postgres-lease',
+  'partition on etcd',
   'pause-holder on zookeeper',
   'pause-holder on consul',
+];
+
+/**
+ * Short runs that together use every kind of server, fault and trigger. The full check runs them
+ * all, and the default check judges their recorded histories.
+ */
+export const MECHANISMS = [
+  ...QUICK,
+  'failover on cluster',
   'crash-while-acquiring on single-setnx-pexpire',
   'long-work on single',
   'event-loop-block on single',
@@ -77,7 +84,6 @@ export const MECHANISMS = [
   'pooled-connections on postgres-session',
   'pause-node on redlock',
   'crash-restart on redlock',
-  'fenced-holder on single-fenced',
   'clock-jump on single',
 ];
 
@@ -149,8 +155,11 @@ export const PAIRS: readonly Pair[] = SCENARIOS.filter((scenario) => !needsProgr
   .flatMap(pairsOf)
   .filter((pair) => !UNFIT.includes(nameOf(pair)));
 
+export const isMechanism = (pair: Pair): boolean =>
+  isOnUsualTopology(pair) && MECHANISMS.includes(nameOf(pair));
+
 export const groupOf = (pair: Pair): Group | undefined => {
-  if (isOnUsualTopology(pair) && MECHANISMS.includes(nameOf(pair))) return 'mechanisms';
+  if (isMechanism(pair)) return QUICK.includes(nameOf(pair)) ? 'quick' : 'mechanisms';
   const story = pair.scenario.stories[pair.topology];
   return story && dependsOnTiming(story) ? 'timed' : SERVERS[pair.topology]?.group;
 };
@@ -166,8 +175,7 @@ const featuresOf = ({ scenario, lock, topology }: Pair): string[] => [
 const chooseSample = (): ReadonlySet<Pair> => {
   const sample = new Set(
     PAIRS.filter(
-      (pair) =>
-        groupOf(pair) === 'mechanisms' || (isOnUsualTopology(pair) && nameOf(pair) in DETAILS),
+      (pair) => isMechanism(pair) || (isOnUsualTopology(pair) && nameOf(pair) in DETAILS),
     ),
   );
   for (const pair of PAIRS) {

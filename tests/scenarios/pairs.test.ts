@@ -1,4 +1,4 @@
-/** The end-to-end tests leave out no story, and the default check leaves out no mechanism. */
+/** The end-to-end tests leave out no story, and the full check leaves out no mechanism. */
 import { expect, it } from 'vitest';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { faultsOf, type Story } from '../../src/model/scenario.ts';
@@ -8,6 +8,7 @@ import { CUSTOM_LOCK_STORIES } from './custom-lock-stories.fixture.ts';
 import { DETAILS } from './details.fixture.ts';
 import {
   groupOf,
+  isMechanism,
   MECHANISMS,
   nameOf,
   needsProgram,
@@ -50,13 +51,19 @@ const mechanismsOf = ({ scenario, topology }: Pair): string[] => {
   ];
 };
 
-it('uses every kind of server, fault and trigger in the default check', () => {
+it('uses every kind of server, fault and trigger in the full check', () => {
   const used = new Set(
-    PAIRS.filter((pair) => groupOf(pair) === 'mechanisms').flatMap(mechanismsOf),
+    PAIRS.filter((pair) => isMechanism(pair) && SAMPLE.has(pair)).flatMap(mechanismsOf),
   );
   expect(
     [...new Set(PAIRS.flatMap(mechanismsOf))].filter((mechanism) => !used.has(mechanism)),
   ).toEqual([]);
+});
+
+it('starts every kind of server in the default check, except PgBouncer', () => {
+  const used = PAIRS.filter((pair) => groupOf(pair) === 'quick').flatMap(mechanismsOf);
+  const servers = new Set(PAIRS.flatMap(mechanismsOf).filter((name) => name.startsWith('server ')));
+  expect([...servers].filter((server) => !used.includes(server))).toEqual(['server pgbouncer']);
 });
 
 it('has a known-broken lock in each scenario that has built-in locks', () => {

@@ -3,6 +3,7 @@
 // @sample tells a damaged history
 // @sample come through pipes
 // @sample large logs in threads
+// @sample judges several logs as one
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -137,9 +138,7 @@ describe('check', () => {
     );
   });
 
-  it('judges several logs as one, in a folder or packed, and quotes their lines', {
-    tags: ['quick'],
-  }, () => {
+  it('judges several logs as one, in a folder or packed, and quotes their lines', () => {
     const line = (who: string, what: string, second: number): string =>
       `2026-03-04T10:15:0${second}.000Z INFO ${who} ${what} lock ledger\n`;
     const logs = join(folder, 'logs');

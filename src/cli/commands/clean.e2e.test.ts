@@ -5,6 +5,7 @@
 // @module-tag long
 // @module-tag nightly
 // @sample in local mode clean removes what is left
+// @sample in local mode nothing is left of a command killed while servers starting
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -58,7 +59,7 @@ describe.each(MODES)('in %s mode', (mode) => {
 
   for (const moment of MOMENTS[mode]) {
     it(`nothing is left of a command killed while ${moment}`, {
-      tags: /starting|step/.test(moment) ? ['quick'] : [],
+      tags: /step/.test(moment) ? ['quick'] : [],
     }, async () => {
       using command = start('pause-holder'); // the holder is stopped while it waits for "go"
       await command.says(moment);

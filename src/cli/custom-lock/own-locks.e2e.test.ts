@@ -6,6 +6,7 @@
 // @module-tag nightly
 // @sample python on sentinel, in docker mode
 // @sample postgres on postgresql-single
+// @sample module on independent, in local mode
 import { afterAll, expect, it } from 'vitest';
 import type { RunResult } from '../../model/verdict.ts';
 import { MODES } from '../../servers/cluster.fixture.ts';
@@ -53,8 +54,8 @@ const LOCKS = [
   ['consul', 'consul', { failover: SAFE }],
 ] as const;
 
-/** For the default check: a program and a module. */
-const QUICK = ['python on single', 'module on independent'];
+/** For the default check. */
+const QUICK = ['python on single'];
 
 /** The class of the overlap, for each scenario with a violation. */
 const CLASSES: Readonly<Record<string, string>> = {

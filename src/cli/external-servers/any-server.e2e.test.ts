@@ -1,6 +1,7 @@
 /** Locks on a server whose protocol is not known: only its address is given. */
 // @module-tag nightly
 // @sample finds a store that lets two in
+// @sample starts, kills and restarts a server that
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
@@ -161,31 +162,27 @@ done`;
 it.concurrent.each([
   ['keeps its locks on disk', 'yes', 'holds'],
   ['forgets its locks', 'no', 'violated'],
-] as const)(
-  'starts, kills and restarts a server that %s',
-  { tags: ['quick'] },
-  async (_, persists, verdict) => {
-    const server = `redis-server --bind {host} --port {port} --dir {folder} --save "" --appendonly ${persists}`;
-    const words = [
-      'run',
-      'crash-restart',
-      '--server',
-      server,
-      '--env',
-      'REDIS_URL=redis://{server}',
-      '--',
-      'sh',
-      'worker.sh',
-    ];
-    using command = new RunningCommand(words, {}, { 'worker.sh': REDIS_LOCK });
-    await command.finished;
-    expectRuns(command.results, [
-      { scenario: 'crash-restart', topology: 'other', infra: 'local', verdict, doubts: [] },
-    ]);
-    if (verdict === 'violated') {
-      expect(command.results[0]?.outcome.join(' ')).toMatch(
-        /server went down at .* and came back. Afterwards the lock was free/,
-      );
-    }
-  },
-);
+] as const)('starts, kills and restarts a server that %s', async (_, persists, verdict) => {
+  const server = `redis-server --bind {host} --port {port} --dir {folder} --save "" --appendonly ${persists}`;
+  const words = [
+    'run',
+    'crash-restart',
+    '--server',
+    server,
+    '--env',
+    'REDIS_URL=redis://{server}',
+    '--',
+    'sh',
+    'worker.sh',
+  ];
+  using command = new RunningCommand(words, {}, { 'worker.sh': REDIS_LOCK });
+  await command.finished;
+  expectRuns(command.results, [
+    { scenario: 'crash-restart', topology: 'other', infra: 'local', verdict, doubts: [] },
+  ]);
+  if (verdict === 'violated') {
+    expect(command.results[0]?.outcome.join(' ')).toMatch(
+      /server went down at .* and came back. Afterwards the lock was free/,
+    );
+  }
+});

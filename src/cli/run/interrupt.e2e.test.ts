@@ -4,6 +4,7 @@
  */
 // @module-tag nightly
 // @sample when several runs are under way
+// @sample in a terminal Ctrl-C
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -32,7 +33,7 @@ afterEach(async () => {
 });
 
 describe('in a terminal', () => {
-  it.each(['once', 'twice'])('Ctrl-C %s', { tags: ['quick'] }, async (times) => {
+  it.each(['once', 'twice'])('Ctrl-C %s', async (times) => {
     using command = new RunningCommand(RUN, {}, {}, TERMINAL);
     await command.says('(step kill)');
     command.child.stdin?.write(CTRL_C);

@@ -4,6 +4,7 @@
 // @module-tag nightly
 // @sample local mode --keep leaves the servers
 // @sample docker mode SIGTERM leaves nothing
+// @sample writes the reports that were asked for
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -154,9 +155,7 @@ it('exits with 1 where the violation was not expected, and with 3 where what was
   expect((await redlockChaos('down', kept)).code).toBe(0);
 });
 
-it('writes the reports that were asked for, and a summary where GitHub wants one', {
-  tags: ['quick'],
-}, async () => {
+it('writes the reports that were asked for, and a summary where GitHub wants one', async () => {
   const summary = join(mkdtempSync(join(tmpdir(), 'rlc-test-')), 'summary.md');
   using command = new RunningCommand(
     [

@@ -41,7 +41,7 @@ const expectAnswer = async (
 
 const { isBuilt } = ownLock('wallet');
 
-it.runIf(isBuilt)('finds the bug of a balance that only a lock guards', { tags: ['quick'] }, () =>
+it.runIf(isBuilt)('finds the bug of a balance that only a lock guards', () =>
   expectAnswer('sentinel', 'failover', 'lock', 'bug'),
 );
 

@@ -1,7 +1,8 @@
 /** Properties of the facts, on generated schemas and generated lists of writes. */
 
 import { createHash } from 'node:crypto';
-import { describe, expect, it } from 'vitest';
+import { describe, expect } from 'vitest';
+import { itForSeeds } from '../../../model/seeds.fixture.ts';
 import type { TableRow } from '../../../model/table-changes.ts';
 import { agreementOf, differingFacts, listOfFacts } from './facts.ts';
 import { rowChangesOf } from './row-changes.ts';
@@ -10,6 +11,7 @@ const NOW = Date.UTC(2030, 0, 1);
 const PERIOD = { from: NOW, to: NOW + 60_000 };
 const COLUMNS = ['count', 'token', 'seen_at', 'due_at', 'cart', 'devices', 'owner_id'] as const;
 const OLD_ROWS = 3;
+const SEEDS = { quick: 6, full: 40 };
 
 type Column = (typeof COLUMNS)[number];
 
@@ -105,7 +107,7 @@ const play = ({ schema, writes }: ReturnType<typeof programOf>, start: Start, na
 describe.each<Start>(['the setup', 'a preparation', 'fresh servers'])(
   'on rows from %s',
   (start) => {
-    const cases = Array.from({ length: 40 }, (_, seed) => {
+    const caseOf = (seed: number) => {
       const program = programOf(seed);
       const repeats = [0, 1, 2, 3, 4, 5].map((naming) => play(program, start, naming));
       const { factsOf } = agreementOf([repeats], PERIOD);
@@ -115,17 +117,17 @@ describe.each<Start>(['the setup', 'a preparation', 'fresh servers'])(
           differingFacts(sample, factsOf(play({ ...program, writes }, start, naming), PERIOD)),
         );
       return { seed, writes: program.writes, differencesWith };
-    });
+    };
 
-    it('renaming the generated values never makes a difference', () => {
-      for (const { seed, writes, differencesWith } of cases) {
+    itForSeeds('renaming the generated values never makes a difference', SEEDS, (seeds) => {
+      for (const { seed, writes, differencesWith } of seeds.map(caseOf)) {
         for (const naming of [6, 7, 8])
           expect(differencesWith(writes, naming), `seed ${seed}`).toEqual([]);
       }
     });
 
-    it('losing one write always does', () => {
-      for (const { seed, writes, differencesWith } of cases) {
+    itForSeeds('losing one write always does', SEEDS, (seeds) => {
+      for (const { seed, writes, differencesWith } of seeds.map(caseOf)) {
         const unseen = writes.filter(
           (lost) => differencesWith(writes.filter((write) => write !== lost)).length === 0,
         );

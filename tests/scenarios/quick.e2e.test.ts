@@ -1,0 +1,5 @@
+/** One short run of a built-in lock on Redis, PostgreSQL, etcd, ZooKeeper and Consul. */
+// @module-tag quick
+import { testPairs } from './run-pairs.fixture.ts';
+
+testPairs('quick');
