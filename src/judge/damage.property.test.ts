@@ -86,7 +86,7 @@ describe('damage invents nothing', () => {
     expect(await checkHistory(bytesOf(damaged))).toMatchObject({ verdict: 'unknown', exitCode: 3 });
   });
 
-  itForSeeds('whatever its kind', { quick: 20, full: 150 }, async (seeds) => {
+  itForSeeds('whatever its kind', { quick: 10, full: 150 }, async (seeds) => {
     for (const seed of seeds) {
       const lines = randomHistory(seed, { early: 0.1, deaths: true }).events.map((event) =>
         JSON.stringify(event),

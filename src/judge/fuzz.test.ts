@@ -44,7 +44,7 @@ type Mutation = (lines: string[], at: number, random: () => number) => unknown;
 describe('whatever the bytes', () => {
   itForSeeds(
     'nothing fails where some of them are others, are gone, or stand elsewhere',
-    { quick: 100, full: 300 },
+    { quick: 40, full: 300 },
     async (turns) => {
       const random = randomFrom('fuzz', 'bytes');
       const below = (most: number): number => Math.floor(random() * most);

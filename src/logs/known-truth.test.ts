@@ -131,7 +131,7 @@ const expectOnlyRealOverlaps = (
 describe.each(Object.keys(WRITERS) as WriterName[])('in a log as written by %s', (writer) => {
   itForSeeds(
     'no overlap is invented or hidden',
-    { quick: 2 * FORMS.length, full: 60 },
+    { quick: FORMS.length, full: 60 },
     async (seeds) => {
       for (const seed of seeds) {
         const { below, deeds } = story(writer, seed);

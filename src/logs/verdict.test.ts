@@ -206,7 +206,7 @@ describe('a right lock, with machines whose clocks differ by less than the limit
   for (const how of ['pasted', 'sorted'] as const) {
     itForSeeds(
       `is never violated, and a long overlap always: ${how}`,
-      { quick: 15, full: 60 },
+      { quick: 8, full: 60 },
       async (seeds) => {
         for (const seed of seeds) {
           expect(

@@ -56,8 +56,10 @@ const NEEDED_BY_BREACHES = [
   'built-in/baseline.semaphore-off-by-one',
   'built-in/clock-jump-minority.redlock-one-vote',
 ];
+const DEFAULT_PAIRS = [...OF_MECHANISMS, ...NEEDED_BY_MUTANTS, ...NEEDED_BY_BREACHES];
+
 const isOnlyInFullCheck = (name: string): boolean =>
-  isOfPair(name) && ![...OF_MECHANISMS, ...NEEDED_BY_MUTANTS, ...NEEDED_BY_BREACHES].includes(name);
+  isOfPair(name) && !DEFAULT_PAIRS.includes(name);
 
 const inDefaultCheck = names.filter((name) => !isOnlyInFullCheck(name));
 

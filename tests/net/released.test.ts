@@ -2,6 +2,7 @@
  * Run folders that released versions wrote, one archive a release. Users keep their runs, so each
  * must be judged and drawn for good.
  */
+// @module-tag full
 import { createReadStream, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -60,28 +61,24 @@ describe.each(releases)('the runs of release %s', async (release) => {
     },
   );
 
-  it.for(runs)(
-    '$name is drawn in the terminal and on the page',
-    { tags: ['full'] },
-    async ({ history, result }) => {
-      const stored = reported({
-        runs: [result],
-        skipped: [],
-        historyOf: () => Readable.from([history]),
-      });
-      const terminal = await text(
-        renderTerminalReports({ ...stored, display: { ...stored.display, verbose: true } }),
-      );
-      const page = await text(renderHtml(stored));
-      // A trial of the data shows its queries in place of a timeline of the instances.
-      if (!result.checks.some(({ name }) => name === 'data')) {
-        expect(terminal).toMatch(/^ *c1(\/\d+)? +\S/m);
-        expect(page).toMatch(/<figure class="(picture|work-drawing)">/);
-      }
-      for (const report of [terminal, page.replace(/<(script|style)>[\s\S]*?<\/\1>/g, '')]) {
-        expect(report).toContain(verdictWord(result));
-        expect(report).not.toMatch(/undefined|NaN|\[object /);
-      }
-    },
-  );
+  it.for(runs)('$name is drawn in the terminal and on the page', async ({ history, result }) => {
+    const stored = reported({
+      runs: [result],
+      skipped: [],
+      historyOf: () => Readable.from([history]),
+    });
+    const terminal = await text(
+      renderTerminalReports({ ...stored, display: { ...stored.display, verbose: true } }),
+    );
+    const page = await text(renderHtml(stored));
+    // A trial of the data shows its queries in place of a timeline of the instances.
+    if (!result.checks.some(({ name }) => name === 'data')) {
+      expect(terminal).toMatch(/^ *c1(\/\d+)? +\S/m);
+      expect(page).toMatch(/<figure class="(picture|work-drawing)">/);
+    }
+    for (const report of [terminal, page.replace(/<(script|style)>[\s\S]*?<\/\1>/g, '')]) {
+      expect(report).toContain(verdictWord(result));
+      expect(report).not.toMatch(/undefined|NaN|\[object /);
+    }
+  });
 });

@@ -57,9 +57,8 @@ const SERVERS: Readonly<Partial<Record<TopologyKind, Servers>>> = {
   'consul-single': CONSUL,
 };
 
-/** The pairs of the default check. */
+/** The pairs of the default check. Its run on Redis is in src/cli/run/run.e2e.test.ts. */
 const QUICK = [
-  'fenced-holder on single-fenced',
   'failover on postgres-lease',
   'partition on etcd',
   'pause-holder on zookeeper',
@@ -84,6 +83,7 @@ export const MECHANISMS = [
   'pooled-connections on postgres-session',
   'pause-node on redlock',
   'crash-restart on redlock',
+  'fenced-holder on single-fenced',
   'clock-jump on single',
 ];
 

@@ -60,10 +60,10 @@ it('uses every kind of server, fault and trigger in the full check', () => {
   ).toEqual([]);
 });
 
-it('starts every kind of server in the default check, except PgBouncer', () => {
+it('has a quick pair on every kind of server but Redis and PgBouncer', () => {
   const used = PAIRS.filter((pair) => groupOf(pair) === 'quick').flatMap(mechanismsOf);
-  const servers = new Set(PAIRS.flatMap(mechanismsOf).filter((name) => name.startsWith('server ')));
-  expect([...servers].filter((server) => !used.includes(server))).toEqual(['server pgbouncer']);
+  const unused = PAIRS.flatMap(mechanismsOf).filter((mechanism) => !used.includes(mechanism));
+  expect(unused.filter((mechanism) => /^server (?!redis|pgbouncer)/.test(mechanism))).toEqual([]);
 });
 
 it('has a known-broken lock in each scenario that has built-in locks', () => {

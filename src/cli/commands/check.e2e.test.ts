@@ -4,6 +4,7 @@
 // @sample come through pipes
 // @sample large logs in threads
 // @sample judges several logs as one
+// @sample reports in words as the run does
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -44,7 +45,7 @@ const violated = textOf(
 );
 
 describe('check', () => {
-  it('reports in words as the run does, and ends with its exit code', { tags: ['quick'] }, () => {
+  it('reports in words as the run does, and ends with its exit code', () => {
     writeFileSync(join(folder, 'history.jsonl'), violated);
     const { code, stdout, stderr } = check(['history.jsonl']);
     expect(stdout).toMatch(/TIMELINE {2}lock:orders/);

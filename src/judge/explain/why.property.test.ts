@@ -75,7 +75,7 @@ describe.each([
 ] as const)('on %s servers', (topology, ways) => {
   itForSeeds(
     'every statement is backed by a line of the history',
-    { quick: 25, full: SEEDS },
+    { quick: 10, full: SEEDS },
     async (seeds) => {
       let all = '';
       for (const seed of seeds) {

@@ -1,5 +1,6 @@
 /** A race gets the line of its stale read, whatever the service does when that query fails. */
 // @module-tag nightly
+// @sample names the line of the handler
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -49,9 +50,8 @@ const expectLines = async (route: string, servers: readonly string[]): Promise<v
   expect(frames.sort((one, other) => one.line - other.line)).toMatchObject(expected);
 };
 
-it('names the line of the handler, and not that of its helper', { tags: ['quick'] }, () =>
-  expectLines('logged', POSTGRESQL),
-);
+it('names the line of the handler, and not that of its helper', () =>
+  expectLines('logged', POSTGRESQL));
 
 it('names the read and the write in one of two parallel branches', async () => {
   const lines = sourceOf(TIPS)

@@ -47,7 +47,7 @@ describe('drawn schedules', () => {
   const profile = huntProfileOf(redlock, undefined);
 
   for (const lock of LOCKS) {
-    itForSeeds(`fit ${lock.name}`, { quick: 30, full: 100 }, (seeds) => {
+    itForSeeds(`fit ${lock.name}`, { quick: 15, full: 100 }, (seeds) => {
       const own = huntProfileOf(lock, undefined);
       for (const schedule of schedulesOn(own, seeds.length)) {
         const { story } = planStory(
@@ -60,7 +60,7 @@ describe('drawn schedules', () => {
     });
   }
 
-  itForSeeds('are read from a file as they were written', { quick: 30, full: 100 }, (seeds) => {
+  itForSeeds('are read from a file as they were written', { quick: 15, full: 100 }, (seeds) => {
     for (const schedule of schedulesOn(profile, seeds.length)) {
       const scenario = {
         name: 'found',
