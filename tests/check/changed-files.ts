@@ -63,7 +63,8 @@ const testedBy = (path: string): readonly string[] =>
 
 /**
  * The failover has code on every level, from the history to the command line, so folders cannot
- * hold it all. A module belongs to it if its path says so, or if only such modules import it.
+ * hold it all. A module belongs to it if its path says so, if its folder has only the failover's
+ * tests, or if only such modules import it.
  */
 const failoverCodeIn = (sources: Sources, changed: readonly string[]): ReadonlySet<string> => {
   const importersOf = importersIn(sources);
@@ -77,10 +78,11 @@ const failoverCodeIn = (sources: Sources, changed: readonly string[]): ReadonlyS
     const importers = importersOf(path).filter(isProduct);
     return importers.length > 0 && importers.every((importer) => code.has(importer));
   };
-  for (let size = 0; size < code.size; ) {
-    size = code.size;
+  let sizeBefore: number;
+  do {
+    sizeBefore = code.size;
     for (const path of modules.filter(servesOnlyFailover)) code.add(path);
-  }
+  } while (code.size > sizeBefore);
   return code;
 };
 

@@ -7,7 +7,7 @@ import { runChecker } from '../run-checker.fixture.ts';
 import { MutualExclusion } from './mutual-exclusion.ts';
 import { naiveOverlaps } from './naive-overlaps.fixture.ts';
 
-const SEEDS = { quick: 40, full: 300 };
+const SEEDS = { quick: 100, full: 300 };
 
 const found = (events: readonly HistoryEvent[]): string[] => {
   const [begin] = events;
