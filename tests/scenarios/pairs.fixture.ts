@@ -58,12 +58,7 @@ const SERVERS: Readonly<Partial<Record<TopologyKind, Servers>>> = {
 };
 
 /** The pairs of the default check. Its run on Redis is in src/cli/run/run.e2e.test.ts. */
-const QUICK = [
-  'failover on postgres-lease',
-  'partition on etcd',
-  'pause-holder on zookeeper',
-  'pause-holder on consul',
-];
+const QUICK = ['failover on postgres-lease', 'partition on etcd'];
 
 /**
  * Short runs that together use every kind of server, fault and trigger. The full check runs them
@@ -72,6 +67,8 @@ const QUICK = [
 export const MECHANISMS = [
   ...QUICK,
   'failover on cluster',
+  'pause-holder on zookeeper',
+  'pause-holder on consul',
   'crash-while-acquiring on single-setnx-pexpire',
   'long-work on single',
   'event-loop-block on single',

@@ -60,10 +60,11 @@ it('uses every kind of server, fault and trigger in the full check', () => {
   ).toEqual([]);
 });
 
-it('has a quick pair on every kind of server but Redis and PgBouncer', () => {
-  const used = PAIRS.filter((pair) => groupOf(pair) === 'quick').flatMap(mechanismsOf);
-  const unused = PAIRS.flatMap(mechanismsOf).filter((mechanism) => !used.includes(mechanism));
-  expect(unused.filter((mechanism) => /^server (?!redis|pgbouncer)/.test(mechanism))).toEqual([]);
+it('has a quick pair on a database and on a consensus server', () => {
+  const quickPairs = PAIRS.filter((pair) => groupOf(pair) === 'quick');
+  expect(new Set(quickPairs.map(({ topology }) => topology))).toEqual(
+    new Set(['postgresql', 'etcd']),
+  );
 });
 
 it('has a known-broken lock in each scenario that has built-in locks', () => {
