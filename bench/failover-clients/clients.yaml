@@ -91,7 +91,7 @@
           slow: &in-url a command, a blocking read or a quiet subscription can now fail after 3 s
           blocking: *in-url
           quiet: *in-url
-          misuse: &not-for-celery Celery raises a TypeError if its broker shares this URL, as it often does with REDIS_URL
+          misuse: Celery raises a TypeError if its broker shares this URL, as it often does with REDIS_URL
         note: So use a URL that no queue and no subscriber reads, and raise socket_timeout if calls time out. Write & in the place of ? if the URL has parameters already. If the application also gets this server as a host and a port, look for a setting that takes a URL in their place.
         since: { redis-py: "4.1.0" }
         meets: [time-out]
@@ -100,8 +100,8 @@
         costs:
           slow: &twice-in-url a command or a blocking read can now run twice or fail after 3 s
           blocking: *twice-in-url
-          misuse: *not-for-celery
-        note: So use a URL that no queue and no subscriber reads, and raise socket_timeout if calls time out. These parameters also replace a silent connection. Write & in the place of ? if the URL has some already. An older redis-py misreads retry_on_error in a URL. If the application also gets this server as a host and a port, look for a setting that takes a URL in their place.
+          misuse: you get a TypeError from a redis-py before 8.2.0, or from Celery if its broker shares this URL, as it often does with REDIS_URL
+        note: So use a URL that no queue and no subscriber reads, and raise socket_timeout if calls time out. These parameters also replace a silent connection. Write & in the place of ? if the URL has some already. If the application also gets this server as a host and a port, look for a setting that takes a URL in their place.
         since: { redis-py: "8.2.0" }
         meets: [time-out]
         harms:
