@@ -6,7 +6,7 @@ import type { FailoverId } from '../../src/model/failovers.ts';
 import type { RecoveryOutcome, RecoveryResult } from '../../src/model/recovery.ts';
 import { shellWords } from '../../src/model/shell-words.ts';
 import type { Millis } from '../../src/model/time.ts';
-import { miscountOf } from '../../src/model/work-count.ts';
+import { type Miscount, miscountOf } from '../../src/model/work-count.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { interruption } from '../harness/benchmark.ts';
 import { invoke } from '../harness/product.ts';
@@ -24,7 +24,7 @@ export interface Cell {
   /** The last errors of the instances that crashed. */
   readonly errors?: readonly string[];
   /** Confirmed work is missing, or more is stored than was sent. */
-  readonly miscount?: 'lost' | 'repeated';
+  readonly miscount?: Miscount;
   /** The test's own words. */
   readonly text: string;
 }

@@ -293,9 +293,12 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         confirmed: count,
         measures: (measures) =>
           list(fields({ name: text, stored: number }))(measures) && (measures as []).length > 0,
+        tables: optional(list(text)),
       })(value),
     requests: count,
-    falseInvariant: optional(fields({ invariant: text, output: text })),
+    falseInvariant: optional(
+      fields({ invariant: text, output: text, source: optional(oneOf('count', 'confirmation')) }),
+    ),
     waited: optional(number),
   }),
   dependencies: fields({

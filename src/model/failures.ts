@@ -734,6 +734,20 @@ export const BREACHES = {
       'Look for code that catches an error of Redis or the database, and still answers with a 2xx status. Also look for a request that fails between two writes, and for a write that is sent twice. If your application repairs this by itself later, give it more time with --job-deadline.',
     endsLock: false,
   },
+  'data:dropped-work': {
+    duty: 'keep the data right',
+    title: 'Confirmed work is lost, since the service stores it nowhere',
+    advice:
+      'Look for code that catches an error of Redis or the database, and still answers with a 2xx status. Let the request fail, so that its client tries again. If a job does the write, let the queue retry that job until the database is back.',
+    endsLock: false,
+  },
+  'data:miscount': {
+    duty: 'keep the data right',
+    title: 'Work that you count is lost, repeated or late after a failover',
+    advice:
+      'If rows are missing, look for code that catches an error of Redis or the database, and still answers with a 2xx status, and for a job that is not retried. If there are too many, let a unique index refuse the second write. If your application catches up by itself later, give it more time with --job-deadline.',
+    endsLock: false,
+  },
   'data:in-turn': {
     duty: 'keep the data right',
     title: 'The invariant fails even when requests run one after the other',

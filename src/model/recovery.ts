@@ -94,7 +94,7 @@ export interface RecoveryResult extends FailoverCase {
   readonly work?: WorkCount;
   /** The user's invariants were checked after the failover, and held. */
   readonly keepsInvariants?: true;
-  readonly falseInvariant?: Pick<FalseInvariant, 'invariant' | 'output'> & {
+  readonly falseInvariant?: Pick<FalseInvariant, 'invariant' | 'output' | 'source'> & {
     /** How many requests had been sent by then. */
     readonly requests: number;
     /** It proves no bug. The facts of the test say why. */

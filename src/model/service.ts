@@ -47,6 +47,8 @@ export interface ServiceOptions {
   /** Its invariants: queries that return true, and shell commands that exit with 0. */
   readonly verifySql?: readonly string[];
   readonly verify?: readonly string[];
+  /** The tables that have the work of its requests, which a failover must neither lose nor repeat. */
+  readonly count?: readonly string[];
   /** How long a false invariant may take to come true. Default: 3 s. */
   readonly settle?: Millis;
   /** How long an instance may take to start, in milliseconds. Default: 5 minutes. */

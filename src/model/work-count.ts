@@ -14,6 +14,8 @@ export interface Measure {
   readonly stored: number;
   /** It is about only one of several requests, which was sent and confirmed this often. */
   readonly of?: Pick<CountedWork, 'sent' | 'confirmed'> & { readonly request: string };
+  /** It is a sum beside the rows of the same request, such as a count of views. */
+  readonly isOnlySum?: true;
 }
 
 export interface CountedWork {
@@ -27,6 +29,12 @@ export interface CountedWork {
   readonly overlapping?: number;
   /** How long the test has waited for missing work, which may still be done later. */
   readonly waitedMillis?: Millis;
+  /** The tables in which it has counted the work. */
+  readonly tables?: readonly string[];
+  /** The user has named them with `--count`. */
+  readonly isNamed?: true;
+  /** Something of each piece of missing work is stored, such as a pending row or a job. */
+  readonly isPartlyStored?: true;
 }
 
 export type WorkCount =
@@ -40,6 +48,11 @@ export interface FalseInvariant {
   readonly output: string;
   /** It is the promise of `--delivery`, which a server that has lost a write cannot let anyone keep. */
   readonly isDelivery?: true;
+  /**
+   * Set if the count has broken it. `count` is the promise of that option, and `confirmation` is
+   * that of any service: work that it has confirmed is stored somewhere.
+   */
+  readonly source?: 'count' | 'confirmation';
 }
 
 /** Why a false invariant is not confirmed, as a clause. */
@@ -69,12 +82,19 @@ export const deviationOf = ({ stored, of }: Measure, all: Bounds): number => {
   return Math.min(0, stored - confirmed) + Math.max(0, stored - sent);
 };
 
+/** With `not-done`, the missing work may yet be done from what is stored of it. */
+export type Miscount = 'lost' | 'not-done' | 'repeated' | 'sum-differs';
+
 /** Undefined if the count is right, or if there is none. */
-export const miscountOf = (work: WorkCount | undefined): 'lost' | 'repeated' | undefined => {
+export const miscountOf = (work: WorkCount | undefined): Miscount | undefined => {
   if (work?.kind !== 'counted') return undefined;
-  const deviations = work.measures.map((measure) => deviationOf(measure, work));
-  if (deviations.some((deviation) => deviation < 0)) return 'lost';
-  return deviations.some((deviation) => deviation > 0) ? 'repeated' : undefined;
+  const off = work.measures.filter((measure) => deviationOf(measure, work) !== 0);
+  const ofWork = off.filter(({ isOnlySum }) => !isOnlySum);
+  if (ofWork.some((measure) => deviationOf(measure, work) < 0)) {
+    return work.isPartlyStored ? 'not-done' : 'lost';
+  }
+  if (ofWork.length > 0) return 'repeated';
+  return off.length > 0 ? 'sum-differs' : undefined;
 };
 
 /** Such as `200 confirmed, 136 stored (rows of orders)`. */

@@ -111,7 +111,7 @@ const withActivityAndAdvice = (result: RecoveryResult, run: RunState): RecoveryR
 const storedWorkInWords = ({ work, keepsInvariants, falseInvariant }: RecoveryResult): string[] => [
   ...(work ? [countInWords(work)] : []),
   ...(keepsInvariants ? ['your invariants held'] : []),
-  ...(falseInvariant ? ['an invariant was false afterwards'] : []),
+  ...(falseInvariant && !falseInvariant.source ? ['an invariant was false afterwards'] : []),
 ];
 
 export const resultOfRecovery = (

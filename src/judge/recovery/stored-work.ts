@@ -11,7 +11,7 @@ import { countInWords, type FalseInvariant } from '../../model/work-count.ts';
 import { asNotice } from '../data/data-findings.ts';
 import { faultLines } from '../data/proof-lines.ts';
 
-const NAME = 'data:after-failover';
+const NAMES = { confirmation: 'data:dropped-work', count: 'data:miscount' } as const;
 
 const falseInvariantIn = ({ begin, rollCall }: RunState): FalseInvariant | undefined => {
   const found = rollCall.failover?.count?.falseInvariant;
@@ -21,33 +21,38 @@ const falseInvariantIn = ({ begin, rollCall }: RunState): FalseInvariant | undef
 };
 
 /** The stream's queries are only sampled, so the proof has no query, and names no cause. */
-const findingOf = ({ invariant, output }: FalseInvariant, run: RunState): Finding | undefined => {
+const findingOf = (
+  { invariant, output, source }: FalseInvariant,
+  run: RunState,
+): Finding | undefined => {
   const record = run.rollCall.failover;
   if (!record?.count) return undefined;
   const { at, line, work, requests, waited } = record.count;
   const text = invariant.replaceAll(/\s+/g, ' ');
+  const name = source ? NAMES[source] : 'data:after-failover';
+  const wait = waited ? `, also after ${duration(waited)}` : '';
+  const check =
+    source === 'confirmation'
+      ? { text: 'looks for the missing work', outcome: `no row and no job has it${wait}` }
+      : { text: `checks ${text}`, outcome: `it is violated${wait} (result: ${output})` };
+  const failure = source ? `the count was ${output}` : `the invariant failed: ${text} (${output})`;
   const test = { actor: 'test', line };
   const proof = [
     ...faultLines(run, record.faultAt, at),
     { ...test, at, text: `has sent ${plural(requests, 'request')}`, outcome: countInWords(work) },
-    {
-      ...test,
-      at,
-      text: `checks ${text}`,
-      outcome: `it is violated${waited ? `, also after ${duration(waited)}` : ''} (result: ${output})`,
-    },
+    { ...test, at, ...check },
   ];
   const summary = 'Requests kept coming during the failover, and every instance worked again.';
   return {
     check: 'data',
-    class: breachClassOf(NAME),
-    text: `${summary} Then the invariant failed: ${text} (${output}).`,
+    class: breachClassOf(name),
+    text: `${summary} Then ${failure}.`,
     contenders: [],
     from: record.faultAt,
     to: at,
     lines: [...new Set(proof.map((proofLine) => proofLine.line))],
     counts: true,
-    breach: { name: NAME, summary, advice: BREACHES[NAME].advice, proof, zero: record.faultAt },
+    breach: { name, summary, advice: BREACHES[name].advice, proof, zero: record.faultAt },
   };
 };
 
@@ -83,6 +88,7 @@ export const storedWorkIn = (
       falseInvariant: {
         invariant: found.invariant,
         output: found.output,
+        ...(found.source && { source: found.source }),
         requests: count.requests,
         ...(isUnconfirmed && { isUnconfirmed }),
       },

@@ -14,6 +14,7 @@ import {
   oneOf,
   repeated,
   settleTime,
+  tableNames,
   timeout,
   wholeNumber,
 } from './parsers.ts';
@@ -186,6 +187,18 @@ export const APPLICATION_OPTIONS = {
     needs: ['request'],
     stored: 'service',
     changesVerdict: true,
+  },
+  count: {
+    flags: '--count <tables>',
+    description:
+      'Count the work of your requests only in these tables, with commas between them. The test fails if a failover loses or repeats any of it, or if it is not done within `--job-deadline`.',
+    byDefault: 'the test chooses the tables, and fails only for work that is stored nowhere',
+    parse: tableNames,
+    groups: { test: 'data', run: 'data' },
+    api: ["a list of tables, such as ['orders', 'receipts']", isNames],
+    needs: ['request'],
+    stored: 'service',
+    changesVerdict: 'as a set',
   },
   verifySql: {
     flags: '--verify-sql <query>',

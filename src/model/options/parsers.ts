@@ -205,6 +205,12 @@ export const names = (text: string, before: readonly string[] = []): string[] =>
   ...text.split(',').filter((name) => name !== ''),
 ];
 
+export const tableNames = (text: string, before: readonly string[] = []): string[] => {
+  const tables = text.split(/[\s,]+/).filter((name) => name !== '');
+  if (tables.length > 0) return [...new Set([...before, ...tables])];
+  throw new UsageError('--count: it names no table', { hint: 'Such as --count orders,receipts.' });
+};
+
 export const repeated = (text: string, before: readonly string[] = []): string[] => [
   ...before,
   text,

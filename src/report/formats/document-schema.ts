@@ -266,6 +266,11 @@ const recoveryResult = z.object({
     z.object({
       invariant: z.string(),
       output: z.string(),
+      source: z.exactOptional(
+        z
+          .enum(['count', 'confirmation'])
+          .describe('it is that of --count, or that confirmed work is stored'),
+      ),
       requests: z.number().describe('how many requests had been sent by then'),
       isUnconfirmed: z.exactOptional(z.literal(true).describe('it proves no bug')),
     }),

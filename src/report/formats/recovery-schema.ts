@@ -19,6 +19,7 @@ const measure = z.object({
       .object({ request: z.string(), ...sentAndConfirmed })
       .describe('present if only one of several requests moves it'),
   ),
+  isOnlySum: z.exactOptional(z.literal(true).describe("a sum beside the request's own rows")),
 });
 
 export const workCount = z
@@ -31,6 +32,11 @@ export const workCount = z
         z.number().describe('the requests that the fault has made overlap'),
       ),
       waitedMillis: z.exactOptional(z.number().describe('the wait for missing work')),
+      tables: z.exactOptional(z.array(z.string()).describe('the tables that were counted')),
+      isNamed: z.exactOptional(z.literal(true).describe('--count has named them')),
+      isPartlyStored: z.exactOptional(
+        z.literal(true).describe('something of the missing work is stored, so it may yet be done'),
+      ),
     }),
     z.object({ kind: z.literal('uncounted'), why: z.string() }),
   ])

@@ -2,7 +2,7 @@
 
 import { recoveryTimeOf } from '../../judge/recovery/instance-figures.ts';
 import { grouped } from '../../model/grouped.ts';
-import { anyOf, duration, plural } from '../../model/phrases.ts';
+import { anyOf, duration, list, plural } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
 import { sum } from '../../model/sum.ts';
 import { countInWords } from '../../model/work-count.ts';
@@ -16,9 +16,9 @@ const FEWEST_SHARING = 3;
 /** The row of a count that is wrong is not green. */
 const workInWords = ({ work }: RecoveryResult): string[] => {
   if (!work) return [];
-  return [
-    work.kind === 'counted' ? 'the count shows no lost or repeated work' : countInWords(work),
-  ];
+  if (work.kind === 'uncounted') return [countInWords(work)];
+  const tables = work.tables ? ` of ${list(work.tables.toSorted())}` : '';
+  return [`the count${tables} shows no lost or repeated work`];
 };
 
 /** What a row says beside its figures. Undefined if it cannot be shared. */

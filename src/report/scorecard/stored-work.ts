@@ -4,12 +4,17 @@ import { DATA_NODE } from '../../model/data.ts';
 import { type FailoverName, failoverNameOf, isInterruption } from '../../model/failovers.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
 import { arrangementOf, PRODUCT_NAMES } from '../../model/topology.ts';
-import { miscountOf } from '../../model/work-count.ts';
+import { type Miscount, miscountOf } from '../../model/work-count.ts';
 import type { Answer } from './answer.ts';
 import { saying } from './answer-parts.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 
-const WARNINGS = { lost: 'work is lost', repeated: 'work is repeated' } as const;
+const WARNINGS: Record<Miscount, string> = {
+  lost: 'work is lost',
+  'not-done': 'work is not done',
+  repeated: 'work is repeated',
+  'sum-differs': 'a sum differs',
+};
 export const UNCONFIRMED = 'seen once';
 
 const whyUnconfirmed = (name: FailoverName, { unconfirmed = [] }: RecoveryFacts): string =>
@@ -39,6 +44,18 @@ export const withStoredWork = (
   }
   const miscount = miscountOf(work);
   return miscount ? { ...row, colour: 'yellow', label: WARNINGS[miscount] } : row;
+};
+
+/** Offers the line that turns the count into a check. Empty if the user has written it. */
+export const countOfferOf = (runs: readonly ScoredRun[]): string[] => {
+  const tables = runs.flatMap(({ result }) => {
+    const work = result.recovery?.work;
+    return (work?.kind === 'counted' && !work.isNamed && work.tables) || [];
+  });
+  if (tables.length === 0) return [];
+  return [
+    `To fail the test if work is lost, repeated or late, name its tables in your configuration: \`count: ${[...new Set(tables)].join(', ')}\`.`,
+  ];
 };
 
 const replicaOf = (topology: string, failovers: string, hasLagTrial: boolean): string[] => {

@@ -45,12 +45,17 @@ const TROUBLES_IN_FAILOVER: readonly Trouble[] = [
     inWords: (when) => `less work is stored than was confirmed ${when}`,
   },
   {
+    shows: ({ work }) => miscountOf(work) === 'not-done',
+    inWords: (when) => `confirmed work was not done by the end of the wait ${when}`,
+  },
+  {
     shows: ({ work }) => miscountOf(work) === 'repeated',
     inWords: (when) => `work is repeated ${when}`,
   },
   { shows: ({ overlap }) => overlap, inWords: (when) => `work can run twice at once ${when}` },
   {
-    shows: ({ falseInvariant }, { label }) => label === UNCONFIRMED && falseInvariant,
+    shows: ({ falseInvariant }, { label }) =>
+      label === UNCONFIRMED && falseInvariant && !falseInvariant.source,
     inWords: (when) => `an invariant was false ${when}, which is not confirmed`,
   },
   {
@@ -61,6 +66,10 @@ const TROUBLES_IN_FAILOVER: readonly Trouble[] = [
     shows: ({ usesFormerPrimary }) => usesFormerPrimary,
     inWords: (when) =>
       `an instance stays on the former primary ${when}, where its next write would fail`,
+  },
+  {
+    shows: ({ work }) => miscountOf(work) === 'sum-differs',
+    inWords: (when) => `a sum differs from the confirmed requests ${when}`,
   },
   { shows: ({ isSlow }) => isSlow, inWords: (when) => `an instance is slow to recover ${when}` },
 ];

@@ -15,6 +15,7 @@ import { caveatInWords, caveatsOf } from './job-notes.ts';
 import { lostJobNotesOf } from './lost-jobs.ts';
 import { overlapNotesOf } from './recovery-overlaps.ts';
 import type { ScoredRun } from './scored-run.ts';
+import { countOfferOf } from './stored-work.ts';
 
 const IDEMPOTENCY_ADVICE =
   'To make it harmless that work runs twice, use an idempotency key, or a fencing token that your database checks.';
@@ -125,6 +126,7 @@ export const remediesOf = (
     ...baselineNotesOf(facts),
     ...jobNoteOf(runs, rows),
     ...lostJobNotesOf(rows),
+    ...countOfferOf(runs),
     ...overlapNotesOf(runs),
     ...(slowest ? [`Slow, but no bug: ${slowest.text}`] : []),
     ...toleratedNotesOf(runs.filter(isTolerated), subject),

@@ -95,6 +95,10 @@ const routes = {
   },
 
   // The mistake: it confirms the parcel even if Redis is away.
+  async '/events'() {
+    if (redis.status === 'ready') await redis.lpush('{shop}:jobs', `invoice ${randomUUID()}`).catch(report);
+    return 202;
+  },
   async '/parcels'() {
     const { rows } = await sql('INSERT INTO parcels DEFAULT VALUES RETURNING id');
     if (redis.status === 'ready') await redis.lpush('{shop}:jobs', `label ${rows[0].id}`).catch(report);

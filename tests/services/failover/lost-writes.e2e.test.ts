@@ -93,7 +93,20 @@ it('counts the parcels that were confirmed and never labelled', LIMIT, async () 
   expect(work).toMatchObject({
     measures: [{ name: 'parcels.labelled' }, { name: 'rows of parcels' }],
   });
-  expect([miscountOf(work), code]).toEqual(['lost', 0]);
+  expect([miscountOf(work), code]).toEqual(['not-done', 0]);
+});
+
+it.for([
+  ['/parcels', ['--count', 'parcels'], 'data:miscount'],
+  ['/events', [], 'data:dropped-work'],
+] as const)('fails %s with %j for the bug %s', LIMIT, async ([route, options, bug]) => {
+  const { code, runs } = await answerOf(
+    ...KILLED,
+    ...options,
+    ...checkoutOptions(route, 'managed'),
+  );
+  const findings = runs[0]?.checks.flatMap((check) => check.findings);
+  expect([findings?.map(({ breach }) => breach?.name), code]).toEqual([[bug], 1]);
 });
 
 it.for([

@@ -1,6 +1,5 @@
 /** Plays one trial `lost-write`. The README of this folder has its steps and its verdicts. */
 
-import { polledTablesOf } from '../../../history/background.ts';
 import { doesWorkOf } from '../../../history/call-queries.ts';
 import { ONLY_PAIR, type Pair } from '../../../model/app-request.ts';
 import { type CallProfile, hasWorkEffects, profilesOfTrial } from '../../../model/data.ts';
@@ -233,10 +232,9 @@ export class LostWriteTrial {
 
   /** Gives missing work the time to be done late. Undefined if nothing is missing in the end. */
   #awaitMissingWork(round: Round, loss: Loss): Promise<Millis | undefined> {
-    const { bed, profile } = this.#context;
+    const { bed } = this.#context;
     return awaitLateWork(bed, {
       isAsync: this.#request.isAsync,
-      mayBeResumed: () => polledTablesOf(profile).length > 0,
       isDone: async () =>
         (await this.#compare(round, loss))?.harm !== 'missing' &&
         !(await this.#hasFalseInvariant()),

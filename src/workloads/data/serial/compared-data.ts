@@ -12,7 +12,7 @@ import { isRecord } from '../../../model/is-record.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { QueryTraits } from '../../../model/query-traits.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
-import type { KeyChange, ReadChanges } from '../../../model/table-changes.ts';
+import type { KeyChange, ReadChanges, TableColumns } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { StoreError, type Stores } from '../../../testbed/stores.ts';
@@ -202,21 +202,24 @@ export class ComparedData {
   }
 
   /**
-   * The warnings about mistyped values of `--ignore`. Ask after the requests have been sent, since
-   * they may create tables.
+   * Ask after the requests have been sent, since they may create tables.
    * @throws StoreError
    */
-  async warningsOnIgnored(): Promise<string[]> {
-    const { options, stores } = this.#options;
-    if (options.ignoredData === undefined) return [];
+  async tables(): Promise<TableColumns[]> {
     const ofState = [...this.#stateColumns].map(([table, names]) => ({
       table,
       columns: [...names],
     }));
-    return warningsOnIgnored(options.ignoredData, [
-      ...(await stores.columns(this.serversInState)),
-      ...ofState,
-    ]);
+    return [...(await this.#options.stores.columns(this.serversInState)), ...ofState];
+  }
+
+  /**
+   * The warnings about mistyped values of `--ignore`.
+   * @throws StoreError
+   */
+  async warningsOnIgnored(): Promise<string[]> {
+    const { ignoredData } = this.#options.options;
+    return ignoredData === undefined ? [] : warningsOnIgnored(ignoredData, await this.tables());
   }
 
   /**

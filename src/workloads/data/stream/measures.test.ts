@@ -1,8 +1,13 @@
 import { expect, it } from 'vitest';
 import type { KeyChange, TableChanges, TableRow } from '../../../model/table-changes.ts';
 import { countInWords, miscountOf } from '../../../model/work-count.ts';
-import { type Batch, countedWorkOf, gaugesIn, isIgnored } from './measures.ts';
+import { verdictOn } from './count-verdict.ts';
+import { type Batch, gaugesIn, lateGaugesIn } from './gauges.ts';
+import { countedWorkOf } from './measures.ts';
+import { namedTablesAmong } from './named-tables.ts';
 import { type Quantities, quantitiesOf } from './quantities.ts';
+import { type ShortfallEvidence, shortfallOf } from './shortfall.ts';
+import { type WorkEvidence, workGaugesAmong } from './work-gauges.ts';
 
 const NOW = Date.UTC(2030, 0, 2);
 
@@ -25,9 +30,13 @@ const batchesOf = (after: (count: number) => Quantities): Batch[] => [
   { request: 'order', accepted: 1, before: after(0), after: after(1) },
   { request: 'order', accepted: 3, before: after(1), after: after(4) },
 ];
-const namesOf = (after: (count: number) => Quantities): string[] => [
-  ...new Set(gaugesIn(batchesOf(after), false).map(({ name }) => name)),
+const NO_EVIDENCE: WorkEvidence = { writes: [], hasJobs: false, ignored: [], named: undefined };
+const workOf = (after: (count: number) => Quantities, evidence: Partial<WorkEvidence> = {}) =>
+  workGaugesAmong(gaugesIn(batchesOf(after)), { ...NO_EVIDENCE, ...evidence });
+const namesOf = (...[after, evidence]: Parameters<typeof workOf>): string[] => [
+  ...new Set(workOf(after, evidence).map(({ name }) => name)),
 ];
+const tallyOf = (sent: number, confirmed = sent) => new Map([['order', { sent, confirmed }]]);
 
 const countOf = (
   usual: (count: number) => Quantities,
@@ -35,8 +44,8 @@ const countOf = (
   sent: number,
   confirmed: number,
 ) =>
-  countedWorkOf(gaugesIn(batchesOf(usual), true), {
-    tally: new Map([['order', { sent, confirmed }]]),
+  countedWorkOf(workOf(usual), {
+    tally: tallyOf(sent, confirmed),
     before: usual(0),
     after,
   });
@@ -94,12 +103,94 @@ it('takes no row that a background job adds in each batch for a measure', () => 
 });
 
 it('leaves out what --ignore names', () => {
-  const gauges = gaugesIn(
-    batchesOf((count) => dataOf([table('log', rows(count, { level: 'info' }))])),
-    false,
+  const data = (count: number) => dataOf([table('log', rows(count, { level: 'info' }))]);
+  expect(namesOf(data, { ignored: ['table:log'] })).toEqual([]);
+  expect(namesOf(data, { ignored: ['column:log.level'] })).toEqual(['rows of log']);
+});
+
+it.for([
+  [{ verb: 'INSERT' }, false],
+  [{ verb: 'UPDATE', sets: ['paid_at'] }, false],
+  [{ verb: 'UPDATE', sets: ['source'] }, true],
+  [{ verb: 'UPDATE' }, true],
+  [{ verb: 'INSERT', updatesOnConflict: true }, true],
+] as const)('beside the query %j, counts the state of a column: %s', ([traits, isCounted]) => {
+  const data = (count: number) => dataOf([table('orders', rows(count, { source: 'cache' }))]);
+  const writes = [{ use: 'write', writes: ['orders'], ...traits } as const];
+  expect(namesOf(data, { writes }).includes('orders.source')).toBe(isCounted);
+});
+
+it('takes no count of attempts for repeated work', () => {
+  const outbox = (count: number, tries = '1') => dataOf([table('outbox', rows(count, { tries }))]);
+  expect(miscountOf(countOf(outbox, outbox(50, '2'), 50, 50))).toBeUndefined();
+});
+
+it('calls a sum that is behind no lost work if every row is there', () => {
+  const data = (count: number, views = count) =>
+    dataOf([
+      table('posts', rows(count, {})),
+      table('site', rows(1, { views: `${views}` }), rows(1, { views: '0' })),
+    ]);
+  const work = countOf(data, data(50, 41), 50, 50);
+  expect([miscountOf(work), work.tables]).toEqual(['sum-differs', ['posts']]);
+});
+
+it('counts the rows of a job that was slower than the first requests', () => {
+  const after = dataOf([table('receipts', rows(69, {})), table('beats', rows(9, {}))]);
+  const late = lateGaugesIn(after, [], { request: 'order', inAll: 77, inStream: 69 });
+  const work = countedWorkOf(late, { tally: tallyOf(69), before: new Map(), after });
+  expect(countInWords(work)).toBe('69 confirmed, 61 stored (rows of receipts)');
+});
+
+const shop = (orders: number, receipts: number, keys: KeyChange[] = []) =>
+  dataOf([table('orders', rows(orders, {})), table('receipts', rows(receipts, {}))], keys);
+
+it.for([
+  [undefined, 40, undefined],
+  [['orders'], 40, undefined],
+  [['receipts'], 40, 'count'],
+  [['receipts'], 51, 'count'],
+  [['receipts'], 50, undefined],
+] as const)('with --count %j and %i of 50 receipts, breaks: %s', ([named, receipts, source]) => {
+  const gauges = workOf((count) => shop(count, count), { named });
+  const reading = { tally: tallyOf(50), before: new Map(), after: shop(50, receipts) };
+  const facts = { shortfall: undefined, overlapping: 0, named, delivery: undefined };
+  expect(verdictOn(gauges, reading, facts).brokenPromise?.source).toBe(source);
+});
+
+it('finds a named table without its schema, and suggests one for a typo', () => {
+  const tables = ['billing.invoices', 'orders'];
+  expect(namedTablesAmong(['Invoices', 'public.orders'], tables)).toEqual(tables);
+  expect(() => namedTablesAmong(['order'], tables)).toThrow(
+    expect.objectContaining({ hint: 'The nearest name is orders.' }),
   );
-  const keptWith = (value: string) =>
-    gauges.filter((gauge) => !isIgnored(gauge, [value])).map(({ name }) => name);
-  expect(keptWith('table:log')).toEqual([]);
-  expect(keptWith('column:log.level')).toEqual(['rows of log']);
+});
+
+const failedJobs: KeyChange = { key: 'failed', after: { value: JSON.stringify(rows(20, {})) } };
+const withCart = (count: number, items = count) => shop(count, count, [counter('cart', items)]);
+const BY_WORKER = { isWrittenByWorker: () => true };
+
+it.for<[string, Quantities, Partial<ShortfallEvidence>, string | undefined]>([
+  ['all is stored', withCart(50), {}, undefined],
+  ['the orders are there', shop(50, 30), { unwritten: 20 }, 'not-done'],
+  ['a queue has the jobs', shop(30, 30, [failedJobs]), { unwritten: 20 }, 'not-done'],
+  ['the server never got them', withCart(30), { unwritten: 20 }, 'dropped'],
+  ['it may have forgotten them', withCart(30), {}, 'missing'],
+  ['they may have been in flight', withCart(48), { unwritten: 20 }, 'missing'],
+  ['a server is unread', withCart(30), { unwritten: 20, seesAllData: false }, 'missing'],
+  ['the work may be in keys', withCart(30, 50), { unwritten: 20 }, 'missing'],
+  ['a worker gave them up', withCart(30, 50), { losesNothing: true, ...BY_WORKER }, 'dropped'],
+  ['a worker may never have got them', withCart(30, 50), BY_WORKER, 'missing'],
+])('judges 50 confirmed requests if %s', ([, after, evidence, shortfall]) => {
+  const usual = { seesAllData: true, losesNothing: false, unwritten: 0, instances: 2 };
+  expect(
+    shortfallOf({
+      work: workOf(withCart),
+      all: gaugesIn(batchesOf(withCart)),
+      reading: { tally: tallyOf(50), before: new Map(), after },
+      isWrittenByWorker: () => false,
+      ...usual,
+      ...evidence,
+    }),
+  ).toBe(shortfall);
 });

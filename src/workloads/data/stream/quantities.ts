@@ -14,7 +14,10 @@ import { ID } from '../facts/row-changes.ts';
 export interface Quantity {
   /** What a report calls it. It has no value of the user's data, so several may share a name. */
   readonly name: string;
-  readonly source: 'rows' | 'calls' | 'keys';
+  /** A `state` counts the rows in which a column is set, or has one value. */
+  readonly kind: 'rows' | 'state' | 'sum' | 'calls' | 'keys' | 'key-sum';
+  readonly table?: string;
+  readonly column?: string;
   readonly amount: number;
 }
 
@@ -26,7 +29,7 @@ type Part = Quantity & { readonly id: string };
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
 /** A longer text, or one with a digit, is no state such as `paid`, but perhaps a date or a name. */
 const STATE = /^\D{1,40}$/;
-/** A key that lives for less than this is a cache or a rate limit. */
+/** A key that lives for less than this may expire during the test, and so cannot be counted. */
 const SHORT_LIFE: Millis = 3_600_000;
 const YEAR_IN_SECONDS = 365 * 86_400;
 
@@ -38,30 +41,28 @@ const numberIn = (text: unknown, now: number): number =>
   NUMBER.test(String(text)) && !isTime(Number(text), now) ? Number(text) : 0;
 
 const partsOfTable = ({ table, key, added, removed }: TableChanges, now: number): Part[] => {
-  const source = table === WORK_NODE ? 'calls' : 'rows';
-  const partsOfRow = (row: TableRow, sign: number): Part[] => [
-    { id: table, name: `rows of ${table}`, source, amount: sign },
-    ...Object.entries(row).flatMap(([column, value]): Part[] => {
-      if (value === null || key.includes(column)) return [];
-      const name = `${table}.${column}`;
-      const part = (id: string, amount: number): Part => ({ id, name, source, amount });
-      // In new rows a sum says no more than their count, and may be a queue's count of attempts.
-      const isSummed = removed.length > 0 && !ID.test(column);
-      return [
-        part(`${name} set`, sign),
-        ...(STATE.test(value) ? [part(`${name} = ${value}`, sign)] : []),
-        ...(isSummed ? [part(`${name} sum`, sign * numberIn(value, now))] : []),
-      ];
-    }),
-  ];
-  if (source === 'calls') {
+  if (table === WORK_NODE) {
     return added.map(({ route }) => ({
       id: `${route}`,
       name: `calls ${route}`,
-      source,
+      kind: 'calls',
       amount: 1,
     }));
   }
+  const partsOfRow = (row: TableRow, sign: number): Part[] => [
+    { id: table, name: `rows of ${table}`, kind: 'rows', table, amount: sign },
+    ...Object.entries(row).flatMap(([column, value]): Part[] => {
+      if (value === null || key.includes(column)) return [];
+      const name = `${table}.${column}`;
+      const state = { name, kind: 'state', table, column, amount: sign } as const;
+      const amount = sign * numberIn(value, now);
+      return [
+        { ...state, id: `${name} set` },
+        ...(STATE.test(value) ? [{ ...state, id: `${name} = ${value}` }] : []),
+        ...(ID.test(column) ? [] : [{ ...state, id: `${name} sum`, kind: 'sum', amount } as const]),
+      ];
+    }),
+  ];
   return [
     ...added.flatMap((row) => partsOfRow(row, 1)),
     ...removed.flatMap((row) => partsOfRow(row, -1)),
@@ -88,7 +89,7 @@ const partsOfKey = ({ key, before, after }: KeyChange, now: number): Part[] => {
     return Object.entries(amounts).map(([what, amount]) => ({
       id: `${name} ${what}`,
       name,
-      source: 'keys',
+      kind: what === 'sum' ? 'key-sum' : 'keys',
       amount: sign * amount,
     }));
   };
@@ -111,6 +112,12 @@ export const quantitiesOf = (
   }
   return quantities;
 };
+
+export const isOfKeys = ({ kind }: Pick<Quantity, 'kind'>): boolean =>
+  kind === 'keys' || kind === 'key-sum';
+
+export const isSum = ({ kind }: Pick<Quantity, 'kind'>): boolean =>
+  kind === 'sum' || kind === 'key-sum';
 
 export const movedBetween = (id: string, earlier: Quantities, later: Quantities): number =>
   (later.get(id)?.amount ?? 0) - (earlier.get(id)?.amount ?? 0);

@@ -47,6 +47,8 @@ export class RequestStream implements AsyncDisposable {
   readonly #tally = new Map<string, { sent: number; confirmed: number }>();
   /** How many requests have begun while another was still open. */
   overlapping = 0;
+  /** How many requests were confirmed so far, also outside the stream. */
+  confirmedCount = 0;
   #isPaused = false;
   #hangTime = SHORTEST_HANG;
   #flow: Promise<void> | undefined;
@@ -168,13 +170,15 @@ export class RequestStream implements AsyncDisposable {
     return abortedAfter(limit, AbortSignal.any([this.#stop.signal, this.#bed.signal]));
   }
 
-  #send(request: StreamedRequest, side: Side, limit: Millis): Promise<CallReply> {
+  async #send(request: StreamedRequest, side: Side, limit: Millis): Promise<CallReply> {
     const signal = this.#signalFor(limit);
     // The command of a `--load` throws when it is given up.
-    return request.send(side, signal).catch((error: unknown) => {
+    const reply = await request.send(side, signal).catch((error: unknown) => {
       if (!signal.aborted) throw error;
       return noReply('the test has given the request up');
     });
+    if (reply.outcome === 'accepted') this.confirmedCount += 1;
+    return reply;
   }
 
   /** While our own process stands still, an instance gets no request and cannot show its recovery. */

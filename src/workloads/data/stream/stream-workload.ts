@@ -98,13 +98,15 @@ const openStreamStage = (
     const caller = open(await requestCaller(bed));
     await startInstances(bed, caller);
     const stream = open(new RequestStream(bed, (line) => bed.write(line)));
+    const counter = new WorkCounter(bed, stream);
+    // A recorded client also sends requests that the stream does not count.
+    if (!client) await counter.watch();
     bed.showStep('sending the first requests');
     const whyNoRollCall = await (client?.fill(stream, bed, caller) ??
       addWrittenRequests(stream, bed, caller));
     if (whyNoRollCall !== undefined) return { whyNoRollCall, [Symbol.asyncDispose]: close };
 
     await awaitLateWorkers(bed);
-    const counter = new WorkCounter(bed, stream);
     bed.showStep('learning what each request stores');
     await counter.learn();
     const stage = control
@@ -121,8 +123,8 @@ export const streamWorkload = (service: StreamedService, options: StreamOptions 
     plan: () => ({ topology: service.on, story, expectation: story.expect, lockOptions: {} }),
     keysIn(plan, names) {
       const keys = workload.keysIn(plan, names);
-      // Only its queries show whether a recorded request does its work again.
-      const includesDataServer = service.client !== undefined;
+      // Its queries show who writes the counted rows, and whether a recorded request does so again.
+      const includesDataServer = true;
       // The stream lasts for minutes, and a sample of its queries is enough.
       return {
         ...keys,

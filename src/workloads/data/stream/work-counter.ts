@@ -4,126 +4,108 @@
  * must lie between the confirmed requests and the sent ones.
  */
 
-import { forbidsLoss, forbidsRepeat } from '../../../model/delivery.ts';
+import { UsageError } from '../../../model/errors.ts';
 import { hasInvariant } from '../../../model/service.ts';
-import type { KeyChange } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import { PART_PERIOD } from '../../../model/tolerances.ts';
-import {
-  type CountLine,
-  countInWords,
-  type FalseInvariant,
-  type WorkCount,
-} from '../../../model/work-count.ts';
-import { StoreError } from '../../../testbed/stores.ts';
+import type { CountLine, FalseInvariant } from '../../../model/work-count.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong } from '../calls/invariants.ts';
 import { awaitLateWork } from '../calls/late-work.ts';
-import { StateError } from '../serial/compared-data.ts';
-import { tableOfEffects } from '../serial/work-effects.ts';
+import { verdictOn } from './count-verdict.ts';
+import { DataWatch, LOOK_INTERVAL, whyUnreadable } from './data-watch.ts';
 import {
   type Batch,
-  countedWorkOf,
-  deviationOfGauge,
   fitsBatch,
   type Gauge,
   gaugesIn,
   hasGoneBack,
-  isIgnored,
-  type Reading,
-} from './measures.ts';
-import { areEqual, type Quantities, quantitiesOf } from './quantities.ts';
+  lateGaugesIn,
+  rowGaugeOf,
+} from './gauges.ts';
+import { deviationOfGauge, type Reading } from './measures.ts';
+import { namedTablesAmong } from './named-tables.ts';
+import { isOfKeys, type Quantities } from './quantities.ts';
 import type { RequestStream } from './request-stream.ts';
+import { type Shortfall, shortfallOf } from './shortfall.ts';
+import { tableWritesOf, trafficEvidenceOf } from './traffic-evidence.ts';
+import { workGaugesAmong } from './work-gauges.ts';
 
 const BATCH_SIZES = [1, 3];
 const WARM_UP = 4;
-/** The data is at rest if it has not changed for this long. */
-const QUIET: Millis = 200;
-const QUIET_WITH_JOBS: Millis = 1_200;
-const SLOW_JOB: Millis = 10_000;
+/** How long an experiment waits for the work of its requests. A worker may poll every 15 s. */
+const SLOW_JOB: Millis = 20_000;
 /** A job that comes as often as a part of the work has then had its turn. */
 const CLEAN_UP_LIMIT: Millis = PART_PERIOD + 2_000;
-const LOOK_INTERVAL: Millis = 100;
 
 const NOTHING_MOVES = 'no request changes the data by the same step each time';
 const KILLED_AT_WORK = 'the test had to stop an instance that may have had a job';
 
-/** For `catch`. Data that cannot be read leaves the work uncounted, and fails no run. */
-const whyUnreadable = (error: unknown): string => {
-  if (error instanceof StoreError || error instanceof StateError) return error.message;
-  throw error;
-};
+/** The data at one moment, with its gauges. */
+interface Count {
+  readonly reading: Reading;
+  readonly all: readonly Gauge[];
+  /** Those that show the work. */
+  readonly work: readonly Gauge[];
+}
 
 export class WorkCounter {
   readonly #bed: DataBed;
   readonly #stream: RequestStream;
-  #readQuantities: (withKeys: boolean) => Promise<Quantities> = async () => new Map();
-  #readKeys: () => Promise<KeyChange[] | undefined> = async () => [];
-  #gauges: readonly Gauge[] | undefined;
+  readonly #data: DataWatch;
+  /** Also those that show no work, such as a queue's statistics. */
+  #gauges: readonly Gauge[] = [];
+  /** The ids of the gauges that have failed an experiment. They stay out of later counts too. */
+  readonly #refuted = new Set<string>();
+  /** The tables of `--count`. */
+  #named: readonly string[] | undefined;
   #before: Quantities = new Map();
+  /** How many requests had been confirmed when the data was first read. */
+  #confirmedEarlier: number | undefined;
   #whyUncounted: string | undefined;
   #checksInvariants = false;
-  #hasLateWrites = false;
 
   constructor(bed: DataBed, stream: RequestStream) {
     this.#bed = bed;
     this.#stream = stream;
+    this.#data = new DataWatch(bed);
   }
 
-  /** Whether some work goes on after a reply. */
-  get #hasJobs(): boolean {
+  /** For `catch`. */
+  readonly #leaveUncounted = (error: unknown): undefined => {
+    this.#whyUncounted ??= whyUnreadable(error);
+  };
+
+  /** Reads the data once. If that precedes the first request, late work is counted exactly. */
+  async watch(): Promise<void> {
+    if (this.#confirmedEarlier !== undefined) return;
+    this.#confirmedEarlier = this.#stream.confirmedCount;
+    await this.#data.begin().catch(this.#leaveUncounted);
+  }
+
+  #workAmong(gauges: readonly Gauge[]): Gauge[] {
     const bed = this.#bed;
-    const listens = (instance: string): boolean =>
-      bed.sentBy(instance, 0).some((query) => query.listens);
-    return this.#hasLateWrites || bed.workers.length > 0 || bed.instances.some(listens);
-  }
-
-  /** A frozen Redis delays each read of the keys, so they are read only while they may count. */
-  #read(): Promise<Quantities> {
-    return this.#readQuantities(this.#gauges?.some(({ source }) => source === 'keys') ?? true);
-  }
-
-  async #awaitRest(): Promise<{ readonly quantities: Quantities; readonly isAtRest: boolean }> {
-    const bed = this.#bed;
-    const quiet = this.#hasJobs ? QUIET_WITH_JOBS : QUIET;
-    let quantities = await this.#read();
-    let changedAt = bed.now;
-    const isQuiet = async (): Promise<boolean> => {
-      const wasQuiet = bed.since(changedAt) >= quiet;
-      const latest = await this.#read();
-      if (areEqual(quantities, latest)) return wasQuiet;
-      this.#hasLateWrites ||= this.#gauges === undefined;
-      quantities = latest;
-      changedAt = bed.now;
-      return false;
-    };
-    const isAtRest = await bed.until(isQuiet, quiet + bed.invariants.settle, LOOK_INTERVAL);
-    return { quantities, isAtRest };
+    return workGaugesAmong(gauges, {
+      writes: tableWritesOf(bed, bed.instances),
+      hasJobs: this.#data.hasJobs,
+      ignored: bed.options.ignoredData ?? [],
+      named: this.#named,
+    });
   }
 
   async #sendBatch(request: string, size: number, before: Quantities): Promise<Batch> {
     // A stored fencing token would otherwise grow in even steps too, although it counts no work.
     await this.#bed.testbed.cluster.lockNodes[0]?.server.skipToken?.();
     const accepted = await this.#stream.sendApart(request, size);
-    return { request, accepted, before, after: (await this.#awaitRest()).quantities };
+    return { request, accepted, before, after: (await this.#data.awaitRest()).quantities };
   }
 
   async #learnGauges(): Promise<void> {
-    const bed = this.#bed;
-    const readChanges = await bed.comparedData.watch();
-    const readCalls = bed.workCalls.watch();
-    this.#readKeys = await bed.comparedData.watchKeys();
-    this.#readQuantities = async (withKeys) => {
-      const tables = [...(await readChanges()), ...tableOfEffects(readCalls())];
-      const keys = (withKeys && (await this.#readKeys())) || [];
-      return quantitiesOf(tables, keys, bed.wallClock());
-    };
-
     const batches: Batch[] = [];
-    this.#before = (await this.#awaitRest()).quantities;
+    this.#before = (await this.#data.awaitRest()).quantities;
     // A later login would spoil a measure that it moves too, such as the rows of an audit log.
     if (await this.#stream.logInAside()) {
-      const { quantities: after } = await this.#awaitRest();
+      const { quantities: after } = await this.#data.awaitRest();
       batches.push({ request: 'login', accepted: 0, before: this.#before, after });
       this.#before = after;
     }
@@ -134,41 +116,54 @@ export class WorkCounter {
         this.#before = batch.after;
       }
     }
-    const { ignoredData = [] } = bed.options;
-    this.#gauges = gaugesIn(batches, this.#hasJobs).filter(
-      (gauge) => !isIgnored(gauge, ignoredData),
-    );
+    this.#gauges = gaugesIn(batches);
+    await this.#findNamedTables();
+    this.#data.endLearning({ readsKeys: this.#workAmong(this.#gauges).some(isOfKeys) });
+  }
+
+  /** @throws UsageError if the test cannot count one of them */
+  async #findNamedTables(): Promise<void> {
+    const { options, comparedData } = this.#bed;
+    if (!options.count) return;
+    const tables = (await comparedData.tables()).map(({ table }) => table);
+    this.#named = namedTablesAmong(options.count, tables);
+    const unmoved = this.#named.find((name) => !this.#gauges.some(({ table }) => table === name));
+    if (unmoved !== undefined && this.#stream.requestNames.length > 1) {
+      throw new UsageError(`--count ${unmoved}: the test cannot tell which request fills it`, {
+        hint: 'No request has changed it soon, and by the same step each time. If a slow job fills it, test its request alone.',
+      });
+    }
   }
 
   /** Call it before the stream starts. */
   async learn(): Promise<void> {
     const { options, invariants } = this.#bed;
-    this.#whyUncounted = await this.#learnGauges().then(() => undefined, whyUnreadable);
+    await this.watch();
+    if (this.#whyUncounted === undefined) await this.#learnGauges().catch(this.#leaveUncounted);
     // An invariant that a few requests make false says nothing about a failover.
     this.#checksInvariants = hasInvariant(options) && !failureAmong(await invariants.settled());
   }
 
   /** Counts from now on. Call it while the stream is paused, after an earlier count. */
   async beginAnew(): Promise<void> {
-    await this.#warmUp().catch((error: unknown) => {
-      this.#whyUncounted ??= whyUnreadable(error);
-    });
+    await this.#warmUp().catch(this.#leaveUncounted);
   }
 
   /** A pool notices only at their next use that the test has closed some of its connections. */
   async #warmUp(): Promise<void> {
     for (const request of this.#stream.requestNames) {
-      const batch = await this.#sendBatch(request, WARM_UP, await this.#read());
+      const batch = await this.#sendBatch(request, WARM_UP, await this.#data.read());
       // Their late work must not be counted with that of the stream.
-      this.#before = (await this.#awaitWorkOf(batch, this.#gauges ?? [])).after;
+      await this.#awaitWorkOf(batch, this.#workAmong(this.#gauges));
     }
+    this.#before = await this.#data.read({ withKeys: true });
   }
 
   /** @returns the batch as it is when these gauges have moved by it, or when the wait is over */
   async #awaitWorkOf(sent: Batch, gauges: readonly Gauge[]): Promise<Batch> {
     let batch = sent;
     const haveAllMoved = async (): Promise<boolean> => {
-      batch = { ...batch, after: await this.#read() };
+      batch = { ...batch, after: await this.#data.read() };
       return gauges.every((gauge) => fitsBatch(gauge, batch));
     };
     await this.#bed.until(haveAllMoved, SLOW_JOB, LOOK_INTERVAL);
@@ -177,9 +172,9 @@ export class WorkCounter {
 
   /** Lets the instances finish their jobs before one of them is killed, which could lose a job. */
   async whileAtRest(kill: () => Promise<void>): Promise<void> {
-    if (!this.#hasJobs) return kill();
+    if (!this.#data.hasJobs) return kill();
     using _ = await this.#stream.pause();
-    const isAtRest = await this.#awaitRest().then(({ isAtRest }) => isAtRest, whyUnreadable);
+    const isAtRest = await this.#data.awaitRest().then(({ isAtRest }) => isAtRest, whyUnreadable);
     if (isAtRest !== true) {
       this.#whyUncounted ??= KILLED_AT_WORK;
       this.#checksInvariants = false;
@@ -195,82 +190,93 @@ export class WorkCounter {
   }
 
   /** Undefined if the data cannot be read. */
-  async #reading(): Promise<Reading | undefined> {
+  async #count(withKeys = false): Promise<Count | undefined> {
     if (this.#whyUncounted !== undefined) return undefined;
     // A request that is confirmed during the read must not count as missing.
-    const { tally } = this.#stream;
-    const after = await this.#read().catch(whyUnreadable);
-    if (typeof after !== 'string') return { tally, before: this.#before, after };
-    this.#whyUncounted = after;
-    return undefined;
+    const { tally, confirmedCount } = this.#stream;
+    const after = await this.#data.read({ withKeys }).catch(this.#leaveUncounted);
+    if (!after) return undefined;
+    const reading = { tally, before: this.#before, after };
+    const all = [...this.#gauges, ...this.#lateGauges(reading, confirmedCount)];
+    return { reading, all, work: this.#workAmong(all) };
+  }
+
+  /** With several requests, nothing would show which of them a late row belongs to. */
+  #lateGauges(reading: Reading, confirmedCount: number): Gauge[] {
+    const [only, ...others] = reading.tally;
+    if (!only || others.length > 0) return [];
+    const [request, { confirmed: inStream }] = only;
+    const inAll = confirmedCount - (this.#confirmedEarlier ?? 0);
+    const late = lateGaugesIn(reading.after, this.#gauges, { request, inAll, inStream });
+    const known = [...this.#gauges, ...late];
+    // The user has said that each request leaves a row there, however few have come so far.
+    const awaited = (this.#named ?? [])
+      .filter((name) => !known.some(({ table }) => table === name))
+      .map((table) => rowGaugeOf(table, { request, inAll, inStream }));
+    // Too many rows only show that something else fills that table too.
+    const isPlausible = (gauge: Gauge): boolean =>
+      !this.#refuted.has(gauge.id) &&
+      (this.#named !== undefined || deviationOfGauge(gauge, reading) <= 0);
+    return [...late.filter(isPlausible), ...awaited];
   }
 
   /**
    * A list may have reached its cap, or a stock its end, and then falls behind without any loss. So
-   * a measure that is off must show that it still moves by its step.
+   * a gauge that is off must show that it still moves by its step.
    */
-  async #gaugesThatStillMove(reading: Reading): Promise<readonly Gauge[]> {
-    let gauges = this.#gauges ?? [];
-    const suspects = gauges.filter((gauge) => deviationOfGauge(gauge, reading) !== 0);
+  async #refuteGauges({ work, reading }: Count): Promise<void> {
+    const suspects = work.filter((gauge) => deviationOfGauge(gauge, reading) !== 0);
     for (const request of new Set(suspects.flatMap(({ requests }) => requests))) {
-      const sent = await this.#sendBatch(request, 2, await this.#read());
+      const sent = await this.#sendBatch(request, 2, await this.#data.read());
       const batch = await this.#awaitWorkOf(sent, suspects);
-      gauges = gauges.filter((gauge) => !suspects.includes(gauge) || fitsBatch(gauge, batch));
+      for (const gauge of suspects) if (!fitsBatch(gauge, batch)) this.#refuted.add(gauge.id);
     }
-    return this.#withoutCleanedUp(
-      gauges,
-      gauges.filter((gauge) => deviationOfGauge(gauge, reading) < 0),
+    await this.#refuteCleanedUp(
+      suspects.filter((one) => !this.#refuted.has(one.id) && deviationOfGauge(one, reading) < 0),
     );
   }
 
   /** A scheduled job may remove what the requests add, as it does with expired reservations. */
-  async #withoutCleanedUp(
-    gauges: readonly Gauge[],
-    short: readonly Gauge[],
-  ): Promise<readonly Gauge[]> {
-    if (short.length === 0) return gauges;
-    const before = await this.#read();
-    const cleanedUp = new Set<Gauge>();
+  async #refuteCleanedUp(short: readonly Gauge[]): Promise<void> {
+    if (short.length === 0) return;
+    const before = await this.#data.read();
     const areAllCleanedUp = async (): Promise<boolean> => {
-      const after = await this.#read();
-      for (const gauge of short) if (hasGoneBack(gauge, before, after)) cleanedUp.add(gauge);
-      return cleanedUp.size === short.length;
+      const after = await this.#data.read();
+      for (const gauge of short) if (hasGoneBack(gauge, before, after)) this.#refuted.add(gauge.id);
+      return short.every(({ id }) => this.#refuted.has(id));
     };
     await this.#bed.until(areAllCleanedUp, CLEAN_UP_LIMIT, LOOK_INTERVAL);
-    return gauges.filter((gauge) => !cleanedUp.has(gauge));
   }
 
-  #brokenDelivery(gauges: readonly Gauge[], reading: Reading): FalseInvariant | undefined {
-    const { delivery } = this.#bed.options;
-    const isForbidden = (deviation: number): boolean =>
-      (deviation < 0 && forbidsLoss(delivery)) || (deviation > 0 && forbidsRepeat(delivery));
-    const broken = gauges.filter(
-      (gauge) => gauge.source === 'calls' && isForbidden(deviationOfGauge(gauge, reading)),
-    );
-    if (broken.length === 0) return undefined;
-    const output = countInWords(countedWorkOf(broken, reading));
-    return { invariant: `--delivery ${delivery}`, output, isDelivery: true };
+  /** The user vouches for the tables of `--count`, so those get no experiment. */
+  async #withoutRefuted(count: Count): Promise<Count> {
+    if (!this.#named) await this.#refuteGauges(count).catch(whyUnreadable);
+    const holds = ({ id }: Gauge): boolean => !this.#refuted.has(id);
+    const all = count.all.filter(holds);
+    // In the next failover on these servers, a late gauge is known from the start.
+    this.#gauges = all.map(({ origin: _, ...gauge }) => gauge);
+    return { reading: count.reading, all, work: count.work.filter(holds) };
   }
 
+  /** Rows may be stored late by any application, as by one that keeps a failed write in memory. */
   async #awaitMissingWork(): Promise<Millis | undefined> {
-    const isComplete = async (): Promise<boolean> => {
-      const reading = await this.#reading();
-      const lacksWork =
-        reading && this.#gauges?.some((gauge) => deviationOfGauge(gauge, reading) < 0);
-      return !lacksWork && !(await this.#falseInvariant());
-    };
-    let mayStoreJob: Promise<boolean> | undefined;
-    const hasChangedKeys = async (): Promise<boolean> => {
-      const changes = await this.#readKeys().catch(() => undefined);
-      return changes?.some(({ after }) => after !== undefined) ?? true;
-    };
+    const shortIn = (count: Count | undefined): Gauge[] =>
+      count?.work.filter((gauge) => deviationOfGauge(gauge, count.reading) < 0) ?? [];
+    const lacksRows = shortIn(await this.#count()).some(({ kind }) => kind === 'rows');
     return awaitLateWork(this.#bed, {
-      isAsync: this.#hasJobs,
-      mayBeResumed: () => {
-        mayStoreJob ??= hasChangedKeys();
-        return mayStoreJob;
-      },
-      isDone: isComplete,
+      isAsync: this.#data.hasJobs || lacksRows,
+      isDone: async () =>
+        shortIn(await this.#count()).length === 0 && !(await this.#falseInvariant()),
+    });
+  }
+
+  #shortfallOf(count: Count): Shortfall | undefined {
+    const { comparedData, instances } = this.#bed;
+    return shortfallOf({
+      ...count,
+      ...trafficEvidenceOf(this.#bed),
+      seesAllData: comparedData.uncomparedServers.length === 0,
+      instances: instances.length,
     });
   }
 
@@ -279,27 +285,23 @@ export class WorkCounter {
    * @param onDoubt is called before the wait for late work, if an invariant is false by then
    */
   async count(onDoubt?: (requests: number) => void): Promise<CountLine> {
+    const { options } = this.#bed;
     await this.#stream.pause();
-    await this.#awaitRest().catch(whyUnreadable);
+    await this.#data.awaitRest().catch(whyUnreadable);
     if (onDoubt && (await this.#falseInvariant())) onDoubt(this.#stream.sentCount);
     const waited = await this.#awaitMissingWork();
     const brokenInvariant = waited === undefined ? undefined : await this.#falseInvariant();
-    const reading = await this.#reading();
-    const gauges = reading && (await this.#gaugesThatStillMove(reading).catch(() => this.#gauges));
-    // A gauge that no longer moves with the requests is dropped for good,
-    // because it would also miscount the work of the next failover on these servers.
-    this.#gauges = gauges ?? this.#gauges;
+    const first = await this.#count(waited !== undefined);
+    const count = first && (await this.#withoutRefuted(first));
     const { overlapping, sentCount: requests } = this.#stream;
 
-    const isCounted = reading && gauges?.length;
-    const work: WorkCount = isCounted
-      ? { ...countedWorkOf(gauges, reading), ...(overlapping > 0 && { overlapping }) }
-      : { kind: 'uncounted', why: this.#whyUncounted ?? NOTHING_MOVES };
-    const falseInvariant =
-      brokenInvariant ?? (isCounted ? this.#brokenDelivery(gauges, reading) : undefined);
+    const shortfall = count && waited !== undefined ? this.#shortfallOf(count) : undefined;
+    const facts = { shortfall, overlapping, named: this.#named, delivery: options.delivery };
+    const verdict = count?.work.length ? verdictOn(count.work, count.reading, facts) : undefined;
+    const falseInvariant = brokenInvariant ?? verdict?.brokenPromise;
     return {
       type: 'count',
-      work,
+      work: verdict?.work ?? { kind: 'uncounted', why: this.#whyUncounted ?? NOTHING_MOVES },
       requests,
       ...(this.#checksInvariants && { checksInvariants: true }),
       ...(falseInvariant && { falseInvariant }),

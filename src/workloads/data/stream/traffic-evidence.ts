@@ -1,0 +1,42 @@
+/** Reads from the proxy's record what the count cannot see in the data. */
+
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { failingProductOf, failingTopologyOf } from '../../../history/failover/failing-server.ts';
+import { plainName } from '../../../history/queries/sql-names.ts';
+import { keepsAllWrites } from '../../../model/failovers.ts';
+import type { QueryTraits } from '../../../model/query-traits.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import type { ShortfallEvidence } from './shortfall.ts';
+
+/** The queries of these instances that have written to a table. */
+export const tableWritesOf = (bed: DataBed, instances: readonly string[]): QueryTraits[] =>
+  instances
+    .flatMap((instance) => bed.sentBy(instance, 0))
+    .flatMap(({ traits }) => (traits.writes?.length ? traits : []));
+
+export const trafficEvidenceOf = (
+  bed: DataBed,
+): Pick<ShortfallEvidence, 'losesNothing' | 'unwritten' | 'isWrittenByWorker'> => {
+  const { begin, rollCall } = bed.run;
+  const record = rollCall.failover;
+  const byWorkers = new Set(tableWritesOf(bed, bed.workers).flatMap(({ writes = [] }) => writes));
+  const isWrittenByWorker = (table: string): boolean => byWorkers.has(plainName(table));
+  if (!record || !begin.failover || record.blindness) {
+    return { losesNothing: false, unwritten: 0, isWrittenByWorker };
+  }
+  const confirmed = record.loads.filter(({ outcome }) => outcome === 'accepted');
+  const hasWritten = ({ instance, from, at }: (typeof confirmed)[number]): boolean =>
+    lastingWrites(record.traffic.sentBy(instance, from, at)).some(
+      ({ node, reply }) => begin.nodes.includes(node) && reply !== undefined && reply.at <= at,
+    );
+  // A request that never writes before its reply shows nothing by not doing so.
+  const writesAsRule = confirmed.filter(({ at }) => at < record.faultAt).every(hasWritten);
+  const unwritten = confirmed.filter((load) => load.at > record.faultAt && !hasWritten(load));
+  // Redis hands a job out only once, so one that is on its way dies with its connection.
+  const isRedis = failingProductOf(begin, record.traffic) === 'redis';
+  return {
+    losesNothing: !isRedis && keepsAllWrites(failingTopologyOf(begin), begin.failover),
+    unwritten: writesAsRule ? unwritten.length : 0,
+    isWrittenByWorker,
+  };
+};
