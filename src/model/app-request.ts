@@ -39,6 +39,19 @@ export type AppRequest = {
 } & ({ readonly http: HttpRequest } | { readonly command: string });
 
 /**
+ * What a side sends after its first request of a round. Without a follow-up, each sending gets a new
+ * number for `{job}`, and keeps the rest.
+ * - `retry`: the same bytes again, including the number.
+ * - `new`: a new number, and a new idempotency key even if the user's is fixed.
+ */
+export const FOLLOW_UPS = ['retry', 'new'] as const;
+export type FollowUp = (typeof FOLLOW_UPS)[number];
+
+/** What tells a request from a new one: its `{job}`, or else only a fixed idempotency key. */
+export const REQUEST_IDENTITIES = ['job', 'key'] as const;
+export type RequestIdentity = (typeof REQUEST_IDENTITIES)[number];
+
+/**
  * How a request has ended for its client.
  * - `accepted`: with a status below 400.
  * - `refused`: with a status of 400 to 499, or with a body that the user calls a refusal.

@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { FOLLOW_UPS, REQUEST_IDENTITIES } from './app-request.ts';
 import { CAUSE_KINDS, DATA_FAULT_NAMES, QUERY_PURPOSES } from './data.ts';
 import { LOCKING_METHODS } from './query-traits.ts';
 
@@ -59,6 +60,7 @@ export const dataTrialSchema = z.strictObject({
   laggingReplica: z.string().optional(),
   replicatedServer: z.string().optional(),
   afterJob: flag,
+  followUp: z.enum(FOLLOW_UPS).optional(),
   rounds: z.number().int().min(1).optional(),
   inTurn: z.array(z.string()).optional(),
   sides: z.array(side).optional(),
@@ -92,6 +94,7 @@ const profileOfOneRequest = z.object({
   first: signatures,
   second: signatures,
   repeats: z.boolean(),
+  identity: z.enum(REQUEST_IDENTITIES).optional(),
   background: signatures,
   idleKeys: z.array(z.string()).optional(),
   gap: time,

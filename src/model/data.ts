@@ -3,7 +3,7 @@
  * These types are stored, so some fields named `request` or `requests` are about queries.
  */
 
-import type { Pair, Side } from './app-request.ts';
+import type { FollowUp, Pair, RequestIdentity, Side } from './app-request.ts';
 import type { Difference } from './duty.ts';
 import type { LostWrites } from './lost-writes.ts';
 import type { LockingMethod } from './query-traits.ts';
@@ -231,6 +231,8 @@ export interface DataTrial {
   readonly replicatedServer?: string;
   /** In a trial `lost-write`, the primary dies after the request's job, and not while that waits. */
   readonly afterJob?: true;
+  /** Read it through `followUpOf`, which knows the default of each fault. */
+  readonly followUp?: FollowUp;
   /** The trial is played this often, or until an invariant fails. Default: once. */
   readonly rounds?: number;
   /** The trial is a control: these instances each make a call, one after the other. */
@@ -249,6 +251,13 @@ export interface DataTrial {
   /** What other trials have shown about the failure that this one proves. */
   readonly cause?: RaceCause;
 }
+
+/** A client whose request was cut short, or may have been forgotten, sends it again. */
+export const followUpOf = ({
+  fault,
+  followUp,
+}: Pick<DataTrial, 'fault' | 'followUp'>): FollowUp | undefined =>
+  followUp ?? (interruptsCall(fault) || fault === 'lost-write' ? 'retry' : undefined);
 
 /** The tables and key patterns, such as `cart:*`, that a call uses. */
 export interface DataAccess {
@@ -279,6 +288,8 @@ export interface CallProfile {
    * The second call was seen to change data too. Redeeming a voucher again, for example, does not.
    */
   readonly repeats: boolean;
+  /** Absent if the test cannot make a new request of this kind, and in older versions. */
+  readonly identity?: RequestIdentity;
   /** The signatures of the queries that idle instances send, such as polls. */
   readonly background: readonly string[];
   /** The key patterns of those queries. The same command on another key belongs to a call. */
@@ -443,7 +454,7 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly rivalHeld?: { readonly request: number; readonly releasedAt: Nanos };
   /** The names of the first call's `--request` and of the rival's. Absent with one `--load`. */
   readonly names?: readonly [string, string];
-  /** Present in a trial `lost-write`, whose rival is the client's retry. */
+  /** Present in a trial `lost-write`, whose rival is the follow-up of its request. */
   readonly lostWrites?: LostWrites;
   /** The first call has made all its writes. */
   readonly isComplete: boolean;

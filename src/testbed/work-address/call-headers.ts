@@ -19,7 +19,7 @@ const DIGEST_LENGTH = 16;
  * Matches Stripe's `Idempotency-Key`, its variants such as `X-Idempotency-Key` and
  * `Idempotence-Key`, PayPal's header, and that of the OASIS standard for repeatable requests.
  */
-const IDEMPOTENCY_HEADER = /idempoten|^(?:paypal|repeatability)-request-id$/;
+export const IDEMPOTENCY_HEADER = /idempoten|^(?:paypal|repeatability)-request-id$/;
 /** Some APIs, such as Square's, take the key in the body. */
 const IDEMPOTENCY_FIELDS = ['body.idempotency_key', 'body.idempotencyKey'];
 

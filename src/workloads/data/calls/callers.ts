@@ -3,7 +3,7 @@
  * once. `loopCaller` lets a self-driven application do one round of its loop.
  */
 
-import type { Pair } from '../../../model/app-request.ts';
+import type { Pair, RequestIdentity } from '../../../model/app-request.ts';
 import type { CallQuery } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import { openTogether } from '../../../model/open-together.ts';
@@ -41,6 +41,8 @@ export interface Caller extends AsyncDisposable {
   prepare(pair: Pair, homes: Homes): Promise<Sessions>;
   /** Gives each side its request, with the results of an earlier preparation. */
   assign(pair: Pair, sessions: Sessions): void;
+  /** @param index the position of the `--request` */
+  identityOf(index: number): RequestIdentity | undefined;
   /**
    * Resolves when the call has returned.
    * @throws PreparationError
@@ -122,6 +124,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
         return await (isPatient ? untilAvailable(bed, attempt, () => false) : attempt());
       },
       assign: (pair, sessions) => clients.assign(pair, sessions),
+      identityOf: (index) => clients.identityOf(index),
       call: (instance, sending) =>
         clients.send(instance, sending).finally(() => serving.doubt(instance)),
       restsAt: () => undefined,
@@ -183,6 +186,7 @@ export const loopCaller = async (
     },
     prepare: async () => ({ 1: UNPREPARED, 2: UNPREPARED }),
     assign() {},
+    identityOf: () => undefined,
     async call(instance, { signal }) {
       const previousTrap = await setStop(instance);
       await previousTrap?.lift();

@@ -86,7 +86,7 @@ export interface FinishedCall {
   readonly queries: readonly Exchange[];
 }
 
-interface LaunchOptions extends Pick<SendOptions, 'startsWhen' | 'takeTurn'> {
+interface LaunchOptions extends Pick<SendOptions, 'followUp' | 'startsWhen' | 'takeTurn'> {
   readonly ignored?: string | undefined;
   readonly onReturn?: () => void;
 }
@@ -237,12 +237,16 @@ export class Calls implements Disposable {
    * If work goes on after the reply, any instance may do it, so the queries of all count, except
    * those of the instance `ignored`. `step` labels the call's lines in the run's history.
    */
-  async begin(step: string, call: PlannedCall, ignored?: string): Promise<AppCall> {
+  async begin(
+    step: string,
+    call: PlannedCall,
+    options: Pick<LaunchOptions, 'ignored' | 'followUp'> = {},
+  ): Promise<AppCall> {
     const instance = this.instanceFor(call.instance);
     // An instance that is busy with a call is known to have started, and may be unable to answer
     // the check for readiness.
     if (![...this.#underWay.values()].includes(instance)) await this.caller.ready(instance);
-    return this.#launch(step, call, { ignored });
+    return this.#launch(step, call, options);
   }
 
   /**

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { AppRequest, HttpRequest } from '../../../model/app-request.ts';
+import type { AppRequest, FollowUp, HttpRequest } from '../../../model/app-request.ts';
 import { openShell } from '../../../testbed/shell.ts';
 import { Clients, HOMES } from './clients.ts';
 import { startInstance } from './instance.fixture.ts';
@@ -14,8 +14,12 @@ const newFolder = (): string => {
   return folder;
 };
 
-/** Prepares the request in a real shell, sends it, and returns what has arrived. */
-const arrivalOf = async (request: AppRequest, prepare?: string) => {
+/** Prepares the request in a real shell, sends it and its follow-ups, and returns what has arrived. */
+const arrivalsOf = async (
+  request: AppRequest,
+  followUps: readonly (FollowUp | undefined)[],
+  prepare?: string,
+) => {
   const { port, received } = await startInstance();
   const folder = newFolder();
   const source = { kind: 'program', command: ['shop'] } as const;
@@ -38,9 +42,13 @@ const arrivalOf = async (request: AppRequest, prepare?: string) => {
     signal,
   });
   await clients.prepare([0, 0], HOMES);
-  await clients.send('c1', { side: 1, signal });
-  return received[0];
+  for (const followUp of [undefined, ...followUps])
+    await clients.send('c1', { side: 1, followUp, signal });
+  return received;
 };
+
+const arrivalOf = async (request: AppRequest, prepare?: string) =>
+  (await arrivalsOf(request, [], prepare))[0];
 
 const post = (parts: Partial<HttpRequest>): AppRequest => ({
   name: 'pay',
@@ -58,6 +66,36 @@ it('leaves the variables of a preparation and of a command to the shell', async 
   const command = 'curl -s "http://127.0.0.1:{listen}/${job}/${listen}/{job}"';
   const prepare = 'job=42; echo "job=${job}"; echo listen=no';
   expect((await arrivalOf({ name: 'pay', command }, prepare))?.url).toMatch(/^\/42\/no\/\d{9}$/);
+});
+
+const curl = (key: string): AppRequest => ({
+  name: 'pay',
+  command: `curl -s -H 'Idempotency-Key: ${key}' http://127.0.0.1:{listen}/`,
+});
+const withKey = (key: string): AppRequest => post({ headers: { 'Idempotency-Key': key } });
+
+describe.each([
+  ['a request', withKey],
+  ['a command', curl],
+])('the follow-up of %s', (_, requestWith) => {
+  const keysOf = async (key: string, ...followUps: (FollowUp | undefined)[]) =>
+    (await arrivalsOf(requestWith(key), followUps)).map(
+      ({ headers }) => headers['idempotency-key'],
+    );
+
+  it('has the same {job} only if it is a retry', async () => {
+    const [first, retry, another, fresh] = await keysOf('{job}', 'retry', undefined, 'new');
+    expect(retry).toBe(first);
+    expect(new Set([first, another, fresh]).size).toBe(3);
+  });
+
+  it('gets another key of the same form only if it is a new request', async () => {
+    const uuid = '6f1c2a9e-4b7d-4c3a-9e55-0a1b2c3d4e5f';
+    expect(await keysOf(uuid, 'retry', undefined, 'new')).toEqual([
+      ...[uuid, uuid, uuid],
+      expect.stringMatching(/^6f1c2a9e-4b7d-4c3a-9e55-0a1\d{9}$/),
+    ]);
+  });
 });
 
 it('sends prepared numbers with all their digits', async () => {

@@ -6,7 +6,14 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type AppRequest, type Pair, SIDES, type Side } from '../../../model/app-request.ts';
+import {
+  type AppRequest,
+  type FollowUp,
+  type Pair,
+  type RequestIdentity,
+  SIDES,
+  type Side,
+} from '../../../model/app-request.ts';
 import { JOB } from '../../../model/delivery.ts';
 import { withPlaceholder } from '../../../model/placeholder.ts';
 import { appRequestsOf, LISTEN, type ServiceOptions } from '../../../model/service.ts';
@@ -20,10 +27,18 @@ import { openWitness, type TakeTurn } from './http-witness.ts';
 import { type Prepared, runPreparation, UNPREPARED } from './preparation.ts';
 import { type RawRequest, sendRaw } from './raw-request.ts';
 import { type CallReply, looksOf, replyOfCommand, replyOfSteps } from './reply.ts';
+import {
+  httpWithNewKey,
+  identityOf,
+  recordedWithNewKey,
+  textWithNewKey,
+} from './request-identity.ts';
 import { type HttpMessage, sendHttp } from './send-http.ts';
 
 export interface SendOptions {
   readonly side: Side;
+  /** How this sending relates to the side's previous one. */
+  readonly followUp?: FollowUp | undefined;
   /** Abandons the request. */
   readonly signal: AbortSignal;
   /** Is called when all is ready, and the request goes out when it resolves. */
@@ -50,6 +65,8 @@ type LoadedRequest = Pick<AppRequest, 'name' | 'prepare' | 'refusedIf'> &
 interface Client {
   readonly request: LoadedRequest;
   readonly prepared: Prepared;
+  /** The number that `{job}` had in its latest sending. */
+  job?: string;
 }
 
 /** What each side knows after its preparation. */
@@ -117,32 +134,45 @@ export class Clients {
     }
   }
 
+  /** @param index the position of the `--request` */
+  identityOf(index: number): RequestIdentity | undefined {
+    return identityOf(this.#requests[index] as LoadedRequest);
+  }
+
   /**
-   * Each sending gets a new number in place of `{job}`.
+   * Each sending but a retry gets a new number in place of `{job}`.
    * @throws PreparationError if the request uses a value that it has not got
    */
   async send(instance: string, sending: SendOptions): Promise<CallReply> {
     const { options, shellOf, now } = this.#options;
-    const { request, prepared } = this.#clients.get(sending.side) as Client;
+    const client = this.#clients.get(sending.side) as Client;
+    const { request, prepared } = client;
+    const job = (sending.followUp === 'retry' && client.job) || newJobNumber();
+    client.job = job;
+    const isNew = sending.followUp === 'new';
     const shell = shellOf(instance);
-    if (prepared.recorded) return this.#sendRecorded(portOf(shell), prepared.recorded, sending);
+    if (prepared.recorded) {
+      const recorded = isNew ? recordedWithNewKey(prepared.recorded, job) : prepared.recorded;
+      return this.#sendRecorded(portOf(shell), recorded, sending);
+    }
     const refusedIf = request.refusedIf ?? options.refusedIf;
-    const job = newJobNumber();
     const variables = { SIDE: String(sending.side) };
     if ('http' in request) {
       const port = portOf(shell);
-      const http = filledRequest(request.name, request.http, prepared, {
+      const filled = filledRequest(request.name, request.http, prepared, {
         variables: { ...process.env, ...shell.variables, ...variables },
         fillPlaceholders: (text) =>
           withPlaceholder(withPlaceholder(text, JOB, job), LISTEN, String(port)),
       });
+      const http = isNew ? httpWithNewKey(filled, job) : filled;
       const from = now();
       const answer = await sendHttp(port, http, sending.signal, sending.startsWhen);
       return replyOfSteps([{ from, to: now(), answer }], refusedIf);
     }
     const cookieFile = this.#cookieFile(instance, sending.side);
     writeFileSync(cookieFile, prepared.cookies, { mode: 0o600 });
-    const command = withPlaceholder(request.command, JOB, job);
+    const written = isNew ? textWithNewKey(request.command, job) : request.command;
+    const command = withPlaceholder(written, JOB, job);
     const ownVariables = { ...prepared.values, ...variables, COOKIES: cookieFile };
     return this.#runCommand(command, shell, { ...sending, variables: ownVariables, refusedIf });
   }

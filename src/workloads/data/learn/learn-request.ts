@@ -152,8 +152,10 @@ const learnFromFirstCall = async (
   // If only the first call seemed to leave work behind, that work was its preparation's. The later
   // calls have waited for it before they began.
   const isPreparationAsync = rhythm.isAsync && !usual.isAsync && calls.hasPreparation;
+  const identity = calls.caller.identityOf(index);
   const profile = {
     ...usual,
+    ...(identity && { identity }),
     ...(isPreparationAsync && { preparationGap: rhythm.gap }),
     repeats,
     ...(whyNoComparison && { whyNoComparison }),

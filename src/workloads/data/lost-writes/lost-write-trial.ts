@@ -123,7 +123,12 @@ export class LostWriteTrial {
   async play(): Promise<LostWriteRound> {
     const { bed, starter, nemesis, profile, repeatCheck, playOrder } = this.#context;
     if (profile.callsWork || hasWorkEffects(profile)) {
-      await repeatCheck.sample(this.#pair, REQUEST_AND_RETRY, starter.isCold, playOrder);
+      await repeatCheck.sample(
+        { pair: this.#pair, followUp: 'retry' },
+        REQUEST_AND_RETRY,
+        starter.isCold,
+        playOrder,
+      );
     }
     const deciding = starter.isCold ? [] : await this.#findDecidingKeys();
 
@@ -141,7 +146,7 @@ export class LostWriteTrial {
   async #compare(round: Round, loss: Loss): Promise<Comparison | undefined> {
     const { check, profile } = this.#context;
     if (!check) return undefined;
-    const trial = { pair: this.#pair, fault: LOST_WRITE } as const;
+    const trial = { pair: this.#pair, followUp: 'retry', fault: LOST_WRITE } as const;
     const evidence = check.evidenceOf(trial, profile, await round.observe());
     const mismatch = mismatchIn(evidence);
     return {
@@ -179,7 +184,11 @@ export class LostWriteTrial {
       await round.finish();
       return (
         hasSurplus(await this.#compare(round, NO_LOSS)) ||
-        repeatCheck.repeatIn(this.#pair, REQUEST_AND_RETRY, await round.observe()) !== undefined ||
+        repeatCheck.repeatIn(
+          { pair: this.#pair, followUp: 'retry' },
+          REQUEST_AND_RETRY,
+          await round.observe(),
+        ) !== undefined ||
         failureAmong(await bed.invariants.settled())?.result === 'broken'
       );
     });
@@ -315,7 +324,11 @@ export class LostWriteTrial {
     const lasted = bed.since((round.made[0] as AppCall).from);
     if (blamed.length > 0 && blamed.every(({ lifetime }) => lifetime < lasted)) return undefined;
     const observation = await round.observe();
-    const repeat = repeatCheck.repeatIn(this.#pair, REQUEST_AND_RETRY, observation);
+    const repeat = repeatCheck.repeatIn(
+      { pair: this.#pair, followUp: 'retry' },
+      REQUEST_AND_RETRY,
+      observation,
+    );
     return repeat && { repeat, observation };
   }
 

@@ -48,7 +48,10 @@ it('keeps the fault in the control between calls, and drops it from the one in t
     inTurnOf(planned, ['c2', 'c1'].map(callOn)).trial,
   ]).toEqual([
     { phase: 'working', data: { fault: 'kill' }, fault: KILL_HOLDER },
-    { phase: 'working', data: { fault: 'race', inTurn: ['c2', 'c1'], sides: [2, 1] } },
+    {
+      phase: 'working',
+      data: { fault: 'race', followUp: 'retry', inTurn: ['c2', 'c1'], sides: [2, 1] },
+    },
   ]);
 });
 

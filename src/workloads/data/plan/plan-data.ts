@@ -8,6 +8,7 @@ import {
   type CallProfile,
   type CallQuery,
   type DataTrial,
+  followUpOf,
   interruptsCall,
 } from '../../../model/data.ts';
 import { holds } from '../../../model/expectation.ts';
@@ -131,6 +132,7 @@ const nameOf = (
     oneInstance,
     jobDeadline,
     afterJob,
+    followUp,
     replicatedServer,
   }: DataTrial,
   { requests: places }: CallProfile,
@@ -144,6 +146,7 @@ const nameOf = (
     beforeReply && 'before-its-reply',
     replicatedServer && `of-${slugOfText(replicatedServer)}`,
     afterJob && 'after-its-job',
+    followUp === 'new' && 'with-a-new-request',
     oneInstance && 'in-one-instance',
   ]
     .filter(Boolean)
@@ -203,27 +206,26 @@ export const probeOf = (race: DataCase): DataCase => ({
 
 /** The calls of a failed trial one after the other, without any fault. */
 export const inTurnOf = (
-  {
-    name,
-    isCold,
-    trial: {
-      data: { pair },
-    },
-  }: DataCase,
+  { name, isCold, trial: { data } }: DataCase,
   calls: readonly PlannedCall[],
-): DataCase => ({
-  name: `${name}-in-turn`,
-  trial: {
-    phase: 'working',
-    data: {
-      fault: 'race',
-      inTurn: calls.map(({ instance }) => instance),
-      sides: calls.map(({ side }) => side),
-      ...(pair && { pair }),
+): DataCase => {
+  const { pair } = data;
+  const followUp = followUpOf(data);
+  return {
+    name: `${name}-in-turn`,
+    trial: {
+      phase: 'working',
+      data: {
+        fault: 'race',
+        inTurn: calls.map(({ instance }) => instance),
+        sides: calls.map(({ side }) => side),
+        ...(pair && { pair }),
+        ...(followUp && { followUp }),
+      },
     },
-  },
-  ...(isCold && { isCold, isAlone: true }),
-});
+    ...(isCold && { isCold, isAlone: true }),
+  };
+};
 
 export const touchesAny = ({ touches = [] }: CallQuery, names: readonly string[] = []): boolean =>
   touches.some((name) => names.includes(name));

@@ -30,6 +30,12 @@ const measure = (met: Met[], outcomes: TimingOutcome[], details?: Partial<CallPr
   return { ...takeoverFrom(({ name }) => outcomes[kills.indexOf(name)] ?? FAILED), kills };
 };
 
+it('times a lock with a new request, which no idempotency key keeps out', () => {
+  expect(measure([LOCK], [], { identity: 'job' }).kills).toEqual([
+    expect.stringContaining('with-a-new-request'),
+  ]);
+});
+
 describe('no instance is killed', () => {
   it.each<[string, Met]>([
     ['nothing kept the second call out', {}],

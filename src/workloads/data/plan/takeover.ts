@@ -92,8 +92,10 @@ export const planTakeover = (
   // (only there is `access` set), a claim is watched only for `--ttl`.
   const claimPatience = profile.access ? timeoutsOf(profile, service) : patience;
   const { locked, claimed } = placesToTime(safePlaces, profile);
+  // A retry might meet its own idempotency key, and never get as far as the lock.
+  const rival = profile.identity === 'job' && ({ followUp: 'new' } as const);
   const timing = (at: CallQuery | undefined, limit: Millis): DataCase | undefined =>
-    at && caseOf({ fault: 'kill', at, patience: limit }, profile, KILL_HOLDER);
+    at && caseOf({ fault: 'kill', at, patience: limit, ...rival }, profile, KILL_HOLDER);
   const ofLock = timing(locked, patience);
   const ofClaim = claimed === locked ? undefined : timing(claimed, claimPatience);
   return {

@@ -6,6 +6,7 @@ import { StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
 import { Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { identityOfRecorded } from '../clients/request-identity.ts';
 import {
   checkData,
   endLearning,
@@ -124,7 +125,10 @@ const profilesOf = (
 ): CallProfile[] =>
   withJobs(
     { bed: replayer.bed, calls },
-    variants.map(({ profile }) => ({ ...profile, remembered: replayer.remembered })),
+    variants.map(({ profile, request }) => {
+      const identity = identityOfRecorded(request.message);
+      return { ...profile, ...(identity && { identity }), remembered: replayer.remembered };
+    }),
   );
 
 interface LearningOptions {

@@ -205,7 +205,7 @@ export class Application {
 
   /** Takes the samples. `race` does that too, unless it has been done. */
   prepare(): Promise<void> {
-    return this.check.prepare(this.pair, CALLS, this.#profile, this.#play);
+    return this.check.prepare({ pair: this.pair }, CALLS, this.#profile, this.#play);
   }
 
   /** Holds side 1 back at its first `yield` while side 2 runs, and has the result judged. */

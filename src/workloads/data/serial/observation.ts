@@ -4,7 +4,7 @@
  * order.
  */
 
-import type { Pair, Side } from '../../../model/app-request.ts';
+import type { FollowUp, Pair, Side } from '../../../model/app-request.ts';
 import type { CallQuery } from '../../../model/data.ts';
 import type { KeyChange, TableChanges } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -68,6 +68,8 @@ export interface Observation {
 export interface SerialOrder {
   readonly pair: Pair;
   readonly calls: readonly PlannedCall[];
+  /** What a side sends after its first call. */
+  readonly followUp?: FollowUp | undefined;
   /**
    * The calls are commands that begin together, and only their HTTP requests run one after the
    * other. This has the position in `calls` of the sender of each request.

@@ -1,7 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Side } from '../../../model/app-request.ts';
 import { callOf } from './observations.fixture.ts';
-import { interleavingsOf, MOST_ORDERS, ordersOf, withoutRepeatedRefusals } from './orders.ts';
+import {
+  fitsFollowUp,
+  interleavingsOf,
+  MOST_ORDERS,
+  ordersOf,
+  withoutRepeatedRefusals,
+} from './orders.ts';
 
 const ordersOfSides = (...sides: Side[]): string[] =>
   ordersOf(
@@ -72,4 +78,13 @@ describe('the HTTP requests of two commands', () => {
       ),
     ).toEqual(['0110', '0101', '0011']);
   });
+});
+
+it('lets no order with a second request stand for one with a retry', () => {
+  const calls = [callOf(1), callOf(1)];
+  const order = { pair: [0, 0], calls } as const;
+  expect(fitsFollowUp({ calls, order }, 'retry')).toBe(false);
+  expect(fitsFollowUp({ calls, order: { ...order, followUp: 'retry' } }, undefined)).toBe(false);
+  expect(fitsFollowUp({ calls, order: { ...order, followUp: 'retry' } }, 'retry')).toBe(true);
+  expect(fitsFollowUp({ calls: [callOf(1), callOf(2)], order }, 'retry')).toBe(true);
 });

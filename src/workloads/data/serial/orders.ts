@@ -1,5 +1,6 @@
 /** Lists the serial orders with which the calls of a trial are compared. */
 
+import type { FollowUp } from '../../../model/app-request.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { ObservedCall, PlannedCall, SerialOrder } from './observation.ts';
 
@@ -45,6 +46,16 @@ export const ordersOf = (
     return merge.flatMap((queue) => remaining[queue]?.shift() ?? []);
   });
 };
+
+/** Whether a side sends twice. Only then does it matter what its follow-up is. */
+export const hasFollowUp = (calls: readonly PlannedCall[]): boolean =>
+  new Set(calls.map(({ side }) => side)).size < calls.length;
+
+/** A retry may rightly do less than another request, so neither can stand for the other. */
+export const fitsFollowUp = (
+  { calls, order }: { readonly calls: readonly PlannedCall[]; readonly order?: SerialOrder },
+  followUp: FollowUp | undefined,
+): boolean => !hasFollowUp(calls) || order?.followUp === followUp;
 
 /** Puts the order that begins with these calls in front. There must be at least one order. */
 export const nearestFirst = (orders: readonly SerialOrder[], start: readonly PlannedCall[]) => {

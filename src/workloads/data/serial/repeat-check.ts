@@ -9,7 +9,6 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Pair } from '../../../model/app-request.ts';
 import { type CallProfile, type DataFault, hasWorkEffects } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -17,6 +16,7 @@ import { WORK_NODE } from '../../../model/work-route.ts';
 import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
 import type { Observation, PlannedCall, PlayOrder, SerialOrder } from './observation.ts';
 import { MOST_ORDERS, ordersOf, withoutRepeatedRefusals } from './orders.ts';
+import type { TrialRequests } from './serial-check.ts';
 import {
   effectsAmong,
   type Precaution,
@@ -34,8 +34,7 @@ const LEAST_SAMPLES = 6;
 const SHORT_TRIAL: Millis = 1_000;
 const LONGEST_PAUSE: Millis = 30_000;
 
-export interface CountedTrial {
-  readonly pair: Pair;
+export interface CountedTrial extends TrialRequests {
   readonly fault: DataFault;
   readonly lasted: Millis;
   readonly observation: Observation;
@@ -56,15 +55,18 @@ interface Sample {
 
 const clientOf = ({ side, instance }: PlannedCall): string => `${side} ${instance}`;
 
-const ordersOfCalls = (pair: Pair, calls: readonly PlannedCall[]): SerialOrder[] =>
+const ordersOfCalls = (
+  { pair, followUp }: TrialRequests,
+  calls: readonly PlannedCall[],
+): SerialOrder[] =>
   ordersOf(calls, clientOf)
     .slice(0, MOST_ORDERS)
-    .map((order) => ({ pair, calls: order }));
+    .map((order) => ({ pair, followUp, calls: order }));
 
 export class RepeatCheck {
   readonly #options: ServiceOptions;
   readonly #profile: CallProfile;
-  /** By the pair and the calls of a trial. */
+  /** By the requests and the calls of a trial. */
   readonly #samples = new Map<string, Sample[]>();
 
   constructor(options: ServiceOptions, profile: CallProfile) {
@@ -128,7 +130,7 @@ export class RepeatCheck {
 
   /** Undefined if no call was repeated. It may play orders, which replaces the data. */
   async judge(trial: CountedTrial, play: PlayOrder): Promise<Repeat | undefined> {
-    const { pair, observation } = trial;
+    const { observation } = trial;
     const workCalls = this.#countedCallsOf(observation);
     const routes = effectsAmong(workCalls).map(({ route }) => route);
     const isEachRouteCalledOnce = new Set(routes).size === routes.length;
@@ -142,19 +144,19 @@ export class RepeatCheck {
           withoutRefusals.includes(call) || call.writes.some(({ table }) => table === WORK_NODE),
       )
       .map(({ side, instance }) => ({ side, instance }));
-    const samples = this.#samplesOf(pair, calls);
-    const orders = ordersOfCalls(pair, calls);
+    const samples = this.#samplesOf(trial, calls);
+    const orders = ordersOfCalls(trial, calls);
     const callsInTurn = () => samples.map((sample) => this.#countedCallsOf(sample.observation));
     for (const order of this.#ordersToPlay(trial, orders, samples)) {
       if (samples.length > 0 && !surplusIn(workCalls, callsInTurn())) return undefined;
       const finalObservation = (await play(order)).at(-1);
       if (finalObservation) samples.push({ observation: finalObservation, order });
     }
-    return this.repeatIn(pair, calls, observation);
+    return this.repeatIn(trial, calls, observation);
   }
 
-  #samplesOf(pair: Pair, calls: readonly PlannedCall[]): Sample[] {
-    const kind = [pair, calls.map(clientOf).toSorted()].join(';');
+  #samplesOf({ pair, followUp }: TrialRequests, calls: readonly PlannedCall[]): Sample[] {
+    const kind = [pair, followUp, calls.map(clientOf).toSorted()].join(';');
     const samples = this.#samples.get(kind) ?? [];
     this.#samples.set(kind, samples);
     return samples;
@@ -162,13 +164,13 @@ export class RepeatCheck {
 
   /** Plays the orders of these calls ahead, for a trial after which none can be played. */
   async sample(
-    pair: Pair,
+    trial: TrialRequests,
     calls: readonly PlannedCall[],
     isCold: boolean,
     play: PlayOrder,
   ): Promise<void> {
-    const samples = this.#samplesOf(pair, calls);
-    for (const order of this.#repeatsOf(ordersOfCalls(pair, calls), samples, isCold)) {
+    const samples = this.#samplesOf(trial, calls);
+    for (const order of this.#repeatsOf(ordersOfCalls(trial, calls), samples, isCold)) {
       const observation = (await play(order)).at(-1);
       if (observation) samples.push({ observation, order });
     }
@@ -176,12 +178,12 @@ export class RepeatCheck {
 
   /** Compares with the samples of these calls so far. Undefined if no call was repeated. */
   repeatIn(
-    pair: Pair,
+    trial: TrialRequests,
     calls: readonly PlannedCall[],
     observation: Observation,
   ): Repeat | undefined {
     if (this.#isIgnored) return undefined;
-    const samples = this.#samplesOf(pair, calls);
+    const samples = this.#samplesOf(trial, calls);
     const workCalls = this.#countedCallsOf(observation);
     const callsInTurn = samples.map((sample) => this.#countedCallsOf(sample.observation));
     const surplus = surplusIn(workCalls, callsInTurn);

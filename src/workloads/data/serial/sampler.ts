@@ -1,6 +1,6 @@
 /** Chooses and plays the serial orders of one pair of requests, and adds them to the samples. */
 
-import type { AppRequest, Pair } from '../../../model/app-request.ts';
+import type { AppRequest, FollowUp, Pair } from '../../../model/app-request.ts';
 import { type CallProfile, isStickyPair } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import { HOMES } from '../clients/clients.ts';
@@ -53,6 +53,7 @@ const playOnce = (order: SerialOrder): Experiment => ({ kind: 'play', order, cou
 
 interface SamplerOptions {
   readonly pair: Pair;
+  readonly followUp: FollowUp | undefined;
   /** The requests of side 1 and side 2. */
   readonly requests: readonly AppRequest[];
   readonly samples: Samples;
@@ -74,7 +75,7 @@ export class Sampler {
   }
 
   #ordersOf(calls: readonly PlannedCall[]): SerialOrder[] {
-    const { pair, samples, profile } = this.#options;
+    const { pair, followUp, samples, profile } = this.#options;
     // A sticky request is accepted only by the instance that has served the recorded client.
     const onlyInstance = isStickyPair(profile, pair) ? HOMES[1] : undefined;
     const planned = calls.map(({ side, instance }) => ({
@@ -84,7 +85,7 @@ export class Sampler {
     const orders = ordersOf(planned, samples.clientsOf(pair));
     // Two calls of one recorded request have two orders, of which each is the other's mirror image.
     const distinct = samples.isSymmetric(pair) && calls.length === 2 ? orders.slice(0, 1) : orders;
-    return distinct.map((order) => ({ pair, calls: order }));
+    return distinct.map((order) => ({ pair, followUp, calls: order }));
   }
 
   #countOf(order: SerialOrder): number {

@@ -8,6 +8,7 @@ import { appRequestsOf, recordsClient, type ServiceOptions } from '../../../mode
 import { type RowChange, rowChangesOf, tablesOf } from '../facts/row-changes.ts';
 import type { ClientOf } from './comparison.ts';
 import type { Observation, PlannedCall, SerialOrder } from './observation.ts';
+import { hasFollowUp } from './orders.ts';
 import { type KeyRules, type Reference, referenceFrom, type Sample } from './reference.ts';
 import { SharedRepeats } from './shared-repeats.ts';
 
@@ -74,7 +75,7 @@ export class Samples {
   }
 
   #kindOf(
-    { pair, turns = [], lateJob, idleFor, isIdleAtEnd }: SerialOrder,
+    { pair, followUp, turns = [], lateJob, idleFor, isIdleAtEnd }: SerialOrder,
     calls: readonly PlannedCall[],
   ): string {
     // An instance with a cache may treat a second call differently than the other instance does.
@@ -82,6 +83,7 @@ export class Samples {
     return [
       pair,
       calls.map(this.clientsOf(pair)),
+      hasFollowUp(calls) ? followUp : undefined,
       sameInstance,
       turns,
       lateJob?.worker,

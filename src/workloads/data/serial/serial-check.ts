@@ -18,7 +18,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { polledTablesOf } from '../../../history/background.ts';
-import type { AppRequest, Pair, Side } from '../../../model/app-request.ts';
+import type { AppRequest, FollowUp, Pair, Side } from '../../../model/app-request.ts';
 import {
   type CallProfile,
   type DataFault,
@@ -39,6 +39,7 @@ import { listOfFacts } from '../facts/facts.ts';
 import { withCommittedCalls } from './committed-calls.ts';
 import type { Mismatch } from './comparison.ts';
 import type { Observation, PlannedCall, PlayOrder } from './observation.ts';
+import { fitsFollowUp } from './orders.ts';
 import type { KeyRules, Reference } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
 import { type Effort, LONGEST_WATCH, Sampler } from './sampler.ts';
@@ -82,8 +83,13 @@ interface Sighting {
   readonly round: number;
 }
 
-export interface EndedTrial {
+/** The requests that a trial sends. */
+export interface TrialRequests {
   readonly pair: Pair;
+  readonly followUp?: FollowUp | undefined;
+}
+
+export interface EndedTrial extends TrialRequests {
   readonly fault: DataFault;
   /** The role of the worker that was held back, if one was. */
   readonly worker?: string | undefined;
@@ -144,9 +150,10 @@ export class SerialCheck {
     return pair.flatMap((index) => this.#requests[index] ?? []);
   }
 
-  #samplerOf(pair: Pair, profile: CallProfile, play: PlayOrder): Sampler {
+  #samplerOf({ pair, followUp }: TrialRequests, profile: CallProfile, play: PlayOrder): Sampler {
     return new Sampler({
       pair,
+      followUp,
       requests: this.#requestsOf(pair),
       samples: this.#samples,
       profile,
@@ -157,15 +164,19 @@ export class SerialCheck {
 
   /** Takes the samples that a trial with these calls needs, unless an earlier trial has. */
   prepare(
-    pair: Pair,
+    trial: TrialRequests,
     calls: readonly PlannedCall[],
     profile: CallProfile,
     play: PlayOrder,
   ): Promise<void> {
+    const { pair } = trial;
     if (Math.max(...pair) >= this.#requests.length) {
       this.#requests = appRequestsOf(withRecordedRoutes(this.#options, profile));
     }
-    return this.#samplerOf(pair, profile, play).prepare(calls, !this.#roundCounts.has(pair.join()));
+    return this.#samplerOf(trial, profile, play).prepare(
+      calls,
+      !this.#roundCounts.has(pair.join()),
+    );
   }
 
   /** Call it if the requests of a pair no longer do what its samples show, or it is done. */
@@ -176,7 +187,13 @@ export class SerialCheck {
 
   /** Sets an observation beside the samples so far. Call it after `prepare`. */
   evidenceOf(
-    { pair, fault, worker, hitsWork }: Pick<EndedTrial, 'pair' | 'fault' | 'worker' | 'hitsWork'>,
+    {
+      pair,
+      followUp,
+      fault,
+      worker,
+      hitsWork,
+    }: Pick<EndedTrial, 'pair' | 'followUp' | 'fault' | 'worker' | 'hitsWork'>,
     profile: CallProfile,
     observation: Observation,
   ): Evidence {
@@ -185,7 +202,8 @@ export class SerialCheck {
     if (known?.referenceOfPair === referenceOfPair) return known.evidence;
     const isData = (table: string): boolean =>
       referenceOfPair.isData(table) && (observation.keys !== undefined || !isKeyName(table));
-    const reference = { ...referenceOfPair, isData };
+    const serial = referenceOfPair.serial.filter((sample) => fitsFollowUp(sample, followUp));
+    const reference = { ...referenceOfPair, serial, isData };
     const evidence = {
       trial: withCommittedCalls(reference.resultOf(observation), reference.serial, fault),
       fault,
@@ -220,7 +238,7 @@ export class SerialCheck {
     const { harm = [] } = atFirstSight;
     if (harm.length > 0 && harm.every((name) => trial.provedHarm?.includes(name))) {
       // Probes follow, and are judged at first sight. So the samples must show what varies.
-      await this.#samplerOf(pair, profile, play).complete(first.calls);
+      await this.#samplerOf(trial, profile, play).complete(first.calls);
       return answerOn(this.evidenceOf(trial, profile, first));
     }
     const answer = await this.#examine(trial, { first, mismatch }, profile, play);
@@ -271,7 +289,7 @@ export class SerialCheck {
     const effort = isWarning
       ? effortForWarning(fault)
       : this.#effortFor(kind, trial, lasted, sighting);
-    const sampler = this.#samplerOf(pair, profile, play);
+    const sampler = this.#samplerOf(trial, profile, play);
     const isKnownWarning = isWarning && wasSeen;
     if (!isKnownWarning)
       await sampler.experiment(

@@ -15,6 +15,7 @@ import {
   type CallQuery,
   type DataFault,
   type DataTrial,
+  followUpOf,
   interruptsCall,
   type JobFate,
   type RaceLine,
@@ -77,7 +78,7 @@ export interface RoundContext {
 
 export type RoundTrial = Pick<
   DataTrial,
-  'pair' | 'heldSide' | 'jobDeadline' | 'patience' | 'isProbe' | 'cause'
+  'pair' | 'heldSide' | 'jobDeadline' | 'patience' | 'isProbe' | 'cause' | 'followUp'
 > & {
   readonly fault: DataFault;
 };
@@ -149,8 +150,10 @@ export class Round implements Actions {
     }
     // The queries of a held web instance are not this call's. Those of a held worker may be, since
     // another of its threads or children can do the job.
-    const ignoredInstance = this.#held?.hold.at.worker ? undefined : this.#held?.instance;
-    this.made.push(await this.#context.calls.begin(this.#step, call, ignoredInstance));
+    const ignored = this.#held?.hold.at.worker ? undefined : this.#held?.instance;
+    const hasSentBefore = this.made.some(({ side }) => side === call.side);
+    const followUp = hasSentBefore ? followUpOf(this.#trial) : undefined;
+    this.made.push(await this.#context.calls.begin(this.#step, call, { ignored, followUp }));
   }
 
   #repeatLatest(): Promise<void> {

@@ -14,6 +14,7 @@ import { ONLY_PAIR, type Pair } from '../../../model/app-request.ts';
 import {
   type CallProfile,
   type CallQuery,
+  followUpOf,
   profilesOfTrial,
   type RaceLine,
   SERIAL_CHECK,
@@ -165,6 +166,7 @@ export class TrialPlayer {
     const round = await this.#starter.start(step, script, {
       fault: 'race',
       pair: order.pair,
+      ...(order.followUp && { followUp: order.followUp }),
       heldSide: order.calls[0]?.side ?? 1,
     });
     await playScript(script, round);
@@ -210,7 +212,8 @@ export class TrialPlayer {
       // requests are checked before it.
       const hasFault = data.fault !== 'race';
       if (hasFault && (await replayChecks?.checkIfNew(step, pair))) check?.forget(pair);
-      await check?.prepare(pair, plannedCallsOf(script), this.#profile, (order) =>
+      const requests = { pair, followUp: followUpOf(data) };
+      await check?.prepare(requests, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
       );
       const outcome = await this.#playRounds({ step, data, script, check });
@@ -356,7 +359,7 @@ export class TrialPlayer {
       return { round, serial: undefined };
     }
     await awaitLateCalls(bed, round, profilesOfTrial(this.#profile, data).held);
-    const trial = { pair: data.pair ?? ONLY_PAIR, fault: data.fault };
+    const trial = { pair: data.pair ?? ONLY_PAIR, followUp: followUpOf(data), fault: data.fault };
     const hitsWork = data.at?.node === WORK_NODE;
     const play: PlayOrder = (order) => this.#playOrder(step, order);
     const lasted = bed.wallClock() - beganAt;
