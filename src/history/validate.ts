@@ -442,6 +442,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         deciding: optional(count),
         promotedAt: number,
         harm: optional(oneOf(...LOST_WRITE_HARMS)),
+        tables: optional(list(text)),
         waited: optional(number),
       }),
     ),

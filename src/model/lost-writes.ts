@@ -3,6 +3,7 @@
  * write before its replica has it. If the primary dies just then, that write is *forgotten*.
  */
 
+import type { FollowUp } from './app-request.ts';
 import type { FaultSpec } from './fault-kinds.ts';
 import type { Millis, Nanos } from './time.ts';
 
@@ -11,11 +12,15 @@ export const LOST_WRITE = 'lost-write';
 /**
  * What the forgotten writes have done to the data.
  * - `missing`: confirmed work is not there, such as a job that never runs.
- * - `repeated`: the client's retry has made a write or a call again that should be made once.
- * - `number`: the retry has got the same number as the first request.
+ * - `late`: the same, but a row of the request is stored, from which the work may yet be done.
+ * - `repeated`: the follow-up has made a write or a call again that should be made once.
+ * - `number`: the follow-up has got the same number as the first request.
  */
-export const LOST_WRITE_HARMS = ['missing', 'repeated', 'number'] as const;
+export const LOST_WRITE_HARMS = ['missing', 'late', 'repeated', 'number'] as const;
 export type LostWriteHarm = (typeof LOST_WRITE_HARMS)[number];
+
+export const isShortfall = (harm: LostWriteHarm | undefined): harm is 'missing' | 'late' =>
+  harm === 'missing' || harm === 'late';
 
 /** What such a trial has seen. */
 export interface LostWrites {
@@ -28,9 +33,47 @@ export interface LostWrites {
   readonly promotedAt: Nanos;
   /** Absent if the data is right, or is wrong in another way. */
   readonly harm?: LostWriteHarm;
+  /** The tables that have this harm. Older versions lack this field, and the next two. */
+  readonly tables?: readonly string[];
+  readonly followUp?: FollowUp;
+  /** The test could make no new request, which would have told a repeat from a throttle. */
+  readonly needsJob?: true;
   /** How long the test has waited for the missing work. */
   readonly waited?: Millis;
 }
+
+export const JOB_WOULD_DECIDE =
+  'The test cannot tell an idempotency key from a throttle here, since it cannot make a new request. To let it decide, write {job} in place of the value that identifies the request.';
+
+/** The patterns of the forgotten keys that no check has judged. */
+export interface ForgottenKeys {
+  readonly families: readonly string[];
+  /** Those of them that hold a number which each request moves. */
+  readonly counters: readonly string[];
+}
+
+/** What the trials that have passed leave to tell, besides lost work. */
+export interface FailoverFacts {
+  /** In how many trials confirmed work was not done, and the longest wait for it. */
+  readonly late?: { readonly trials: number; readonly after: Millis };
+  readonly forgottenKeys?: ForgottenKeys;
+}
+
+export const joinedFailoverFacts = (parts: readonly FailoverFacts[]): FailoverFacts => {
+  const late = parts.flatMap((part) => part.late ?? []);
+  const namesOf = (kind: keyof ForgottenKeys): string[] =>
+    [...new Set(parts.flatMap(({ forgottenKeys }) => forgottenKeys?.[kind] ?? []))].sort();
+  const families = namesOf('families');
+  return {
+    ...(late.length > 0 && {
+      late: {
+        trials: late.reduce((sum, { trials }) => sum + trials, 0),
+        after: Math.max(...late.map(({ after }) => after)),
+      },
+    }),
+    ...(families.length > 0 && { forgottenKeys: { families, counters: namesOf('counters') } }),
+  };
+};
 
 /** @param laggingReplica default: all replicas lag */
 export const replicationCutOf = (laggingReplica: string | undefined): FaultSpec => ({

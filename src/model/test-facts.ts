@@ -7,6 +7,7 @@
  */
 
 import { isServerFault } from './data.ts';
+import { type FailoverFacts, joinedFailoverFacts } from './lost-writes.ts';
 import type { AcceptedFinding, Occurrence } from './occurrence.ts';
 import { list } from './phrases.ts';
 import type { NamesByPair, Recheck } from './recheck.ts';
@@ -96,7 +97,7 @@ export interface TimeNeeded {
 }
 
 /** The trials of the user's data under one kind of fault. */
-export interface DataFaultFacts {
+export interface DataFaultFacts extends FailoverFacts {
   readonly trials: number;
   /** The trials after which every invariant held. */
   readonly held: number;
@@ -152,6 +153,7 @@ export const sumOfTrials = (first: DataFaultFacts, second: DataFaultFacts): Data
   const left = trialsLeftIn(first) + trialsLeftIn(second);
   const joined = {
     ...counts,
+    ...joinedFailoverFacts([first, second]),
     trials: first.trials + second.trials,
     held: first.held + second.held,
     ...(warned > 0 && { warned }),

@@ -210,7 +210,7 @@ export const PLACEHOLDERS = [
   tableOf(['placeholder', 'value'], {
     '${NAME}':
       'A value or a cookie from a preparation, or else a variable of your environment or of the instance. `${order.id}` reaches into a JSON object that the preparation has printed.',
-    '{job}': 'A new number each time. It works in `--load` too.',
+    '{job}': 'A new number for each request, which its retry keeps. It works in `--load` too.',
   }),
   'These work in a command that starts a server, in `--server` or `--data`:',
   tableOf(['placeholder', 'value'], {

@@ -13,6 +13,7 @@ import type { Breach, FindingLabel, ProofLine } from '../../model/duty.ts';
 import type { EventOf } from '../../model/event.ts';
 import { BREACHES, breachClassOf } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { isShortfall } from '../../model/lost-writes.ts';
 import { duration, list, span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -277,7 +278,7 @@ export const warningFinding = (
     ...queryLines(bothCalls(calls), withRemarksOnHeld(remarks, race, run), ofFailover),
     ...linesOfFaults(race, calls, run),
   ];
-  const advice = (race.lostWrites?.harm === 'missing' && ofFailover.advice) || '';
+  const advice = (isShortfall(race.lostWrites?.harm) && ofFailover.advice) || '';
   const finding = findingFor(name, answer, happened, lines, { label, advice });
   return asNotice(withRoleNames(finding, run), `Warning: ${answer.output}`);
 };

@@ -9,7 +9,12 @@ import { deletesKeys, useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
-import type { LostWriteHarm, LostWrites } from '../../model/lost-writes.ts';
+import {
+  isShortfall,
+  JOB_WOULD_DECIDE,
+  type LostWriteHarm,
+  type LostWrites,
+} from '../../model/lost-writes.ts';
 import { duration, list } from '../../model/phrases.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import { WEB_INSTANCES } from '../../model/workers.ts';
@@ -17,14 +22,14 @@ import type { Diagnosis, Remark } from './call-mistake.ts';
 import { bothCalls, type Interleaving, type Race } from './interleaving.ts';
 import { faultLines, queryInWords } from './proof-lines.ts';
 
-const ON_MISSING_REPLICA: Readonly<Record<LostWriteHarm, string>> = {
+const ON_MISSING_REPLICA = {
   repeated:
     'undo that write and fail the request. While the first request waits, answer a duplicate with a status that makes its client retry, such as 503',
   number: 'fail the request, and leave its number unused',
   missing: 'fail the request, whose write may still take effect',
 };
 
-const waitForAll = (harm: LostWriteHarm): string =>
+const waitForAll = (harm: keyof typeof ON_MISSING_REPLICA): string =>
   `Or follow the write with WAIT for all replicas. If one is missing, ${ON_MISSING_REPLICA[harm]}. That refuses work for as long as a replica lags or is down, and WAIT for fewer replicas does not help.`;
 
 const IF_HARMLESS = 'If the difference does no harm, as in a log, pass its table to --ignore.';
@@ -41,11 +46,13 @@ const REMEDIES = {
   number:
     'Draw the number from a sequence of your database, which may leave gaps. A unique index alone would refuse the second request.',
   job: 'Store the job in your database, in the same transaction as the request, and enqueue it again until it is done (an outbox). That needs a periodic task, and a job that can run twice. If your application already does that, give it more time with --job-deadline.',
+  late: 'If a periodic task of yours finds such rows and enqueues their jobs again, give it more time with --job-deadline. If none does, the work is never done, so add one, and let the job be safe to run twice.',
   missing: 'Keep this data in your database, which costs a commit for each request.',
 } as const;
 
 const TITLES: Readonly<Record<LostWriteHarm, string>> = {
   missing: 'A failover loses confirmed work',
+  late: 'Confirmed work is not done after a failover',
   repeated: 'A confirmed request takes effect again after a failover',
   number: 'A number is given out twice after a failover',
 };
@@ -92,22 +99,36 @@ const remedyOf = (
   if (forgotten.some(usesRows)) {
     return repeats.some(isCall) ? `${REMEDIES.call} ${SYNCHRONOUS_STANDBY}` : SYNCHRONOUS_STANDBY;
   }
+  if (harm === 'late') return REMEDIES.late;
   if (harm !== 'missing') return remedyOfSurplus(harm, forgotten, repeats);
   const remedyOfLoss = profile?.isAsync ? REMEDIES.job : REMEDIES.missing;
   // A request that fails at WAIT would leave its earlier rows behind, without their job.
   return hasStoredRows ? remedyOfLoss : `${remedyOfLoss} ${waitForAll(harm)}`;
 };
 
-/** Work was found missing before the client's retry, which therefore has no part in that proof. */
+/** Work was found missing before the follow-up, which therefore has no part in that proof. */
 const queriesInProof = ({ harm, promotedAt }: LostWrites, calls: Interleaving): Exchange[] =>
-  bothCalls(calls).filter(({ at }) => harm !== 'missing' || at < promotedAt);
+  bothCalls(calls).filter(({ at }) => !isShortfall(harm) || at < promotedAt);
+
+/**
+ * A request may rightly make some writes again, such as that to an audit log. If no write names a
+ * harmed table, as with a function or in the run of an older version, any of them may be to blame.
+ */
+const harmfulAmong = (
+  writes: readonly Exchange[],
+  { tables = [] }: LostWrites,
+): readonly Exchange[] => {
+  const names = tables.flatMap((table) => table.split('.'));
+  const harmful = writes.filter((write) => names.includes(targetOf(write) ?? ''));
+  return harmful.length > 0 ? harmful : writes;
+};
 
 export const lostWriteDiagnosisOf = (
   lostWrites: LostWrites,
   calls: Interleaving,
   { traffic }: RunState,
 ): Diagnosis => {
-  const { writes, deciding, isConfirmed, promotedAt, harm, waited } = lostWrites;
+  const { writes, deciding, isConfirmed, promotedAt, harm, waited, needsJob } = lostWrites;
   const forgotten = writes.flatMap((id) => traffic.exchange(id) ?? []);
   const blamed = forgotten.filter(({ id }) => id === (deciding ?? id));
   const queries = queriesInProof(lostWrites, calls);
@@ -119,10 +140,11 @@ export const lostWriteDiagnosisOf = (
   const kept = lastingWrites(queries)
     .filter(isOfWork)
     .filter((write) => !forgotten.some(({ shape }) => shape === write.shape));
-  const repeats = kept.filter(
+  const madeAgain = kept.filter(
     ({ at, shape }) =>
       at > promotedAt && kept.some((one) => one.at < promotedAt && one.shape === shape),
   );
+  const repeats = harmfulAmong(madeAgain, lostWrites);
   const commentOn = (write: Exchange): string =>
     harm === 'repeated' && repeats.includes(write) ? 'takes effect again' : '';
   const remarks = [
@@ -147,17 +169,27 @@ export const lostWriteDiagnosisOf = (
   const what = list([...new Set(blamed.map(queryInWords))].slice(0, 2));
   const hasStoredRows = kept.some((write) => write.at < promotedAt && usesRows(write));
   const stillMissing =
-    waited && harm === 'missing' ? ` The work was still missing after ${duration(waited)}.` : '';
+    waited && isShortfall(harm)
+      ? ` The work was ${harm === 'late' ? 'not done' : 'still missing'} after ${duration(waited)}.`
+      : '';
   return {
     name: 'data:lost-write',
     happened: `The primary confirmed ${what}, and died before its replica had that.${stillMissing}`,
     ...(harm && {
       title: TITLES[harm],
-      advice: remedyOf(harm, blamed, { repeats, hasStoredRows }, calls),
+      advice: [
+        remedyOf(harm, blamed, { repeats, hasStoredRows }, calls),
+        ...(needsJob ? [JOB_WOULD_DECIDE] : []),
+      ].join(' '),
     }),
     ...proof,
   };
 };
+
+const FOLLOW_UPS_IN_WORDS = {
+  retry: 'the client sends its request again',
+  new: 'a new request comes',
+} as const;
 
 /** The test's part in the trial. It began before the first request, with the cut. */
 export const failoverLines = (
@@ -166,19 +198,19 @@ export const failoverLines = (
   calls: Interleaving,
   run: RunState,
 ): ProofLine[] => {
-  const { promotedAt } = lostWrites;
+  const { promotedAt, followUp = 'retry' } = lostWrites;
   const cut = run.faults.all.findLast(
     ({ kind, injectAt }) => kind === 'cut-replication' && injectAt <= from,
   );
   const faults = faultLines(run, cut?.injectAt ?? from, at);
-  const hasRetry = queriesInProof(lostWrites, calls).some(
+  const hasFollowUp = queriesInProof(lostWrites, calls).some(
     (query) => query.at > promotedAt && WEB_INSTANCES.includes(query.by),
   );
   const promotion = {
     at: promotedAt,
     line: faults.findLast((fault) => fault.at <= promotedAt)?.line ?? 0,
     actor: 'test',
-    text: `the replica takes over${hasRetry ? ', and the client sends its request again' : ''}`,
+    text: `the replica takes over${hasFollowUp ? `, and ${FOLLOW_UPS_IN_WORDS[followUp]}` : ''}`,
   };
   return [...faults, promotion];
 };

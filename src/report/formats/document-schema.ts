@@ -54,6 +54,19 @@ const dataFaults = z.record(
       count.describe('those of them in which the serial check gave a warning'),
     ),
     lost: z.exactOptional(count.describe('those in which a failover lost confirmed work')),
+    late: z.exactOptional(
+      z
+        .object({ trials: count, after: z.number() })
+        .describe('those in which confirmed work was not done, and the longest wait for it in ms'),
+    ),
+    forgottenKeys: z.exactOptional(
+      z.object({
+        families: names(
+          'the patterns of the keys that a failover forgot, and that no check judged',
+        ),
+        counters: names('those of them that hold a number which each request moves'),
+      }),
+    ),
     repeated: z.exactOptional(
       count.describe('those with a warning that a call to the work address took effect again'),
     ),

@@ -2,6 +2,7 @@
 
 import { FAILURE_CLASSES } from '../../judge/verdict/failure-class.ts';
 import type { SituationId } from '../../model/question.ts';
+import type { Millis } from '../../model/time.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
 import type { AnswerPart } from './answer-parts.ts';
 import type { QuestionRuns } from './question-evidence.ts';
@@ -29,6 +30,8 @@ export interface Answer extends QuestionRuns {
   readonly hasOnlyCaveats?: true;
   /** Set for a limit at which the servers lose confirmed work. It does not meet `--require`. */
   readonly losesWork?: true;
+  /** Confirmed work was not done after this time. That does not meet `--require` either. */
+  readonly lateAfter?: Millis;
   /** Set if it is not tested only because one scenario has no answer, while the others passed. */
   readonly isPartlyTested?: true;
   /** Set if the pass rests on the invariants, and not only on the checks of the lock. */
@@ -50,3 +53,9 @@ export interface Answer extends QuestionRuns {
 }
 
 export type QuestionAnswer = Answer & { readonly id: SituationId };
+
+export const lacksWork = ({
+  losesWork,
+  lateAfter,
+}: Pick<Answer, 'losesWork' | 'lateAfter'>): boolean =>
+  losesWork === true || lateAfter !== undefined;

@@ -5,10 +5,10 @@
 
 import { RISKS } from '../../model/failures.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
-import { anyOf, plural } from '../../model/phrases.ts';
+import { anyOf, duration, plural } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
 import { miscountOf } from '../../model/work-count.ts';
-import { type Answer, WARNING } from './answer.ts';
+import { type Answer, lacksWork, WARNING } from './answer.ts';
 import { risksOf } from './effects.ts';
 import { recoveryOf, whenInWords } from './failovers-in-words.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
@@ -76,7 +76,15 @@ const TROUBLES_IN_FAILOVER: readonly Trouble[] = [
 
 const lostWorkInWords = ({ situations }: TestResults): string[] => {
   const questions = situations.flatMap(({ losesWork, question }) => (losesWork ? question : []));
-  return questions.length > 0 ? [`confirmed work is lost if ${anyOf(questions)}`] : [];
+  const late = situations.flatMap(({ lateAfter, question }) =>
+    lateAfter === undefined
+      ? []
+      : `confirmed work is not done after ${duration(lateAfter)} if ${question}`,
+  );
+  return [
+    ...(questions.length > 0 ? [`confirmed work is lost if ${anyOf(questions)}`] : []),
+    ...late,
+  ];
 };
 
 /** Lost work and the trouble of instances, which are worth naming even beside a bug. */
@@ -101,7 +109,7 @@ const hasWarning = ({ label }: Answer): boolean => label === WARNING;
 
 /** The warnings of a failover that loses work are left out, since `lostWorkInWords` names that. */
 const warningsInWords = ({ facts, situations }: TestResults): string[] => {
-  const namesLoss = situations.some(({ losesWork }) => losesWork);
+  const namesLoss = situations.some(lacksWork);
   const [first, ...others] = findingsOfTest(facts)
     .filter((finding) => finding.level === 'warning' && isOpen(finding))
     .filter(({ fault }) => !namesLoss || fault !== LOST_WRITE);
@@ -125,7 +133,7 @@ const risksInWords = ({ situations, runs, facts }: TestResults): string[] => {
   );
   const canHappen = `work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
   if (harmed.length === 0) return risks.length > 0 ? [`${canHappen} in other scenarios`] : [];
-  const isSaid = harmed.every((row) => hasWarning(row) || (row.isOfData && row.losesWork));
+  const isSaid = harmed.every((row) => hasWarning(row) || (row.isOfData && lacksWork(row)));
   return isSaid ? [] : [`${canHappen} in ${shareInWords(harmed, situations)}`];
 };
 

@@ -6,6 +6,7 @@ import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { list } from '../../model/phrases.ts';
 import { failureInWords, type TestFacts } from '../../model/test-facts.ts';
 import { OUT_OF_TIME } from '../../model/work-count.ts';
+import { lacksWork } from './answer.ts';
 import { namesFailover, whyUnjudged } from './data-answers.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
 import { brokenReplaysInWords } from './recording-in-words.ts';
@@ -31,13 +32,13 @@ export const objectionInWords = ({ text, unfinished = [] }: TestObjection): stri
   unfinished.length === 0 ? text : `${text} ${NOT_FINISHED}: ${unfinished.join('; ')}.`;
 
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
-  answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats, losesWork }) => {
+  answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats, ...answer }) => {
     const isUntested = outcome === 'not-tested';
     const isMet = outcome === 'survives' || hasOnlyCaveats;
     // Another part of `--shard` may have tested the question.
     const isLeftToOtherParts = isUntested && isPart;
     if (!facts.required.includes(id) || isMet || isLeftToOtherParts) return [];
-    const exitCodeIfFailed = losesWork ? EXIT.violated : exitCodeOfFailures(runs);
+    const exitCodeIfFailed = lacksWork(answer) ? EXIT.violated : exitCodeOfFailures(runs);
     return {
       title: `${id} is required`,
       text: `--require ${id} is not met (${label}: ${effect}).`,

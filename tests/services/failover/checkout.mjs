@@ -17,6 +17,8 @@ const sql = (text, ...values) => pool.query(text, values);
 if (role === 'migrate') {
   await pool.query(`
     CREATE TABLE payments (request text ${REMEDY === 'database' ? 'UNIQUE' : ''});
+    CREATE TABLE attempts (action text);
+    CREATE TABLE tickets (request text UNIQUE, number int);
     CREATE TABLE orders (number int);
     CREATE SEQUENCE order_numbers;
     CREATE TABLE outbox (job uuid PRIMARY KEY, due timestamptz DEFAULT now() + interval '2 s');
@@ -54,6 +56,24 @@ const routes = {
     if (!result) return 409;
     if (!isReplicated) return redis.del('{shop}:paid:7').then(() => 503);
     await sql("INSERT INTO payments VALUES ('a7')");
+    return 201;
+  },
+
+  // The mistake: the client's idempotency key is only in Redis.
+  async '/transfers'({ headers }) {
+    const key = headers['idempotency-key'];
+    await sql("INSERT INTO attempts VALUES ('transfer')");
+    if (await redis.set(`{shop}:seen:${key}`, '1', 'EX', 600, 'NX')) {
+      await sql('INSERT INTO payments VALUES ($1)', key);
+    }
+    return 201;
+  },
+
+  // The mistake: the unique index stops a retry, but a new request gets the forgotten number.
+  async '/tickets'({ headers }) {
+    const number = await redis.incr('{shop}:ticket-number');
+    const key = headers['idempotency-key'];
+    await sql('INSERT INTO tickets VALUES ($1, $2) ON CONFLICT DO NOTHING', key, number);
     return 201;
   },
 
@@ -126,7 +146,7 @@ const work = async () => {
 
 if (role === 'web') {
   createServer(async (request, response) => {
-    const status = await routes[request.url]().catch((error) => report(error) ?? 500);
+    const status = await routes[request.url](request).catch((error) => report(error) ?? 500);
     response.writeHead(status).end();
   }).listen(PORT, '127.0.0.1');
 }

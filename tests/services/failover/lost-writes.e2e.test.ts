@@ -34,6 +34,26 @@ it('names the idempotency key among the keys that a failover forgets', LIMIT, as
   expect(code).toBe(1);
 });
 
+const withKey = (key: string, route: string): string[] => [
+  ...[...FAILOVER, '--header', `Idempotency-Key: ${key}`],
+  ...checkoutOptions(route, 'managed'),
+];
+
+it('retries with the same {job}, and blames only the payment', LIMIT, async () => {
+  const { code, findings } = await answerOf(...withKey('{job}', '/transfers'));
+  const repeated = findings[0]?.breach.proof.filter(({ outcome }) => outcome?.includes('again'));
+  expect(repeated).toMatchObject([{ text: expect.stringContaining('INTO payments') }]);
+  expect(code).toBe(1);
+});
+
+it('finds a forgotten counter with a new request, although the key is fixed', LIMIT, async () => {
+  const { code, findings } = await answerOf(...withKey('ticket-1', '/tickets'));
+  expect(findings).toMatchObject([
+    { breach: { title: expect.stringContaining('given out twice') } },
+  ]);
+  expect(code).toBe(1);
+});
+
 it('finds that WAIT for one of two replicas gives out a number twice', LIMIT, async () => {
   const options = checkoutOptions('/orders', 'sentinel', 'wait-1');
   const { code, findings } = await answerOf(...FAILOVER, ...options);
@@ -51,6 +71,13 @@ it('calls a lost job a limit, which fails only --require failover', LIMIT, async
   expect(code).toBe(1);
 });
 
+it('does not call the job of a stored row lost, but fails --require failover', LIMIT, async () => {
+  const options = ['--job-deadline', '3s', ...checkoutOptions('/parcels', 'managed')];
+  const { code, trials } = await answerOf(...REQUIRED, ...options);
+  expect(trials).toEqual({ trials: 1, held: 1, warned: 1, late: { trials: 1, after: 3_000 } });
+  expect(code).toBe(1);
+});
+
 it.for([
   ['/invoices', 'database'],
   ['/payments', 'wait-1'],
@@ -58,7 +85,7 @@ it.for([
 ] as const)('passes %s with the remedy %s', LIMIT, async ([route, remedy]) => {
   const options = checkoutOptions(route, 'managed', remedy);
   const { code, findings, trials } = await answerOf(...REQUIRED, ...options);
-  expect({ code, findings, trials }).toEqual({
+  expect({ code, findings, trials }).toMatchObject({
     code: 0,
     findings: [],
     trials: { trials: 1, held: 1 },
@@ -76,12 +103,13 @@ it('only warns of a forgotten throttle, although a session is forgotten too', LI
   expect(code).toBe(0);
 });
 
-it('warns of a forgotten key that never expires, but not of a session', LIMIT, async () => {
+it('names the forgotten keys of a pass, and the counters among them', LIMIT, async () => {
   const options = ['--ignore', 'column:orders.number', ...checkoutOptions('/orders', 'managed')];
-  const { code, findings } = await answerOf(...REQUIRED, ...options);
-  expect(findings).toMatchObject([
-    { level: 'warning', notes: [expect.stringContaining('order-number, which never expires')] },
-  ]);
+  const { code, trials } = await answerOf(...REQUIRED, ...options);
+  expect(trials?.forgottenKeys).toEqual({
+    families: ['{shop}:order-number', '{shop}:rate:*', '{shop}:session:*'],
+    counters: ['{shop}:order-number', '{shop}:rate:*'],
+  });
   expect(code).toBe(0);
 });
 

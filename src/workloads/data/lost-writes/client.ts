@@ -1,6 +1,6 @@
-/** Plays the client of the trial `lost-write`, which waits for its reply and then tries again. */
+/** Plays the client of the trial `lost-write`, which waits for its reply and then follows it up. */
 
-import { lastingWrites } from '../../../history/call-effects.ts';
+import { lastingWrites, targetOf } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -18,9 +18,18 @@ const RETRY_PAUSE: Millis = 500;
 
 const hasReturned = (call: AppCall): boolean => call.returned() !== undefined;
 
-/** Whether the call has written anything that a failover cannot forget. */
-export const hasChangedData = (call: AppCall, isReplicated: IsReplicated): boolean =>
-  !lastingWrites(call.queries()).every(isReplicated);
+/**
+ * Whether the call has written anything that a failover cannot forget.
+ * @param except tables that do not count
+ */
+export const hasChangedData = (
+  call: AppCall,
+  isReplicated: IsReplicated,
+  except: readonly string[] = [],
+): boolean =>
+  lastingWrites(call.queries()).some(
+    (write) => !isReplicated(write) && !except.includes(targetOf(write) ?? ''),
+  );
 
 /**
  * Whether the call has stopped short of its usual writes, although it has sent no `WAIT`, and none
@@ -69,17 +78,32 @@ export const awaitConfirmation = async (
   );
 };
 
+interface FollowUpOptions {
+  readonly call: PlannedCall;
+  /** A try that has failed after writing only to these tables is repeated. */
+  readonly tablesOfAttempts: readonly string[];
+  readonly beforeEachTry: () => Promise<void>;
+}
+
 /**
- * Sends the request until it no longer fails, or until a failed try has changed the data.
+ * Sends the follow-up until it no longer fails, or until a failed try has changed the data.
  * @returns false if every try has failed without any effect
  */
-export const resend = (bed: DataBed, round: Round, retry: PlannedCall): Promise<boolean> => {
+export const sendFollowUp = (
+  bed: DataBed,
+  round: Round,
+  options: FollowUpOptions,
+): Promise<boolean> => {
   const hasArrived = async (): Promise<boolean> => {
-    await round.start(retry);
+    await options.beforeEachTry();
+    await round.start(options.call);
     const call = round.made.at(-1) as AppCall;
     await awaitOrGiveUp(bed, call);
     await round.finish();
-    return call.returned()?.reply.outcome !== 'unknown' || hasChangedData(call, replicatedIn(bed));
+    return (
+      call.returned()?.reply.outcome !== 'unknown' ||
+      hasChangedData(call, replicatedIn(bed), options.tablesOfAttempts)
+    );
   };
   return bed.until(hasArrived, RETRY_LIMIT, RETRY_PAUSE);
 };

@@ -1,8 +1,4 @@
-/**
- * Finds out which of the keys that a failover would forget matters. A request may write a session,
- * a rate limit and an idempotency key, and the failover forgets all three. So the test first undoes
- * only some of them between two requests, on healthy servers, and sees whether that does harm.
- */
+/** Describes the keys that a failover forgets, and searches them for those that matter. */
 
 import type { Exchange } from '../../../history/traffic.ts';
 import { grouped } from '../../../model/grouped.ts';
@@ -10,8 +6,6 @@ import type { KeyChange } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 
-/** A key that lives for less than this is taken for a throttle, which may rightly be lost. */
-const SHORT_LIFE: Millis = 3_600_000;
 /** Each family costs two more requests. A queue has more families, and its job is done by then. */
 const MOST_FAMILIES_TRIED = 8;
 
@@ -22,6 +16,11 @@ export interface KeyFamily {
   readonly lifetime: Millis;
   /** The request has only deleted them. */
   readonly isRemoved: boolean;
+  /** It has lowered a number that was stored before, such as a stock. */
+  readonly isLowered: boolean;
+  readonly keys: readonly string[];
+  /** What it has stored in them. That is the user's data, and stays in memory. */
+  readonly values: readonly string[];
 }
 
 export const familyOfKey = (key: string): string => keyFamilyOf({ keys: [key] });
@@ -48,26 +47,40 @@ export const familiesChangedBy = (
         ...alike.map(({ before, after }) => (after ?? before)?.ttl ?? Number.POSITIVE_INFINITY),
       ),
       isRemoved: alike.every(({ after }) => after === undefined),
+      isLowered: alike.some(({ before, after }) => Number(after?.value) < Number(before?.value)),
+      keys: alike.map(({ key }) => key),
+      values: alike.flatMap(({ after }) => after?.value ?? []),
     }));
 };
 
-export const isShortLived = ({ lifetime }: KeyFamily): boolean => lifetime < SHORT_LIFE;
+export const GRAVITY = { none: 0, warning: 1, bug: 2 } as const;
+
+type GravityOf = (undone: readonly KeyFamily[]) => Promise<number>;
 
 /**
- * @param harms says whether the data goes wrong if only these families are undone
- * @returns the families that are enough for the harm, or none if the experiments show no such
+ * @param gravityOf says how wrong the data goes if only these families are undone
+ * @returns as few families as are enough for the gravest harm, or none if there is no harm
  */
 export const findDecidingFamilies = async (
   families: readonly KeyFamily[],
-  harms: (undone: readonly KeyFamily[]) => Promise<boolean>,
+  gravityOf: GravityOf,
 ): Promise<readonly KeyFamily[]> => {
-  if (families.length < 2 || !(await harms(families))) return [];
-  const shortLived = families.filter(isShortLived);
-  const lasting = families.filter((family) => !isShortLived(family));
-  if (lasting.length === 0) return shortLived;
-  // A lasting key comes first, since its harm is a bug even if a throttle is forgotten as well.
-  for (const family of lasting.slice(0, MOST_FAMILIES_TRIED)) {
-    if (await harms([family])) return [family];
+  const gravity = families.length > 0 ? await gravityOf(families) : GRAVITY.none;
+  if (gravity === GRAVITY.none) return [];
+  if (families.length === 1) return families;
+  // The lifetime only chooses the order: a key that is meant to last is the likelier cause.
+  const candidates = families
+    .toSorted(
+      (one, other) => Number(other.lifetime > one.lifetime) - Number(other.lifetime < one.lifetime),
+    )
+    .slice(0, MOST_FAMILIES_TRIED);
+  for (const family of candidates) {
+    if ((await gravityOf([family])) >= gravity) return [family];
   }
-  return shortLived.length > 0 && (await harms(shortLived)) ? shortLived : [];
+  let needed = families;
+  for (const family of candidates) {
+    const others = needed.filter((other) => other !== family);
+    if (others.length > 1 && (await gravityOf(others)) >= gravity) needed = others;
+  }
+  return needed;
 };

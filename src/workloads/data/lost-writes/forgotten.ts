@@ -6,21 +6,16 @@ import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import { coversKey } from '../../../model/data-names.ts';
 import type { AppCall } from '../calls/calls.ts';
-import {
-  familiesOfWrite,
-  familyOfKey,
-  isShortLived,
-  type KeyFamily,
-  keysOfWrite,
-} from './forgotten-keys.ts';
+import type { Blame } from './comparer.ts';
+import { familiesOfWrite, familyOfKey, type KeyFamily, keysOfWrite } from './forgotten-keys.ts';
 import type { Loss } from './harm.ts';
 import type { IsReplicated } from './replicated.ts';
+import { mayBeDisposable } from './undecided.ts';
 
-export interface Forgotten {
+/** `blamed` has the families that the rehearsal has found to do the harm, or else all of them. */
+export interface Forgotten extends Blame {
   readonly writes: readonly Exchange[];
   readonly families: readonly KeyFamily[];
-  /** The families that an experiment has found to do the harm, or else all of them. */
-  readonly blamed: readonly KeyFamily[];
   readonly isConfirmed: boolean;
   /** The request was refused or has failed, and the lag was not the reason. */
   readonly isRefusedAnyway: boolean;
@@ -33,13 +28,15 @@ export const replicatedWritesOf = (call: AppCall, isReplicated: IsReplicated): E
     (write) => isReplicated(write) && (usesRows(write) || keysOfWrite(write).length > 0),
   );
 
-/** A cache or a short-lived key is no work, even if Redis is the application's only store. */
+/** Even if Redis is the application's only store, a cache or a rate limit is no work. */
 export const lossOf = (
   { writes, families }: Forgotten,
   { requests: places }: CallProfile,
 ): Loss => {
   const caches = places.flatMap(({ role, touches = [] }) => (role === 'cache' ? touches : []));
-  const work = families.filter((family) => !isShortLived(family) && !caches.includes(family.name));
+  const work = families.filter(
+    (family) => !mayBeDisposable(family) && !caches.includes(family.name),
+  );
   const keys = writes
     .flatMap(keysOfWrite)
     .filter((key) => work.some(({ name }) => name === familyOfKey(key)));

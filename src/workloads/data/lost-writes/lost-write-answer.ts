@@ -1,10 +1,10 @@
 /** Decides what the comparison of the data means for a trial `lost-write`. */
 
-import { coversKey, isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
-import type { LostWriteHarm } from '../../../model/lost-writes.ts';
+import { coversKey, isKeyName, KEY_PREFIX, nameOfFamily } from '../../../model/data-names.ts';
+import { patternOfKey } from '../../../model/key-pattern.ts';
+import { type ForgottenKeys, JOB_WOULD_DECIDE } from '../../../model/lost-writes.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { shellWords } from '../../../model/shell-words.ts';
-import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { type Mismatch, mayBeChance } from '../serial/comparison.ts';
 import { differenceInWords, harmOf } from '../serial/difference.ts';
@@ -16,20 +16,19 @@ import {
 } from '../serial/serial-answer.ts';
 import { AS_IN_TURN, differs, NO_BUG, pairInWords } from '../serial/serial-words.ts';
 import { type Warning, type WarningText, warningFrom } from '../serial/warning.ts';
-import { isShortLived, type KeyFamily } from './forgotten-keys.ts';
-
-/** The data at one moment, beside the same requests without a failover. */
-export interface Comparison {
-  readonly evidence: Evidence;
-  /** Undefined if the data is the same. */
-  readonly mismatch: Mismatch | undefined;
-  readonly harm: LostWriteHarm | undefined;
-}
+import type { Comparison } from './comparer.ts';
+import { tablesOfAttempts, type Usual } from './effects.ts';
+import type { KeyFamily } from './forgotten-keys.ts';
+import type { Harm, Shortfall } from './harm.ts';
+import { isCounter } from './shared-numbers.ts';
+import { type Doubt, isBug, type Surplus } from './surplus.ts';
 
 export interface LostWriteFacts {
   readonly afterFailover: Comparison;
-  /** Undefined if the request was not sent again. */
-  readonly afterRetry: Comparison | undefined;
+  /** Undefined if no follow-up was sent. */
+  readonly afterFollowUp: Comparison | undefined;
+  readonly usual: Usual;
+  readonly harm: Harm;
   readonly isConfirmed: boolean;
   /** The keys that have done the harm, or else all forgotten ones. */
   readonly blamed: readonly KeyFamily[];
@@ -38,8 +37,6 @@ export interface LostWriteFacts {
   readonly isAsync: boolean;
   /** The values of `--ignore`. */
   readonly ignored: readonly string[];
-  /** How long the test has waited for missing work. */
-  readonly waited: Millis | undefined;
 }
 
 const PASSED = { result: 'holds', output: AS_IN_TURN } as const;
@@ -54,17 +51,47 @@ const warningOn = (
     ? [withDifference(textOf(nameOf(evidence), differenceInWords(mismatch)), evidence, mismatch)]
     : [];
 
-const lostWork =
-  (waited: Millis | undefined) =>
-  (name: string, what: string): WarningText => ({
-    kind: 'lost-work',
-    text: `A failover can lose the work of ${name} after its client was told that it had succeeded. That shows in ${what}${waited ? `, also after ${duration(waited)}` : ''}. This is a limit of asynchronous replication, so it fails the test only with --require failover, or if an invariant forbids it.`,
-  });
+const ONLY_IF_REQUIRED =
+  'it fails the test only with --require failover, or if an invariant forbids it';
 
-const lostThrottle = (name: string, what: string): WarningText => ({
-  kind: 'lost-throttle',
-  text: `After a failover, ${name} can take effect once more than usual, which shows in ${what}. That is only a warning, since the forgotten key lives for less than an hour or leads to status 429, as a throttle does. If it is an idempotency key, store it in your database under a unique index. To fail the test on this, state an invariant.`,
-});
+/** Both have one kind, so that a baseline knows the finding whichever it is. */
+const shortfallInWords =
+  ({ kind, waited }: Shortfall) =>
+  (name: string, what: string): WarningText =>
+    kind === 'late'
+      ? {
+          kind: 'lost-work',
+          title: `Confirmed work in ${what} is not done ${duration(waited)} after a failover`,
+          text: `A failover has forgotten the job of ${name}, after its client was told that it had succeeded. A row of the request is stored, but the rest was not done after ${duration(waited)}, which shows in ${what}. A periodic task may yet do it, so ${ONLY_IF_REQUIRED}.`,
+        }
+      : {
+          kind: 'lost-work',
+          text: `A failover can lose the work of ${name} after its client was told that it had succeeded. That shows in ${what}${waited ? `, also after ${duration(waited)}` : ''}. This is a limit of asynchronous replication, so ${ONLY_IF_REQUIRED}.`,
+        };
+
+const STATE_INVARIANT = 'If it must not happen, state an invariant with --verify-sql or --verify.';
+
+const DOUBTS: Readonly<Record<Doubt, string>> = {
+  throttle: `Without a failover, a further request is kept from that write too, as by a throttle or a cache. ${STATE_INVARIANT}`,
+  stopped: `The request was still kept from the rest of its work, as by a unique index, so that write may only record the attempt. ${STATE_INVARIANT}`,
+  expired: `The forgotten key would have expired by then without a failover too. ${STATE_INVARIANT}`,
+  'no-counter': `Nothing shows that this value comes from a counter. ${STATE_INVARIANT}`,
+  'no-new-request': JOB_WOULD_DECIDE,
+  'may-restart': `The forgotten counter expires, and may then give out its numbers again without any failover. ${STATE_INVARIANT}`,
+};
+
+const surplusInWords =
+  ({ kind, tables, doubt = 'throttle' }: Surplus) =>
+  (name: string): WarningText => {
+    const seen =
+      kind === 'repeated'
+        ? `${name} can write to ${list(tables)} once more than usual`
+        : `two requests ${name} can store the same value in ${list(tables)}, where each usually has its own`;
+    return {
+      kind: doubt === 'no-counter' ? 'after-failover' : 'lost-throttle',
+      text: `After a failover has forgotten a key, ${seen}. That proves no bug. ${DOUBTS[doubt]}`,
+    };
+  };
 
 const halfDone = (name: string, what: string): WarningText => ({
   kind: 'half-done',
@@ -91,6 +118,32 @@ const unjudgedKeysIn = ({ afterFailover: { evidence }, forgotten, ignored }: Los
     .filter(({ what }) => !evidence.reference.isData(what))
     .filter(({ name }) => !ignored.some((value) => coversKey(value, name.replaceAll('*', '1'))));
 
+/** The comparison leaves the keys of a queue out, and the job's own result speaks for those. */
+const keysBesideQueueIn = (facts: LostWriteFacts) => {
+  const compared = facts.usual.alone.flatMap(({ changes }) => changes);
+  const isCompared = (key: string): boolean => compared.some(({ table }) => coversKey(table, key));
+  return unjudgedKeysIn(facts).filter(({ keys }) => !facts.isAsync || keys.some(isCompared));
+};
+
+const namesOf = (families: readonly KeyFamily[]): string[] => [
+  ...new Set(
+    families
+      .flatMap(({ keys }) => keys)
+      .map((key) => nameOfFamily(patternOfKey(key)).slice(KEY_PREFIX.length)),
+  ),
+];
+
+/** Two requests cannot show whether a counter is a stock or a rate limit, so the report names it. */
+export const forgottenKeysIn = (facts: LostWriteFacts): ForgottenKeys | undefined => {
+  const families = keysBesideQueueIn(facts);
+  const isNumber = ({ values }: KeyFamily): boolean =>
+    values.every((value) => Number.isFinite(Number(value)));
+  const counters = families.filter((family) => isCounter(family, facts.usual) && isNumber(family));
+  return families.length > 0
+    ? { families: namesOf(families), counters: namesOf(counters) }
+    : undefined;
+};
+
 /** A cache may lose any entry, but is harmed by one that should have gone. */
 const staleKeysIn = (facts: LostWriteFacts): Warning[] =>
   unjudgedKeysIn(facts)
@@ -101,33 +154,23 @@ const staleKeysIn = (facts: LostWriteFacts): Warning[] =>
       return warningOnKey({ kind: 'keys', text }, what, 'deleted', 'still there');
     });
 
-/**
- * A session or a rate limit expires. A key that does not may be a stock as well as a count of
- * visits, and two requests cannot show which.
- */
-const permanentKeysIn = (facts: LostWriteFacts): Warning[] => {
-  const { evidence } = facts.afterFailover;
-  // The comparison leaves the keys of a queue out, and the job's own result speaks for those.
-  const isCompared = (what: string): boolean =>
-    evidence.reference.serial.some(({ changes }) => changes.some(({ table }) => table === what));
-  return unjudgedKeysIn(facts)
-    .filter(({ lifetime, isRemoved }) => lifetime === Number.POSITIVE_INFINITY && !isRemoved)
-    .filter(({ what }) => !facts.isAsync || isCompared(what))
+/** What a request has taken from a stored number can be taken again. */
+const loweredKeysIn = (facts: LostWriteFacts): Warning[] =>
+  keysBesideQueueIn(facts)
+    .filter(({ isLowered }) => isLowered)
     .map(({ what }) => {
-      const text = `A failover can forget what ${nameOf(evidence)} has written to ${what}, which never expires. The test cannot tell whether that does harm. It does for a stock, a balance or a job for later, which belong in your database. To fail the test on this, state an invariant. To accept it, add --ignore ${shellWords([what])}.`;
-      return warningOnKey({ kind: 'forgotten-key', text }, what, 'written', 'as before');
+      const text = `A failover can undo what ${nameOf(facts.afterFailover.evidence)} has subtracted from ${what}, while the request's rows stay. The test cannot tell whether that does harm. It does for a stock or a balance, which belong in your database. To fail the test on this, state an invariant. To accept it, add --ignore ${shellWords([what])}.`;
+      return warningOnKey({ kind: 'forgotten-key', text }, what, 'lowered', 'as before');
     });
+
+/**
+ * A queue or an audit log rightly counts another attempt, a cache is behind, and calls have a check
+ * of their own.
+ */
+const isOnlyBookkeeping = ({ evidence, mismatch }: Comparison, usual: Usual): boolean => {
+  const ofAttempts = [...evidence.queues, ...tablesOfAttempts(usual), WORK_NODE];
+  return (mismatch?.tables ?? []).every((table) => ofAttempts.includes(table) || isKeyName(table));
 };
-
-const onlyThrottles = ({ blamed, afterFailover: { evidence } }: LostWriteFacts): boolean =>
-  (blamed.length > 0 && blamed.every(isShortLived)) ||
-  evidence.reference.serial.some(({ calls }) => calls[1]?.inShort === '429');
-
-/** A queue rightly counts another attempt, a cache is behind, and calls have a check of their own. */
-const isOnlyBookkeeping = ({ evidence, mismatch }: Comparison): boolean =>
-  (mismatch?.tables ?? []).every(
-    (table) => evidence.queues.includes(table) || isKeyName(table) || table === WORK_NODE,
-  );
 
 const bugOf = (evidence: Evidence, mismatch: Mismatch): SerialAnswer => ({
   result: 'broken',
@@ -143,33 +186,29 @@ const withWarnings = (warnings: readonly Warning[]): SerialAnswer =>
     ? { result: 'holds', output: list(warnings.map(({ text }) => text)), warnings }
     : PASSED;
 
-export const hasSurplus = (comparison: Comparison | undefined): boolean =>
-  comparison?.harm === 'repeated' || comparison?.harm === 'number';
-
 /** What the data shows when an invariant has failed, which then needs no verdict of its own. */
 export const answerBesideInvariant = ({
   afterFailover,
-  afterRetry,
+  afterFollowUp,
 }: LostWriteFacts): SerialAnswer => {
-  const { evidence, mismatch } = afterRetry ?? afterFailover;
+  const { evidence, mismatch } = afterFollowUp ?? afterFailover;
   return mismatch ? bugOf(evidence, mismatch) : PASSED;
 };
 
 export const answerOnLostWrites = (facts: LostWriteFacts): SerialAnswer => {
-  const { afterFailover, afterRetry, isConfirmed, waited } = facts;
-  const last = afterRetry ?? afterFailover;
-  if (!isConfirmed) return withWarnings(isOnlyBookkeeping(last) ? [] : warningOn(last, halfDone));
-  if (last.mismatch && hasSurplus(last) && !onlyThrottles(facts)) {
+  const { afterFailover, afterFollowUp, isConfirmed, usual, blamed } = facts;
+  const { shortfall, surplus } = facts.harm;
+  const last = afterFollowUp ?? afterFailover;
+  const differsInWork = !isOnlyBookkeeping(last, usual);
+  if (!isConfirmed) return withWarnings(differsInWork ? warningOn(last, halfDone) : []);
+  if (last.mismatch && surplus && isBug(surplus, blamed))
     return bugOf(last.evidence, last.mismatch);
-  }
 
-  const isMissing = afterFailover.harm === 'missing';
-  const hasOtherResult = !isMissing && !hasSurplus(last) && !isOnlyBookkeeping(last);
   return withWarnings([
-    ...(isMissing ? warningOn(afterFailover, lostWork(waited)) : []),
-    ...(hasSurplus(last) ? warningOn(last, lostThrottle) : []),
-    ...(hasOtherResult ? warningOn(last, otherResult) : []),
+    ...(shortfall ? warningOn(afterFailover, shortfallInWords(shortfall)) : []),
+    ...(surplus ? warningOn(last, surplusInWords(surplus)) : []),
+    ...(differsInWork && !shortfall && !surplus ? warningOn(last, otherResult) : []),
     ...staleKeysIn(facts),
-    ...(hasSurplus(last) ? [] : permanentKeysIn(facts)),
+    ...(surplus ? [] : loweredKeysIn(facts)),
   ]);
 };

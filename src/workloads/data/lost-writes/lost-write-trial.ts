@@ -1,10 +1,11 @@
 /** Plays one trial `lost-write`. The README of this folder has its steps and its verdicts. */
 
 import { doesWorkOf } from '../../../history/call-queries.ts';
-import { ONLY_PAIR, type Pair } from '../../../model/app-request.ts';
+import { FOLLOW_UPS, ONLY_PAIR } from '../../../model/app-request.ts';
 import { type CallProfile, hasWorkEffects, profilesOfTrial } from '../../../model/data.ts';
-import { LOST_WRITE, type LostWriteHarm } from '../../../model/lost-writes.ts';
-import type { Millis, Nanos } from '../../../model/time.ts';
+import { isShortfall, LOST_WRITE, type LostWrites } from '../../../model/lost-writes.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
@@ -14,35 +15,41 @@ import { sendsWait } from '../plan/plan-data.ts';
 import type { Observation, PlayOrder } from '../serial/observation.ts';
 import { withRepeat } from '../serial/repeat-answer.ts';
 import type { Repeat, RepeatCheck } from '../serial/repeat-check.ts';
-import { mismatchIn, type SerialAnswer } from '../serial/serial-answer.ts';
+import type { SerialAnswer } from '../serial/serial-answer.ts';
 import type { SerialCheck } from '../serial/serial-check.ts';
 import type { Round } from '../trials/round.ts';
 import type { RoundStarter } from '../trials/round-starter.ts';
-import { REQUEST_AND_RETRY, type Script, type StoredTrial } from '../trials/script.ts';
+import { REQUEST_AND_FOLLOW_UP, type Script, type StoredTrial } from '../trials/script.ts';
+import type { FailoverMarks } from '../trials/trial-outcome.ts';
 import {
   awaitConfirmation,
   awaitOrGiveUp,
   hasChangedData,
   hasStoppedForOtherReason,
-  resend,
+  sendFollowUp,
 } from './client.ts';
+import { type Blame, Comparer, type Comparison, type LostWriteRequests } from './comparer.ts';
+import { tablesOfAttempts } from './effects.ts';
 import { decidingWriteOf, type Forgotten, lossOf, replicatedWritesOf } from './forgotten.ts';
+import { familiesChangedBy } from './forgotten-keys.ts';
 import {
-  familiesChangedBy,
-  familyOfKey,
-  findDecidingFamilies,
-  type KeyFamily,
-} from './forgotten-keys.ts';
-import { harmIn, type Loss } from './harm.ts';
+  gravestSurplusIn,
+  type Harm,
+  hasStoredWork,
+  type Loss,
+  type Shortfall,
+  tablesLackingWork,
+} from './harm.ts';
 import { LaggingFailover } from './lagging-failover.ts';
 import {
   answerBesideInvariant,
   answerOnLostWrites,
-  type Comparison,
-  hasSurplus,
+  forgottenKeysIn,
   type LostWriteFacts,
 } from './lost-write-answer.ts';
+import { Rehearsal } from './rehearsal.ts';
 import { type IsReplicated, replicatedIn } from './replicated.ts';
+import { isBug, type Surplus } from './surplus.ts';
 import { enqueuesJob, haveWorkersReturned, pollersAmong } from './workers.ts';
 
 const JOB_WAS_DONE = 'the test could not keep the job waiting until the primary had died';
@@ -52,8 +59,8 @@ export const REFUSED_ANYWAY =
   'the request was refused before its writes, as by a rate limit, so there was nothing to forget';
 const RETRY_FAILED = 'the request kept failing after the failover; see the situation recovery';
 
-const NO_LOSS: Loss = { shapes: [], hasForgotten: () => false };
-const [FIRST_CALL, RETRY] = REQUEST_AND_RETRY;
+const NO_BLAME: Blame = { blamed: [], series: undefined };
+const [FIRST_CALL, FOLLOW_UP] = REQUEST_AND_FOLLOW_UP;
 
 export interface LostWriteContext {
   readonly bed: DataBed;
@@ -72,15 +79,17 @@ export interface LostWriteRound {
   readonly serial: SerialAnswer | undefined;
   /** Why correct data proves nothing here. */
   readonly whyUntested: string | undefined;
+  readonly marks?: FailoverMarks;
 }
 
 /** What the test has seen on the new primary. */
-interface Aftermath extends Pick<LostWriteFacts, 'waited'> {
+interface Aftermath {
   readonly promotedAt: Nanos;
+  readonly harm: Harm;
   /** Both are undefined if the serial check is off. */
   readonly afterFailover: Comparison | undefined;
-  readonly afterRetry: Comparison | undefined;
-  readonly hasRetryFailed: boolean;
+  readonly afterFollowUp?: Comparison | undefined;
+  readonly hasFollowUpFailed?: boolean;
 }
 
 interface RepeatedCall {
@@ -88,16 +97,39 @@ interface RepeatedCall {
   readonly observation: Observation;
 }
 
-const harmOf = ({ afterRetry, waited }: Aftermath): LostWriteHarm | undefined => {
-  if (hasSurplus(afterRetry)) return afterRetry?.harm;
-  return waited === undefined ? undefined : 'missing';
+const whyUntested = (forgotten: Forgotten, aftermath: Aftermath): string | undefined => {
+  if (aftermath.harm.shortfall) return undefined;
+  if (forgotten.isRefusedAnyway) return REFUSED_ANYWAY;
+  if (aftermath.hasFollowUpFailed) return RETRY_FAILED;
+  return forgotten.hasJobEscaped ? JOB_WAS_DONE : undefined;
 };
 
-const whyUntested = (forgotten: Forgotten, aftermath: Aftermath): string | undefined => {
-  if (aftermath.waited !== undefined) return undefined;
-  if (forgotten.isRefusedAnyway) return REFUSED_ANYWAY;
-  if (aftermath.hasRetryFailed) return RETRY_FAILED;
-  return forgotten.hasJobEscaped ? JOB_WAS_DONE : undefined;
+/** The one harm that the proof is about. */
+const mainHarmOf = (
+  { shortfall, surplus }: Harm,
+  { blamed }: Forgotten,
+  repeated: RepeatedCall | undefined,
+): Pick<LostWrites, 'harm' | 'tables' | 'needsJob'> => {
+  if (repeated) {
+    const tables = surplus?.kind === 'repeated' ? surplus.tables : [];
+    return { harm: 'repeated', tables: [...tables, WORK_NODE] };
+  }
+  if (surplus && (isBug(surplus, blamed) || !shortfall)) {
+    const needsJob = surplus.doubt === 'no-new-request';
+    return { harm: surplus.kind, tables: surplus.tables, ...(needsJob && { needsJob }) };
+  }
+  return shortfall ? { harm: shortfall.kind, tables: shortfall.tables } : {};
+};
+
+const marksOf = (facts: LostWriteFacts): FailoverMarks => {
+  const { shortfall } = facts.harm;
+  const forgottenKeys = facts.isConfirmed && forgottenKeysIn(facts);
+  const lacksWork = shortfall !== undefined && shortfall.tables.length > 0;
+  return {
+    ...(lacksWork &&
+      (shortfall.kind === 'late' ? { lateAfter: shortfall.waited } : { losesWork: true })),
+    ...(forgottenKeys && { forgottenKeys }),
+  };
 };
 
 export class LostWriteTrial {
@@ -105,93 +137,82 @@ export class LostWriteTrial {
   readonly #step: string;
   readonly #trial: StoredTrial['data'];
   readonly #script: Script;
-  readonly #pair: Pair;
+  readonly #requests: LostWriteRequests;
   /** The profile of the trial's request. */
   readonly #request: CallProfile;
+  /** Undefined if the serial check is off. */
+  readonly #comparer: Comparer | undefined;
 
   /** @param script the same requests without a failover */
   constructor(context: LostWriteContext, step: string, trial: StoredTrial['data'], script: Script) {
+    const { check, profile } = context;
     this.#context = context;
     this.#step = step;
     this.#trial = trial;
     this.#script = script;
-    this.#pair = trial.pair ?? ONLY_PAIR;
-    this.#request = profilesOfTrial(context.profile, trial).held;
+    this.#requests = { pair: trial.pair ?? ONLY_PAIR, followUp: trial.followUp ?? 'retry' };
+    this.#request = profilesOfTrial(profile, trial).held;
+    this.#comparer = check && new Comparer(check, this.#requests, profile);
   }
 
   /** Every experiment comes first, since the data cannot be restored on a new primary. */
   async play(): Promise<LostWriteRound> {
-    const { bed, starter, nemesis, profile, repeatCheck, playOrder } = this.#context;
-    if (profile.callsWork || hasWorkEffects(profile)) {
-      await repeatCheck.sample(
-        { pair: this.#pair, followUp: 'retry' },
-        REQUEST_AND_RETRY,
-        starter.isCold,
-        playOrder,
-      );
-    }
-    const deciding = starter.isCold ? [] : await this.#findDecidingKeys();
+    const { bed, starter, nemesis } = this.#context;
+    await this.#takeSamples();
+    const blame = await this.#rehearse();
 
     const round = await starter.start(this.#step, this.#script, this.#trial);
     const failover = new LaggingFailover(bed, nemesis, this.#step);
-    const forgotten = await this.#confirmWhileReplicaLags(round, failover, deciding);
+    const forgotten = await this.#confirmWhileReplicaLags(round, failover, blame);
     await failover.replacePrimariesOf(forgotten.writes.map(({ node }) => node));
     starter.calls.resume();
     const aftermath = await this.#examineNewPrimary(round, failover, forgotten);
     if (!aftermath) return { round, serial: undefined, whyUntested: WORKERS_ARE_AWAY };
-    const serial = await this.#conclude(round, forgotten, aftermath);
-    return { round, serial, whyUntested: whyUntested(forgotten, aftermath) };
+    const conclusion = await this.#conclude(round, forgotten, aftermath);
+    return { round, ...conclusion, whyUntested: whyUntested(forgotten, aftermath) };
   }
 
-  async #compare(round: Round, loss: Loss): Promise<Comparison | undefined> {
-    const { check, profile } = this.#context;
-    if (!check) return undefined;
-    const trial = { pair: this.#pair, followUp: 'retry', fault: LOST_WRITE } as const;
-    const evidence = check.evidenceOf(trial, profile, await round.observe());
-    const mismatch = mismatchIn(evidence);
-    return {
-      evidence,
-      mismatch,
-      harm: mismatch && harmIn(mismatch, evidence.reference.serial, loss),
-    };
+  /** Either follow-up is judged by what both usually do. */
+  async #takeSamples(): Promise<void> {
+    const { starter, profile, check, repeatCheck, playOrder } = this.#context;
+    for (const followUp of this.#request.identity ? FOLLOW_UPS : [this.#requests.followUp]) {
+      await check?.prepare(
+        { ...this.#requests, followUp },
+        REQUEST_AND_FOLLOW_UP,
+        profile,
+        playOrder,
+      );
+    }
+    if (profile.callsWork || hasWorkEffects(profile)) {
+      await repeatCheck.sample(this.#requests, REQUEST_AND_FOLLOW_UP, starter.isCold, playOrder);
+    }
+  }
+
+  #rehearse(): Promise<Blame> {
+    const { bed, starter, repeatCheck } = this.#context;
+    if (starter.isCold || bed.stores.redisServers.length === 0) return Promise.resolve(NO_BLAME);
+    return new Rehearsal({
+      bed,
+      comparer: this.#comparer,
+      startRound: () => starter.start(`${this.#step}-serial`, this.#script, this.#trial),
+      failsOtherCheck: async (round) =>
+        repeatCheck.repeatIn(this.#requests, REQUEST_AND_FOLLOW_UP, await round.observe()) !==
+          undefined ||
+        (this.#suitsInvariants &&
+          failureAmong(await bed.invariants.settled())?.result === 'broken'),
+    }).play();
+  }
+
+  /** An invariant may rely on the user's fixed key, as in "there is at most one payment". */
+  get #suitsInvariants(): boolean {
+    return this.#requests.followUp === 'retry' || this.#request.identity === 'job';
   }
 
   async #hasFalseInvariant(): Promise<boolean> {
-    return failureAmong(await this.#context.bed.invariants.ask())?.result === 'broken';
-  }
-
-  /** Sends the request on restored data, and returns the keys that it has changed. */
-  async #beginExperiment() {
-    const { bed, starter } = this.#context;
-    const round = await starter.start(`${this.#step}-serial`, this.#script, this.#trial);
-    const saved = await bed.stores.saveKeys();
-    const readKeys = await bed.stores.watchKeys();
-    await round.start(FIRST_CALL);
-    await round.finish();
-    const writes = replicatedWritesOf(round.made[0] as AppCall, this.#isReplicated);
-    return { round, saved, families: familiesChangedBy(writes, await readKeys()) };
-  }
-
-  async #findDecidingKeys(): Promise<readonly KeyFamily[]> {
-    const { bed, repeatCheck } = this.#context;
-    if (bed.stores.redisServers.length === 0) return [];
-    const { families } = await this.#beginExperiment();
-    return findDecidingFamilies(families, async (undone) => {
-      const { round, saved } = await this.#beginExperiment();
-      const names = undone.map(({ name }) => name);
-      await bed.stores.restoreKeys(saved, (key) => names.includes(familyOfKey(key)));
-      await round.start(RETRY);
-      await round.finish();
-      return (
-        hasSurplus(await this.#compare(round, NO_LOSS)) ||
-        repeatCheck.repeatIn(
-          { pair: this.#pair, followUp: 'retry' },
-          REQUEST_AND_RETRY,
-          await round.observe(),
-        ) !== undefined ||
-        failureAmong(await bed.invariants.settled())?.result === 'broken'
-      );
-    });
+    return (
+      this.#suitsInvariants &&
+      failureAmong(await this.#context.bed.invariants.ask())?.result === 'broken'
+    );
   }
 
   get #isReplicated(): IsReplicated {
@@ -201,7 +222,7 @@ export class LostWriteTrial {
   async #confirmWhileReplicaLags(
     round: Round,
     failover: LaggingFailover,
-    deciding: readonly KeyFamily[],
+    { blamed, series }: Blame,
   ): Promise<Forgotten> {
     const { bed } = this.#context;
     const request = this.#request;
@@ -224,11 +245,14 @@ export class LostWriteTrial {
 
     const writes = replicatedWritesOf(call, this.#isReplicated);
     const families = familiesChangedBy(writes, await readKeys());
+    // The rehearsal's own keys may have had other values and lifetimes.
+    const deciding = families.filter(({ name }) => blamed.some((family) => family.name === name));
     const isConfirmed = call.returned()?.reply.outcome === 'accepted';
     return {
       writes,
       families,
       blamed: deciding.length > 0 ? deciding : families,
+      series,
       isConfirmed,
       isRefusedAnyway:
         !isConfirmed && hasStoppedForOtherReason(call.queries(), request, this.#isReplicated),
@@ -239,15 +263,39 @@ export class LostWriteTrial {
     };
   }
 
-  /** Gives missing work the time to be done late. Undefined if nothing is missing in the end. */
-  #awaitMissingWork(round: Round, loss: Loss): Promise<Millis | undefined> {
-    const { bed } = this.#context;
-    return awaitLateWork(bed, {
-      isAsync: this.#request.isAsync,
-      isDone: async () =>
-        (await this.#compare(round, loss))?.harm !== 'missing' &&
-        !(await this.#hasFalseInvariant()),
-    });
+  /**
+   * Gives missing work the time to be done late. Undefined if nothing is missing in the end.
+   * @param isSettled whether waiting can no longer change the verdict
+   */
+  #awaitMissingWork(
+    round: Round,
+    loss: Loss,
+    isSettled?: (comparison: Comparison) => boolean,
+  ): Promise<Millis | undefined> {
+    const isDone = async (): Promise<boolean> => {
+      const comparison = await this.#comparer?.compare(round);
+      const lacksWork =
+        comparison?.mismatch &&
+        tablesLackingWork(comparison.mismatch, loss).length > 0 &&
+        !isSettled?.(comparison);
+      return !lacksWork && !(await this.#hasFalseInvariant());
+    };
+    return awaitLateWork(this.#context.bed, { isAsync: this.#request.isAsync, isDone });
+  }
+
+  #shortfallOf(
+    waited: Millis,
+    call: AppCall,
+    comparison: Comparison | undefined,
+    loss: Loss,
+  ): Shortfall {
+    const tables = comparison?.mismatch ? tablesLackingWork(comparison.mismatch, loss) : [];
+    const isStored =
+      comparison && this.#comparer
+        ? hasStoredWork(comparison.evidence.trial, this.#comparer.usual, loss)
+        : hasChangedData(call, this.#isReplicated, [WORK_NODE]);
+    const mayFollow = this.#request.isAsync && isStored && !tables.some(loss.hasForgotten);
+    return { kind: mayFollow ? 'late' : 'missing', tables, waited };
   }
 
   /** Undefined if work is missing that the workers have had no chance to do. */
@@ -267,19 +315,53 @@ export class LostWriteTrial {
     // A request that has failed is the client's to repeat, so none of its work is owed yet.
     const waited = isConfirmed ? await this.#awaitMissingWork(round, loss) : undefined;
     if (waited !== undefined && !haveWorkersReturned(bed, request, promotedAt)) return undefined;
-    const seen = { promotedAt, waited, afterFailover: await this.#compare(round, loss) };
+    const afterFailover = await this.#comparer?.compare(round);
+    const shortfall =
+      waited === undefined ? undefined : this.#shortfallOf(waited, call, afterFailover, loss);
+    const seen = { promotedAt, afterFailover, harm: { shortfall, surplus: undefined } };
 
     // A client that has its confirmation need not try again, so a retry must not mend an invariant.
-    const hasBrokenInvariant = waited !== undefined && (await this.#hasFalseInvariant());
-    const hasLeftNothing = !isConfirmed && !hasChangedData(call, this.#isReplicated);
-    if (hasBrokenInvariant || hasLeftNothing) {
-      return { ...seen, afterRetry: undefined, hasRetryFailed: false };
-    }
+    const hasBrokenInvariant = shortfall !== undefined && (await this.#hasFalseInvariant());
+    const needsRetry =
+      this.#requests.followUp === 'retry' && hasChangedData(call, this.#isReplicated);
+    if (hasBrokenInvariant || !(isConfirmed || needsRetry)) return seen;
     if (sendsWait(request)) await failover.restartFormerPrimaries();
-    const hasRetryFailed = !(await resend(bed, round, RETRY));
-    // If work is lost already, the data will not become complete.
-    if (waited === undefined) await this.#awaitMissingWork(round, loss);
-    return { ...seen, afterRetry: await this.#compare(round, loss), hasRetryFailed };
+    return { ...seen, ...(await this.#followUp(round, forgotten, loss, shortfall)) };
+  }
+
+  async #followUp(
+    round: Round,
+    forgotten: Forgotten,
+    loss: Loss,
+    shortfall: Shortfall | undefined,
+  ) {
+    const comparer = this.#comparer;
+    let before: Comparison | undefined;
+    const hasArrived = await sendFollowUp(this.#context.bed, round, {
+      call: FOLLOW_UP,
+      tablesOfAttempts: comparer ? tablesOfAttempts(comparer.usual) : [],
+      beforeEachTry: async () => {
+        before = await comparer?.compare(round);
+      },
+    });
+    const hasExpired = this.#hasExpired(round, forgotten);
+    const surplusIn = (after: Comparison | undefined): Surplus | undefined => {
+      if (!comparer || !before || !after?.mismatch || !forgotten.isConfirmed) return undefined;
+      const surplus = gravestSurplusIn(comparer.evidenceOfFollowUp(before, after, loss, forgotten));
+      return surplus && hasExpired ? { ...surplus, doubt: 'expired' } : surplus;
+    };
+    // If work is missing already, the data will not become complete.
+    if (!shortfall)
+      await this.#awaitMissingWork(round, loss, (after) => surplusIn(after) !== undefined);
+    const afterFollowUp = await comparer?.compare(round);
+    const harm = { shortfall, surplus: surplusIn(afterFollowUp) };
+    return { afterFollowUp, harm, hasFollowUpFailed: !hasArrived };
+  }
+
+  /** A key that has expired before the follow-up would not have prevented a repeat anyway. */
+  #hasExpired({ made }: Round, { blamed }: Forgotten): boolean {
+    const lasted = nanosToMillis((made.at(-1) as AppCall).from - (made[0] as AppCall).from);
+    return blamed.length > 0 && blamed.every(({ lifetime }) => lifetime < lasted);
   }
 
   /** Writes the trial into the history, and checks the invariants a last time. */
@@ -287,46 +369,53 @@ export class LostWriteTrial {
     round: Round,
     forgotten: Forgotten,
     aftermath: Aftermath,
-  ): Promise<SerialAnswer | undefined> {
+  ): Promise<Pick<LostWriteRound, 'serial' | 'marks'>> {
     const { writes, families, blamed, isConfirmed } = forgotten;
-    const { promotedAt, waited, afterFailover } = aftermath;
-    const repeated = await this.#repeatedCallIn(round, blamed);
-    const harm = repeated ? 'repeated' : harmOf(aftermath);
-    // The experiments undo keys after the job is done, so they say nothing about a lost job.
-    const deciding = harm === 'missing' ? undefined : decidingWriteOf(forgotten);
+    const { promotedAt, harm, afterFailover, afterFollowUp } = aftermath;
+    const { followUp } = this.#requests;
+    const repeated = await this.#repeatedCallIn(round, forgotten);
+    const mainHarm = mainHarmOf(harm, forgotten, repeated);
+    // The rehearsal undoes keys after the job is done, so it says nothing about a lost job.
+    const deciding = isShortfall(mainHarm.harm) ? undefined : decidingWriteOf(forgotten);
     round.lostWrites = {
       writes: writes.map(({ id }) => id),
       ...(deciding && { deciding: deciding.id }),
       isConfirmed,
       promotedAt,
-      ...(harm && { harm }),
-      ...(waited !== undefined && { waited }),
+      followUp,
+      ...mainHarm,
+      ...(harm.shortfall && { waited: harm.shortfall.waited }),
     };
-    await round.check('trial');
-    const facts = afterFailover && {
-      ...aftermath,
-      afterFailover,
-      isConfirmed,
-      blamed,
-      forgotten: families,
-      isAsync: this.#request.isAsync === true,
-      ignored: this.#context.bed.options.ignoredData ?? [],
+    // What a failed request leaves behind is judged in the trial in which its client retries.
+    const isJudged = isConfirmed || followUp === 'retry';
+    if (isJudged && this.#suitsInvariants) await round.check('trial');
+    else await round.end('trial');
+    if (!isJudged) return { serial: undefined };
+
+    const facts = this.#comparer &&
+      afterFailover && {
+        afterFailover,
+        afterFollowUp,
+        usual: this.#comparer.usual,
+        harm,
+        isConfirmed,
+        blamed,
+        forgotten: families,
+        isAsync: this.#request.isAsync === true,
+        ignored: this.#context.bed.options.ignoredData ?? [],
+      };
+    return {
+      serial: this.#answerOn(round, facts, repeated),
+      ...(facts && { marks: marksOf(facts) }),
     };
-    return this.#answerOn(round, facts, repeated);
   }
 
-  /** A key that has expired during the trial would not have prevented the repeat anyway. */
-  async #repeatedCallIn(
-    round: Round,
-    blamed: readonly KeyFamily[],
-  ): Promise<RepeatedCall | undefined> {
-    const { bed, repeatCheck } = this.#context;
-    const lasted = bed.since((round.made[0] as AppCall).from);
-    if (blamed.length > 0 && blamed.every(({ lifetime }) => lifetime < lasted)) return undefined;
+  async #repeatedCallIn(round: Round, forgotten: Forgotten): Promise<RepeatedCall | undefined> {
+    if (this.#hasExpired(round, forgotten)) return undefined;
     const observation = await round.observe();
-    const repeat = repeatCheck.repeatIn(
-      { pair: this.#pair, followUp: 'retry' },
-      REQUEST_AND_RETRY,
+    const repeat = this.#context.repeatCheck.repeatIn(
+      this.#requests,
+      REQUEST_AND_FOLLOW_UP,
       observation,
     );
     return repeat && { repeat, observation };
@@ -342,7 +431,7 @@ export class LostWriteTrial {
     const serial = facts && answerOf(facts);
     if (!repeated) return serial;
     const { repeat, observation } = repeated;
-    const trial = { pair: this.#pair, fault: LOST_WRITE, observation } as const;
+    const trial = { ...this.#requests, fault: LOST_WRITE, observation } as const;
     const { options } = this.#context.bed;
     const answer = withRepeat(serial, {
       repeat,

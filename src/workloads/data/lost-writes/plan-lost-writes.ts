@@ -18,31 +18,53 @@ const storesData = ({ writes, touches, shape }: CallQuery): boolean =>
 const skip = (reason: string): FaultPlan => ({ cases: [], skipped: reason });
 
 /** The trials for one server with a replica. None if the request stores nothing there. */
-const trialsOf = (profile: CallProfile, isReplicated: IsReplicated, trial: Trial): Trial[] => {
+const trialsOf = (
+  profile: CallProfile,
+  canCheckNew: boolean,
+  isReplicated: IsReplicated,
+  trial: Trial,
+): Trial[] => {
   const writes = profile.requests.filter((place) => isReplicated(place) && storesData(place));
   if (writes.length === 0) return [];
   // A job that is lost never gets as far as its own writes, so those need a second trial.
   const hasWritesInJob =
     writes.some(({ isQueue }) => isQueue) &&
     writes.some(({ worker, isQueue }) => worker && !isQueue);
-  return hasWritesInJob ? [trial, { ...trial, afterJob: true }] : [trial];
+  // A new request gets a failover of its own, since a retry might use up the forgotten number.
+  const withNewRequest: Trial = {
+    ...trial,
+    followUp: 'new',
+    ...(profile.isAsync && { afterJob: true }),
+  };
+  return [
+    trial,
+    ...(hasWritesInJob ? [{ ...trial, afterJob: true } as const] : []),
+    ...(canCheckNew ? [withNewRequest] : []),
+  ];
 };
 
 /** @param mayStandbyLag the user has asked for a lagging standby of PostgreSQL */
 export const planLostWrites = (
   profile: CallProfile,
-  { on, stack }: Pick<DataService, 'on' | 'stack'>,
+  { on, stack, source }: Pick<DataService, 'on' | 'stack' | 'source'>,
   mayStandbyLag: boolean,
 ): FaultPlan => {
   // Most hosted PostgreSQL has a synchronous standby, where a lost commit would be a false alarm.
   if (on.startsWith('postgresql') && !mayStandbyLag) return skip(STANDBY_ON_REQUEST);
   if (profile.loop) return skip('the application gets no requests that it could confirm');
   const fault = LOST_WRITE;
+  // Only the serial check can judge a request whose key the test has made up.
+  const canCheckNew =
+    profile.identity === 'job' ||
+    (profile.identity === 'key' && source.service?.verifySerial === true);
   const trials = stack
     ? failingServersOf(stack).flatMap((replicatedServer) =>
-        trialsOf(profile, ({ node }) => node === replicatedServer, { fault, replicatedServer }),
+        trialsOf(profile, canCheckNew, ({ node }) => node === replicatedServer, {
+          fault,
+          replicatedServer,
+        }),
       )
-    : trialsOf(profile, isOnLockServer, { fault, ...laggingReplicaOf(profile, on) });
+    : trialsOf(profile, canCheckNew, isOnLockServer, { fault, ...laggingReplicaOf(profile, on) });
   if (trials.length === 0) return skip(NOTHING_REPLICATED);
   return { cases: trials.map((data) => caseOf(data, profile, KILL_PRIMARY)) };
 };

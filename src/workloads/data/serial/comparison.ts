@@ -18,6 +18,8 @@ export interface Result extends Facts {
   readonly calls: readonly ObservedCall[];
   /** Only a sample has one. */
   readonly order?: SerialOrder;
+  /** In a sample, the keys to which the last call has given another value than the one before it. */
+  readonly movedKeys?: readonly string[] | undefined;
 }
 
 /** Gives the same text for calls that send the same request. */

@@ -27,6 +27,8 @@ export interface ObservedWrite {
   readonly isOfJob?: boolean;
   /** It came after the call had released its lock. */
   readonly isAfterLock?: boolean;
+  /** It came after a read had missed a cache, and before the call filled that. */
+  readonly isOnCacheMiss?: boolean;
   /** It is known to be this call's own, and to have done what it does in a successful call. */
   readonly isCertain?: boolean;
 }

@@ -41,7 +41,7 @@ const BRIEF_LIFE: Millis = 10_000;
  */
 const MOST_PREPARED_ROWS = 200;
 
-export interface Sample {
+export interface Sample extends Pick<Result, 'movedKeys'> {
   readonly observation: Observation;
   readonly order: SerialOrder;
   /** Equal for samples that should have the same result. */
@@ -228,8 +228,8 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
   const agreement = agreementOf([...repeats, ...borrowed], setting.period());
   const factsOf = (effects: Effects): Facts => agreement.factsOf(effects, setting.period());
   const results = repeats.flat().map((repeat): SampleResult => {
-    const { order, kind, observation } = repeat;
-    return { order, kind, calls: observation.calls, ...factsOf(repeat) };
+    const { order, kind, movedKeys, observation } = repeat;
+    return { order, kind, movedKeys, calls: observation.calls, ...factsOf(repeat) };
   });
   const isData = isDataPredicateFor(samples, setting.keys, familyOf);
   const irregularities = [

@@ -4,7 +4,7 @@
  * serial check is on and two requests only had to overlap. Otherwise it is a warning.
  */
 
-import { type DataFault, interruptsCall } from '../../../model/data.ts';
+import { interruptsCall } from '../../../model/data.ts';
 import { forbidsRepeat } from '../../../model/delivery.ts';
 import type { Difference } from '../../../model/duty.ts';
 import { plural } from '../../../model/phrases.ts';
@@ -18,7 +18,7 @@ import type { Precaution } from './work-effects.ts';
 
 export interface RepeatEvidence {
   readonly repeat: Repeat;
-  readonly trial: Pick<CountedTrial, 'pair' | 'fault' | 'observation'>;
+  readonly trial: Pick<CountedTrial, 'pair' | 'followUp' | 'fault' | 'observation'>;
   /** The trial has held back a call to the work address, or its answer. */
   readonly hitsWork: boolean;
   readonly hasFailedInvariant: boolean;
@@ -28,9 +28,11 @@ export interface RepeatEvidence {
 const hasNewKeyEachTime = ({ effects }: Repeat): boolean =>
   effects.every(({ idempotencyKey }) => idempotencyKey !== undefined);
 
-const situationOf = (fault: DataFault, hitsWork: boolean): string => {
+const situationOf = ({ fault, followUp }: RepeatEvidence['trial'], hitsWork: boolean): string => {
   if (fault === 'race') return 'two requests overlap';
-  if (fault === 'lost-write') return 'a client retries after a failover has forgotten a write';
+  if (fault === 'lost-write') {
+    return `${followUp === 'new' ? 'a new request comes' : 'a client retries'} after a failover has forgotten a write`;
+  }
   if (fault === 'kill') return "an instance dies after the API's answer";
   if (fault === 'deploy') return "a deploy stops an instance after the API's answer";
   if (fault !== 'lost-reply') return 'an instance is delayed';
@@ -42,8 +44,9 @@ const precautionInWords = ({ kind, route }: Precaution): string =>
     ? `That proves no bug, since the application first asked "${route}", and only a real API would have shown it the earlier call.`
     : `That proves no bug, since the application also called "${route}", which may undo one of them.`;
 
-const warningOf = ({ repeat, trial: { fault }, hitsWork }: RepeatEvidence): string => {
-  const seen = `When ${situationOf(fault, hitsWork)}, the call "${repeat.effects[0].route}" to ${WORK_NODE} is repeated, and takes effect again.`;
+const warningOf = ({ repeat, trial, hitsWork }: RepeatEvidence): string => {
+  const { fault } = trial;
+  const seen = `When ${situationOf(trial, hitsWork)}, the call "${repeat.effects[0].route}" to ${WORK_NODE} is repeated, and takes effect again.`;
   if (repeat.precaution) return `${seen} ${precautionInWords(repeat.precaution)}`;
   const remedy = hasNewKeyEachTime(repeat)
     ? 'Each try has another idempotency key, so derive that key from the order.'

@@ -19,6 +19,16 @@ const withSidesSwapped = <Whole extends { readonly calls: readonly PlannedCall[]
   calls: whole.calls.map((call) => ({ ...call, side: call.side === 1 ? 2 : 1 })),
 });
 
+const keysMovedBetween = (
+  earlier: Observation | undefined,
+  { keys = [] }: Observation,
+): string[] => {
+  const values = new Map(earlier?.keys?.map(({ key, after }) => [key, after?.value]));
+  return keys.flatMap(({ key, after }) =>
+    values.has(key) && values.get(key) !== after?.value ? key : [],
+  );
+};
+
 export class Samples {
   readonly #options: ServiceOptions;
   readonly #keys: KeyRules;
@@ -112,9 +122,10 @@ export class Samples {
 
   add(order: SerialOrder, observations: readonly Observation[]): void {
     this.#references.delete(order.pair.join());
-    for (const observation of observations) {
+    for (const [index, observation] of observations.entries()) {
       if (observation.calls.length > 0) {
-        this.#addSample({ observation, order });
+        const movedKeys = keysMovedBetween(observations[index - 1], observation);
+        this.#addSample({ observation, order, movedKeys });
         if (!this.isSymmetric(order.pair)) continue;
         this.#addSample({
           observation: withSidesSwapped(observation),

@@ -11,6 +11,7 @@ import { memoized } from '../../../model/memoized.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import { differingFacts, within } from '../facts/facts.ts';
+import { hasOnlyMissedCache } from './cache-misses.ts';
 import { columnTraitsOf } from './column-traits.ts';
 import {
   fittingSamples,
@@ -217,6 +218,8 @@ const warningOnData = (
   if (excuse?.kind === 'added-rows') {
     return words.leftBehind(nameOf(evidence, excuse.call.side), excuse.call, fault, what);
   }
+  if (hasOnlyMissedCache(mismatch, evidence.reference.serial))
+    return words.excused('cache-miss', names, what);
   const refused = hiddenRefusalIn(evidence.trial, evidence.reference);
   if (refused) return words.mayBeRefused(nameOf(evidence, refused.side), what);
   // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.

@@ -37,7 +37,7 @@ import type { Millis } from '../../../model/time.ts';
 import { withRecordedRoutes } from '../data-service.ts';
 import { listOfFacts } from '../facts/facts.ts';
 import { withCommittedCalls } from './committed-calls.ts';
-import type { Mismatch } from './comparison.ts';
+import type { Mismatch, Result } from './comparison.ts';
 import type { Observation, PlannedCall, PlayOrder } from './observation.ts';
 import { fitsFollowUp } from './orders.ts';
 import type { KeyRules, Reference } from './reference.ts';
@@ -183,6 +183,11 @@ export class SerialCheck {
   forget(pair: Pair): void {
     this.#samples.forget(pair);
     this.#roundCounts.delete(pair.join());
+  }
+
+  /** The serial orders of a pair so far, whatever their follow-up. */
+  samplesOf(pair: Pair): readonly Result[] {
+    return this.#samples.referenceOf(pair).serial;
   }
 
   /** Sets an observation beside the samples so far. Call it after `prepare`. */

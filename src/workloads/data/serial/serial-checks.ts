@@ -24,7 +24,7 @@ export class SerialChecks {
   readonly lifetimes = new Lifetimes();
   readonly mistakes = new ProvedMistakes();
   readonly #options: ServiceOptions;
-  readonly #checks = new Map<unknown, SerialCheck>();
+  readonly #checks = new Map<string, Map<unknown, SerialCheck>>();
   #repeatCheck: RepeatCheck | undefined;
 
   constructor(options: ServiceOptions, playOnFreshServers: PlayOnFreshServers) {
@@ -40,17 +40,23 @@ export class SerialChecks {
 
   /** Frees the samples of a pair that needs no further trial. */
   forget(pair: Pair): void {
-    for (const check of this.#checks.values()) check.forget(pair);
+    for (const checks of this.#checks.values()) {
+      for (const check of checks.values()) check.forget(pair);
+    }
   }
 
   /**
    * Call it only if the serial check is on.
-   * @param data a key that is the same for runs that restore the same data. Undefined on fresh
-   * servers.
+   * Trials share a check if they have the same `purpose`, and their runs restore the same `data`.
+   * That is undefined on fresh servers.
    */
-  checkFor(data: unknown, create: () => SerialCheck): SerialCheck {
-    const check = this.#checks.get(data) ?? create();
-    this.#checks.set(data, check);
+  checkFor(
+    { purpose, data }: { readonly purpose: string; readonly data: unknown },
+    create: () => SerialCheck,
+  ): SerialCheck {
+    const checks = this.#checks.get(purpose) ?? new Map<unknown, SerialCheck>();
+    const check = checks.get(data) ?? create();
+    this.#checks.set(purpose, checks.set(data, check));
     return check;
   }
 }

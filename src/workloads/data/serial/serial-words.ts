@@ -103,6 +103,7 @@ const EXCUSED = {
   numbers: 'can draw numbers in another order, or leave a gap, although no number is given twice',
   'token-gap': 'can skip a number while all other data is right, as a fencing token rightly does',
   'other-rows': 'can make the same changes to other rows, as with SKIP LOCKED',
+  'cache-miss': 'can miss a cache twice when two requests overlap, and add rows for both misses',
   'other-batches':
     'can have jobs share a generated value in another way, as when one worker does both in a batch',
 };

@@ -13,6 +13,7 @@ const KINDS = {
   'token-gap': { title: (what) => `${what} skips a number`, needsFault: true },
   'other-rows': { title: (what) => `A change of ${what} goes to another row` },
   'other-batches': { title: (what) => `Jobs share ${what} in another way` },
+  'cache-miss': { title: (what) => `Both requests miss a cache, and add to ${what}` },
   bodies: { title: (what) => `The replies differ in ${what}` },
   keys: { title: (what) => `${what} can be stale in Redis` },
   queue: { title: (what) => `A queue differs in ${what}` },
@@ -24,7 +25,7 @@ const KINDS = {
   'half-done': { title: (what) => `An interruption leaves ${what} half done`, needsFault: true },
   'lost-work': { title: (what) => `A failover loses confirmed work in ${what}`, needsFault: true },
   'lost-throttle': {
-    title: (what) => `A failover forgets a short-lived key, and ${what} differs`,
+    title: (what) => `A failover forgets a key, and ${what} differs`,
     needsFault: true,
   },
   'forgotten-key': { title: (what) => `A failover forgets a write to ${what}`, needsFault: true },
@@ -37,6 +38,8 @@ const KINDS = {
 
 export interface WarningText {
   readonly kind: keyof typeof KINDS;
+  /** Replaces the title of its kind. */
+  readonly title?: string;
   /** What was seen, and why it proves no bug. */
   readonly text: string;
 }
@@ -61,7 +64,7 @@ const mainHarmOf = (harm: readonly string[], { traits }: Difference): string => 
 };
 
 export const warningFrom = (
-  { kind, text }: WarningText,
+  { kind, title, text }: WarningText,
   harm: readonly string[],
   difference: Difference,
 ): Warning => {
@@ -69,7 +72,7 @@ export const warningFrom = (
   return {
     kind,
     needsFault: 'needsFault' in KINDS[kind] && difference.hasFault === true,
-    title: KINDS[kind].title(mainHarm),
+    title: title ?? KINDS[kind].title(mainHarm),
     text,
     harm,
     ...(kind === 'keys' && { family: mainHarm }),

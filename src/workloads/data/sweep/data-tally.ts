@@ -4,7 +4,11 @@
  */
 
 import { type DataFault, type DataTrial, RACE_FIRST } from '../../../model/data.ts';
-import { NO_LOCK_TO_BLAME } from '../../../model/lost-writes.ts';
+import {
+  type FailoverFacts,
+  joinedFailoverFacts,
+  NO_LOCK_TO_BLAME,
+} from '../../../model/lost-writes.ts';
 import { DATA_PREFIX, type DataFacts, type DataFaultFacts } from '../../../model/test-facts.ts';
 import { without } from '../../../model/without.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
@@ -168,6 +172,7 @@ export class DataTally {
     const unjudged = names.filter((name) => this.#hasPassed(name) && this.#isUnjudged(name)).length;
     const proofs = this.#proofs.get(fault);
     const counts = {
+      ...joinedFailoverFacts(names.map((name) => this.#failoverFactsOf(name))),
       trials,
       held,
       ...(proofs && { provedBy: [...proofs].sort() }),
@@ -182,6 +187,16 @@ export class DataTally {
     const left = trials - held - ignored;
     if (this.#faultsWithIgnoredBug.has(fault)) return { ...counts, isBroken: true, left };
     return ignored > 0 ? { ...counts, left } : counts;
+  }
+
+  #failoverFactsOf(trial: string): FailoverFacts {
+    const outcome = this.#outcomes.get(trial);
+    if (outcome?.result !== 'holds') return {};
+    const { lateAfter, forgottenKeys } = outcome;
+    return {
+      ...(lateAfter !== undefined && { late: { trials: 1, after: lateAfter } }),
+      ...(forgottenKeys && { forgottenKeys }),
+    };
   }
 
   #whyUnfinished(trial: string): string | undefined {

@@ -8,9 +8,12 @@ import {
   lastingWrites,
   mayWrite,
   targetOf,
+  touches,
   transactionOf,
+  writesCache,
 } from '../../../history/call-effects.ts';
 import {
+  deletesKeys,
   hasSucceeded,
   locksIn,
   missingFrom,
@@ -98,6 +101,17 @@ const isCertain = (
   );
 };
 
+/** The parts of a call that lie between the miss of a cache and its fill, as lines of the history. */
+const cacheMissesIn = (queries: readonly Exchange[]): { from: number; to: number }[] =>
+  queries
+    .filter((query) => !deletesKeys(query) && writesCache(query, queries))
+    .flatMap((fill) => {
+      const miss = queries.find(
+        (read) => useOf(read) === 'read' && !hasSucceeded(read) && touches(read, targetOf(fill)),
+      );
+      return miss ? { from: miss.line, to: fill.line } : [];
+    });
+
 /** Whether the write may change data that the serial check compares. */
 const changesData = (write: Exchange, { options, comparedData }: DataBed): boolean =>
   changesRows(write) || options.state !== undefined || comparedData.areKeysData;
@@ -126,11 +140,13 @@ export const observedCallsOf = (
     const releases = locksIn(queries.filter(({ by }) => by === call.instance)).flatMap(
       ({ release }) => release ?? [],
     );
+    const misses = cacheMissesIn(queries);
     const writes = lastingWrites(queries, unanswered)
       .filter((write) => changesData(write, bed) && !isOfLock(write))
       .map((write) => ({
         ...observedWriteOf(write, call),
         isAfterLock: releases.length > 0 && releases.every(({ line }) => line < write.line),
+        isOnCacheMiss: misses.some(({ from, to }) => from < write.line && write.line < to),
         isCertain: isCertain(write, call, made, bed),
       }));
     return {

@@ -8,7 +8,7 @@ import { aimAtQueries, type SprungTrap } from '../../../faults/at-query.ts';
 import { checkFault } from '../../../faults/catalogue.ts';
 import type { AimableFault } from '../../../faults/fault.ts';
 import { effectOf, lastingWrites } from '../../../history/call-effects.ts';
-import { doesWorkOf, signatureOf } from '../../../history/call-queries.ts';
+import { doesWorkOf, hasSucceeded, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import {
   type CallProfile,
@@ -32,10 +32,12 @@ import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
 import type { AppCall, Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
+import { awaitLateWork } from '../calls/late-work.ts';
 import { rivalPlacesIn } from '../plan/rival-places.ts';
 import { causeIn, type RaceTrace } from '../races/trace.ts';
 import type { Observation, PlannedCall } from '../serial/observation.ts';
 import { tableOfEffects } from '../serial/work-effects.ts';
+import { wasGivenUp } from './given-up-query.ts';
 import type { Actions } from './interpreter.ts';
 import { UnfinishedJobError, watchJob } from './job-watch.ts';
 import { hasWritten, observedCallsOf, whyVacuous } from './made-calls.ts';
@@ -107,6 +109,8 @@ export class Round implements Actions {
   hasCaughtBackground = false;
   /** The held worker has taken the rival's job too, and has let it wait. So no jobs overlapped. */
   hasPrefetched = false;
+  /** In a race, the service has given the held query up after its request was confirmed. */
+  hasOutlastedTimeout = false;
 
   readonly #context: RoundContext;
   readonly #step: string;
@@ -122,6 +126,7 @@ export class Round implements Actions {
   #rival: Rival | undefined;
   #rivalHold: RivalHold | undefined;
   #releasedAt: Nanos | undefined;
+  #wasClosedInHold = false;
   #isKilled = false;
   #hasRivalEnded = false;
   #job: JobFate | undefined;
@@ -367,6 +372,8 @@ export class Round implements Actions {
   async release(): Promise<void> {
     const { bed, profile } = this.#context;
     this.#releasedAt = bed.now;
+    const heldQuery = bed.run.traffic.exchange(this.#held?.query.id);
+    this.#wasClosedInHold = heldQuery !== undefined && bed.isConnectionClosed(heldQuery);
     const [first, second] = this.made;
     this.#hasRivalEnded = second?.instance === first?.instance && this.#latest.isOver();
     const mayBeBackground = this.#held?.hold.at.isShared && !profile.isAsync;
@@ -414,6 +421,26 @@ export class Round implements Actions {
       if (error instanceof TooLateError && this.#held) this.#recordRace();
       throw error;
     });
+    await this.#awaitGivenUpWork();
+  }
+
+  /** The work is late and not missing, and it must not spill into the next round either. */
+  async #awaitGivenUpWork(): Promise<void> {
+    const { bed, calls, profile } = this.#context;
+    const query = bed.run.traffic.exchange(this.#held?.query.id);
+    const releasedAt = this.#releasedAt;
+    const isOwed = profile.isAsync && this.made[0]?.returned()?.reply.outcome === 'accepted';
+    if (this.#trial.fault !== 'race' || !isOwed || !query || releasedAt === undefined) return;
+    const released = { query, releasedAt, wasClosed: this.#wasClosedInHold };
+    if (!wasGivenUp(released, bed.sentBy(query.by, query.at))) return;
+    this.hasOutlastedTimeout = true;
+    const isSentAgain = async (): Promise<boolean> =>
+      bed
+        .queriesOf(bed.instances, releasedAt)
+        .some((other) => other.shape === query.shape && hasSucceeded(other));
+    await awaitLateWork(bed, { isAsync: true, isDone: isSentAgain });
+    calls.resume();
+    await calls.finish(...this.made);
   }
 
   #recordRace(): void {
@@ -449,14 +476,21 @@ export class Round implements Actions {
     bed.write(this.race);
   }
 
-  async check(after: 'trial' | 'control'): Promise<void> {
-    const { bed, calls, profile } = this.#context;
-    const { invariants } = bed;
+  /** Ends the round without checking the invariants. */
+  async end(after: 'trial' | 'control'): Promise<Nanos> {
+    const { bed, calls } = this.#context;
     // An instance that was killed may repair the data when it starts.
     await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
     const endedAt = bed.now;
     this.endedAt = endedAt;
     if (after === 'trial') this.#recordRace();
+    return endedAt;
+  }
+
+  async check(after: 'trial' | 'control'): Promise<void> {
+    const { bed, calls, profile } = this.#context;
+    const { invariants } = bed;
+    const endedAt = await this.end(after);
     // An application that works in a loop stands still between calls. It can mend its data only if
     // we let it do more rounds.
     const isSettling = (): boolean => bed.since(endedAt) < invariants.settle;

@@ -114,8 +114,8 @@ const OBSERVE = { do: 'observe' } as const;
 const callsInTurn = (calls: readonly PlannedCall[], ...afterEach: Script): Script =>
   calls.flatMap(({ instance: on, side }) => [{ do: 'start', on, side }, FINISH, ...afterEach]);
 
-/** The calls of a trial `lost-write`: a client's request, and its retry at the other instance. */
-export const REQUEST_AND_RETRY: readonly [PlannedCall, PlannedCall] = [
+/** The calls of a trial `lost-write`: a client's request, and its follow-up at the other instance. */
+export const REQUEST_AND_FOLLOW_UP: readonly [PlannedCall, PlannedCall] = [
   { side: 1, instance: VICTIM },
   { side: 1, instance: RIVAL },
 ];
@@ -293,7 +293,7 @@ const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
     return [...callsInTurn(calls), CHECK_CONTROL];
   }
   // This is what that trial is compared with. Its own steps depend on what it sees on the way.
-  if (fault === LOST_WRITE) return callsInTurn(REQUEST_AND_RETRY);
+  if (fault === LOST_WRITE) return callsInTurn(REQUEST_AND_FOLLOW_UP);
   if (!at) return fault === 'race' ? plainRace(trial) : faultBetweenCalls(trial);
   if (fault === 'kill') return kill(trial, at);
   if (fault === 'lost-reply') return lostReply(trial, at);

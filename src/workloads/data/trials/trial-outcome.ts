@@ -1,12 +1,23 @@
 /** How a trial of the data has come out. */
 
 import type { CallQuery, JobFate, RaceLine } from '../../../model/data.ts';
+import type { ForgottenKeys } from '../../../model/lost-writes.ts';
 import type { SerialFacts } from '../../../model/test-facts.ts';
+import type { Millis } from '../../../model/time.ts';
 import type { QueryOfTrial } from '../code-lines/locate-code.ts';
 import type { RaceTrace } from '../races/trace.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { UpdatedField } from '../serial/updated-fields.ts';
 import type { TrialWarning } from './trial-warnings.ts';
+
+/** What a trial `lost-write` that has passed adds to the row of its situation. */
+export interface FailoverMarks {
+  /** One of the warnings is about confirmed work that the failover has lost. */
+  readonly losesWork?: true;
+  /** One of them is about confirmed work that was not done after this time. */
+  readonly lateAfter?: Millis;
+  readonly forgottenKeys?: ForgottenKeys;
+}
 
 export type TrialOutcome = {
   /** What the two calls did. Undefined in a control, and if the held query was never let go. */
@@ -16,16 +27,14 @@ export type TrialOutcome = {
   /** What the serial check has left out, or could not judge. Undefined if it is off. */
   readonly serial?: SerialFacts | undefined;
 } & (
-  | {
+  | (FailoverMarks & {
       readonly result: 'holds';
       readonly warnings?: readonly TrialWarning[];
       /** One of the warnings is about a call to the work address which has taken effect again. */
       readonly hasRepeat?: true;
-      /** One of the warnings is about confirmed work that a failover has lost. */
-      readonly losesWork?: true;
       /** Where a further trial should hold the rival back too. */
       readonly rivalPlaces?: readonly CallQuery[];
-    }
+    })
   | {
       readonly result: 'broken';
       /** What the failed check printed, such as `false, orders = 2`. */

@@ -10,7 +10,7 @@
 
 import { polledTablesOf } from '../../../history/background.ts';
 import { failingTopologyOf } from '../../../history/failover/failing-server.ts';
-import { ONLY_PAIR, type Pair } from '../../../model/app-request.ts';
+import { ONLY_PAIR } from '../../../model/app-request.ts';
 import {
   type CallProfile,
   type CallQuery,
@@ -50,7 +50,7 @@ import { BrokenReplayError } from './recorded-rounds.ts';
 import { type Round, UnprovedError } from './round.ts';
 import { RoundStarter, type SharedByRuns } from './round-starter.ts';
 import { type Script, type StoredTrial, scriptOf, scriptOfOrder } from './script.ts';
-import type { TrialOutcome } from './trial-outcome.ts';
+import type { FailoverMarks, TrialOutcome } from './trial-outcome.ts';
 import {
   failuresIn,
   recordWarning,
@@ -69,6 +69,7 @@ const SETTLE_INTERVAL = 200;
 
 const HAS_AGED = 'a recorded request began to make a further write, as its data grew older';
 const PREFETCHED = 'the held worker took the second job too, and let it wait';
+const GIVEN_UP = 'the service gave the held query up, since the hold outlasted its timeout';
 
 interface ActiveTrial {
   readonly step: string;
@@ -84,6 +85,7 @@ interface EndedRound {
   readonly serial: SerialAnswer | undefined;
   /** Only a trial `lost-write` says by itself why correct data would prove nothing. */
   readonly whyUntested?: string | undefined;
+  readonly marks?: FailoverMarks;
 }
 
 /** The outcome if the query to hold back did not come. */
@@ -131,7 +133,7 @@ export class TrialPlayer {
   /** The calls of earlier rounds, on data that is never restored. */
   #earlierCalls: readonly PlannedCall[] = [];
   #currentRound: Round | undefined;
-  #check: SerialCheck | undefined;
+  readonly #checks = new Map<string, SerialCheck | undefined>();
 
   constructor(
     { bed, calls }: { readonly bed: DataBed; readonly calls: Calls },
@@ -181,20 +183,29 @@ export class TrialPlayer {
       : this.observe(`${step}-serial`, order);
   }
 
-  async #serialCheck(pair: Pair): Promise<SerialCheck | undefined> {
+  /**
+   * The trials `lost-write` have a check of their own. They make up idempotency keys, which would
+   * look to the other trials like values that vary.
+   */
+  async #serialCheck({
+    fault,
+    pair = ONLY_PAIR,
+  }: ActiveTrial['data']): Promise<SerialCheck | undefined> {
     const bed = this.#bed;
-    if (this.#check || !bed.options.verifySerial) return this.#check;
+    const purpose = fault === LOST_WRITE ? fault : 'overlap';
+    if (this.#checks.has(purpose) || !bed.options.verifySerial) return this.#checks.get(purpose);
     const data = await (this.#starter.recorded?.recordingFor(pair) ?? this.#starter.fingerprint());
     const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
     const keys = {
       areData: bed.comparedData.areKeysData,
       ofBackground: backgroundKeysOf(this.#profile, sent),
     };
-    this.#check = this.#serialChecks?.checkFor(
-      data,
+    const check = this.#serialChecks?.checkFor(
+      { purpose, data },
       () => new SerialCheck(bed.options, keys, bed.wallClock),
     );
-    return this.#check;
+    this.#checks.set(purpose, check);
+    return check;
   }
 
   /** @param step the trial's name in the run's history, which must be unique in the run */
@@ -207,7 +218,7 @@ export class TrialPlayer {
     });
     try {
       const { replayChecks } = this.#starter;
-      const check = data.inTurn ? undefined : await this.#serialCheck(pair);
+      const check = data.inTurn ? undefined : await this.#serialCheck(data);
       // An instance may stay broken after a fault, and that must not discredit a failure. So the
       // requests are checked before it.
       const hasFault = data.fault !== 'race';
@@ -229,7 +240,7 @@ export class TrialPlayer {
           !isPlainPass(outcome) && !data.isProbe,
         ));
       if (hasAged) {
-        this.#check?.forget(pair);
+        check?.forget(pair);
         return { result: 'open', why: HAS_AGED, hasAged: true };
       }
       replayChecks?.noteTrial(pair);
@@ -266,7 +277,7 @@ export class TrialPlayer {
       const ended = await this.#playWithoutStrays(playing);
       if (!ended) return this.#outcomeWithoutQuery(playing.data);
       const outcome = {
-        ...this.#outcomeOf(ended),
+        ...this.#outcomeOf(playing, ended),
         trace: ended.round.trace,
         serial: this.#serialFactsOf(playing, ended),
       };
@@ -355,7 +366,8 @@ export class TrialPlayer {
       return mayCome ? this.#playRound(playing, tries - 1) : undefined;
     }
     // The serial check's experiments are slow with jobs, and a false invariant needs none of them.
-    if (round.failure?.result === 'broken' && bed.workers.length > 0) {
+    const isDecided = round.failure?.result === 'broken' && bed.workers.length > 0;
+    if (isDecided || round.hasOutlastedTimeout) {
       return { round, serial: undefined };
     }
     await awaitLateCalls(bed, round, profilesOfTrial(this.#profile, data).held);
@@ -405,7 +417,8 @@ export class TrialPlayer {
   ): TrialOutcome['serial'] {
     const pair = data.pair ?? ONLY_PAIR;
     const name = pairOf(round.race?.names);
-    const changedTwice = check?.namesChangedTwiceBy(pair);
+    // A follow-up is not the second request of a race.
+    const changedTwice = data.fault === LOST_WRITE ? undefined : check?.namesChangedTwiceBy(pair);
     return (
       check && {
         ...check.factsFor(pair),
@@ -439,7 +452,7 @@ export class TrialPlayer {
     return warnings.length > 0 ? { warnings } : {};
   }
 
-  #outcomeOf(ended: EndedRound): TrialOutcome {
+  #outcomeOf({ check }: ActiveTrial, ended: EndedRound): TrialOutcome {
     const { round, serial } = ended;
     const { race, failure, made } = round;
     const calls = [
@@ -460,7 +473,7 @@ export class TrialPlayer {
         harm,
         dependentData: serial?.dependentData,
         timestamps: serial?.difference?.traits?.timestamps,
-        updated: race && this.#check?.fieldsUpdatedBy(race.pair ?? ONLY_PAIR, race.heldSide ?? 1),
+        updated: race && check?.fieldsUpdatedBy(race.pair ?? ONLY_PAIR, race.heldSide ?? 1),
         isRestoreInDoubt: tables.some((table) => this.#starter.lateWrites.hasReported(table)),
         calls,
       }) as const;
@@ -476,6 +489,7 @@ export class TrialPlayer {
         harmByOrder: serial.harmByOrder,
       };
     }
+    if (round.hasOutlastedTimeout) return { result: 'absent', why: GIVEN_UP };
     if (failure) {
       const why = `the invariant "${failure.invariant}" could not run: ${failure.output}`;
       return { result: 'open', race, why };
@@ -491,7 +505,7 @@ export class TrialPlayer {
           race,
           rivalPlaces: round.rivalPlaces,
           ...(serial?.repeatWarning !== undefined && { hasRepeat: true }),
-          ...(serial?.warnings?.some(({ kind }) => kind === 'lost-work') && { losesWork: true }),
+          ...ended.marks,
         }
       : { result: 'open', race, why, isVacuous: true };
   }

@@ -2,7 +2,7 @@
  * Finds the calls that fail only in a race, and writes the warnings of a trial into its history.
  */
 
-import { isNamedIn, lastingWrites } from '../../../history/call-effects.ts';
+import { isNamedIn, lastingWrites, mayWrite } from '../../../history/call-effects.ts';
 import { doesWorkOf, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { idsOfWarning } from '../../../judge/data/finding-id.ts';
@@ -37,6 +37,18 @@ const errorInWords = ({ reply }: Exchange): string => {
 };
 
 /**
+ * A service that finds its work claimed may ask the client to try again, which is what 503 means.
+ * The remedy with WAIT needs that.
+ */
+const asksToRetry = (call: AppCall, usual: readonly string[]): boolean =>
+  call.returned()?.reply.inShort === '503' &&
+  call
+    .possibleQueries()
+    .some(
+      (query) => mayWrite(query) && query.reply?.refused && !usual.includes(signatureOf(query)),
+    );
+
+/**
  * A warning if a call has failed in a race, although the data may be right. Undefined if it has
  * not.
  * @param failsInTurn whether it fails one after the other too. Undefined without the serial check.
@@ -52,6 +64,7 @@ const failureInRace = (
   const failed = call
     .possibleQueries()
     .find((query) => query.reply?.error && !usual.includes(signatureOf(query)));
+  if (!failed && asksToRetry(call, profile.first)) return undefined;
   // Without the serial check, only a query with an unusual error shows that the race is to blame.
   const hasFailed = outcome === 'unknown' && (failsInTurn === undefined ? failed : !failsInTurn);
   // `curl -s` exits with 0 on a 500. So if the test has seen no HTTP status, a deadlock that left

@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { profileOf } from '../service.fixture.ts';
+import type { Round } from './round.ts';
+import { failuresIn } from './trial-warnings.ts';
+
+const claim = (reply: object) => ({
+  node: 'redis-1',
+  shape: 'SET NX',
+  traits: { use: 'write' },
+  reply,
+});
+
+it.for([
+  ['503', { refused: true }, 0],
+  ['500', { refused: true }, 1],
+  ['503', {}, 1],
+] as const)('after %s and the answer %j to a claim, warns %i times', ([inShort, reply, count]) => {
+  const call = {
+    side: 2,
+    requestIndex: 0,
+    returned: () => ({ reply: { outcome: 'unknown', inShort, steps: [] } }),
+    possibleQueries: () => [claim(reply)],
+  };
+  const round = { made: [call] } as unknown as Round;
+  expect(failuresIn(round, profileOf([]), () => false)).toHaveLength(count);
+});
