@@ -18,6 +18,7 @@ import {
   breaking,
   FakeRuns,
   HOLDS,
+  KEPT_OUT,
   type Play,
   PREFLIGHT,
   PROFILE,
@@ -782,3 +783,21 @@ describe('an application with a worker', () => {
     expect(inWorker.map(({ trial }) => trial.oneInstance)).toEqual(Array(3).fill(undefined));
   });
 });
+
+it.for([
+  ['repeated', false],
+  [undefined, true],
+] as const)(
+  'takes a marker away after the harm %s without a rival: %s',
+  async ([harm, isTaken]) => {
+    const marker = place('command', { shape: 'SET NX', node: 'redis-1', touches: ['cooldown'] });
+    const race = { ...KEPT_OUT, foundDone: true, lostWrites: { harm } } as RaceLine;
+    const { trialsOf } = await sweepWith(() => ({ result: 'holds', race }), {
+      service: { ...SERVICE, on: 'managed' },
+      profile: profileOf([marker, place('statement')]),
+      only: ['failover'],
+    });
+    expect(trialsOf('lost-write')).toHaveLength(1);
+    expect(trialsOf('failover').length > 0).toBe(isTaken);
+  },
+);

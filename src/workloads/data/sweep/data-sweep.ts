@@ -459,7 +459,7 @@ export class DataSweep {
     );
     const cases = pairs.flatMap(({ tally }) => tally.casesToRun(LOST_WRITE));
     if (cases.length > 0) await this.#tryAll(cases, { mostRuns: mostRunsFor('faults') });
-    for (const { tally } of pairs.filter(({ tally }) => tally.faults[LOST_WRITE]?.isBroken)) {
+    for (const { tally } of pairs.filter(({ isMarkerLossKnown }) => isMarkerLossKnown)) {
       tally.setPlan('failover', { cases: [], skipped: NO_LOCK_TO_BLAME });
     }
   }

@@ -7,6 +7,7 @@ import { type DataFault, type DataTrial, RACE_FIRST } from '../../../model/data.
 import {
   type FailoverFacts,
   joinedFailoverFacts,
+  LOST_WRITE,
   NO_LOCK_TO_BLAME,
 } from '../../../model/lost-writes.ts';
 import { DATA_PREFIX, type DataFacts, type DataFaultFacts } from '../../../model/test-facts.ts';
@@ -63,6 +64,14 @@ export class DataTally {
 
   get faults(): DataFacts['faults'] {
     return Object.fromEntries(this.#faults.map((fault) => [fault, this.#factsOf(fault)]));
+  }
+
+  /** A forgotten key has let a request make a write again, even if that was only a warning. */
+  get hasRepeatedWrite(): boolean {
+    const { cases = [] } = this.#plans.get(LOST_WRITE) ?? {};
+    return cases.some(
+      ({ name }) => this.#outcomes.get(name)?.race?.lostWrites?.harm === 'repeated',
+    );
   }
 
   setPlan(fault: DataFault, plan: FaultPlan): void {

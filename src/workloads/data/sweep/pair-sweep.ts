@@ -20,6 +20,7 @@ import { appRequestsOf } from '../../../model/service.ts';
 import { type DataFaultFacts, trialsLeftIn } from '../../../model/test-facts.ts';
 import type { ShardPart } from '../../../search/planned-trial.ts';
 import { planLostWrites } from '../lost-writes/plan-lost-writes.ts';
+import { isOnLockServer } from '../lost-writes/replicated.ts';
 import { aimedAtPair, pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
 import {
@@ -173,6 +174,16 @@ export class PairSweep {
     // lock.
     const safePlaces = this.safePlaces().filter(({ at }) => !at.isQueue);
     return this.profile.locks === true || safePlaces.some(isLeased);
+  }
+
+  /**
+   * Whether the trials `lost-write` have shown all that the loss of a marker can do. A throttle that
+   * lets one more request through does no more if both overlap, unless they read the rows they write.
+   */
+  get isMarkerLossKnown(): boolean {
+    const { tally, profile } = this;
+    const readsOwnRows = profile.requests.some((at) => at.role === 'read' && !isOnLockServer(at));
+    return tally.faults[LOST_WRITE]?.isBroken === true || (tally.hasRepeatedWrite && !readsOwnRows);
   }
 
   /** The kill that times how soon the job of this worker is done again. */
