@@ -4,15 +4,26 @@ import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
 import { planLostWrites } from './plan-lost-writes.ts';
 
 const plannedFor = (details: Partial<CallProfile>) => {
-  const write = { ...place('command'), node: 'redis-1', writes: true, touches: ['key'] } as const;
+  const write = {
+    ...place('command', { shape: 'SET NX' }),
+    node: 'redis-1',
+    writes: true,
+    touches: ['key'],
+  } as const;
   const profile = profileOf([], { requests: [write], ...details });
   return namesOf(planLostWrites(profile, { ...SERVICE, on: 'managed' }, false).cases);
 };
 
 it('gives a new request a failover of its own, if one can be made', () => {
   expect(plannedFor({})).toEqual(['lost-write-plain']);
-  expect(plannedFor({ identity: 'job', isAsync: true })).toEqual([
+  expect(plannedFor({ identity: 'job', isAsync: true, queues: ['key'] })).toEqual([
     'lost-write-plain',
     'lost-write-plain-after-its-job-with-a-new-request',
   ]);
+});
+
+it('also retries after the job is done, if the request writes a key beside its queue', () => {
+  expect(plannedFor({ identity: 'job', isAsync: true, queues: ['jobs'] })).toContain(
+    'lost-write-plain-after-its-job',
+  );
 });

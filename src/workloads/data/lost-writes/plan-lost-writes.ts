@@ -5,7 +5,7 @@ import type { CallProfile, CallQuery, DataTrial } from '../../../model/data.ts';
 import { LOST_WRITE, NOTHING_REPLICATED, STANDBY_ON_REQUEST } from '../../../model/lost-writes.ts';
 import { failingServersOf } from '../../../model/stack-redis.ts';
 import type { DataService } from '../data-service.ts';
-import { caseOf, laggingReplicaOf } from '../plan/plan-data.ts';
+import { caseOf, laggingReplicaOf, touchesAny } from '../plan/plan-data.ts';
 import type { FaultPlan } from '../plan/plan-faults.ts';
 import { type IsReplicated, isOnLockServer } from './replicated.ts';
 
@@ -14,6 +14,9 @@ type Trial = DataTrial & { readonly fault: typeof LOST_WRITE };
 /** WAIT names no key, and a published message is stored nowhere. */
 const storesData = ({ writes, touches, shape }: CallQuery): boolean =>
   writes === true && touches !== undefined && !/^S?PUBLISH/.test(shape);
+
+/** The commands with which a request usually stores an idempotency key. */
+const MAY_CLAIM = /^(?:SET|HSETNX|SADD)/;
 
 const skip = (reason: string): FaultPlan => ({ cases: [], skipped: reason });
 
@@ -30,6 +33,13 @@ const trialsOf = (
   const hasWritesInJob =
     writes.some(({ isQueue }) => isQueue) &&
     writes.some(({ worker, isQueue }) => worker && !isQueue);
+  // A forgotten idempotency key lets a job run twice only if the first one was done.
+  const mayGuardJob =
+    profile.isAsync &&
+    profile.identity !== undefined &&
+    writes.some(
+      (place) => !place.worker && MAY_CLAIM.test(place.shape) && !touchesAny(place, profile.queues),
+    );
   // A new request gets a failover of its own, since a retry might use up the forgotten number.
   const withNewRequest: Trial = {
     ...trial,
@@ -38,7 +48,7 @@ const trialsOf = (
   };
   return [
     trial,
-    ...(hasWritesInJob ? [{ ...trial, afterJob: true } as const] : []),
+    ...(hasWritesInJob || mayGuardJob ? [{ ...trial, afterJob: true } as const] : []),
     ...(canCheckNew ? [withNewRequest] : []),
   ];
 };
