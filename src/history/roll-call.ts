@@ -96,7 +96,8 @@ export class RollCallRecord {
 
   /** When the wait after a failover ended, or else the last moment of the history. */
   get waitedUntil(): Nanos {
-    const lastStep = this.step('overdue') ?? this.step('end') ?? this.step('cut-short');
+    const lastStep =
+      this.step('unlock') ?? this.step('overdue') ?? this.step('end') ?? this.step('cut-short');
     return lastStep?.at ?? this.failover?.lastAt ?? 0;
   }
 

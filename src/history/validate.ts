@@ -28,6 +28,7 @@ import { JOB_TRIALS } from '../model/job-trials.ts';
 import { LOST_WRITE_HARMS } from '../model/lost-writes.ts';
 import { LOCKING_METHODS, QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
+import { CONTROL_RESULTS } from '../model/recovery.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
 import { PRODUCTS, TOPOLOGY_KINDS } from '../model/topology.ts';
@@ -273,6 +274,16 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     isUnused: optional(isTrue),
     afterFailover: optional(isTrue),
     partPeriod: optional(number),
+    judgesOutcome: optional(isTrue),
+    control: optional(
+      fields({
+        request: text,
+        reply: text,
+        result: oneOf(...CONTROL_RESULTS),
+        needsServer: optional(isTrue),
+      }),
+    ),
+    locks: optional(list(fields({ key: text, millisLeft: optional(number) }))),
   }),
   load: fields({
     instance: text,

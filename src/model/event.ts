@@ -18,7 +18,7 @@ import type { FailoverId } from './failovers.ts';
 import type { FoundLock } from './found-lock.ts';
 import type { JobTrial } from './job-trials.ts';
 import type { Asked } from './question.ts';
-import type { LoadLine } from './recovery.ts';
+import type { LeftLock, LoadLine, RefusalControl } from './recovery.ts';
 import type { DependenciesLine } from './recovery-advice.ts';
 import type { Witness } from './service.ts';
 import type { EphemeralLine } from './session.ts';
@@ -581,10 +581,15 @@ interface OvertimeLine {
  * - `begin`: from now on, these instances must work or exit.
  * - `relapse`: these had seemed to work, but a former primary has rejected a write of theirs, or
  *   their ephemeral key has expired.
+ * - `control`: a run without a fault has shown whether a refusal is usual.
+ * - `no-replica`: these refuse their work while the new primary has no replica, so the test heals.
+ * - `replica`: the test has stopped waiting for that replica.
+ * - `unlock`: the wait is over, and these are idle. The test removes the `locks` that keep them out.
  * - `skipped`: the workload cannot be made to work again, for the reason in `why`.
  * - `experiment`: these are still idle. The following lines are evidence for the roll call only.
  * - `alone`: all other instances have been killed.
- * - `overdue`: the wait after a failover is over. These are idle, although their servers work.
+ * - `overdue`: the wait after a failover is over. These are idle although their servers work, or
+ *   have a request that still hangs.
  * - `fresh`: a new process of this instance is started.
  * - `end`: the experiment is over, or is left out.
  * - `cut-short`: the test is ending early. What happens to the instances from now on is its doing.
@@ -594,6 +599,10 @@ export const ROLL_CALL_STEPS = [
   'aim',
   'begin',
   'relapse',
+  'control',
+  'no-replica',
+  'replica',
+  'unlock',
   'skipped',
   'experiment',
   'alone',
@@ -614,6 +623,10 @@ export interface RollCallLine {
   readonly afterFailover?: true;
   /** calm: the longest period of a part of their work that the test will wait for. */
   readonly partPeriod?: Millis;
+  /** calm: the test will check new refusals, and wait for work that hangs. Earlier releases did not. */
+  readonly judgesOutcome?: true;
+  readonly control?: RefusalControl;
+  readonly locks?: readonly LeftLock[];
 }
 
 /** A reading of the lock's key on every node, taken over the test's own connections. */

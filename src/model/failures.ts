@@ -834,6 +834,18 @@ export const PRECAUTIONS = {
     advice: () =>
       'Close a connection that stays silent, and open a new one. If the client asks several servers for the primary, it must skip one that does not answer. The timeout must run in the client, and not on the server. One that fails the query but keeps its connection is not enough, and its error must not end the loop that asks for work. Let the waiting queries fail, because a write that is sent again may run twice.',
   },
+  'no-retry-while-valid': {
+    title: 'A holder quits at the first error although its lock is valid, and so blocks the others',
+    inShort: 'retry for as long as the lock is valid',
+    advice: () =>
+      'Retry a failed check of the lock for as long as its session is sure to be valid, and only then stop the work. A holder that must quit should end its session first, or else the others wait until that expires.',
+  },
+  'no-short-lease': {
+    title: 'A lock whose release is lost keeps every request out for the rest of a long lease',
+    inShort: 'use a short lease, and renew it while the work goes on',
+    advice: () =>
+      'Give this lock a short lease, such as 10 s, and renew it while the work goes on. A release can be lost in any failover, and the new primary then keeps the key until its lease ends.',
+  },
 } as const satisfies Readonly<Record<string, PrecautionRow>>;
 
 export type PrecautionName = keyof typeof PRECAUTIONS;

@@ -34,9 +34,33 @@ export interface LoadLine {
 }
 
 /**
+ * What a run with the same requests and without a fault has shown about a refusal.
+ * - `same`: they end in it too.
+ * - `absent`: they do not.
+ * - `unknown`: there was no such run, or it did not get far enough.
+ */
+export const CONTROL_RESULTS = ['same', 'absent', 'unknown'] as const;
+
+export interface ControlResult {
+  readonly result: (typeof CONTROL_RESULTS)[number];
+  /** The server that fails in this run has had a part in each of those refusals. */
+  readonly needsServer?: true;
+}
+
+export type RefusalControl = Pick<LoadLine, 'request' | 'reply'> & ControlResult;
+
+/** A lock that has kept the requests out for the whole wait after a failover. */
+export interface LeftLock {
+  readonly key: string;
+  /** The rest of its lease at the end of that wait. Absent if it never expires. */
+  readonly millisLeft?: Millis;
+}
+
+/**
  * - `recovered`: each instance works again, although it may have been slow or have crashed.
  * - `stuck`: an instance has work to do, and does not do it. That is a bug.
- * - `unprepared`: the same, but nothing has closed its connection. That is a missing precaution.
+ * - `unprepared`: the same, but nothing has closed its connection, or a lock that nobody uses has kept
+ *   it out. That is a missing precaution.
  * - `late`: an instance has missed the limit of `--recover-within`. It may or may not be stuck.
  * - `open`: the run shows none of these.
  */
@@ -82,6 +106,10 @@ export interface RecoveryResult extends FailoverCase {
   readonly isSlow?: true;
   /** An instance works, but still uses a connection to the former primary on which it has written. */
   readonly usesFormerPrimary?: true;
+  /** Each instance works, but some work still hung, or a refusal could not be checked. */
+  readonly isProvisional?: true;
+  /** `holder` is the instance that took the lock, if the history shows that. */
+  readonly leftLocks?: readonly (LeftLock & { readonly holder?: string })[];
   /** The outcome as a clause, such as `works again after 400 ms; 31 requests failed`. */
   readonly text: string;
   /**

@@ -8,6 +8,7 @@
 
 import type { FailWork } from '../faults/fault.ts';
 import type { HistoryEvent } from '../model/event.ts';
+import type { ControlResult, LoadLine } from '../model/recovery.ts';
 import type { Millis } from '../model/time.ts';
 import type { ContenderControl } from '../testbed/contender-control.ts';
 import type { Watch } from '../testbed/watch.ts';
@@ -47,6 +48,16 @@ export interface Stage {
    * @returns false if the former one has not stepped down in time
    */
   awaitOneLeader?(): Promise<boolean>;
+  /**
+   * Sends the same requests in a run without a fault, to see whether they end in this refusal too.
+   * @param streak how often in a row it has come here
+   * @returns undefined if that has given no answer
+   */
+  readonly tryWithoutFault?:
+    | ((first: LoadLine, streak: number) => Promise<ControlResult | undefined>)
+    | undefined;
+  /** Resolves when each request that is open now has ended, or has been given up. */
+  awaitReplies?(): Promise<void>;
   /** Called after the roll call of a run of `recovery`, before the faults are healed. */
   afterRollCall?(): Promise<void>;
   /** Gets ready for a further failover of a chain. Without this, a run plays only one. */

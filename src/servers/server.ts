@@ -85,6 +85,8 @@ export interface Server extends Connection {
   time(): Promise<ClockReading>;
   /** Reads the owner of a key, and the rest of its lease. The result is null if the key is free. */
   observe(key: string): Promise<ObservedKey>;
+  /** Deletes the key that `observe` reads. Undefined for a server of the user. */
+  readonly removeKey?: ((key: string) => Promise<void>) | undefined;
   /** The ids of its client connections, without this one. */
   connections?(): Promise<readonly string[]>;
   /**

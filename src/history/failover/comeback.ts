@@ -11,7 +11,7 @@ import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY, STEADY_WORK } from '../../model/tolerances.ts';
 import { NEVER } from '../time-span.ts';
 import { isSlow, type Part, type Routine } from './routine.ts';
-import { isState } from './sightings.ts';
+import { isState, sightingOfRequest } from './sightings.ts';
 
 /**
  * A part is back when it has been seen for this long. Once is not enough, since a client may still
@@ -52,6 +52,7 @@ export class Comeback {
   /** By id: when each part was first seen after the last failure. */
   readonly #backSince = new Map<string, Nanos>();
   readonly #idsOfRound = new Set<string>();
+  #failureTimes: Nanos[] = [];
 
   constructor(options: ComebackOptions) {
     this.#options = options;
@@ -90,6 +91,11 @@ export class Comeback {
     });
   }
 
+  /** What only an accepted request does. One that is rightly refused need not show it. */
+  partsOfRequest(request: string): Part[] {
+    return this.parts.filter((part) => part.request === request);
+  }
+
   /** The new primaries that it needs, and that have not served it. */
   get unreachedPrimaries(): string[] {
     return this.#unreachedShards.flatMap((shard) => shard.at(-1) ?? []);
@@ -117,13 +123,37 @@ export class Comeback {
   }
 
   /** What comes only rarely has not failed with it, and need not be awaited once more. */
-  fail(): void {
+  fail(at: Nanos): void {
+    this.#failureTimes.push(at);
     this.#idsOfRound.clear();
     for (const part of this.parts) if (!isSlow(part)) this.#backSince.delete(part.id);
   }
 
+  /** These refusals had counted as failures, and have turned out to be right. */
+  excuse(refusals: readonly { request: string; at: Nanos }[], now: Nanos): void {
+    const times = new Set(refusals.map(({ at }) => at));
+    this.#failureTimes = this.#failureTimes.filter((at) => !times.has(at));
+    for (const { request, at } of refusals) {
+      for (const { id } of [sightingOfRequest(request), ...this.partsOfRequest(request)]) {
+        this.#note(id, at);
+      }
+    }
+    const lastFailure = Math.max(0, ...this.#failureTimes);
+    for (const { id } of this.parts) {
+      const sightings = this.#sightings.get(id)?.sort((one, other) => one - other);
+      const first = sightings?.find((at) => at > lastFailure);
+      if (first === undefined) continue;
+      this.#backSince.set(id, Math.min(first, this.#backSince.get(id) ?? NEVER));
+    }
+    const { workedAt = NEVER, provedAt, reconnectedAt } = this;
+    if (reconnectedAt !== undefined) this.#conclude(provedAt ?? now, reconnectedAt);
+    // A failure after its recovery must not move that to a later time.
+    if (this.workedAt !== undefined) this.workedAt = Math.min(this.workedAt, workedAt);
+  }
+
   /** It had seemed to work, but has failed since. It now owes these commands too. */
-  relapse(failed: readonly Part[]): void {
+  relapse(failed: readonly Part[], at: Nanos): void {
+    this.#failureTimes.push(at);
     this.#ownParts = [...this.#ownParts, ...failed];
     this.roleParts = this.#roleParts;
     this.#backSince.clear();

@@ -11,6 +11,7 @@ import { type Blindness, isBlindness } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/incarnation.ts';
+import type { RefusalControl } from '../../model/recovery.ts';
 import type { RunSubject } from '../../model/run-subject.ts';
 import { sum } from '../../model/sum.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
@@ -26,8 +27,10 @@ import { failoverErrorOf, isDataCommand, keepsSession, usesServers } from './com
 import { FailoverServers } from './failover-servers.ts';
 import { latelyIn } from './lately.ts';
 import { Listening } from './listening.ts';
-import { hasLoadWorked } from './load-outcome.ts';
 import { rejectedWritesOf } from './old-connections.ts';
+import { Refusals } from './refusals.ts';
+import { firstVainWaitOf } from './replica-waits.ts';
+import { RequestLocks } from './request-locks.ts';
 import { type Calm, type Part, type Routine, routineOf } from './routine.ts';
 import { Sessions, sightingOfEphemeral } from './sessions.ts';
 import {
@@ -52,7 +55,11 @@ export class FailoverRecord {
   readonly subject: RunSubject;
   readonly traffic = new Traffic();
   readonly loads: Load[] = [];
-  readonly failedLoads: Load[] = [];
+  failedLoads: Load[] = [];
+  readonly refusals: Refusals = new Refusals(this);
+  readonly locks = new RequestLocks(this.traffic);
+  /** False in the histories of earlier releases. See the field of that name in `RollCallLine`. */
+  judgesOutcome = false;
   readonly holds: OfInstance[] = [];
   /** The ends of processes that the test has not killed. */
   readonly exits: OfInstance[] = [];
@@ -77,7 +84,10 @@ export class FailoverRecord {
   blindness: Blindness | undefined;
   readonly silenced: SilencedConnections;
   faultAt: Nanos = NEVER;
-  /** When the servers worked again, and the roll call began. */
+  /**
+   * When the servers worked again, and the roll call began. The time that the instances have waited
+   * for a replica is added to it, so that it does not count against them.
+   */
   readyAt: Nanos = NEVER;
   /** When the test began to heal the servers or to stop the instances, which may fail requests too. */
   endedAt: Nanos = NEVER;
@@ -87,6 +97,7 @@ export class FailoverRecord {
   #calmSince: Nanos = 0;
   #calmUntil: Nanos = NEVER;
   #overdueAt: Nanos = NEVER;
+  #isRestoringReplica = false;
   #keysShownAt: Nanos = 0;
   /** Names an instance and a part, if the last such command since the fault was not refused. */
   readonly #granted = new Set<string>();
@@ -198,6 +209,7 @@ export class FailoverRecord {
     const roundsBefore = comeback?.roundCount;
     this.#seeCount(event, line);
     if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
+    if (event.type === 'change' && this.#calmUntil === NEVER) this.locks.see(event);
     if (event.type === 'reply') this.#seeReply(event, line, comeback);
     if (event.type === 'connection' && event.state === 'closed') this.#seeClosing(event);
     this.#showKeys(event);
@@ -214,7 +226,7 @@ export class FailoverRecord {
       this.#endCalm(event.at);
     }
     const isHealing = event.type === 'fault' && event.phase === 'heal' && event.at > this.readyAt;
-    if (isHealing) this.endedAt = Math.min(this.endedAt, event.at);
+    if (isHealing && !this.#isRestoringReplica) this.endedAt = Math.min(this.endedAt, event.at);
     if (event.type === 'gap' && event.writer === 'conductor') this.#stalls.push(event);
     if (event.type === 'roll-call') this.#seeStep(event);
   }
@@ -230,22 +242,47 @@ export class FailoverRecord {
       listening.set(instance, [...(listening.get(instance) ?? []), ...keys]);
     }
     this.#statesInCalm = listening;
+    this.locks.learn(this.calm);
   }
 
-  #seeStep({ step, at, instances, partPeriod }: EventOf<'roll-call'>): void {
+  #seeStep(line: EventOf<'roll-call'>): void {
+    const { step, at, instances, control } = line;
     if (step === 'calm') {
       this.#calmSince = at;
-      this.#partPeriod = partPeriod;
+      this.#partPeriod = line.partPeriod;
+      this.judgesOutcome = line.judgesOutcome === true;
     }
+    if (control) this.#seeControl(control, at);
+    if (step === 'no-replica') this.#isRestoringReplica = true;
+    if (step === 'replica') this.#seeReplica(instances, at);
     if (step === 'aim') this.#endCalm(at);
     if (step === 'begin') this.readyAt = at;
     if (step === 'overdue') this.#overdueAt = at;
     if (step === 'cut-short') this.endedAt = Math.min(this.endedAt, at);
+    this.#followInstances(line);
+  }
+
+  #followInstances({ step, at, instances }: EventOf<'roll-call'>): void {
     for (const name of instances) {
       if (step === 'begin') this.#comebacks.survivors.set(name, this.#comebackOf(name, at));
       if (step === 'relapse') this.#relapse(name, at);
       if (step === 'fresh') this.#followFresh(name, at);
     }
+  }
+
+  #seeControl(control: RefusalControl, at: Nanos): void {
+    const excused = new Set(this.refusals.seeControl(control, this.failedLoads));
+    this.failedLoads = this.failedLoads.filter((load) => !excused.has(load));
+    for (const [name, comeback] of this.comebacks) {
+      const own = [...excused].filter((load) => load.instance === name && load.at > this.readyAt);
+      if (own.length > 0) comeback.excuse(own, at);
+    }
+  }
+
+  #seeReplica(waiters: readonly string[], at: Nanos): void {
+    this.#isRestoringReplica = false;
+    const firstWaits = waiters.flatMap((name) => firstVainWaitOf(name, this, at) ?? []);
+    this.readyAt += at - Math.max(this.readyAt, ...firstWaits);
   }
 
   #followFresh(instance: string, at: Nanos): void {
@@ -265,7 +302,7 @@ export class FailoverRecord {
       this.#rejectedWrites.set(command.connection, part);
       return part;
     });
-    this.comebacks.get(instance)?.relapse(parts);
+    this.comebacks.get(instance)?.relapse(parts, at);
   }
 
   /** An instance that leaves the former primary need not repeat the write that has failed there. */
@@ -352,7 +389,7 @@ export class FailoverRecord {
     // A client that follows every MOVED is wasteful, but works.
     const error = failoverErrorOf(command);
     if (error && error !== 'MOVED' && !comeback?.routine.failingShapes.has(command.shape)) {
-      comeback?.fail();
+      comeback?.fail(at);
     }
     const sighting = keepsOffice ? HOLD : sightingOfCommand(command, this.begin);
     if (!sighting) return;
@@ -370,19 +407,17 @@ export class FailoverRecord {
   #seeLoad(load: Load, comeback: Comeback | undefined): void {
     const { instance, number } = load;
     this.loads.push(load);
-    const hasFailed = load.at > this.faultAt && !hasLoadWorked(load, this);
+    const hasFailed = load.at > this.faultAt && !this.refusals.hasWorked(load);
     if (hasFailed) this.failedLoads.push(load);
     const lastNumber = this.#lastLoadNumbers.get(instance) ?? 0;
     // A later request has overtaken this one, which has counted against the instance then.
     if (number < lastNumber) return;
     this.#lastLoadNumbers.set(instance, number);
-    if (hasFailed || number > lastNumber + 1) comeback?.fail();
+    if (number > lastNumber + 1) comeback?.fail(load.from);
+    if (hasFailed) comeback?.fail(load.at);
     if (hasFailed || !comeback) return;
-    // A request that is rightly refused does not need the commands of an accepted one.
-    const excused = comeback.parts.filter(
-      ({ request }) => load.outcome === 'refused' && request === load.request,
-    );
-    for (const { id } of excused) comeback.show(id, load.at);
+    const spared = load.outcome === 'refused' ? comeback.partsOfRequest(load.request) : [];
+    for (const { id } of spared) comeback.show(id, load.at);
     this.#comebacks.show(instance, sightingOfRequest(load.request), load.at);
   }
 }

@@ -40,6 +40,11 @@ export class FailoverServers {
     return this.#shards.flatMap((shard) => shard.filter((node) => node !== shard.at(-1)));
   }
 
+  /** Whether a former primary is dead or frozen, and so cannot be the replica of its successor. */
+  get hasFailedPrimary(): boolean {
+    return this.formerPrimaries.some((node) => this.#downNodes.has(node));
+  }
+
   get newPrimaries(): string[] {
     return this.#shards.flatMap((shard) => shard.at(-1) ?? []);
   }

@@ -20,7 +20,8 @@ export const laggardsAt = (to: Nanos, names: readonly string[], run: RunState): 
 /** If the run was cut short before its `overdue` line, these are the instances that were idle then. */
 export const laggardsIn = (run: RunState): Laggard[] => {
   const { idle, failover } = run.rollCall;
-  const lastStep = run.rollCall.step('overdue') ?? run.rollCall.step('cut-short');
+  const lastStep =
+    run.rollCall.step('overdue') ?? run.rollCall.step('unlock') ?? run.rollCall.step('cut-short');
   const { at = failover?.lastAt ?? 0, instances = [...idle] } = lastStep ?? {};
   return laggardsAt(at, instances, run);
 };

@@ -33,6 +33,8 @@ export const sightingOfEphemeral = ({ family }: EphemeralKey): Sighting => ({
 
 interface Reading extends Moment {
   readonly keys: readonly OwnedKey[];
+  /** The sessions that have a key, including those of dead processes. */
+  readonly sessions: readonly string[];
 }
 
 export class Sessions {
@@ -49,7 +51,12 @@ export class Sessions {
     if (event.type === 'rerun') this.#forget(event.writer);
     if (event.type !== 'ephemeral') return;
     this.#keys = event.keys;
-    this.#readings.push({ at: event.at, line, keys: this.keys });
+    this.#readings.push({
+      at: event.at,
+      line,
+      keys: this.keys,
+      sessions: event.keys.map(({ session }) => session),
+    });
   }
 
   /** The key of a dead process stays until its session expires, but is no credit to its successor. */
@@ -74,10 +81,18 @@ export class Sessions {
       .map(sightingOfEphemeral);
   }
 
+  keysAt(at: Nanos): readonly OwnedKey[] {
+    return this.#readings.findLast((reading) => reading.at <= at)?.keys ?? [];
+  }
+
+  /** When the test first found that this session had no key any more. */
+  endOf(session: string, after: Nanos): Nanos | undefined {
+    return this.#readings.find(({ at, sessions }) => at > after && !sessions.includes(session))?.at;
+  }
+
   /** In a queue, the oldest key is the one that has the lock. */
   oldestAt(family: string | undefined, at: Nanos): OwnedKey | undefined {
-    const { keys = [] } = this.#readings.findLast((reading) => reading.at <= at) ?? {};
-    return keys.find((one) => one.family === family);
+    return this.keysAt(at).find((one) => one.family === family);
   }
 
   /** When the test last found that the instance no longer had a key of this family. */

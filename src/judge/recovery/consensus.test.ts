@@ -131,3 +131,47 @@ describe('if nobody leads when the time ends', () => {
     expect(await textIfKeyIsWith(['c1'])).toContain("c1 holds the leader's key report/*");
   });
 });
+
+describe('a leader that exits during the failover', () => {
+  /** Its key stays until `keyEndsAfter` seconds after the fault, and then its peer leads. */
+  const quitting = async (exitsAfter: number, keyEndsAfter: number) => {
+    const history = new FailoverHistory(
+      { ...WORKER, ...ON_ETCD, contract: { leader: true } },
+      5_000,
+    );
+    const lead = (node: string, leader: string) => (instance: string) => {
+      renew(history, instance, node, `${instance} on ${node}`);
+      if (instance === leader) history.hold(instance);
+    };
+    history.during(8, lead('old', 'c1'));
+    history.ephemeralKeys('/leader', ['c1 on old']);
+    history.failOver('kill');
+    history.seconds += exitsAfter;
+    history.write('conductor', { type: 'death', contender: 'c1', of: 1, code: 1, signal: null });
+    history.write('conductor', { type: 'death', contender: 'c1', of: 2, code: 1, signal: null });
+    history.write('conductor', { type: 'printed', instance: 'c1', text: 'Error: cannot start' });
+    history.during(keyEndsAfter - exitsAfter, lead('other', 'nobody'));
+    history.ephemeralKeys('/leader', []);
+    history.during(4, (instance) => lead('other', instance)(instance));
+    return history.judge();
+  };
+
+  it('lacks a precaution if its lock was valid, and its key stops the work for long', async () => {
+    const { precaution, recovery } = await quitting(0.1, 30);
+    expect(precaution).toBe('no-retry-while-valid');
+    expect(recovery?.text).toMatch(/^c1 quit .* although its lock was still valid.* \/leader/);
+  });
+
+  it('passes if its key ends soon', async () => {
+    expect((await quitting(0.1, 8)).recovery?.outcome).toBe('recovered');
+  });
+
+  it('is right to stop when its session may be over', async () => {
+    const { recovery } = await quitting(9, 30);
+    expect([recovery?.outcome, recovery?.isSlow]).toEqual(['recovered', true]);
+  });
+
+  it('is not quoted with the error of a later start', async () => {
+    expect((await quitting(9, 30)).recovery?.instances[0]?.crashError).toBeUndefined();
+  });
+});

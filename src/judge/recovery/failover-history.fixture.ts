@@ -2,6 +2,7 @@
 
 import { Readable } from 'node:stream';
 import { classifyCommand } from '../../history/queries/classify-command.ts';
+import type { ChangeLine } from '../../model/conversation.ts';
 import type { Begin, RollCallLine } from '../../model/event.ts';
 import { holds } from '../../model/expectation.ts';
 import type { FaultKind } from '../../model/fault-kinds.ts';
@@ -23,6 +24,10 @@ interface Command {
   readonly key?: string;
   /** The session that its reply renews. */
   readonly session?: string;
+  /** What the server reports about its `key`. */
+  readonly change?: Pick<ChangeLine, 'what' | 'ttl'>;
+  /** It is a WAIT for one replica, and so many have answered. */
+  readonly replicas?: number;
 }
 
 export const SERVICE: Partial<Begin> = { data: { trials: true } };
@@ -37,8 +42,8 @@ export class FailoverHistory {
 
   readonly #families: string[] = [];
 
-  /** Without `partPeriod`, it is the history of an earlier release. */
-  constructor(subject: Partial<Begin>, partPeriod?: number) {
+  /** Without `partPeriod` or `judgesOutcome`, it is the history of an earlier release. */
+  constructor(subject: Partial<Begin>, partPeriod?: number, judgesOutcome?: true) {
     const expectation = holds('each instance works again');
     this.write('conductor', {
       ...{ type: 'begin', version: 1, scenario: 'recovery-killed', failover: 'killed' },
@@ -48,7 +53,10 @@ export class FailoverHistory {
       coverage: { faultsMeetLiveLock: false },
       ...subject,
     });
-    this.write('nemesis', { type: 'roll-call', step: 'calm', instances: BOTH, partPeriod });
+    this.step('calm', BOTH, {
+      ...(partPeriod && { partPeriod }),
+      ...(judgesOutcome && { judgesOutcome }),
+    });
   }
 
   get #now(): number {
@@ -66,9 +74,9 @@ export class FailoverHistory {
     this.#lines.push({ writer, incarnation: 1, seq, at: this.#now, ...body });
   }
 
-  step(step: RollCallLine['step'], instances = BOTH): void {
+  step(step: RollCallLine['step'], instances = BOTH, fields: Partial<RollCallLine> = {}): void {
     const flags = step === 'begin' && { afterFailover: true };
-    this.write('nemesis', { type: 'roll-call', step, instances, ...flags });
+    this.write('nemesis', { type: 'roll-call', step, instances, ...flags, ...fields });
   }
 
   /** Lets each instance act twice a second for this long. */
@@ -91,6 +99,8 @@ export class FailoverHistory {
       topic,
       key,
       session,
+      change,
+      replicas,
     }: Command = {},
   ): void {
     const name = [by, node, client].join(' ');
@@ -109,16 +119,26 @@ export class FailoverHistory {
       listens,
       traits,
       client: clue,
+      ...(replicas !== undefined && { replicas: 1 }),
       ...(key !== undefined && {
         keys: [key],
         families: [this.#familyOf(key)],
         traits: classifyCommand(shape),
       }),
     });
+    if (change) this.write('tap', { type: 'change', node, key, by, request: id, ...change });
     if (reply === null) return;
     const kind = { OK: {}, nil: { refused: true } }[reply] ?? { error: true };
     const renewed = session && { session: { id: session, timeout: 10_000 } };
-    this.write('tap', { type: 'reply', ...where, request: id, text: reply, ...kind, ...renewed });
+    this.write('tap', {
+      type: 'reply',
+      ...where,
+      request: id,
+      text: reply,
+      replicas,
+      ...kind,
+      ...renewed,
+    });
   }
 
   /** From now on, each of these sessions has one key of this family, and there is no other. */
@@ -137,12 +157,14 @@ export class FailoverHistory {
     return this.#families.indexOf(text) + 1 || this.#families.push(text);
   }
 
+  /** The status 0 stands for a request that the test has given up. */
   request(instance: string, status: number, handle = (): void => {}): void {
     const from = this.#now;
     handle();
     const outcome = { 2: 'accepted', 4: 'refused' }[Math.floor(status / 100)] ?? 'unknown';
     const number = this.#next(`load of ${instance}`);
-    const line = { instance, number, request: 'POST /orders', from, outcome, reply: `${status}` };
+    const reply = status === 0 ? 'no reply' : `${status}`;
+    const line = { instance, number, request: 'POST /orders', from, outcome, reply };
     this.write('conductor', { type: 'load', ...line });
   }
 

@@ -1,13 +1,15 @@
 /** Words the result of a failover after which an instance is stuck, late or still idle. */
 
 import { arePeers } from '../../history/failover/routine.ts';
-import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
+import { isSeenTrying, type Laggard, symptomOf } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
 import { duration, list, span } from '../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import { BACKOFF } from '../../model/tolerances.ts';
+import { blockadeInWords, leftLockInWords, longestBlockadeIn } from './left-lock.ts';
 import { stoppedPartsInWords, stoppedPartsOf } from './parts-in-words.ts';
+import { lastRequestsInWords } from './requests-in-words.ts';
 import { namesOf, type Stuck } from './stuck-instances.ts';
 import { bugInWords, symptomInWords } from './symptom-in-words.ts';
 
@@ -40,12 +42,47 @@ const leaderlessInWords = ({ record, to }: Laggard): string[] => {
     : [];
 };
 
+/** Undefined unless a lock was left behind, or only an earlier request hangs. */
+const obstacleInWords = (stuck: Stuck): string | undefined => {
+  const { laggard, symptom, locks, hangingRequest } = stuck;
+  const { name, record } = laggard;
+  const wait = `${record.shownName(name)} ${symptomInWords(symptom, laggard)}`;
+  if (hangingRequest) {
+    return `"${hangingRequest.request}" has got no reply, and ${wait}, although its later requests succeed`;
+  }
+  if (!locks) return undefined;
+  return [
+    ...locks.map((lock) => leftLockInWords(lock, record)),
+    ...(symptom.kind === 'waits-for-frozen' ? [`during that hold, ${wait}`] : []),
+    ...lastRequestsInWords(laggard),
+    `the work went on once the test had deleted the ${locks.length > 1 ? 'keys' : 'key'}`,
+  ].join('; ');
+};
+
+/** What its requests get, and the lock that has refused them, if any. */
+const requestsInWords = (laggards: readonly Laggard[]): string[] => {
+  const laggard = laggards.find((one) => lastRequestsInWords(one).length > 0);
+  if (!laggard) return [];
+  const blockade = longestBlockadeIn(laggard.record, laggard.to);
+  return [...lastRequestsInWords(laggard), ...blockadeInWords(blockade)];
+};
+
+const MAY_NEED_LONGER = 'if it only needs longer, allow that with --recover-within';
+
 export const stuckInWords = (stuck: Stuck): string => {
   const { laggard, alike, symptom } = stuck;
   const [verb, pronoun] = alike.length > 1 ? ['are', 'each'] : ['is', 'it'];
   const names = namesInWords(namesOf(stuck), laggard);
-  const state = `${names} ${verb} still stuck after ${waitInWords(laggard)}: ${pronoun} ${symptomInWords(symptom, laggard)}`;
-  return [state, ...lackInWords(stuck), ...leaderlessInWords(laggard)].join('; ');
+  const obstacle = obstacleInWords(stuck);
+  if (obstacle) return `${names} had not recovered after ${waitInWords(laggard)}: ${obstacle}`;
+  return [
+    `${names} ${verb} still stuck after ${waitInWords(laggard)}: ${pronoun} ${symptomInWords(symptom, laggard)}`,
+    ...lackInWords(stuck),
+    ...requestsInWords(alike),
+    ...leaderlessInWords(laggard),
+    // A client that keeps trying in vain is not waiting for a timer, as a circuit breaker is.
+    ...(isSeenTrying(laggard) ? [] : [MAY_NEED_LONGER]),
+  ].join('; ');
 };
 
 const latenessInWords = ({ laggard, symptom, lateRequest }: Stuck): string => {
@@ -60,6 +97,11 @@ export const lateInWords = (stuck: Stuck, limit: Millis): string => {
   const { laggard } = stuck;
   const names = namesOf(stuck);
   const { name, comeback, record, from, to } = laggard;
+  const miss = `${namesInWords(names, laggard)} ${names.length > 1 ? 'miss' : 'misses'} the limit of ${duration(limit)}`;
+  const obstacle = obstacleInWords(stuck);
+  if (obstacle) return `${miss}: ${obstacle}`;
+  const blockade = blockadeInWords(longestBlockadeIn(record, comeback.workedAt ?? to));
+  const requests = comeback.workedAt === undefined ? lastRequestsInWords(laggard) : [];
   const end =
     comeback.workedAt === undefined
       ? `The test stopped waiting after ${waitInWords(laggard)}`
@@ -68,7 +110,8 @@ export const lateInWords = (stuck: Stuck, limit: Millis): string => {
   const hasCrashed = record.exits.some(
     ({ instance, at }) => instance === name && record.faultAt < at && at < to,
   );
-  return `${namesInWords(names, laggard)} ${names.length > 1 ? 'miss' : 'misses'} the limit of ${duration(limit)}: ${subject} ${hasCrashed ? 'has crashed and was restarted, and ' : ''}${latenessInWords(stuck)}. ${end}`;
+  const lateness = `${subject} ${hasCrashed ? 'has crashed and was restarted, and ' : ''}${latenessInWords(stuck)}`;
+  return `${miss}: ${[lateness, ...requests, ...blockade].join('; ')}. ${end}`;
 };
 
 export const adviceOnLateness = ({ precaution, symptom, laggard }: Stuck): string => {
@@ -88,6 +131,7 @@ export const unprovedInWords = (
   const symptom = symptomOf(laggard);
   const seen = [
     `${namesInWords([laggard.name], laggard)} ${symptomInWords(symptom, laggard)}`,
+    ...requestsInWords([laggard]),
     ...leaderlessInWords(laggard),
   ].join('; ');
   if (!run.rollCall.step('end'))
@@ -96,6 +140,6 @@ export const unprovedInWords = (
     return `${waited}, and the work went on only when the test stopped or started another instance`;
   }
   return symptom.kind === 'works-without-server' || !run.rollCall.isExperimenting
-    ? `${waited}; ${seen}`
-    : `${waited}, but a fresh instance did not keep working either; ${seen}`;
+    ? `${waited}; ${seen}; ${MAY_NEED_LONGER}`
+    : `${waited}, but a fresh instance did not keep working either; ${seen}; ${MAY_NEED_LONGER}`;
 };

@@ -1,11 +1,13 @@
 /** Measures how each instance has come through a failover, and words that for a recovery. */
 
 import type { Comeback } from '../../history/failover/comeback.ts';
-import type { FailoverRecord } from '../../history/failover/failover-record.ts';
+import type { FailoverRecord, Load } from '../../history/failover/failover-record.ts';
+import { hangingRequestOf, hasNoReply } from '../../history/failover/hanging-work.ts';
 import { arePeers } from '../../history/failover/routine.ts';
 import { sessionTimeoutsIn } from '../../history/failover/sessions.ts';
 import type { Laggard } from '../../history/failover/symptom.ts';
 import type { RollCallRecord } from '../../history/roll-call.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { FailoverId } from '../../model/failovers.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
@@ -30,11 +32,29 @@ export const isStandby = (
 };
 
 /** An error reaches the history a moment after it was printed. Later ones are the successor's. */
-const errorAt = (exitAt: Nanos, printed: FailoverRecord['printed']): string | undefined =>
-  (
-    printed.findLast(({ at }) => at <= exitAt + ROUND_TRIP) ??
-    printed.find(({ at }) => at <= exitAt + BUSY_DELAY)
+const errorOfFirstCrash = (
+  [crash, next]: FailoverRecord['exits'],
+  printed: FailoverRecord['printed'],
+): string | undefined => {
+  if (!crash) return undefined;
+  const beforeNext = printed.filter(({ at }) => at < (next?.at ?? NEVER));
+  return (
+    beforeNext.findLast(({ at }) => at <= crash.at + ROUND_TRIP) ??
+    beforeNext.find(({ at }) => at <= crash.at + BUSY_DELAY)
   )?.text;
+};
+
+/** Undefined if it has needed the test to remove a lock, or if one of its requests still hangs. */
+const recoveredAt = (
+  name: string,
+  { workedAt }: Comeback,
+  rollCall: RollCallRecord,
+  laggards: readonly Laggard[],
+): Nanos | undefined => {
+  const hasNeededHelp = rollCall.step('unlock')?.instances.includes(name);
+  const hangs = laggards.some((laggard) => laggard.name === name && hangingRequestOf(laggard));
+  return hasNeededHelp || hangs ? undefined : workedAt;
+};
 
 export const figuresOf = (
   record: FailoverRecord,
@@ -42,14 +62,17 @@ export const figuresOf = (
   laggards: readonly Laggard[],
 ): InstanceRecovery[] =>
   [...record.comebacks].map(([name, comeback]) => {
-    const { workedAt } = comeback;
+    const workedAt = recoveredAt(name, comeback, rollCall, laggards);
     const { readyAt } = record;
     const { waitedUntil } = rollCall;
     const own = <Line extends { instance: string }>(lines: readonly Line[]): Line[] =>
       lines.filter(({ instance }) => instance === name);
     const sinceFault = ({ at }: { at: number }): boolean => record.faultAt < at && at < waitedUntil;
+    // A pool may hand out a silent connection long after the first request has succeeded.
+    const hasHung = (load: Load): boolean =>
+      record.judgesOutcome && hasNoReply(load) && load.at < record.endedAt;
     const failedLoads = own(record.failedLoads).filter(
-      ({ from, isCutOff }) => !isCutOff && from < (workedAt ?? waitedUntil),
+      (load) => !load.isCutOff && (load.from < (workedAt ?? waitedUntil) || hasHung(load)),
     );
     const lastError = own(record.printed).findLast(sinceFault)?.text;
     // A program may exit whenever it is refused its lock.
@@ -58,14 +81,16 @@ export const figuresOf = (
     );
     const exits = own(record.exits).filter(({ at }) => at < (workedAt ?? waitedUntil));
     const crashes = exitsAnyway ? [] : exits.filter(sinceFault);
-    const crashError = crashes[0] && errorAt(crashes[0].at, own(record.printed).filter(sinceFault));
+    const crashError = errorOfFirstCrash(crashes, own(record.printed).filter(sinceFault));
     const stoppedParts = laggards
       .filter((laggard) => laggard.name === name)
       .flatMap(stoppedPartsOf)
       .map(partInWords);
     return {
       name: record.shownName(name),
-      ...(workedAt !== undefined && { afterMillis: Math.round(nanosToMillis(workedAt - readyAt)) }),
+      ...(workedAt !== undefined && {
+        afterMillis: Math.round(nanosToMillis(Math.max(0, workedAt - readyAt))),
+      }),
       ...(isStandby(name, comeback, record, rollCall) && { isStandby: true }),
       ...(own(record.loads).length > 0 && { failedRequests: failedLoads.length }),
       ...(stoppedParts.length > 0 && { stoppedParts: [...new Set(stoppedParts)] }),

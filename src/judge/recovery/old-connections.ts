@@ -3,11 +3,14 @@
  * load, a pool simply opens another connection, whereas a busy one could run out of them.
  */
 
+import { hangingWorkOf } from '../../history/failover/hanging-work.ts';
 import { laggardsAt } from '../../history/failover/laggards.ts';
 import { oldWritersOf } from '../../history/failover/old-connections.ts';
+import { commandInWords, sightingOfKey } from '../../history/failover/sightings.ts';
 import { isOpen, isSilent, type Laggard } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
-import { list, plural } from '../../model/phrases.ts';
+import { list, plural, span } from '../../model/phrases.ts';
+import { scriptInWords } from '../evidence/exchange-in-words.ts';
 
 const hangingConnectionsOf = (instance: Laggard): number[] => {
   const { name, record, to } = instance;
@@ -54,14 +57,30 @@ const oldWritersInWords = (run: RunState): string[] => {
   return idle.length > 0 ? ['an unused connection to the former primary is still open'] : [];
 };
 
+/** The work that still hung when the test stopped watching. Earlier releases did not wait for it. */
+export const hangingWorkInWords = (run: RunState): string[] => {
+  const record = run.rollCall.afterFailover;
+  if (!record?.judgesOutcome) return [];
+  const to = Math.min(record.endedAt, record.lastAt);
+  return laggardsAt(to, [...record.comebacks.keys()], run).flatMap((instance) => {
+    const [hanging] = hangingWorkOf(instance);
+    if (!hanging) return [];
+    const { command } = hanging;
+    const name = scriptInWords(commandInWords(sightingOfKey(command)));
+    return `${record.shownName(instance.name)} still waited for the reply to ${name} after ${span(command.at, to)}, so that work may hang`;
+  });
+};
+
 export const oldConnectionsInWords = (run: RunState): string[] => {
   const instances = [...(run.rollCall.afterFailover?.comebacks ?? [])].flatMap(
     ([name, { provedAt = 0 }]) => laggardsAt(provedAt, [name], run),
   );
   const writers = oldWritersInWords(run);
   const { size } = new Set(instances.flatMap(hangingConnectionsOf));
+  const hanging = hangingWorkInWords(run);
   return [
-    ...(size > 0
+    ...hanging,
+    ...(size > 0 && hanging.length === 0
       ? [`${plural(size, 'old connection')} still waited for a reply, which can use up a busy pool`]
       : []),
     ...(writers.length === 0 && instances.some(usesOnlyFormerPrimary)

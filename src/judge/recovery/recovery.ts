@@ -9,6 +9,7 @@ import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
 import { millisToNanos, nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
+import { abandonedLockIn } from './abandoned-lock.ts';
 import {
   adviceOnLateness,
   lateInWords,
@@ -23,7 +24,9 @@ import {
   remarksOn,
 } from './instance-figures.ts';
 import { lateAmong } from './late-instances.ts';
-import { oldConnectionsInWords, oldWritersIn } from './old-connections.ts';
+import { blockadeInWords, holderOf, lockedOutIn, longestBlockadeIn } from './left-lock.ts';
+import { hangingWorkInWords, oldConnectionsInWords, oldWritersIn } from './old-connections.ts';
+import { excusedRefusalsIn } from './requests-in-words.ts';
 import { stuckFinding } from './stuck-finding.ts';
 import { type Stuck, stuckAmong } from './stuck-instances.ts';
 
@@ -46,7 +49,16 @@ const failureOf = (stuck: Stuck, run: RunState): Omit<JudgedRecovery, 'instances
   const { precaution } = stuck;
   const { recoverWithin: limit } = run.begin;
   const text = limit === undefined ? stuckInWords(stuck) : lateInWords(stuck, limit);
-  const failure = { text, finding: stuckFinding(stuck, text, run) };
+  const leftLocks = stuck.locks?.map((lock) => {
+    const { blockade: _, ...left } = lock;
+    const holder = holderOf(lock, stuck.laggard.record);
+    return { ...left, ...(holder && { holder }) };
+  });
+  const failure = {
+    text,
+    finding: stuckFinding(stuck, text, run),
+    ...(leftLocks && { leftLocks }),
+  };
   if (limit === undefined) {
     return precaution
       ? { outcome: 'unprepared', ...failure, precaution }
@@ -58,6 +70,9 @@ const failureOf = (stuck: Stuck, run: RunState): Omit<JudgedRecovery, 'instances
 const MAYBE_IDLE =
   'that is above the limit, but the instance may only have been waiting for its next request or job';
 
+const NEEDS_REPLICA =
+  'it sends WAIT, and refuses work while the new primary has no replica, so the test restored the replica and did not count that time';
+
 const successOf = (
   instances: readonly InstanceRecovery[],
   record: FailoverRecord,
@@ -66,8 +81,14 @@ const successOf = (
   const { recoverWithin: limit } = record.begin;
   const time = recoveryTimeOf(instances);
   const stall = nanosToMillis(record.stalledUntil(record.readyAt + millisToNanos(time)));
+  const blockade = longestBlockadeIn(record, run.rollCall.waitedUntil);
+  const abandoned = abandonedLockIn(run, record);
   const remarks = [
     ...remarksOn(instances, record),
+    ...(run.rollCall.step('no-replica') ? [NEEDS_REPLICA] : []),
+    ...blockadeInWords(blockade),
+    ...(abandoned ? [abandoned.text] : []),
+    ...excusedRefusalsIn(record).map(({ text }) => text),
     ...oldConnectionsInWords(run),
     ...(stall > 0
       ? [`the test itself stood still for ${duration(stall)} on this busy machine`]
@@ -75,7 +96,9 @@ const successOf = (
   ];
   const text = [...figuresInWords(instances), ...remarks].join('; ');
   if (limit === undefined) {
-    const isSlow = millisToNanos(time - stall) > TIME_TO_FOLLOW;
+    // To wait for a lease that ends in time is what a correct lock does, whenever a release is lost.
+    const lease = blockade ? blockade.to - Math.max(blockade.from, record.readyAt) : 0;
+    const isSlow = millisToNanos(time - stall) - lease > TIME_TO_FOLLOW;
     return { outcome: 'recovered', ...(isSlow && { isSlow }), text, remarks };
   }
   if (time <= limit) {
@@ -95,7 +118,7 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
   const instances = figuresOf(record, run.rollCall, laggards);
   if (instances.length === 0)
     return openRecovery('the test saw no work of the instances themselves');
-  const stuck = stuckAmong(laggards, run) ?? lateAmong(record, run);
+  const stuck = stuckAmong(laggards, run) ?? lockedOutIn(run, record) ?? lateAmong(record, run);
   if (stuck) return { ...failureOf(stuck, run), instances };
   const [laggard] = laggards;
   if (laggard) {
@@ -104,6 +127,19 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
     return { outcome: 'open', text, instances };
   }
   const success = successOf(instances, record, run);
-  const isAtRisk = success.outcome === 'recovered' && oldWritersIn(run).inUse.length > 0;
-  return { ...success, ...(isAtRisk && { usesFormerPrimary: true }), instances };
+  if (success.outcome !== 'recovered') return { ...success, instances };
+  const abandoned = success.isSlow && abandonedLockIn(run, record);
+  if (abandoned) {
+    const text = `${abandoned.text}; each instance ${figuresInWords(instances).join('; ')}`;
+    const finding = stuckFinding(abandoned.quitter, text, run);
+    return { outcome: 'unprepared', text, finding, precaution: 'no-retry-while-valid', instances };
+  }
+  const isProvisional =
+    hangingWorkInWords(run).length > 0 || excusedRefusalsIn(record).some((one) => !one.isChecked);
+  return {
+    ...success,
+    ...(oldWritersIn(run).inUse.length > 0 && { usesFormerPrimary: true }),
+    ...(isProvisional && { isProvisional }),
+    instances,
+  };
 };

@@ -18,10 +18,14 @@ import { bugInWords } from './symptom-in-words.ts';
 const lineAt = (moment: Moment | undefined, actor: string, text: string): ProofLine[] =>
   moment ? [{ at: moment.at, line: moment.line, actor, text }] : [];
 
-const lastWordsOf = ({ laggard: { name, record, to }, lateRequest }: Stuck): ProofLine[] => {
+const lastWordsOf = ({
+  laggard: { name, record, to },
+  lateRequest,
+  hangingRequest,
+}: Stuck): ProofLine[] => {
   const isOwn = ({ instance, at }: { instance: string; at: number }): boolean =>
     instance === name && record.faultAt < at && at <= to;
-  const load = lateRequest ?? record.failedLoads.findLast(isOwn);
+  const load = lateRequest ?? hangingRequest ?? record.failedLoads.findLast(isOwn);
   const printed = record.printed.findLast(isOwn);
   return [
     ...lineAt(load, name, `ends "${load?.request}" with ${load?.reply}`),
@@ -78,6 +82,13 @@ const restartLinesOf = ({ restart, laggard: { name, record } }: Stuck): ProofLin
   ];
 };
 
+const lockLinesOf = ({ locks = [] }: Stuck, { rollCall }: RunState): ProofLine[] =>
+  locks.flatMap(({ key, blockade: { grant, refusals } }) => [
+    ...(grant ? [exchangeLine(grant, 'takes the lock')] : []),
+    ...refusals.slice(-1).map((refusal) => exchangeLine(refusal, 'is refused')),
+    ...lineAt(rollCall.step('unlock'), 'test', `deletes ${key}, and the work goes on`),
+  ]);
+
 const proofOf = (stuck: Stuck, run: RunState): ProofLine[] => {
   const { laggard } = stuck;
   const { record } = laggard;
@@ -87,7 +98,8 @@ const proofOf = (stuck: Stuck, run: RunState): ProofLine[] => {
     ...record.servers.promotions.flatMap((step) =>
       lineAt(step, step.node ?? '', `becomes the ${title}`),
     ),
-    ...commandLineOf(stuck),
+    ...(stuck.locks && stuck.symptom.kind === 'idle' ? [] : commandLineOf(stuck)),
+    ...lockLinesOf(stuck, run),
     ...lostKeyLineOf(stuck),
     ...lastWordsOf(stuck),
     ...serverCheckLinesOf(laggard, run),

@@ -1,6 +1,8 @@
 /** Decides whether an instance that has not worked again after a failover is proved to be stuck. */
 
 import type { Load } from '../../history/failover/failover-record.ts';
+import { hangingRequestOf } from '../../history/failover/hanging-work.ts';
+import type { Blockade } from '../../history/failover/request-locks.ts';
 import {
   isOpen,
   isSeenTrying,
@@ -14,12 +16,17 @@ import {
 import type { RollCallStep, SeenWork } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { PrecautionName } from '../../model/failures.ts';
+import type { LeftLock } from '../../model/recovery.ts';
 import { comparisonIn } from '../duties/hung-instance.ts';
 import { stoppedPartsOf } from './parts-in-words.ts';
 
 interface Restart {
   readonly step: RollCallStep;
   readonly firstWork: SeenWork;
+}
+
+export interface BlockingLock extends LeftLock {
+  readonly blockade: Blockade;
 }
 
 export interface Stuck {
@@ -34,6 +41,10 @@ export interface Stuck {
   readonly precaution: PrecautionName | undefined;
   /** A request that was sent to it after the limit of `--recover-within`, and has failed. */
   readonly lateRequest?: Load | undefined;
+  /** Set if its new work succeeds, and only this earlier request hangs. */
+  readonly hangingRequest?: Load | undefined;
+  /** Set if it has worked again once the test had removed these. */
+  readonly locks?: readonly BlockingLock[];
 }
 
 export const namesOf = ({ alike }: Stuck): string[] => alike.map(({ name }) => name);
@@ -78,8 +89,26 @@ export const precautionAgainst = (
   return hasSilence ? 'no-reply-timeout' : undefined;
 };
 
+const hangingAmong = (laggards: readonly Laggard[]): Stuck | undefined => {
+  const alike = laggards.filter(hangingRequestOf);
+  const [laggard] = alike;
+  const { command, request } = (laggard && hangingRequestOf(laggard)) ?? {};
+  return (
+    laggard && {
+      laggard,
+      alike,
+      symptom: { kind: 'waits-for-frozen', isRetrying: false, command },
+      restart: undefined,
+      precaution: 'no-reply-timeout',
+      hangingRequest: request,
+    }
+  );
+};
+
 export const stuckAmong = (laggards: readonly Laggard[], run: RunState): Stuck | undefined => {
   if (!run.rollCall.step('overdue')) return undefined;
+  const hanging = hangingAmong(laggards);
+  if (hanging) return hanging;
   const laggard =
     laggards.find(isSeenTrying) ??
     laggards.find(needsNoComparison) ??

@@ -8,7 +8,10 @@ import {
 } from '../../history/failover/failing-server.ts';
 import { type Laggard, missingPartsOf, type Symptom } from '../../history/failover/symptom.ts';
 import { isInterruption } from '../../model/failovers.ts';
+import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
+import type { Nanos } from '../../model/time.ts';
+import { STEADY_WORK } from '../../model/tolerances.ts';
 import { partInWords, stoppedPartsInWords, stoppedPartsOf } from './parts-in-words.ts';
 
 const nodeInWords = (node: string, { record, frozenNodes }: Laggard): string => {
@@ -59,12 +62,35 @@ const errorInWords = ({ error, command }: Symptom & { kind: 'keeps-failing' }): 
   return text.includes(error) ? error : text;
 };
 
+/**
+ * Whether it had a lasting connection before the fault, and has none now. Its short ones may all be
+ * those of `--load`, which uses the instance's addresses.
+ */
+const hasLostConnection = ({ name, record, to }: Laggard): boolean => {
+  const hasLastingAt = (at: Nanos): boolean => {
+    const lines = record.traffic
+      .connectionsOf(name, 0, at)
+      .filter(
+        ({ node, connection }) =>
+          at <= record.faultAt ||
+          (record.servers.workingNodes.includes(node) && !record.silenced.has(connection)),
+      );
+    return [...grouped(lines, ({ connection }) => connection).values()].some(
+      ([first, closing]) => !closing && first.state === 'open' && at - first.at > STEADY_WORK,
+    );
+  };
+  return hasLastingAt(record.faultAt) && !hasLastingAt(to);
+};
+
 const idleInWords = (laggard: Laggard): string => {
   const stopped = stoppedPartsOf(laggard);
   if (stopped.length > 0) return stoppedPartsInWords(stopped, laggard);
   const requests = missingPartsOf(laggard).filter(({ kind }) => kind === 'request');
   const lack = requests.length > 0 ? stoppedPartsInWords(requests, laggard) : 'does no steady work';
-  return `has reached ${workingServerInWords(laggard)}, but ${lack}`;
+  const server = workingServerInWords(laggard);
+  return hasLostConnection(laggard)
+    ? `has no lasting connection to ${server}, as it had before the fault, and ${lack}`
+    : `has reached ${server}, but ${lack}`;
 };
 
 /** Follows "it" or "each". */
@@ -115,11 +141,22 @@ const STOPPED_PART =
 const IDLE =
   'It has reached the server again, so look at the code that does its work. An error may have ended its loop, or left it waiting on the old connection. If the loop cannot go on, let the process exit, so that it is restarted.';
 
-/** Empty where the usual title and advice of a hung instance are all that is known. */
+/** The test has waited only for so long, so it cannot say "never". */
+const NOT_BACK = 'An instance is not back at work in time after a failover';
+
+const idleBugInWords = (laggard: Laggard, reconnect: string) =>
+  stoppedPartsOf(laggard).length > 0
+    ? {
+        title: "A part of an instance's work is not back in time after a failover",
+        advice: STOPPED_PART,
+      }
+    : { title: NOT_BACK, advice: hasLostConnection(laggard) ? reconnect : IDLE };
+
+/** It has no advice where the usual one for a hung instance is all that is known. */
 export const bugInWords = (
   symptom: Symptom,
   laggard: Laggard,
-): { title?: string; advice?: string } => {
+): { title: string; advice?: string } => {
   const { begin, traffic } = laggard.record;
   const isRedisFailover =
     failingProductOf(begin, traffic) === 'redis' && !isInterruption(begin.failover);
@@ -128,45 +165,40 @@ export const bugInWords = (
     case 'keeps-failing':
       return symptom.error === 'NOSCRIPT'
         ? {
-            title: 'An instance never loads its scripts on the new primary',
+            title: 'An instance does not load its scripts on the new primary',
             advice: 'Answer NOSCRIPT by sending the script again. A new primary has no scripts.',
           }
         : { title: 'An instance keeps using the former primary', advice: FIND_PRIMARY };
     case 'keeps-exiting':
-      if (!isRedisFailover) return {};
+      if (!isRedisFailover) return { title: NOT_BACK };
       return {
         title: 'An instance cannot start while the former primary is gone',
         advice: TRY_ALL_SERVERS,
       };
     case 'lost-subscription':
       return {
-        title: 'An instance never subscribes again after a failover',
+        title: 'An instance does not subscribe again after a failover',
         advice:
           'Subscribe again whenever that connection ends, on a server that still runs. Then look for the work whose message was missed.',
       };
     case 'lost-key':
       return {
-        title: 'An instance never gets its ephemeral key back after it has lost its session',
+        title: 'An instance does not get its ephemeral key back after it has lost its session',
         advice: NEW_SESSION,
       };
     case 'keeps-lock':
       return { title: 'An instance keeps the lead, but no longer works', advice: END_SESSION };
     case 'never-reconnected':
       if (onlyServerOf(laggard)) {
-        return { title: 'An instance never moves to another server', advice: TRY_ALL_SERVERS };
+        return { title: 'An instance does not move to another server', advice: TRY_ALL_SERVERS };
       }
       return {
-        title: 'An instance never gets back to work after a failover',
+        title: NOT_BACK,
         advice: isRedisFailover ? FIND_PRIMARY : reconnect,
       };
     case 'idle':
-      return stoppedPartsOf(laggard).length > 0
-        ? {
-            title: "A part of an instance's work stops for good after a failover",
-            advice: STOPPED_PART,
-          }
-        : { advice: IDLE };
+      return idleBugInWords(laggard, reconnect);
     default:
-      return {};
+      return { title: NOT_BACK };
   }
 };

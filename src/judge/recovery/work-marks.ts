@@ -6,6 +6,7 @@
 import type { Comeback } from '../../history/failover/comeback.ts';
 import { wasServed } from '../../history/failover/commands.ts';
 import type { Load } from '../../history/failover/failover-record.ts';
+import { hasNoReply } from '../../history/failover/hanging-work.ts';
 import { isSlow, type Part, strayIdOf } from '../../history/failover/routine.ts';
 import {
   isState,
@@ -69,7 +70,7 @@ const marksOfRequests = (loads: readonly Load[], instance: DrawnInstance): WorkM
     if (to - from <= SHORTEST_WAIT + SLOWDOWN * usualTime) return [{ state, from, to }];
     const wait = { state: 'waits', from, to } as const;
     // The test gives a hanging request up. The service has not failed it, but would wait on.
-    return load.reply.startsWith('no reply') ? [wait] : [wait, markAt(state, to)];
+    return hasNoReply(load) ? [wait] : [wait, markAt(state, to)];
   });
 };
 

@@ -258,6 +258,20 @@ const recoveryResult = z.object({
       .literal(true)
       .describe('an instance works, but its next write would go to the former primary'),
   ),
+  isProvisional: z.exactOptional(
+    z.literal(true).describe('some work still hung, or a refusal could not be checked'),
+  ),
+  leftLocks: z.exactOptional(
+    z
+      .array(
+        z.object({
+          key: z.string(),
+          holder: z.exactOptional(z.string()),
+          millisLeft: z.exactOptional(z.number().describe('absent if it never expires')),
+        }),
+      )
+      .describe('the locks that the failover left behind, and that kept the requests out'),
+  ),
   text: z.string(),
   instances: z.array(
     z.object({

@@ -47,11 +47,11 @@ const NO_SCENARIOS = { skipped: [], notRun: [], isAccepted: false } as const;
 
 const conclusionOf = (
   run: ScoredRun,
-  { outcome, isSlow, usesFormerPrimary }: RecoveryResult,
+  { outcome, isSlow, usesFormerPrimary, isProvisional }: RecoveryResult,
 ): Pick<Answer, 'outcome' | 'colour' | 'label' | 'bugRuns'> => {
   switch (outcome) {
     case 'recovered':
-      if (usesFormerPrimary)
+      if (usesFormerPrimary || isProvisional)
         return { outcome: 'survives', colour: 'yellow', label: 'works so far' };
       return isSlow
         ? { outcome: 'survives', colour: 'yellow', label: SLOW }
@@ -70,10 +70,10 @@ const conclusionOf = (
 };
 
 const rowOf = (run: ScoredRun, recovery: RecoveryResult): Answer => {
-  const { outcome, text, instances } = recovery;
+  const { outcome, text, instances, leftLocks } = recovery;
   const { lastError } = instances.find(({ afterMillis }) => afterMillis === undefined) ?? {};
-  // The proof of a bug shows the error already.
-  const showsError = lastError !== undefined && outcome !== 'stuck';
+  // The proof of a bug shows the error already. A lock refuses requests without any error.
+  const showsError = lastError !== undefined && outcome !== 'stuck' && !leftLocks;
   return {
     ...NO_SCENARIOS,
     question: failoverInWords(recovery),

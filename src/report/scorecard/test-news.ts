@@ -21,6 +21,9 @@ interface Trouble {
   readonly inWords: (when: string) => string;
 }
 
+const isBackAtWork = ({ instances }: RecoveryResult): boolean =>
+  instances.every(({ afterMillis }) => afterMillis !== undefined);
+
 /** The worst comes first. */
 const TROUBLES_IN_FAILOVER: readonly Trouble[] = [
   {
@@ -32,12 +35,20 @@ const TROUBLES_IN_FAILOVER: readonly Trouble[] = [
     inWords: (when) => `an instance misses the limit ${when}`,
   },
   {
-    shows: ({ outcome }) => outcome === 'unprepared',
+    shows: ({ outcome, leftLocks }) => outcome === 'unprepared' && leftLocks,
+    inWords: (when) => `a lock is left behind, and keeps requests out ${when}`,
+  },
+  {
+    shows: (recovery) => recovery.outcome === 'unprepared' && isBackAtWork(recovery),
+    inWords: (when) => `an instance lacks a precaution, and the work stops for long ${when}`,
+  },
+  {
+    shows: (recovery) =>
+      recovery.outcome === 'unprepared' && !recovery.leftLocks && !isBackAtWork(recovery),
     inWords: (when) => `an instance lacks a precaution, and stays stuck ${when}`,
   },
   {
-    shows: ({ outcome, instances }) =>
-      outcome === 'open' && instances.some(({ afterMillis }) => afterMillis === undefined),
+    shows: (recovery) => recovery.outcome === 'open' && !isBackAtWork(recovery),
     inWords: (when) => `an instance was not seen to recover ${when}`,
   },
   {
@@ -66,6 +77,10 @@ const TROUBLES_IN_FAILOVER: readonly Trouble[] = [
     shows: ({ usesFormerPrimary }) => usesFormerPrimary,
     inWords: (when) =>
       `an instance stays on the former primary ${when}, where its next write would fail`,
+  },
+  {
+    shows: ({ isProvisional }) => isProvisional,
+    inWords: (when) => `an instance was not seen to recover fully ${when}`,
   },
   {
     shows: ({ work }) => miscountOf(work) === 'sum-differs',

@@ -59,9 +59,11 @@ export class FailoverRecovery implements RecoveryPhase {
     if (!rollCall) return;
     await rollCall.begin();
     try {
+      using _ = rollCall.attend();
       // In a later lap, an idle instance proves nothing. The test plays that failover again, alone.
       const isLaterLap = this.#context.lap?.previous !== undefined;
       if (!(await rollCall.awaitAnswers()) && !isLaterLap) await this.#examineIdle(rollCall);
+      await rollCall.awaitEarlierWork();
     } catch (error) {
       rollCall.cutShort();
       throw error;

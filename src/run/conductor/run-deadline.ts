@@ -79,7 +79,7 @@ export const deadlineOf = (
     return limitFromWorkload ?? longestStep(step, ttl);
   };
   const timeOfSteps = steps.reduce((sum, step) => sum + limitOf(step), 0);
-  const timeToRecover = recovery.within + 2 * ttl;
+  const timeToRecover = Math.max(recovery.within, recovery.limit ?? 0) + 2 * ttl;
   // The user's own lock also gets overtime, and a roll call with an experiment on each instance.
   const timeForLateWork = workload.program ? (contenders + 3) * (timeToRecover + 2 * OVERTIME) : 0;
   return (

@@ -4,12 +4,14 @@ import { rmSync } from 'node:fs';
 import { isUnfit } from '../../../judge/verdict/exit-code.ts';
 import { EXIT } from '../../../model/errors.ts';
 import { isInterruption } from '../../../model/failovers.ts';
+import type { ControlResult } from '../../../model/recovery.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { CountLine } from '../../../model/work-count.ts';
 import { failoverInProgress } from '../../../report/scorecard/recovery-answer.ts';
 import type { Chain } from '../../../run/conductor/chain/chain.ts';
 import { type ExecuteOptions, execute, type RunHandle } from '../../../run/conductor/execute.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
+import type { RefusalQuestion } from '../../../workloads/data/stream/refusal-control.ts';
 import {
   type StreamedService,
   type StreamOptions,
@@ -22,6 +24,7 @@ import { FalseInvariants } from './false-invariants.ts';
 import { LapProgress } from './lap-progress.ts';
 import { hasEndedWell, troubleInChain } from './later-laps.ts';
 import type { PlannedFailover } from './plan-failovers.ts';
+import { RefusalControls } from './refusal-controls.ts';
 
 export interface PlayerOptions {
   readonly test: TestContext;
@@ -69,6 +72,7 @@ export class FailoverPlayer implements AsyncDisposable {
   readonly #earlyControls: Promise<unknown>[] = [];
   /** The results of the later laps that have not ended well, until their failover is played alone. */
   readonly #troubledLaps = new Map<PlannedFailover, RunResult>();
+  readonly #refusalControls = new RefusalControls();
   #chainCount = 0;
 
   constructor(options: PlayerOptions) {
@@ -101,6 +105,7 @@ export class FailoverPlayer implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#earlyControls);
+    await this.#refusalControls[Symbol.asyncDispose]();
   }
 
   /**
@@ -185,6 +190,20 @@ export class FailoverPlayer implements AsyncDisposable {
     this.#earlyControls.push(this.#falseInvariants.controlFor(sent, playControl).catch(() => {}));
   }
 
+  /** It asks for no place, since the run that waits for it may have the only one. */
+  async #playRefusalControl(
+    question: RefusalQuestion,
+    { plan }: PlannedFailover,
+  ): Promise<ControlResult | undefined> {
+    const { test, execution, signal } = this.#options;
+    // The fault of the waiting run lasts on servers that all runs share.
+    if (test.context.flags.infra === 'external' || signal.aborted) return undefined;
+    const results: ControlResult[] = [];
+    const refusalTrial = { question, onResult: (result: ControlResult) => results.push(result) };
+    removeFolder(await execute(this.#withStream(plan, { refusalTrial }), { ...execution, signal }));
+    return results[0];
+  }
+
   #lapsOf(attempt: Attempt, chain: FailoverChain<PlannedFailover>, progress: LapProgress): Chain {
     return {
       mostLaps: this.#options.failoverCount,
@@ -230,11 +249,15 @@ export class FailoverPlayer implements AsyncDisposable {
       if (jobs === undefined && infra !== 'external') place[Symbol.dispose]();
     });
     const onDoubt = (sent: number): void => this.#startControlFor(attempt, sent);
+    const onRefusal = (question: RefusalQuestion) =>
+      this.#refusalControls.answer(question, attempt.planned.plan.story.recovery.server, () =>
+        this.#playRefusalControl(question, attempt.planned),
+      );
     const onBegin = (handle: RunHandle): void => {
       attempt.handle = handle;
     };
     attempt.result = await execute(
-      chain ? this.#withStream(planned.plan, { onDoubt }) : planned.plan,
+      chain ? this.#withStream(planned.plan, { onDoubt, onRefusal }) : planned.plan,
       {
         ...execution,
         ...(chain && { chain: this.#lapsOf(attempt, chain, progress) }),

@@ -14,7 +14,7 @@ import {
   usesServer,
 } from '../../../history/failover/routine.ts';
 import { NEVER } from '../../../history/time-span.ts';
-import { WORK_LIMIT } from '../../../model/application.ts';
+import { RARE_WORK, WORK_LIMIT } from '../../../model/application.ts';
 import type { RollCallLine } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { duration } from '../../../model/phrases.ts';
@@ -75,11 +75,13 @@ export interface CalmOptions {
 export const watchCalmWork = async (
   roster: Roster,
   record: FailoverRecord,
-  { period = 0, previous, now }: CalmOptions,
+  { period: statedPeriod, previous, now }: CalmOptions,
 ): Promise<Obstacle | undefined> => {
   roster.progress('watching the instances work without a fault');
   const { begin, subject } = record;
   const server = failingServerInWords(begin);
+  const { interval = 0 } = subject.timing ?? {};
+  const period = statedPeriod ?? (interval > RARE_WORK ? interval : 0);
   const partPeriod = Math.max(PART_PERIOD, period);
   const limit = WORK_LIMIT + MOST_PAUSES * period;
   // Every instance needs the server of its lock. Any other server may be unused.
@@ -92,7 +94,7 @@ export const watchCalmWork = async (
     const names = roster.inWords(unstarted());
     return { why: `${names} sent nothing to ${server} within ${duration(limit)}` };
   }
-  roster.record({ step: 'calm', instances: roster.alive, partPeriod });
+  roster.record({ step: 'calm', instances: roster.alive, partPeriod, judgesOutcome: true });
   const isOver = (calm: Calm): boolean =>
     hasEnoughMainWork(record, calm) &&
     knowsEachPart(record, calm) &&

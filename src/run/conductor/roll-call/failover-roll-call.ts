@@ -15,13 +15,18 @@ import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
+import { every } from '../../../model/ticks.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { STUCK_AFTER, TIME_TO_FOLLOW } from '../../../model/tolerances.ts';
 import type { ProxyControl } from '../../../model/trap.ts';
 import type { InjectedFault } from '../../nemesis/nemesis-log.ts';
 import { type CalmOptions, watchCalmWork } from './calm-work.ts';
 import { missesSecondChance, watchSuccessor } from './fresh-instances.ts';
+import { awaitHangingWork } from './hanging-work.ts';
+import { type LeftLockOptions, removeLeftLocks } from './left-locks.ts';
 import { Meeting } from './meeting.ts';
+import { MissingReplica, type ReplicaOptions } from './missing-replica.ts';
+import { RefusalChecks } from './refusal-checks.ts';
 import { awaitRelapse, noteRelapses, outlastSessions } from './relapses.ts';
 import {
   asExperiment,
@@ -36,11 +41,16 @@ import { Roster, type RosterOptions } from './roster.ts';
 
 const LOOK_INTERVAL: Millis = 500;
 const RECENT_ERROR: Nanos = millisToNanos(10_000);
+/** After these steps, an idle instance needs the time to show its work anew. */
+const NEW_STARTS = ['relapse', 'control', 'replica', 'unlock'] as const;
 
-export interface FailoverRollCallOptions extends RosterOptions, CalmOptions {
+export interface FailoverRollCallOptions
+  extends RosterOptions,
+    CalmOptions,
+    LeftLockOptions,
+    ReplicaOptions {
   /** Whether this server works for the test itself, as it should for this instance. */
   readonly serves: (node: string, instance: string) => Promise<boolean>;
-  readonly healFaults: () => Promise<unknown>;
   readonly proxy: Pick<ProxyControl, 'setTrap'>;
   /** A kill of an instance would end the chain, and so cost a start. */
   readonly isInChain: boolean;
@@ -53,12 +63,30 @@ export class FailoverRollCall implements RollCall {
   readonly #record: FailoverRecord;
   readonly #run: RunState;
   readonly #roster: Roster;
+  readonly #refusalChecks: RefusalChecks;
+  readonly #replica: MissingReplica;
 
   constructor(options: FailoverRollCallOptions, record: FailoverRecord) {
     this.#options = options;
     this.#record = record;
     this.#run = options.watch.run;
     this.#roster = new Roster(options);
+    this.#refusalChecks = new RefusalChecks(this.#roster, record, options.stage);
+    this.#replica = new MissingReplica(this.#roster, record, options);
+  }
+
+  /** Until the result is disposed of, it deals with what keeps even a correct instance from work. */
+  attend(): Disposable {
+    const timer = every(LOOK_INTERVAL, () => {
+      this.#refusalChecks.look();
+      this.#replica.look();
+    });
+    return {
+      [Symbol.dispose]: () => {
+        timer[Symbol.dispose]();
+        this.#refusalChecks[Symbol.dispose]();
+      },
+    };
   }
 
   /** @returns whether the instances work, so that a failover can show something */
@@ -119,7 +147,8 @@ export class FailoverRollCall implements RollCall {
     do {
       while (!(await awaitEachAnswer(this.#roster, LOOK_INTERVAL))) {
         noteRelapses(this.#roster, this.#record, now());
-        if (now() > this.#endOfPatience) return false;
+        const isBusy = this.#refusalChecks.isBusy || this.#replica.isBusy;
+        if (!isBusy && now() > this.#endOfPatience) return false;
       }
       await outlastSessions(this.#roster, this.#record, now);
     } while (await awaitRelapse(this.#roster, this.#record, now));
@@ -133,7 +162,10 @@ export class FailoverRollCall implements RollCall {
   get #endOfPatience(): Nanos {
     const record = this.#record;
     const { readyAt, comebacks } = record;
-    const lastStart = this.#run.rollCall.step('relapse')?.at ?? readyAt;
+    const lastStart = Math.max(
+      readyAt,
+      ...NEW_STARTS.map((step) => this.#run.rollCall.step(step)?.at ?? 0),
+    );
     const timeToShow = millisToNanos(LONGEST_WAIT) + 2 * rarestPauseIn(record);
     const limit = waitUnderLimit(record);
     const latest = readyAt + (limit === undefined ? TIME_TO_FOLLOW : millisToNanos(limit));
@@ -166,9 +198,30 @@ export class FailoverRollCall implements RollCall {
 
   experiment(): Promise<void> {
     return asExperiment(this.#roster, async () => {
+      const roster = this.#roster;
       await this.#awaitComebacks();
-      if (this.#roster.idle.length > 0) await this.#examineLaggard();
+      const excuses = [
+        () => this.#replica.settle(),
+        () => removeLeftLocks(roster, this.#record, this.#options),
+        () => this.#refusalChecks.settle(),
+      ];
+      for (const tryExcuse of excuses) {
+        const hasNewChance = roster.idle.length > 0 && (await tryExcuse());
+        if (hasNewChance && !(await this.awaitAnswers())) await this.#awaitComebacks();
+      }
+      if (roster.idle.length > 0) await this.#examineLaggard();
     });
+  }
+
+  /** An instance whose new work succeeds has not recovered while its earlier work hangs. */
+  async awaitEarlierWork(): Promise<void> {
+    const { rollCall } = this.#run;
+    const hasFailed = rollCall.step('overdue') ?? rollCall.step('unlock');
+    if (!rollCall.afterFailover || hasFailed || this.#roster.idle.length > 0) return;
+    await this.#replica.settle();
+    await this.#options.stage.awaitReplies?.();
+    await awaitHangingWork(this.#roster, this.#record, this.#options.now);
+    await this.#refusalChecks.settle();
   }
 
   /**

@@ -1,27 +1,43 @@
 /**
  * Lets a fault meet the instances both at work and while they wait. Some clients hang only if their
  * connection ends during a blocking read, and others only if a command is in flight. So one instance
- * of each role is kept in its blocking read, and the other in a command of its work.
+ * of each role is kept in its blocking read, and the other in a command of its work. If a request
+ * takes a lock with a long lease, that command is its release, so that the lock may be left behind.
  */
 
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
+import { usualPauseOf } from '../../../history/failover/recovery-limit.ts';
 import { arePeers, hasCommandParts, routineOf } from '../../../history/failover/routine.ts';
 import { sightingOfKey } from '../../../history/failover/sightings.ts';
 import { isBlockingRead, TOPICS } from '../../../model/conversation.ts';
 import { within } from '../../../model/deadline.ts';
+import type { FailoverId } from '../../../model/failovers.ts';
 import { grouped } from '../../../model/grouped.ts';
-import type { Millis } from '../../../model/time.ts';
-import type { ProxyControl, Trap } from '../../../model/trap.ts';
+import { sum } from '../../../model/sum.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
+import { BUSY_DELAY, STUCK_AFTER } from '../../../model/tolerances.ts';
+import { keyFamilyOf, type ProxyControl, type Trap } from '../../../model/trap.ts';
 import type { Roster } from './roster.ts';
 
 /** A worker that waits for longer than this without a new blocking read is in its old one. */
 const NEXT_READ_LIMIT: Millis = 1_500;
 /** The blocking read is held meanwhile, so this must stay below the timeouts of most clients. */
 const NEXT_COMMAND_LIMIT: Millis = 700;
+/**
+ * The kinds of failover that drop a held command, each with its place in the order of the locks. A
+ * fault can meet one hold in each instance, so further locks are left to further kinds.
+ */
+const TURNS_FOR_LOCKS: Readonly<Partial<Record<FailoverId, number>>> = {
+  killed: 0,
+  closed: 0,
+  'slow-election': 1,
+  twice: 2,
+};
 
 interface Target {
   readonly instance: string;
   readonly shape: string;
+  readonly notOn?: readonly string[];
 }
 
 export interface MeetingOptions {
@@ -60,13 +76,44 @@ export class Meeting implements AsyncDisposable {
     const waits = pairs.flatMap(({ waiter }) => (waiter ? this.#blockingReadsOf(waiter) : []));
     if (answersWaiters) return this.#awaitWaiters(waits);
     await this.#hold(waits, NEXT_READ_LIMIT);
-    const workers = pairs.flatMap(
-      ({ waiter, peers }) => peers.find((name) => name !== waiter) ?? [],
-    );
+    const releases = this.#releasesOfLongLeases();
+    await this.#hold(releases, this.#timeForReleases(releases));
+    const workers = pairs
+      .filter(({ peers }) => !releases.some(({ instance }) => peers.includes(instance)))
+      .flatMap(({ waiter, peers }) => peers.find((name) => name !== waiter) ?? []);
     await this.#hold(
       workers.flatMap((name) => this.#commandOfWork(name) ?? []),
       NEXT_COMMAND_LIMIT,
     );
+  }
+
+  /** A lease that ends within the wait could show nothing, and would only make the run longer. */
+  #releasesOfLongLeases(): Target[] {
+    const { begin, locks, calm } = this.#options.record;
+    const { failover, recoverWithin = STUCK_AFTER } = begin;
+    const turn = failover && TURNS_FOR_LOCKS[failover];
+    if (turn === undefined) return [];
+    const instances = [...new Set(calm.loads.map(({ instance }) => instance))];
+    const longLocks = locks.all.filter(
+      ({ lease, release }) => lease > recoverWithin && this.#nodes.includes(release.node),
+    );
+    return instances.flatMap((instance, index) => {
+      const { release } = longLocks[turn * instances.length + index] ?? {};
+      if (!release) return [];
+      // The same command may also delete other keys, such as those of a cache.
+      const notOn = calm.traffic
+        .sentBy(instance, calm.from, calm.to)
+        .filter((one) => one.shape === release.shape)
+        .filter((one) => sightingOfKey(one).id !== sightingOfKey(release).id)
+        .map(keyFamilyOf);
+      return { instance, shape: release.shape, notOn: [...new Set(notOn)] };
+    });
+  }
+
+  /** Each release comes within one round of the requests, but a held one delays that round. */
+  #timeForReleases(releases: readonly Target[]): Millis {
+    const rounds = releases.map(({ instance }) => usualPauseOf(instance, this.#options.record));
+    return sum(rounds.map((round) => nanosToMillis(2 * round + BUSY_DELAY)));
   }
 
   #blockingReadsOf(instance: string): Target[] {
@@ -97,8 +144,8 @@ export class Meeting implements AsyncDisposable {
     const { proxy, signal } = this.#options;
     const spec = { nodes: this.#nodes, topics: TOPICS, count: 1 };
     const traps = await Promise.all(
-      targets.map(({ instance: contender, shape }) =>
-        proxy.setTrap({ ...spec, contender, shape, holds: 'request', scope: 'connection' }),
+      targets.map(({ instance: contender, ...command }) =>
+        proxy.setTrap({ ...spec, contender, ...command, holds: 'request', scope: 'connection' }),
       ),
     );
     this.#traps.push(...traps);

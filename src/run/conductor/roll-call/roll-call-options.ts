@@ -37,6 +37,7 @@ export const rollCallOptionsOf = (
     stage,
     now: history.clock.now,
     serves: (node, instance) => serves(context, node, instance),
+    serverOf: (node) => context.cluster.nodes.get(node)?.server,
     proxy: context.proxy,
     period: context.story.recovery.period,
     isInChain: context.lap !== undefined,

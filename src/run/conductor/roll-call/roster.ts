@@ -22,7 +22,10 @@ import type { Stage } from '../../stage.ts';
 const TIME_TO_FINISH: Millis = 1_000 + USUAL_WORK;
 
 export interface RosterOptions {
-  readonly stage: Pick<Stage, 'askToWork' | 'whileAtRest' | 'whyNoRollCall'>;
+  readonly stage: Pick<
+    Stage,
+    'askToWork' | 'whileAtRest' | 'whyNoRollCall' | 'tryWithoutFault' | 'awaitReplies'
+  >;
   readonly contenders: Pick<ContenderControl, 'alive' | 'gate' | 'kill' | 'restart'>;
   readonly watch: Watch;
   readonly log: Pick<NemesisLog, 'rollCall'>;

@@ -132,6 +132,13 @@ export class RedisServer extends RedisConnection implements Server {
     return inOtherDatabases.find((state) => state !== null) ?? null;
   }
 
+  get removeKey(): Server['removeKey'] {
+    if (this.#isExternal) return undefined;
+    return async (key) => {
+      for (const { db } of await this.#databases()) await this.#read(db, 'DEL', key);
+    };
+  }
+
   async #observeIn(db: number, key: string): Promise<ObservedKey> {
     // `stringValue` is null for a missing key, and undefined for a key of another type.
     const [stringValue, pttl] = await Promise.all([

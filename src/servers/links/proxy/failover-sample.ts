@@ -169,10 +169,11 @@ export class FailoverSample {
   }
 
   #onChange(line: ChangeLine): void {
-    const isKept = this.#keepsLockInFull || this.#admits(`${line.by} ${line.node} ${line.what}`);
-    if (!isKept) return;
     const { request, ...withoutQuery } = line;
     const query = request === undefined ? undefined : this.#queries.get(request);
+    // The many changes of a job queue must not crowd out the two of a lock.
+    const group = query ? groupOf(query) : `${line.by} ${line.node}`;
+    if (!this.#keepsLockInFull && !this.#admits(`${group} ${line.what}`)) return;
     // The server may report a change before its reply arrives.
     if (query && this.#connections.get(query.connection)?.unanswered.has(query.id)) {
       this.#writeQuery(query);

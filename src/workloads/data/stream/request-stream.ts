@@ -161,6 +161,11 @@ export class RequestStream implements AsyncDisposable {
     };
   }
 
+  /** Resolves when each request that is open now has ended, or has been given up. */
+  async awaitReplies(): Promise<void> {
+    await Promise.all(this.#openRequests);
+  }
+
   askToWork(instance: string, isAsked: boolean): void {
     if (isAsked) this.#unaskedInstances.delete(instance);
     else this.#unaskedInstances.add(instance);

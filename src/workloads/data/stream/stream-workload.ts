@@ -14,6 +14,7 @@ import type { DataService } from '../data-service.ts';
 import { dataWorkload, serviceRunOf } from '../data-workload.ts';
 import { storyOfCases } from '../plan/plan-data.ts';
 import type { StreamedClient } from './recorded/streamed-client.ts';
+import { playRefusalControl, type RefusalOptions, refusalHookOf } from './refusal-control.ts';
 import { RequestStream } from './request-stream.ts';
 import { WorkCounter } from './work-counter.ts';
 import { addWrittenRequests } from './written-requests.ts';
@@ -29,7 +30,7 @@ export interface StreamedService extends DataService {
   readonly client?: StreamedClient | undefined;
 }
 
-export interface StreamOptions {
+export interface StreamOptions extends RefusalOptions {
   readonly control?: StreamControl;
   /** An invariant is false after so many requests, unless late work mends it. */
   readonly onDoubt?: (requests: number) => void;
@@ -77,7 +78,7 @@ const stageOf = (
 const openStreamStage = (
   { source, on, client, profile }: StreamedService,
   context: WorkloadContext,
-  { control, onDoubt }: StreamOptions,
+  { control, onDoubt, refusalTrial, onRefusal }: StreamOptions,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
     const bed = open(
@@ -109,10 +110,16 @@ const openStreamStage = (
     await awaitLateWorkers(bed);
     bed.showStep('learning what each request stores');
     await counter.learn();
+    if (refusalTrial) {
+      const stage = await playRefusalControl(stream, bed, refusalTrial);
+      return { ...stage, [Symbol.asyncDispose]: close };
+    }
     const stage = control
       ? await playControl(stream, counter, control, bed)
       : stageOf(stream, counter, bed, onDoubt);
-    return { ...stage, [Symbol.asyncDispose]: close };
+    const tryWithoutFault = refusalHookOf(bed, onRefusal);
+    const awaitReplies = () => stream.awaitReplies();
+    return { ...stage, tryWithoutFault, awaitReplies, [Symbol.asyncDispose]: close };
   });
 
 export const streamWorkload = (service: StreamedService, options: StreamOptions = {}): Workload => {

@@ -1,0 +1,157 @@
+/**
+ * Learns which locks the requests of a web service take on Redis, and finds the times in which one
+ * of them has stayed taken. Only a key that the usual requests delete again is a lock. An idempotency
+ * key is created by the same command, but is meant to stay.
+ */
+
+import type { EventOf } from '../../model/event.ts';
+import { grouped } from '../../model/grouped.ts';
+import type { Millis, Nanos } from '../../model/time.ts';
+import { STEADY_WORK } from '../../model/tolerances.ts';
+import type { TimeSpan } from '../time-span.ts';
+import type { Exchange, Traffic } from '../traffic.ts';
+import type { Calm } from './routine.ts';
+import { sightingOfKey } from './sightings.ts';
+
+/** Fewer refusals than this are an ordinary wait for a lock. */
+const FEWEST_REFUSALS = 3;
+
+/** The commands of one usual hold. They stand for those on all keys of their family. */
+export interface RequestLock {
+  readonly acquire: Exchange;
+  readonly release: Exchange;
+  /** It is infinite for a key that does not expire. */
+  readonly lease: Millis;
+}
+
+/** A time in which a lock has refused every attempt. */
+export interface Blockade extends TimeSpan {
+  readonly lock: RequestLock;
+  readonly key: string;
+  readonly refusals: readonly Exchange[];
+  /** The last attempt that got the key. Undefined if that hold was released. */
+  readonly grant: Exchange | undefined;
+}
+
+const keyOf = ({ keys }: Exchange): string | undefined => keys?.[0];
+
+const isLike = (command: Exchange, usual: Exchange): boolean =>
+  command.shape === usual.shape && command.families?.[0] === usual.families?.[0];
+
+const isAnswered = ({ reply }: Exchange): boolean => reply !== undefined && !reply.error;
+
+/** Some scripts answer nil when they grant their lock, so the usual reply decides. */
+const isGranted = (attempt: Exchange, { acquire }: RequestLock): boolean =>
+  isAnswered(attempt) && attempt.reply?.refused === acquire.reply?.refused;
+
+/** Whether each accepted request that has taken it has released it before the next one came. */
+const isUsuallyReleased = (lock: RequestLock, { loads, traffic }: Calm): boolean => {
+  const releases = [...grouped(loads, ({ instance }) => instance)].flatMap(([instance, own]) =>
+    own.slice(0, -1).flatMap(({ from, at, outcome }, index) => {
+      const commands = traffic.sentBy(instance, from, own[index + 1]?.from ?? at);
+      const grant = commands.find(
+        (command) => command.at <= at && isLike(command, lock.acquire) && isGranted(command, lock),
+      );
+      if (!grant || outcome !== 'accepted') return [];
+      return commands.some((one) => isLike(one, lock.release) && keyOf(one) === keyOf(grant));
+    }),
+  );
+  return releases.length > 1 && releases.every(Boolean);
+};
+
+/** @param commands those on one key, in order */
+const blockadesOf = (key: string, commands: readonly Exchange[], lock: RequestLock): Blockade[] => {
+  const holds: { grant?: Exchange | undefined; refusals: Exchange[] }[] = [{ refusals: [] }];
+  for (const command of commands.filter(isAnswered)) {
+    const hold = holds.at(-1);
+    if (!hold) continue;
+    if (!isLike(command, lock.acquire)) {
+      // A refused request may send the release too, which then does nothing.
+      if (command.reply?.refused === lock.release.reply?.refused) hold.grant = undefined;
+    } else if (isGranted(command, lock)) holds.push({ grant: command, refusals: [] });
+    else hold.refusals.push(command);
+  }
+  return holds.flatMap(({ grant, refusals }) => {
+    const from = refusals[0]?.at ?? 0;
+    const to = refusals.at(-1)?.at ?? 0;
+    const hasLasted = refusals.length >= FEWEST_REFUSALS && to - from >= STEADY_WORK;
+    return hasLasted ? { lock, key, refusals, grant, from, to } : [];
+  });
+};
+
+export class RequestLocks {
+  readonly #traffic: Traffic;
+  /** By key, while it exists. */
+  readonly #holds = new Map<string, { acquire: Exchange; lease: Millis | undefined }>();
+  /** By the command that creates the key. */
+  readonly #candidates = new Map<string, RequestLock>();
+  #all: readonly RequestLock[] = [];
+
+  constructor(traffic: Traffic) {
+    this.#traffic = traffic;
+  }
+
+  /** Empty until `learn` is called. */
+  get all(): readonly RequestLock[] {
+    return this.#all;
+  }
+
+  /** Call it with each change before the fault. */
+  see({ key, what, request, ttl, replicated }: EventOf<'change'>): void {
+    if (replicated) return;
+    const command = this.#traffic.exchange(request);
+    const hold = this.#holds.get(key);
+    if (what === 'created' && command && keyOf(command) === key) {
+      this.#holds.set(key, { acquire: command, lease: ttl });
+    } else if (hold && what === 'deleted' && command && keyOf(command) === key) {
+      this.#noteRelease(hold.acquire, command, hold.lease);
+      this.#holds.delete(key);
+    } else if (hold) {
+      hold.lease = ttl ?? hold.lease;
+    }
+  }
+
+  #noteRelease(acquire: Exchange, release: Exchange, lease: Millis | undefined): void {
+    const mayRefuse = acquire.traits.takesLock === 'key' || acquire.traits.use === 'unknown';
+    if (!mayRefuse || isLike(acquire, release)) return;
+    const { id } = sightingOfKey(acquire);
+    // The history has only a sample of the changes, so this hold may lack the one with its lease.
+    const knownLease = this.#candidates.get(id)?.lease ?? Number.POSITIVE_INFINITY;
+    this.#candidates.set(id, { acquire, release, lease: lease ?? knownLease });
+  }
+
+  learn(calm: Calm): void {
+    this.#all = [...this.#candidates.values()].filter((lock) => isUsuallyReleased(lock, calm));
+  }
+
+  /** Whether one of the locks has refused this request. */
+  hasKeptOut({ instance, from, at }: EventOf<'load'>): boolean {
+    const attempts = this.#traffic.sentBy(instance, from, at).filter(isAnswered);
+    return this.#all.some((lock) =>
+      attempts.some((attempt) => isLike(attempt, lock.acquire) && !isGranted(attempt, lock)),
+    );
+  }
+
+  /** Those that went on after `from`, as they were at the time `to`. */
+  blockadesIn({ from, to }: TimeSpan): Blockade[] {
+    return this.#all.flatMap((lock) => {
+      const commands = this.#traffic.all.filter(
+        (one) => one.at <= to && (isLike(one, lock.acquire) || isLike(one, lock.release)),
+      );
+      return [...grouped(commands, keyOf)]
+        .flatMap(([key, onKey]) => (key === undefined ? [] : blockadesOf(key, onKey, lock)))
+        .filter((blockade) => blockade.to > from);
+    });
+  }
+
+  /** Whether an instance may have removed this key when it started, before it took its first lock. */
+  mayBeClearedAtStart({ key, lock }: Blockade, calmFrom: Nanos): boolean {
+    const commands = this.#traffic.all.filter(({ at }) => at < calmFrom);
+    const firstAttempt = commands.findIndex((command) => isLike(command, lock.acquire));
+    // The history of a later lap of a chain does not show the start.
+    if (firstAttempt < 0) return true;
+    return commands
+      .slice(0, firstAttempt)
+      .some((one) => keyOf(one) === key || /^(?:FLUSH|KEYS|SCAN)/.test(one.shape));
+  }
+}
