@@ -156,6 +156,9 @@ export const endsWithHolder = ({
  */
 export const RARE_WORK: Millis = 10_000;
 
+/** After a failover the test waits for rarer work too, if that gets three turns in its wait. */
+export const LONGEST_POLL: Millis = 30_000;
+
 /**
  * Whether the instances start only when the story begins. If their work is rare or happens only
  * once, the story would otherwise miss their first hold.

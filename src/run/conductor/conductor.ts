@@ -66,6 +66,7 @@ import { awaitRepeatedStall } from './repeated-stall.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory } from './run-story.ts';
 import type { Schedule } from './schedule.ts';
+import { startCollisionsIn } from './start-collisions.ts';
 import type { StoryContext } from './story-context.ts';
 import { watchWallClock } from './wall-clock.ts';
 import { watchHarness } from './watch-harness.ts';
@@ -451,8 +452,14 @@ export class Conductor implements Disposable {
     // - A fault has begun.
     // - The story has trials, or work that outlasts the lease. The lease may then be over at the
     //   release, which makes redis-py raise an exception.
+    // - It has collided with its peer at their start.
+    const mayHaveCollided = startCollisionsIn(this.#history.watch);
     const mayEnd = (wasAcquiring: boolean): boolean =>
-      wasAcquiring || this.#history.tally.faulted || isLongWork(story) || hasTrials(story);
+      wasAcquiring ||
+      this.#history.tally.faulted ||
+      isLongWork(story) ||
+      hasTrials(story) ||
+      mayHaveCollided();
     return Testbed.open({
       runtime,
       servers: this.#servers,

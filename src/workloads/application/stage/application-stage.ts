@@ -8,6 +8,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import {
   type ApplicationTraits,
   decodeTakeover,
+  LONGEST_POLL,
   RARE_WORK,
   startsWithStory,
 } from '../../../model/application.ts';
@@ -57,11 +58,16 @@ interface StageOptions {
 const whyNoRollCall = (
   application: ApplicationTraits,
   isLeader: boolean,
-  { subject }: RunState,
+  { subject, begin }: RunState,
 ): string | undefined => {
   if (application.worksOnce) return 'its work is done only once';
   // The roll call itself decides whether a stated period is too long.
-  if (application.interval > RARE_WORK && !subject.isPeriodic) return 'its work is too rare';
+  if (application.interval > RARE_WORK && !subject.isPeriodic) {
+    if (!begin.failover) return 'its work is too rare';
+    if (application.interval > LONGEST_POLL) {
+      return 'its work is too rare; if it comes at least once a minute, state its period with --once-per';
+    }
+  }
   return isLeader && decodeTakeover(application).kind === 'never'
     ? 'no standby takes over from a dead leader'
     : undefined;

@@ -36,7 +36,7 @@ export const UNSEEN: UnseenLock = { kind: 'unseen' };
 /** One line for each kind of program. */
 export const WAYS_TO_SHOW_WORK = [
   "A web service must listen on the port in $PORT. Name a request that changes data, as in --request 'POST /orders'.",
-  'A worker must send an HTTP request to $WORK_URL/ID during each job, where ID identifies the job. The test sets WORK_URL.',
+  'A worker must send an HTTP request to $WORK_URL/ID during each job, where ID identifies the job. The test sets WORK_URL. If its first job comes late, as after a rare poll, add --start-timeout 2m.',
   'A small program that only takes a lock must print `enter KEY` and flush its output each time it has acquired the lock named KEY. `redlock-chaos init` writes such a program.',
 ];
 

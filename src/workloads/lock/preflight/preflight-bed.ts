@@ -88,6 +88,8 @@ export interface PreflightOptions {
 const FAILURE_POLL_INTERVAL: Millis = 100;
 /** A program that neither prints nor works for this time has stopped for good. */
 const IDLE_LIMIT: Millis = 10_000;
+/** A worker may sleep for half a minute between two polls of its server. */
+const POLL_LIMIT: Millis = 35_000;
 const LONGEST_WAIT: Millis = 120_000;
 /**
  * A program that uses this share of a processor counts as active. A program that is starting on a
@@ -467,10 +469,13 @@ export class PreflightBed implements AsyncDisposable {
     // A scheduled job sleeps until its next period, so it may be idle for that much longer. A very
     // long period is not awaited.
     const { length: period = 0 } = this.#options.contract?.oncePer ?? {};
-    const idleLimit = IDLE_LIMIT + (period > LONGEST_AWAITED_PERIOD ? 0 : period);
+    const mayPoll = (): boolean =>
+      this.usedServers.size > 0 && !this.events.some(({ type }) => type === 'invoke');
+    const idleLimit = (): Millis =>
+      (mayPoll() ? POLL_LIMIT : IDLE_LIMIT) + (period > LONGEST_AWAITED_PERIOD ? 0 : period);
     let activity = this.#activityOf(instance);
     let idle = 0;
-    for (let waited = 0; waited < LONGEST_WAIT && idle < idleLimit; waited += interval) {
+    for (let waited = 0; waited < LONGEST_WAIT && idle < idleLimit(); waited += interval) {
       const event = await this.next(what, matches, interval);
       if (event) return event;
       if (await shouldStop()) return undefined;
