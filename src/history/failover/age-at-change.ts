@@ -10,9 +10,12 @@ import { latelyIn } from './lately.ts';
 
 /** The age of the instance when it began to behave as it still did at `overdueAt`. */
 export const ageAtChangeOf = (name: string, record: FailoverRecord, overdueAt: Nanos): Nanos => {
-  const { faultAt, traffic, comebacks, failedLoads } = record;
+  const { faultAt, traffic, comebacks, failedLoads, refusals } = record;
   const [firstCommand] = traffic.sentBy(name, 0, faultAt);
-  const failures = failedLoads.filter(({ instance, at }) => instance === name && at <= overdueAt);
+  // A refusal that is right has changed the instance too, and a restart may put it off.
+  const failures = [...failedLoads, ...refusals.excused]
+    .filter(({ instance, at }) => instance === name && at <= overdueAt)
+    .sort((one, other) => one.at - other.at);
   const firstOfLastKind = failures.find(({ reply }) => reply === failures.at(-1)?.reply);
   const comeback = comebacks.get(name);
   const endsOfParts = (comeback?.parts ?? [])

@@ -6,6 +6,7 @@
 import type { Exchange } from '../traffic.ts';
 import { isDataCommand } from './commands.ts';
 import type { Load } from './failover-record.ts';
+import { UNSUBSCRIBES } from './listening.ts';
 import { isOpen, isSilent, type Laggard } from './symptom.ts';
 
 export interface HangingWork {
@@ -26,6 +27,7 @@ export const hangingWorkOf = (instance: Laggard): HangingWork[] => {
   if (provedAt === undefined || provedAt > to || record.subject.kind !== 'data') return [];
   const isWaiting = (command: Exchange): boolean =>
     !command.listens &&
+    !UNSUBSCRIBES.test(command.shape) &&
     command.topic !== 'heartbeat' &&
     (!command.reply || command.reply.at > to) &&
     isSilent(command, instance) &&

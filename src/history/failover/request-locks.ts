@@ -22,6 +22,8 @@ export interface RequestLock {
   readonly release: Exchange;
   /** It is infinite for a key that does not expire. */
   readonly lease: Millis;
+  /** Several requests have taken the same key. */
+  readonly isShared: boolean;
 }
 
 /** A time in which a lock has refused every attempt. */
@@ -85,6 +87,7 @@ export class RequestLocks {
   readonly #holds = new Map<string, { acquire: Exchange; lease: Millis | undefined }>();
   /** By the command that creates the key. */
   readonly #candidates = new Map<string, RequestLock>();
+  readonly #releasedKeys = new Set<string>();
   #all: readonly RequestLock[] = [];
 
   constructor(traffic: Traffic) {
@@ -104,20 +107,23 @@ export class RequestLocks {
     if (what === 'created' && command && keyOf(command) === key) {
       this.#holds.set(key, { acquire: command, lease: ttl });
     } else if (hold && what === 'deleted' && command && keyOf(command) === key) {
-      this.#noteRelease(hold.acquire, command, hold.lease);
+      this.#noteRelease(key, hold.acquire, command, hold.lease);
       this.#holds.delete(key);
     } else if (hold) {
       hold.lease = ttl ?? hold.lease;
     }
   }
 
-  #noteRelease(acquire: Exchange, release: Exchange, lease: Millis | undefined): void {
+  #noteRelease(key: string, acquire: Exchange, release: Exchange, lease: Millis | undefined): void {
     const mayRefuse = acquire.traits.takesLock === 'key' || acquire.traits.use === 'unknown';
     if (!mayRefuse || isLike(acquire, release)) return;
     const { id } = sightingOfKey(acquire);
+    const known = this.#candidates.get(id);
+    const isShared = known?.isShared === true || this.#releasedKeys.has(key);
+    this.#releasedKeys.add(key);
     // The history has only a sample of the changes, so this hold may lack the one with its lease.
-    const knownLease = this.#candidates.get(id)?.lease ?? Number.POSITIVE_INFINITY;
-    this.#candidates.set(id, { acquire, release, lease: lease ?? knownLease });
+    const knownLease = known?.lease ?? Number.POSITIVE_INFINITY;
+    this.#candidates.set(id, { acquire, release, lease: lease ?? knownLease, isShared });
   }
 
   learn(calm: Calm): void {

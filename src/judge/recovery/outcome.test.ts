@@ -65,6 +65,21 @@ describe('a refusal that begins after the fault', () => {
     expect(recovery?.outcome).toBe('open');
   });
 
+  it('does not let a restart, which resets a limit in memory, prove a bug', async () => {
+    const history = service();
+    history.during(8, (instance) => {
+      history.request(instance, 201, () => history.command(instance, 'old'));
+      history.command(instance, 'old', { shape: 'LPUSH' });
+    });
+    history.failOver('kill');
+    control(serve(serve(history, 20, 'new', 500, []), 3, 'new', 409, []), { result: 'same' });
+    history.step('experiment');
+    serve(history, 70, 'new', 409, []).step('overdue');
+    history.restart('c1');
+    serve(history, 20, 'new', 201, [{}, { shape: 'LPUSH' }]);
+    expect((await history.judge()).recovery?.outcome).toBe('open');
+  });
+
   it('earns no check mark without a control', async () => {
     const { exitCode, recovery } = await refusing({ result: 'unknown' }).judge();
     expect([exitCode, recovery?.isProvisional]).toEqual([0, true]);
@@ -226,7 +241,7 @@ describe('the words for an instance that is not back', () => {
   });
 
   it.each([
-    ['only short connections, as those of --load', true, 'has no lasting connection'],
+    ['only short connections, as those of --load', true, 'has not replaced its lasting connection'],
     ['a new lasting connection', false, 'has reached'],
   ])('tell whether a worker has reconnected, if it has %s', async (_, closes, words) => {
     const begin = { ...WORKER, failover: 'closed', topology: 'other', nodes: ['old'] } as const;

@@ -89,7 +89,7 @@ const idleInWords = (laggard: Laggard): string => {
   const lack = requests.length > 0 ? stoppedPartsInWords(requests, laggard) : 'does no steady work';
   const server = workingServerInWords(laggard);
   return hasLostConnection(laggard)
-    ? `has no lasting connection to ${server}, as it had before the fault, and ${lack}`
+    ? `has not replaced its lasting connection to ${server}, and ${lack}`
     : `has reached ${server}, but ${lack}`;
 };
 

@@ -87,7 +87,10 @@ export class Meeting implements AsyncDisposable {
     );
   }
 
-  /** A lease that ends within the wait could show nothing, and would only make the run longer. */
+  /**
+   * A lease that ends within the wait could show nothing, and would only make the run longer. Nor
+   * could a key that no other request asks for.
+   */
   #releasesOfLongLeases(): Target[] {
     const { begin, locks, calm } = this.#options.record;
     const { failover, recoverWithin = STUCK_AFTER } = begin;
@@ -95,7 +98,8 @@ export class Meeting implements AsyncDisposable {
     if (turn === undefined) return [];
     const instances = [...new Set(calm.loads.map(({ instance }) => instance))];
     const longLocks = locks.all.filter(
-      ({ lease, release }) => lease > recoverWithin && this.#nodes.includes(release.node),
+      ({ lease, release, isShared }) =>
+        isShared && lease > recoverWithin && this.#nodes.includes(release.node),
     );
     return instances.flatMap((instance, index) => {
       const { release } = longLocks[turn * instances.length + index] ?? {};
