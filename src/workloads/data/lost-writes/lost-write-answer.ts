@@ -17,6 +17,7 @@ import {
 import { AS_IN_TURN, differs, NO_BUG, pairInWords } from '../serial/serial-words.ts';
 import { type Warning, type WarningText, warningFrom } from '../serial/warning.ts';
 import type { Comparison } from './comparer.ts';
+import { countedHarmIn } from './counted-harm.ts';
 import { tablesOfAttempts, type Usual } from './effects.ts';
 import type { KeyFamily } from './forgotten-keys.ts';
 import type { Harm, Shortfall } from './harm.ts';
@@ -37,6 +38,8 @@ export interface LostWriteFacts {
   readonly isAsync: boolean;
   /** The values of `--ignore`. */
   readonly ignored: readonly string[];
+  /** The tables of `--count`. */
+  readonly counted?: readonly string[] | undefined;
 }
 
 const PASSED = { result: 'holds', output: AS_IN_TURN } as const;
@@ -52,7 +55,7 @@ const warningOn = (
     : [];
 
 const ONLY_IF_REQUIRED =
-  'it fails the test only with --require failover, or if an invariant forbids it';
+  'it fails the test only with --require failover, or if --count or an invariant forbids it';
 
 /** Both have one kind, so that a baseline knows the finding whichever it is. */
 const shortfallInWords =
@@ -203,6 +206,9 @@ export const answerOnLostWrites = (facts: LostWriteFacts): SerialAnswer => {
   if (!isConfirmed) return withWarnings(differsInWork ? warningOn(last, halfDone) : []);
   if (last.mismatch && surplus && isBug(surplus, blamed))
     return bugOf(last.evidence, last.mismatch);
+  const countedHarm = countedHarmIn(facts.harm, facts.counted);
+  const { evidence, mismatch } = countedHarm === 'shortfall' ? afterFailover : last;
+  if (countedHarm && mismatch) return bugOf(evidence, mismatch);
 
   return withWarnings([
     ...(shortfall ? warningOn(afterFailover, shortfallInWords(shortfall)) : []),

@@ -403,6 +403,7 @@ export class LostWriteTrial {
         forgotten: families,
         isAsync: this.#request.isAsync === true,
         ignored: this.#context.bed.options.ignoredData ?? [],
+        counted: this.#context.bed.options.count,
       };
     return {
       serial: this.#answerOn(round, facts, repeated),
