@@ -88,6 +88,15 @@ describe('a write that is made again', () => {
     expect(verdictOn(service)).toBe('warning repeated lookups stopped');
   });
 
+  it('is a bug if the retry has changed a balance before it is refused', () => {
+    const service = {
+      first: [201, wallet(70), PAYMENT],
+      retry: [409],
+      afterFailover: [409, wallet(40)],
+    } as const;
+    expect(verdictOn(service)).toBe('bug repeated wallets');
+  });
+
   it.for([
     [DAY, 'bug'],
     [MINUTE, 'warning'],

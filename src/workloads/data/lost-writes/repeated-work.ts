@@ -114,6 +114,25 @@ const actsAsNewRequest = (sample: Transition, { usual, isKept }: FollowUpEvidenc
   effectsOf(sample).some(({ table }) => isKept(table)) &&
   !isAnsweredAsDuplicate(sample.after, usual.alone);
 
+/** For a request that works only once, so that only the first one shows what its work is. */
+const besideFirstRequest = (
+  repeats: readonly Effect[],
+  evidence: FollowUpEvidence,
+  doubt: Doubt | undefined,
+): Surplus => {
+  const { usual, followUp } = evidence;
+  const wholeWork = usual.alone
+    .slice(0, 1)
+    .flatMap((after) => effectsBeyond({ before: NOTHING, after }, usual[followUp]))
+    .filter(({ kind }) => kind === 'added');
+  // A follow-up that is refused was stopped, even if no table shows where.
+  const isRefused = lastCallOf(evidence).outcome === 'refused';
+  const work = repeats.filter(({ kind }) => !isRefused || kind === 'updated');
+  return work.length > 0
+    ? unlessStopped(work, wholeWork, evidence, doubt)
+    : surplusOf(repeats, 'stopped');
+};
+
 export const repeatedWorkIn = (evidence: FollowUpEvidence): Surplus | undefined => {
   const { usual, followUp, identity } = evidence;
   const samples = usual[followUp];
@@ -127,13 +146,6 @@ export const repeatedWorkIn = (evidence: FollowUpEvidence): Surplus | undefined 
   if (isThrottled || (!hasNew && samples.some((sample) => actsAsNewRequest(sample, evidence)))) {
     return surplusOf(repeats, 'throttle');
   }
-
-  const firstEffects = samples
-    .slice(0, 1)
-    .flatMap(({ before }) => effectsBeyond({ before: NOTHING, after: before }, samples));
-  const wholeWork = firstEffects.filter(({ kind }) => kind === 'added');
-  const isRefused = hasNew || replies.every(({ outcome }) => outcome === 'refused');
-  // A follow-up that is refused as usual has not been let through by the forgotten key.
-  if (lastCallOf(evidence).outcome === 'refused') return surplusOf(repeats, 'stopped');
-  return unlessStopped(repeats, wholeWork, evidence, isRefused ? undefined : 'no-new-request');
+  const isUsuallyRefused = hasNew || replies.every(({ outcome }) => outcome === 'refused');
+  return besideFirstRequest(repeats, evidence, isUsuallyRefused ? undefined : 'no-new-request');
 };
