@@ -13,3 +13,6 @@ export const whenInWords = (rows: readonly Answer[]): string =>
 /** The result behind a row of `recovery`. */
 export const recoveryOf = ({ runs: [run] }: Answer): RecoveryResult | undefined =>
   run?.result.recovery;
+
+export const isBackAtWork = ({ instances }: RecoveryResult): boolean =>
+  instances.every(({ afterMillis }) => afterMillis !== undefined);

@@ -26,7 +26,7 @@ import { PRODUCT_NAMES, PRODUCTS, productOfOn } from '../../model/topology.ts';
 import { type RunResult, SLOW } from '../../model/verdict.ts';
 import type { Answer, QuestionAnswer } from './answer.ts';
 import { saying } from './answer-parts.ts';
-import { MOST_NAMED, recoveryOf, whenInWords } from './failovers-in-words.ts';
+import { isBackAtWork, MOST_NAMED, recoveryOf, whenInWords } from './failovers-in-words.ts';
 import { gapsOfStream } from './recording-in-words.ts';
 import { withOverlap } from './recovery-overlaps.ts';
 import { CLASS_LABELS, type ScoredRun, scoredRun } from './scored-run.ts';
@@ -164,6 +164,14 @@ const hasSilence = (row: Answer): boolean =>
 const rowsWith = (rows: readonly Answer[], wanted: Answer['outcome']): Answer[] =>
   rows.filter(({ outcome }) => outcome === wanted);
 
+const failureInWords = (row: Answer): string => {
+  if (row.outcome === 'too-slow') return 'misses the limit';
+  const recovery = recoveryOf(row);
+  return recovery?.outcome === 'unprepared' && isBackAtWork(recovery)
+    ? 'is kept out for long'
+    : 'stays stuck';
+};
+
 /** The worst row decides. A pass needs a result for every failover that was planned. */
 const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) => {
   const failed = [
@@ -178,9 +186,7 @@ const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) =
       outcome,
       colour,
       label,
-      ...saying(
-        `an instance ${outcome === 'too-slow' ? 'misses the limit' : 'stays stuck'} ${whenInWords(failed)}`,
-      ),
+      ...saying(`an instance ${failureInWords(worst)} ${whenInWords(failed)}`),
     };
   }
   if (whyUnanswered !== undefined) {

@@ -10,7 +10,7 @@ import type { RecoveryResult } from '../../model/recovery.ts';
 import { miscountOf } from '../../model/work-count.ts';
 import { type Answer, lacksWork, WARNING } from './answer.ts';
 import { risksOf } from './effects.ts';
-import { recoveryOf, whenInWords } from './failovers-in-words.ts';
+import { isBackAtWork, recoveryOf, whenInWords } from './failovers-in-words.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
 import { UNCONFIRMED } from './stored-work.ts';
 import type { TestResults } from './test-results.ts';
@@ -20,9 +20,6 @@ interface Trouble {
   /** @param when such as `if the primary freezes` */
   readonly inWords: (when: string) => string;
 }
-
-const isBackAtWork = ({ instances }: RecoveryResult): boolean =>
-  instances.every(({ afterMillis }) => afterMillis !== undefined);
 
 /** The worst comes first. */
 const TROUBLES_IN_FAILOVER: readonly Trouble[] = [
