@@ -9,6 +9,10 @@ export const duration = (length: Millis): string => {
   return `${(length / 1_000).toFixed(length < 9_950 ? 1 : 0)} s`;
 };
 
+/** `90 s`, `58 min`. */
+export const longDuration = (length: Millis): string =>
+  length < 120_000 ? duration(length) : `${Math.round(length / 60_000)} min`;
+
 /** The time from `from` to `to`, as `duration` formats it. */
 export const span = (from: Nanos, to: Nanos): string =>
   duration(nanosToMillis(Math.max(0, to - from)));

@@ -6,11 +6,9 @@ import type { Blockade } from '../../history/failover/request-locks.ts';
 import { isOpen, isSilent, type Laggard } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import { duration, keyInProse, span } from '../../model/phrases.ts';
+import { keyInProse, longDuration, span } from '../../model/phrases.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
 import type { BlockingLock, Stuck } from './stuck-instances.ts';
-
-const MINUTE: Millis = 60_000;
 
 /** The command at which the request that has the lock still waits for a silent server. */
 const hangOfHolder = ({ grant, from }: Blockade, holder: Laggard): Exchange | undefined => {
@@ -59,7 +57,7 @@ export const holderOf = ({ blockade }: BlockingLock, record: FailoverRecord): st
 
 const timeLeftInWords = (left: Millis | undefined): string => {
   if (left === undefined) return 'it never expires';
-  return `its lease has ${left < 2 * MINUTE ? duration(left) : `${Math.round(left / MINUTE)} min`} left`;
+  return `its lease has ${longDuration(left)} left`;
 };
 
 export const leftLockInWords = (lock: BlockingLock, record: FailoverRecord): string => {
