@@ -143,7 +143,7 @@ const checkAll = async <Stored>(
   });
 };
 
-/** The rows that each part measures, of those that the command line has chosen. */
+/** Sorts the clients that the command line names into the benchmark's three measurements. */
 const rowsByPart = (pairs: readonly Pair[], names: readonly string[]): Record<Part, Row[]> => {
   const trials = healthyTrialsOf(pairs).flatMap(({ row, defaults }) => [defaults, row]);
   const all = {

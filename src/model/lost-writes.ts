@@ -36,7 +36,7 @@ export interface LostWrites {
   /** The tables that have this harm. Older versions lack this field, and the next two. */
   readonly tables?: readonly string[];
   readonly followUp?: FollowUp;
-  /** The test could make no new request, which would have told a repeat from a throttle. */
+  /** The request has no `{job}`, so the test could not tell an idempotency key from a throttle. */
   readonly needsJob?: true;
   /** How long the test has waited for the missing work. */
   readonly waited?: Millis;

@@ -1,4 +1,4 @@
-/** Chooses the unit tests for `--changed`: those that import a changed file, or may read it. */
+/** Chooses the unit tests for `--changed`. A test runs if it imports or may read a changed file. */
 import { dirname } from 'node:path';
 import { filesBeside, importersIn, isProduct, type Sources, withoutImports } from './sources.ts';
 import { hasTagIn } from './test-file.ts';

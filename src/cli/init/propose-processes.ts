@@ -103,7 +103,7 @@ const processesSetting = (entries: readonly (readonly [string, string])[]) => {
       exampleEntries: Object.fromEntries(examples),
       comment: [comment, ...reasons].join('\n'),
     },
-    // The user is told the comment of a blank anyway.
+    // If the first command is left blank, `init` already prints these reasons with that blank.
     todo: roles[0]?.foreign ? [] : reasons,
   };
 };

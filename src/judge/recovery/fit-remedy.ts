@@ -83,7 +83,7 @@ export const fitRemedy = (question: RemedyQuestion, evidence: ProjectEvidence): 
   const offers = formsFor(client, evidence.project)
     .flatMap((form) => helpful.filter((settings) => settings.form === form))
     .map((settings) => fitSettings(settings, client, evidence));
-  // Of those that do not fit, the most useful is one that an upgrade would allow.
+  // If no settings fit, we prefer those that need a newer client, since the user can upgrade it.
   const best =
     offers.find(({ remedy }) => remedy.kind === 'settings') ??
     offers.find(({ olderVersions }) => olderVersions) ??

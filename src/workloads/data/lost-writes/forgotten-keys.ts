@@ -1,4 +1,4 @@
-/** Describes the keys that a failover forgets, and searches them for those that matter. */
+/** Describes the keys that a failover forgets, and finds which of them harm the data when lost. */
 
 import type { Exchange } from '../../../history/traffic.ts';
 import { grouped } from '../../../model/grouped.ts';

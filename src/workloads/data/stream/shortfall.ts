@@ -22,7 +22,7 @@ export interface ShortfallEvidence {
   /** The confirmed requests during which the failing server has accepted no write. */
   readonly unwritten: number;
   readonly isWrittenByWorker: (table: string) => boolean;
-  /** Each instance may have had one request or job in flight, whose fate nobody knows. */
+  /** The number of instances. The fault may have interrupted one request or job in each. */
   readonly instances: number;
 }
 

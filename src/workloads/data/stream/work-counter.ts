@@ -53,7 +53,7 @@ export class WorkCounter {
   readonly #bed: DataBed;
   readonly #stream: RequestStream;
   readonly #data: DataWatch;
-  /** Also those that show no work, such as a queue's statistics. */
+  /** All gauges, including the ones that do not measure work, such as a queue's statistics. */
   #gauges: readonly Gauge[] = [];
   /** The ids of the gauges that have failed an experiment. They stay out of later counts too. */
   readonly #refuted = new Set<string>();
