@@ -4,7 +4,7 @@
  */
 import { list } from '../../model/phrases.ts';
 import { serverAddressesIn } from '../../testbed/database-guard/command-addresses.ts';
-import { addressInWords } from '../../testbed/database-guard/database-address.ts';
+import { addressInWords, isOutsideOf } from '../../testbed/database-guard/database-address.ts';
 
 const PASSWORD =
   /(?<=:\/\/[^\s/:@]*:)[^\s/]+(?=@)|(?<=\w:)[^\s/:@]+(?=@tcp)|(?<=(?:pass(?:word)?|pwd)[= ]["']?|-cli\b.* -a ["']?|\b(?:mysql|mariadb)\b.* -p)[^\s"'&;$-][^\s"'&;]*/gi;
@@ -27,7 +27,7 @@ export const foreignAddressesIn = (
   serviceNames: readonly string[] = [],
 ): ForeignAddresses | undefined => {
   const addresses = serverAddressesIn(command)
-    .filter((address) => 'path' in address || !serviceNames.includes(address.host))
+    .filter(isOutsideOf(serviceNames))
     .map(addressInWords);
   if (addresses.length === 0) return undefined;
   return {

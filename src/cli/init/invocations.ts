@@ -26,7 +26,7 @@ const LAUNCHER =
 const PACKAGE_MANAGER = /^(npm|pnpm|yarn|bun)$/;
 const FOLDER_OPTIONS = ['--prefix', '--cwd', '--dir', '-C'];
 /** Ends the reading of scripts that call each other. */
-const DEEPEST_SCRIPT = 5;
+export const DEEPEST_SCRIPT = 5;
 
 export const unquoted = (word: string): string =>
   word.replace(

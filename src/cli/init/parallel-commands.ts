@@ -6,7 +6,7 @@
 import { posix } from 'node:path';
 import { shellWords } from '../../model/shell-words.ts';
 import { filesInFolder, packageSectionIn } from '../../testbed/project-files.ts';
-import { optionValues, pathFrom, TOKEN, unquoted } from './invocations.ts';
+import { DEEPEST_SCRIPT, optionValues, pathFrom, TOKEN, unquoted } from './invocations.ts';
 import { procfileLinesIn } from './procfile.ts';
 
 export interface Part {
@@ -19,8 +19,6 @@ export interface Part {
 
 type Scripts = ReadonlyMap<string, string>;
 
-/** Ends the reading of scripts that call each other. */
-const DEEPEST_SCRIPT = 5;
 const CONTROL_FLOW = /(^|[;&|]\s*)(if|for|while|until|case)\s|`/;
 /** These only look after the programs in the background. */
 const JOB_CONTROL = /^((wait|trap|sleep|exit|kill|fg|echo)\b|\w+=\$!$)/;

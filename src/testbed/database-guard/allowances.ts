@@ -8,7 +8,7 @@ import { inStack } from '../../servers/stack-addresses.ts';
 import { scriptsOf, templatesOf, templateTextsOf } from '../drivers/placeholders.ts';
 import type { UsersProgram } from '../instance-resources.ts';
 import { serverVariableNames } from '../server-variables.ts';
-import type { DatabaseAddress } from './database-address.ts';
+import { type DatabaseAddress, isOutsideOf } from './database-address.ts';
 import { databaseUrlsIn, redisUrlsIn } from './database-urls.ts';
 import { ownMongoOf, ownRedisOf, ownSqlServerOf } from './own-servers.ts';
 import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
@@ -73,8 +73,7 @@ export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowanc
   const serviceNames = runsInContainers(source)
     ? inStack([plan.nodes, plan.dataNode ?? []].flat()).flatMap(({ server }) => server.hostNames)
     : [];
-  const isOutsideStack = (address: DatabaseAddress): boolean =>
-    'path' in address || !serviceNames.includes(address.host);
+  const isOutsideStack = isOutsideOf(serviceNames);
   const declared = [
     ...texts
       .flatMap((text) => [...databaseUrlsIn(text), ...redisUrlsIn(text)])

@@ -144,3 +144,9 @@ export const ipAddressIn = (bytes: Buffer): string => {
   // A URL writes the address in its shortest form.
   return new URL(`http://[${groups.join(':')}]`).hostname.slice(1, -1);
 };
+
+/** @param serviceNames the host names that lead to the test's own services, inside its containers */
+export const isOutsideOf =
+  (serviceNames: readonly string[]) =>
+  (address: DatabaseAddress): boolean =>
+    'path' in address || !serviceNames.includes(address.host);
