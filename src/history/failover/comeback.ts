@@ -8,7 +8,7 @@
  */
 
 import type { Nanos } from '../../model/time.ts';
-import { BUSY_DELAY, STEADY_WORK } from '../../model/tolerances.ts';
+import { BUSY_DELAY, STEADY_WORK, TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import { NEVER } from '../time-span.ts';
 import { isSlow, type Part, type Routine } from './routine.ts';
 import { isState, sightingOfRequest } from './sightings.ts';
@@ -18,6 +18,14 @@ import { isState, sightingOfRequest } from './sightings.ts';
  * send a queued command after its error has ended the loop that it came from.
  */
 const REPEATS_FOR: Nanos = STEADY_WORK / 2;
+
+/**
+ * A timer may send its command only now and then, as when it renews the leases of running jobs. A
+ * few such commands in a row look regular. If one comes so long after the reconnection, it has not
+ * been queued since the failover, so its timer is alive, and need not fire a second time.
+ */
+const isOccasional = (part: Part, backSince: Nanos, reconnectedAt: Nanos): boolean =>
+  isSlow(part) && backSince - reconnectedAt > TIME_TO_FOLLOW;
 
 interface ComebackOptions {
   readonly routine: Routine;
@@ -205,7 +213,8 @@ export class Comeback {
       const backSince = this.#backSince.get(part.id);
       if (backSince === undefined) return;
       const seenFor = this.lastSeenAt(part.id) - backSince;
-      if (part.mustRepeat && seenFor < Math.min(steadyTime, REPEATS_FOR)) return;
+      const isRepeated = seenFor >= Math.min(steadyTime, REPEATS_FOR);
+      if (part.mustRepeat && !isRepeated && !isOccasional(part, backSince, reconnectedAt)) return;
       // A job that runs every five seconds is not late until it has missed its turn.
       workedAt = Math.max(workedAt, isSlow(part) ? backSince - part.pause : backSince);
     }
