@@ -43,6 +43,9 @@ const KIND_NAMES: readonly KindName[] = [
 
 export const SITUATION_NAMES: readonly SituationName[] = [...SITUATION_IDS, ...KIND_NAMES];
 
+/** `--only` and `--require` also take a kind as the table of the answer names its row. */
+export const CHOOSABLE_NAMES: readonly string[] = [...SITUATION_NAMES, ...FAILOVER_IDS];
+
 /** `--skip` takes scenarios too. Given alone, each of these names means the scenario there. */
 export const ALSO_SCENARIOS: readonly string[] = [
   'long-work',
@@ -54,6 +57,9 @@ export const ALSO_SCENARIOS: readonly string[] = [
 
 /** As in `failover/all`, which always means the whole situation. */
 const ALL_KINDS = 'all';
+
+/** The kind on each server, which is a whole row of the answer's table. */
+const rowNameOf = (failover: FailoverId): string => `recovery/${failover}/${ALL_KINDS}`;
 
 export const SKIPPABLE_NAMES: readonly string[] = SITUATION_NAMES.map((name) =>
   ALSO_SCENARIOS.includes(name) ? `${name}/${ALL_KINDS}` : name,
@@ -82,6 +88,7 @@ export const covers = (name: string, other: string): boolean => {
   if (name === other.toLowerCase() || name === situationIn(other)) return true;
   if (situationIn(other) !== 'recovery') return false;
   const { failover, server } = caseOfKind(other);
+  if (name === rowNameOf(failover)) return true;
   return name === `recovery/${failover}` && (isInterruption(failover) || server !== DATA_NODE);
 };
 
@@ -95,7 +102,8 @@ const isKnownKind = (name: string): boolean => {
 
 const hintFor = (name: string): string => {
   const situation = situationIn(name);
-  if (!SITUATION_IDS.some((id) => id === situation)) return `One of: ${SITUATION_IDS.join(', ')}.`;
+  if (!SITUATION_IDS.some((id) => id === situation))
+    return `One of: ${SITUATION_IDS.join(', ')}, or a kind of failover, such as demoted.`;
   const kinds = KIND_NAMES.filter((kind) => situationIn(kind) === situation);
   return kinds.length > 0
     ? `One of: ${kinds.join(', ')}.`
@@ -109,7 +117,10 @@ export const situationNamed =
     const name = typed.trim().toLowerCase();
     const whole = SITUATION_IDS.find((id) => name === id || name === `${id}/${ALL_KINDS}`);
     if (whole) return whole;
-    if (isKnownKind(name)) return name;
+    const row = FAILOVER_IDS.find((id) => name === id || name === rowNameOf(id));
+    if (row) return rowNameOf(row);
+    const kind = [name, `recovery/${name}`].find(isKnownKind);
+    if (kind) return kind;
     throw new UsageError(`${flag} ${name}: not known`, { hint: hintFor(name) });
   };
 

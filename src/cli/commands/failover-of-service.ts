@@ -1,6 +1,7 @@
 /**
- * `run --scenario failover` in the folder of a web service. A scenario cannot send the service its
- * requests, so the command does what `test --only failover,recovery` does.
+ * `run --scenario failover` in the folder of a project. A scenario cannot send a web service its
+ * requests, and knows no option of `test`. In either case, the command does what
+ * `test --only failover,recovery` does.
  */
 
 import { UsageError } from '../../model/errors.ts';
@@ -19,20 +20,41 @@ interface Typed {
   readonly command: readonly string[];
 }
 
+/** `run` takes these only for this command, so its help does not list them. */
+export const OPTIONS_OF_TEST = optionsWhere(({ groups }) => groups.test && !groups.run);
+
 /** With `--load`, or with another lock or program, the scenario itself can run. */
-export const isFailoverOfWebService = (typed: Typed, configuration: Configuration): boolean => {
+const isOfWebService = (typed: Typed, configuration: Configuration): boolean => {
   const flags = { ...configuration.flags, ...configuration.ofTest, ...typed.flags };
-  const { scenario, request, client, record, load, lock } = flags;
+  const { request, client, record, load, lock } = flags;
   const namesOtherProgram =
     typed.command.length > 0 &&
     configuration.command.length > 0 &&
     typed.command.join(' ') !== configuration.command.join(' ');
-  const hasRequests = Boolean(request ?? client ?? record);
-  return scenario?.join() === 'failover' && hasRequests && !load && !lock && !namesOtherProgram;
+  return Boolean(request ?? client ?? record) && !load && !lock && !namesOtherProgram;
 };
 
-/** @throws UsageError for a typed option that only a scenario can use */
-export const testFailoverOfWebService = (
+/**
+ * @param isNewRun false if the command repeats or watches runs, which `test` cannot do
+ * @throws UsageError for an option of `test` in any other command of `run`
+ */
+export const becomesTest = (
+  typed: Typed,
+  configuration: Configuration,
+  isNewRun: boolean,
+): boolean => {
+  const { scenario } = { ...configuration.flags, ...typed.flags };
+  const isFailover = isNewRun && scenario?.join() === 'failover';
+  const ofTest = OPTIONS_OF_TEST.find((name) => name in typed.flags);
+  if (ofTest === undefined) return isFailover && isOfWebService(typed, configuration);
+  if (isFailover) return true;
+  throw new UsageError(`${flagOf(ofTest)} is an option of test`, {
+    hint: 'Use `test`, or `run --scenario failover`, which takes its options too.',
+  });
+};
+
+/** @throws UsageError for a typed option that only a scenario can use, or for another situation */
+export const testFailover = (
   { flags: { scenario: _, ...typed }, command }: Typed,
   {
     ofTest: { racesOnly, only, require: required = [], ...ofTest } = {},
@@ -46,17 +68,26 @@ export const testFailoverOfWebService = (
       hint: 'Leave it out. Here this command does what `test --only failover,recovery` does.',
     });
   }
+  const chosen = typed.only ?? FAILOVER_SITUATIONS;
+  const other = chosen.find((name) => !FAILOVER_SITUATIONS.includes(situationIn(name)));
+  if (other !== undefined) {
+    throw new UsageError(`--only ${other}: this command plays only failovers`, {
+      hint: `Use \`test --only ${other}\`, or name a kind of failover, such as --only demoted.`,
+    });
+  }
   if (racesOnly) say('Left out `races-only` of the configuration, since a failover is a fault.');
-  if (only) say('Left out `only` of the configuration, since this command plays all failovers.');
-  const require = required.filter((name) => FAILOVER_SITUATIONS.includes(situationIn(name)));
+  if (only && !typed.only) {
+    say('Left out `only` of the configuration, since this command plays all failovers.');
+  }
+  const require = required.filter((name) => chosen.map(situationIn).includes(situationIn(name)));
   const unrequired = required.filter((name) => !require.includes(name));
   if (unrequired.length > 0) {
     say(
-      `Left out ${list(unrequired)} of \`require\` in the configuration, since this command plays only failovers.`,
+      `Left out ${list(unrequired)} of \`require\` in the configuration, since this command plays only ${typed.only ? list(chosen) : 'failovers'}.`,
     );
   }
   return runTestCommand(
-    { ...typed, only: FAILOVER_SITUATIONS },
+    { ...typed, only: chosen },
     { ...configuration, ofTest: { ...ofTest, require } },
     scenarios,
     command,

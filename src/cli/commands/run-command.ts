@@ -18,7 +18,7 @@ import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { withChoices } from '../help/options-of-table.ts';
 import { runHelp } from '../help/run-help.ts';
-import { withHelpPage } from '../help/with-help-page.ts';
+import { optionsOf, withHelpPage } from '../help/with-help-page.ts';
 import { say } from '../output/output.ts';
 import { withSecretsKnown } from '../private-flags.ts';
 import { withUnsentRequests } from '../requests/unused-requests.ts';
@@ -28,7 +28,7 @@ import { repeatFailed, serverOptionOfLast } from '../selection/last-failed.ts';
 import { serverOptionOf } from '../selection/replay.ts';
 import { withOptionsOfRun, withStoredOptions } from '../stored-runs/replay-options.ts';
 import { watchRuns } from '../watch/watch-runs.ts';
-import { isFailoverOfWebService, testFailoverOfWebService } from './failover-of-service.ts';
+import { becomesTest, OPTIONS_OF_TEST, testFailover } from './failover-of-service.ts';
 
 /** Commands that accept a program after `--`. */
 const WITH_PROGRAM = ['run', 'test', 'hunt'];
@@ -81,6 +81,11 @@ export const addRunCommand = (
       'These are short for `--scenario`.',
       withChoices(OPTIONS.scenario, scenarios).parse as typeof names,
     );
+  for (const spec of OPTIONS_OF_TEST.map((name) => OPTIONS[name])) {
+    for (const option of optionsOf({ ...spec, ...spec.variants?.test })) {
+      runCommand.addOption(option.hideHelp());
+    }
+  }
   runCommand.action(async (positionalScenarios: readonly string[], _: unknown, run: Command) => {
     const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);
     const isRepeat = lastFailed === true || flags.replay !== undefined;
@@ -91,8 +96,8 @@ export const addRunCommand = (
         ? serverOptionOfLast(flags.infra)
         : serverOptionOf(flags.replay, flags.infra);
     const configuration = readConfiguration(scenarios);
-    if (!isRepeat && !watch && isFailoverOfWebService({ flags, command }, configuration)) {
-      return testFailoverOfWebService({ flags, command }, configuration, scenarios);
+    if (becomesTest({ flags, command }, configuration, !isRepeat && !watch)) {
+      return testFailover({ flags, command }, configuration, scenarios);
     }
     const configured = withConfiguration(
       {

@@ -28,6 +28,10 @@ export const runHelp = (scenarios: readonly Scenario[]): HelpPage => ({
       lines: ['run --scenario failover'],
     },
     {
+      purpose: 'That command also takes the options of `test`, for example to play one kind:',
+      lines: ['run --scenario failover --only demoted'],
+    },
+    {
       purpose: 'In any other folder, see what a failover does to the built-in locks:',
       lines: ['run failover'],
     },

@@ -4,6 +4,7 @@ import { failoverNameOf } from '../../model/failovers.ts';
 import { SITUATION_IDS } from '../../model/question.ts';
 import {
   ALSO_SCENARIOS,
+  covers,
   isKindNamed,
   LAGGING_STANDBY,
   remainingSituations,
@@ -86,10 +87,20 @@ it.each([
   'recovery/closed-',
   'recovery/quorum-lost-db',
   'deploy/closed-db',
-  'closed-db',
+  'quorum-lost-db',
 ])('does not know the name %s', (name) =>
   expect(() => situationNamed('--only')(name)).toThrow('not known'),
 );
+
+it('takes a kind as the table names it, which means that kind on each server', () => {
+  const only = ['closed'].map(situationNamed('--only'));
+  expect(failoversWith({ only })).toEqual(failoversWith({ only: ['recovery/closed'] }));
+  const killed = situationNamed('--only')('Killed');
+  expect(
+    ['killed', 'killed-data', 'demoted'].map((kind) => covers(killed, `recovery/${kind}`)),
+  ).toEqual([true, true, false]);
+  expect(situationNamed('--only')('killed-data')).toBe('recovery/killed-data');
+});
 
 it('turns the lagging standby on only by its own name', () => {
   const flags = decoded({ on: 'postgresql', require: [LAGGING_STANDBY] });

@@ -3,7 +3,7 @@
 import { UsageError } from '../errors.ts';
 import { BREACH_NAMES, VIOLATIONS } from '../failures.ts';
 import { SITUATION_IDS } from '../question.ts';
-import { SITUATION_NAMES, SKIPPABLE_NAMES, situationNamed } from '../situation-names.ts';
+import { CHOOSABLE_NAMES, SKIPPABLE_NAMES, situationNamed } from '../situation-names.ts';
 import type { OptionTable } from './option.ts';
 import {
   acceptance,
@@ -125,7 +125,7 @@ export const RUN_OPTIONS = {
   require: {
     flags: '--require <situations>',
     description: `Fail the test unless your application survives these situations, even where a failure would count only as a limit or a missing precaution. Put commas between them. They are ${SITUATION_IDS.map((id) => `\`${id}\``).join(', ')}. \`failover/lagging-standby\` requires \`failover\`, and lets the standby of PostgreSQL lag.`,
-    parse: eachName(SITUATION_NAMES, situationNamed('--require')),
+    parse: eachName(CHOOSABLE_NAMES, situationNamed('--require')),
     groups: { test: 'passes' },
     api: listOf("a list of situations, such as ['long-work']"),
     apiMethods: ['test'],
@@ -135,9 +135,9 @@ export const RUN_OPTIONS = {
   only: {
     flags: '--only <situations>',
     description:
-      'Test only these situations, and skip the experiments that they do not need. They have the same names as for `--require`. For example, `--only recovery` asks only whether each instance works again after a failover, and `--only recovery/demoted` plays just that kind of failover.',
+      'Test only these situations, and skip the experiments that they do not need. They have the same names as for `--require`. For example, `--only recovery` asks only whether each instance works again after a failover, and `--only demoted` plays just that row of its table. `recovery/demoted` and `recovery/demoted-data` are that kind on the server of `--on` and of `--data`.',
     byDefault: 'all situations',
-    parse: eachName(SITUATION_NAMES, situationNamed('--only')),
+    parse: eachName(CHOOSABLE_NAMES, situationNamed('--only')),
     variants: {
       hunt: {
         flags: '--only <part>',
