@@ -33,6 +33,10 @@ export const list = (words: readonly string[]): string =>
  */
 export const keyInProse = (key: string): string => (/^\d/.test(key) ? `the key ${key}` : key);
 
+/** Gives a clause the capital letter of a sentence. */
+export const asSentence = (clause: string): string =>
+  clause.replace(/^./, (letter) => letter.toUpperCase());
+
 /** Such as `a, b or c`. */
 export const anyOf = (clauses: readonly string[]): string =>
   [clauses.slice(0, -1).join(', '), clauses.at(-1)].filter(Boolean).join(' or ');

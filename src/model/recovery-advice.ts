@@ -66,6 +66,8 @@ export interface RecognisedClient {
 
 export interface RecoveryAdvice {
   readonly need: ClientNeed;
+  /** The instances whose client it is. Absent in the runs of earlier releases. */
+  readonly instances?: readonly string[];
   /** Absent if the test has not recognised it. */
   readonly client?: RecognisedClient;
   /** What the benchmark has seen of this client in this kind of failover. */

@@ -77,6 +77,8 @@ export interface InstanceRecovery {
   readonly failedRequests?: number;
   /** The parts of its work that did not come back, such as `ZRANGEBYSCORE schedule:*`. */
   readonly stoppedParts?: readonly string[];
+  /** The one that matters most to its users, as in `all requests to POST /orders fail with 500`. */
+  readonly stoppedWork?: string;
   /** How often it exited after the fault. */
   readonly crashes: number;
   /** The last error that it printed before its first crash. */
@@ -104,6 +106,8 @@ export interface RecoveryResult extends FailoverCase {
   readonly isUnused?: true;
   readonly outcome: RecoveryOutcome;
   readonly isSlow?: true;
+  /** How long the test has waited in vain for an instance. */
+  readonly waitedMillis?: Millis;
   /** An instance works, but still uses a connection to the former primary on which it has written. */
   readonly usesFormerPrimary?: true;
   /** Each instance works, but some work still hung, or a refusal could not be checked. */

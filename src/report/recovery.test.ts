@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { FailoverHistory, SERVICE } from '../judge/recovery/failover-history.fixture.ts';
 import type { FailoverId } from '../model/failovers.ts';
@@ -6,9 +7,12 @@ import type { RecoveryAdvice } from '../model/recovery-advice.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { renderJunit } from './formats/junit.ts';
 import { renderMarkdown } from './formats/markdown.ts';
+import { failoversOf } from './html/failover-table.ts';
+import { renderHtml } from './html/html.ts';
 import { recoveryOf } from './html/recovery.ts';
 import { adviceLinesOf } from './outcome/client-advice-in-words.ts';
 import type { Reported } from './report.ts';
+import { scorecardOf } from './scorecard/scorecard.ts';
 import { renderConclusion } from './terminal/conclusion.ts';
 import { drawRecoveries } from './terminal/draw-recovery.ts';
 import { styleOf } from './text/style.ts';
@@ -67,20 +71,28 @@ const reported: Reported = {
 };
 
 it.each([
-  ['the answer', renderConclusion(reported, {}, reported.display), 'not back, 80 failed', 1],
   ['--verbose', renderConclusion(reported, { verbose: true }, reported.display), '80 failed', 1],
-  ['the page', recoveryOf(reported.runs), 'not seen to recover, 80 failed requests', 1],
+  [
+    'the page',
+    failoversOf(scorecardOf(reported), reported.test) + recoveryOf(reported),
+    'not seen to recover, 80 failed requests',
+    1,
+  ],
   ['Markdown', renderMarkdown(reported), '| `c2` | not back | 80 | 0 |', 1],
   ['JUnit', renderJunit(reported), 'c2: not seen to recover, 80 failed requests.', 2],
-])('%s has the figures, and the unwrapped settings', (_, text, figures, times) => {
-  expect(text).toContain(figures);
-  expect(text).toContain('ioredis 9.9');
-  expect(text.split(LINE)).toHaveLength(times + 1);
+])('%s has the figures, and the unwrapped settings', (_, report, figures, times) => {
+  expect(report).toContain(figures);
+  expect(report).toContain('ioredis 9.9');
+  expect(report.split(LINE)).toHaveLength(times + 1);
 });
 
-it('offers the replay of a stuck run', () => {
-  expect(renderConclusion(reported, {}, reported.display)).toContain(
-    'npx redlock-chaos run --replay .redlock-chaos/demoted',
+it('opens the page and Markdown with the table, whose cells lead to the drawings', async () => {
+  const page = await text(renderHtml(reported));
+  const targets = [...(/<table>.*?<\/table>/s.exec(page)?.[0] ?? '').matchAll(/href="#(.*?)"/g)];
+  expect(targets.map(([, id]) => id)).toEqual(['drawing-1', 'problem-1', 'drawing-0', 'problem-1']);
+  expect(targets.filter(([, id]) => !page.includes(`id="${id}"`))).toEqual([]);
+  expect(renderMarkdown(reported)).toMatch(
+    /\| `demoted`: the primary is demoted \| 🟡 stuck \(1\) \|.*#### 🟡 1\. .*READONLY.*run --replay/s,
   );
 });
 
@@ -93,7 +105,9 @@ it.each([60, 80])('draws within %d columns of ASCII, whatever the names', async 
 });
 
 it("keeps the user's names as text on the page", async () => {
-  const page = recoveryOf([await stuckRun('killed', ADVICE, ['<img>', 'worker'])]);
+  const runs = [await stuckRun('killed', ADVICE, ['<img>', 'worker'])];
+  const page = await text(renderHtml({ ...reported, runs }));
+  expect(page).not.toContain('<img>');
   expect(page).toContain('&lt;img&gt;-1');
   expect(page).toContain('&lt;b&gt;.json');
 });

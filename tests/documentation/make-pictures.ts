@@ -11,14 +11,7 @@ import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { findProgram } from '../../src/servers/runtime/programs.ts';
-import {
-  COMMAND,
-  PICTURES,
-  printed,
-  README_PARTS,
-  shortened,
-  terminal,
-} from './terminal-picture.ts';
+import { COMMAND, PICTURES, printed, terminal } from './terminal-picture.ts';
 import { stepsOf, WALKTHROUGHS } from './walkthrough.fixture.ts';
 
 const pageOf = async (
@@ -45,7 +38,7 @@ const writeScorecard = (cwd: string, file: string): void => {
 const answerOfFailover = (cwd: string): string => {
   const words = ['run', '--scenario', 'failover', '--on', 'managed', '--infra', 'local'];
   spawnSync(process.execPath, [COMMAND, ...words], { cwd, stdio: 'inherit' });
-  return shortened(printed('', 100, cwd), README_PARTS);
+  return printed('', 80, cwd);
 };
 
 /** Tests the guide's service as it is before its fix, and returns the report of its race. */

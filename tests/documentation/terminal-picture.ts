@@ -63,28 +63,3 @@ export const terminal = async (
   );
   await page.locator('pre').screenshot({ path: join(PICTURES, `${name}.png`) });
 };
-
-/** Some lines of an answer. The line that matches `before` is the first that is left out. */
-interface Part {
-  readonly from: RegExp;
-  readonly before: RegExp;
-}
-
-/** These parts of an answer, each followed by `…` for what is left out. */
-export const shortened = (answer: string, parts: readonly Part[]): string => {
-  const lines = answer.split(/\r?\n/);
-  const linesOf = ({ from, before }: Part): string[] => {
-    const start = lines.findIndex((line) => from.test(line));
-    const end = lines.findIndex((line, index) => index > start && before.test(line));
-    if (start < 0 || end < 0) throw new Error(`no lines from ${from} to ${before} in:\n${answer}`);
-    return [...lines.slice(start, end), '   …'];
-  };
-  return parts.flatMap(linesOf).join('\n');
-};
-
-/** What the README shows of the failover of its shop: the headline, the proof and the stuck row. */
-export const README_PARTS: readonly Part[] = [
-  { from: /can go wrong/, before: /To fix:/ },
-  { from: /Does each instance/, before: /✓/ },
-  { from: /missing precaution/, before: /promotion/ },
-];

@@ -27,6 +27,7 @@ import { say } from '../output/output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import { limitsIn, unmeasuredLimits } from '../run/unmeasured-limits.ts';
 import { findDocuments, findParts } from '../stored-runs/find-parts.ts';
+import { writeLastTest } from '../stored-runs/last-test.ts';
 
 interface MergeFlags extends BaselineFlags {
   readonly report?: readonly string[];
@@ -92,6 +93,7 @@ export const merge = async (
     // A `--threshold` that no run of any part could measure makes the result inconclusive.
     ...unmeasuredLimits(limitsIn(merged.options), runs, say),
   ];
+  writeLastTest(mergedRuns, say);
   await writeJobSummary(mergedRuns);
   const writeFailureCodes = await writeReports(reports, mergedRuns);
   // The parts of `test` get one overall verdict, which replaces the exit codes of the single runs.

@@ -6,11 +6,13 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
+import { UsageError } from '../../model/errors.ts';
 import { withId } from '../../model/occurrence.ts';
 import { offering, RUN_FOLDERS, repeated } from '../../model/options/parsers.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { findingsAmong, occurrencesInRun } from '../../report/scorecard/findings.ts';
+import { renderWholeProblem } from '../../report/terminal/draw-problems.ts';
 import { renderWholeFindings } from '../../report/terminal/findings.ts';
 import { styleOf } from '../../report/text/style.ts';
 import type { HelpPage } from '../help/help-page.ts';
@@ -19,6 +21,7 @@ import { withHelpPage } from '../help/with-help-page.ts';
 import { clearReportFiles, requestedReports, writeReports } from '../output/asked-reports.ts';
 import { say } from '../output/output.ts';
 import { openPage, withPage } from '../output/page.ts';
+import type { CommandRuns } from '../output/run-output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import { findingIdIn, folderOfFinding } from '../stored-runs/finding-folder.ts';
 import {
@@ -27,6 +30,7 @@ import {
   readLastCommand,
   storedRunFolder,
 } from '../stored-runs/last-command.ts';
+import { problemNumberIn, problemOfLastTest } from '../stored-runs/last-test.ts';
 import { storedRun } from '../stored-runs/stored-run.ts';
 
 interface ReportFlags {
@@ -45,15 +49,14 @@ const HELP: HelpPage = {
       purpose: 'Open the last result as a page, with the proof of each finding:',
       lines: ['report --open'],
     },
+    { purpose: 'Show the proof and the fix of the first problem:', lines: ['report 1'] },
     { purpose: 'Show one finding in full:', lines: ['report race-7f3a'] },
   ],
   groups: [{ title: 'Options', options: optionsNamed('report', 'open', 'verbose') }],
 };
 
-const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): Promise<void> => {
-  const { report = flags.open ? [] : ['terminal'], open } = flags;
-  const reportSpecs = withPage(report, open);
-  const reports = await requestedReports(reportSpecs);
+/** Without `namedFolders`, these are the runs of the last command. */
+const storedRuns = async (namedFolders: readonly string[] = []): Promise<CommandRuns> => {
   const { folders, removed: removedCount } =
     namedFolders.length > 0 ? { folders: namedFolders, removed: 0 } : lastRuns();
   if (removedCount > 0) {
@@ -74,16 +77,40 @@ const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): 
     test,
     failure,
   } = namedFolders.length > 0 ? {} : readLastCommand();
-  const commandRuns = {
+  return {
     runs,
     skipped,
     ...(isRepeat && { isRepeat }),
     ...(test && { test }),
     ...(failure !== undefined && { failure }),
   };
+};
+
+const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): Promise<void> => {
+  const { report = flags.open ? [] : ['terminal'], open } = flags;
+  const reportSpecs = withPage(report, open);
+  const reports = await requestedReports(reportSpecs);
+  const commandRuns = await storedRuns(namedFolders);
   clearReportFiles(reports);
   process.exitCode = combineExitCodes(await writeReports(reports, commandRuns, flags));
   if (open) await openPage(reportSpecs, say);
+};
+
+/** @throws UsageError unless all words are numbers, which only the terminal can show alone */
+const printProblems = async (words: readonly string[], flags: ReportFlags): Promise<void> => {
+  const numbers = words.flatMap((word) => problemNumberIn(word) ?? []);
+  if (numbers.length < words.length || flags.report || flags.open) {
+    throw new UsageError(
+      `report ${numbers[0]} shows one problem in the terminal, and takes only numbers`,
+      {
+        hint: '`report --open` and `report --report markdown` have all problems.',
+      },
+    );
+  }
+  for (const number of numbers) {
+    const problem = await problemOfLastTest(number, storedRuns);
+    process.stdout.write(renderWholeProblem(problem, styleOf(terminalOptions())));
+  }
 };
 
 /**
@@ -106,10 +133,13 @@ export const addReportCommand = (program: Command): void => {
   withHelpPage(program.command('report'), HELP)
     .argument(
       '[runs...]',
-      'Name the folders of the runs, or the id of a finding. Without an argument, you get all runs of the last command.',
+      'Name the number of a problem in the last answer, the id of a finding, or the folders of runs. Without an argument, you get all runs of the last command.',
       offering([RUN_FOLDERS], repeated),
     )
     .action(async (foldersOrIds: readonly string[], flags: ReportFlags) => {
+      if (foldersOrIds.some((word) => problemNumberIn(word) !== undefined)) {
+        return await printProblems(foldersOrIds, flags);
+      }
       const ids = foldersOrIds.flatMap((word) => findingIdIn(word) ?? []);
       const isOnlyFindings =
         ids.length > 0 && ids.length === foldersOrIds.length && !flags.report && !flags.open;

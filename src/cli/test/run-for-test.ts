@@ -13,7 +13,11 @@ import type { RunResult } from '../../model/verdict.ts';
 import { openFindingOf } from '../../report/outcome/open-finding.ts';
 import { narrativeOf, titleOf } from '../../report/outcome/run-in-words.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
+import { problemsOf } from '../../report/problems/problems.ts';
+import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
+import { renderWholeProblem } from '../../report/terminal/draw-problems.ts';
+import { styleOf } from '../../report/text/style.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { LockTestAnswer, LockTestOrder } from '../api/lock-test.ts';
 import type { CommandRuns } from '../output/run-output.ts';
@@ -90,7 +94,12 @@ export const runForTest = async (
  */
 const answerOfTest = (exitCode: number, report: CommandRuns): LockTestAnswer => {
   const { runs } = report;
-  const message = renderConclusion(report, {}, { width: 100, color: false, unicode: true });
+  const terminal = { width: 100, color: false, unicode: true };
+  // Another test of the same suite may renumber the problems, so the message has their details.
+  const details = (report.test ? problemsOf(scorecardOf(report), report.test) : [])
+    .filter(({ level, failovers }) => level !== 'note' && failovers.length > 0)
+    .map((problem) => renderWholeProblem(problem, styleOf(terminal)));
+  const message = [renderConclusion(report, {}, terminal), ...details].join('');
   if (exitCode === EXIT.asExpected) return { runs };
   if (exitCode === EXIT.violated || exitCode === EXIT.unavailable) {
     return { runs, failure: { kind: 'lock failed', message } };

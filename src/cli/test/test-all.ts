@@ -31,6 +31,7 @@ import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
+import { writeLastTest } from '../stored-runs/last-test.ts';
 import { withChosenSituations } from './choose-situations.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
 import { checkKindsEarly, checkOnly, checkRecoverWithin } from './only.ts';
@@ -228,6 +229,7 @@ const conclude = async (
   if (options.isRemembered) {
     writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });
   }
+  writeLastTest(report, say);
   writeEarlierTest(report.test, options.commandLine ?? { flags, command }, say);
   const [exitCodeOfUnwrittenReport] = await output.finish(report);
   if (!stopError && report.failure !== undefined) say(`Failed: ${report.failure}`);

@@ -11,6 +11,7 @@ import { runSubjectOf } from '../../model/run-subject.ts';
 import { type Subject, subjectOfHistory, subjectOfRuns } from '../../model/subject.ts';
 import type { Millis } from '../../model/time.ts';
 import { shortTitleOf } from '../../report/outcome/run-in-words.ts';
+import { isFailoverTest } from '../../report/scorecard/failovers-in-words.ts';
 import { type Scorecard, scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { labelInTest, scoredRun } from '../../report/scorecard/scored-run.ts';
 import type { CountedRun } from '../../report/terminal/batch-progress.ts';
@@ -59,7 +60,7 @@ const stageOf = (parts: readonly TestPart[]): string => {
 
 export class TestDisplay {
   readonly #context: Pick<CommandContext, 'progress'>;
-  readonly #record: Pick<TestRecord, 'conclude' | 'signal'>;
+  readonly #record: Pick<TestRecord, 'conclude' | 'failoverCounts' | 'signal'>;
   readonly #settings: DisplaySettings;
   /** In the order in which the parts begin. */
   readonly #readers = new Map<PartName, PartReader>([
@@ -79,7 +80,7 @@ export class TestDisplay {
 
   constructor(
     context: Pick<CommandContext, 'progress'>,
-    record: Pick<TestRecord, 'conclude' | 'signal'>,
+    record: Pick<TestRecord, 'conclude' | 'failoverCounts' | 'signal'>,
     settings: DisplaySettings,
   ) {
     this.#context = context;
@@ -202,6 +203,8 @@ export class TestDisplay {
       stage: isStopping ? 'Stopping, and removing what the test has started' : stageOf(parts),
       isStopping,
       situations: isStopping ? [] : liveSituationsOf(parts, this.#cardOf(results), subject),
+      ...(results.test &&
+        isFailoverTest(results.test) && { failovers: this.#record.failoverCounts }),
       steps,
     };
   }

@@ -239,6 +239,12 @@ export class TestRecord {
     };
   }
 
+  /** As the answer will count them. */
+  get failoverCounts(): { readonly done: number; readonly total: number } {
+    const done = this.conclude(false).runs.filter(({ recovery }) => recovery).length;
+    return { done, total: Math.max(done, this.#recovery?.planned.length ?? 0) };
+  }
+
   leaveUnconfirmed(failover: FailoverName, why: string): void {
     const { unconfirmed = [] } = this.#recovery ?? {};
     this.#recovery &&= { ...this.#recovery, unconfirmed: [...unconfirmed, { failover, why }] };

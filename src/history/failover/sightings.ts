@@ -94,7 +94,8 @@ export const mayHaveId = ({ group, key }: Sighting): boolean => {
   return channel === undefined || /\d|[\da-f]{8}/.test(channel);
 };
 
-const patternInWords = (key: string): string =>
+/** Such as `schedule:*`. */
+export const keyInWords = (key: string): string =>
   patternOfKey(key.replaceAll(new RegExp(ANY_LABEL, 'g'), '0')).text.replaceAll(
     ID_PLACEHOLDER,
     '*',
@@ -102,4 +103,4 @@ const patternInWords = (key: string): string =>
 
 /** Such as `ZRANGEBYSCORE schedule:*`. */
 export const commandInWords = ({ group, key }: Sighting): string =>
-  key === undefined ? group : `${group} ${patternInWords(key)}`;
+  key === undefined ? group : `${group} ${keyInWords(key)}`;

@@ -75,9 +75,16 @@ export const adviceOn = (run: RunState, recovery: RecoveryResult): RecoveryAdvic
   if (!record || record.blindness || recovery.instances.length === 0) return [];
   const setup = isInterruption(recovery.failover) ? 'single' : failingTopologyOf(run.begin);
   const advice = needyInstancesIn(run, record, recovery).flatMap((instance) =>
-    adviceFor(instance, recovery, setup),
+    adviceFor(instance, recovery, setup).map((one) => ({
+      ...one,
+      instances: [record.shownName(instance.name)],
+    })),
   );
   return [...grouped(advice, ({ need, client }) => `${need} ${client?.name}`).values()].map(
-    (alike) => alike.reduce((best, other) => (doubtOf(other) < doubtOf(best) ? other : best)),
+    (alike) => {
+      const best = alike.reduce((one, other) => (doubtOf(other) < doubtOf(one) ? other : one));
+      const asCertain = alike.filter((one) => doubtOf(one) === doubtOf(best));
+      return { ...best, instances: asCertain.flatMap(({ instances }) => instances) };
+    },
   );
 };

@@ -16,6 +16,7 @@ import { sum } from '../../model/sum.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { BUSY_DELAY, LONGEST_AWAITED_SESSION, ROUND_TRIP } from '../../model/tolerances.ts';
 import { partInWords, stoppedPartsOf } from './parts-in-words.ts';
+import { stoppedWorkInWords } from './stopped-work.ts';
 
 /** Whether it had nothing to do until the roll call had killed its rivals. */
 export const isStandby = (
@@ -86,6 +87,8 @@ export const figuresOf = (
       .filter((laggard) => laggard.name === name)
       .flatMap(stoppedPartsOf)
       .map(partInWords);
+    const laggard = laggards.find((other) => other.name === name);
+    const stoppedWork = laggard && stoppedWorkInWords(laggard);
     return {
       name: record.shownName(name),
       ...(workedAt !== undefined && {
@@ -94,6 +97,7 @@ export const figuresOf = (
       ...(isStandby(name, comeback, record, rollCall) && { isStandby: true }),
       ...(own(record.loads).length > 0 && { failedRequests: failedLoads.length }),
       ...(stoppedParts.length > 0 && { stoppedParts: [...new Set(stoppedParts)] }),
+      ...(stoppedWork && { stoppedWork }),
       crashes: crashes.length,
       ...(crashError !== undefined && { crashError }),
       ...(lastError !== undefined && { lastError }),

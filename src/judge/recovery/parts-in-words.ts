@@ -1,14 +1,19 @@
 /** Names the parts of an instance's work that have stopped. */
 
 import type { Part } from '../../history/failover/routine.ts';
-import { commandInWords, isState, sightingOfKey } from '../../history/failover/sightings.ts';
+import {
+  commandInWords,
+  isState,
+  type Sighting,
+  sightingOfKey,
+} from '../../history/failover/sightings.ts';
 import { type Laggard, missingPartsOf } from '../../history/failover/symptom.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { scriptInWords } from '../evidence/exchange-in-words.ts';
 
 const MOST_NAMED = 2;
 
-export const partInWords = (part: Part): string => {
+export const partInWords = (part: Sighting): string => {
   switch (part.kind) {
     case 'request':
       return part.group;

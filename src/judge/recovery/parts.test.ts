@@ -96,6 +96,36 @@ describe('a part that stays away is named', () => {
   });
 });
 
+describe('a command that a timer sends only now and then', () => {
+  const onceAt =
+    (seconds: number): Act =>
+    (history, instance, node, tick) => {
+      if (tick === 2 * seconds) SCHEDULE(history, instance, node, 0);
+    };
+
+  it.each([
+    [30, 'recovered'],
+    [1, 'open'],
+  ])(
+    'is back after one sighting only if that cannot have been queued (%i s)',
+    async (at, outcome) => {
+      const recovery = await playOn(failedOver([ORDERS, SCHEDULE]), [ORDERS, onceAt(at)], 34);
+      expect(recovery?.outcome).toBe(outcome);
+    },
+  );
+});
+
+it.each([
+  ['its requests succeed, but INCR hits:* has stopped', [serves('hits:7', 'views:7')]],
+  [
+    'its requests succeed, but ZRANGEBYSCORE schedule:* has stopped',
+    [ORDERS, every(1, 'PING', ''), SCHEDULE],
+  ],
+])('says what has stopped: %s', async (clause, calm) => {
+  const recovery = await playOn(failedOver(calm), [ORDERS]);
+  expect(recovery?.instances[0]?.stoppedWork).toBe(clause);
+});
+
 describe('an instance does not owe', () => {
   const during =
     (from: number, to: number, shape: string): Act =>

@@ -56,6 +56,7 @@ const failureOf = (stuck: Stuck, run: RunState): Omit<JudgedRecovery, 'instances
   });
   const failure = {
     text,
+    waitedMillis: Math.round(nanosToMillis(stuck.laggard.to - stuck.laggard.from)),
     finding: stuckFinding(stuck, text, run),
     ...(leftLocks && { leftLocks }),
   };

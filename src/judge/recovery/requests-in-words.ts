@@ -13,13 +13,16 @@ const endInWords = (load: Load, record: FailoverRecord): string => {
   return `with ${load.reply}${isNew ? ', which as many requests without a fault do not get' : ''}`;
 };
 
-/** Tells an instance that is down from one that has lost only a part. Empty for a worker. */
-export const lastRequestsInWords = (laggard: Laggard): string[] => {
-  const { name, record, from, latelyFrom, to } = laggard;
+export const recentRequestsOf = ({ name, record, from, latelyFrom, to }: Laggard) => {
   const isRecent = ({ instance, at, isCutOff }: Load): boolean =>
     instance === name && Math.max(from, latelyFrom) < at && at <= to && !isCutOff;
-  const loads = record.loads.filter(isRecent);
-  const failed = record.failedLoads.filter(isRecent);
+  return { loads: record.loads.filter(isRecent), failed: record.failedLoads.filter(isRecent) };
+};
+
+/** Tells an instance that is down from one that has lost only a part. Empty for a worker. */
+export const lastRequestsInWords = (laggard: Laggard): string[] => {
+  const { name, record } = laggard;
+  const { loads, failed } = recentRequestsOf(laggard);
   const instance = record.shownName(name);
   const last = failed.at(-1);
   if (!last) return loads.length > 0 ? [`the requests to ${instance} succeed`] : [];

@@ -24,6 +24,7 @@ import { SUBJECTS, type Subject } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { PRODUCTS, type TopologyKind } from '../../model/topology.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
+import { PROBLEM_LEVELS } from '../problems/problem.ts';
 import { type AnswerOutcome, OUTCOMES } from '../scorecard/answer.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 import { recheckSchema } from './recheck-schema.ts';
@@ -249,6 +250,9 @@ const recoveryResult = z.object({
   outcome: z
     .enum(RECOVERY_OUTCOMES)
     .describe('stuck is a bug, unprepared a missing precaution, and late a missed limit'),
+  waitedMillis: z.exactOptional(
+    z.number().describe('how long the test has waited for an instance'),
+  ),
   isSlow: z.exactOptional(z.literal(true)),
   remarks: z.exactOptional(
     z.array(z.string()).describe('the clauses of text that are no figures, such as a crash'),
@@ -284,6 +288,7 @@ const recoveryResult = z.object({
       crashes: z.number(),
       crashError: z.exactOptional(z.string()),
       stoppedParts: z.exactOptional(names('the parts of its work that did not come back')),
+      stoppedWork: z.exactOptional(z.string().describe('the one that matters most, as a clause')),
       lastError: z.exactOptional(z.string()),
     }),
   ),
@@ -823,6 +828,17 @@ const testAnswer = z.looseObject({
   notes: sentences.describe('unmet requirements, what is left, and what was tried'),
   pin: z.exactOptional(
     z.string().describe('the option that requires what the lock survives today'),
+  ),
+  problems: z.exactOptional(
+    z.array(
+      z.looseObject({
+        number: count.describe('`report NUMBER` shows it in full'),
+        level: z.enum(PROBLEM_LEVELS).describe('only a failure fails the test by itself'),
+        title: z.string(),
+        effects: sentences.describe('what a user would notice'),
+        failovers: z.array(failoverName).describe('the failovers that show it'),
+      }),
+    ),
   ),
 });
 

@@ -7,10 +7,12 @@ import type { Difference } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { SituationId } from '../../model/question.ts';
 import type { RecheckOutcome } from '../../model/recheck.ts';
-import { hasEndedEarly } from '../../model/test-facts.ts';
+import { hasEndedEarly, type TestFacts } from '../../model/test-facts.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { type Totals, totalsOf } from '../outcome/totals.ts';
 import { asTrials, type TrialSummary } from '../outcome/trials.ts';
+import type { Problem } from '../problems/problem.ts';
+import { problemsOf } from '../problems/problems.ts';
 import type { Runs } from '../report.ts';
 import type { Answer, AnswerOutcome } from '../scorecard/answer.ts';
 import { partsInWords } from '../scorecard/answer-parts.ts';
@@ -155,8 +157,21 @@ const faultlessFailuresOf = (rows: RowsByLock): Pick<JsonDocument, 'withoutFault
 };
 
 /** The overall verdict, which only the command `test` has. */
-const testAnswerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 'answer'> =>
-  test
+const testAnswerOf = (
+  card: Scorecard,
+  facts: TestFacts | undefined,
+): Pick<JsonDocument, 'answer'> => {
+  const { test, headline, scope } = card;
+  const problems = (facts ? problemsOf(card, facts) : []).map(
+    ({ number, level, title, effects, failovers }) => ({
+      number,
+      level,
+      title,
+      effects,
+      failovers,
+    }),
+  );
+  return test
     ? {
         answer: {
           exitCode: test.exitCode,
@@ -164,9 +179,11 @@ const testAnswerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 
           notes: scope.questions,
           ...(test.recheck && { recheck: test.recheck }),
           ...(test.pin && { pin: test.pin }),
+          ...(problems.length > 0 && { problems }),
         },
       }
     : {};
+};
 
 export interface JsonDocument extends Runs {
   /** Present if the command was `test`. */
@@ -177,6 +194,11 @@ export interface JsonDocument extends Runs {
     readonly notes: readonly string[];
     readonly recheck?: RecheckOutcome;
     readonly pin?: string;
+    /** As the answer in the terminal numbers them. */
+    readonly problems?: readonly Pick<
+      Problem,
+      'number' | 'level' | 'title' | 'effects' | 'failovers'
+    >[];
   };
   /** What `test` has found in the data, the worst first. Absent if it has found nothing. */
   readonly findings?: readonly TestFinding[];
@@ -219,7 +241,7 @@ export const renderJson = (commandRuns: Runs): string => {
     ...(failure !== undefined && { failure }),
     ...(shard && { shard }),
     ...(test && { test }),
-    ...testAnswerOf(card),
+    ...testAnswerOf(card, test),
     ...(card.test?.findings.length && { findings: card.test.findings }),
   };
   return `${JSON.stringify(document, null, 2).replace(UNSAFE, escapeUnits)}\n`;

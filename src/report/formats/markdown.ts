@@ -1,6 +1,6 @@
 /**
  * The `markdown` report, for job summaries and comments on GitHub and GitLab. From top to bottom it
- * has the headline, the groups that need action (with the details of each failed run), the table of
+ * has the headline, the table of the failovers, the groups that need action (with the details of each failed run), the table of
  * "what if" questions, and the remaining groups folded away.
  */
 
@@ -36,19 +36,18 @@ import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
-import { cutTo } from '../text/columns.ts';
-import { escapeText } from '../text/escape.ts';
-
-/**
- * GitHub rejects summaries above 1 MiB. These limits keep the report below that, however long the
- * names are.
- */
-const MAX_ROWS = 300;
-const MAX_DETAILED_RUNS = 20;
-const MAX_BLOCK_LENGTH = 6_000;
-const LONGEST_NAME = 80;
-const LONGEST_REASON = 400;
-const MAX_ANSWER_PARTS = 60;
+import { failoverBlocks } from './markdown-failovers.ts';
+import {
+  adviceBlocks,
+  cellText,
+  code,
+  codeBlock,
+  folded,
+  MAX_ANSWER_PARTS,
+  MAX_DETAILED_RUNS,
+  MAX_ROWS,
+  prose,
+} from './markdown-text.ts';
 
 const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 
@@ -80,13 +79,6 @@ const headlineSign = ({ headline, groups, failure, test }: Scorecard): string =>
   return headline.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE_SIGN;
 };
 
-/** Formats a name as code, so that `@name` mentions no user and `:key:` is no emoji. */
-const code = (text: string): string => {
-  const shown = cutTo(escapeText(text), LONGEST_NAME);
-  if (/^[^`|\\]+$/.test(shown) && shown.trim() === shown) return `\`${shown}\``;
-  return `<code>${shown.replace(/[^\w ]/gu, (character) => `&#${character.codePointAt(0)};`)}</code>`;
-};
-
 /**
  * A scenario's name is shown as code. A generated scenario gets a description in plain words
  * instead.
@@ -95,20 +87,6 @@ const nameOf = ({ result }: ScoredRun): string => {
   const name = runNameOf(result);
   return name === result.scenario ? code(name) : name;
 };
-
-/** A code block. Its fence is longer than any fence in the text. */
-const codeBlock = (lines: readonly string[], language = 'text'): string => {
-  const text = lines.map(escapeText).join('\n').slice(0, MAX_BLOCK_LENGTH);
-  const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
-  const fence = '`'.repeat(longest + 1);
-  return `${fence}${language.replace(/\W/g, '')}\n${text}\n${fence}`;
-};
-
-const folded = (summary: string, content: readonly string[]): string[] => [
-  `<details><summary>${summary}</summary>`,
-  ...content,
-  '</details>',
-];
 
 /**
  * The table of runs. For a custom lock it omits the columns `lock` and `expected`, because the lock
@@ -160,22 +138,9 @@ const ANSWER_SIGNS = {
 const answerRow = ({ colour, question, label, parts }: Answer): string[] => {
   const shown = parts
     .slice(0, MAX_ANSWER_PARTS)
-    .map((part) =>
-      typeof part === 'string'
-        ? prose(cutTo(part, LONGEST_REASON)).replaceAll('|', '&#124;')
-        : code(part.name),
-    );
+    .map((part) => (typeof part === 'string' ? cellText(part) : code(part.name)));
   return [ANSWER_SIGNS[colour], question, `**${label}**: ${shown.join('')}`];
 };
-
-/**
- * Escapes Markdown in a sentence, which may contain the user's key. Code spans in backticks are
- * kept.
- */
-const prose = (text: string): string =>
-  escapeText(text).replace(/`[^`]+`|[\\`*_<>[\]&@~]/g, (found) =>
-    found.length > 1 ? found : `&#${found.charCodeAt(0)};`,
-  );
 
 const mistakeBlocks = ({
   kind,
@@ -208,7 +173,7 @@ const findingRow = (finding: TestFinding): string[] => {
   const [place, pairs] = cellsOfFinding(finding);
   const title = isOpen(finding) ? finding.title : `${finding.title}. ${acceptanceInWords(finding)}`;
   const sign = ANSWER_SIGNS[isOpen(finding) ? LEVELS[finding.level].colour : 'grey'];
-  const text = prose(cutTo(title, LONGEST_REASON)).replaceAll('|', '&#124;');
+  const text = cellText(title);
   return [sign, text, place && code(place), pairs, code(finding.id)];
 };
 
@@ -233,21 +198,18 @@ const findingBlocks = ({ test }: Scorecard): string[] => {
   ];
 };
 
-const recoveryBlocks = ({ runs }: Reported): string[] => {
+const recoveryBlocks = ({ runs, test }: Reported): string[] => {
   const rows = recoveriesIn(runs).flatMap((recovery) =>
     recovery.instances.map((instance) => [
-      `If ${prose(failoverInWords(recovery)).replaceAll('|', '&#124;')}`,
+      `If ${cellText(failoverInWords(recovery))}`,
       code(instance.name),
       prose(timeToRecover(instance)),
       String(instance.failedRequests ?? ''),
       String(instance.crashes),
     ]),
   );
-  const advice = adviceParagraphsOf(runs).flatMap(({ text, settings }) => [
-    prose(text),
-    ...(settings ? [codeBlock(settings.lines, settings.language)] : []),
-    ...(settings?.note ? [prose(settings.note)] : []),
-  ]);
+  // In a test, each problem has its own advice.
+  const advice = test ? [] : adviceBlocks(adviceParagraphsOf(runs));
   const headings = ['instance', 'time to recover', 'failed requests', 'crashes'];
   return [
     ...(advice.length > 0 ? [`### ${ADVICE_TITLE}`, ...advice] : []),
@@ -311,6 +273,7 @@ export const renderMarkdown = (reported: Reported): string => {
     ...(lock?.isCustom
       ? [`Your ${subject.noun}: ${code(lock.shortName)} on ${prose(servers)}.`]
       : []),
+    ...failoverBlocks(card, reported.test),
     ...findingBlocks(card),
     ...(card.test?.remedies ?? []).map(prose),
     ...scope.witness,

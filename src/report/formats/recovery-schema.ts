@@ -71,6 +71,7 @@ const since = z.exactOptional(versions.describe('the oldest releases that the se
 
 export const recoveryAdvice = z.object({
   need: z.enum(Object.keys(CLIENT_NEEDS) as ClientNeed[]).describe('what any client must do'),
+  instances: z.exactOptional(z.array(z.string()).describe('the instances whose client it is')),
   client: z.exactOptional(
     z.object({
       name: z.string(),

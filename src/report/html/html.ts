@@ -15,6 +15,7 @@ import { isProofOf } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, nameOn, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
+import { failoversOf } from './failover-table.ts';
 import { findingBoxOf, findingListOf } from './findings.ts';
 import { icon } from './icons.ts';
 import { mistakeOf } from './mistake.ts';
@@ -135,12 +136,12 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
 <title>${html(headlineInWords(card.headline))} · redlock-chaos</title>
 <style>${readFileSync(reportPagePath('css'), 'utf8')}</style></head><body>
 <div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>
-${headerOf(card, runs, onlyRun)}<main${mainClass}>\n${ratesOf(card, runs)}`;
+${headerOf(card, runs, onlyRun, failoversOf(card, reported.test))}<main${mainClass}>\n${ratesOf(card, runs)}`;
   yield* findingsOf(card, reported, proofs);
   const urgentGroups = card.remainingGroups.filter(({ needsAction }) => needsAction);
   const otherGroups = card.remainingGroups.filter(({ needsAction }) => !needsAction);
   // The overview, which is already HTML, goes between the two kinds of group.
-  const overview = (await situationsOf(card, proofs)) + recoveryOf(runs) + coverageOf(card);
+  const overview = (await situationsOf(card, proofs)) + recoveryOf(reported) + coverageOf(card);
   for (const section of [...urgentGroups, overview, ...otherGroups]) {
     if (typeof section === 'string') yield section;
     else if (onlyRun) yield await onlyRunOf(section, reported, proofs);

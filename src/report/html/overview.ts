@@ -81,11 +81,15 @@ const countsOf = ({ groups, skipped }: Scorecard): string => {
   return `<div class="bar" aria-hidden="true">${bar.join('')}</div>\n<nav class="counts" aria-label="Groups of runs">${links.join('')}</nav>\n`;
 };
 
-/** `onlyRun` is given if the page shows just that run. */
+/**
+ * @param onlyRun is given if the page shows just that run
+ * @param failovers the HTML of their table, which stands right below the headline
+ */
 export const headerOf = (
   card: Scorecard,
   runs: readonly RunResult[],
   onlyRun: RunResult | undefined,
+  failovers: string,
 ): string => {
   const { headline, scope, failure } = card;
   const subject = subjectOf(card, runs);
@@ -97,6 +101,7 @@ export const headerOf = (
   return [
     `<header>\n<h1>${iconOfColour(headline.colour)}<span>${html(headlineInWords(headline))}</span></h1>\n`,
     subject === '' ? '' : `<p class="subject">${subject}</p>\n`,
+    failovers,
     onlyRun ? remarkOn(onlyRun) : '',
     ...notes.map((text) => `<p class="remark">${prose(text)}</p>\n`),
     runs.length === 0 ? '' : `<p class="about">${aboutOf(card, runs)}</p>\n`,

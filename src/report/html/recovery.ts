@@ -9,7 +9,11 @@ import {
 } from '../../model/recovery-activity.ts';
 import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { ADVICE_TITLE, adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
+import {
+  ADVICE_TITLE,
+  type AdviceParagraph,
+  adviceParagraphsOf,
+} from '../outcome/client-advice-in-words.ts';
 import {
   BACKGROUND_IN_WORDS,
   EVENTS,
@@ -21,6 +25,8 @@ import {
   recoveriesIn,
   stepCountOf,
 } from '../outcome/recovery-in-words.ts';
+import type { Runs } from '../report.ts';
+import { cellNameOf } from '../scorecard/failovers-in-words.ts';
 import { html, prose } from './text.ts';
 
 const TICK_INTERVALS: readonly Millis[] = [1_000, 2_000, 5_000, 10_000, 20_000, 60_000];
@@ -83,7 +89,10 @@ const lettersOf = (activity: RecoveryActivity): string =>
     )
     .join('');
 
-const drawingOf = (recovery: RecoveryResult, runIndex: number): string => {
+export const drawingIdOf = (runIndex: number): string => `drawing-${runIndex}`;
+
+const drawingOf = (recovery: RecoveryResult, runs: readonly RunResult[]): string => {
+  const runIndex = runs.findIndex((run) => run.recovery === recovery);
   const { activity } = recovery;
   if (!activity) return '';
   const lanes = activity.lanes.map((lane) => {
@@ -91,7 +100,7 @@ const drawingOf = (recovery: RecoveryResult, runIndex: number): string => {
     const figures = instance ? `<small>${html(figuresInWords(instance))}</small>` : '';
     return `<span class="work-name">${html(laneName(lane))}</span>${barOf(lane, activity)}${figures}`;
   });
-  return `<figure class="work-drawing"><figcaption><a href="#run-${runIndex}">If ${html(failoverInWords(recovery))}</a></figcaption><div class="work-events">${lettersOf(activity)}</div>${lanes.join('')}${axisOf(activity)}</figure>\n`;
+  return `<figure class="work-drawing"><figcaption id="${drawingIdOf(runIndex)}"><a href="#run-${runIndex}">${html(cellNameOf(recovery, runs))}</a> <small>${html(failoverInWords(recovery))}</small></figcaption><div class="work-events">${lettersOf(activity)}</div>${lanes.join('')}${axisOf(activity)}</figure>\n`;
 };
 
 const drawingsOf = (runs: readonly RunResult[]): string => {
@@ -104,25 +113,23 @@ const drawingsOf = (runs: readonly RunResult[]): string => {
     ...letters.map((letter) => `<b>${letter}</b>${EVENTS[letter]}`),
     ...(hasBackground ? [BACKGROUND_IN_WORDS] : []),
   ].map((entry) => `<li>${entry}</li>`);
-  const drawings = recoveries.map((recovery) =>
-    drawingOf(
-      recovery,
-      runs.findIndex((run) => run.recovery === recovery),
-    ),
-  );
+  const drawings = recoveries.map((recovery) => drawingOf(recovery, runs));
   return `<section id="recovery"><h2>The work of each instance over time</h2><p class="advice">Times count from the moment at which the server was ready again.</p>
 <div class="card"><ul class="work-legend">${legend.join('')}</ul>\n${drawings.join('')}</div></section>\n`;
 };
 
-const adviceOf = (runs: readonly RunResult[]): string => {
-  const blocks = adviceParagraphsOf(runs).flatMap(({ text, settings }) => [
-    `<p>${html(text)}</p>`,
-    settings ? `<pre class="command">${settings.lines.map(html).join('\n')}</pre>` : '',
-    settings?.note ? `<p>${prose(settings.note)}</p>` : '',
-  ]);
-  return blocks.length === 0
-    ? ''
-    : `<section id="client"><h2>${ADVICE_TITLE}</h2><div class="card client-advice">${blocks.join('')}</div></section>\n`;
-};
+export const adviceBlocksOf = (advice: readonly AdviceParagraph[]): string =>
+  advice
+    .flatMap(({ text, settings }) => [
+      `<p>${prose(text)}</p>`,
+      settings ? `<pre class="command">${settings.lines.map(html).join('\n')}</pre>` : '',
+      settings?.note ? `<p>${prose(settings.note)}</p>` : '',
+    ])
+    .join('');
 
-export const recoveryOf = (runs: readonly RunResult[]): string => adviceOf(runs) + drawingsOf(runs);
+/** In a test, each problem has its own advice. */
+export const recoveryOf = ({ runs, test }: Runs): string => {
+  const advice = test ? '' : adviceBlocksOf(adviceParagraphsOf(runs));
+  const section = `<section id="client"><h2>${ADVICE_TITLE}</h2><div class="card client-advice">${advice}</div></section>\n`;
+  return (advice && section) + drawingsOf(runs);
+};

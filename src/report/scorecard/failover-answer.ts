@@ -24,10 +24,16 @@ const MOST_NAMED_KEYS = 5;
 const someOf = (names: readonly string[]): string =>
   list(names.length > MOST_NAMED_KEYS ? [...names.slice(0, MOST_NAMED_KEYS), 'more'] : names);
 
-const forgottenKeysInWords = ({ families, counters }: ForgottenKeys): string => {
-  const forgotten = `; it forgot the writes to ${someOf([...new Set([...counters, ...families])])}`;
-  if (counters.length === 0) return forgotten;
-  return `${forgotten} (if the number in ${someOf(counters)} must be exact, state an invariant with --verify)`;
+export const forgottenKeysInWords = ({ families, counters }: ForgottenKeys) => ({
+  writes: `the writes to ${someOf([...new Set([...counters, ...families])])}`,
+  exactness:
+    counters.length > 0 &&
+    `if the number in ${someOf(counters)} must be exact, state an invariant with --verify`,
+});
+
+const forgottenClauseOf = (keys: ForgottenKeys): string => {
+  const { writes, exactness } = forgottenKeysInWords(keys);
+  return `; it forgot ${writes}${exactness ? ` (${exactness})` : ''}`;
 };
 
 const shortfallInWords = ({ trials, lost, late }: DataFaultFacts): string => {
@@ -66,6 +72,6 @@ export const withForgottenWrites = (answer: QuestionAnswer, results: Results): Q
   if (trials.skipped === STANDBY_ON_REQUEST) {
     return withClause(answer, ', with a standby that had every commit');
   }
-  const keys = trials.forgottenKeys ? forgottenKeysInWords(trials.forgottenKeys) : '';
+  const keys = trials.forgottenKeys ? forgottenClauseOf(trials.forgottenKeys) : '';
   return trials.held > 0 ? withClause(answer, `, with a lagging replica${keys}`) : answer;
 };

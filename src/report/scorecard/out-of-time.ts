@@ -43,7 +43,7 @@ const timeSpentInWords = (timeSpent: TimeSpent): string => {
   return `It went to ${list(phases)}.`;
 };
 
-const adviceInWords = (timeNeeded: TimeNeeded | undefined): string => {
+export const adviceOnTime = (timeNeeded: TimeNeeded | undefined): string => {
   if (!timeNeeded) return 'To finish the test, run it again with a longer --for.';
   const time = lengthInWords(timeNeeded.millis);
   const minutes = Math.ceil((MARGIN * timeNeeded.millis) / MINUTE);
@@ -63,7 +63,7 @@ export const outOfTimeInWords = (
     `The time ran out${timeLimit === undefined ? '' : ` (--for ${timeLimitInWords(timeLimit)})`}.`,
     ...seenAtEnd,
     ...(timeSpent ? [timeSpentInWords(timeSpent)] : []),
-    adviceInWords(timeNeeded),
+    adviceOnTime(timeNeeded),
     ...(hasLock && !hasEndedInRaces
       ? ['A shorter lease also saves time, since the test often waits for its end.']
       : []),

@@ -53,7 +53,7 @@ it.each([
     const answer = answerTo(RUNS.recovered, { recovery, required: ['recovery'] });
     const headline = answer?.headline.parts.join(' ');
     expect(answer?.exitCode).toBe(0);
-    expect(headline?.includes('seen once if the primary is killed')).toBe(isNamed);
+    expect(headline?.includes('A problem was seen once')).toBe(isNamed);
     expect(headline).not.toContain('invariant');
   },
 );

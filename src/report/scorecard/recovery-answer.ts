@@ -14,12 +14,7 @@ import {
 } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { anyOf, plural } from '../../model/phrases.ts';
-import {
-  RECOVERY_PREFIX,
-  type RecoveryFacts,
-  type RecoveryResult,
-  type UntriedFailover,
-} from '../../model/recovery.ts';
+import type { RecoveryFacts, RecoveryResult, UntriedFailover } from '../../model/recovery.ts';
 import { LEFT_OUT_BY_ONLY, LEFT_OUT_BY_SKIP } from '../../model/situation-names.ts';
 import { ENDED_EARLY } from '../../model/test-facts.ts';
 import { PRODUCT_NAMES, PRODUCTS, productOfOn } from '../../model/topology.ts';
@@ -99,14 +94,11 @@ const wholeRowOf = (run: ScoredRun, recovery: RecoveryResult, facts: RecoveryFac
     facts,
   );
 
-/** The line that the test prints as soon as a failover has its result. Undefined without one. */
-export const failoverInProgress = (result: RunResult): string | undefined => {
+/** The row of a single run, before the test has compared it with others. Undefined without one. */
+export const rowOfFailover = (result: RunResult): Answer | undefined => {
   const { recovery } = result;
   if (!recovery?.instances.length) return undefined;
-  const row = withOverlap(wholeRowOf(scoredRun(result, 0), recovery, { planned: [], untried: [] }));
-  // The answer will have the details. A failure gets them now, since the user can act on it.
-  const details = row.outcome === 'survives' ? '' : `: ${recovery.text}`;
-  return `${RECOVERY_PREFIX}${failoverNameOf(recovery)}: ${row.label}${details}`;
+  return withOverlap(wholeRowOf(scoredRun(result, 0), recovery, { planned: [], untried: [] }));
 };
 
 /** A failover that was not played names its server as the rows of the others do. */
@@ -198,7 +190,7 @@ const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) =
     } as const;
   }
   const when = rows.some(hasPromotion)
-    ? `after ${plural(rows.length, 'kind')} of failover`
+    ? `after ${plural(rows.length, 'failover')}`
     : whenInWords(rows);
   const text = `each instance works again ${when}`;
   return { outcome: 'survives', colour: 'green', label: 'survives', ...saying(text) } as const;

@@ -124,14 +124,24 @@ const singleRunWarning = (answers: readonly Answer[], [run]: readonly RunResult[
   return `${scope}. Run all scenarios for the full answer.`;
 };
 
+const PLAY_RECOVERY =
+  'To learn whether each instance works again after every kind of failover, run `npx redlock-chaos test --only failover,recovery` with the same options.';
+
+/** The scenario `failover` plays one kind, and asks only about the lock and the jobs. */
+const recoveryOfferOf = (results: readonly RunResult[]): string[] =>
+  results.length > 0 && results.every((run) => run.scenario === 'failover' && isCustomLock(run))
+    ? [PLAY_RECOVERY]
+    : [];
+
 /**
  * The sentences below the headline of `test`: what fails it, what it tried, and what it left out.
  */
-const notesOfTest = ({ objections, method, sweep, untested }: TestVerdict): string[] => [
-  ...objections.map(objectionInWords),
-  ...sweep,
-  ...method,
-  ...untested.map((gap) => `Not tested: ${gap}.`),
+const notesOfTest = (test: TestVerdict): string[] => [
+  ...test.objections.map(objectionInWords),
+  ...test.sweep,
+  ...test.method,
+  ...test.replicas,
+  ...test.untested.map((gap) => `Not tested: ${gap}.`),
 ];
 
 /** The lock that all runs tested. Undefined for several locks, and for logs. */
@@ -204,7 +214,10 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     isSingleRun &&
     !isRepeat &&
     runs.every(({ status }) => status === 'passed');
-  const notesOfRun = isLonePass ? [singleRunWarning(applicable, results)] : [];
+  const notesOfRun = [
+    ...(isLonePass ? [singleRunWarning(applicable, results)] : []),
+    ...recoveryOfferOf(results),
+  ];
   const test =
     testFacts &&
     testVerdictOf({
@@ -250,6 +263,10 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     ...(failure !== undefined && { failure }),
   };
 };
+
+/** The row "the servers fail over", which is about a replica that lags. */
+export const failoverRowOf = ({ situations }: Scorecard): Answer | undefined =>
+  situations.find((row) => 'id' in row && row.id === 'failover');
 
 /** Such as `Your service (python shop.py) on PostgreSQL`. It is not escaped. */
 export const testedInWords = ({ subject, lock, servers }: Scorecard): string =>

@@ -46,15 +46,21 @@ export const withStoredWork = (
   return miscount ? { ...row, colour: 'yellow', label: WARNINGS[miscount] } : row;
 };
 
-/** Offers the line that turns the count into a check. Empty if the user has written it. */
-export const countOfferOf = (runs: readonly ScoredRun[]): string[] => {
+/** The tables for the option `count`. Empty if the user has given it. */
+export const countedTablesOf = (runs: readonly ScoredRun[]): string[] => {
   const tables = runs.flatMap(({ result }) => {
     const work = result.recovery?.work;
     return (work?.kind === 'counted' && !work.isNamed && work.tables) || [];
   });
+  return [...new Set(tables)];
+};
+
+/** Offers the line that turns the count into a check. */
+export const countOfferOf = (runs: readonly ScoredRun[]): string[] => {
+  const tables = countedTablesOf(runs);
   if (tables.length === 0) return [];
   return [
-    `To fail the test if work is lost, repeated or late, name its tables in your configuration: \`count: ${[...new Set(tables)].join(', ')}\`.`,
+    `To fail the test if work is lost, repeated or late, name its tables in your configuration: \`count: ${tables.join(', ')}\`.`,
   ];
 };
 

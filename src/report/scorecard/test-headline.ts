@@ -3,16 +3,17 @@
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmOf } from '../../judge/verdict/mistakes.ts';
 import { EXIT } from '../../model/errors.ts';
-import { list, plural } from '../../model/phrases.ts';
+import { asSentence, list, plural } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { Answer } from './answer.ts';
 import { isDataBug, isJobBug, uncomparedInWords, unconfirmedInWords } from './data-answers.ts';
+import { asksOnlyAboutFailovers, isFailoverTest } from './failovers-in-words.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
 import type { Headline } from './headline.ts';
 import type { ScoredRun } from './scored-run.ts';
 import { exitCodeOfFailures } from './test-exit-code.ts';
 import { withoutInvariants } from './test-gaps.ts';
-import { gravestNewsOf, newsOf } from './test-news.ts';
+import { gravestNewsOf, lesserNewsOf } from './test-news.ts';
 import { forbiddenWarnings } from './test-objections.ts';
 import type { TestResults } from './test-results.ts';
 
@@ -31,14 +32,14 @@ const survivalInWords = (
   return `Your ${judged} survives ${situations}${data && withoutInvariants(tested).length === 0 ? ', and your invariants held' : ''}`;
 };
 
-const asSentence = (clause: string): string => clause.replace(/^./, (one) => one.toUpperCase());
-
 /** What has gone well, for a test that has no other news. */
 const passesInWords = (results: TestResults): string[] => {
   const { situations: rows, recovery, facts } = results;
   const tested = rows.filter(({ outcome }) => outcome !== 'not-tested');
+  // The table of a failover test has a row for the work and one for the lock.
   const survivesAll =
     !facts.isRacesOnly &&
+    !isFailoverTest(facts) &&
     tested.length > 0 &&
     tested.every(({ outcome }) => outcome === 'survives');
   return [
@@ -122,40 +123,70 @@ const failuresInWords = (results: TestResults): string[] => {
   ].filter((failure) => failure !== false);
 };
 
+/** The table below the headline has the rest. */
+const MOST_SENTENCES = 2;
+
+/** Such as `No full answer: 2 runs proved nothing`. */
+const doubtInWords = ({ runs, facts, isIncomplete }: TestResults): string => {
+  if (facts.data?.seenOnce) return `No full answer: ${unconfirmedInWords(facts.data.seenOnce)}`;
+  const unproved = failingAmong(runs);
+  const why = [
+    isIncomplete && 'not all runs could be made',
+    unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`,
+    facts.isOutOfTime && isFailoverTest(facts) && 'the time ran out',
+  ].find(Boolean);
+  return `No full answer${why ? `: ${why}` : ''}`;
+};
+
+/**
+ * The sentences that stand in the place of "No bugs found". A test of all situations finds the
+ * limits of nearly every lock, so there only lost work and the trouble of instances count.
+ */
+const badNewsOf = (results: TestResults): string[] => {
+  const gravest = gravestNewsOf(results);
+  if (gravest.length === 0 && !asksOnlyAboutFailovers(results.facts)) return [];
+  return [...gravest, ...lesserNewsOf(results).map(asSentence)].slice(0, MOST_SENTENCES);
+};
+
+const passInWords = (results: TestResults, except: string): Headline => {
+  const badNews = badNewsOf(results);
+  if (badNews.length > 0) return headlineOf('yellow', badNews);
+  const news = lesserNewsOf(results);
+  return headlineOf(news.length > 0 ? 'yellow' : 'green', [
+    ...withBut(`No bugs found${results.isPart ? ' in this part' : ''}${except}`, news),
+    ...(news.length > 0 ? [] : passesInWords(results)),
+    ...limitsInWords(results),
+  ]);
+};
+
+/** What follows "No full answer". */
+const soFarInWords = (results: TestResults, except: string): string[] => {
+  const { facts, situations, runs } = results;
+  if (facts.data?.seenOnce) return gravestNewsOf(results).slice(0, 1);
+  const badNews = badNewsOf(results).slice(0, 1);
+  if (badNews.length > 0) return badNews;
+  // Without any result, "No bugs found so far" would be a false reassurance.
+  const hasAnyResult =
+    situations.some(({ outcome }) => outcome !== 'not-tested') ||
+    runs.some(({ result }) => result.verdict !== 'inconclusive');
+  if (!hasAnyResult) return ['Nothing has been tested to the end, so this says nothing about bugs'];
+  if (asksOnlyAboutFailovers(facts)) return [];
+  return withBut(`No bugs found so far${except}`, lesserNewsOf(results));
+};
+
 export const headlineOfTest = (results: TestResults, exitCode: number): Headline => {
-  const { runs, facts, isIncomplete, isPart } = results;
+  const { runs, facts } = results;
   const failures = failuresInWords(results);
-  const gravestNews = gravestNewsOf(results).map(asSentence);
-  if (failures.length > 0) return headlineOf('red', [...failures, ...gravestNews]);
+  if (failures.length > 0) {
+    const shown = asksOnlyAboutFailovers(facts) ? failures.slice(0, 1) : failures;
+    const subject = shown.at(-1)?.startsWith('Your ') ? 'It' : undefined;
+    return headlineOf('red', [...shown, ...gravestNewsOf(results, subject).slice(0, 1)]);
+  }
   const ignored = facts.ignored.filter((name) =>
     runs.some(({ mistakes }) => mistakes.some((mistake) => mistake.name === name)),
   );
   const except = exceptionsInWords(ignored, facts);
-  const news = newsOf(results);
-  if (exitCode === EXIT.asExpected) {
-    return headlineOf(news.length > 0 ? 'yellow' : 'green', [
-      ...withBut(`No bugs found${isPart ? ' in this part' : ''}${except}`, news),
-      ...(news.length > 0 ? [] : passesInWords(results)),
-      ...limitsInWords(results),
-    ]);
-  }
-  if (facts.data?.seenOnce) {
-    const doubt = `No full answer: ${unconfirmedInWords(facts.data.seenOnce)}`;
-    return headlineOf('yellow', [doubt, ...gravestNews]);
-  }
-  const unproved = failingAmong(runs);
-  const whyIncomplete = isIncomplete
-    ? 'not all runs could be made'
-    : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
-  // Without any result, "No bugs found so far" would be a false reassurance.
-  const hasAnyResult =
-    results.situations.some(({ outcome }) => outcome !== 'not-tested') ||
-    runs.some(({ result }) => result.verdict !== 'inconclusive');
-  const soFar = hasAnyResult
-    ? withBut(`No bugs found so far${except}`, news)
-    : ['Nothing has been tested to the end, so this says nothing about bugs', ...gravestNews];
-  return headlineOf('yellow', [
-    `No full answer${whyIncomplete ? `: ${whyIncomplete}` : ''}`,
-    ...soFar,
-  ]);
+  return exitCode === EXIT.asExpected
+    ? passInWords(results, except)
+    : headlineOf('yellow', [doubtInWords(results), ...soFarInWords(results, except)]);
 };

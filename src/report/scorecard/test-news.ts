@@ -1,90 +1,18 @@
 /**
- * Lists what has gone wrong in a test, as clauses for its headline. Much of that fails no test, and
+ * Lists what has gone wrong in a test, for its headline. Much of that fails no test, and
  * a reader of only the headline must still learn of it.
  */
 
 import { RISKS } from '../../model/failures.ts';
+import { grouped } from '../../model/grouped.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
-import { anyOf, duration, plural } from '../../model/phrases.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
-import { miscountOf } from '../../model/work-count.ts';
+import { anyOf, asSentence, duration, plural } from '../../model/phrases.ts';
 import { type Answer, lacksWork, WARNING } from './answer.ts';
 import { risksOf } from './effects.ts';
-import { isBackAtWork, recoveryOf, whenInWords } from './failovers-in-words.ts';
+import { asksOnlyAboutFailovers, isFailoverTest } from './failovers-in-words.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
-import { UNCONFIRMED } from './stored-work.ts';
 import type { TestResults } from './test-results.ts';
-
-interface Trouble {
-  readonly shows: (recovery: RecoveryResult, row: Answer) => unknown;
-  /** @param when such as `if the primary freezes` */
-  readonly inWords: (when: string) => string;
-}
-
-/** The worst comes first. */
-const TROUBLES_IN_FAILOVER: readonly Trouble[] = [
-  {
-    shows: ({ outcome }) => outcome === 'stuck',
-    inWords: (when) => `an instance stays stuck ${when}`,
-  },
-  {
-    shows: ({ outcome }) => outcome === 'late',
-    inWords: (when) => `an instance misses the limit ${when}`,
-  },
-  {
-    shows: ({ outcome, leftLocks }) => outcome === 'unprepared' && leftLocks,
-    inWords: (when) => `a lock is left behind, and keeps requests out ${when}`,
-  },
-  {
-    shows: (recovery) => recovery.outcome === 'unprepared' && isBackAtWork(recovery),
-    inWords: (when) => `an instance lacks a precaution, and the work stops for long ${when}`,
-  },
-  {
-    shows: (recovery) =>
-      recovery.outcome === 'unprepared' && !recovery.leftLocks && !isBackAtWork(recovery),
-    inWords: (when) => `an instance lacks a precaution, and stays stuck ${when}`,
-  },
-  {
-    shows: (recovery) => recovery.outcome === 'open' && !isBackAtWork(recovery),
-    inWords: (when) => `an instance was not seen to recover ${when}`,
-  },
-  {
-    shows: ({ work }) => miscountOf(work) === 'lost',
-    inWords: (when) => `less work is stored than was confirmed ${when}`,
-  },
-  {
-    shows: ({ work }) => miscountOf(work) === 'not-done',
-    inWords: (when) => `confirmed work was not done by the end of the wait ${when}`,
-  },
-  {
-    shows: ({ work }) => miscountOf(work) === 'repeated',
-    inWords: (when) => `work is repeated ${when}`,
-  },
-  { shows: ({ overlap }) => overlap, inWords: (when) => `work can run twice at once ${when}` },
-  {
-    shows: ({ falseInvariant }, { label }) =>
-      label === UNCONFIRMED && falseInvariant && !falseInvariant.source,
-    inWords: (when) => `an invariant was false ${when}, which is not confirmed`,
-  },
-  {
-    shows: ({ falseInvariant }, { label }) => label === UNCONFIRMED && !falseInvariant,
-    inWords: (when) => `a problem was seen once ${when}, and not again on fresh processes`,
-  },
-  {
-    shows: ({ usesFormerPrimary }) => usesFormerPrimary,
-    inWords: (when) =>
-      `an instance stays on the former primary ${when}, where its next write would fail`,
-  },
-  {
-    shows: ({ isProvisional }) => isProvisional,
-    inWords: (when) => `an instance was not seen to recover fully ${when}`,
-  },
-  {
-    shows: ({ work }) => miscountOf(work) === 'sum-differs',
-    inWords: (when) => `a sum differs from the confirmed requests ${when}`,
-  },
-  { shows: ({ isSlow }) => isSlow, inWords: (when) => `an instance is slow to recover ${when}` },
-];
+import { TROUBLES, troublesIn } from './troubles.ts';
 
 const lostWorkInWords = ({ situations }: TestResults): string[] => {
   const questions = situations.flatMap(({ losesWork, question }) => (losesWork ? question : []));
@@ -99,17 +27,37 @@ const lostWorkInWords = ({ situations }: TestResults): string[] => {
   ];
 };
 
-/** Lost work and the trouble of instances, which are worth naming even beside a bug. */
-export const gravestNewsOf = (results: TestResults): string[] => [
-  ...lostWorkInWords(results),
-  ...TROUBLES_IN_FAILOVER.flatMap(({ shows, inWords }) => {
-    const rows = (results.recovery?.rows ?? []).filter((row) => {
-      const recovery = recoveryOf(row);
-      return recovery && shows(recovery, row);
-    });
-    return rows.length > 0 ? inWords(whenInWords(rows)) : [];
-  }),
-];
+const troublesInWords = ({ recovery, facts }: TestResults, subject: string) => {
+  const rows = recovery?.rows ?? [];
+  const all = plural(Math.max(rows.length, facts.recovery?.planned.length ?? 0), 'failover');
+  return [...grouped(troublesIn(rows), ({ kind }) => kind)].map(([kind, alike]) => ({
+    isBug: alike[0].colour === 'red',
+    text: `${TROUBLES[kind].news(
+      subject,
+      alike.map((one) => one.recovery),
+    )} in ${alike.length} of ${all}`,
+  }));
+};
+
+/**
+ * Lost work and the trouble of instances, the worst first. These are sentences, which stand in the
+ * place of "No bugs found".
+ * @param subject `It`, if an earlier sentence has named what was tested
+ */
+export const gravestNewsOf = (
+  results: TestResults,
+  subject = `Your ${results.subject.noun}`,
+): string[] => {
+  const troubles = troublesInWords(results, subject);
+  // Any other answer draws its findings right below the headline.
+  const findings = isFailoverTest(results.facts) ? findingsOfTest(results.facts) : [];
+  return [
+    ...findings.flatMap((one) => (one.level === 'bug' && isOpen(one) ? one.title : [])),
+    ...troubles.filter(({ isBug }) => isBug).map(({ text }) => text),
+    ...lostWorkInWords(results).map(asSentence),
+    ...troubles.filter(({ isBug }) => !isBug).map(({ text }) => text),
+  ];
+};
 
 const testedAmong = (rows: readonly Answer[]): Answer[] =>
   rows.filter(({ outcome }) => outcome !== 'not-tested');
@@ -146,12 +94,14 @@ const risksInWords = ({ situations, runs, facts }: TestResults): string[] => {
   const canHappen = `work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
   if (harmed.length === 0) return risks.length > 0 ? [`${canHappen} in other scenarios`] : [];
   const isSaid = harmed.every((row) => hasWarning(row) || (row.isOfData && lacksWork(row)));
-  return isSaid ? [] : [`${canHappen} in ${shareInWords(harmed, situations)}`];
+  const when = asksOnlyAboutFailovers(facts)
+    ? `if ${anyOf(harmed.map(({ question }) => question))}`
+    : `in ${shareInWords(harmed, situations)}`;
+  return isSaid ? [] : [`${canHappen} ${when}`];
 };
 
-/** All that a test without a failure has to tell. */
-export const newsOf = (results: TestResults): string[] => [
-  ...gravestNewsOf(results),
+/** All else that a test without a failure has to tell, as clauses. */
+export const lesserNewsOf = (results: TestResults): string[] => [
   ...risksInWords(results),
   ...warningsInWords(results),
 ];

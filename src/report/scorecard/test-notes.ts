@@ -72,6 +72,12 @@ const baselineNotesOf = ({ baseline, data }: TestFacts): string[] =>
       `${finding}${title && ` (${title})`} no longer occurs. Remove its entry from ${baseline?.file}, or pass --update-baseline.`,
   );
 
+/** The notes that are about the test itself, and not about one of its results. */
+export const remarksOfTest = (facts: TestFacts): string[] => [
+  ...warningsOf(facts),
+  ...baselineNotesOf(facts),
+];
+
 const isTolerated = ({ status, isIgnored }: ScoredRun): boolean =>
   status === 'passed' && !isIgnored;
 
@@ -122,8 +128,7 @@ export const remediesOf = (
 ): string[] => {
   const { slowest } = facts.sweep;
   return [
-    ...warningsOf(facts),
-    ...baselineNotesOf(facts),
+    ...remarksOfTest(facts),
     ...jobNoteOf(runs, rows),
     ...lostJobNotesOf(rows),
     ...countOfferOf(runs),

@@ -20,6 +20,10 @@ export interface TestObjection {
    */
   readonly title: string;
   readonly text: string;
+  /** For an answer with little room. Absent if `text` is short. */
+  readonly inShort?: string;
+  /** One of the numbered problems says the same. */
+  readonly isProblem?: boolean;
   /** The planned work that has no result. Only the objection that the test is incomplete has it. */
   readonly unfinished?: readonly string[];
   readonly exitCode: number;
@@ -67,7 +71,8 @@ const untestedChoices = ({ facts, answers, recovery, isPart }: TestResults): Tes
     exitCode: EXIT.inconclusive,
   });
   if (isRecoveryNamed && whyUnfinished !== undefined && !isUnmetRequirement) {
-    return [objectionTo('recovery', whyUnfinished)];
+    const isProblem = recovery?.rows.some(({ outcome }) => outcome === 'not-tested') === true;
+    return [{ ...objectionTo('recovery', whyUnfinished), isProblem }];
   }
   if (isPart || untested.length < chosen.length) return [];
   return untested.flatMap(({ id, effect }) =>
@@ -101,6 +106,7 @@ const failuresSeenOnce = (facts: TestFacts): TestObjection[] =>
       return {
         title: sighting.isSerial ? 'the serial check has not failed' : 'no invariant has failed',
         text: `Seen once: ${failure}, but ${why}. Its evidence: npx redlock-chaos report .redlock-chaos/${basename(folder)}`,
+        isProblem: facts.data?.occurrences?.some((one) => one.folder === basename(folder)) === true,
         exitCode: EXIT.inconclusive,
       };
     });
@@ -136,10 +142,10 @@ const brokenReplays = ({ data }: TestFacts): TestObjection[] =>
     exitCode: EXIT.inconclusive,
   }));
 
-const incompleteTest = ({ reason, unfinished }: WorkLeft): TestObjection => ({
+const incompleteTest = ({ reason, ...rest }: WorkLeft): TestObjection => ({
   title: 'the test is complete',
   text: reason,
-  unfinished,
+  ...rest,
   exitCode: EXIT.inconclusive,
 });
 

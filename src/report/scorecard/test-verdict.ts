@@ -17,6 +17,7 @@ import { findingsOfTest, isOpen, type TestFinding } from './findings.ts';
 import type { Headline } from './headline.ts';
 import { recheckAnswerOf } from './recheck-answer.ts';
 import { streamInWords } from './recording-in-words.ts';
+import { replicaInWords } from './stored-work.ts';
 import { exitCodeOfTest } from './test-exit-code.ts';
 import { gapsOfTest, unfinishedRaces } from './test-gaps.ts';
 import { headlineOfTest } from './test-headline.ts';
@@ -44,6 +45,8 @@ export interface TestVerdict {
   readonly untested: readonly string[];
   /** Sentences on how the data was checked. */
   readonly method: readonly string[];
+  /** Sentences on whether the replicas of the counted failovers could lag. */
+  readonly replicas: readonly string[];
   /** A sentence on the faults that were injected at each query, if there were any. */
   readonly sweep: readonly string[];
   /**
@@ -135,6 +138,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     // else was tested.
     untested: facts.endedBy === CALLS_IN_TURN ? [] : gaps,
     method: [...dataInWords(facts), ...streamInWords(facts.recovery?.recorded)],
+    replicas: replicaInWords(results.recovery?.rows ?? []),
     sweep: sweepInWords(facts.sweep),
     ...pin,
     ...replayOf(results),

@@ -9,7 +9,7 @@ import type { SubjectWords } from '../../model/subject.ts';
 import { ALL_SCENARIOS, type TestFacts } from '../../model/test-facts.ts';
 import type { Answer } from './answer.ts';
 import { dataTrialsLeft, racesLeft } from './data-answers.ts';
-import { outOfTimeInWords } from './out-of-time.ts';
+import { adviceOnTime, outOfTimeInWords } from './out-of-time.ts';
 import { situationsInWords, unfinishedRaces } from './test-gaps.ts';
 
 const scenariosLeft = ({ unfinished, endedBy, isRacesOnly }: TestFacts): string[] => {
@@ -33,6 +33,7 @@ const sweepTrialsLeft = ({ sweep }: TestFacts): string[] => {
 export interface WorkLeft {
   /** Why the test did not finish, and what to do about that. */
   readonly reason: string;
+  readonly inShort?: string;
   /** What has no result because of that, such as `what happens if the holder dies`. */
   readonly unfinished: readonly string[];
 }
@@ -75,7 +76,10 @@ export const workLeftOf = (
       unfinished: left,
     };
   }
-  if (isOutOfTime) return { reason: outOfTimeInWords(facts, subject), unfinished: left };
+  if (isOutOfTime) {
+    const inShort = adviceOnTime(facts.timeNeeded);
+    return { reason: outOfTimeInWords(facts, subject), inShort, unfinished: left };
+  }
   const doubt = (dataTrialsLeft(facts) > 0 ? data?.doubt : sweep.doubt) ?? '';
   return { reason: `A part of the test got no result. ${doubt}`.trim(), unfinished: left };
 };

@@ -19,18 +19,16 @@ const INDENT_BELOW = ' '.repeat(5);
 /** A longer question gets lines of its own, and does not widen the column of the others. */
 const MAX_QUESTION_WIDTH = 48;
 
-interface TableOptions<Row> {
+interface TableOptions {
   readonly title?: string;
   /** A remark to put after the name of a run. */
   readonly noteOn?: (run: ScoredRun) => string;
-  /** Lines that stand below a row. */
-  readonly below?: (row: Row) => readonly string[];
 }
 
-export const drawAnswers = <Row extends AnswerRow>(
-  table: readonly Row[],
+export const drawAnswers = (
+  table: readonly AnswerRow[],
   style: Style,
-  { title = 'What if', noteOn = () => '', below = () => [] }: TableOptions<Row> = {},
+  { title = 'What if', noteOn = () => '' }: TableOptions = {},
 ): string[] => {
   if (table.length === 0) return [];
   const isInColumn = (question: string): boolean =>
@@ -40,7 +38,7 @@ export const drawAnswers = <Row extends AnswerRow>(
   );
   const inWords = (part: AnswerPart): string =>
     typeof part === 'string' ? part : `${part.name}${part.run ? noteOn(part.run) : ''}`;
-  const rowLines = (row: Row): string[] => {
+  const rowLines = (row: AnswerRow): string[] => {
     const { label, parts, colour } = row;
     const question = style.text(row.question);
     const effect = style.text(parts.map(inWords).join(''));
@@ -62,8 +60,5 @@ export const drawAnswers = <Row extends AnswerRow>(
       ? [`${start}${paint(label)}:`, ...linesBelow]
       : [start + first.trimStart(), ...more];
   };
-  return [
-    ...wrap(style.text(title), style.width, ' ').map(style.bold),
-    ...table.flatMap((row) => [...rowLines(row), ...below(row)]),
-  ];
+  return [...wrap(style.text(title), style.width, ' ').map(style.bold), ...table.flatMap(rowLines)];
 };

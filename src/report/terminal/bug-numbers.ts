@@ -9,14 +9,15 @@
  */
 
 import { list } from '../../model/phrases.ts';
+import type { Problem } from '../problems/problem.ts';
 import type { Answer } from '../scorecard/answer.ts';
 import type { ScorecardEntry } from '../scorecard/entries.ts';
-import { isOpen, isProofOf, type TestFinding } from '../scorecard/findings.ts';
+import { isProofOf } from '../scorecard/findings.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 
 export interface BugNumbers {
-  /** Drops the entries of ignored bugs, and appends each bug's number to its title. */
+  /** Appends each bug's number to its title. */
   readonly numbered: (entries: readonly ScorecardEntry[]) => ScorecardEntry[];
   /** What follows the text of a row. Empty if it needs no reference. */
   readonly referenceIn: (row: Answer) => string;
@@ -24,52 +25,44 @@ export interface BugNumbers {
   readonly note: readonly string[];
 }
 
-const isFindingOfData = (bug: TestFinding | ScorecardEntry): bug is TestFinding => 'id' in bug;
+const mistakeOf = ({ details }: Problem) =>
+  details.kind === 'entry' ? details.entry.mistake : undefined;
+
+const isShownBy = (problem: Problem, run: ScoredRun): boolean =>
+  problem.details.kind === 'finding'
+    ? isProofOf(problem.details.finding, run.result)
+    : mistakeOf(problem)?.shownBy.includes(run) === true;
 
 const referenceTo = (numbers: readonly number[]): string =>
   numbers.length === 0
     ? ''
     : ` (${numbers.length === 1 ? 'bug' : 'bugs'} ${list(numbers.map(String))})`;
 
-/** @param ignored the bugs of `--ignore`, which the answer does not list */
 export const bugNumbersOf = (
-  { remainingGroups, table, test }: Scorecard,
-  ignored: readonly string[],
+  { table, recovery }: Scorecard,
+  all: readonly Problem[],
 ): BugNumbers => {
-  const isListed = ({ mistake }: ScorecardEntry): boolean =>
-    mistake?.kind !== 'bug' || !ignored.includes(mistake.name);
-  const findings = (test?.findings ?? []).filter(isOpen);
-  const bugs = remainingGroups
-    .filter(({ name, needsAction }) => name === 'bugs' && needsAction)
-    .flatMap(({ entries }) => entries.filter(isListed));
-  // The answer lists the findings about the data first, so the numbers of the other bugs continue
-  // after theirs.
-  const numberedBugs = [...findings, ...bugs];
-  const referenceAmong = (isMeant: (bug: (typeof numberedBugs)[number]) => boolean): string =>
-    referenceTo(
-      numberedBugs.flatMap((bug, index) =>
-        numberedBugs.length > 1 && isMeant(bug) ? index + 1 : [],
-      ),
-    );
-  const isShownBy = (bug: (typeof numberedBugs)[number], run: ScoredRun): boolean =>
-    isFindingOfData(bug) ? isProofOf(bug, run.result) : bug.mistake?.shownBy.includes(run) === true;
-  const redRows = table.filter(({ outcome, colour }) => outcome === 'bug' && colour === 'red');
+  // The problems of the failovers stand below their own table.
+  const problems = all.filter(({ details }) => details.kind !== 'explanation');
+  const referenceAmong = (isMeant: (problem: Problem) => boolean): string =>
+    referenceTo(all.length > 1 ? problems.filter(isMeant).map(({ number }) => number) : []);
+  const redRows = table
+    .filter((row) => !recovery?.rows.includes(row))
+    .filter(({ outcome, colour }) => outcome === 'bug' && colour === 'red');
   const hasOneBugInManyRows =
-    bugs.length + findings.filter(({ level }) => level === 'bug').length === 1 &&
-    redRows.length > 1;
+    problems.filter(({ level }) => level === 'failure').length === 1 && redRows.length > 1;
   return {
     numbered: (entries) =>
-      entries.filter(isListed).map((entry) => {
+      entries.map((entry) => {
         const { mistake } = entry;
-        const reference = referenceAmong((bug) => bug === entry);
-        return mistake
-          ? { ...entry, mistake: { ...mistake, title: mistake.title + reference } }
-          : entry;
+        if (!mistake) return entry;
+        const reference = referenceAmong((problem) => mistakeOf(problem)?.title === mistake.title);
+        return { ...entry, mistake: { ...mistake, title: mistake.title + reference } };
       }),
     referenceIn: (row) =>
       hasOneBugInManyRows && redRows.includes(row)
         ? ' (the bug above)'
-        : referenceAmong((bug) => row.bugRuns?.some((run) => isShownBy(bug, run)) === true),
+        : referenceAmong((problem) => row.bugRuns?.some((run) => isShownBy(problem, run)) === true),
     note: hasOneBugInManyRows
       ? [
           'Fixing that bug may not make all of these situations safe, since it can hide a second cause.',

@@ -16,6 +16,7 @@ import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
 import { renderComparison } from './comparison.ts';
 import { renderFirstCrash } from './crash-output.ts';
+import { renderTableWithProblems } from './failover-answer.ts';
 import { renderWholeFindings } from './findings.ts';
 import { headlineLines, renderScorecard, type ScorecardOptions } from './scorecard.ts';
 import { renderSummary } from './summary.ts';
@@ -42,7 +43,8 @@ export const renderConclusion = (
   }
   if (card.test) {
     const occasional = new Set(commandRuns.test?.occasional);
-    return crash + renderScorecard(card, { ...scorecardOptions, occasional }, options);
+    const table = commandRuns.test ? renderTableWithProblems(card, commandRuns.test, style) : '';
+    return crash + table + renderScorecard(card, { ...scorecardOptions, occasional }, options);
   }
   const headline = paragraph(headlineLines(card, style));
   const scope = paragraph(card.scope.questions.flatMap((text) => wrap(text, style.width, ' ')));

@@ -1,12 +1,11 @@
 /**
  * Draws each instance's work around each failover, with one sign for each step of time:
  *
- *     If the election is slow (14 s shown)
+ *     slow-election on Redis: the election is slow (14 s shown)
  *               F            P
  *      c1 ██████░░░░░░xxxxxxxx▄█████ 574 ms, 6 failed
  */
 
-import { stripVTControlCharacters } from 'node:util';
 import { failoverInWords } from '../../model/failovers.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
@@ -28,6 +27,7 @@ import {
   stepCountOf,
   timeToRecover,
 } from '../outcome/recovery-in-words.ts';
+import { cellNameOf } from '../scorecard/failovers-in-words.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
@@ -92,33 +92,22 @@ const drawActivity = (
   return [margin + style.bold(eventRow(activity)), ...lanes];
 };
 
-const drawFailover = (recovery: RecoveryResult, style: Style): string[] => {
+const drawFailover = (
+  recovery: RecoveryResult,
+  runs: readonly RunResult[],
+  style: Style,
+): string[] => {
   const { activity } = recovery;
   if (!activity) return [];
-  const title = `If ${failoverInWords(recovery)} ${shownTimeOf(activity)}`;
+  const title = `${cellNameOf(recovery, runs)}: ${failoverInWords(recovery)} ${shownTimeOf(activity)}`;
   return [
     ...wrap(style.text(title), style.width, INDENT),
     ...drawActivity(activity, recovery, style),
   ];
 };
 
-const INDENT_BELOW_ROW = '  ';
-
-/** For a failover whose row in a table already names it. */
-export const drawBelowRow = (recovery: RecoveryResult, style: Style): string[] => {
-  const { activity } = recovery;
-  if (!activity) return [];
-  const width = style.width - INDENT_BELOW_ROW.length;
-  const [events, ...lanes] = drawActivity(activity, recovery, { ...style, width });
-  const shownTime = `  ${shownTimeOf(activity)}`;
-  const fits = widthOf(stripVTControlCharacters(events) + shownTime) <= width;
-  return [fits ? events + style.dim(shownTime) : events, ...lanes].map(
-    (line) => INDENT_BELOW_ROW + line,
-  );
-};
-
 /** Empty if none of the failovers has a drawing. */
-export const drawLegend = (recoveries: readonly RecoveryResult[], style: Style): string[] => {
+const drawLegend = (recoveries: readonly RecoveryResult[], style: Style): string[] => {
   const { states, letters, hasBackground } = legendOf(
     recoveries.flatMap(({ activity }) => activity ?? []),
   );
@@ -146,7 +135,7 @@ export const drawRecoveries = (runs: readonly RunResult[], style: Style): string
   const recoveries = recoveriesIn(runs);
   if (!recoveries.some(({ activity }) => activity)) return [];
   return [
-    ...recoveries.flatMap((recovery) => drawFailover(recovery, style)),
+    ...recoveries.flatMap((recovery) => drawFailover(recovery, runs, style)),
     '',
     ...drawLegend(recoveries, style),
     ...wrap(FIGURES_IN_WORDS, style.width, INDENT).map(style.dim),

@@ -23,6 +23,8 @@ export interface TestView {
   /** After Ctrl-C, the time limit or an early end, the test only cleans up. */
   readonly isStopping: boolean;
   readonly situations: readonly LiveSituation[];
+  /** Only for a test of the failovers, whose answer counts these, and no situations. */
+  readonly failovers?: { readonly done: number; readonly total: number };
   /** What single runs are doing, as far as that is worth a line. */
   readonly steps: readonly string[];
 }
@@ -162,12 +164,13 @@ export const drawTestProgress = (view: TestView, screen: Screen): string[] => {
 
 /** Such as `Injecting faults: 1:00 elapsed, about 40 s left. Situations done: 4 of 9.` */
 export const testProgressInWords = (view: TestView): string => {
-  const { stage, situations } = view;
+  const { stage, situations, failovers } = view;
   const sentences = [`${stage}: ${timesInWords(view).join(', ')}.`, ...forecastInWords(view)];
   // Until all situations are planned, the list has a placeholder row without a `total`.
   const isPlanned = situations.length > 0 && situations.every(({ total }) => total !== undefined);
   const done = situations.filter(({ state }) => state === 'done').length;
-  if (isPlanned) sentences.push(`Situations done: ${done} of ${situations.length}.`);
+  if (failovers) sentences.push(`Failovers done: ${failovers.done} of ${failovers.total}.`);
+  else if (isPlanned) sentences.push(`Situations done: ${done} of ${situations.length}.`);
   const failed = situations.filter(({ result }) => result?.colour === 'red');
   if (failed.length > 0) {
     sentences.push(`Failed so far: ${failed.map(({ name }) => name).join('; ')}.`);

@@ -104,7 +104,7 @@ const shortIntroductionOf = (finding: TestFinding): string[] =>
     (text) => text !== finding.breach.code?.hint,
   );
 
-const drawFinding = (
+export const drawFinding = (
   finding: TestFinding,
   numberLabel: string,
   length: ProofLength,

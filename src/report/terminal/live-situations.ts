@@ -23,7 +23,7 @@ export interface LiveSituation {
 }
 
 const FAULT_AT_EACH_QUERY = 'a fault hits each query';
-const RECOVERY = 'instances must reconnect';
+const RECOVERY = 'each failover is played';
 const NOT_PLANNED: LiveSituation = { name: 'further situations', state: 'waiting', done: 0 };
 
 /**

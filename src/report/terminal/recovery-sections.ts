@@ -3,7 +3,11 @@
 import { basename } from 'node:path';
 import { failoverInWords } from '../../model/failovers.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { ADVICE_TITLE, adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
+import {
+  ADVICE_TITLE,
+  type AdviceParagraph,
+  adviceParagraphsOf,
+} from '../outcome/client-advice-in-words.ts';
 import { recoveriesIn } from '../outcome/recovery-in-words.ts';
 import { replayCommand } from '../outcome/run-in-words.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
@@ -13,14 +17,17 @@ import { drawRecoveries } from './draw-recovery.ts';
 import { offerLines } from './offer.ts';
 
 /** The settings are never wrapped, so that they can be copied. */
-export const drawClientAdvice = (runs: readonly RunResult[], style: Style): string[] => {
+export const drawAdvice = (advice: readonly AdviceParagraph[], style: Style): string[] => {
   const paragraph = (text = ''): string[] => wrap(style.text(text), style.width, '   ');
-  return adviceParagraphsOf(runs).flatMap(({ text, settings }) => [
+  return advice.flatMap(({ text, settings }) => [
     ...paragraph(text),
     ...(settings?.lines ?? []).map((line) => `       ${style.bold(style.text(line))}`.trimEnd()),
     ...paragraph(settings?.note),
   ]);
 };
+
+export const drawClientAdvice = (runs: readonly RunResult[], style: Style): string[] =>
+  drawAdvice(adviceParagraphsOf(runs), style);
 
 const runsOf = ({ recovery }: Scorecard): RunResult[] =>
   (recovery?.runs ?? []).map(({ result }) => result);
@@ -28,11 +35,11 @@ const runsOf = ({ recovery }: Scorecard): RunResult[] =>
 const titled = (title: string, lines: readonly string[], style: Style): string[] =>
   lines.length === 0 ? [] : [` ${style.bold(title)}`, ...lines];
 
-export const adviceSection = (card: Scorecard, style: Style): string[] =>
+const adviceSection = (card: Scorecard, style: Style): string[] =>
   titled(ADVICE_TITLE, drawClientAdvice(runsOf(card), style), style);
 
 /** One command is enough to try a fix. A bug matters more than a missing precaution. */
-export const replayOffer = (card: Scorecard, style: Style): string[] => {
+const replayOffer = (card: Scorecard, style: Style): string[] => {
   const runs = runsOf(card);
   const failed = recoveriesIn(runs).filter(
     ({ outcome }) => outcome !== 'recovered' && outcome !== 'open',

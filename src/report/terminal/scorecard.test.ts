@@ -152,7 +152,8 @@ it('says after a single run that it is not the full answer', () => {
   );
   const checks = SAFE.checks.slice(0, 1).map((check) => ({ ...check, name: 'data' as const }));
   expect(after({ ...SAFE, checks })).toContain('run your `test` command again');
-  expect([after(BAD), after({ ...SAFE, lock: 'sentinel' })]).toEqual(['', '']);
+  expect(after({ ...BAD, scenario: 'latency' }) + after({ ...SAFE, lock: 'sentinel' })).toBe('');
+  expect(after(BAD)).toMatch(/works again.*test --only\s+failover,recovery/s);
   expect(renderConclusion({ runs: [SAFE], skipped: [], isRepeat: true }, {}, PLAIN)).toContain(
     'Only earlier failures were repeated',
   );

@@ -78,15 +78,18 @@ export const renderScorecard = (
           ]
         : []),
     ],
-    ...(test ? answerOfTest(card, test, style) : []),
+    ...(test ? answerOfTest(card, test, style) : [scopeLines(card, style)]),
   ];
   return `\n${sections.flatMap((lines) => (lines.length > 0 ? [lines.join('\n')] : [])).join('\n\n')}\n\n`;
 };
 
+const scopeLines = ({ scope }: Scorecard, style: Style): string[] =>
+  scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' '));
+
 /** The verdict of `test`. It is printed last, so that it is still on the screen. */
 const answerOfTest = (card: Scorecard, test: TestVerdict, style: Style): string[][] => [
   noteLines(test, style),
-  card.scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' ')),
+  scopeLines(card, style),
   [
     ...(test.pin === undefined ? [] : offerLines(PIN_IN_WORDS, test.pin, style)),
     ...offersOnBugs(card, test, style),

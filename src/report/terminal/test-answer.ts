@@ -7,8 +7,10 @@
 
 import { processOf } from '../../model/incarnation.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
+import { failoverTableOf } from '../problems/failover-table.ts';
+import { listedEntriesOf, problemsOf } from '../problems/problems.ts';
+import { isFailoverTest } from '../scorecard/failovers-in-words.ts';
 import { isOpen } from '../scorecard/findings.ts';
-import { headlineInWords } from '../scorecard/headline.ts';
 import type { Group, Scorecard } from '../scorecard/scorecard.ts';
 import { isUsualGap } from '../scorecard/test-gaps.ts';
 import { NOT_FINISHED, objectionInWords } from '../scorecard/test-objections.ts';
@@ -16,10 +18,13 @@ import type { TestVerdict } from '../scorecard/test-verdict.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { type BugNumbers, bugNumbersOf } from './bug-numbers.ts';
+import { drawFailoverTable } from './draw-failover-table.ts';
+import { drawProblems } from './draw-problems.ts';
+import { detailsOffer, renderFailoverAnswer } from './failover-answer.ts';
 import { drawShortFindings } from './findings.ts';
 import { drawGroup } from './group.ts';
 import { offerLines } from './offer.ts';
-import { adviceSection, replayOffer } from './recovery-sections.ts';
+import { headlineLinesOf, joinedSections } from './sections.ts';
 import { drawTestTable } from './test-table.ts';
 
 /** If there are bugs, suggests how to check a fix, and how to let them pass until then. */
@@ -69,7 +74,6 @@ const listLines = (title: string, items: readonly string[], style: Style): strin
         }),
       ];
 
-/** One group of failures, without the bugs that `--ignore` names. */
 const failureLines = (
   group: Group,
   bugs: BugNumbers,
@@ -96,14 +100,6 @@ const failureLines = (
   );
 };
 
-const joinedSections = (sections: readonly (readonly string[])[]): string =>
-  `\n${sections.flatMap((section) => (section.length > 0 ? section.join('\n') : [])).join('\n\n')}\n`;
-
-const headlineLines = ({ headline }: TestVerdict, style: Style): string[] =>
-  wrap(style.text(`${headlineInWords(headline)}.`), style.width, ' ').map((line) =>
-    style.bold(style[headline.colour](line)),
-  );
-
 export const noteLines = ({ remedies }: TestVerdict, style: Style): string[] =>
   listLines('Notes on what does not fail the test', remedies, style);
 
@@ -111,12 +107,12 @@ export const noteLines = ({ remedies }: TestVerdict, style: Style): string[] =>
 const renderRecheckAnswer = (test: TestVerdict, style: Style): string => {
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
   return joinedSections([
-    [...headlineLines(test, style), ...test.objections.map(objectionInWords).flatMap(lines)],
+    [...headlineLinesOf(test, style), ...test.objections.map(objectionInWords).flatMap(lines)],
     ...drawShortFindings({ findings: test.findings.filter(isOpen) }, false, style),
     test.method.flatMap(lines),
     noteLines(test, style),
     listLines('Not tested', test.untested, style),
-    headlineLines(test, style),
+    headlineLinesOf(test, style),
   ]);
 };
 
@@ -151,6 +147,9 @@ const detailsInWords = ({ findings }: TestVerdict): string => {
   return `Details: npx redlock-chaos ${commands} or report --verbose`;
 };
 
+/** The lines for the problems of the failovers, if the answer has no room to spare. */
+const ROOM_IN_CROWDED_ANSWER = 24;
+
 const renderSections = (
   card: Scorecard,
   test: TestVerdict,
@@ -161,26 +160,30 @@ const renderSections = (
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
   // Instances that are named after their role, such as `worker-1`, need no explanation.
   const hasRoles = card.answers.some(({ ofRoles }) => ofRoles);
-  const bugs = bugNumbersOf(card, facts.ignored);
+  const problems = problemsOf(card, facts);
+  const bugs = bugNumbersOf(card, problems);
+  const table = failoverTableOf(card, facts, problems);
+  const ofFailovers = problems.filter(({ details }) => details.kind === 'explanation');
   return joinedSections([
-    headlineLines(test, style),
+    headlineLinesOf(test, style),
     ...drawShortFindings(test, isCrowded, style),
     ...card.remainingGroups
       // Only the reader can tell whether an unexplained overlap matters, even if it passes.
       .filter(({ needsAction, name }) => needsAction || name === 'cause-unknown')
-      // The row of a late failover says all that its group would.
-      .filter(({ name, runs }) => name !== 'slow' || runs.some(({ result }) => !result.recovery))
+      .map((group) => ({ ...group, entries: listedEntriesOf(group, facts) }))
+      .filter(({ entries }) => entries.length > 0)
       .map((group) => failureLines(group, bugs, hasRoles, style)),
-    drawTestTable(card, bugs, isCrowded, style),
-    adviceSection(card, style),
+    drawTestTable(card, bugs, style),
+    table ? drawFailoverTable(table, style) : [],
+    drawProblems(ofFailovers, isCrowded ? ROOM_IN_CROWDED_ANSWER : Number.POSITIVE_INFINITY, style),
     noteLines(test, style),
     ...gapLines(card, test, facts, style),
     [
       ...test.objections.flatMap(({ text }) => lines(text)),
       ...offersOnBugs(card, test, style),
-      ...replayOffer(card, style),
+      ...detailsOffer(ofFailovers, style),
       ...(card.groups.length > 0 ? lines(detailsInWords(test)).map(style.dim) : []),
-      ...headlineLines(test, style),
+      ...headlineLinesOf(test, style),
     ],
   ]);
 };
@@ -195,6 +198,7 @@ export const renderTestAnswer = (
   style: Style,
 ): string => {
   if (test.recheck) return renderRecheckAnswer(test, style);
+  if (isFailoverTest(facts)) return renderFailoverAnswer(card, test, facts, style);
   const answer = renderSections(card, test, facts, false, style);
   const fits = answer.trim().split('\n').length <= LINES_ON_SCREEN;
   return fits ? answer : renderSections(card, test, facts, true, style);

@@ -109,7 +109,7 @@ describe.skipIf(missing)(`a compose file's Redis${missing ? ` (it needs ${missin
     using command = start('--on', 'managed', '--only', 'recovery/killed');
     const { code, stdout, stderr } = await command.finished;
     expect(code, stderr + stdout).toBe(0);
-    expect(stdout).toMatch(/the redis primary is killed +survives: works again/);
+    expect(stdout).toMatch(/works again after +redis\n killed .* \d[\d.]* s/);
     expect(stdout + stderr).not.toContain('s3cret');
     await expectUntouched();
     expect(await leftBehind()).toEqual([]);

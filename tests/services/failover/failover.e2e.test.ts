@@ -44,7 +44,7 @@ it.concurrent('starts a slow service once for several failovers, and waits for i
   const { code, outcomes, runs, story, stderr } = test;
   expect(Object.values(outcomes), story).toEqual(Array(4).fill('recovered'));
   expect(runs.map(({ recovery }) => recovery?.work?.kind)).toEqual(Array(4).fill('counted'));
-  expect(stderr.match(/^recovery\/\w+: survives/gm)?.[0]).toBe('recovery/demoted: survives');
+  expect(stderr).toContain('Failover 1 of 4, demoted on Redis: works again');
   expect(stderr.match(/servers starting/g)).toHaveLength(1);
   expect(code).toBe(0);
 });

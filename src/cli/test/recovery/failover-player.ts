@@ -7,7 +7,7 @@ import { isInterruption } from '../../../model/failovers.ts';
 import type { ControlResult } from '../../../model/recovery.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { CountLine } from '../../../model/work-count.ts';
-import { failoverInProgress } from '../../../report/scorecard/recovery-answer.ts';
+import { failoverInProgress } from '../../../report/problems/failover-table.ts';
 import type { Chain } from '../../../run/conductor/chain/chain.ts';
 import { type ExecuteOptions, execute, type RunHandle } from '../../../run/conductor/execute.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
@@ -129,7 +129,9 @@ export class FailoverPlayer implements AsyncDisposable {
     this.#compareWithLap(planned, judged);
     test.record.addRecovery(planned.id, judged, signal.aborted);
     planned.counted.finish(judged);
-    const line = signal.aborted ? undefined : failoverInProgress(judged);
+    const line = signal.aborted
+      ? undefined
+      : failoverInProgress(judged, test.record.failoverCounts);
     if (line !== undefined) test.context.say(line);
   }
 

@@ -1,0 +1,163 @@
+/** Turns the troubles of all failovers into problems, and the remarks on their passes into notes. */
+
+import { failoverNameOf } from '../../model/failovers.ts';
+import { BREACHES } from '../../model/failures.ts';
+import { grouped } from '../../model/grouped.ts';
+import { asSentence, list, longDuration } from '../../model/phrases.ts';
+import type { RecoveryResult } from '../../model/recovery.ts';
+import { countInWords } from '../../model/work-count.ts';
+import { adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
+import type { Answer } from '../scorecard/answer.ts';
+import { recoveryOf } from '../scorecard/failovers-in-words.ts';
+import { type Trouble, type TroubleKind, troublesIn } from '../scorecard/troubles.ts';
+import { instanceProblemsOf, KINDS_OF_INSTANCES } from './instance-problems.ts';
+import type { UnnumberedProblem } from './problem.ts';
+import { type Names, problemOfTroubles } from './trouble-problem.ts';
+
+const asEffect = (clause: string): string => `${asSentence(clause)}.`;
+
+/** They may begin with the name of an instance, which keeps its case. */
+const clausesOf = (text: string): string[] => text.split('; ').map((clause) => `${clause}.`);
+
+const countOf = ({ recovery: { failover, work } }: Trouble): string =>
+  work ? `${failover}: ${countInWords(work)}.` : '';
+
+const leftLockInWords = ({ leftLocks = [] }: RecoveryResult): string[] =>
+  leftLocks.map(({ holder, millisLeft }) => {
+    const lease =
+      millisLeft === undefined
+        ? 'never expires'
+        : `has ${longDuration(millisLeft)} of its lease left`;
+    return `It ${holder ? `was taken by ${holder}, and ` : ''}${lease}.`;
+  });
+
+interface Words {
+  readonly title: string;
+  readonly effects: readonly string[];
+  readonly advice?: string | undefined;
+}
+
+const COUNT_TITLES = {
+  lost: 'Confirmed work is lost',
+  repeated: 'Work is repeated',
+  'not-done': 'Confirmed work was not done by the end of the wait',
+  'sum-differs': 'A sum differs from the confirmed requests',
+} as const satisfies Partial<Record<TroubleKind, string>>;
+
+const wordsOf = (alike: readonly [Trouble, ...Trouble[]], server: string): Words => {
+  const [{ kind, recovery, row }] = alike;
+  const { falseInvariant, overlap, leftLocks = [], remarks = [], text } = recovery;
+  const when = `when ${server} fails`;
+  switch (kind) {
+    case 'lost':
+    case 'repeated':
+    case 'not-done':
+    case 'sum-differs': {
+      const isDropped = falseInvariant?.source === 'confirmation' && !falseInvariant.isUnconfirmed;
+      return {
+        title: `${COUNT_TITLES[kind]} ${when}${isDropped ? ': the service stores it nowhere' : ''}`,
+        effects: alike.map(countOf),
+        advice:
+          falseInvariant || kind === 'sum-differs' ? undefined : BREACHES['data:miscount'].advice,
+      };
+    }
+    case 'invariant':
+      return {
+        title: `An invariant is false ${when}${falseInvariant?.isUnconfirmed ? ', which is not confirmed' : ''}`,
+        effects: [`${falseInvariant?.invariant} gives ${falseInvariant?.output}.`],
+      };
+    case 'overlap':
+      return {
+        title: `Two instances work at once ${when}`,
+        effects: [`${overlap?.text}.`],
+        advice: overlap?.class === 'bug' ? undefined : overlap?.advice,
+      };
+    case 'blocked':
+      return {
+        title: `The lock ${list(leftLocks.map(({ key }) => key))} is left behind, and keeps requests out`,
+        effects: leftLockInWords(recovery),
+      };
+    case 'quits':
+      return {
+        title: `A holder quits ${when}, although its lock is valid`,
+        effects: clausesOf(text),
+      };
+    case 'seen-once':
+      return { title: `A problem was seen once ${when}`, effects: [asEffect(row.effect)] };
+    case 'so-far':
+      return { title: `An instance works only so far ${when}`, effects: remarks.map(asEffect) };
+    default:
+      return { title: `The test could not tell what happens ${when}`, effects: clausesOf(text) };
+  }
+};
+
+const causeOf = ({ kind, recovery: { server, leftLocks, overlap } }: Trouble): string =>
+  JSON.stringify([
+    kind,
+    kind === 'blocked' ? leftLocks?.map(({ key }) => key) : server,
+    kind === 'overlap' && overlap?.class,
+  ]);
+
+/** @param advised the rows whose advice on the client another problem has */
+const otherProblemsOf = (troubles: readonly Trouble[], advised: readonly Answer[], names: Names) =>
+  [...grouped(troubles, causeOf).values()].map((alike) => {
+    const { advice, ...words } = wordsOf(alike, names.serverOf(alike[0].recovery));
+    const results = alike.flatMap(({ row, run }) => (advised.includes(row) ? [] : run.result));
+    return problemOfTroubles(alike, {
+      ...words,
+      advice: [...(advice ? [{ text: advice }] : []), ...adviceParagraphsOf(results)],
+    });
+  });
+
+/** A run of an earlier release has no remarks, but may have crashed and have advice on that. */
+const remarksOf = ({ outcome, remarks, clientAdvice, text }: RecoveryResult): readonly string[] =>
+  remarks ?? (clientAdvice && outcome === 'recovered' ? [text] : []);
+
+const NAMES_AND_FIGURES = /^.*?(?= crashed)| with ".*"|\d+|s\b/g;
+
+/** Remarks that differ only in their figures or their instances share a note. */
+const notesOf = (rows: readonly Answer[], troubled: readonly Answer[]): UnnumberedProblem[] => {
+  const remarks = rows.flatMap((row) => {
+    const recovery = recoveryOf(row);
+    if (!recovery) return [];
+    // The text of such a row goes on with what happened when it followed other failovers.
+    const inChain = row.colour === 'green' ? row.effect.slice(recovery.text.length + 2) : '';
+    return [...remarksOf(recovery), ...(inChain ? [inChain] : [])].map((text) => ({
+      row,
+      recovery,
+      text,
+    }));
+  });
+  return [...grouped(remarks, ({ text }) => text.replaceAll(NAMES_AND_FIGURES, '')).values()].map(
+    (alike) => {
+      const own = alike.filter(({ row }) => !troubled.includes(row));
+      return {
+        level: 'note',
+        title: /^(?:c\d|\S+-\d)/.test(alike[0].text) ? alike[0].text : asSentence(alike[0].text),
+        effects: [],
+        failovers: alike.map(({ recovery }) => failoverNameOf(recovery)),
+        details: {
+          kind: 'explanation',
+          rows: alike.map(({ row }) => row),
+          advice: adviceParagraphsOf(own.flatMap(({ row }) => row.runs.map((run) => run.result))),
+        },
+      };
+    },
+  );
+};
+
+export const failoverProblemsOf = (rows: readonly Answer[], names: Names): UnnumberedProblem[] => {
+  const troubles = troublesIn(rows);
+  const ofInstances = troubles.filter(({ kind }) => KINDS_OF_INSTANCES.includes(kind));
+  const others = troubles.filter((one) => !ofInstances.includes(one));
+  // The remarks are the effects of that trouble.
+  const withNotes = rows.filter(
+    (row) => !others.some((it) => it.kind === 'so-far' && it.row === row),
+  );
+  const rowsOf = (some: readonly Trouble[]): Answer[] => some.map(({ row }) => row);
+  const problems = [
+    ...otherProblemsOf(others, rowsOf(ofInstances), names),
+    ...instanceProblemsOf(ofInstances, names),
+  ];
+  return [...problems, ...notesOf(withNotes, rowsOf(troubles))];
+};
