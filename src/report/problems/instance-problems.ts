@@ -108,13 +108,32 @@ const faultInWords = (alike: readonly [Sighting, ...Sighting[]], server: string)
   }
 };
 
+const PLURALS = {
+  'keeps its connection': 'keep connections',
+  keeps: 'keep',
+  does: 'do',
+  is: 'are',
+  exits: 'exit',
+};
+
+/** Only a client is shared by several processes, so this covers the clauses on clients. */
+const inPlural = (fault: string): string => {
+  const [singular = '', plural = ''] =
+    Object.entries(PLURALS).find(([start]) => fault.startsWith(start)) ?? [];
+  return plural + fault.slice(singular.length);
+};
+
+/** To name more suspects would tell nothing. */
+const MOST_CLIENTS = 2;
+
 const titleOf = (alike: readonly [Sighting, ...Sighting[]], names: Names): string => {
-  const processes = names.processesOf(alike.flatMap(({ instances }) => instances));
-  const subject = processes.length > 1 ? `Each of ${list(processes)}` : processes.join();
+  const processes = names.processesOf(alike.flatMap(({ instances }) => instances)).sort();
+  const fault = faultInWords(alike, names.serverOf(alike[0].recovery));
   const clients = clientNamesOf(alike);
   const isCertain = alike.some((one) => one.clients.some(({ client }) => !client?.isUncertain));
-  const client = clients.length > 0 ? ` (${isCertain ? '' : 'maybe '}${anyOf(clients)})` : '';
-  return `${subject} ${faultInWords(alike, names.serverOf(alike[0].recovery))}${client}`;
+  const isWorthNaming = clients.length > 0 && clients.length <= MOST_CLIENTS;
+  const client = isWorthNaming ? ` (${isCertain ? '' : 'maybe '}${anyOf(clients)})` : '';
+  return `${list(processes)} ${processes.length > 1 ? inPlural(fault) : fault}${client}`;
 };
 
 /** The runs of earlier releases have only the list of all stopped parts. */

@@ -11,11 +11,11 @@ import type { Group } from '../scorecard/scorecard.ts';
 /**
  * The worst comes first.
  * - `failure`: it fails the test.
- * - `unsure`: the test could not decide it.
  * - `warning`: it needs attention, but passes unless an option asks for more.
+ * - `unsure`: the test could not decide it.
  * - `note`: a check mark does not cover it.
  */
-export const PROBLEM_LEVELS = ['failure', 'unsure', 'warning', 'note'] as const;
+export const PROBLEM_LEVELS = ['failure', 'warning', 'unsure', 'note'] as const;
 export type ProblemLevel = (typeof PROBLEM_LEVELS)[number];
 
 /** The rows below the failovers: the confirmed work, and the lock. */

@@ -57,10 +57,13 @@ export const problemsOf = (card: Scorecard, facts: TestFacts): Problem[] => {
   const ofFailovers = failoverProblemsOf(card.recovery?.rows ?? [], namesIn(card));
   const problems = isOfFailovers
     ? worstFirst([
-        ...known.filter(({ topic }) => topic),
+        ...known.filter(({ level }) => level === 'failure'),
+        // Work that goes wrong in any failover is worse than work that needs a replica to lag.
+        ...ofFailovers.filter(({ topic }) => topic),
+        ...known.filter(({ level, topic }) => level !== 'failure' && topic),
         ...furtherProblemsOfFailoverTest(card, facts, known),
-        ...ofFailovers,
-        ...known.filter(({ topic }) => !topic),
+        ...ofFailovers.filter(({ topic }) => !topic),
+        ...known.filter(({ level, topic }) => level !== 'failure' && !topic),
       ])
     : [...known, ...worstFirst(ofFailovers)];
   return problems.map((problem, index) => ({ ...problem, number: index + 1 }));

@@ -30,22 +30,19 @@ const topicOf = (finding: TestFinding, facts: TestFacts): UnnumberedProblem['top
   return { name: 'work', words: `${harmOfLostWrite(finding, facts)} if the replica lags` };
 };
 
-const whereInWords = ({ fault, pairs: [pair] }: TestFinding): string[] => {
-  if (pair === undefined) return [];
-  if (fault === LOST_WRITE) {
-    return [`It shows for ${pair.replace(/ with itself$/, '')}, if the replica lags.`];
-  }
-  return [`It shows for ${pair}${fault === undefined ? ', without any failover' : ''}.`];
-};
+const whereInWords = ({ id, fault, pairs: [pair = 'a request'] }: TestFinding): string =>
+  fault === LOST_WRITE
+    ? `It shows for ${pair.replace(/ with itself$/, '')} if the replica lags (${id}).`
+    : `It shows for ${pair}${fault === undefined ? ', without any failover' : ''} (${id}).`;
 
 export const problemOfFinding = (finding: TestFinding, facts: TestFacts): UnnumberedProblem => {
-  const { id, title, level, breach } = finding;
+  const { title, level, breach } = finding;
   const place = placeInWords(linesToEdit(breach.code)[0]);
   return {
     level: LEVELS[level],
-    title: `${title} (${id})`,
+    title,
     effects: [
-      ...whereInWords(finding),
+      whereInWords(finding),
       ...(level === 'seen-once' ? ['It was seen once, and is not confirmed.'] : []),
       ...(place ? [`The code is at ${place}.`] : []),
     ],

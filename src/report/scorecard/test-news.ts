@@ -14,7 +14,11 @@ import { findingsOfTest, isOpen } from './findings.ts';
 import type { TestResults } from './test-results.ts';
 import { TROUBLES, troublesIn } from './troubles.ts';
 
-const lostWorkInWords = ({ situations }: TestResults): string[] => {
+const lostWorkInWords = ({ situations: rows, facts }: TestResults): string[] => {
+  // All rows of that table are failovers, so it names this one by its replica.
+  const situations = isFailoverTest(facts)
+    ? rows.map((row) => ({ ...row, question: 'the replica lags' }))
+    : rows;
   const questions = situations.flatMap(({ losesWork, question }) => (losesWork ? question : []));
   const late = situations.flatMap(({ lateAfter, question }) =>
     lateAfter === undefined
@@ -32,6 +36,7 @@ const troublesInWords = ({ recovery, facts }: TestResults, subject: string) => {
   const all = plural(Math.max(rows.length, facts.recovery?.planned.length ?? 0), 'failover');
   return [...grouped(troublesIn(rows), ({ kind }) => kind)].map(([kind, alike]) => ({
     isBug: alike[0].colour === 'red',
+    isOfWork: kind === 'lost' || kind === 'not-done',
     text: `${TROUBLES[kind].news(
       subject,
       alike.map((one) => one.recovery),
@@ -49,13 +54,15 @@ export const gravestNewsOf = (
   subject = `Your ${results.subject.noun}`,
 ): string[] => {
   const troubles = troublesInWords(results, subject);
+  const textsOf = (some: typeof troubles): string[] => some.map(({ text }) => text);
   // Any other answer draws its findings right below the headline.
   const findings = isFailoverTest(results.facts) ? findingsOfTest(results.facts) : [];
   return [
     ...findings.flatMap((one) => (one.level === 'bug' && isOpen(one) ? one.title : [])),
-    ...troubles.filter(({ isBug }) => isBug).map(({ text }) => text),
-    ...lostWorkInWords(results).map(asSentence),
-    ...troubles.filter(({ isBug }) => !isBug).map(({ text }) => text),
+    ...textsOf(troubles.filter(({ isBug }) => isBug)),
+    // If work is missing after the other failovers too, that says more.
+    ...(troubles.some(({ isOfWork }) => isOfWork) ? [] : lostWorkInWords(results).map(asSentence)),
+    ...textsOf(troubles.filter(({ isBug }) => !isBug)),
   ];
 };
 

@@ -31,10 +31,11 @@ const titleLines = ({ level, number, title }: Problem, style: Style): string[] =
   return [start + first, ...more.map((line) => INDENT + line)];
 };
 
-/** Ends a line that has lost its rest. */
-const cutShort = (line: string, style: Style): string => {
-  const ellipsis = style.text(' …');
-  return headOf(`${line} `, style.width - ellipsis.length).replace(/ \S*$/, '') + ellipsis;
+/** Joins the last lines of a text into one, which ends where the room does. */
+const cutShort = (lines: readonly string[], style: Style): string => {
+  const ellipsis = style.text('…');
+  const text = INDENT + lines.map((line) => line.trim()).join(' ');
+  return headOf(text, style.width - ellipsis.length) + ellipsis;
 };
 
 /** An effect after the first is shown only if all of it fits. */
@@ -46,7 +47,7 @@ const shortLines = (problem: Problem, most: number, style: Style): string[] => {
   if (title.length >= most) return title.slice(0, MOST_LINES);
   const lines = [...title, ...first];
   if (lines.length > most) {
-    return [...lines.slice(0, most - 1), cutShort(lines[most - 1] ?? '', style)];
+    return [...lines.slice(0, most - 1), cutShort(lines.slice(most - 1), style)];
   }
   for (const next of others) {
     if (lines.length + next.length <= most) lines.push(...next);
@@ -73,13 +74,38 @@ export const provedAmong = (problems: readonly Problem[]): Problem | undefined =
 
 const restInWords = (rest: readonly Problem[]): string => {
   const noun = rest.every(({ level }) => level === 'note') ? 'note' : 'problem';
-  const numbers = `${rest[0]?.number} ${rest.length > 2 ? 'to' : 'and'} ${rest.at(-1)?.number}`;
-  return `${plural(rest.length, `further ${noun}`)}: ${numbers}`;
+  const ends = new Set([rest[0]?.number, rest.at(-1)?.number]);
+  return `${plural(rest.length, `further ${noun}`)}: ${[...ends].join(rest.length > 2 ? ' to ' : ' and ')}`;
 };
 
+const countOfGrave = (problems: readonly Problem[]): number =>
+  problems.findLastIndex(({ level }) => level !== 'note') + 1;
+
+/** @param linesOf how many lines the problem at this index may take, or 0 if it is only counted */
+const drawWith = (
+  problems: readonly Problem[],
+  linesOf: (index: number) => number,
+  style: Style,
+): string[] => {
+  const proved = provedAmong(problems);
+  const rest = problems.filter((_, index) => linesOf(index) === 0);
+  const listed = problems.filter((problem) => !rest.includes(problem));
+  return [
+    ...listed.flatMap((problem, index) => [
+      ...shortLines(problem, linesOf(index), style),
+      ...(problem === proved ? shortProofLines(problem, style) : []),
+    ]),
+    ...(rest.length > 0 ? [` ${markOf('note', style)}    ${restInWords(rest)}`] : []),
+  ];
+};
+
+/** The room in which each problem still says what has stopped, while the notes are only counted. */
+export const roomNeededBy = (problems: readonly Problem[], style: Style): number =>
+  drawWith(problems, (index) => (index < countOfGrave(problems) ? 2 : 0), style).length;
+
 /**
- * If the room is short, the least important lines go first. The notes are only counted, and then
- * the problems lose their effects from the last one up. Only then are the last problems counted too.
+ * If the room is short, the least important lines go first. The notes are cut to their titles, and
+ * then only counted. After that, the problems lose one line at a time, from the last one up.
  * @param room the lines that the problems may take
  */
 export const drawProblems = (
@@ -87,30 +113,20 @@ export const drawProblems = (
   room: number,
   style: Style,
 ): string[] => {
-  const proved = provedAmong(problems);
-  const draw = (listed: number, detailed: number): string[] => {
-    const rest = problems.slice(listed);
-    return [
-      ...problems
-        .slice(0, listed)
-        .flatMap((problem, index) => [
-          ...shortLines(problem, index < detailed ? MOST_LINES : 1, style),
-          ...(problem === proved ? shortProofLines(problem, style) : []),
-        ]),
-      ...(rest.length > 0 ? [` ${markOf('note', style)}    ${restInWords(rest)}`] : []),
-    ];
-  };
-  const grave = problems.findLastIndex(({ level }) => level !== 'note') + 1;
-  // To count a single note takes as much room as to show it.
-  const fewestListed = problems.length - grave > 1 ? grave : problems.length;
-  const candidates = [
-    draw(problems.length, problems.length),
-    ...countdown(problems.length, grave).map((detailed) => draw(problems.length, detailed)),
-    ...countdown(problems.length - 2, fewestListed).map((listed) => draw(listed, grave)),
-    ...countdown(grave, 1).map((detailed) => draw(fewestListed, detailed)),
-    ...countdown(grave - 2, 1).map((listed) => draw(listed, 1)),
+  const grave = countOfGrave(problems);
+  const notes = countdown(problems.length - 1, grave);
+  const cuts = [
+    ...[1, 0].flatMap((lines) => notes.map((index) => ({ index, lines }))),
+    ...[2, 1].flatMap((lines) => countdown(grave - 1, 0).map((index) => ({ index, lines }))),
+    ...countdown(grave - 1, 1).map((index) => ({ index, lines: 0 })),
   ];
-  return candidates.find(({ length }) => length <= room) ?? candidates.at(-1) ?? [];
+  const allowed = problems.map(() => MOST_LINES);
+  const draw = (): string[] => drawWith(problems, (index) => allowed[index] ?? 0, style);
+  for (const { index, lines } of cuts) {
+    if (draw().length <= room) break;
+    allowed[index] = lines;
+  }
+  return draw();
 };
 
 const countdown = (from: number, to: number): number[] =>

@@ -15,7 +15,7 @@ import type { TestVerdict } from '../scorecard/test-verdict.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawFailoverTable } from './draw-failover-table.ts';
-import { drawProblems, provedAmong } from './draw-problems.ts';
+import { drawProblems, provedAmong, roomNeededBy } from './draw-problems.ts';
 import { offerLines } from './offer.ts';
 import { headlineLinesOf, joinedSections } from './sections.ts';
 
@@ -29,27 +29,21 @@ export const detailsOffer = (problems: readonly Problem[], style: Style): string
   return offerLines(text, `npx redlock-chaos report ${first.number}`, style);
 };
 
-/** The options that would turn a warning red, and the line that turns the count into a check. */
-const ciOffers = (card: Scorecard, facts: TestFacts, style: Style): string[] => {
-  const { recovery } = card;
+const requireOffer = (card: Scorecard, { required }: TestFacts, style: Style): string[] => {
   const failover = failoverRowOf(card);
   const unmet = [
     failover?.colour === 'yellow' && !failover.hasOnlyCaveats && 'failover',
-    recovery?.outcome === 'precaution' && 'recovery',
-  ].filter((id) => id && !facts.required.includes(id));
+    card.recovery?.outcome === 'precaution' && 'recovery',
+  ].filter((id) => id && !required.includes(id));
+  if (unmet.length === 0) return [];
+  return offerLines('To fail on these in CI, add', `--require ${unmet.join()}`, style);
+};
+
+const countOffer = ({ recovery }: Scorecard, style: Style): string[] => {
   const tables = countedTablesOf(recovery?.runs ?? []);
-  return [
-    ...(unmet.length > 0
-      ? offerLines('To fail on these in CI, add', `--require ${unmet.join()}`, style)
-      : []),
-    ...(tables.length > 0
-      ? offerLines(
-          'To fail on lost or repeated work, configure',
-          `count: ${tables.join(', ')}`,
-          style,
-        )
-      : []),
-  ];
+  if (tables.length === 0) return [];
+  const text = 'To fail on lost or repeated work, configure';
+  return offerLines(text, `count: ${tables.join(', ')}`, style);
 };
 
 /** Why there is no full answer, unless a problem says that already. */
@@ -68,16 +62,23 @@ export const renderFailoverAnswer = (
   const problems = problemsOf(card, facts);
   const table = failoverTableOf(card, facts, problems);
   const above = [headlineLinesOf(test, style), table ? drawFailoverTable(table, style) : []];
-  const below = [
+  const steps = [
     ...doubtsOf(test).flatMap(lines),
     ...detailsOffer(problems, style),
-    ...ciOffers(card, facts, style),
-    ...lines(`Not tested: ${untestedByFailoverTest(card, facts).join(', ')}.`),
+    ...requireOffer(card, facts, style),
   ];
+  const untested = lines(`Not tested: ${untestedByFailoverTest(card, facts).join(', ')}.`);
   const most = provedAmong(problems) ? MOST_LINES_WITH_PROOF : MOST_LINES;
   const gapCount = above.length + 1;
-  const room = most - above.flat().length - below.length - gapCount;
-  return joinedSections([...above, drawProblems(problems, room, style), below]);
+  const room = most - gapCount - [...above.flat(), ...steps, ...untested].length;
+  // With many problems, the reader has more urgent things to do than to make the test stricter.
+  const offer = countOffer(card, style);
+  const shownOffer = roomNeededBy(problems, style) + offer.length <= room ? offer : [];
+  return joinedSections([
+    ...above,
+    drawProblems(problems, room - shownOffer.length, style),
+    [...steps, ...shownOffer, ...untested],
+  ]);
 };
 
 /** For `--verbose`, which has room for every problem. Empty for a test without failovers. */
