@@ -92,7 +92,7 @@ it('opens the page and Markdown with the table, whose cells lead to the drawings
   expect(targets.map(([, id]) => id)).toEqual(['drawing-1', 'problem-1', 'drawing-0', 'problem-1']);
   expect(targets.filter(([, id]) => !page.includes(`id="${id}"`))).toEqual([]);
   expect(renderMarkdown(reported)).toMatch(
-    /\| `demoted`: the primary is demoted \| 🟡 stuck \(1\) \|.*#### 🟡 1\. .*READONLY.*run --replay/s,
+    /\| `demoted`: the primary is demoted \| 🟡 stuck \(see 1\) \|.*#### 🟡 1\. .*READONLY.*run --replay/s,
   );
 });
 

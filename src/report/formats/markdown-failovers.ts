@@ -7,7 +7,6 @@ import type { TestFacts } from '../../model/test-facts.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
 import {
   type Cell,
-  cellInWords,
   type FailoverTable,
   failoverTableOf,
   TABLE_TITLE,
@@ -28,7 +27,9 @@ import {
 
 const MARKS = { pass: '✅', failure: '❌', warning: '🟡', unsure: '⚠️', untested: '➖', note: 'ℹ️' };
 
-const cellOf = (cell: Cell): string => `${MARKS[cell.mark]} ${cellText(cellInWords(cell))}`.trim();
+/** GitHub would link `#1` to an issue. */
+const cellOf = ({ mark, text, problems }: Cell): string =>
+  `${MARKS[mark]} ${cellText(text)}${problems.length > 0 ? ` (see ${problems.join(', ')})` : ''}`.trim();
 
 const tableOf = ({ servers, kinds, topics }: FailoverTable): string =>
   [

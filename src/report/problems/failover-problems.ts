@@ -1,11 +1,10 @@
 /** Turns the troubles of all failovers into problems, and the remarks on their passes into notes. */
 
 import { failoverNameOf } from '../../model/failovers.ts';
-import { BREACHES } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { asSentence, list, longDuration } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
-import { countInWords } from '../../model/work-count.ts';
+import { countInWords, deviationOf } from '../../model/work-count.ts';
 import { adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
 import type { Answer } from '../scorecard/answer.ts';
 import { recoveryOf } from '../scorecard/failovers-in-words.ts';
@@ -19,8 +18,19 @@ const asEffect = (clause: string): string => `${asSentence(clause)}.`;
 /** They may begin with the name of an instance, which keeps its case. */
 const clausesOf = (text: string): string[] => text.split('; ').map((clause) => `${clause}.`);
 
-const countOf = ({ recovery: { failover, work } }: Trouble): string =>
-  work ? `${failover}: ${countInWords(work)}.` : '';
+/** The measure that is furthest from the confirmed work comes first. */
+const countOf = ({ kind, recovery: { failover, work } }: Trouble): string[] => {
+  const measure = work?.kind === 'counted' ? work.measures[0] : undefined;
+  if (work?.kind !== 'counted' || !measure) return [];
+  const missing = -deviationOf(measure, work);
+  // The whole count says that requests have overlapped, which may explain the difference.
+  if (missing <= (work.overlapping ?? 0)) return [`${failover}: ${countInWords(work)}.`];
+  const { confirmed } = measure.of ?? work;
+  const state = kind === 'not-done' ? 'unfinished' : 'missing';
+  return [
+    `${failover}: ${missing} of ${confirmed} confirmed requests are ${state} (${measure.name}).`,
+  ];
+};
 
 const leftLockInWords = ({ leftLocks = [] }: RecoveryResult): string[] =>
   leftLocks.map(({ holder, millisLeft }) => {
@@ -37,12 +47,27 @@ interface Words {
   readonly advice?: string | undefined;
 }
 
-const COUNT_TITLES = {
-  lost: 'Confirmed work is lost',
-  repeated: 'Work is repeated',
-  'not-done': 'Confirmed work was not done by the end of the wait',
-  'sum-differs': 'A sum differs from the confirmed requests',
-} as const satisfies Partial<Record<TroubleKind, string>>;
+const MISCOUNTS = {
+  lost: {
+    title: 'Confirmed work is lost',
+    advice:
+      'Look for code that catches an error of the server, and still answers with a 2xx status. Let the request fail, so that its client tries again. If the work is stored only in Redis, a failover can also forget it, so keep it in your database.',
+  },
+  repeated: {
+    title: 'Work is repeated',
+    advice:
+      'Look for a client, a loop or a queue that sends a write again after an error, although the first one may have run. Give the write a key with a unique index, in the same transaction. If these rows only record attempts, name the tables of your real work with `count`.',
+  },
+  'not-done': {
+    title: 'Confirmed work stays unfinished',
+    advice:
+      'The request has stored its row, but its job has not followed. Look for code that catches an error when it enqueues the job, and for a job that is not retried. A periodic task that enqueues the unfinished rows again mends both. If you have such a task, give it more time with --job-deadline.',
+  },
+  'sum-differs': {
+    title: 'A sum differs from the confirmed requests',
+    advice: undefined,
+  },
+} as const satisfies Partial<Record<TroubleKind, Omit<Words, 'effects'>>>;
 
 const wordsOf = (alike: readonly [Trouble, ...Trouble[]], server: string): Words => {
   const [{ kind, recovery, row }] = alike;
@@ -55,10 +80,9 @@ const wordsOf = (alike: readonly [Trouble, ...Trouble[]], server: string): Words
     case 'sum-differs': {
       const isDropped = falseInvariant?.source === 'confirmation' && !falseInvariant.isUnconfirmed;
       return {
-        title: `${COUNT_TITLES[kind]} ${when}${isDropped ? ': the service stores it nowhere' : ''}`,
-        effects: alike.map(countOf),
-        advice:
-          falseInvariant || kind === 'sum-differs' ? undefined : BREACHES['data:miscount'].advice,
+        title: `${isDropped ? 'Work is confirmed without being stored' : MISCOUNTS[kind].title} ${when}`,
+        effects: alike.flatMap(countOf),
+        advice: falseInvariant ? undefined : MISCOUNTS[kind].advice,
       };
     }
     case 'invariant':

@@ -66,9 +66,9 @@ const outcomeOf = (row: Answer): Pick<Cell, 'mark' | 'text'> => {
   return { mark: MARKS[worst.colour], text };
 };
 
-/** Such as `stuck (1, 2)`. */
+/** Such as `stuck #1 #2`. A bare number would read as a count. */
 export const cellInWords = ({ text, problems }: Cell): string =>
-  problems.length > 0 ? `${text} (${problems.join(', ')})` : text;
+  [text, ...problems.map((number) => `#${number}`)].join(' ');
 
 const numbersOf = (problems: readonly Problem[]): number[] => problems.map(({ number }) => number);
 
@@ -122,7 +122,8 @@ const workOf = (rows: readonly Answer[], { data }: TestFacts): Summary => {
 
 /** Only a replica that lags can lose a lock, so the other failovers earn it no check mark. */
 const lockOf = (card: Scorecard, { data }: TestFacts): Summary => {
-  if (!card.subject.hasLock && data?.showsNoLock) return untested('the test saw none');
+  if (!card.subject.hasLock && data?.showsNoLock)
+    return untested('not tested: the test saw no lock');
   const row = failoverRowOf(card);
   const { held = 0, trials, skipped } = data?.faults['failover'] ?? {};
   if (held > 0 && held === trials) return { mark: 'pass', text: 'the data survives its loss' };
@@ -130,7 +131,9 @@ const lockOf = (card: Scorecard, { data }: TestFacts): Summary => {
   if (row?.colour === 'green' && hasScenario) return { mark: 'pass', text: row.effect };
   const why = skipped ?? (row?.outcome === 'not-tested' ? row.effect : undefined);
   return untested(
-    why === undefined ? 'not tested' : `not tested: ${why.replace(/, since .*/, '')}`,
+    why === undefined
+      ? 'not tested'
+      : `not tested: ${why.replace(/that this could take away.*/, 'to take away')}`,
   );
 };
 

@@ -10,7 +10,7 @@ import type { ScoredRun } from '../scorecard/scored-run.ts';
 import type { Explanation } from './problem.ts';
 
 /** More failovers than these only repeat what the first have shown. */
-const MOST_REPLAYS = 3;
+const MOST_REPLAYS = 4;
 
 /** The names of the failovers, and all that the test has seen in them. */
 export const sightingsInWords = ({ rows }: Explanation): string[] =>

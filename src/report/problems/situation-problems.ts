@@ -21,7 +21,7 @@ const harmOfLostWrite = ({ level }: TestFinding, { data }: TestFacts): string =>
   const { lost, late } = data?.faults[LOST_WRITE] ?? {};
   if (level === 'bug') return 'goes wrong';
   if (level === 'warning' && lost) return 'lost';
-  return level === 'warning' && late ? 'not done' : 'at risk';
+  return level === 'warning' && late ? 'unfinished' : 'at risk';
 };
 
 const topicOf = (finding: TestFinding, facts: TestFacts): UnnumberedProblem['topic'] => {

@@ -66,7 +66,7 @@ export const problemOfTroubles = (
     title: worst.run.isIgnored ? `${title} (ignored)` : title,
     effects,
     failovers: [...new Set(troubles.map(({ recovery }) => failoverNameOf(recovery)))],
-    topic: topic && { name: topic, words: word },
+    topic: topic && { name: topic, words: word.replace(/^work /, '') },
     details: {
       kind: 'explanation',
       rows: [...new Set(troubles.map(({ row }) => row))],

@@ -41,7 +41,7 @@ export const untestedByFailoverTest = (card: Scorecard, facts: TestFacts): strin
     ...laggingReplicaInWords(facts),
     ...(uncompared.length > 0 ? [`the writes of ${list(uncompared)}`] : []),
     ...(hasRaces ? ['races'] : []),
-    'faults of your instances',
+    'crashes of your processes',
     'and more (see report --verbose)',
   ];
 };

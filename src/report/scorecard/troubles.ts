@@ -56,7 +56,7 @@ const DEFINITIONS = {
     isBug: isProved,
     topic: 'work',
   },
-  lost: { word: 'lost', news: () => 'Confirmed work is lost', ...ofCount('lost') },
+  lost: { word: 'work lost', news: () => 'Confirmed work is lost', ...ofCount('lost') },
   repeated: { word: 'repeated', news: () => 'Work is repeated', ...ofCount('repeated') },
   overlap: {
     word: 'overlap',
@@ -93,8 +93,8 @@ const DEFINITIONS = {
     topic: 'lock',
   },
   'not-done': {
-    word: 'not done',
-    news: () => 'Confirmed work was not done by the end of the wait',
+    word: 'unfinished',
+    news: () => 'Confirmed work stays unfinished',
     ...ofCount('not-done'),
   },
   open: {

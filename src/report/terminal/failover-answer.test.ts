@@ -163,7 +163,7 @@ it('proves only the first bug', () => {
 
 it('gives a pass with a crash its check mark and a note', () => {
   const crash = changed(recovered, { remarks: ['c1 crashed, and needed a restart'] });
-  expect(inOneLine(printed([crash]))).toMatch(/^No bugs found\..*✓ 0\.1 s \(1\).* i 1 c1 crashed/);
+  expect(inOneLine(printed([crash]))).toMatch(/^No bugs found\..*✓ 0\.1 s #1 .* i 1 c1 crashed/);
 });
 
 it('names what has stopped in the run of an earlier release', () => {
@@ -191,7 +191,7 @@ it('puts the columns below each other if they do not fit', () => {
 it('has the same table and problems in the answer of a whole test', () => {
   const results = testWith([recovered, DEMOTED]);
   const answer = renderConclusion(results, {}, { width: 100, color: false, unicode: true });
-  expect(inOneLine(answer)).toMatch(/demoted .* ! stuck \(1\).*! 1 node app\.js keeps.*report 1/);
+  expect(inOneLine(answer)).toMatch(/demoted .* ! stuck #1.*! 1 node app\.js keeps.*report 1/);
 });
 
 it('names a failover in the progress as the table does', () => {

@@ -36,13 +36,14 @@ const requireOffer = (card: Scorecard, { required }: TestFacts, style: Style): s
     card.recovery?.outcome === 'precaution' && 'recovery',
   ].filter((id) => id && !required.includes(id));
   if (unmet.length === 0) return [];
-  return offerLines('To fail on these in CI, add', `--require ${unmet.join()}`, style);
+  const passes = card.test?.exitCode === EXIT.asExpected ? 'The test passes. ' : '';
+  return offerLines(`${passes}To fail on these in CI, add`, `--require ${unmet.join()}`, style);
 };
 
 const countOffer = ({ recovery }: Scorecard, style: Style): string[] => {
   const tables = countedTablesOf(recovery?.runs ?? []);
   if (tables.length === 0) return [];
-  const text = 'To fail on lost or repeated work, configure';
+  const text = 'To fail on lost or repeated work, add to redlock-chaos.yaml:';
   return offerLines(text, `count: ${tables.join(', ')}`, style);
 };
 
