@@ -27,6 +27,8 @@ export interface CountedWork {
   readonly measures: readonly Measure[];
   /** How many requests were under way together with another, because the fault had stalled them. */
   readonly overlapping?: number;
+  /** How many of the confirmed requests are retries of requests that had failed. */
+  readonly retried?: number;
   /** How long the test has waited for missing work, which may still be done later. */
   readonly waitedMillis?: Millis;
   /** The tables in which it has counted the work. */

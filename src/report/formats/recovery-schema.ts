@@ -31,6 +31,7 @@ export const workCount = z
       overlapping: z.exactOptional(
         z.number().describe('the requests that the fault has made overlap'),
       ),
+      retried: z.exactOptional(z.number().describe('the confirmed retries of failed requests')),
       waitedMillis: z.exactOptional(z.number().describe('the wait for missing work')),
       tables: z.exactOptional(z.array(z.string()).describe('the tables that were counted')),
       isNamed: z.exactOptional(z.literal(true).describe('--count has named them')),

@@ -32,6 +32,12 @@ const countOf = ({ kind, recovery: { failover, work } }: Trouble): string[] => {
   ];
 };
 
+const AFTER_RETRIES =
+  'The test has sent some failed requests again, as a client would, and they were confirmed. Check that a request that fails gives up its idempotency key, or stores it in the same transaction as its work. Otherwise its retry is taken for a duplicate.';
+
+const hasRetries = ({ recovery: { work } }: Trouble): boolean =>
+  work?.kind === 'counted' && work.retried !== undefined;
+
 const leftLockInWords = ({ leftLocks = [] }: RecoveryResult): string[] =>
   leftLocks.map(({ holder, millisLeft }) => {
     const lease =
@@ -61,7 +67,7 @@ const MISCOUNTS = {
   'not-done': {
     title: 'Confirmed work stays unfinished',
     advice:
-      'The request has stored its row, but its job has not followed. Look for code that catches an error when it enqueues the job, and for a job that is not retried. A periodic task that enqueues the unfinished rows again mends both. If you have such a task, give it more time with --job-deadline.',
+      'The request has stored its row, but its job has not followed. Look for code that catches an error when it enqueues the job, and for a job that is not retried. A periodic task that enqueues the unfinished rows again mends both. If you have such a task, give it more time with --job-deadline. If the missing rows are only a log, name the tables of your real work with `count`.',
   },
   'sum-differs': {
     title: 'A sum differs from the confirmed requests',
@@ -79,10 +85,12 @@ const wordsOf = (alike: readonly [Trouble, ...Trouble[]], server: string): Words
     case 'not-done':
     case 'sum-differs': {
       const isDropped = falseInvariant?.source === 'confirmation' && !falseInvariant.isUnconfirmed;
+      const mayBeRetries = (kind === 'lost' || kind === 'not-done') && alike.every(hasRetries);
+      const advice = [MISCOUNTS[kind].advice ?? [], mayBeRetries ? AFTER_RETRIES : []].flat();
       return {
         title: `${isDropped ? 'Work is confirmed without being stored' : MISCOUNTS[kind].title} ${when}`,
         effects: alike.flatMap(countOf),
-        advice: falseInvariant ? undefined : MISCOUNTS[kind].advice,
+        advice: falseInvariant ? undefined : advice.join(' '),
       };
     }
     case 'invariant':

@@ -1,7 +1,9 @@
 // @module-tag nightly
 // @sample names each lock
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { FailoverName } from '../../../src/model/failovers.ts';
+import { miscountOf } from '../../../src/model/work-count.ts';
 import { ORDER, testRecovery } from './test-recovery.fixture.ts';
 
 const play = async (kind: FailoverName, form: string, options: readonly string[] = []) => {
@@ -43,4 +45,20 @@ it.concurrent('judges a worker that polls seldom, and whose second start fails',
   const { code, outcomes, story } = await testRecovery('managed', [], 'poller.mjs', ['killed']);
   expect(outcomes, story).toEqual({ killed: 'recovered' });
   expect(code).toBe(0);
+});
+
+it.concurrent.each([
+  ['keeps-key', 'lost'],
+  ['gives-key-up', undefined],
+])('counts the retries of failed payments in a service that %s', async (form, miscount) => {
+  const options = [
+    ...[...ORDER, '--header', 'Idempotency-Key: {job}', '--job-deadline', '3s'],
+    ...['--data', 'postgresql'],
+    ...['--setup', `node '${join(import.meta.dirname, 'payments.mjs')}' setup`],
+  ];
+  const kinds = ['slow-election-data'] as const;
+  const { runs, story } = await testRecovery('managed', options, `payments.mjs ${form}`, kinds);
+  const work = runs[0]?.recovery?.work;
+  expect(work, story).toMatchObject({ retried: expect.any(Number) });
+  expect(miscountOf(work), story).toBe(miscount);
 });

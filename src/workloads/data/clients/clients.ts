@@ -39,6 +39,8 @@ export interface SendOptions {
   readonly side: Side;
   /** How this sending relates to the side's previous one. */
   readonly followUp?: FollowUp | undefined;
+  /** The number for `{job}`. Default: a new one, or for a retry, that of the previous sending. */
+  readonly job?: string | undefined;
   /** Abandons the request. */
   readonly signal: AbortSignal;
   /** Is called when all is ready, and the request goes out when it resolves. */
@@ -147,7 +149,7 @@ export class Clients {
     const { options, shellOf, now } = this.#options;
     const client = this.#clients.get(sending.side) as Client;
     const { request, prepared } = client;
-    const job = (sending.followUp === 'retry' && client.job) || newJobNumber();
+    const job = sending.job ?? ((sending.followUp === 'retry' && client.job) || newJobNumber());
     client.job = job;
     const isNew = sending.followUp === 'new';
     const shell = shellOf(instance);

@@ -1,6 +1,6 @@
 /** Finds what tells a request from the next one of its kind, and renews it for a new request. */
 
-import type { RequestIdentity } from '../../../model/app-request.ts';
+import type { AppRequest, RequestIdentity } from '../../../model/app-request.ts';
 import { JOB } from '../../../model/delivery.ts';
 import { hasPlaceholder } from '../../../model/placeholder.ts';
 import { IDEMPOTENCY_HEADER } from '../../../testbed/work-address/call-headers.ts';
@@ -8,7 +8,9 @@ import type { RawRequest } from './raw-request.ts';
 import type { HttpMessage } from './send-http.ts';
 
 /** A key that is written out, as in `-H 'Idempotency-Key: k-1'` or `"idempotency_key": "k-1"`. */
-const KEY_IN_TEXT = /(?<=idempoten[\w-]*key\\?["']?[:=] ?\\?["']?)[\w-]+/gi;
+const BEFORE_KEY = String.raw`(?<=idempoten[\w-]*key\\?["']?[:=] ?\\?["']?)`;
+const KEY_IN_TEXT = new RegExp(`${BEFORE_KEY}[\\w-]+`, 'gi');
+const JOB_IN_KEY = new RegExp(`${BEFORE_KEY}[\\w-]*\\{job\\}`, 'i');
 
 const isKeyHeader = (name: string): boolean => IDEMPOTENCY_HEADER.test(name.toLowerCase());
 
@@ -54,4 +56,12 @@ export const identityOf = (
     return 'job';
   const hasKey = Object.keys(headers).some(isKeyHeader) || text.search(KEY_IN_TEXT) !== -1;
   return hasKey ? 'key' : undefined;
+};
+
+/** Whether each sending has an idempotency key of its own, which says that a client may retry it. */
+export const isRetrySafe = (request: AppRequest): boolean => {
+  const { headers = {}, body = '' } = 'http' in request ? request.http : { body: request.command };
+  const isOwnKey = ([name, value]: [string, string]): boolean =>
+    isKeyHeader(name) && hasPlaceholder(value, JOB);
+  return Object.entries(headers).some(isOwnKey) || JOB_IN_KEY.test(body);
 };

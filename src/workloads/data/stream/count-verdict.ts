@@ -9,6 +9,7 @@ import type { Shortfall } from './shortfall.ts';
 export interface CountFacts {
   readonly shortfall: Shortfall | undefined;
   readonly overlapping: number;
+  readonly retried: number;
   /** The tables of `--count`. */
   readonly named: readonly string[] | undefined;
   readonly delivery: Delivery | undefined;
@@ -36,11 +37,12 @@ const brokenPromiseOf = (
 
 /** @param gauges there is at least one */
 export const verdictOn = (gauges: readonly Gauge[], reading: Reading, facts: CountFacts) => {
-  const { shortfall, overlapping, named } = facts;
+  const { shortfall, overlapping, retried, named } = facts;
   const work: CountedWork = {
     ...countedWorkOf(gauges, reading),
     // No race explains work that was never written.
     ...(overlapping > 0 && shortfall !== 'dropped' && { overlapping }),
+    ...(retried > 0 && { retried }),
     ...(shortfall === 'not-done' && { isPartlyStored: true }),
     ...(named && { isNamed: true }),
   };

@@ -154,7 +154,7 @@ it.for([
 ] as const)('with --count %j and %i of 50 receipts, breaks: %s', ([named, receipts, source]) => {
   const gauges = workOf((count) => shop(count, count), { named });
   const reading = { tally: tallyOf(50), before: new Map(), after: shop(50, receipts) };
-  const facts = { shortfall: undefined, overlapping: 0, named, delivery: undefined };
+  const facts = { shortfall: undefined, overlapping: 0, retried: 0, named, delivery: undefined };
   expect(verdictOn(gauges, reading, facts).brokenPromise?.source).toBe(source);
 });
 

@@ -14,6 +14,7 @@ import { startLimitOf } from '../../../model/service.ts';
 import { sum } from '../../../model/sum.ts';
 import { every } from '../../../model/ticks.ts';
 import type { Millis } from '../../../model/time.ts';
+import { newJobNumber } from '../../../testbed/drivers/service-process.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { isUnavailable, untilAvailable } from '../calls/late-start.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
@@ -28,12 +29,21 @@ const LONG_WAIT_PAUSE: Millis = 400;
 const SHORTEST_HANG: Millis = 1_000;
 /** A request is given up after so many such times, so no more than these are open at once. */
 const MOST_OPEN_REQUESTS = 10;
+const MOST_RETRIES = 8;
 
 export interface StreamedRequest {
   readonly name: string;
-  send(side: Side, signal: AbortSignal): Promise<CallReply>;
+  /** Whether `{job}` gives each sending an idempotency key. Any other request is never retried. */
+  readonly isRetrySafe?: boolean;
+  send(side: Side, signal: AbortSignal, job?: string): Promise<CallReply>;
   /** Makes one login that the request does not need yet. Absent if it never logs in again. */
   logInAside?(signal: AbortSignal): Promise<void>;
+}
+
+interface Sending {
+  readonly request: StreamedRequest;
+  readonly side: Side;
+  readonly job?: string | undefined;
 }
 
 export class RequestStream implements AsyncDisposable {
@@ -45,6 +55,8 @@ export class RequestStream implements AsyncDisposable {
   readonly #sentCounts = new Map<string, number>();
   readonly #openRequests = new Set<Promise<void>>();
   readonly #tally = new Map<string, { sent: number; confirmed: number }>();
+  /** The first requests of the tally that have failed, and can be retried. */
+  #failed: Sending[] = [];
   /** How many requests have begun while another was still open. */
   overlapping = 0;
   /** How many requests were confirmed so far, also outside the stream. */
@@ -91,7 +103,7 @@ export class RequestStream implements AsyncDisposable {
     let failure: CallReply | undefined;
     for (const side of SIDES) {
       const from = bed.now;
-      const reply = await this.#send(request, side, startLimitOf(bed.options));
+      const reply = await this.#send({ request, side }, startLimitOf(bed.options));
       bed.signal.throwIfAborted();
       if (reply.outcome === 'unknown') failure = reply;
       longest = Math.max(longest, bed.since(from));
@@ -103,6 +115,7 @@ export class RequestStream implements AsyncDisposable {
   start(): void {
     for (const { name } of this.#requests) this.#tally.set(name, { sent: 0, confirmed: 0 });
     this.overlapping = 0;
+    this.#failed = [];
     this.#isPaused = false;
     if (this.#requests.length > 0) this.#flow ??= this.#sendUntilStopped();
   }
@@ -134,10 +147,25 @@ export class RequestStream implements AsyncDisposable {
     let accepted = 0;
     for (let sent = 0; sent < count; sent += 1) {
       const side = sides[sent % sides.length] ?? 1;
-      const { outcome } = await this.#send(request, side, MOST_OPEN_REQUESTS * this.#hangTime);
+      const { outcome } = await this.#send({ request, side });
       if (outcome === 'accepted') accepted += 1;
     }
     return accepted;
+  }
+
+  /**
+   * Sends the first failed requests again with the same bytes, as their clients would. A service
+   * that has kept an idempotency key without its work then confirms what it has never stored.
+   * @returns how many of them were confirmed
+   */
+  async retryFailed(): Promise<number> {
+    let confirmed = 0;
+    for (const sending of this.#failed.splice(0)) {
+      if (this.#unaskedInstances.has(HOMES[sending.side])) continue;
+      const { outcome } = await this.#sendAndTally(sending);
+      if (outcome === 'accepted') confirmed += 1;
+    }
+    return confirmed;
   }
 
   /**
@@ -175,14 +203,25 @@ export class RequestStream implements AsyncDisposable {
     return abortedAfter(limit, AbortSignal.any([this.#stop.signal, this.#bed.signal]));
   }
 
-  async #send(request: StreamedRequest, side: Side, limit: Millis): Promise<CallReply> {
+  async #send(
+    { request, side, job }: Sending,
+    limit: Millis = MOST_OPEN_REQUESTS * this.#hangTime,
+  ): Promise<CallReply> {
     const signal = this.#signalFor(limit);
     // The command of a `--load` throws when it is given up.
-    const reply = await request.send(side, signal).catch((error: unknown) => {
+    const reply = await request.send(side, signal, job).catch((error: unknown) => {
       if (!signal.aborted) throw error;
       return noReply('the test has given the request up');
     });
     if (reply.outcome === 'accepted') this.confirmedCount += 1;
+    return reply;
+  }
+
+  async #sendAndTally(sending: Sending): Promise<CallReply> {
+    const counts = this.#tally.get(sending.request.name) ?? { sent: 0, confirmed: 0 };
+    counts.sent += 1;
+    const reply = await this.#send(sending);
+    if (reply.outcome === 'accepted') counts.confirmed += 1;
     return reply;
   }
 
@@ -236,11 +275,11 @@ export class RequestStream implements AsyncDisposable {
     const instance = HOMES[side];
     const number = (this.#sentCounts.get(instance) ?? 0) + 1;
     this.#sentCounts.set(instance, number);
-    const counts = this.#tally.get(request.name) ?? { sent: 0, confirmed: 0 };
-    counts.sent += 1;
+    const sending = { request, side, job: request.isRetrySafe ? newJobNumber() : undefined };
     const from = bed.now;
-    const reply = await this.#send(request, side, MOST_OPEN_REQUESTS * this.#hangTime);
-    if (reply.outcome === 'accepted') counts.confirmed += 1;
+    const reply = await this.#sendAndTally(sending);
+    const isToRetry = reply.outcome === 'unknown' && request.isRetrySafe;
+    if (isToRetry && this.#failed.length < MOST_RETRIES) this.#failed.push(sending);
     const isEnding = this.#stop.signal.aborted || bed.signal.aborted;
     if (isEnding && bed.since(from) < this.#hangTime) return;
     this.#record({

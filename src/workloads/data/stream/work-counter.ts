@@ -287,6 +287,7 @@ export class WorkCounter {
   async count(onDoubt?: (requests: number) => void): Promise<CountLine> {
     const { options } = this.#bed;
     await this.#stream.pause();
+    const retried = await this.#stream.retryFailed();
     await this.#data.awaitRest().catch(whyUnreadable);
     if (onDoubt && (await this.#falseInvariant())) onDoubt(this.#stream.sentCount);
     const waited = await this.#awaitMissingWork();
@@ -296,7 +297,8 @@ export class WorkCounter {
     const { overlapping, sentCount: requests } = this.#stream;
 
     const shortfall = count && waited !== undefined ? this.#shortfallOf(count) : undefined;
-    const facts = { shortfall, overlapping, named: this.#named, delivery: options.delivery };
+    const { delivery } = options;
+    const facts = { shortfall, overlapping, retried, named: this.#named, delivery };
     const verdict = count?.work.length ? verdictOn(count.work, count.reading, facts) : undefined;
     const falseInvariant = brokenInvariant ?? verdict?.brokenPromise;
     return {

@@ -5,6 +5,7 @@ import type { Caller } from '../calls/callers.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { untilAvailable } from '../calls/late-start.ts';
 import { HOMES } from '../clients/clients.ts';
+import { isRetrySafe } from '../clients/request-identity.ts';
 import type { RequestStream } from './request-stream.ts';
 
 /**
@@ -16,14 +17,15 @@ export const addWrittenRequests = async (
   bed: DataBed,
   caller: Caller,
 ): Promise<string | undefined> => {
-  for (const [index, { name }] of appRequestsOf(bed.options).entries()) {
+  for (const [index, request] of appRequestsOf(bed.options).entries()) {
     const prepare = () => caller.prepare([index, index], HOMES);
     const sessions = await untilAvailable(bed, prepare, () => false);
     const whyNot = await stream.add({
-      name,
-      send(side, signal) {
+      name: request.name,
+      isRetrySafe: isRetrySafe(request),
+      send(side, signal, job) {
         caller.assign([index, index], sessions);
-        return caller.call(HOMES[side], { side, signal });
+        return caller.call(HOMES[side], { side, signal, job });
       },
     });
     if (whyNot !== undefined) return whyNot;
