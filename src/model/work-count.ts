@@ -99,6 +99,17 @@ export const miscountOf = (work: WorkCount | undefined): Miscount | undefined =>
   return off.length > 0 ? 'sum-differs' : undefined;
 };
 
+/**
+ * The name of the one measure that is off, such as `rows of attempts`, if others are right. Only the
+ * user knows whether that is the work, or only a log of it.
+ */
+export const onlyMeasureOff = (work: WorkCount | undefined): string | undefined => {
+  if (work?.kind !== 'counted') return undefined;
+  const ofWork = work.measures.filter(({ isOnlySum }) => !isOnlySum);
+  const [off, ...others] = ofWork.filter((measure) => deviationOf(measure, work) !== 0);
+  return others.length === 0 && ofWork.length > 1 ? off?.name : undefined;
+};
+
 /** Such as `200 confirmed, 136 stored (rows of orders)`. */
 export const countInWords = (work: WorkCount): string => {
   if (work.kind === 'uncounted') return `the work was not counted, since ${work.why}`;

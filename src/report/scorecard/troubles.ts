@@ -5,7 +5,7 @@
 
 import { duration } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
-import { miscountOf } from '../../model/work-count.ts';
+import { miscountOf, onlyMeasureOff } from '../../model/work-count.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
 import type { Answer } from './answer.ts';
 import { isBackAtWork, recoveryOf } from './failovers-in-words.ts';
@@ -34,8 +34,12 @@ const isProved = ({ falseInvariant }: RecoveryResult): boolean =>
 const isProvedByCount = (recovery: RecoveryResult): boolean =>
   isProved(recovery) && recovery.falseInvariant?.source !== undefined;
 
-const ofCount = (miscount: ReturnType<typeof miscountOf>) =>
+const ofCount = (miscount: ReturnType<typeof miscountOf>, news: string) =>
   ({
+    news: (_: string, alike: readonly RecoveryResult[]) => {
+      const [only, ...others] = new Set(alike.map(({ work }) => onlyMeasureOff(work)));
+      return only && others.length === 0 ? `${news} (${only})` : news;
+    },
     shows: ({ work }: RecoveryResult) => miscountOf(work) === miscount,
     isBug: isProvedByCount,
     topic: 'work',
@@ -56,8 +60,8 @@ const DEFINITIONS = {
     isBug: isProved,
     topic: 'work',
   },
-  lost: { word: 'work lost', news: () => 'Confirmed work is lost', ...ofCount('lost') },
-  repeated: { word: 'repeated', news: () => 'Work is repeated', ...ofCount('repeated') },
+  lost: { word: 'work lost', ...ofCount('lost', 'Confirmed work is lost') },
+  repeated: { word: 'repeated', ...ofCount('repeated', 'Work is repeated') },
   overlap: {
     word: 'overlap',
     news: () => 'Work can run twice at once',
@@ -94,8 +98,7 @@ const DEFINITIONS = {
   },
   'not-done': {
     word: 'unfinished',
-    news: () => 'Confirmed work stays unfinished',
-    ...ofCount('not-done'),
+    ...ofCount('not-done', 'Confirmed work stays unfinished'),
   },
   open: {
     word: 'no answer',
@@ -114,8 +117,7 @@ const DEFINITIONS = {
   },
   'sum-differs': {
     word: 'sum differs',
-    news: () => 'A sum differs from the confirmed requests',
-    ...ofCount('sum-differs'),
+    ...ofCount('sum-differs', 'A sum differs from the confirmed requests'),
   },
   slow: {
     word: 'slow',

@@ -33,6 +33,16 @@ const LOSS = changed(recovered, {
   work: { kind: 'counted', sent: 9, confirmed: 9, measures: [{ name: 'orders', stored: 7 }] },
 });
 
+const LOG_OF_ATTEMPTS = changed(recovered, {
+  work: {
+    ...{ kind: 'counted', sent: 9, confirmed: 9 },
+    measures: [
+      { name: 'rows of attempts', stored: 12 },
+      { name: 'rows of orders', stored: 9 },
+    ],
+  },
+});
+
 const ONLY = { only: ['recovery'] } as const;
 
 const printed = (
@@ -71,6 +81,7 @@ describe('the first line', () => {
       [stuck, DEMOTED],
       {},
     ],
+    ['Work is repeated (rows of attempts) in 1 of 1 failover.', [LOG_OF_ATTEMPTS], {}],
     ['No full answer. Your service was not seen to recover in 1 of 1 failover.', [cutShort], {}],
   ])('is: %s', (headline, runs, facts) => {
     expect(headlineOf(printed(runs, facts))).toBe(headline);
@@ -104,11 +115,11 @@ it('has a row for each kind, a column for each server, and a number for each cau
   const planned = ['killed', 'demoted', 'frozen', 'killed-data', 'demoted-data', 'twice'] as const;
   const answer = printed(TWO_SERVERS, { recovery: { planned, untried: [] } }, { width: 80 });
   expect(answer.split('\n\n').slice(1, 3).join('\n\n')).toMatchInlineSnapshot(`
-    " works again after                          Redis           PostgreSQL
-     killed          the primary is killed      ✓ 0.1 s         ✓ 0.1 s
-     demoted         the primary is demoted     ! stuck (1)     ! stuck (3)
-     frozen          the primary freezes        ! stuck (1, 2)  –
-     twice           a second failover follows  ? no result     –
+    " works again after                          Redis          PostgreSQL
+     killed          the primary is killed      ✓ 0.1 s        ✓ 0.1 s
+     demoted         the primary is demoted     ! stuck #1     ! stuck #3
+     frozen          the primary freezes        ! stuck #1 #2  –
+     twice           a second failover follows  ? no result    –
      confirmed work  – not counted
      the lock        – not tested: --only leaves that out
 

@@ -5,6 +5,7 @@
 
 import { EXIT } from '../../model/errors.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
+import { onlyMeasureOff } from '../../model/work-count.ts';
 import { failoverTableOf } from '../problems/failover-table.ts';
 import type { Problem } from '../problems/problem.ts';
 import { problemsOf } from '../problems/problems.ts';
@@ -43,7 +44,8 @@ const requireOffer = (card: Scorecard, { required }: TestFacts, style: Style): s
 const countOffer = ({ recovery }: Scorecard, style: Style): string[] => {
   const tables = countedTablesOf(recovery?.runs ?? []);
   if (tables.length === 0) return [];
-  const text = 'To fail on lost or repeated work, add to redlock-chaos.yaml:';
+  const hasDoubt = recovery?.runs.some(({ result }) => onlyMeasureOff(result.recovery?.work));
+  const text = `To fail on lost or repeated work, add to redlock-chaos.yaml${hasDoubt ? ', without tables that are only logs' : ''}:`;
   return offerLines(text, `count: ${tables.join(', ')}`, style);
 };
 
