@@ -10,9 +10,11 @@ import { createProgram } from './program.ts';
 it.each(['test', 'run', 'hunt'] as const)('%s has exactly its options of the table', (name) => {
   const command = createProgram(SCENARIOS).commands.find((one) => one.name() === name);
   const names = command?.options.map((option) => option.attributeName());
+  // `run --scenario failover` also takes those of `test`.
+  const commands = name === 'run' ? (['run', 'test'] as const) : [name];
   // `--help-all` only prints, as `--help` does.
   expect(new Set(names?.filter((option) => option !== 'helpAll'))).toEqual(
-    new Set(optionsWhere(({ groups }) => groups[name])),
+    new Set(optionsWhere(({ groups }) => commands.some((one) => groups[one]))),
   );
 });
 

@@ -26,11 +26,11 @@ import { commandsIn, examplesIn, PAGES, ROOT } from './pages.fixture.ts';
 /**
  * `down` and `clean` would remove what somebody has left running, `setup` downloads, `completion`
  * is written to files of the user, `--open` and `--watch` need a desktop and a terminal, and the
- * libraries have to be installed. The id of a finding needs the test that has found it. All have
- * tests of their own.
+ * libraries have to be installed. The id of a finding, and the number of a problem, need the test
+ * that has found it. All have tests of their own.
  */
 const ELSEWHERE =
-  /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\/| race-[\da-f]{4}\b/;
+  /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\/| race-[\da-f]{4}\b| report \d+$/;
 
 const COMMANDS = [...new Set(PAGES.flatMap(commandsIn))].filter(
   (command) => !ELSEWHERE.test(command),
@@ -235,7 +235,7 @@ it.each(COMMANDS)('%s', async (documented) => {
   }
   // These need the configuration of a project, which their page has written.
   if (
-    /chaos (?:test(?: --races-only| --report \S+)*|run --scenario failover(?: --on managed)?)$/.test(
+    /chaos (?:test(?: --races-only| --report \S+)*|run --scenario failover(?: --on managed| --only \S+)?)$/.test(
       documented,
     )
   ) {

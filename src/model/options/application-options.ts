@@ -192,7 +192,8 @@ export const APPLICATION_OPTIONS = {
     flags: '--count <tables>',
     description:
       'Count the work of your requests only in these tables, with commas between them. The test fails if a failover loses or repeats any of it, or if it is not done within `--job-deadline`.',
-    byDefault: 'the test chooses the tables, and fails only for work that is stored nowhere',
+    byDefault:
+      'the test chooses the tables, and fails only if confirmed requests leave no row and no job',
     parse: tableNames,
     groups: { test: 'data', run: 'data' },
     api: ["a list of tables, such as ['orders', 'receipts']", isNames],
