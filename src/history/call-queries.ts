@@ -6,7 +6,7 @@ import type { Millis } from '../model/time.ts';
 import { without } from '../model/without.ts';
 import { WORK_NODE } from '../model/work-route.ts';
 import { formatSignature, hasUse, type QueryOutcome } from './signature.ts';
-import { type Exchange, serverOf } from './traffic.ts';
+import { type Change, type Exchange, serverOf } from './traffic.ts';
 
 export const useOf = ({ node, topic, traits, isEffect }: Exchange): QueryUse => {
   const isParsedWorkCall = node === WORK_NODE && topic !== 'burst';
@@ -109,6 +109,23 @@ const pathLockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] =
   return release || isQueue ? [{ acquire, release, key, lease }] : [];
 };
 
+/** The commands that take the next entry out of a list or a set, whoever has put it there. */
+const TAKES_NEXT_ENTRY = /^(?:[LRSZ]POP|LMOVE)/i;
+
+const takesNextEntry = ({ command = '' }: Change): boolean => TAKES_NEXT_ENTRY.test(command);
+
+/**
+ * Whether the server's changes show that a script has moved a job along. It has then taken an entry
+ * out of a queue, or has written one that a later query has taken out. The key of a job is created
+ * and deleted just as that of a lock is, but it keeps nobody out.
+ */
+const passesJobOn = (script: Exchange, later: readonly Exchange[]): boolean => {
+  const written = script.changes.map(({ key }) => key);
+  return [script, ...later].some(({ changes }) =>
+    changes.some((change) => written.includes(change.key) && takesNextEntry(change)),
+  );
+};
+
 /** The lock that this query takes, as a list of one. Empty if the query takes none. */
 const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   const { traits, changes, keys } = acquire;
@@ -139,7 +156,10 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
     return useOf(write) === 'unknown' && what !== 'overwritten' && what !== 'created';
   };
   const isReleased = lastWrite && (mayBeDeletingScript(lastWrite) || deletesKeys(lastWrite));
-  return isReleased ? [{ acquire, release: lastWrite, key, lease }] : [];
+  if (!isReleased) return [];
+  // A fair lock has a queue too, but its key has a lease.
+  const isJob = lockKind !== 'key' && lease === undefined && passesJobOn(acquire, later);
+  return isJob ? [] : [{ acquire, release: lastWrite, key, lease }];
 };
 
 /** @param queries the queries of one instance, in order */
