@@ -51,6 +51,25 @@ const longestSleep = (polls: readonly Exchange[]): Millis =>
     ),
   );
 
+/**
+ * How long the work may wait for a poll. This time the poll may have come soon, but next time it may
+ * take a whole period. The work can pass through several polls, such as that of an outbox's relay
+ * and then that of a queue. Its first query always counts, since a poll's reply need not show
+ * whether it has found anything.
+ * @param sent all queries since the call's reply
+ */
+export const longestWaitForPoll = (
+  lateWork: readonly Exchange[],
+  sent: readonly Exchange[],
+  background: Background,
+): Millis => {
+  const polls = lateWork.filter((query, index) => index === 0 || isPollWithWork(query, background));
+  const sleeps = polls.map(({ by, shape }) =>
+    longestSleep(sent.filter((query) => query.by === by && query.shape === shape)),
+  );
+  return Math.max(0, ...sleeps);
+};
+
 /** How often the background jobs write data that the serial check compares. */
 const writingRhythmOf = (
   bed: DataBed,
@@ -127,14 +146,10 @@ export const learnRhythm = async (
   );
 
   const lateWork = unexplained().filter(({ at }) => at <= times.settledAt);
-  // The first query of the late work may be a poll that found the work. This time it may have come
-  // soon, but next time it may take a whole period of polling, so the gap must cover that period.
-  const polls = bed
-    .queriesOf([lateWork[0]?.by ?? firstCall.instance], returnedAt)
-    .filter(({ shape }) => shape === lateWork[0]?.shape);
   const moments = [returnedAt, ...lateWork.map(({ at }) => at).filter((at) => at > returnedAt)];
-  const gap = Math.max(longestGap(moments), longestSleep(polls));
   const background = backgroundSoFar();
+  const sent = bed.queriesOf(bed.instances, returnedAt);
+  const gap = Math.max(longestGap(moments), longestWaitForPoll(lateWork, sent, background));
   const writing = writingRhythmOf(bed, returnedAt, background);
   return { ...background, ...writing, isAsync: lateWork.length > 0, gap };
 };
