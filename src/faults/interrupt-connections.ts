@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { abortedAfter } from '../model/deadline.ts';
 import { list, plural } from '../model/phrases.ts';
 import type { Millis } from '../model/time.ts';
-import type { ConnectionChange } from '../model/trap.ts';
+import type { ConnectionChange, Poller } from '../model/trap.ts';
 import { acceptsConnections } from '../servers/kinds/other/knock.ts';
 import {
   type AimableFault,
@@ -86,9 +86,8 @@ export const silenceConnections = defineFault({
 /**
  * Keeps a job waiting in its queue. The server forgets the blocking read of a silent connection, so
  * it hands the job to nobody.
- * @param pollers the instances that look for jobs without a blocking read
  */
-export const silenceJobFetches = (pollers: readonly string[]): AimableFault => ({
+export const silenceJobFetches = (pollers: readonly Poller[]): AimableFault => ({
   kind: 'silence-connections',
   async aim(context) {
     const aimed = aimAtConnections('silent', undefined, context);

@@ -101,6 +101,9 @@ const profileOfOneRequest = z.object({
   duration: time.optional(),
   isAsync: z.boolean(),
   isAsyncInWorkers: flag,
+  jobPolls: z
+    .array(z.object({ worker: z.string(), node: z.string(), shape: z.string() }))
+    .optional(),
   queues: names.optional(),
   deafRoles: z.record(z.string(), z.string()).optional(),
   restores: z.boolean(),

@@ -302,6 +302,11 @@ export interface CallProfile {
   readonly isAsync: boolean;
   /** Only workers do that work, so the other web instance has no part in a call. */
   readonly isAsyncInWorkers?: true;
+  /**
+   * The polls with which the workers find the call's work. They are not among `requests`, since a
+   * trap cannot tell them from the polls that find nothing.
+   */
+  readonly jobPolls?: readonly Required<Pick<CallQuery, 'worker' | 'node' | 'shape'>>[];
   /** The tables and key patterns in which jobs wait, or are kept until they are done. */
   readonly queues?: readonly string[];
   /** The roles that ignore SIGTERM, each with the reason as a clause. */

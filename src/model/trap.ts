@@ -144,14 +144,24 @@ export interface ConnectionChange {
   readonly addresses: readonly Address[];
 }
 
+/** An instance that looks for jobs without a blocking read. */
+export interface Poller {
+  readonly instance: string;
+  /**
+   * The shapes of its polls. A connection goes silent when it sends one, so that the instance can
+   * still enqueue on another. If none is known, all its open connections go silent.
+   */
+  readonly polls: readonly string[];
+}
+
 export interface ProxyControl {
   switchConnections(nodes: readonly string[], state: ConnectionState): Promise<ConnectionChange>;
   /**
    * Silences only the connections on which a worker fetches jobs: those whose last query is a
-   * blocking read, and all those of the `pollers`. The state `open` closes them.
-   * @returns how many those are
+   * blocking read, and those of the `pollers`. The state `open` closes them.
+   * @returns how many it has silenced at once
    */
-  silenceJobFetches(nodes: readonly string[], pollers: readonly string[]): Promise<number>;
+  silenceJobFetches(nodes: readonly string[], pollers: readonly Poller[]): Promise<number>;
   /** Resolves when the trap is set. */
   setTrap(spec: TrapSpec): Promise<Trap>;
 }

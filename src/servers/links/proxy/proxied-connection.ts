@@ -60,6 +60,8 @@ export interface ProxiedConnectionOptions {
   readonly answers: ConnectionContext['answers'];
   readonly log: ProxyLog;
   readonly traps: ConnectionTraps;
+  /** Whether the connection goes silent before this query can reach the server. */
+  readonly goesSilentAt: (query: Query) => boolean;
   readonly clock: Clock;
   readonly onTlsSign: (sign: TlsSign) => void;
   /** Called when both sockets have closed. */
@@ -101,6 +103,7 @@ export class ProxiedConnection {
     answers,
     log,
     traps,
+    goesSilentAt,
     clock,
     onTlsSign,
     onGone,
@@ -153,6 +156,7 @@ export class ProxiedConnection {
         this.#lanes.client.add(queued);
         if (!message) return traps.onContinuation(this, queued);
         this.#lastQuery = message;
+        if (goesSilentAt(message)) this.silence();
         log.add({ type: 'request', ...name, ...message });
         traps.onQuery(this, queued, message);
       },

@@ -14,6 +14,7 @@ import type { Address, NodeRole } from '../../../model/topology.ts';
 import type {
   ConnectionChange,
   ConnectionState,
+  Poller,
   ServerError,
   TrapSpec,
 } from '../../../model/trap.ts';
@@ -47,6 +48,8 @@ class ProxyHost implements ProxyCalls {
    */
   readonly #dialing = new Map<string, ProxiedConnection[]>();
   readonly #traps = new Traps(this.#connections);
+  /** By node. */
+  readonly #silencedPollers = new Map<string, readonly Poller[]>();
   readonly #watches: KeyWatch[] = [];
   readonly #lastIds = { connection: 0, query: 0 };
   readonly #bytesSentOnClosedConnections = new Map<string, number>();
@@ -151,6 +154,10 @@ class ProxyHost implements ProxyCalls {
       newId: () => ++this.#lastIds.query,
       answers: this.#answers,
       traps: this.#traps,
+      goesSilentAt: ({ shape }) =>
+        this.#silencedPollers
+          .get(route.node)
+          ?.some(({ instance, polls }) => instance === route.by && polls.includes(shape)) === true,
       onTlsSign: (sign) => this.#onTlsSign(connection, sign),
       onGone: () => {
         this.#connections.delete(connection);
@@ -207,6 +214,7 @@ class ProxyHost implements ProxyCalls {
     nodes: readonly string[],
     state: ConnectionState,
   ): Promise<ConnectionChange> {
+    if (state === 'open') for (const node of nodes) this.#silencedPollers.delete(node);
     const listeners = this.#listeners.flatMap(({ node, listener }) =>
       nodes.includes(node) ? listener : [],
     );
@@ -224,10 +232,13 @@ class ProxyHost implements ProxyCalls {
     return { count: connections.length, addresses: listeners.map(({ address }) => address) };
   }
 
-  async silenceJobFetches(nodes: readonly string[], pollers: readonly string[]): Promise<number> {
+  async silenceJobFetches(nodes: readonly string[], pollers: readonly Poller[]): Promise<number> {
+    for (const node of nodes) this.#silencedPollers.set(node, pollers);
+    const hasUnknownPolls = (by: string): boolean =>
+      pollers.some(({ instance, polls }) => instance === by && polls.length === 0);
     const connections = [...this.#connections].filter(
       ({ name, awaitsJobs }) =>
-        nodes.includes(name.node) && (awaitsJobs || pollers.includes(name.by)),
+        nodes.includes(name.node) && (awaitsJobs || hasUnknownPolls(name.by)),
     );
     for (const connection of connections) connection.silence();
     return connections.length;

@@ -16,6 +16,7 @@ import {
 import type {
   ConnectionChange,
   ConnectionState,
+  Poller,
   ProxyControl,
   Trap,
   TrappedQuery,
@@ -230,7 +231,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     return this.#call('switchConnections', nodes, state);
   }
 
-  silenceJobFetches(nodes: readonly string[], pollers: readonly string[]): Promise<number> {
+  silenceJobFetches(nodes: readonly string[], pollers: readonly Poller[]): Promise<number> {
     return this.#call('silenceJobFetches', nodes, pollers);
   }
 

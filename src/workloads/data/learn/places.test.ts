@@ -136,3 +136,19 @@ it.each<[string, Sent[], string[]]>([
   const places = firstOnlyPlaces(queries, firstOnly, { background: [] });
   expect(places.map(({ shape }) => shape)).toEqual(shapes);
 });
+
+it('lists the polls with which a worker finds its work, which get no place', () => {
+  const background = backgroundWith(sql('UPDATE outbox', EMPTY), redis('RPOP', 'jobs', EMPTY));
+  const queries = recorded(
+    sql('INSERT outbox'),
+    sql('UPDATE outbox', { by: 'c3' }),
+    redis('LPUSH', 'jobs', { by: 'c3' }),
+    redis('RPOP', 'jobs', { by: 'c4' }),
+  );
+  const profile = profileOfCall(queries, { ...background, idleKeys: ['jobs'] }, ['web', 'worker']);
+  expect(profile.requests.map(({ shape }) => shape)).toEqual(['INSERT outbox 0a0a0a', 'LPUSH']);
+  expect(profile.jobPolls).toEqual([
+    { worker: 'worker', node: 'data', shape: 'UPDATE outbox 0a0a0a' },
+    { worker: 'worker', node: 'redis-1', shape: 'RPOP' },
+  ]);
+});

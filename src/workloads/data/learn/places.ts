@@ -174,7 +174,7 @@ export const profileOfCall = (
   queries: readonly Exchange[],
   background: Background = { background: [] },
   roles: RoleNames = [],
-): Pick<CallProfile, 'requests' | 'first' | 'locks' | 'lease' | 'sqlServers'> => {
+): Pick<CallProfile, 'requests' | 'first' | 'locks' | 'lease' | 'sqlServers' | 'jobPolls'> => {
   const certain = withoutBackground(queries, background);
   const senders = [undefined, ...roles.slice(1)].map((worker) => ({
     worker,
@@ -185,9 +185,17 @@ export const profileOfCall = (
   // It is 0 if no lock has a time to live.
   const lease = Math.max(0, ...locks.map((lock) => lock.lease ?? 0));
   const sqlServers = [...new Set(queries.filter(isSql).map(({ node }) => node))];
+  const jobPolls = certain.flatMap((query) => {
+    const worker = workerOf(roles, query.by);
+    // The job's own work may send the same command on another key.
+    const isOnPolledKey = ['', ...(background.idleKeys ?? [])].includes(keyFamilyOf(query));
+    const isJobPoll = worker !== undefined && isOnPolledKey && isPollWithWork(query, background);
+    return isJobPoll ? { worker, node: serverOf(query), shape: query.shape } : [];
+  });
   return {
     requests: senders.flatMap(({ own, ...sender }) => placesOf(own, background, sender)),
     first: certain.map(signatureOf),
+    ...(jobPolls.length > 0 && { jobPolls }),
     ...(locks.length > 0 && { locks: true }),
     ...(lease > 0 && { lease }),
     ...(sqlServers.length > 0 && { sqlServers }),

@@ -21,6 +21,8 @@ export interface Forgotten extends Blame {
   readonly isRefusedAnyway: boolean;
   /** The request's job was done by then, although it should have waited. */
   readonly hasJobEscaped: boolean;
+  /** The request was confirmed, but the relay that usually enqueues its job has not done so. */
+  readonly isRelayStalled: boolean;
 }
 
 export const replicatedWritesOf = (call: AppCall, isReplicated: IsReplicated): Exchange[] =>

@@ -7,6 +7,7 @@ import { KILL_PRIMARY } from '../../../faults/server-failures/steps.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import { replicationCutOf } from '../../../model/lost-writes.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { Poller } from '../../../model/trap.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import { SUCCESSION_INTERVAL, type Succession } from '../../../servers/server.ts';
 import type { DataBed } from '../calls/data-bed.ts';
@@ -46,8 +47,7 @@ export class LaggingFailover {
     return this.#inject('cut', checkFault(replicationCutOf(laggingReplica)));
   }
 
-  /** @param pollers the instances that look for jobs without a blocking read */
-  keepJobsWaiting(pollers: readonly string[]): Promise<void> {
+  keepJobsWaiting(pollers: readonly Poller[]): Promise<void> {
     return this.#inject('hold', silenceJobFetches(pollers));
   }
 

@@ -53,6 +53,8 @@ import { isBug, type Surplus } from './surplus.ts';
 import { enqueuesJob, haveWorkersReturned, pollersAmong } from './workers.ts';
 
 const JOB_WAS_DONE = 'the test could not keep the job waiting until the primary had died';
+const RELAY_IS_STALLED =
+  'no job was enqueued while the test kept the workers from fetching jobs, so there was nothing to forget';
 const WORKERS_ARE_AWAY =
   'no worker came back after the failover, so its job may only be waiting; see the situation recovery';
 export const REFUSED_ANYWAY =
@@ -99,6 +101,7 @@ interface RepeatedCall {
 
 const whyUntested = (forgotten: Forgotten, aftermath: Aftermath): string | undefined => {
   if (aftermath.harm.shortfall) return undefined;
+  if (forgotten.isRelayStalled) return RELAY_IS_STALLED;
   if (forgotten.isRefusedAnyway) return REFUSED_ANYWAY;
   if (aftermath.hasFollowUpFailed) return RETRY_FAILED;
   return forgotten.hasJobEscaped ? JOB_WAS_DONE : undefined;
@@ -256,6 +259,7 @@ export class LostWriteTrial {
       isConfirmed,
       isRefusedAnyway:
         !isConfirmed && hasStoppedForOtherReason(call.queries(), request, this.#isReplicated),
+      isRelayStalled: holdsJob && isConfirmed && writes.length === 0,
       hasJobEscaped:
         holdsJob &&
         enqueuesJob(bed, writes, request) &&

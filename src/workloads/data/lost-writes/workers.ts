@@ -2,8 +2,9 @@
 
 import type { Exchange } from '../../../history/traffic.ts';
 import { isBlockingRead } from '../../../model/conversation.ts';
-import type { CallProfile } from '../../../model/data.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
+import type { Poller } from '../../../model/trap.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { namesIn } from '../learn/data-access.ts';
 import { replicatedIn } from './replicated.ts';
@@ -16,15 +17,17 @@ const blockingReadsOf = (bed: DataBed, instance: string): Exchange[] =>
   sentToReplicated(bed, instance, 0).filter(isBlockingRead);
 
 /** The workers that manage a queue on such a server, and never wait for a job in a blocking read. */
-export const pollersAmong = (bed: DataBed, { requests: places }: CallProfile): string[] =>
-  bed.workers.filter(
-    (instance) =>
-      blockingReadsOf(bed, instance).length === 0 &&
-      places.some(
-        (place) =>
-          place.isQueue && replicatedIn(bed)(place) && place.worker === bed.workerOf(instance),
-      ),
-  );
+export const pollersAmong = (
+  bed: DataBed,
+  { requests: places, jobPolls = [] }: CallProfile,
+): Poller[] =>
+  bed.workers.flatMap((instance) => {
+    const isOwn = (query: Pick<CallQuery, 'node' | 'worker'>): boolean =>
+      replicatedIn(bed)(query) && query.worker === bed.workerOf(instance);
+    const polls = jobPolls.filter(isOwn).map(({ shape }) => shape);
+    const usesQueue = polls.length > 0 || places.some((place) => place.isQueue && isOwn(place));
+    return usesQueue && blockingReadsOf(bed, instance).length === 0 ? { instance, polls } : [];
+  });
 
 /** Whether one of these writes is to a key or table in which an idle instance looks for work. */
 export const enqueuesJob = (
