@@ -17,7 +17,7 @@ import {
 import { AS_IN_TURN, differs, NO_BUG, pairInWords } from '../serial/serial-words.ts';
 import { type Warning, type WarningText, warningFrom } from '../serial/warning.ts';
 import type { Comparison } from './comparer.ts';
-import { countedHarmIn } from './counted-harm.ts';
+import { type CountedTables, countedHarmIn } from './counted-harm.ts';
 import { tablesOfAttempts, type Usual } from './effects.ts';
 import type { KeyFamily } from './forgotten-keys.ts';
 import type { Harm, Shortfall } from './harm.ts';
@@ -39,7 +39,7 @@ export interface LostWriteFacts {
   /** The values of `--ignore`. */
   readonly ignored: readonly string[];
   /** The tables of `--count`. */
-  readonly counted?: readonly string[] | undefined;
+  readonly counted?: CountedTables | undefined;
 }
 
 const PASSED = { result: 'holds', output: AS_IN_TURN } as const;

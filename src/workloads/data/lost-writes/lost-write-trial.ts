@@ -29,6 +29,7 @@ import {
   sendFollowUp,
 } from './client.ts';
 import { type Blame, Comparer, type Comparison, type LostWriteRequests } from './comparer.ts';
+import type { CountedTables } from './counted-harm.ts';
 import { tablesOfAttempts } from './effects.ts';
 import { decidingWriteOf, type Forgotten, lossOf, replicatedWritesOf } from './forgotten.ts';
 import { familiesChangedBy } from './forgotten-keys.ts';
@@ -407,12 +408,19 @@ export class LostWriteTrial {
         forgotten: families,
         isAsync: this.#request.isAsync === true,
         ignored: this.#context.bed.options.ignoredData ?? [],
-        counted: this.#context.bed.options.count,
+        counted: await this.#countedTables(),
       };
     return {
       serial: this.#answerOn(round, facts, repeated),
       ...(facts && { marks: marksOf(facts) }),
     };
+  }
+
+  async #countedTables(): Promise<CountedTables | undefined> {
+    const { options, comparedData } = this.#context.bed;
+    if (!options.count) return undefined;
+    const tables = await comparedData.tables();
+    return { names: options.count, tables: tables.map(({ table }) => table) };
   }
 
   async #repeatedCallIn(round: Round, forgotten: Forgotten): Promise<RepeatedCall | undefined> {

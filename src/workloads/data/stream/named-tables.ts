@@ -5,21 +5,26 @@ import { plainName } from '../../../history/queries/sql-names.ts';
 import { UsageError } from '../../../model/errors.ts';
 
 /**
- * A name may lack its schema, and may differ in its letter case.
+ * A name may lack its schema, and may differ in its letter case. An exact match comes first.
  * @param tables all that the data has
- * @throws UsageError if a name fits none of them
  */
+export const tableNamed = (name: string, tables: readonly string[]): string | undefined => {
+  const wanted = name.toLowerCase();
+  return (
+    tables.find((own) => own.toLowerCase() === wanted) ??
+    tables.find((own) => plainName(own) === plainName(wanted))
+  );
+};
+
+/** @throws UsageError if a name fits none of the tables */
 export const namedTablesAmong = (names: readonly string[], tables: readonly string[]): string[] =>
   names.map((name) => {
-    const wanted = name.toLowerCase();
-    const table =
-      tables.find((own) => own.toLowerCase() === wanted) ??
-      tables.find((own) => plainName(own) === plainName(wanted));
+    const table = tableNamed(name, tables);
     if (table !== undefined) return table;
     throw new UsageError(`--count ${name}: the test has found no such table`, {
       hint:
         tables.length > 0
-          ? `The nearest name is ${closest(wanted, [...tables])}.`
+          ? `The nearest name is ${closest(name.toLowerCase(), [...tables])}.`
           : 'It counts the tables of a database, such as that of --data postgresql.',
     });
   });
