@@ -160,8 +160,13 @@ export const withJobs = (
   const workersToCheck = hasAllRequests ? bed.roles.slice(1) : [];
   for (const role of workersToCheck) {
     if (places.some(({ worker }) => worker === role)) continue;
+    const findsJobs = profiles.some(({ jobPolls }) =>
+      jobPolls?.some(({ worker }) => worker === role),
+    );
     bed.warn(
-      `${role} sent no query for any request, so it was not tested. If it should, add a request that gives it a job, or raise --settle until that job has begun.`,
+      findsJobs
+        ? `${role} does each job in the query with which it finds that job, so the test cannot hold a job back for a race or a crash. The results of its jobs are still checked.`
+        : `${role} sent no query for any request, so it was not tested. If it should, add a request that gives it a job, or raise --settle until that job has begun.`,
     );
   }
   const evidence = {
