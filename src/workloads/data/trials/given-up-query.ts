@@ -1,7 +1,8 @@
 /**
  * Notices that the test's own hold has outlasted a timeout of the service. The job then fails as it
  * would on a slow database, and its queue or an outbox may run it again much later. Such a round has
- * injected a fault, and says nothing about a race.
+ * injected a fault, and says nothing about a race. These signs only raise the suspicion, and a round
+ * with the same hold and no rival then decides.
  */
 
 import { shareTransaction } from '../../../history/call-effects.ts';

@@ -24,7 +24,7 @@ import { pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { LostWrites } from '../../../model/lost-writes.ts';
-import type { Millis, Nanos } from '../../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { StoredParts } from '../../../testbed/stores.ts';
@@ -83,6 +83,8 @@ export type RoundTrial = Pick<
   'pair' | 'heldSide' | 'jobDeadline' | 'patience' | 'isProbe' | 'cause' | 'followUp'
 > & {
   readonly fault: DataFault;
+  /** An experiment has shown that the service does not give the query up after such a hold. */
+  readonly outlastsNoTimeout?: true;
 };
 
 type HeldQuery = SprungTrap & { readonly instance: string; readonly hold: Hold };
@@ -111,6 +113,8 @@ export class Round implements Actions {
   hasPrefetched = false;
   /** In a race, the service has given the held query up after its request was confirmed. */
   hasOutlastedTimeout = false;
+  /** In a race, the held request has failed, as it does after such a hold without any rival. */
+  failsByHoldAlone = false;
 
   readonly #context: RoundContext;
   readonly #step: string;
@@ -136,6 +140,13 @@ export class Round implements Actions {
     this.#step = step;
     this.#faultName = name;
     this.#trial = trial;
+  }
+
+  /** For how long the query was held back. Undefined if none was, or if it still is. */
+  get holdTime(): Millis | undefined {
+    const query = this.#context.bed.run.traffic.exchange(this.#held?.query.id);
+    const releasedAt = this.#releasedAt;
+    return query && releasedAt !== undefined ? nanosToMillis(releasedAt - query.at) : undefined;
   }
 
   get #latest(): AppCall {
@@ -432,7 +443,8 @@ export class Round implements Actions {
     const isOwed = profile.isAsync && this.made[0]?.returned()?.reply.outcome === 'accepted';
     if (this.#trial.fault !== 'race' || !isOwed || !query || releasedAt === undefined) return;
     const released = { query, releasedAt, wasClosed: this.#wasClosedInHold };
-    if (!wasGivenUp(released, bed.sentBy(query.by, query.at))) return;
+    if (this.#trial.outlastsNoTimeout || !wasGivenUp(released, bed.sentBy(query.by, query.at)))
+      return;
     this.hasOutlastedTimeout = true;
     const isSentAgain = async (): Promise<boolean> =>
       bed

@@ -352,3 +352,14 @@ export const scriptOfOrder = (order: SerialOrder): Script => {
     ...callsInTurn(calls.slice(1), OBSERVE),
   ];
 };
+
+/**
+ * Holds the first call of a race back for this long, without any rival. What goes wrong then is the
+ * doing of the hold, as when it outlasts a timeout of the service.
+ */
+export const scriptOfHoldAlone = (race: Script, holdTime: Millis): Script => [
+  ...race.filter((step) => step.do === 'start' && step.hold),
+  { do: 'wait', for: holdTime },
+  RELEASE,
+  FINISH,
+];

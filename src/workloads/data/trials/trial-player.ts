@@ -47,9 +47,15 @@ import { judgementOf } from './judgement.ts';
 import { awaitLateCalls } from './late-calls.ts';
 import { hasOnlyUsualWrites, hasSentVariant } from './made-calls.ts';
 import { BrokenReplayError } from './recorded-rounds.ts';
-import { type Round, UnprovedError } from './round.ts';
+import { type Round, type RoundTrial, UnprovedError } from './round.ts';
 import { RoundStarter, type SharedByRuns } from './round-starter.ts';
-import { type Script, type StoredTrial, scriptOf, scriptOfOrder } from './script.ts';
+import {
+  type Script,
+  type StoredTrial,
+  scriptOf,
+  scriptOfHoldAlone,
+  scriptOfOrder,
+} from './script.ts';
 import type { FailoverMarks, TrialOutcome } from './trial-outcome.ts';
 import {
   failuresIn,
@@ -73,7 +79,7 @@ const GIVEN_UP = 'the service gave the held query up, since the hold outlasted i
 
 interface ActiveTrial {
   readonly step: string;
-  readonly data: StoredTrial['data'];
+  readonly data: StoredTrial['data'] & Pick<RoundTrial, 'outlastsNoTimeout'>;
   readonly script: Script;
   /** Undefined if the serial check is off, or the trial is itself a serial order. */
   readonly check: SerialCheck | undefined;
@@ -285,7 +291,9 @@ export class TrialPlayer {
       if (outcome.result === 'holds' && rivalAt && !outcome.race?.rivalHeld) {
         return { result: 'absent', why: `the other request sent no ${rivalAt.shape}` };
       }
-      if (outcome.result === 'holds') return { ...outcome, ...this.#warningsOf(playing, ended) };
+      if (outcome.result === 'holds') {
+        return { ...outcome, ...(await this.#warningsOf(playing, ended)) };
+      }
       const { hasCaughtBackground, hasPrefetched } = ended.round;
       const isWasted = (hasCaughtBackground || hasPrefetched) && 'isVacuous' in outcome;
       if (!isWasted || this.#starter.isCold) return outcome;
@@ -312,6 +320,10 @@ export class TrialPlayer {
     const isLostWrite = playing.data.fault === LOST_WRITE;
     let ended = await (isLostWrite ? this.#playLostWrite(playing) : this.#playRound(playing));
     if (playing.data.isProbe) return ended;
+    if (ended && (await this.#wasNoTimeout(playing, ended.round))) {
+      const data = { ...playing.data, outlastsNoTimeout: true } as const;
+      return this.#playWithoutStrays({ ...playing, data });
+    }
     // A trial with a `cause` repeats a race that has failed already, so it needs no second round.
     const unconfirmedAnswer = playing.data.cause ? undefined : ended?.serial;
     if (unconfirmedAnswer?.mayBeStray && !ended?.round.failure && !this.#starter.isCold) {
@@ -321,6 +333,37 @@ export class TrialPlayer {
     }
     if (ended) this.#recordSerialAnswer(playing, ended);
     return ended;
+  }
+
+  /** Repeats the hold of a race without its rival. Undefined if that is not possible. */
+  async #holdAlone({ step, data, script }: ActiveTrial, race: Round): Promise<Round | undefined> {
+    const { holdTime } = race;
+    if (holdTime === undefined || this.#starter.isCold) return undefined;
+    const alone = scriptOfHoldAlone(script, holdTime);
+    const round = await this.#starter.start(`${step}-serial`, alone, data);
+    const hasHeldQueryCome = await playScript(alone, round);
+    this.#starter.lateWrites.watchFrom(this.#bed.now);
+    return hasHeldQueryCome ? round : undefined;
+  }
+
+  /** Whether a job that seems to have met a timeout has given its query up only for its rival. */
+  async #wasNoTimeout(playing: ActiveTrial, race: Round): Promise<boolean> {
+    if (!race.hasOutlastedTimeout || race.failure) return false;
+    return (await this.#holdAlone(playing, race))?.hasOutlastedTimeout === false;
+  }
+
+  /** Where the hold cannot be repeated, a request that has failed before the release counts. */
+  async #failsByHoldAlone(playing: ActiveTrial, round: Round): Promise<boolean> {
+    const failureOf = ({ made }: Round) => {
+      const returned = made[0]?.returned();
+      return returned?.reply.outcome === 'unknown' ? returned : undefined;
+    };
+    const failure = failureOf(round);
+    if (!failure || round.holdTime === undefined) return false;
+    const alone = await this.#holdAlone(playing, round);
+    return alone
+      ? failureOf(alone)?.reply.inShort === failure.reply.inShort
+      : failure.at < (round.race?.releasedAt ?? 0);
   }
 
   #playLostWrite({ step, data, script, check }: ActiveTrial): Promise<EndedRound> {
@@ -432,13 +475,15 @@ export class TrialPlayer {
   }
 
   /** A probe skips the experiments that may explain a difference, so it gives no warning. */
-  #warningsOf(
-    { data, check }: ActiveTrial,
+  async #warningsOf(
+    playing: ActiveTrial,
     { round, serial }: EndedRound,
-  ): { warnings?: TrialWarning[] } {
+  ): Promise<{ warnings?: TrialWarning[] }> {
+    const { data, check } = playing;
     const { fault, pair = ONLY_PAIR, isProbe } = data;
     const { race } = round;
     if (!race || isProbe) return {};
+    round.failsByHoldAlone = fault === 'race' && (await this.#failsByHoldAlone(playing, round));
     const failures =
       fault === 'race'
         ? failuresIn(round, this.#profile, (side) => check?.failsInTurn(pair, side))

@@ -24,3 +24,15 @@ it.for([
   const round = { made: [call] } as unknown as Round;
   expect(failuresIn(round, profileOf([]), () => false)).toHaveLength(count);
 });
+
+it('does not blame the overlap for a failure that the hold alone causes', () => {
+  const callOf = (side: number) => ({
+    side,
+    requestIndex: 0,
+    returned: () => ({ reply: { outcome: 'unknown', inShort: '500', steps: [] } }),
+    possibleQueries: () => [],
+  });
+  const made = [callOf(1), callOf(2)];
+  const round = { made, failsByHoldAlone: true } as unknown as Round;
+  expect(failuresIn(round, profileOf([]), () => false)).toMatchObject([{ failedCall: made[1] }]);
+});

@@ -150,11 +150,12 @@ const errorLocatorOf = (bed: DataBed, call: AppCall): TrialWarning['locateError'
  * check.
  */
 export const failuresIn = (
-  { race, made }: Round,
+  { race, made, failsByHoldAlone }: Round,
   profile: CallProfile,
   failsInTurn: (side: Side) => boolean | undefined,
 ): BlamedWarning[] =>
   made.slice(0, 2).flatMap((call, index) => {
+    if (index === 0 && failsByHoldAlone) return [];
     const name = race?.names?.[index];
     const otherName = race?.names?.[1 - index];
     const ownProfile = profilesIn(profile)[call.requestIndex] ?? profile;
