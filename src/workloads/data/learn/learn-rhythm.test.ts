@@ -4,11 +4,11 @@ import { EMPTY, recorded, redis, type Sent, sql } from '../../../history/exchang
 import { type Millis, millisToNanos } from '../../../model/time.ts';
 import { longestWaitForPoll } from './learn-rhythm.ts';
 
-const sentAt = (time: Millis, query: Sent): Sent => ({
-  ...query,
-  at: millisToNanos(time),
-  reply: { ...query.reply, at: millisToNanos(time) },
-});
+const sentAt = (time: Millis, query: Sent): Sent => {
+  const at = millisToNanos(time);
+  const reply = { text: '1', ...query.reply, at };
+  return { ...query, at, reply };
+};
 
 it('allows for the period of each poll through which the work passes', () => {
   const queries = recorded(
