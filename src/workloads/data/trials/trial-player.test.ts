@@ -1,0 +1,39 @@
+import { expect, it, vi } from 'vitest';
+import { profileOf } from '../service.fixture.ts';
+import type { RoundTrial } from './round.ts';
+import type { Script, StoredTrial } from './script.ts';
+import { TrialPlayer } from './trial-player.ts';
+
+const start = vi.hoisted(() => vi.fn());
+
+vi.mock('./round-starter.ts', () => ({
+  RoundStarter: class {
+    readonly start = start;
+    readonly lateWrites = { watchFrom: () => {}, stopWatching: () => {} };
+  },
+}));
+vi.mock('./interpreter.ts', () => ({ playScript: async () => true, plannedCallsOf: () => [] }));
+vi.mock('./late-calls.ts', () => ({ awaitLateCalls: async () => {} }));
+
+const AT = { node: 'data', shape: 'UPDATE stock', count: 1, role: 'write' } as const;
+
+const playRace = () => {
+  const bed = { options: {}, workers: [], invariants: {}, wallClock: () => 0 };
+  const parts = [{ bed }, { profile: profileOf([AT]) }, { begin: { topology: 'single' } }, {}];
+  const player = new TrialPlayer(
+    ...(parts as unknown as ConstructorParameters<typeof TrialPlayer>),
+  );
+  return player.play('race-1', { data: { fault: 'race', at: AT } } as StoredTrial);
+};
+
+it.for([
+  ['also without its rival', true, 'absent'],
+  ['only beside its rival', false, 'holds'],
+] as const)('judges a race whose job rolls back %s', async ([, rollsBackAlone, result]) => {
+  start.mockImplementation(async (_step: string, script: Script, trial: RoundTrial) => {
+    const hasRival = script.filter((step) => step.do === 'start').length > 1;
+    const hasOutlastedTimeout = !trial.outlastsNoTimeout && (hasRival || rollsBackAlone);
+    return { made: [], brokenInvariants: [], holdTime: 1_500, hasOutlastedTimeout };
+  });
+  expect(await playRace()).toMatchObject({ result });
+});
