@@ -77,6 +77,6 @@ export const longestBlockadeIn = (record: FailoverRecord, to: Nanos): Blockade |
 export const blockadeInWords = (blockade: Blockade | undefined): string[] =>
   blockade
     ? [
-        `${keyInProse(blockade.key)} stayed locked for ${span(blockade.from, blockade.to)}, and kept requests out`,
+        `the key ${keyInProse(blockade.key)} stayed locked for ${span(blockade.from, blockade.to)}, and kept requests out`,
       ]
     : [];
