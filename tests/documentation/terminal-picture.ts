@@ -59,7 +59,10 @@ export const terminal = async (
   const page = await browser.newPage({ viewport: { width: 1_400, height: 800 } });
   const lines = text.split(/\r?\n/).map((line) => colored(line, shade));
   await page.setContent(
-    `<pre style="display:inline-block;margin:0;padding:16px;background:${background};color:${color};font:13px/1.35 'DejaVu Sans Mono',monospace">${lines.join('\n').replace(/^\s*\n/, '').trimEnd()}</pre>`,
+    `<pre style="display:inline-block;margin:0;padding:16px;background:${background};color:${color};font:13px/1.35 'DejaVu Sans Mono',monospace">${lines
+      .join('\n')
+      .replace(/^\s*\n/, '')
+      .trimEnd()}</pre>`,
   );
   await page.locator('pre').screenshot({ path: join(PICTURES, `${name}.png`) });
 };

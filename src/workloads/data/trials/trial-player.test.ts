@@ -1,10 +1,17 @@
-import { expect, it, vi } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import { profileOf } from '../service.fixture.ts';
 import type { RoundTrial } from './round.ts';
 import type { Script, StoredTrial } from './script.ts';
 import { TrialPlayer } from './trial-player.ts';
 
-const start = vi.hoisted(() => vi.fn());
+// The test files share their modules, so this one needs its own copies, and must leave none behind.
+const start = vi.hoisted(() => {
+  vi.resetModules();
+  return vi.fn();
+});
+afterAll(() => {
+  vi.resetModules();
+});
 
 vi.mock('./round-starter.ts', () => ({
   RoundStarter: class {
