@@ -8,24 +8,22 @@ import { DATA_NODE } from '../model/data.ts';
 import { failoverNameOf } from '../model/failovers.ts';
 import type { Story } from '../model/scenario.ts';
 import { hasAbility, type TopologyKind } from '../model/topology.ts';
-import { clusterRequirements } from '../run/planning/cluster-requirements.ts';
+import { planServers } from '../run/planning/cluster-requirements.ts';
 import type { RunPlan } from '../run/planning/plan-run.ts';
 import { recoveryScenario } from '../run/planning/recovery-scenario.ts';
 import { withDataServer } from '../servers/data-server.ts';
 import { readServerCommands } from '../servers/kinds/other/server-command.ts';
-import { lockNodesOf, replicatedDataNodesOf } from '../servers/lock-nodes.ts';
+import { lockNodesOf, nodesOfServer } from '../servers/lock-nodes.ts';
 import { readComposeFile } from '../servers/runtime/compose/file.ts';
-import { planCluster } from '../servers/runtime/compose/plan-cluster.ts';
 import { composePath } from '../servers/runtime/package-root.ts';
 import { chooseApplicationStack } from '../servers/runtime/stack/application-stack.ts';
 import { after, built, projectOf } from '../servers/runtime/stack/stack.fixture.ts';
-import { withUsersServers } from '../testbed/deployment.ts';
-import { stackRedisOf, type UsersServers } from '../testbed/users-servers.ts';
-import type { DataService } from '../workloads/data/data-service.ts';
+import type { UsersServers } from '../testbed/users-servers.ts';
+import { dataWorkload } from '../workloads/data/data-workload.ts';
 import { planLostWrites } from '../workloads/data/lost-writes/plan-lost-writes.ts';
 import { storyOfCases, topologyOfCases } from '../workloads/data/plan/plan-data.ts';
 import { type FaultPlan, planFault } from '../workloads/data/plan/plan-faults.ts';
-import { place, profileOf } from '../workloads/data/service.fixture.ts';
+import { place, profileOf, serviceOn } from '../workloads/data/service.fixture.ts';
 import { chooseFailovers } from './test/recovery/choose-failovers.ts';
 
 interface Naming {
@@ -118,22 +116,15 @@ const NAMINGS: Readonly<Record<string, Naming>> = {
   },
 };
 
-const serviceOf = ({ on, data, usersServers }: Naming): DataService => ({
-  source: { kind: 'program', command: ['shop'], ...(data && { data }) },
-  on,
-  stack: stackRedisOf(usersServers),
-  ttl: 2_000,
-});
+const serviceOf = ({ on, data, usersServers }: Naming) => serviceOn(on, data, usersServers);
 
 /** One line for the nodes, and one for each network namespace. */
 const serversInWords = (naming: Naming, topology: TopologyKind, story: Story): string => {
   const needs = { nodesWithOwnLinks: [], contenders: [] };
-  const run = { topology, story, needs, workload: {} } as unknown as RunPlan;
+  const workload = dataWorkload(serviceOf(naming));
+  const run = { topology, story, needs, workload } as unknown as RunPlan;
   const deployment = { mode: 'docker', usersServers: naming.usersServers } as const;
-  const plan = withDataServer(
-    withUsersServers(planCluster(COMPOSE, clusterRequirements(run)), deployment, topology),
-    naming.data,
-  );
+  const plan = withDataServer(planServers(run, COMPOSE, deployment), naming.data);
   const nodes = [...plan.nodes, ...(plan.dataNode ? [plan.dataNode] : [])].map(
     ({ name, role, port, stackService, access }) =>
       [name, role, port, stackService && `service ${stackService}`, access && 'login']
@@ -146,7 +137,9 @@ const serversInWords = (naming: Naming, topology: TopologyKind, story: Story): s
     );
     return `${name}: ${routes.sort().join(', ')}; ports ${ports.toSorted().join(' ')}`;
   });
-  const targets = plan.dataTopology ? replicatedDataNodesOf(plan) : lockNodesOf(plan, undefined);
+  const targets = plan.namedServers?.length
+    ? nodesOfServer(plan, story.recovery.server)
+    : lockNodesOf(plan, undefined);
   return [nodes.sort().join(', '), `faults hit ${targets.join(' ')}`, ...namespaces]
     .map((line) => `      ${line}`)
     .join('\n');
@@ -173,7 +166,13 @@ const lostLockOn = (node: string, fault: 'failover' | 'restart', naming: Naming)
 
 const lostWriteOn = (node: string, mayStandbyLag: boolean, naming: Naming): FaultPlan => {
   const service = serviceOf(naming);
-  if (!hasAbility(service.on, 'replication') && !service.stack?.failsOver) return { cases: [] };
+  if (
+    !service.servers.some(
+      ({ failingTopology, isOnRequest }) =>
+        failingTopology && !isOnRequest && hasAbility(failingTopology, 'replication'),
+    )
+  )
+    return { cases: [] };
   const profile = profileOf([place('command', { node, touches: ['orders'] })]);
   return planLostWrites(profile, service, mayStandbyLag);
 };

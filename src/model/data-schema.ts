@@ -58,6 +58,7 @@ export const dataTrialSchema = z.strictObject({
   holdsFor: time.optional(),
   jobDeadline: time.optional(),
   laggingReplica: z.string().optional(),
+  // Stored trials may have it. It is not read, since `recovery.server` of their story says the same.
   replicatedServer: z.string().optional(),
   afterJob: flag,
   followUp: z.enum(FOLLOW_UPS).optional(),

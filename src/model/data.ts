@@ -15,16 +15,11 @@ import { type RepeatedCall, WORK_NODE } from './work-route.ts';
 
 /** The name of the server of `--data`. */
 export const DATA_NODE = 'data';
+export const DATA_PORT = 16_499;
 
 /** The databases that the test can start. `--data` also takes Redis, or a start command. */
 export const DATABASES = ['postgresql', 'mysql', 'mongodb'] as const;
 export type Database = (typeof DATABASES)[number];
-
-/** The topology in which the server of `--data` fails over. The others have no replica here. */
-export const replicatedTopologyOf = (data: string | undefined): TopologyKind | undefined => {
-  if (data === 'postgresql') return 'postgresql';
-  return data === 'redis' ? 'managed' : undefined;
-};
 
 /**
  * Whether the application's data is on the server of `--data`, where no fault of the lock's server
@@ -227,8 +222,6 @@ export interface DataTrial {
   readonly jobDeadline?: Millis;
   /** Only this replica lags, and it is the one that takes over. Default: all replicas lag. */
   readonly laggingReplica?: string;
-  /** The Redis of the user's compose file that gets a replica for this trial, and fails over. */
-  readonly replicatedServer?: string;
   /** In a trial `lost-write`, the primary dies after the request's job, and not while that waits. */
   readonly afterJob?: true;
   /** Read it through `followUpOf`, which knows the default of each fault. */

@@ -61,25 +61,11 @@ export interface FailoverCase {
   /** The server of `--data`, or one of the user's several. Absent for the servers of `--on`. */
   readonly server?: string;
   /**
-   * The topology of the failing server. Set for a Redis of a compose file, and if both `--on` and
-   * `--data` can fail over.
+   * The topology of the failing server. Set if that gets its replica only for this run, and if
+   * several servers can fail over.
    */
   readonly failingTopology?: TopologyKind;
 }
-
-/** Set if the server of `--data` fails over in this run, and therefore has a replica. */
-export const dataTopologyOf = ({
-  server,
-  failingTopology,
-}: Partial<FailoverCase>): TopologyKind | undefined =>
-  server === DATA_NODE ? failingTopology : undefined;
-
-/** Set if a Redis of the user's compose file fails over in this run, and therefore has a replica. */
-export const replicatedServerOf = ({
-  server,
-  failingTopology,
-}: Partial<FailoverCase>): string | undefined =>
-  failingTopology && server !== DATA_NODE ? server : undefined;
 
 /** How reports store a case, such as `killed` or `closed-db`. */
 export type FailoverName = FailoverId | `${FailoverId}-${string}`;
@@ -111,12 +97,8 @@ export const failoverInWords = ({
     return text.replace(/^its/, (its) => owner ?? its);
   }
   // A compose file may have several Redis servers, so they go by the names of their services.
-  const owner =
-    replicatedServerOf({
-      ...(server && { server }),
-      ...(failingTopology && { failingTopology }),
-    }) ??
-    ((failingTopology ?? server) && (productName ?? serverName));
+  const isService = failingTopology && server !== undefined && server !== DATA_NODE;
+  const owner = isService ? server : (failingTopology ?? server) && (productName ?? serverName);
   return owner ? text.replace(/\b(?=primary|election|failover)/, () => `${owner} `) : text;
 };
 

@@ -23,9 +23,9 @@ export const clientsFor = (on: TopologyKind): ClientSupport => {
 const dataAddressOf = async (servers: LockServers, open: Open): Promise<Address | undefined> => {
   const { data, replicatedData, refusesWhileDead } = servers;
   if (!replicatedData) return data;
-  const ofData = { ...replicatedData.servers, ...(refusesWhileDead && { refusesWhileDead }) };
+  const pair = { ...replicatedData.servers, ...(refusesWhileDead && { refusesWhileDead }) };
   const { hostname, port } = new URL(
-    (await clientsFor(replicatedData.on).addresses(ofData, open)).url,
+    (await clientsFor(replicatedData.on).addresses(pair, open)).url,
   );
   return { host: hostname, port: Number(port) };
 };

@@ -39,11 +39,6 @@ export interface Cluster extends AsyncDisposable {
    * other servers.
    */
   readonly shards?: readonly Shard[];
-  /**
-   * Set if the server of `--data` fails over in this run. It is the same cluster as the faults see
-   * it, in which `lockNodes` and `succession` are those of that server.
-   */
-  readonly ofData?: Cluster | undefined;
   /** Prepares the servers again after all have lost their data. Undefined if they need no setup. */
   setup?: Setup | undefined;
   readonly ledger: Address;
@@ -54,6 +49,11 @@ export interface Cluster extends AsyncDisposable {
   readonly addresses: ReadonlyMap<string, Endpoint>;
   /** The servers that may keep the lock's keys. */
   readonly lockNodes: readonly Node[];
+  /**
+   * The same cluster as the faults on one server see it: `lockNodes` and `succession` are those of
+   * that server. It is this cluster for the default server, and for one without a replica.
+   */
+  server(name: string | undefined): Cluster;
   /** @throws InfrastructureError if there is no node of that name */
   node(name: string): Node;
   withRole(...roles: readonly NodeRole[]): Node[];
@@ -80,9 +80,9 @@ export interface Cluster extends AsyncDisposable {
   /** Opens a probe, which closes with the cluster at the latest. */
   probe(link: Link): Probe;
   /**
-   * Whether this Redis or PostgreSQL takes a write of the test over a new connection through the
-   * contender's link. It answers within two seconds, and the proxy records nothing. False for other
-   * kinds of server.
+   * Whether this node takes a write of the test over a new connection through the contender's link.
+   * It answers within two seconds, and the proxy records nothing. False if its kind has no
+   * `takesWrite`.
    */
   takesWrite(node: string, contender: string): Promise<boolean>;
   /** Whether a node, or the server of `--data`, answers the test. Nothing is written to it. */

@@ -5,7 +5,7 @@
  * for it instead. The file also plans the standalone databases of `--on`.
  */
 
-import { DATA_NODE, type StandaloneDatabase } from '../model/data.ts';
+import { DATA_NODE, DATA_PORT, type StandaloneDatabase } from '../model/data.ts';
 import { PRODUCTS, type Product } from '../model/topology.ts';
 import { commandNode } from './kinds/other/server-command.ts';
 import { STORE_PRODUCTS } from './products.ts';
@@ -14,8 +14,6 @@ import { type ComposeService, readComposeFile } from './runtime/compose/file.ts'
 import { servicePlan } from './runtime/compose/plan-cluster.ts';
 import { composePath } from './runtime/package-root.ts';
 import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
-
-export const DATA_PORT = 16_499;
 
 /** Plans a database from our docker-compose.yml under another name, network namespace and port. */
 const planDatabase = (
@@ -55,7 +53,8 @@ export const useDatabase = (plan: ClusterPlan, database: StandaloneDatabase): Cl
  */
 export const withDataServer = (plan: ClusterPlan, data: string | undefined): ClusterPlan => {
   const [first, ...otherNamespaces] = plan.namespaces;
-  if (data === undefined || plan.dataTopology || !first) return plan;
+  const hasReplica = plan.namedServers?.some(({ name }) => name === DATA_NODE);
+  if (data === undefined || hasReplica || !first) return plan;
   const database = PRODUCTS.find((name) => name === data);
   const node = planDatabase(database ?? 'postgresql', {
     name: DATA_NODE,

@@ -4,16 +4,16 @@ import { mayStore, shardsOf } from './kinds/redis-cluster/shards.ts';
 import type { LockKeySpec } from './links/proxy/lock-keys.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
 
-/** The primary and the replica of `--data`. Empty unless that server fails over in this run. */
-export const replicatedDataNodesOf = ({ nodes, dataTopology }: ClusterPlan): string[] => {
-  const roles = dataTopology ? ARRANGEMENTS[dataTopology].roles : [];
-  return nodes.filter(({ role }) => roles.includes(role)).map(({ name }) => name);
+/** The primary and the replica of a named server. Empty unless it has a replica in this run. */
+export const nodesOfServer = (plan: ClusterPlan, server: string | undefined): string[] => {
+  const topology = plan.namedServers?.find(({ name }) => name === server)?.topology;
+  const roles = topology ? ARRANGEMENTS[topology].roles : [];
+  return plan.nodes.filter(({ role }) => roles.includes(role)).map(({ name }) => name);
 };
 
 /**
- * These are all servers that store keys, except for those of `--data`, and for the shards of a Redis
- * Cluster that cannot have one of `keys`. Without `keys`, the lock is taken to use `LOCK_KEY`. If a
- * Redis of the user's stack fails over, they are only that server and its replica.
+ * These are all nodes that store keys, except for those of named servers, and for the shards of a
+ * Redis Cluster that cannot have one of `keys`. Without `keys`, the lock is taken to use `LOCK_KEY`.
  */
 export const lockNodesOf = (plan: ClusterPlan, keys: LockKeySpec | undefined): string[] => {
   const ofOtherShards = shardsOf(plan.nodes).flatMap((shard, index) => {
@@ -22,10 +22,8 @@ export const lockNodesOf = (plan: ClusterPlan, keys: LockKeySpec | undefined): s
       : index === 0;
     return isRelated ? [] : shard.nodes;
   });
-  const besideReplicated = plan.replicatedServer
-    ? plan.nodes.filter(({ role }) => role === 'other').map(({ name }) => name)
-    : [];
-  const unrelatedNodes = [...ofOtherShards, ...replicatedDataNodesOf(plan), ...besideReplicated];
+  const ofNamedServers = (plan.namedServers ?? []).flatMap(({ name }) => nodesOfServer(plan, name));
+  const unrelatedNodes = [...ofOtherShards, ...ofNamedServers];
   return [...plan.nodes, ...plan.externalNodes]
     .filter(({ name, role }) => KEY_STORING_ROLES.includes(role) && !unrelatedNodes.includes(name))
     .map(({ name }) => name);

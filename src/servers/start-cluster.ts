@@ -8,7 +8,7 @@ import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { ObservedKey } from '../model/event.ts';
 import { list } from '../model/phrases.ts';
 import type { Millis } from '../model/time.ts';
-import type { Address, Endpoint, NodeRole } from '../model/topology.ts';
+import { type Address, ARRANGEMENTS, type Endpoint, type NodeRole } from '../model/topology.ts';
 import { checkReachable } from './check-reachable.ts';
 import type { Cluster, Node, Shard } from './cluster.ts';
 import type { ReadyServers, StartContext, StartedKind } from './kind.ts';
@@ -19,9 +19,9 @@ import { kindOf, startedKindsOf } from './kinds.ts';
 import { knownServersOf } from './known-servers.ts';
 import { type ClientLink, type Link, type NamespaceLinks, openLinks } from './links/links.ts';
 import type { LockKeySpec } from './links/proxy/lock-keys.ts';
-import { lockNodesOf, replicatedDataNodesOf } from './lock-nodes.ts';
+import { lockNodesOf, nodesOfServer } from './lock-nodes.ts';
 import { STORE_PRODUCTS } from './products.ts';
-import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
+import type { ClusterPlan, ExternalNode, NodePlan, ServerPlan } from './runtime/plan.ts';
 import type { Program } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import type { Probe, Server } from './server.ts';
@@ -152,16 +152,21 @@ export const startCluster = async ({
     const stackAddresses = await StackAddresses.of(plan.nodes, runtime);
     const dataServer = openDataLink?.();
     const shared = { runtime, plan, nodes, namespaces, dataServer, stackAddresses };
-    const dataNodes = replicatedDataNodesOf(plan);
-    const isOfData = ([kind]: (typeof ready)[number]): boolean =>
-      withRole(...kind.roles).some(({ name }) => dataNodes.includes(name));
+    // Each server of a run is of another kind, so a kind's succession belongs to one of them.
+    const serverOfKind = ({ roles }: StartedKind) =>
+      plan.namedServers?.find(({ topology }) =>
+        ARRANGEMENTS[topology].roles.some((role) => roles.includes(role)),
+      );
+    const namedServers = (plan.namedServers ?? []).map((server) => {
+      const lockNodes = nodesOfServer(plan, server.name);
+      const ofServer = ready.filter(([kind]) => serverOfKind(kind) === server);
+      return { ...server, view: new StartedCluster({ ...shared, lockNodes, ready: ofServer }) };
+    });
     return new StartedCluster({
       ...shared,
       lockNodes: lockNodesOf(plan, keys),
-      ready: ready.filter((servers) => !isOfData(servers)),
-      ofData:
-        plan.dataTopology &&
-        new StartedCluster({ ...shared, lockNodes: dataNodes, ready: ready.filter(isOfData) }),
+      ready: ready.filter(([kind]) => !serverOfKind(kind)),
+      namedServers,
     });
   } catch (cause) {
     failed.abort(cause);
@@ -274,6 +279,8 @@ const waitForAnswer = async (
   );
 };
 
+type NamedServer = ServerPlan & { readonly view: StartedCluster };
+
 interface StartedClusterOptions {
   readonly runtime: Runtime;
   readonly plan: ClusterPlan;
@@ -284,7 +291,7 @@ interface StartedClusterOptions {
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
   readonly dataServer: Server | undefined;
   readonly stackAddresses: StackAddresses;
-  readonly ofData?: StartedCluster | undefined;
+  readonly namedServers?: readonly NamedServer[];
 }
 
 class StartedCluster implements Cluster {
@@ -296,7 +303,7 @@ class StartedCluster implements Cluster {
   readonly succession?: NonNullable<Cluster['succession']>;
   readonly shards?: readonly Shard[];
   readonly lockNodes: readonly Node[];
-  readonly ofData: StartedCluster | undefined;
+  readonly #namedServers: readonly NamedServer[];
   readonly #plan: ClusterPlan;
   readonly #namespaces: readonly NamespaceLinks[];
   readonly #ready: readonly ReadyServers[];
@@ -314,9 +321,9 @@ class StartedCluster implements Cluster {
     ready,
     dataServer,
     stackAddresses,
-    ofData,
+    namedServers = [],
   }: StartedClusterOptions) {
-    this.ofData = ofData;
+    this.#namedServers = namedServers;
     this.runtime = runtime;
     this.nodes = nodes;
     this.links = namespaces.flatMap(({ links }) => links);
@@ -332,7 +339,7 @@ class StartedCluster implements Cluster {
     this.#ready = ready.map(([, servers]) => servers);
     this.#supervisions = this.#ready.flatMap((servers) => servers.supervise?.() ?? []);
     this.versions = {
-      ...ofData?.versions,
+      ...Object.assign({}, ...namedServers.map(({ view }) => view.versions)),
       ...Object.fromEntries(
         ready.flatMap(([{ name }, { version }]) =>
           version === undefined ? [] : [[name, version]],
@@ -348,6 +355,10 @@ class StartedCluster implements Cluster {
     const succession =
       shards[0]?.succession ?? this.#ready.find((servers) => servers.succession)?.succession;
     if (succession) this.succession = succession;
+  }
+
+  server(name: string | undefined): Cluster {
+    return this.#namedServers.find((server) => server.name === name)?.view ?? this;
   }
 
   node(name: string): Node {
@@ -399,27 +410,34 @@ class StartedCluster implements Cluster {
       : this.clientLinks.filter(({ from }) => from === 'contenders');
   }
 
+  #has(node: string): boolean {
+    return this.lockNodes.some(({ name }) => name === node);
+  }
+
   serversFor(contender: string): ReturnType<Cluster['serversFor']> {
-    const { ofData } = this;
-    const { dataNode, dataTopology: on } = this.#plan;
-    const usedLinks = this.#linksOf(contender).filter(
-      ({ to }) => !ofData?.lockNodes.some(({ name }) => name === to),
-    );
-    const lockNodeNames = new Set(this.lockNodes.map(({ name }) => name));
+    const { dataNode, nodes } = this.#plan;
+    // The program knows each server of a stack by its name, and any other named one as `{data}`.
+    const isInStack = ({ view }: NamedServer): boolean =>
+      nodes.some(({ name, stack }) => stack && view.#has(name));
+    const views = [this, ...this.#namedServers.filter(isInStack).map(({ view }) => view)];
+    const data = this.#namedServers.find((server) => !isInStack(server));
+    const dataNodes = nodesOfServer(this.#plan, data?.name);
+    const usedLinks = this.#linksOf(contender).filter(({ to }) => !dataNodes.includes(to));
+    const replicatedData = data && { on: data.topology, servers: data.view.serversFor(contender) };
     return Object.assign(
       {
         nodes: usedLinks
-          .filter(({ to }) => lockNodeNames.has(to) || this.node(to).role === 'other')
+          .filter(({ to }) => views.some((view) => view.#has(to)))
           .map((link) => ({ name: link.to, address: link.address })),
         ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
-        ...(ofData && on && { replicatedData: { on, servers: ofData.serversFor(contender) } }),
+        ...(replicatedData && { replicatedData }),
         // Defaults. A kind that needs more, such as Redis with Sentinel, overrides them below.
         sentinels: [],
         natMap: {},
         announced: this.#stackAddresses.announced(usedLinks),
         known: knownServersOf(this.#plan),
       },
-      ...this.#ready.map((servers) => servers.lockServers?.(usedLinks)),
+      ...views.flatMap((view) => view.#ready.map((servers) => servers.lockServers?.(usedLinks))),
     );
   }
 
@@ -476,14 +494,14 @@ class StartedCluster implements Cluster {
     );
   }
 
-  /** Ends what this view of the cluster does not share with the other. */
+  /** Ends what this view of the cluster does not share with the others. */
   async #stopWatching(): Promise<void> {
     for (const supervision of this.#supervisions) supervision[Symbol.dispose]();
     await Promise.all(this.#probes.map((probe) => probe[Symbol.asyncDispose]()));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const views: StartedCluster[] = this.ofData ? [this, this.ofData] : [this];
+    const views = [this, ...this.#namedServers.map(({ view }) => view)];
     await Promise.all([
       ...views.map((view) => view.#stopWatching()),
       disconnect([...this.nodes.values()]),

@@ -7,18 +7,15 @@
 
 import { UsageError } from '../model/errors.ts';
 import type { StoredOptions } from '../model/stored-options.ts';
-import { hasAbility, type TopologyKind } from '../model/topology.ts';
+import type { TopologyKind } from '../model/topology.ts';
 import { useDatabase } from '../servers/data-server.ts';
 import { useServerCommands } from '../servers/kinds/other/server-command.ts';
-import { useStack } from '../servers/kinds/other/use-stack.ts';
 import type { ExternalServer } from '../servers/kinds/redis/external/external-server.ts';
 import { useExternalServers } from '../servers/kinds/redis/external/use-external-servers.ts';
-import { useStackPair } from '../servers/kinds/redis/managed/use-stack-pair.ts';
-import { soleRedisOf, useStackRedis } from '../servers/kinds/redis/use-stack-redis.ts';
 import { engineAnswers } from '../servers/runtime/docker/engine.ts';
 import type { ClusterPlan } from '../servers/runtime/plan.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
-import { redisServersIn, type Stack } from '../servers/runtime/stack/stack.ts';
+import { useStack } from '../servers/use-stack.ts';
 import { chooseMode, type InfraChoice, type ModeContext } from './choose-mode.ts';
 import { externalServersOf, type UsersServers } from './users-servers.ts';
 
@@ -36,22 +33,6 @@ export interface Deployment {
   readonly storedOptions?: StoredOptions | undefined;
 }
 
-const withStack = (plan: ClusterPlan, stack: Stack, topology: TopologyKind): ClusterPlan => {
-  // A lock that was seen on the stack's only Redis is tested as on a Redis of ours.
-  const soleRedis = hasAbility(topology, 'redis') ? soleRedisOf(stack) : undefined;
-  if (soleRedis) return useStackRedis(plan, stack, soleRedis);
-  if (plan.replicatedServer === undefined) return useStack(plan, stack);
-  const replicated = redisServersIn(stack).find(({ name }) => name === plan.replicatedServer);
-  if (!replicated) {
-    throw new UsageError(
-      `${stack.project.file}: this run fails over the Redis ${plan.replicatedServer}, which is not among its servers`,
-      { hint: 'Name the same compose file as for the original run.' },
-    );
-  }
-  const withReplica = { ...stack, replicated };
-  return useStackPair(useStack(plan, withReplica), withReplica, 'of-services');
-};
-
 /** Replaces our lock servers in a plan with the user's, if there are any. */
 export const withUsersServers = (
   plan: ClusterPlan,
@@ -64,7 +45,7 @@ export const withUsersServers = (
     case 'external':
       return useExternalServers(plan, usersServers.servers, mode);
     case 'compose':
-      return withStack(plan, usersServers, topology);
+      return useStack(plan, usersServers, topology);
     case 'database':
       return useDatabase(plan, usersServers.servers[0].name);
     case 'commands':

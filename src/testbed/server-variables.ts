@@ -4,10 +4,10 @@
  * would otherwise migrate and empty the database whose address is in the developer's shell.
  */
 
-import { DATA_NODE, replicatedTopologyOf } from '../model/data.ts';
+import { DATA_NODE } from '../model/data.ts';
 import { placeholderNamesIn } from '../model/placeholder.ts';
 import { runsInContainers } from '../model/roles.ts';
-import { hasAbility, PRODUCTS, type TopologyKind } from '../model/topology.ts';
+import { hasAbility, productOfOn, type TopologyKind } from '../model/topology.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 import { postgresVariables } from '../servers/kinds/postgresql/clients.ts';
 import { clientsOf } from '../servers/kinds.ts';
@@ -31,14 +31,13 @@ const topologyVariablesOf = (on: TopologyKind): string[] => {
 };
 
 /** The variables of the databases of `--on mysql`, `--on mongodb` and `--data`, as templates. */
-const databaseVariablesOf = ({ nodes, dataNode, dataTopology }: ClusterPlan): Variables => {
-  const ofOn = nodes.find(({ database }) => database)?.database;
-  const ofData = dataTopology
-    ? PRODUCTS.find((product) => replicatedTopologyOf(product) === dataTopology)
-    : dataNode?.database;
+const databaseVariablesOf = ({ nodes, dataNode, namedServers }: ClusterPlan): Variables => {
+  const first = nodes.find(({ database }) => database)?.database;
+  const replicated = namedServers?.find(({ name }) => name === DATA_NODE);
+  const second = dataNode?.database ?? productOfOn(replicated?.topology);
   return {
-    ...(ofOn && databaseVariables(ofOn, '{host}', '{port}')),
-    ...(ofData && databaseVariables(ofData, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`)),
+    ...(first && databaseVariables(first, '{host}', '{port}')),
+    ...(second && databaseVariables(second, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`)),
   };
 };
 
@@ -53,11 +52,8 @@ export const serverVariableNames = (on: TopologyKind, plan: ClusterPlan): string
 
 /** Whether the value has a placeholder of a server, or the host name of a service of the stack. */
 const namesServerOf = (plan: ClusterPlan, variable: Variables): boolean => {
-  const { nodes, dataNode, dataTopology } = plan;
-  const servers = [
-    ...nodes.map(({ name }) => name),
-    ...(dataNode || dataTopology ? [DATA_NODE] : []),
-  ];
+  const { nodes, dataNode, namedServers = [] } = plan;
+  const servers = [nodes, dataNode ?? [], namedServers].flat().map(({ name }) => name);
   const placeholders = serverPlaceholders(servers, true);
   const hostNames = inStack(nodes).flatMap(({ server }) => server.hostNames);
   // A value that is passed by its name is no template, even if it has braces.

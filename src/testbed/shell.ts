@@ -119,7 +119,7 @@ export const withOwnAddresses = (cluster: Cluster, servers: LockServers): LockSe
     const { host, port } = cluster.addresses.get(name) ?? address;
     return { name, address: { ...address, host, port } };
   }),
-  ...mapReplicatedData(servers, (ofData) => withOwnAddresses(cluster, ofData)),
+  ...mapReplicatedData(servers, (data) => withOwnAddresses(cluster, data)),
 });
 
 /**

@@ -4,10 +4,9 @@
  */
 
 import type { StandaloneDatabase } from '../model/data.ts';
-import type { StackRedis } from '../model/stack-redis.ts';
 import { announcesLink, type ServerCommand } from '../servers/kinds/other/server-command.ts';
 import type { ExternalServer } from '../servers/kinds/redis/external/external-server.ts';
-import { redisServersIn, type Stack } from '../servers/runtime/stack/stack.ts';
+import type { Stack } from '../servers/runtime/stack/stack.ts';
 
 export type UsersServers =
   /** They run already: `--own-redis`, or `--server host:port`. */
@@ -39,15 +38,6 @@ export const serverNamesOf = (usersServers: UsersServers | undefined): readonly 
     ? // Only a server from `--server` has `other`. Those of `--own-redis` are known to be Redis.
       usersServers.servers.flatMap(({ other }) => other?.name ?? [])
     : (usersServers?.servers.map(({ name }) => name) ?? []);
-
-/** Undefined unless the servers come from a compose file. */
-export const stackRedisOf = (usersServers: UsersServers | undefined): StackRedis | undefined =>
-  usersServers?.kind === 'compose'
-    ? {
-        servers: redisServersIn(usersServers).map(({ name }) => name),
-        failsOver: usersServers.failsOver === true,
-      }
-    : undefined;
 
 /**
  * Usually each client has its own link. But a command with the placeholder `{announce}` gives its

@@ -13,6 +13,7 @@ import { findByName } from '../run/planning/find-by-name.ts';
 import { isRecoveryScenario } from '../run/planning/recovery-scenario.ts';
 import type { Workload } from '../run/workload.ts';
 import { StoryRunner } from '../search/story-runner.ts';
+import { appServersOf } from '../testbed/app-servers.ts';
 import { applicationWorkload } from './application/application-workload.ts';
 import { type DataService, DEFAULT_TTL } from './data/data-service.ts';
 import { dataWorkload } from './data/data-workload.ts';
@@ -78,6 +79,7 @@ const dataServiceOf = ({ source, on, traits }: CustomLock): DataService | undefi
     ? {
         source,
         on,
+        servers: appServersOf(on, source.data),
         ttl: traits.askedTtl ?? DEFAULT_TTL,
         profile: traits.calls,
         waitsForDisk: traits.waitsForDisk,

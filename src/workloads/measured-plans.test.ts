@@ -15,7 +15,7 @@ import { APPLICATION_STORIES } from './application/stories/application-stories.t
 import type { DataService } from './data/data-service.ts';
 import { faultControlOf, topologyOfCases } from './data/plan/plan-data.ts';
 import { injectedFaultsOf, planFault } from './data/plan/plan-faults.ts';
-import { profileOf, SERVICE } from './data/service.fixture.ts';
+import { profileOf, SERVICE, serviceOn } from './data/service.fixture.ts';
 import { scriptOf } from './data/trials/script.ts';
 import { inline } from './inline.fixture.ts';
 
@@ -96,6 +96,8 @@ const dataPlanOf = (fault: DataFault, service: DataService): string => {
   return `${steps?.join(' ')}${servers} ${digestOf({ cases, scripts })}`;
 };
 
+const COMMAND = { kind: 'commands', servers: [{ name: 'locks', command: 'locks' }] } as const;
+
 const SOURCES: Readonly<Record<string, DataService['source']>> = {
   'with --data': SERVICE.source,
   'without --data': { kind: 'program', command: ['shop'] },
@@ -105,7 +107,9 @@ it('plans the trials and scripts of a data service as pinned', async () => {
   const lines = Object.entries(SOURCES).flatMap(([name, source]) => [
     name,
     ...injectedFaultsOf(SERVICE).flatMap((fault) =>
-      linesOf(fault, (on) => dataPlanOf(fault, { ...SERVICE, source, on })),
+      linesOf(fault, (on) =>
+        dataPlanOf(fault, serviceOn(on, source.data, on === 'other' ? COMMAND : undefined)),
+      ),
     ),
   ]);
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('plans/data-service.txt');

@@ -12,7 +12,6 @@ import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { messageOf } from '../../model/errors.ts';
-import { useStack } from '../../servers/kinds/other/use-stack.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import { buildImages } from '../../servers/runtime/docker/build-images.ts';
@@ -25,6 +24,7 @@ import { lookForCompose } from '../../servers/runtime/stack/compose-program.ts';
 import { type Project, readProject } from '../../servers/runtime/stack/project.ts';
 import { chooseStack } from '../../servers/runtime/stack/stack.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
+import { useStack } from '../../servers/use-stack.ts';
 import { newProject, openRuntime } from '../../testbed/choose-mode.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 

@@ -19,9 +19,9 @@ import { type ExecuteOptions, writeResult } from '../../run/conductor/execute.ts
 import { StoryRunner } from '../../search/story-runner.ts';
 import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { stackInWords } from '../../servers/runtime/stack/stack.ts';
+import { appServersOf } from '../../testbed/app-servers.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { type FirstRunSettings, makeFirstRun } from '../../testbed/first-run.ts';
-import { stackRedisOf } from '../../testbed/users-servers.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { type DataService, DEFAULT_TTL, withProfile } from '../../workloads/data/data-service.ts';
 import { dataWorkload } from '../../workloads/data/data-workload.ts';
@@ -156,7 +156,7 @@ const learnData = async (
   const service: DataService = {
     source,
     on,
-    stack: stackRedisOf(usersServers),
+    servers: appServersOf(on, source.data, usersServers),
     ttl: ttl ?? DEFAULT_TTL,
     waitsForDisk,
     isRacesOnly: flags.racesOnly,

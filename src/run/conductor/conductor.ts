@@ -35,21 +35,16 @@ import {
 import type { Phase } from '../../model/verdict.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { withDirectLinks } from '../../servers/direct-links.ts';
-import { lockNodesOf, replicatedDataNodesOf } from '../../servers/lock-nodes.ts';
+import { lockNodesOf, nodesOfServer } from '../../servers/lock-nodes.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
-import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { clientDependenciesOf } from '../../testbed/client-dependencies.ts';
-import {
-  contenderEnvironment,
-  type Deployment,
-  withUsersServers,
-} from '../../testbed/deployment.ts';
+import { contenderEnvironment, type Deployment } from '../../testbed/deployment.ts';
 import { withEvidentCause } from '../../testbed/failure-causes.ts';
 import { type LockTask, Testbed } from '../../testbed/testbed.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
-import { clusterRequirements } from '../planning/cluster-requirements.ts';
+import { planServers } from '../planning/cluster-requirements.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import type { KeyNames, WorkloadKeys, WorkloadRun } from '../workload.ts';
 import { beginLineOf } from './begin-line.ts';
@@ -138,11 +133,7 @@ export class Conductor implements Disposable {
       ...keys,
       proxied: { ...keys.proxied, ...(failover && { mode: 'recovery' }), failingServer },
     };
-    const servers = withUsersServers(
-      planCluster(compose, clusterRequirements(plan)),
-      deployment,
-      plan.topology,
-    );
+    const servers = planServers(plan, compose, deployment);
     this.#servers = plan.workload.hasDirectLinks ? withDirectLinks(servers) : servers;
     const begin = this.#beginLineOf(plan);
     this.#history = new RunHistory(
@@ -174,9 +165,10 @@ export class Conductor implements Disposable {
   }
 
   #nodesUnderTest({ story: { recovery } }: RunPlan): string[] {
-    if (this.#servers.dataTopology) return replicatedDataNodesOf(this.#servers);
-    const { server, failingTopology } = recovery;
-    return server && !failingTopology ? [server] : lockNodesOf(this.#servers, this.#keys.proxied);
+    const { server } = recovery;
+    if (server === undefined) return lockNodesOf(this.#servers, this.#keys.proxied);
+    const nodes = nodesOfServer(this.#servers, server);
+    return nodes.length > 0 ? nodes : [server];
   }
 
   /**
@@ -282,7 +274,7 @@ export class Conductor implements Disposable {
       story: plan.story,
       stage,
       key: this.#mainKey,
-      cluster: bed.cluster.ofData ?? bed.cluster,
+      cluster: bed.cluster.server(plan.story.recovery.server),
       contenders: bed.contenders,
       proxy: bed.proxy,
       history: this.#history,

@@ -5,13 +5,15 @@
  */
 
 import { UsageError } from '../../model/errors.ts';
-import { dataTopologyOf, replicatedServerOf } from '../../model/failovers.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../model/topology.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import {
   type ClusterRequirements,
   planCluster,
 } from '../../servers/runtime/compose/plan-cluster.ts';
+import type { ClusterPlan, ServerPlan } from '../../servers/runtime/plan.ts';
+import { appServersOf } from '../../testbed/app-servers.ts';
+import { type Deployment, withUsersServers } from '../../testbed/deployment.ts';
 import type { RunPlan } from './plan-run.ts';
 import { wrongServers } from './scenario-file/wrong-names.ts';
 
@@ -22,29 +24,51 @@ import { wrongServers } from './scenario-file/wrong-names.ts';
 export const serversToPlan = (topology: TopologyKind): TopologyKind =>
   topology === 'other' ? 'independent' : topology;
 
+/** The servers that get a replica for this run alone. */
+export const namedServersOf = ({ story }: RunPlan): ServerPlan[] => {
+  const { server: name, failingTopology: topology } = story.recovery;
+  return name !== undefined && topology ? [{ name, topology }] : [];
+};
+
 /**
  * `apart` lists the servers, or the contenders, that get links of their own. `others` says whether
  * any contenders are left to use the shared links.
  */
-export const clusterRequirements = ({
-  topology,
-  story,
-  needs,
-  workload,
-}: RunPlan): ClusterRequirements => ({
-  topologies: [serversToPlan(topology)],
-  dataTopology: dataTopologyOf(story.recovery),
-  replicatedServer: replicatedServerOf(story.recovery),
-  apart: needs.nodesWithOwnLinks,
-  contenders: {
-    apart: needs.contenders,
-    others: needs.contenders.length < story.workload.contenders,
-  },
-  ...(story.servers && { servers: story.servers }),
-  ...(workload.program?.traits.waitsForDisk && { waitsForDisk: true }),
-  outages: needs.outages,
-  processControls: needs.processControls,
-});
+export const clusterRequirements = (plan: RunPlan): ClusterRequirements => {
+  const { topology, story, needs, workload } = plan;
+  return {
+    topologies: [serversToPlan(topology)],
+    namedServers: namedServersOf(plan),
+    apart: needs.nodesWithOwnLinks,
+    contenders: {
+      apart: needs.contenders,
+      others: needs.contenders.length < story.workload.contenders,
+    },
+    ...(story.servers && { servers: story.servers }),
+    ...(workload.program?.traits.waitsForDisk && { waitsForDisk: true }),
+    outages: needs.outages,
+    processControls: needs.processControls,
+  };
+};
+
+/** @throws UsageError if a replayed run fails over a server that the options no longer name */
+export const planServers = (
+  plan: RunPlan,
+  compose: ComposeFile,
+  deployment: Deployment,
+): ClusterPlan => {
+  const { topology, workload } = plan;
+  const servers = appServersOf(topology, workload.program?.source.data, deployment.usersServers);
+  const missing = namedServersOf(plan).find(
+    ({ name }) => !servers.some((one) => one.name === name),
+  );
+  if (missing) {
+    throw new UsageError(`this run fails over ${missing.name}, which is not among its servers`, {
+      hint: 'Name the same compose file as for the original run.',
+    });
+  }
+  return withUsersServers(planCluster(compose, clusterRequirements(plan)), deployment, topology);
+};
 
 /**
  * @throws UsageError if the compose file lacks a kind of node, or a step names a server that does

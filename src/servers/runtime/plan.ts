@@ -131,16 +131,23 @@ export interface ExternalNode {
   readonly endpoint: Endpoint;
 }
 
+/**
+ * A server that has a replica only in some runs. It gets the nodes of this topology, so no two
+ * servers of a run can have the same one.
+ */
+export interface ServerPlan {
+  readonly name: string;
+  readonly topology: TopologyKind;
+}
+
 export interface ClusterPlan {
   readonly namespaces: readonly NamespacePlan[];
   readonly nodes: readonly NodePlan[];
   readonly directLinks?: readonly DirectLinkPlan[];
-  /** The server of `--data`, unless it fails over in this run. */
+  /** The server of `--data`, unless it has a replica in this run. */
   readonly dataNode?: NodePlan;
-  /** If it does, it has this topology, whose servers are among `nodes`. */
-  readonly dataTopology?: TopologyKind;
-  /** The Redis of the user's stack that takes the places of our primary and its replica. */
-  readonly replicatedServer?: string;
+  /** Their nodes are among `nodes`. All others belong to the default server. */
+  readonly namedServers?: readonly ServerPlan[];
   readonly externalNodes: readonly ExternalNode[];
   /**
    * Whether contenders' links can be taken down. That needs permanent filters (toxics) in

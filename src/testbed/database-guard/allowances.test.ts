@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { useStack } from '../../servers/kinds/other/use-stack.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
 import { chooseStack } from '../../servers/runtime/stack/stack.ts';
+import { useStack } from '../../servers/use-stack.ts';
 import { allowancesOf } from './allowances.ts';
 
 it('allows no host of this machine that is called like a service of the containers', () => {

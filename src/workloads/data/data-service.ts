@@ -3,9 +3,9 @@
 import type { Source } from '../../model/custom-lock.ts';
 import { type CallProfile, profilesIn } from '../../model/data.ts';
 import type { ServiceOptions } from '../../model/service.ts';
-import type { StackRedis } from '../../model/stack-redis.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
+import type { AppServer } from '../../testbed/app-servers.ts';
 
 /** The value of LOCK_TTL_MS, unless `--ttl` says otherwise. */
 export const DEFAULT_TTL: Millis = 2_000;
@@ -13,10 +13,9 @@ export const DEFAULT_TTL: Millis = 2_000;
 export interface DataService {
   /** Its command, with `--load`, `--setup` and the invariants. */
   readonly source: Extract<Source, { readonly kind: 'program' }>;
-  /** The servers that the user has named. */
+  /** The topology of its stories. */
   readonly on: TopologyKind;
-  /** Set if they come from a compose file. */
-  readonly stack?: StackRedis | undefined;
+  readonly servers: readonly AppServer[];
   /** The value of LOCK_TTL_MS, from which the service may take the lease of its lock. */
   readonly ttl: Millis;
   /** It sends WAITAOF. */

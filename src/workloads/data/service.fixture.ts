@@ -1,13 +1,23 @@
 /** A small service, and profiles of its calls, for unit tests that need no servers. */
 
 import type { CallProfile, CallQuery, QueryPurpose } from '../../model/data.ts';
+import type { TopologyKind } from '../../model/topology.ts';
+import { appServersOf } from '../../testbed/app-servers.ts';
+import type { UsersServers } from '../../testbed/users-servers.ts';
 import type { DataService } from './data-service.ts';
 
-export const SERVICE: DataService = {
-  source: { kind: 'program', command: ['shop'], data: 'postgresql' },
-  on: 'single',
+export const serviceOn = (
+  on: TopologyKind,
+  data?: string,
+  usersServers?: UsersServers,
+): DataService => ({
+  source: { kind: 'program', command: ['shop'], ...(data && { data }) },
+  on,
+  servers: appServersOf(on, data, usersServers),
   ttl: 2_000,
-};
+});
+
+export const SERVICE = serviceOn('single', 'postgresql');
 
 /** Its shape is its purpose, unless `details` has a shape. */
 export const place = (purpose: QueryPurpose, details: Partial<CallQuery> = {}): CallQuery => ({

@@ -5,6 +5,7 @@ import { CUSTOM_LOCK_SERVERS } from '../../../model/options/server-options.ts';
 import { checksData, isSelfDriven } from '../../../model/service.ts';
 import { LEFT_OUT_BY_ONLY } from '../../../model/situation-names.ts';
 import { stackInWords } from '../../../servers/runtime/stack/stack.ts';
+import { appServersOf } from '../../../testbed/app-servers.ts';
 import { workloadOf } from '../../../workloads/catalogue.ts';
 import { DEFAULT_TTL } from '../../../workloads/data/data-service.ts';
 import { recordingsFor } from '../../../workloads/data/recording/recordings.ts';
@@ -73,7 +74,8 @@ export const beginRecoveryAlone = async (
       ? 'other'
       : await serversFor(source, env, CUSTOM_LOCK_SERVERS, flags.on);
     const recordings = recordingsFor(options, recordingTerminalOf(context, stop));
-    return recovery.beginStream({ source, on, ttl }, { isUntried: true }, recordings);
+    const servers = appServersOf(on, source.data, usersServers);
+    return recovery.beginStream({ source, on, servers, ttl }, { isUntried: true }, recordings);
   }
   const lock = await preflightOf(source, [], context, signal);
   recovery.begin(workloadOf(customLockDefinition(lock)), lock.on);

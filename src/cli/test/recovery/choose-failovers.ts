@@ -1,14 +1,8 @@
 /** Chooses the failovers that a test plays on the program's servers, and says why it omits others. */
 
-import {
-  failoversOf,
-  failoversOfData,
-  type ListedFailover,
-} from '../../../faults/server-failures/catalogue.ts';
+import { failoversOf, type ListedFailover } from '../../../faults/server-failures/catalogue.ts';
 import type { Source } from '../../../model/custom-lock.ts';
-import { DATA_NODE } from '../../../model/data.ts';
 import { UsageError } from '../../../model/errors.ts';
-import { dataTopologyOf } from '../../../model/failovers.ts';
 import {
   covers,
   kindNameOf,
@@ -17,12 +11,8 @@ import {
   situationIn,
 } from '../../../model/situation-names.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import {
-  serverNamesOf,
-  sharesLinks,
-  stackRedisOf,
-  type UsersServers,
-} from '../../../testbed/users-servers.ts';
+import { type AppServer, appServersOf } from '../../../testbed/app-servers.ts';
+import { sharesLinks, type UsersServers } from '../../../testbed/users-servers.ts';
 import type { RunFlags } from '../../run-flags.ts';
 
 const ON_REQUEST = 'that takes long; add --only recovery or --require recovery';
@@ -32,36 +22,18 @@ type Choice = Pick<RunFlags, 'only' | 'require' | 'namedKinds' | 'recoveryKinds'
 
 const isPlayed = (listed: ListedFailover): boolean => !('whyNot' in listed);
 
-const failsDataOver = (listed: ListedFailover): boolean => dataTopologyOf(listed) !== undefined;
-
-const isOnRequest = (listed: ListedFailover): boolean =>
-  listed.failover === 'silent' || failsDataOver(listed);
-
-/** If both servers can fail over, each run says which of them it is about. */
-const withTopologies = (failovers: ListedFailover[], on: TopologyKind): ListedFailover[] =>
-  failovers.some(failsDataOver)
-    ? failovers.map((listed) => (listed.server ? listed : { ...listed, failingTopology: on }))
-    : failovers;
+const hitsServerOnRequest = ({ server }: ListedFailover, servers: readonly AppServer[]): boolean =>
+  servers.some(({ name, isOnRequest }) => isOnRequest && name === server);
 
 const failoversOn = (
-  { data }: Pick<Source, 'data'>,
-  on: TopologyKind,
+  servers: readonly AppServer[],
   usersServers: UsersServers | undefined,
-): ListedFailover[] => {
-  const names = serverNamesOf(usersServers);
-  // If the Redis of a stack is tested as `single`, its database takes the place of `--data`.
-  const servers =
-    on === 'other'
-      ? { on, names, hasDataServer: data !== undefined }
-      : { on, names: [], hasDataServer: data !== undefined || names.length > 1 };
-  const ofData = usersServers ? [] : failoversOfData(on, data);
-  return [...failoversOf({ ...servers, stack: stackRedisOf(usersServers) }), ...ofData].map(
-    (listed) =>
-      isPlayed(listed) && sharesLinks(usersServers) && listed.server !== DATA_NODE
-        ? { ...listed, whyNot: PAST_THE_PROXY }
-        : listed,
+): ListedFailover[] =>
+  failoversOf(servers).map((listed) =>
+    isPlayed(listed) && sharesLinks(usersServers) && !hitsServerOnRequest(listed, servers)
+      ? { ...listed, whyNot: PAST_THE_PROXY }
+      : listed,
   );
-};
 
 const checkPossible = (flag: string, name: string, all: readonly ListedFailover[]): void => {
   const named = all.filter((listed) => covers(name, kindNameOf(listed)));
@@ -82,7 +54,10 @@ export const chooseFailovers = (
   usersServers: UsersServers | undefined,
   { only = [], require: required = [], namedKinds = [], recoveryKinds }: Choice,
 ): ListedFailover[] => {
-  const all = failoversOn(source, on, usersServers);
+  const servers = appServersOf(on, source.data, usersServers);
+  const all = failoversOn(servers, usersServers);
+  const failsOverOnRequest = (listed: ListedFailover): boolean =>
+    listed.failingTopology !== undefined && hitsServerOnRequest(listed, servers);
   const { only: chosen, skipped = [] } = recoveryKinds ?? {};
   for (const name of namedKinds.filter((kind) => situationIn(kind) === 'recovery')) {
     checkPossible(chosen?.includes(name) ? '--only' : '--require', name, all);
@@ -95,7 +70,8 @@ export const chooseFailovers = (
     // One reason for all that is left out gives one entry in the answer.
     if (chosen) return isAmong(chosen) && !isAmong(skipped) ? undefined : LEFT_OUT_BY_ONLY;
     if (isAmong(skipped)) return LEFT_OUT_BY_SKIP;
-    return isPlayed(listed) && isOnRequest(listed) && !isAskedFor ? ON_REQUEST : undefined;
+    const isOnRequest = listed.failover === 'silent' || failsOverOnRequest(listed);
+    return isPlayed(listed) && isOnRequest && !isAskedFor ? ON_REQUEST : undefined;
   };
   const failovers = all.map((listed) => {
     const whyNot = whyOmitted(listed);
@@ -106,5 +82,8 @@ export const chooseFailovers = (
       hint: 'Skip fewer kinds, or leave recovery out of --only and --require.',
     });
   }
-  return withTopologies(failovers, on);
+  // If a second server can fail over, each run says which of them it is about.
+  return failovers.some(failsOverOnRequest)
+    ? failovers.map((listed) => (listed.server ? listed : { ...listed, failingTopology: on }))
+    : failovers;
 };

@@ -1,8 +1,8 @@
 /** Makes the plan of each failover that this command is to play, in the order of their urgency. */
 
 import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
+import { DATA_NODE } from '../../../model/data.ts';
 import {
-  dataTopologyOf,
   type FailoverCase,
   type FailoverId,
   type FailoverName,
@@ -48,6 +48,8 @@ export interface PlannedFailover extends FailoverPlan {
 
 const isRisky = ({ failover }: FailoverCase): boolean => RISKY_FAILOVERS.includes(failover);
 const isSlow = ({ failover }: FailoverCase): boolean => SLOW_FAILOVERS.includes(failover);
+const comesLast = ({ server, failingTopology }: FailoverCase): boolean =>
+  server === DATA_NODE && failingTopology !== undefined;
 
 const withFirst = <Item>(items: readonly Item[], comesFirst: (item: Item) => boolean): Item[] => [
   ...new Set([...items.filter(comesFirst), ...items]),
@@ -74,8 +76,8 @@ export const planFailovers = (
   { workload, on, overrides, seed, flags }: PlanOptions,
 ): FailoverPlan[] => {
   const { index = 1, total = 1 } = flags.shard ?? {};
-  // Each part of `--shard` gets the kinds that it has always got.
-  const ofShard = withFirst(withFirst(all, isSlow), (listed) => !dataTopologyOf(listed))
+  // A kind must stay in its part of `--shard` whether or not the test has the kinds that come last.
+  const ofShard = withFirst(withFirst(all, isSlow), (listed) => !comesLast(listed))
     .flatMap((listed) => ('whyNot' in listed ? [] : listed))
     .filter((_, position) => position % total === index - 1);
   return withFirst(ofShard, isRisky).map((failover) => {

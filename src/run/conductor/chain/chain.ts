@@ -8,10 +8,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { FAILOVERS_BY_TOPOLOGY } from '../../../faults/server-failures/catalogue.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { DATA_NODE } from '../../../model/data.ts';
-import { dataTopologyOf, isInterruption, replicatedServerOf } from '../../../model/failovers.ts';
+import { isInterruption } from '../../../model/failovers.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { miscountOf } from '../../../model/work-count.ts';
+import { namedServersOf } from '../../planning/cluster-requirements.ts';
 import type { RunPlan } from '../../planning/plan-run.ts';
 
 /** How a run of `recovery` talks to the part of the test that hands out the failovers. */
@@ -51,11 +52,8 @@ const fixedSettingsOf = (plan: RunPlan): object => {
 export const canFollow = (played: readonly RunPlan[], next: RunPlan): boolean => {
   const [first] = played;
   if (!first || !isDeepStrictEqual(first.needs, next.needs)) return false;
-  // The server of `--data` has a replica only in the runs in which it fails over, and so has a
-  // Redis of a compose file.
-  if (dataTopologyOf(first.story.recovery) !== dataTopologyOf(next.story.recovery)) return false;
-  const replicated = replicatedServerOf(next.story.recovery);
-  if (replicated && replicated !== replicatedServerOf(first.story.recovery)) return false;
+  // A named server has a replica only in the runs in which it fails over.
+  if (!isDeepStrictEqual(namedServersOf(first), namedServersOf(next))) return false;
   // The proxy stands before the database only if the first lap has needed that.
   const isProxied =
     next.story.recovery.server !== DATA_NODE || first.story.recovery.server === DATA_NODE;

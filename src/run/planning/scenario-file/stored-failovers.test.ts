@@ -1,21 +1,27 @@
 import { expect, it } from 'vitest';
-import { failoversOf, failoversOfData } from '../../../faults/server-failures/catalogue.ts';
+import { failoversOf } from '../../../faults/server-failures/catalogue.ts';
+import { appServersOf } from '../../../testbed/app-servers.ts';
+import type { UsersServers } from '../../../testbed/users-servers.ts';
 import { recoveryScenario } from '../recovery-scenario.ts';
 import { checkStoredScenario } from './check-scenario.ts';
 
 const WORK = { contenders: 2, ttl: 3_000, hold: [1, 2], think: [1, 2], retry: [1, 2] } as const;
 
+const COMMANDS: UsersServers = {
+  kind: 'commands',
+  servers: ['My_db.1', 'cache'].map((name) => ({ name, command: name })),
+};
+
 const PLAYED = (
   ['managed', 'sentinel', 'cluster', 'postgresql', 'single', 'other'] as const
 ).flatMap((on) =>
-  [
-    ...failoversOf({
+  failoversOf(
+    appServersOf(
       on,
-      names: on === 'other' ? ['My_db.1', 'cache'] : [],
-      hasDataServer: on === 'single',
-    }),
-    ...failoversOfData(on, on === 'postgresql' ? 'redis' : 'postgresql'),
-  ].flatMap((listed) => ('steps' in listed ? { on, listed } : [])),
+      on === 'postgresql' ? 'redis' : 'postgresql',
+      on === 'other' ? COMMANDS : undefined,
+    ),
+  ).flatMap((listed) => ('steps' in listed ? { on, listed } : [])),
 );
 
 it.each(PLAYED)(

@@ -209,7 +209,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
       sentinels: servers.sentinels.map(proxyOf),
       unproxiedSentinels: servers.sentinels,
       ...(servers.data && { data: proxyOf(servers.data) }),
-      ...mapReplicatedData(servers, (ofData) => this.proxied(contender, ofData)),
+      ...mapReplicatedData(servers, (data) => this.proxied(contender, data)),
       // Some servers announce addresses to their clients, as Sentinel does. These two fields say
       // where the client must connect instead.
       natMap: Object.fromEntries(

@@ -21,16 +21,15 @@ import {
   type LinkPlan,
   type NamespacePlan,
   type NodePlan,
+  type ServerPlan,
   type ServicePlan,
 } from '../plan.ts';
 import type { ComposeFile, ComposeProxy, ComposeService } from './file.ts';
 
 export interface ClusterRequirements {
   readonly topologies: readonly TopologyKind[];
-  /** The topology of the server of `--data`, if that fails over. It is of another kind of server. */
-  readonly dataTopology?: TopologyKind | undefined;
-  /** A Redis of the user's stack that fails over, and needs the places of a managed Redis. */
-  readonly replicatedServer?: string | undefined;
+  /** The further servers that get a replica. */
+  readonly namedServers?: readonly ServerPlan[];
   /**
    * The nodes that are kept apart: each gets a network namespace of its own, and so links of its
    * own.
@@ -237,10 +236,7 @@ const withOnlyNeededPorts = (
 /** The servers of these topologies, and the ledger's server. */
 export const servicesFor = (
   file: ComposeFile,
-  requirements: Pick<
-    ClusterRequirements,
-    'topologies' | 'dataTopology' | 'replicatedServer' | 'servers'
-  >,
+  requirements: Pick<ClusterRequirements, 'topologies' | 'namedServers' | 'servers'>,
 ): [string, ComposeService][] => {
   const wanted = new Set<NodeRole>([
     'ledger',
@@ -257,9 +253,10 @@ export const servicesFor = (
       .filter(([, { labels }]) => labels['redlock-chaos.role'] === role)
       .slice(0, countOf(role)),
   );
-  const second = requirements.replicatedServer ? 'managed' : requirements.dataTopology;
-  const ofSecond = second ? servicesFor(file, { topologies: [second] }) : [];
-  const names = [...chosen, ...ofSecond].map(([name]) => name);
+  const ofNamedServers = (requirements.namedServers ?? []).flatMap(({ topology }) =>
+    servicesFor(file, { topologies: [topology] }),
+  );
+  const names = [...chosen, ...ofNamedServers].map(([name]) => name);
   return services.filter(([name]) => names.includes(name));
 };
 
@@ -353,8 +350,7 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
   return {
     namespaces,
     nodes,
-    ...(requirements.dataTopology && { dataTopology: requirements.dataTopology }),
-    ...(requirements.replicatedServer && { replicatedServer: requirements.replicatedServer }),
+    ...(requirements.namedServers && { namedServers: requirements.namedServers }),
     externalNodes: [],
     outages: requirements.outages ?? true,
     settings: requirements.servers ?? {},

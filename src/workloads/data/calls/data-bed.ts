@@ -26,6 +26,7 @@ import type { Trap, TrapSpec } from '../../../model/trap.ts';
 import { VICTIM } from '../../../model/trial.ts';
 import type { CountLine } from '../../../model/work-count.ts';
 import { instanceInWords, type RoleNames, workerOf } from '../../../model/workers.ts';
+import type { Cluster } from '../../../servers/cluster.ts';
 import { OutputTail } from '../../../testbed/drivers/output-tail.ts';
 import { showStart } from '../../../testbed/drivers/slow-start.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
@@ -180,6 +181,11 @@ export class DataBed implements AsyncDisposable {
       const shell = runsCommands ? open(await bed.shellOf(VICTIM, 'forwarded')) : shellOfStores;
       return new DataBed(options, { shell, shellOfStores }, close);
     });
+  }
+
+  /** The cluster as the faults of this run see it. */
+  get failingServer(): Cluster {
+    return this.testbed.cluster.server(this.#history.watch.run.begin.failingServer);
   }
 
   get isSelfDriven(): boolean {

@@ -56,7 +56,7 @@ export class LaggingFailover {
    * each shard of these nodes in turn, since an election needs the votes of the other primaries.
    */
   async replacePrimariesOf(nodes: readonly string[]): Promise<void> {
-    const { shards, succession } = this.#bed.testbed.cluster;
+    const { shards, succession } = this.#bed.failingServer;
     const written = shards?.filter((shard) => shard.nodes.some((node) => nodes.includes(node)));
     const successions = written?.length ? written.map((shard) => shard.succession) : [succession];
     for (const ofShard of successions) await this.#replacePrimary(ofShard as Succession);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { CallProfile } from '../../../model/data.ts';
-import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
+import { namesOf, place, profileOf, serviceOn } from '../service.fixture.ts';
 import { planLostWrites } from './plan-lost-writes.ts';
 
 const plannedFor = (details: Partial<CallProfile>) => {
@@ -11,7 +11,7 @@ const plannedFor = (details: Partial<CallProfile>) => {
     touches: ['key'],
   } as const;
   const profile = profileOf([], { requests: [write], ...details });
-  return namesOf(planLostWrites(profile, { ...SERVICE, on: 'managed' }, false).cases);
+  return namesOf(planLostWrites(profile, serviceOn('managed', 'postgresql'), false).cases);
 };
 
 it('gives a new request a failover of its own, if one can be made', () => {

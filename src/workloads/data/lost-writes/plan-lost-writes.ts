@@ -3,11 +3,12 @@
 import { KILL_PRIMARY } from '../../../faults/server-failures/steps.ts';
 import type { CallProfile, CallQuery, DataTrial } from '../../../model/data.ts';
 import { LOST_WRITE, NOTHING_REPLICATED, STANDBY_ON_REQUEST } from '../../../model/lost-writes.ts';
-import { failingServersOf } from '../../../model/stack-redis.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
+import { mentionOf, serverAt } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
 import { caseOf, laggingReplicaOf, touchesAny } from '../plan/plan-data.ts';
 import type { FaultPlan } from '../plan/plan-faults.ts';
-import { type IsReplicated, isOnLockServer } from './replicated.ts';
+import type { IsReplicated } from './replicated.ts';
 
 type Trial = DataTrial & { readonly fault: typeof LOST_WRITE };
 
@@ -56,7 +57,7 @@ const trialsOf = (
 /** @param mayStandbyLag the user has asked for a lagging standby of PostgreSQL */
 export const planLostWrites = (
   profile: CallProfile,
-  { on, stack, source }: Pick<DataService, 'on' | 'stack' | 'source'>,
+  { on, servers, source }: DataService,
   mayStandbyLag: boolean,
 ): FaultPlan => {
   // Most hosted PostgreSQL has a synchronous standby, where a lost commit would be a false alarm.
@@ -67,14 +68,15 @@ export const planLostWrites = (
   const canCheckNew =
     profile.identity === 'job' ||
     (profile.identity === 'key' && source.service?.verifySerial === true);
-  const trials = stack
-    ? failingServersOf(stack).flatMap((replicatedServer) =>
-        trialsOf(profile, canCheckNew, ({ node }) => node === replicatedServer, {
-          fault,
-          replicatedServer,
-        }),
-      )
-    : trialsOf(profile, canCheckNew, isOnLockServer, { fault, ...laggingReplicaOf(profile, on) });
-  if (trials.length === 0) return skip(NOTHING_REPLICATED);
-  return { cases: trials.map((data) => caseOf(data, profile, KILL_PRIMARY)) };
+  const cases = servers
+    .filter(({ failingTopology, isOnRequest }) => failingTopology && !isOnRequest)
+    .flatMap((server) =>
+      trialsOf(
+        profile,
+        canCheckNew,
+        ({ node }) => node !== WORK_NODE && serverAt(node, servers) === server,
+        { fault, ...laggingReplicaOf(profile, server.topology) },
+      ).map((data) => caseOf(data, profile, KILL_PRIMARY, mentionOf(server))),
+    );
+  return cases.length > 0 ? { cases } : skip(NOTHING_REPLICATED);
 };

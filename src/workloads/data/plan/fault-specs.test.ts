@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest';
-import type { DataService } from '../data-service.ts';
-import { place, profileOf, SERVICE } from '../service.fixture.ts';
+import { place, profileOf, SERVICE, serviceOn } from '../service.fixture.ts';
 import { type FaultTargets, faultFor } from './fault-specs.ts';
 
 const LOSES_DATA = 'the same server stores your data, and that would be lost in any case';
+const COMMANDS = {
+  kind: 'commands',
+  servers: ['cache', 'db'].map((name) => ({ name, command: name })),
+} as const;
 const TARGETS: FaultTargets = {
   service: SERVICE,
   fewestServers: 'single',
@@ -42,7 +45,7 @@ it.each([
 ] as const)(
   'spares the data in a %s on %s, with the data in %s and the lock in %s',
   (fault, on, data, barrier, spec) => {
-    const service = { on, source: { data } } as DataService;
+    const service = serviceOn(on, data, on === 'other' ? COMMANDS : undefined);
     expect(
       faultFor(fault, { ...TARGETS, service, fewestServers: on, barriers: [barrier] }),
     ).toEqual(spec);
@@ -56,7 +59,7 @@ it.each([
   'tries a %s on %s if the SQL server %s has both lock and data',
   (fault, on, node, spec) => {
     const profile = { ...profileOf([place('statement', { node })]), sqlServers: [node] };
-    const service = { on, source: {} } as DataService;
+    const service = serviceOn(on, undefined, on === 'other' ? COMMANDS : undefined);
     expect(faultFor(fault, { profile, service, fewestServers: on, barriers: [node] })).toEqual(
       spec,
     );

@@ -4,24 +4,19 @@
  * the rival out, and never destroys the data itself.
  */
 
+import { whyNoReplicaInStack } from '../../../faults/server-failures/catalogue.ts';
 import {
   type LockLoss,
   lockLossNamed,
   type ServerFailure,
 } from '../../../faults/server-failures/lock-losses.ts';
-import {
-  type CallProfile,
-  DATA_NODE,
-  type DataFault,
-  type DataTrial,
-  isDataApart,
-} from '../../../model/data.ts';
+import { type CallProfile, DATA_NODE, type DataFault, isDataApart } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import { timeIn } from '../../../model/service.ts';
-import { failingServersOf, whyNoReplicaIn } from '../../../model/stack-redis.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { VICTIM } from '../../../model/trial.ts';
+import { type FailingServer, mentionOf, serverAt } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
 
 /** The time from SIGTERM to SIGKILL without `--grace`, as in `docker stop`. */
@@ -71,9 +66,11 @@ const serverFaultFor = (
       ? `the test injects no faults into ${server}`
       : 'the test found no lock that this could take away, since no request had to wait for another';
   }
-  const { on, stack } = targets.service;
-  const hasReplica = replicatedServerFor(fault, targets).replicatedServer !== undefined;
-  if (stack && lockLoss.needs === 'replicas' && !hasReplica) return whyNoReplicaIn(stack);
+  const { on, servers } = targets.service;
+  const hasReplica = failingServerFor(fault, targets) !== undefined;
+  const isInStack = serverAt(lockServer, servers).origin === 'compose';
+  if (isInStack && lockLoss.needs === 'replicas' && !hasReplica)
+    return whyNoReplicaInStack(servers);
   const failure = lockLoss.on(hasReplica ? 'managed' : on, targets.profile.lease);
   if ('whyNot' in failure) return failure.whyNot;
   const harmsData =
@@ -85,14 +82,12 @@ const serverFaultFor = (
     : onFewestServers(inject, lockServer, targets);
 };
 
-/** Empty unless this fault fails over a Redis of the user's compose file, which has the lock. */
-export const replicatedServerFor = (
+export const failingServerFor = (
   fault: DataFault,
   { service, barriers }: FaultTargets,
-): Pick<DataTrial, 'replicatedServer'> => {
+): FailingServer | undefined => {
   const [lockServer = ''] = barriers.filter((node) => node !== DATA_NODE);
-  const failsOver = fault === 'failover' && failingServersOf(service.stack).includes(lockServer);
-  return failsOver ? { replicatedServer: lockServer } : {};
+  return fault === 'failover' ? mentionOf(serverAt(lockServer, service.servers)) : undefined;
 };
 
 const WOULD_LOSE_DATA = 'the same server stores your data, and that would be lost in any case';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { DataFault } from '../../../model/data.ts';
 import { callOn } from '../calls/calls.ts';
-import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
+import { namesOf, place, profileOf, SERVICE, serviceOn } from '../service.fixture.ts';
 import { KILL_HOLDER } from './fault-specs.ts';
 import {
   caseOf,
@@ -57,7 +57,7 @@ it('keeps the fault in the control between calls, and drops it from the one in t
 
 it('starts a whole cluster only for a failover', () => {
   const onEtcd = (fault: DataFault) =>
-    topologyOfCases([caseWith(fault)], { ...SERVICE, on: 'etcd' });
+    topologyOfCases([caseWith(fault)], serviceOn('etcd', 'postgresql'));
   expect([onEtcd('restart'), onEtcd('failover')]).toEqual(['etcd-single', 'etcd']);
 });
 

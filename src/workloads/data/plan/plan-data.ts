@@ -15,14 +15,20 @@ import { holds } from '../../../model/expectation.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { instancesOf } from '../../../model/roles.ts';
-import type { Recovery, Story } from '../../../model/scenario.ts';
+import type { Story } from '../../../model/scenario.ts';
 import { type TopologyKind, topologiesLike } from '../../../model/topology.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
+import type { FailingServer } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { StoredTrial } from '../trials/script.ts';
 
-export interface DataCase extends PlannedTrial {
+export interface DataStep extends PlannedTrial {
+  /** Set if the server that fails over gets its replica only for this trial. */
+  readonly failing?: FailingServer;
+}
+
+export interface DataCase extends DataStep {
   readonly trial: StoredTrial;
 }
 
@@ -69,13 +75,6 @@ const serversOfCases = (cases: readonly PlannedTrial[]): Pick<Story, 'servers'> 
   return replica ? { servers: { nodes: { [replica]: PREFERRED } } } : {};
 };
 
-const failingServerOfCases = (
-  cases: readonly PlannedTrial[],
-): Pick<Recovery, 'server' | 'failingTopology'> => {
-  const [server] = cases.flatMap(({ trial }) => trial.data?.replicatedServer ?? []);
-  return server === undefined ? {} : { server, failingTopology: 'managed' };
-};
-
 /**
  * Only a failover needs all the servers of `--on`. Other trials run on a single server of that
  * kind, if there is such a topology.
@@ -90,10 +89,7 @@ export const topologyOfCases = (
 };
 
 /** The trials make every call, so the times for holding, thinking and retrying are not used. */
-export const storyOfCases = (
-  cases: readonly PlannedTrial[],
-  { ttl, source }: DataService,
-): Story => ({
+export const storyOfCases = (cases: readonly DataStep[], { ttl, source }: DataService): Story => ({
   workload: {
     contenders: instancesOf(source).length,
     ttl,
@@ -106,7 +102,7 @@ export const storyOfCases = (
   ...serversOfCases(cases),
   steps: cases.map(({ name, trial }) => ({ name, when: { on: 'previous' }, trial })),
   // Only the invariants count. No lock need be granted afterwards, or be held during a fault.
-  recovery: { grants: 0, within: 1_000, ...failingServerOfCases(cases) },
+  recovery: { grants: 0, within: 1_000, ...cases.find(({ failing }) => failing)?.failing },
   coverage: { faultsMeetLiveLock: false },
   expect: holds('its invariants hold whatever happens to a request'),
 });
@@ -124,18 +120,9 @@ export const slugOf = ({ shape, followedBy = shape }: CallQuery): string =>
 
 /** A query's number in its call makes the name unique, as in `race-at-3-update-stock`. */
 const nameOf = (
-  {
-    fault,
-    at,
-    beforeCommit,
-    beforeReply,
-    oneInstance,
-    jobDeadline,
-    afterJob,
-    followUp,
-    replicatedServer,
-  }: DataTrial,
+  { fault, at, beforeCommit, beforeReply, oneInstance, jobDeadline, afterJob, followUp }: DataTrial,
   { requests: places }: CallProfile,
+  { server }: FailingServer = {},
 ): string =>
   [
     fault,
@@ -144,7 +131,7 @@ const nameOf = (
     jobDeadline !== undefined && !interruptsCall(fault) && 'past-its-job-timeout',
     beforeCommit && 'before-its-commit',
     beforeReply && 'before-its-reply',
-    replicatedServer && `of-${slugOfText(replicatedServer)}`,
+    server && `of-${slugOfText(server)}`,
     afterJob && 'after-its-job',
     followUp === 'new' && 'with-a-new-request',
     oneInstance && 'in-one-instance',
@@ -157,12 +144,14 @@ export const caseOf = (
   data: StoredTrial['data'],
   profile: CallProfile,
   spec?: FaultSpec,
+  failing?: FailingServer,
 ): DataCase => {
   // Without a restore, a warm-up would change the data before the trial.
   const isCold = !profile.restores || data.at?.isFirstOnly;
   const needs = needsOf(data.fault);
   return {
-    name: nameOf(data, profile),
+    name: nameOf(data, profile, failing),
+    ...(failing && { failing }),
     trial: { phase: 'working', data, ...(spec && { fault: spec }) },
     // `isAlone` gives a trial fresh servers. A failover needs them, since it replaces the primary.
     ...((isCold || needs === 'replicas') && { isAlone: true }),
@@ -183,7 +172,7 @@ export const ON_FRESH_SERVERS: DataCase = {
 
 /** The same fault between two calls, which shows whether it destroys data by itself. */
 export const faultControlOf = ({ name, trial, ...serverNeeds }: DataCase): DataCase => {
-  const { fault, pair, laggingReplica, replicatedServer } = trial.data;
+  const { fault, pair, laggingReplica } = trial.data;
   return {
     ...serverNeeds,
     name: `${name}-control`,
@@ -193,7 +182,6 @@ export const faultControlOf = ({ name, trial, ...serverNeeds }: DataCase): DataC
         fault,
         ...(pair && { pair }),
         ...(laggingReplica && { laggingReplica }),
-        ...(replicatedServer && { replicatedServer }),
       },
     },
   };

@@ -27,7 +27,7 @@ import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { DataService } from '../data-service.ts';
 import { lossAtGrant, lossesBeforeToken } from './early-losses.ts';
-import { type FaultTargets, faultFor, replicatedServerFor } from './fault-specs.ts';
+import { type FaultTargets, failingServerFor, faultFor } from './fault-specs.ts';
 import { checkAfter, likeliestFirst } from './guarded-writes.ts';
 import {
   caseOf,
@@ -379,7 +379,7 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
   const lag = fault === 'failover' && laggingReplicaOf(profile, planning.service.on);
   const chosen = aims.slice(0, mostPlacesOf(fault, planning.isMain));
   const cases = [...chosen, ...early].map((aim) =>
-    caseOf({ fault, ...aim, ...lag, ...replicatedServerFor(fault, planning) }, profile, spec),
+    caseOf({ fault, ...aim, ...lag }, profile, spec, failingServerFor(fault, planning)),
   );
   const plan = { cases, leftOut: aims.length - chosen.length };
   // A fault of a server takes the lock away. A pause, a delay or a cut must wait for it to end.

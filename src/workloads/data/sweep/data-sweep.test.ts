@@ -11,7 +11,7 @@ import { objectionInWords } from '../../../report/scorecard/test-objections.ts';
 import { isInShard } from '../../../search/planned-trial.ts';
 import { Slots } from '../../../testbed/slots.ts';
 import { pairNameOf } from '../plan/pairs.ts';
-import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
+import { namesOf, place, profileOf, SERVICE, serviceOn } from '../service.fixture.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { DataSweep, type DataSweepOptions } from './data-sweep.ts';
 import {
@@ -486,7 +486,7 @@ describe('a bug', () => {
           at?.shape === 'second' && ['pause', 'failover'].includes(fault)
             ? breaking('data:stale-holder')
             : HOLDS,
-        { service: { ...SERVICE, on: 'sentinel' }, only },
+        { service: serviceOn('sentinel', 'postgresql'), only },
       );
       expect(facts.faults['failover']?.isBroken).toBe(true);
     },
@@ -498,7 +498,7 @@ describe('a bug', () => {
         at && ['cut', 'clock-jump', 'failover'].includes(fault)
           ? breaking('data:stale-holder')
           : HOLDS,
-      { service: { ...SERVICE, on: 'sentinel' } },
+      { service: serviceOn('sentinel', 'postgresql') },
     );
     expect(finds).toEqual(['failover-at-3-third']);
   });
@@ -513,7 +513,7 @@ describe.each(['race', 'pause', 'clock-jump', 'failover'])(
           if (rivalAt) return withBothHeld;
           return fault === kind && at?.shape === 'third' ? { ...HOLDS, rivalPlaces: [at] } : HOLDS;
         },
-        { service: { ...SERVICE, on: 'sentinel' } },
+        { service: serviceOn('sentinel', 'postgresql') },
       );
 
     it('gets that trial', async () => {
@@ -793,7 +793,7 @@ it.for([
     const marker = place('command', { shape: 'SET NX', node: 'redis-1', touches: ['cooldown'] });
     const race = { ...KEPT_OUT, foundDone: true, lostWrites: { harm } } as RaceLine;
     const { trialsOf } = await sweepWith(() => ({ result: 'holds', race }), {
-      service: { ...SERVICE, on: 'managed' },
+      service: serviceOn('managed', 'postgresql'),
       profile: profileOf([marker, place('statement')]),
       only: ['failover'],
     });

@@ -107,7 +107,10 @@ export class DataSweep {
           DATA_FAULTS[fault].some((id) => isChosen(id, options.only)),
         );
 
-    const hasReplica = hasAbility(service.on, 'replication') || service.stack?.failsOver;
+    const hasReplica = service.servers.some(
+      ({ failingTopology, isOnRequest }) =>
+        failingTopology && !isOnRequest && hasAbility(failingTopology, 'replication'),
+    );
     const losesWrites = this.#faults.includes('failover') && hasReplica;
     this.#allFaults = losesWrites ? [...this.#faults, LOST_WRITE] : this.#faults;
     // `--shard` divides the pairs among the machines. If there is only one request, every machine

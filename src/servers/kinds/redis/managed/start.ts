@@ -3,6 +3,7 @@
 import { UsageError } from '../../../../model/errors.ts';
 import type { ReadyServers, StartContext } from '../../../kind.ts';
 import type { NodePlan } from '../../../runtime/plan.ts';
+import { HOST_NAME_FORWARD, upstreamOf } from '../../../use-stack.ts';
 import { announcedPortOf } from '../announced-port.ts';
 import { redisOf } from '../server.ts';
 import { waitForReplicas } from '../wait-for-replicas.ts';
@@ -10,7 +11,6 @@ import { moveAddress } from './address-record.ts';
 import { Member } from './member.ts';
 import { Provider } from './provider.ts';
 import { attachStackReplica, settingsInStack } from './stack-replication.ts';
-import { HOST_NAME_FORWARD, upstreamOf } from './use-stack-pair.ts';
 
 export const startProvider = async (context: StartContext): Promise<ReadyServers> => {
   const { plan, runtime, withRole } = context;

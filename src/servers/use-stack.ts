@@ -1,0 +1,132 @@
+/**
+ * Rewrites a cluster plan for the servers of the user's compose file. Each takes the place of one of
+ * our standalone Redis servers, or with its replica those of our managed Redis. The links, the
+ * faults and the provider then work as they do for our own servers.
+ */
+
+import { DATA_NODE, DATA_PORT } from '../model/data.ts';
+import { hasAbility, type TopologyKind } from '../model/topology.ts';
+import {
+  type ClusterPlan,
+  CONTROL_PORT,
+  type NamespacePlan,
+  type NodePlan,
+} from './runtime/plan.ts';
+import { redisLoginOf } from './runtime/stack/access.ts';
+import { addressInStack } from './runtime/stack/isolate.ts';
+import { replicaNameOf } from './runtime/stack/replica.ts';
+import { portOf, redisServersIn, type Stack, type StackServer } from './runtime/stack/stack.ts';
+import { inStack } from './stack-addresses.ts';
+
+/**
+ * The forward in Toxiproxy to which the host names of a server with a replica lead. It serves the
+ * containers that do not pass the test's proxy, such as a scheduler or a one-off command.
+ */
+export const HOST_NAME_FORWARD = 'host-name>primary';
+
+/**
+ * The stack's only Redis, which may have the application's lock. Undefined unless the stack has an
+ * application, one Redis, at most one SQL database, and no other server, since that is all that
+ * `--on single --data` can stand for.
+ */
+export const soleRedisOf = (stack: Stack): StackServer | undefined => {
+  const { application, servers } = stack;
+  const [redis, ...otherRedis] = redisServersIn(stack);
+  const hasAtMostTwoKnownServers =
+    servers.length <= 2 && servers.every(({ product }) => product !== undefined);
+  return application.length > 0 && hasAtMostTwoKnownServers && otherRedis.length === 0
+    ? redis
+    : undefined;
+};
+
+/** The `host:port` of a node within Docker. Undefined unless it comes from a stack. */
+export const upstreamOf = (node: NodePlan): string | undefined => {
+  const [found] = inStack([node]);
+  return found && addressInStack(found.stack, found.server, node.stackService);
+};
+
+/** Our library for clock and disk faults is not loaded into such a node. */
+const serviceAt = (place: NodePlan, stack: Stack, service: string): NodePlan => ({
+  ...place,
+  name: service,
+  processControls: false,
+  stack,
+  stackService: service,
+});
+
+/** A stack's servers publish no port, so even the admin links must go through Toxiproxy. */
+const forwardsTo = (node: NodePlan): NonNullable<NamespacePlan['forwards']> =>
+  inStack([node]).flatMap(({ stack, server }) => {
+    const upstream = upstreamOf(node) as string;
+    const ofHostName = { name: HOST_NAME_FORWARD, port: portOf(stack, server), upstream };
+    const admin = { name: `admin>${node.name}`, port: node.port, upstream };
+    return node.role === 'primary' ? [admin, ofHostName] : [admin];
+  });
+
+/** @param successors the nodes of the new plan, by the name of the place that each has taken */
+const reconnected = (
+  namespace: NamespacePlan,
+  successors: ReadonlyMap<string, NodePlan>,
+): NamespacePlan => {
+  const links = namespace.links.flatMap((link) => {
+    const node = successors.get(link.to);
+    if (!node?.stack) return node ? link : [];
+    // Only the clients of a standalone Redis of ours expect to need no login.
+    const login = node.role === 'independent' && node.access && { access: node.access };
+    const upstream = upstreamOf(node) as string;
+    return { ...link, name: `${link.from}>${node.name}`, to: node.name, upstream, ...login };
+  });
+  const nodes = [...successors.values()].filter((node) => node.namespace === namespace.name);
+  const published = links.filter(({ port }) => namespace.ports.includes(port));
+  const ports = [CONTROL_PORT, ...[...nodes, ...published].map(({ port }) => port)];
+  return { ...namespace, links, ports, forwards: nodes.flatMap(forwardsTo) };
+};
+
+/**
+ * @param topology if it is one of Redis, the stack's only Redis is tested as ours would be, and
+ *   keeps the names that scenarios use, such as `redis-6`. Its database stands for `--data` then.
+ */
+export const useStack = (
+  plan: ClusterPlan,
+  usersStack: Stack,
+  topology: TopologyKind = 'other',
+): ClusterPlan => {
+  const soleRedis = hasAbility(topology, 'redis') ? soleRedisOf(usersStack) : undefined;
+  const replicated = redisServersIn(usersStack).find(({ name }) =>
+    soleRedis ? topology === 'managed' : plan.namedServers?.some((server) => server.name === name),
+  );
+  const stack = { ...usersStack, ...(replicated && { replicated }) };
+  const redis = soleRedis ?? replicated;
+  const others = stack.servers.filter((server) => server !== redis);
+  const standalone = plan.nodes.filter(({ role }) => role === 'independent');
+  const placesOfRedis = soleRedis ? ['independent', 'primary', 'replica'] : ['primary', 'replica'];
+
+  const successorOf = (place: NodePlan): NodePlan | undefined => {
+    if (redis && placesOfRedis.includes(place.role)) {
+      const service = place.role === 'replica' ? replicaNameOf(stack, redis.name) : redis.name;
+      const node = { ...serviceAt(place, stack, service), access: redisLoginOf(stack, redis) };
+      return soleRedis ? { ...node, name: place.name } : node;
+    }
+    if (place.role !== 'independent') return place;
+    const server = others[standalone.indexOf(place)];
+    return server && { ...serviceAt(place, stack, server.name), role: 'other' };
+  };
+  const successors = new Map(
+    plan.nodes.flatMap((place) => {
+      const node = successorOf(place);
+      return node ? [[place.name, node] as const] : [];
+    }),
+  );
+  const nodes = [...successors.values()];
+  const [database] = soleRedis ? others : [];
+  const placeOfRedis = plan.nodes.find(({ role }) => placesOfRedis.includes(role)) as NodePlan;
+  const dataNode: NodePlan | undefined = database && {
+    ...serviceAt(placeOfRedis, stack, database.name),
+    name: DATA_NODE,
+    role: 'other',
+    port: DATA_PORT,
+  };
+  if (dataNode) successors.set(DATA_NODE, dataNode);
+  const namespaces = plan.namespaces.map((namespace) => reconnected(namespace, successors));
+  return { ...plan, nodes, namespaces, ...(dataNode && { dataNode }) };
+};
