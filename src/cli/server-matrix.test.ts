@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { DATA_NODE } from '../model/data.ts';
 import { failoverNameOf } from '../model/failovers.ts';
 import type { Story } from '../model/scenario.ts';
-import { hasAbility, type TopologyKind } from '../model/topology.ts';
+import type { TopologyKind } from '../model/topology.ts';
 import { planServers } from '../run/planning/cluster-requirements.ts';
 import type { RunPlan } from '../run/planning/plan-run.ts';
 import { recoveryScenario } from '../run/planning/recovery-scenario.ts';
@@ -20,7 +20,10 @@ import { chooseApplicationStack } from '../servers/runtime/stack/application-sta
 import { after, built, projectOf } from '../servers/runtime/stack/stack.fixture.ts';
 import type { UsersServers } from '../testbed/users-servers.ts';
 import { dataWorkload } from '../workloads/data/data-workload.ts';
-import { planLostWrites } from '../workloads/data/lost-writes/plan-lost-writes.ts';
+import {
+  planLostWrites,
+  serversThatMayLag,
+} from '../workloads/data/lost-writes/plan-lost-writes.ts';
 import { storyOfCases, topologyOfCases } from '../workloads/data/plan/plan-data.ts';
 import { type FaultPlan, planFault } from '../workloads/data/plan/plan-faults.ts';
 import { place, profileOf, serviceOn } from '../workloads/data/service.fixture.ts';
@@ -32,6 +35,7 @@ interface Naming {
   readonly usersServers?: UsersServers;
   /** The nodes that get the queries of a usual request. The last one has the rows. */
   readonly nodes: readonly string[];
+  readonly isFailoverNamed?: boolean;
 }
 
 const COMPOSE = readComposeFile(composePath());
@@ -116,7 +120,10 @@ const NAMINGS: Readonly<Record<string, Naming>> = {
   },
 };
 
-const serviceOf = ({ on, data, usersServers }: Naming) => serviceOn(on, data, usersServers);
+const serviceOf = ({ on, data, usersServers, isFailoverNamed }: Naming) => ({
+  ...serviceOn(on, data, usersServers),
+  isFailoverNamed,
+});
 
 /** One line for the nodes, and one for each network namespace. */
 const serversInWords = (naming: Naming, topology: TopologyKind, story: Story): string => {
@@ -166,13 +173,7 @@ const lostLockOn = (node: string, fault: 'failover' | 'restart', naming: Naming)
 
 const lostWriteOn = (node: string, mayStandbyLag: boolean, naming: Naming): FaultPlan => {
   const service = serviceOf(naming);
-  if (
-    !service.servers.some(
-      ({ failingTopology, isOnRequest }) =>
-        failingTopology && !isOnRequest && hasAbility(failingTopology, 'replication'),
-    )
-  )
-    return { cases: [] };
+  if (serversThatMayLag(service).length === 0) return { cases: [] };
   const profile = profileOf([place('command', { node, touches: ['orders'] })]);
   return planLostWrites(profile, service, mayStandbyLag);
 };
@@ -202,15 +203,21 @@ const matrixOf = (naming: Naming): string[] => {
     });
     return trials.join(', ') || `(${skipped})`;
   };
+  const named = { ...naming, isFailoverNamed: true };
+  const trialsOf = (name: string, planOf: (naming: Naming) => FaultPlan): string[] => {
+    const [usual, ifNamed] = [naming, named].map((one) => trialsInWords(planOf(one)));
+    const further = ifNamed === usual ? [] : [`    ${name}, if the failover is named: ${ifNamed}`];
+    return [`    ${name}: ${usual}`, ...further];
+  };
   return [
     `  kinds: ${kindsWith()}`,
     `  kinds if the recovery is named: ${kindsWith(['recovery'])}`,
     ...nodes.flatMap((node) => [
       `  ${node}`,
-      `    restart: ${trialsInWords(lostLockOn(node, 'restart', naming))}`,
-      `    lost lock: ${trialsInWords(lostLockOn(node, 'failover', naming))}`,
-      `    lost write: ${trialsInWords(lostWriteOn(node, false, naming))}`,
-      `    lost write if a standby may lag: ${trialsInWords(lostWriteOn(node, true, naming))}`,
+      ...trialsOf('restart', (one) => lostLockOn(node, 'restart', one)),
+      ...trialsOf('lost lock', (one) => lostLockOn(node, 'failover', one)),
+      ...trialsOf('lost write', (one) => lostWriteOn(node, false, one)),
+      `    lost write if a standby may lag: ${trialsInWords(lostWriteOn(node, true, named))}`,
     ]),
     ...[...runsByServers].map(([servers, runs]) => `  ${[...runs].join(' ')}\n${servers}`),
   ];

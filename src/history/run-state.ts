@@ -91,7 +91,7 @@ export class RunState implements RunDescription {
     this.work = new WorkRecord(this.faults);
     this.servers = new ServerState(begin, this.faults);
     this.acquires = new PendingAcquires(begin.ttl);
-    this.traffic = new Traffic(begin.topology);
+    this.traffic = new Traffic(begin);
     this.entries = new Entries(description, this.traffic, this.pauses);
     this.stallWaits = new StallWaits(description);
     this.rollCall = new RollCallRecord(description);

@@ -5,7 +5,7 @@
  */
 
 import { isBlockingRead } from '../model/conversation.ts';
-import type { EventOf, HistoryEvent } from '../model/event.ts';
+import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { Nanos } from '../model/time.ts';
 import { loneServerFor } from '../model/topology.ts';
@@ -24,7 +24,7 @@ export interface Exchange extends EventOf<'request'>, TimeSpan {
    * and its commit have the same number. It is 0 for a query with a `transactionId`.
    */
   readonly segment?: number;
-  /** Set if its `node` is one of several members that serve clients alike. See `serverOf`. */
+  /** What its `node` is called in a run without replicas, if that differs. See `serverOf`. */
   readonly loneServer?: string | undefined;
   reply?: EventOf<'reply'>;
   readonly changes: Change[];
@@ -32,7 +32,8 @@ export interface Exchange extends EventOf<'request'>, TimeSpan {
 
 /**
  * The server by which two queries are compared. All members of etcd, ZooKeeper or Consul count as
- * one, whereas `node` says which of them has got the query.
+ * one, whereas `node` says which of them has got the query. The first primary of a named server has
+ * that server's name, as it has in the runs without a replica.
  */
 export const serverOf = ({ node, loneServer }: Pick<Exchange, 'node' | 'loneServer'>): string =>
   loneServer ?? node;
@@ -64,6 +65,8 @@ type Connection = EventOf<'connection'> & TimeSpan;
 /** A message that a server has sent by itself. */
 type Notification = EventOf<'reply'> & TimeSpan;
 
+type RunServers = Pick<Begin, 'topology' | 'nodes' | 'failingServer'>;
+
 export class Traffic {
   readonly #byId = new Map<number | undefined, Exchange>();
   readonly #exchanges = new SpanIndex<Exchange>();
@@ -72,11 +75,11 @@ export class Traffic {
   /** The current segment of each connection that has had a transaction. */
   readonly #segments = new Map<number, number>();
   readonly #traitsOf = createTraitsReader();
-  readonly #topology: string;
+  readonly #servers: RunServers;
 
-  /** Without a topology, each node counts as a server of its own. */
-  constructor(topology = '') {
-    this.#topology = topology;
+  /** By default, each node counts as a server of its own. */
+  constructor(servers: RunServers = { topology: '', nodes: [] }) {
+    this.#servers = servers;
   }
 
   #segmentOf(query: EventOf<'request'>, { transaction }: QueryTraits): number {
@@ -95,7 +98,9 @@ export class Traffic {
     } else if (event.type === 'request') {
       const traits = this.#traitsOf(event);
       const segment = this.#segmentOf(event, traits);
-      const loneServer = loneServerFor(this.#topology, event.node);
+      const { topology, nodes, failingServer } = this.#servers;
+      const ofPrimary = event.node === nodes[0] ? failingServer : undefined;
+      const loneServer = ofPrimary ?? loneServerFor(topology, event.node);
       // A spread with further fields would take longer than parsing the line.
       const facts = { line, traits, segment, loneServer, from: at, to: at, changes: [] };
       const exchange: Exchange = Object.assign(facts, event);

@@ -129,6 +129,8 @@ export interface DataFaultFacts extends FailoverFacts {
    * failed to prepare it, `trials` has the planned number, and all of them lack an answer.
    */
   readonly skipped?: string;
+  /** Why the fault was left out on one server, although another has got it. */
+  readonly untried?: string;
   /**
    * A trial has ended while its job was still waiting to be done again, so the fault has no answer.
    * This says where the job was stored. That trial is not among `trials`.

@@ -85,10 +85,7 @@ export const appServersOf = (
   usersServers?: UsersServers,
 ): AppServer[] => {
   const own = usersOwn(usersServers);
-  const ofOption = data === undefined ? [] : [dataServerOf(data, on)];
-  const beside = usersServers
-    ? ofOption.map((server) => ({ ...server, failingTopology: undefined }))
-    : ofOption;
+  const beside = data === undefined ? [] : [dataServerOf(data, on)];
   if (on === 'other') {
     return [...own.map((server) => ({ ...server, isDefault: own.length === 1 })), ...beside];
   }
@@ -107,6 +104,12 @@ export const appServersOf = (
 /** The server that a query to this node has reached, in a run in which none has got a replica. */
 export const serverAt = (node: string, servers: readonly AppServer[]): AppServer =>
   servers.find(({ name }) => name === node) ?? (servers[0] as AppServer);
+
+/** The topology in which the server fails over in a test, if it does. */
+export const failingTopologyIn = (
+  { failingTopology, isOnRequest }: AppServer,
+  { isFailoverNamed }: { readonly isFailoverNamed?: boolean | undefined },
+): TopologyKind | undefined => (isOnRequest && !isFailoverNamed ? undefined : failingTopology);
 
 /** What a story says about the server that fails over in it. */
 export type FailingServer = Pick<FailoverCase, 'server' | 'failingTopology'>;

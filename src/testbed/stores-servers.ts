@@ -94,10 +94,13 @@ export const dataServersOf = (
     storeAt(address, values, replicatedData !== undefined) ??
     (known[name] && storeOfKnown(address, known[name]));
   const atDataAddress = data ? [{ name: DATA_NODE, store: storeOf(DATA_NODE, data) }] : [];
-  // The store of a Redis stays with one server, so its replica needs another.
+  // The store of a Redis stays with one server, so its replica needs another. The first keeps the
+  // name under which runs without a replica have saved its data.
   const ofDataOption =
     replicatedData && hasAbility(replicatedData.on, 'redis')
-      ? ourRedisServers(replicatedData.servers)
+      ? ourRedisServers(replicatedData.servers).map((server, index) =>
+          index === 0 ? { ...server, name: DATA_NODE } : server,
+        )
       : atDataAddress;
   if (on.startsWith('postgresql')) {
     // Our PostgreSQL gets one store, since clients reach its primary and its standby through one

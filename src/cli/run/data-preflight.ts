@@ -157,6 +157,7 @@ const learnData = async (
     source,
     on,
     servers: appServersOf(on, source.data, usersServers),
+    isFailoverNamed: [flags.only, flags.require].flat().includes('failover'),
     ttl: ttl ?? DEFAULT_TTL,
     waitsForDisk,
     isRacesOnly: flags.racesOnly,

@@ -78,10 +78,14 @@ const checkRequiredKinds = (required: readonly string[], only: readonly string[]
   );
 };
 
-const checkLaggingStandby = (flag: string, names: readonly string[], { on }: RunFlags): void => {
-  if (!names.includes(LAGGING_STANDBY) || on === 'postgresql') return;
+const checkLaggingStandby = (
+  flag: string,
+  names: readonly string[],
+  { on, data }: RunFlags,
+): void => {
+  if (!names.includes(LAGGING_STANDBY) || [on, data].includes('postgresql')) return;
   throw new UsageError(`${flag} ${LAGGING_STANDBY} needs PostgreSQL with a standby`, {
-    hint: 'Use --on postgresql.',
+    hint: 'Use --on postgresql or --data postgresql.',
   });
 };
 

@@ -6,8 +6,10 @@ import { PRODUCT_NAMES, type Product, productOfOn } from '../../model/topology.t
 import type { RunSettings } from '../run-description.ts';
 import type { Traffic } from '../traffic.ts';
 
-export const failingTopologyOf = ({ topology, failingTopology }: RunSettings): string =>
-  failingTopology ?? topology;
+export const failingTopologyOf = ({
+  topology,
+  failingTopology,
+}: Pick<RunSettings, 'topology' | 'failingTopology'>): string => failingTopology ?? topology;
 
 const productOfTopology = (begin: RunSettings): Product | undefined =>
   begin.failingServer === undefined

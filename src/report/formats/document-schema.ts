@@ -84,6 +84,7 @@ const dataFaults = z.record(
       count.describe('the trials without an answer; present only if trials went on after a bug'),
     ),
     skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
+    untried: z.exactOptional(z.string().describe('why it was left out on one of the servers')),
     unfinishedJob: z.exactOptional(
       z.string().describe('why it has no answer: a job was still waiting to be done again'),
     ),

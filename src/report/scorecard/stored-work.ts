@@ -1,6 +1,5 @@
 /** Adds what a failover has done to the stored work to the rows of the situation `recovery`. */
 
-import { DATA_NODE } from '../../model/data.ts';
 import { type FailoverName, failoverNameOf, isInterruption } from '../../model/failovers.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
 import { arrangementOf, PRODUCT_NAMES } from '../../model/topology.ts';
@@ -64,22 +63,23 @@ export const countOfferOf = (runs: readonly ScoredRun[]): string[] => {
   ];
 };
 
-const replicaOf = (topology: string, failovers: string, hasLagTrial: boolean): string[] => {
+const replicaOf = (topology: string, failovers: string): string[] => {
   if (arrangementOf(topology)?.failover?.loses === 'nothing') return [];
   if (topology === 'postgresql') return [`In ${failovers}, the standby was synchronous.`];
-  const exception = hasLagTrial ? 'in "the servers fail over"' : 'for the servers of --on';
-  return [`In ${failovers}, the replica did not lag. The test tries that only ${exception}.`];
+  return [
+    `In ${failovers}, the replica did not lag. The test tries that only in "the servers fail over".`,
+  ];
 };
 
 /** Says which replica the counted failovers had. Empty if none was counted, or none can lag. */
 export const replicaInWords = (rows: readonly Answer[]): string[] => {
   const sentences = rows.flatMap(({ runs: [run] }) => {
     if (!run?.result.recovery?.work) return [];
-    const { failover, server, failingTopology, product } = run.result.recovery;
+    const { failover, failingTopology, product } = run.result.recovery;
     if (isInterruption(failover)) return [];
     const failovers =
       failingTopology && product ? `the failovers of ${PRODUCT_NAMES[product]}` : 'these failovers';
-    return replicaOf(failingTopology ?? run.result.topology, failovers, server !== DATA_NODE);
+    return replicaOf(failingTopology ?? run.result.topology, failovers);
   });
   return [...new Set(sentences)];
 };

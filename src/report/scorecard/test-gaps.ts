@@ -128,7 +128,8 @@ const uncompared = ({ serial }: DataFacts): Gaps => {
 };
 
 const gapOfLostWrites = ({ faults }: DataFacts): string | false => {
-  const { skipped = NOTHING_REPLICATED } = faults[LOST_WRITE] ?? {};
+  const { skipped = NOTHING_REPLICATED, untried } = faults[LOST_WRITE] ?? {};
+  if (untried) return `a standby that forgets confirmed writes (${untried})`;
   return skipped !== NOTHING_REPLICATED && `a failover that forgets confirmed writes (${skipped})`;
 };
 

@@ -91,7 +91,6 @@ export class DataBed implements AsyncDisposable {
   readonly workCalls: CallLedger;
   readonly finishedTrials: FinishedTrials;
   readonly news: CallNews;
-  readonly #topology: TopologyKind;
   readonly #history: LiveHistory;
   readonly #logs: string;
   readonly #progress: (text: string) => void;
@@ -129,7 +128,6 @@ export class DataBed implements AsyncDisposable {
     this.testbed = bed;
     this.shell = shell;
     this.signal = signal;
-    this.#topology = on;
     this.#history = history;
     this.finishedTrials = new FinishedTrials(history.watch.run);
     this.news = new CallNews(history.clock, signal);
@@ -386,10 +384,9 @@ export class DataBed implements AsyncDisposable {
     { holds, scope }: Pick<TrapSpec, 'holds' | 'scope'> = { holds: 'request', scope: 'connection' },
   ): Promise<Trap> {
     const { shape, count, followedBy, notOn } = place;
-    const members = this.testbed.cluster.lockNodes.map(({ name }) => name);
     const spec = {
       contender: instance,
-      nodes: nodesServing(place, this.#topology, members),
+      nodes: nodesServing(place, this.#history.watch.run.begin),
       // Every kind of query counts, whether or not it is about a lock.
       topics: TOPICS,
       shape,

@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import { hasStoppedForOtherReason } from './client.ts';
-import { isOnLockServer } from './replicated.ts';
 
 const PROFILE = {
   requests: [
@@ -22,5 +21,5 @@ it.for([
   ['a write that the server refused', [query('INCR', { error: 'NOREPLICAS' })], false],
   ['a write without a reply', [query('INCR', null)], false],
 ] as const)('says why a refused request that sent %s has stopped', ([, queries, expected]) => {
-  expect(hasStoppedForOtherReason(queries, PROFILE, isOnLockServer)).toBe(expected);
+  expect(hasStoppedForOtherReason(queries, PROFILE, ({ node }) => node !== 'data')).toBe(expected);
 });

@@ -8,7 +8,7 @@ import { type AppCall, quietTimeOf } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Round } from '../trials/round.ts';
-import { type IsReplicated, replicatedIn } from './replicated.ts';
+import { type IsReplicated, replicatedIn } from './forgotten.ts';
 
 /** A request may wait for a replica, or for a new primary, until a timeout of its own has passed. */
 const REPLY_LIMIT: Millis = 12_000;

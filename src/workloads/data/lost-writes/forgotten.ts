@@ -6,11 +6,19 @@ import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import { coversKey } from '../../../model/data-names.ts';
 import type { AppCall } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
 import type { Blame } from './comparer.ts';
 import { familiesOfWrite, familyOfKey, type KeyFamily, keysOfWrite } from './forgotten-keys.ts';
 import type { Loss } from './harm.ts';
-import type { IsReplicated } from './replicated.ts';
 import { mayBeDisposable } from './undecided.ts';
+
+/** Whether a query went to the server whose replica lags, since only that can forget a write. */
+export type IsReplicated = (query: { readonly node: string }) => boolean;
+
+export const replicatedIn =
+  ({ run: { begin } }: Pick<DataBed, 'run'>): IsReplicated =>
+  ({ node }) =>
+    node === begin.failingServer || begin.nodes.includes(node);
 
 /** `blamed` has the families that the rehearsal has found to do the harm, or else all of them. */
 export interface Forgotten extends Blame {

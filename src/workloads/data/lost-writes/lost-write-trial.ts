@@ -31,7 +31,14 @@ import {
 import { type Blame, Comparer, type Comparison, type LostWriteRequests } from './comparer.ts';
 import type { CountedTables } from './counted-harm.ts';
 import { tablesOfAttempts } from './effects.ts';
-import { decidingWriteOf, type Forgotten, lossOf, replicatedWritesOf } from './forgotten.ts';
+import {
+  decidingWriteOf,
+  type Forgotten,
+  type IsReplicated,
+  lossOf,
+  replicatedIn,
+  replicatedWritesOf,
+} from './forgotten.ts';
 import { familiesChangedBy } from './forgotten-keys.ts';
 import {
   gravestSurplusIn,
@@ -49,7 +56,6 @@ import {
   type LostWriteFacts,
 } from './lost-write-answer.ts';
 import { Rehearsal } from './rehearsal.ts';
-import { type IsReplicated, replicatedIn } from './replicated.ts';
 import { isBug, type Surplus } from './surplus.ts';
 import { enqueuesJob, haveWorkersReturned, pollersAmong } from './workers.ts';
 

@@ -3,12 +3,13 @@
 import { KILL_PRIMARY } from '../../../faults/server-failures/steps.ts';
 import type { CallProfile, CallQuery, DataTrial } from '../../../model/data.ts';
 import { LOST_WRITE, NOTHING_REPLICATED, STANDBY_ON_REQUEST } from '../../../model/lost-writes.ts';
+import { ARRANGEMENTS } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
-import { mentionOf, serverAt } from '../../../testbed/app-servers.ts';
+import { failingTopologyIn, serverAt } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
-import { caseOf, laggingReplicaOf, touchesAny } from '../plan/plan-data.ts';
+import { caseOf, touchesAny } from '../plan/plan-data.ts';
 import type { FaultPlan } from '../plan/plan-faults.ts';
-import type { IsReplicated } from './replicated.ts';
+import type { IsReplicated } from './forgotten.ts';
 
 type Trial = DataTrial & { readonly fault: typeof LOST_WRITE };
 
@@ -54,29 +55,38 @@ const trialsOf = (
   ];
 };
 
+/** The servers whose replica may lack a confirmed write, each with the way that it fails over. */
+export const serversThatMayLag = (service: DataService) =>
+  service.servers.flatMap((server) => {
+    const topology = failingTopologyIn(server, service);
+    const failover = topology && ARRANGEMENTS[topology].failover;
+    return failover?.loses === 'latest-writes' ? { server, ...failover } : [];
+  });
+
 /** @param mayStandbyLag the user has asked for a lagging standby of PostgreSQL */
 export const planLostWrites = (
   profile: CallProfile,
-  { on, servers, source }: DataService,
+  service: DataService,
   mayStandbyLag: boolean,
 ): FaultPlan => {
+  const candidates = serversThatMayLag(service);
   // Most hosted PostgreSQL has a synchronous standby, where a lost commit would be a false alarm.
-  if (on.startsWith('postgresql') && !mayStandbyLag) return skip(STANDBY_ON_REQUEST);
+  const lagging = candidates.filter(
+    (one) => mayStandbyLag || one.keepsWritesWith !== 'synchronous',
+  );
+  const untried = lagging.length < candidates.length ? STANDBY_ON_REQUEST : undefined;
+  if (untried && lagging.length === 0) return skip(untried);
   if (profile.loop) return skip('the application gets no requests that it could confirm');
-  const fault = LOST_WRITE;
   // Only the serial check can judge a request whose key the test has made up.
   const canCheckNew =
     profile.identity === 'job' ||
-    (profile.identity === 'key' && source.service?.verifySerial === true);
-  const cases = servers
-    .filter(({ failingTopology, isOnRequest }) => failingTopology && !isOnRequest)
-    .flatMap((server) =>
-      trialsOf(
-        profile,
-        canCheckNew,
-        ({ node }) => node !== WORK_NODE && serverAt(node, servers) === server,
-        { fault, ...laggingReplicaOf(profile, server.topology) },
-      ).map((data) => caseOf(data, profile, KILL_PRIMARY, mentionOf(server))),
-    );
-  return cases.length > 0 ? { cases } : skip(NOTHING_REPLICATED);
+    (profile.identity === 'key' && service.source.service?.verifySerial === true);
+  const cases = lagging.flatMap(({ server }) => {
+    const isReplicated: IsReplicated = ({ node }) =>
+      node !== WORK_NODE && serverAt(node, service.servers) === server;
+    const trials = trialsOf(profile, canCheckNew, isReplicated, { fault: LOST_WRITE });
+    return trials.map((data) => caseOf(data, profile, KILL_PRIMARY, server));
+  });
+  if (cases.length === 0) return skip(untried ?? NOTHING_REPLICATED);
+  return { cases, ...(untried && { untried }) };
 };

@@ -10,7 +10,7 @@ import type { Result } from '../serial/comparison.ts';
 import type { Round } from '../trials/round.ts';
 import { REQUEST_AND_FOLLOW_UP } from '../trials/script.ts';
 import type { Blame, Comparer } from './comparer.ts';
-import { replicatedWritesOf } from './forgotten.ts';
+import { replicatedIn, replicatedWritesOf } from './forgotten.ts';
 import {
   familiesChangedBy,
   familyOfKey,
@@ -19,7 +19,6 @@ import {
   type KeyFamily,
 } from './forgotten-keys.ts';
 import { type Loss, surplusesIn } from './harm.ts';
-import { replicatedIn } from './replicated.ts';
 import { mayBeBug, type Surplus } from './surplus.ts';
 
 /** Enough requests for a flag, or a turn among a few workers, to come round again. */

@@ -7,7 +7,7 @@ import type { Nanos } from '../../../model/time.ts';
 import type { Poller } from '../../../model/trap.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { namesIn } from '../learn/data-access.ts';
-import { replicatedIn } from './replicated.ts';
+import { replicatedIn } from './forgotten.ts';
 
 const sentToReplicated = (bed: DataBed, instance: string, from: Nanos): Exchange[] =>
   bed.sentBy(instance, from).filter(replicatedIn(bed));

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
+import type { CallQuery } from '../../../model/data.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
 import { place, profileOf, SERVICE, serviceOn } from '../service.fixture.ts';
-import { type FaultTargets, faultFor } from './fault-specs.ts';
+import { type FaultTargets, injectionsOf } from './fault-specs.ts';
 
 const LOSES_DATA = 'the same server stores your data, and that would be lost in any case';
 const COMMANDS = {
@@ -14,6 +16,11 @@ const TARGETS: FaultTargets = {
   barriers: ['redis-1'],
 };
 
+const faultFor = (...parameters: Parameters<typeof injectionsOf>) => {
+  const injections = injectionsOf(...parameters);
+  return typeof injections === 'string' ? injections : injections[0]?.spec;
+};
+
 it.each([
   ['restart', 'single', 'postgresql', 'redis-1', { kind: 'kill', nodes: 'all' }],
   [
@@ -21,7 +28,7 @@ it.each([
     'single',
     'postgresql',
     'data',
-    'the test injects no faults into the server that stores your data',
+    'the test only fails over the server that stores your data',
   ],
   ['restart', 'single', undefined, 'redis-1', LOSES_DATA],
   [
@@ -69,4 +76,27 @@ it.each([
 it('moves the clock past the end of a long lease', () => {
   const profile = { ...TARGETS.profile, lease: 90_000 };
   expect(faultFor('clock-jump', { ...TARGETS, profile })).toMatchObject({ by: 180_000 });
+});
+
+const failingServersOf = (on: TopologyKind, data: string, places: readonly CallQuery[]) => {
+  const service = { ...serviceOn(on, data), isFailoverNamed: true };
+  const sqlServers = [data === 'redis' ? 'postgres-1' : 'data'];
+  const profile = profileOf(places, { sqlServers });
+  const barriers = places.map(({ node }) => node);
+  const injections = injectionsOf('failover', { service, profile, fewestServers: on, barriers });
+  return typeof injections === 'string'
+    ? injections
+    : injections.map(({ failing }) => failing?.name);
+};
+
+it('fails over each server that has a lock', () => {
+  const locks = [place('lock', { node: 'redis-6' }), place('lock', { takesLock: 'session' })];
+  expect(failingServersOf('managed', 'postgresql', locks)).toEqual(['managed', 'data']);
+  expect(failingServersOf('single', 'postgresql', locks)).toContain('no replica');
+});
+
+it('takes the wait for a row for no lock', () => {
+  expect(failingServersOf('managed', 'postgresql', [place('lock')])).toContain('found no lock');
+  const places = [place('lock', { node: 'postgres-1' }), place('lock')];
+  expect(failingServersOf('postgresql-single', 'redis', places)).toEqual(['data']);
 });

@@ -10,13 +10,13 @@ import {
   lockLossNamed,
   type ServerFailure,
 } from '../../../faults/server-failures/lock-losses.ts';
-import { type CallProfile, DATA_NODE, type DataFault, isDataApart } from '../../../model/data.ts';
+import type { CallProfile, DataFault } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import { timeIn } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { VICTIM } from '../../../model/trial.ts';
-import { type FailingServer, mentionOf, serverAt } from '../../../testbed/app-servers.ts';
+import { type AppServer, failingTopologyIn, serverAt } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
 
 /** The time from SIGTERM to SIGKILL without `--grace`, as in `docker stop`. */
@@ -33,84 +33,108 @@ export interface FaultTargets {
   readonly barriers: readonly string[];
 }
 
+/** What a trial injects while its query is held back. */
+export interface Injection {
+  /** Undefined if holding the query is the whole fault. */
+  readonly spec?: FaultSpec;
+  /** Set if this server fails over. */
+  readonly failing?: AppServer;
+}
+
 /**
- * What a trial injects while its query is held back.
- * @returns undefined if holding the query is the whole fault, and a string with the reason if the
- *   fault cannot be tried on these servers
+ * There is one for each server that may lose a lock in this way.
+ * @returns a string with the reason if the fault cannot be tried on these servers
  */
-export const faultFor = (
-  fault: DataFault,
-  targets: FaultTargets,
-): FaultSpec | string | undefined => {
-  if (fault === 'pause') return { kind: 'stop-contender', contender: VICTIM };
-  if (fault === 'kill') return KILL_HOLDER;
+export const injectionsOf = (fault: DataFault, targets: FaultTargets): Injection[] | string => {
+  if (fault === 'pause') return [{ spec: { kind: 'stop-contender', contender: VICTIM } }];
+  if (fault === 'kill') return [{ spec: KILL_HOLDER }];
   if (fault === 'deploy') {
     const exitWithin = timeIn('--grace', targets.service.source.service?.grace) ?? DEFAULT_GRACE;
-    return { kind: 'terminate-contender', contender: VICTIM, exitWithin };
+    return [{ spec: { kind: 'terminate-contender', contender: VICTIM, exitWithin } }];
   }
   const lockLoss = lockLossNamed(fault);
-  return lockLoss && serverFaultFor(fault, lockLoss, targets);
+  return lockLoss ? lockLossesOf(lockLoss, targets) : [{}];
 };
 
-const serverFaultFor = (
-  fault: DataFault,
-  lockLoss: LockLoss,
-  targets: FaultTargets,
-): FaultSpec | string => {
-  // `DATA_NODE` is the database of `--data`.
-  const [lockServer] = targets.barriers.filter((node) => node !== DATA_NODE);
-  if (lockServer === undefined) {
-    const { data } = targets.service.source;
-    const server = data === 'redis' ? 'the Redis of --data' : 'the server that stores your data';
-    return targets.barriers.length > 0
-      ? `the test injects no faults into ${server}`
-      : 'the test found no lock that this could take away, since no request had to wait for another';
-  }
-  const { on, servers } = targets.service;
-  const hasReplica = failingServerFor(fault, targets) !== undefined;
-  const isInStack = serverAt(lockServer, servers).origin === 'compose';
-  if (isInStack && lockLoss.needs === 'replicas' && !hasReplica)
-    return whyNoReplicaInStack(servers);
-  const failure = lockLoss.on(hasReplica ? 'managed' : on, targets.profile.lease);
-  if ('whyNot' in failure) return failure.whyNot;
-  const harmsData =
-    needsDataElsewhere(failure, lockServer, targets) && !hasDataElsewhere(lockServer, targets);
-  const inject = (harmsData ? failure.lossless : failure)?.fault.inject;
-  if (!inject) return WOULD_LOSE_DATA;
-  return lockLoss.needs === 'replicas'
-    ? onShardOf(inject, lockServer, targets)
-    : onFewestServers(inject, lockServer, targets);
-};
-
-export const failingServerFor = (
-  fault: DataFault,
-  { service, barriers }: FaultTargets,
-): FailingServer | undefined => {
-  const [lockServer = ''] = barriers.filter((node) => node !== DATA_NODE);
-  return fault === 'failover' ? mentionOf(serverAt(lockServer, service.servers)) : undefined;
-};
-
+const NO_LOCK = 'the test found no lock that this could take away';
 const WOULD_LOSE_DATA = 'the same server stores your data, and that would be lost in any case';
 
-/**
- * Whether the data survives the loss of the lock's server: the user has given `--data`, or a call
- * writes to another of the user's own servers (`other`).
- */
-const hasDataElsewhere = (lockServer: string, { service, profile }: FaultTargets): boolean =>
-  isDataApart(service.source.data, service.on) ||
-  (service.on === 'other' &&
-    profile.requests.some(({ node, writes }) => writes && node !== lockServer));
+/** A row lock does not count, since its transaction and its writes end with it. */
+const takesLockOn = (server: AppServer, { profile, service }: FaultTargets): boolean =>
+  profile.requests.some(
+    ({ node, role, takesLock }) =>
+      serverAt(node, service.servers) === server &&
+      (takesLock !== undefined || (role === 'lock' && !profile.sqlServers?.includes(node))),
+  );
 
-const needsDataElsewhere = (
-  { fault, loss, canLoseWrites }: ServerFailure,
-  lockServer: string,
-  { service, profile }: FaultTargets,
-): boolean => {
-  // The layout knows nothing of the user's own servers, but one that speaks SQL keeps its rows.
-  if (service.on === 'other' && profile.sqlServers?.includes(lockServer)) return false;
-  // Servers such as etcd lose nothing, but the test cannot read or restore data that they store.
-  return canLoseWrites || (fault.inject.kind === 'kill' && loss.of === 'nothing');
+/** Undefined if the fault may hit this server, although it gets faults only on request. */
+const whySpared = (server: AppServer, { needs }: LockLoss, targets: FaultTargets) => {
+  const words =
+    server.product === 'redis' ? 'the Redis of --data' : 'the server that stores your data';
+  if (!server.failingTopology) return `the test injects no faults into ${words}`;
+  if (needs !== 'replicas') return `the test only fails over ${words}`;
+  if (!failingTopologyIn(server, targets.service)) {
+    return `to fail over ${words}, add --only failover or --require failover`;
+  }
+  // Nearly every request makes another wait for a row, and each such trial needs fresh servers.
+  const hasOnlyRowLocks = server.product !== 'redis' && !takesLockOn(server, targets);
+  return hasOnlyRowLocks ? `${NO_LOCK}, since requests only wait for each other's rows` : undefined;
 };
+
+const lockLossesOf = (lockLoss: LockLoss, targets: FaultTargets): Injection[] | string => {
+  const { barriers, service } = targets;
+  const serverOf = (node: string): AppServer => serverAt(node, service.servers);
+  const usual = barriers.find((node) => !serverOf(node).isOnRequest);
+  const onRequest = barriers.find((node) => serverOf(node).isOnRequest);
+  const results = [
+    usual && lockLossOn(usual, lockLoss, targets),
+    onRequest &&
+      (whySpared(serverOf(onRequest), lockLoss, targets) ??
+        lockLossOn(onRequest, lockLoss, targets)),
+  ].flatMap((result) => result || []);
+  const [first = `${NO_LOCK}, since no request had to wait for another`] = results;
+  const injections = results.filter((result) => typeof result !== 'string');
+  // The trials of one lock must not earn a check mark for another that was not tried.
+  const lacksLock = usual !== undefined && takesLockOn(serverOf(usual), targets);
+  return typeof first === 'string' && (lacksLock || injections.length === 0) ? first : injections;
+};
+
+/** @param barrier the node at which the rival was kept out */
+const lockLossOn = (
+  barrier: string,
+  lockLoss: LockLoss,
+  targets: FaultTargets,
+): Injection | string => {
+  const { servers } = targets.service;
+  const server = serverAt(barrier, servers);
+  const failsOver = lockLoss.needs === 'replicas';
+  const failingTopology = failsOver ? server.failingTopology : undefined;
+  if (failsOver && !failingTopology && server.origin === 'compose') {
+    return whyNoReplicaInStack(servers);
+  }
+  const topology = failingTopology ?? server.topology;
+  const failure = lockLoss.on(topology, targets.profile.lease);
+  if ('whyNot' in failure) return failure.whyNot;
+  // The layout knows nothing of the user's own servers, but one that speaks SQL keeps its rows.
+  const keepsRows = topology === 'other' && targets.profile.sqlServers?.includes(barrier);
+  const harmsData =
+    !keepsRows && needsDataElsewhere(failure) && !hasDataElsewhere(barrier, targets);
+  const inject = (harmsData ? failure.lossless : failure)?.fault.inject;
+  if (!inject) return WOULD_LOSE_DATA;
+  return failsOver
+    ? { spec: onShardOf(inject, barrier, targets), failing: server }
+    : onFewestServers(inject, barrier, targets);
+};
+
+/** If the options do not show which server stores the data, a call's writes do. */
+const hasDataElsewhere = (barrier: string, { service, profile }: FaultTargets): boolean =>
+  !serverAt(barrier, service.servers).storesData &&
+  (service.servers.some(({ storesData }) => storesData) ||
+    profile.requests.some(({ node, writes }) => writes && node !== barrier));
+
+/** Servers such as etcd lose nothing, but the test cannot read or restore data that they store. */
+const needsDataElsewhere = ({ fault, loss, canLoseWrites }: ServerFailure): boolean =>
+  canLoseWrites || (fault.inject.kind === 'kill' && loss.of === 'nothing');
 
 /**
  * Each shard of a Redis Cluster has a primary. If the rival was kept out on several, the lock's key
@@ -118,21 +142,24 @@ const needsDataElsewhere = (
  */
 const onShardOf = (
   fault: FaultSpec,
-  lockServer: string,
-  { service, barriers }: FaultTargets,
+  barrier: string,
+  { service: { servers }, barriers }: FaultTargets,
 ): FaultSpec => {
-  const isOnlyBarrier = barriers.every((node) => node === lockServer || node === DATA_NODE);
-  return service.on === 'cluster' && isOnlyBarrier
-    ? { ...fault, nodes: `primary of ${lockServer}` }
+  const server = serverAt(barrier, servers);
+  const isOnlyShard = barriers.every(
+    (node) => node === barrier || serverAt(node, servers) !== server,
+  );
+  return server.topology === 'cluster' && isOnlyShard
+    ? { ...fault, nodes: `primary of ${barrier}` }
     : fault;
 };
 
 /** A fault that needs no replica hits all of our servers, or the one of the user's with the lock. */
 const onFewestServers = (
   fault: FaultSpec,
-  lockServer: string,
+  barrier: string,
   { fewestServers }: FaultTargets,
-): FaultSpec | string =>
+): Injection | string =>
   fault.kind === 'kill' && hasAbility(fewestServers, 'succession')
     ? 'on these servers, a restart of the primary is a failover'
-    : { ...fault, nodes: fewestServers === 'other' ? lockServer : 'all' };
+    : { spec: { ...fault, nodes: fewestServers === 'other' ? barrier : 'all' } };

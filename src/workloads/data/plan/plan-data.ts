@@ -18,7 +18,7 @@ import { instancesOf } from '../../../model/roles.ts';
 import type { Story } from '../../../model/scenario.ts';
 import { type TopologyKind, topologiesLike } from '../../../model/topology.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
-import type { FailingServer } from '../../../testbed/app-servers.ts';
+import { type AppServer, type FailingServer, mentionOf } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { StoredTrial } from '../trials/script.ts';
@@ -64,11 +64,11 @@ export const sendsWait = ({ requests: places }: CallProfile): boolean =>
  * WAIT for one replica refuses a request while all replicas lag, and so would look safe. But the
  * one that takes over may be the only one that lags.
  */
-export const laggingReplicaOf = (
+const laggingReplicaOf = (
   profile: CallProfile,
-  on: TopologyKind,
+  server: AppServer | undefined,
 ): Pick<DataTrial, 'laggingReplica'> =>
-  on === 'sentinel' && sendsWait(profile) ? { laggingReplica: LAGGING_REPLICA } : {};
+  server?.topology === 'sentinel' && sendsWait(profile) ? { laggingReplica: LAGGING_REPLICA } : {};
 
 const serversOfCases = (cases: readonly PlannedTrial[]): Pick<Story, 'servers'> => {
   const [replica] = cases.flatMap(({ trial }) => trial.data?.laggingReplica ?? []);
@@ -76,14 +76,13 @@ const serversOfCases = (cases: readonly PlannedTrial[]): Pick<Story, 'servers'> 
 };
 
 /**
- * Only a failover needs all the servers of `--on`. Other trials run on a single server of that
+ * Only their own failover needs all the servers of `--on`. Other trials run on a single server of that
  * kind, if there is such a topology.
  */
-export const topologyOfCases = (
-  cases: readonly PlannedTrial[],
-  { on }: DataService,
-): TopologyKind => {
-  const needsReplicas = cases.some(({ trial }) => needsOf(trial.data?.fault) === 'replicas');
+export const topologyOfCases = (cases: readonly DataStep[], { on }: DataService): TopologyKind => {
+  const needsReplicas = cases.some(
+    ({ trial, failing }) => !failing && needsOf(trial.data?.fault) === 'replicas',
+  );
   // The list has the full topology first and the smallest last, as in `['etcd', 'etcd-single']`.
   return topologiesLike(on).at(needsReplicas ? 0 : -1) as TopologyKind;
 };
@@ -139,13 +138,18 @@ const nameOf = (
     .filter(Boolean)
     .join('-');
 
-/** @param spec the fault that is injected while the query is held back */
+/**
+ * @param spec the fault that is injected while the query is held back
+ * @param server set if the trial fails it over
+ */
 export const caseOf = (
-  data: StoredTrial['data'],
+  aim: StoredTrial['data'],
   profile: CallProfile,
   spec?: FaultSpec,
-  failing?: FailingServer,
+  server?: AppServer,
 ): DataCase => {
+  const data = { ...aim, ...laggingReplicaOf(profile, server) };
+  const failing = server && mentionOf(server);
   // Without a restore, a warm-up would change the data before the trial.
   const isCold = !profile.restores || data.at?.isFirstOnly;
   const needs = needsOf(data.fault);

@@ -27,14 +27,13 @@ import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { DataService } from '../data-service.ts';
 import { lossAtGrant, lossesBeforeToken } from './early-losses.ts';
-import { type FaultTargets, failingServerFor, faultFor } from './fault-specs.ts';
+import { type FaultTargets, injectionsOf } from './fault-specs.ts';
 import { checkAfter, likeliestFirst } from './guarded-writes.ts';
 import {
   caseOf,
   type DataCase,
   effectsIn,
   killPlacesIn,
-  laggingReplicaOf,
   ofRole,
   stalePlacesIn,
 } from './plan-data.ts';
@@ -121,6 +120,8 @@ export interface FaultPlan {
    * answer.
    */
   readonly skipped?: string;
+  /** Why the fault is left out on one server, although another gets it. */
+  readonly untried?: string;
   /** How many places do not get the fault, because there are too many. */
   readonly leftOut?: number;
   /** See `LOCK_LOSING_FAULTS`. */
@@ -369,17 +370,16 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
   const { usual, despiteRace } = AIM_POLICIES[fault];
   const aimsOf = hasRace ? despiteRace : usual;
   if (!aimsOf) return skip(RACE_FIRST);
-  const spec = faultFor(fault, planning);
-  if (typeof spec === 'string') return skip(spec);
+  const injections = injectionsOf(fault, planning);
+  if (typeof injections === 'string') return skip(injections);
   const isWanted = ({ at }: Aim): boolean => planning.onlyAt?.includes(at) ?? true;
   const aims = aimsOf(planning).filter(isWanted);
   const early = earlyAims(fault, planning).filter(isWanted);
   if (aims.length + early.length === 0) return skip(whyNoAim(fault, hasRace));
 
-  const lag = fault === 'failover' && laggingReplicaOf(profile, planning.service.on);
   const chosen = aims.slice(0, mostPlacesOf(fault, planning.isMain));
-  const cases = [...chosen, ...early].map((aim) =>
-    caseOf({ fault, ...aim, ...lag }, profile, spec, failingServerFor(fault, planning)),
+  const cases = [...chosen, ...early].flatMap((aim) =>
+    injections.map(({ spec, failing }) => caseOf({ fault, ...aim }, profile, spec, failing)),
   );
   const plan = { cases, leftOut: aims.length - chosen.length };
   // A fault of a server takes the lock away. A pause, a delay or a cut must wait for it to end.

@@ -23,10 +23,10 @@ import { isRechecked, type Recheck } from '../../../model/recheck.ts';
 import { sum } from '../../../model/sum.ts';
 import type { DataFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
-import { hasAbility } from '../../../model/topology.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
 import { withProfile } from '../data-service.ts';
+import { serversThatMayLag } from '../lost-writes/plan-lost-writes.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
 import { type DataCase, isPairSearch, PAIR_SEARCH } from '../plan/plan-data.ts';
 import {
@@ -107,11 +107,7 @@ export class DataSweep {
           DATA_FAULTS[fault].some((id) => isChosen(id, options.only)),
         );
 
-    const hasReplica = service.servers.some(
-      ({ failingTopology, isOnRequest }) =>
-        failingTopology && !isOnRequest && hasAbility(failingTopology, 'replication'),
-    );
-    const losesWrites = this.#faults.includes('failover') && hasReplica;
+    const losesWrites = this.#faults.includes('failover') && serversThatMayLag(service).length > 0;
     this.#allFaults = losesWrites ? [...this.#faults, LOST_WRITE] : this.#faults;
     // `--shard` divides the pairs among the machines. If there is only one request, every machine
     // keeps its pair, and the trials are divided instead.
@@ -480,7 +476,7 @@ export class DataSweep {
     }
     for (const pair of this.#pairs) pair.aimAtUnsafePlaces(this.#takeoverOf);
     await this.#inject(this.#faults, { isLast: true });
-    // These come last, so that they take no time from the trials that earlier releases played.
+    // Each of these needs fresh servers and may wait for a minute, so they come last.
     if (!this.#options.signal.aborted) await this.#inject([LOST_WRITE], { isLast: true });
   }
 

@@ -10,6 +10,7 @@ import {
   LOST_WRITE,
   NO_LOCK_TO_BLAME,
 } from '../../../model/lost-writes.ts';
+import { valuesOf } from '../../../model/options/table.ts';
 import { DATA_PREFIX, type DataFacts, type DataFaultFacts } from '../../../model/test-facts.ts';
 import { without } from '../../../model/without.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
@@ -190,6 +191,7 @@ export class DataTally {
       ...(lost > 0 && { lost }),
       ...(unjudged > 0 && { unjudged }),
       ...(unfinishedJob && { unfinishedJob }),
+      ...valuesOf(plan, ['untried']),
     };
     if (this.#faultsWithBug.has(fault)) return { ...counts, isBroken: true };
     const ignored = names.filter((name) => this.#showedIgnoredBug(name)).length;

@@ -19,8 +19,8 @@ import { rolesOf } from '../../../model/roles.ts';
 import { appRequestsOf } from '../../../model/service.ts';
 import { type DataFaultFacts, trialsLeftIn } from '../../../model/test-facts.ts';
 import type { ShardPart } from '../../../search/planned-trial.ts';
+import { serverAt } from '../../../testbed/app-servers.ts';
 import { planLostWrites } from '../lost-writes/plan-lost-writes.ts';
-import { isOnLockServer } from '../lost-writes/replicated.ts';
 import { aimedAtPair, pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
 import {
@@ -182,7 +182,10 @@ export class PairSweep {
    */
   get isMarkerLossKnown(): boolean {
     const { tally, profile } = this;
-    const readsOwnRows = profile.requests.some((at) => at.role === 'read' && !isOnLockServer(at));
+    const { servers } = this.#options.service;
+    const readsOwnRows = profile.requests.some(
+      ({ role, node }) => role === 'read' && serverAt(node, servers).product !== 'redis',
+    );
     return tally.faults[LOST_WRITE]?.isBroken === true || (tally.hasRepeatedWrite && !readsOwnRows);
   }
 
