@@ -51,6 +51,9 @@ x-etcd-pod: &etcd-pod
 # No password is asked, and a superuser may run programs and read files. So the superuser cannot log in. `postgres` is an ordinary role that owns
 # its database. It lacks CREATEROLE, with which it could grant itself those rights before PostgreSQL 16.
 #
+# A former primary that finds the file `follow` becomes a standby of the server in it. It drops its option to wait for a standby, since it will
+# have none right after its next promotion.
+#
 # The log is kept in the run's folder. It leaves out failed statements and their errors, because both contain the values of rows.
 x-postgresql: &postgresql
   <<: *process
@@ -61,8 +64,19 @@ x-postgresql: &postgresql
       set -e
       as=
       [ "$$(id -u)" != 0 ] || as='unshare --user --ipc --map-user=1 --map-group=1'
+      if [ -s follow ]; then
+        read -r primary <follow
+        rm -r follow data
+        pg_basebackup --dbname="$$primary user=standby" --pgdata=data --checkpoint=fast --no-sync --write-recovery-conf
+        for option; do
+          shift
+          [ "$$option" != 'synchronous_standby_names=*' ] || option=synchronous_commit=on
+          set -- "$$@" "$$option"
+        done
+        set -- "$$@" -c wal_retrieve_retry_interval=100
+      fi
       if [ ! -d data ]; then
-        made="${REDLOCK_CHAOS_CACHE:-.}/$$(postgres --version) without superuser, restorable"
+        made="${REDLOCK_CHAOS_CACHE:-.}/$$(postgres --version) without superuser, restorable, reloadable"
         if [ ! -d "$$made" ]; then
           read -r id </proc/sys/kernel/random/uuid
           new="$$made.$$id"
@@ -72,7 +86,7 @@ x-postgresql: &postgresql
             'create role standby login replication' \
             'alter database postgres owner to postgres' \
             'alter schema public owner to postgres' \
-            'grant execute on function pg_promote to postgres' \
+            'grant execute on function pg_promote, pg_reload_conf to postgres' \
             "create function pg_catalog.redlock_chaos_no_triggers() returns text security definer return set_config('session_replication_role', 'replica', true)" \
             "create function pg_catalog.redlock_chaos_stat() returns text security definer return pg_read_file('/proc/self/stat')" |
             $$as postgres --single -D "$$new" -c exit_on_error=on -c timezone=GMT -c dynamic_shared_memory_type=mmap -c fsync=off postgres >/dev/null

@@ -145,7 +145,7 @@ const serversInWords = (naming: Naming, topology: TopologyKind, story: Story): s
     return `${name}: ${routes.sort().join(', ')}; ports ${ports.toSorted().join(' ')}`;
   });
   const targets = plan.namedServers?.length
-    ? nodesOfServer(plan, story.recovery.server)
+    ? nodesOfServer(plan, story.recovery.server as string)
     : lockNodesOf(plan, undefined);
   return [nodes.sort().join(', '), `faults hit ${targets.join(' ')}`, ...namespaces]
     .map((line) => `      ${line}`)

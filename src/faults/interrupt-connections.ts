@@ -43,7 +43,10 @@ const aimAtConnections = (
   serverName: string | undefined,
   { cluster, proxy }: FaultContext,
 ): AimedFault => {
-  const nodes = serverName === undefined ? cluster.lockNodes.map(({ name }) => name) : [serverName];
+  const nodes =
+    serverName === undefined
+      ? cluster.lockNodes.map(({ name }) => name)
+      : cluster.nodesOf(serverName);
   let change: ConnectionChange | undefined;
   return {
     targets: nodes.map((node) => `contenders>${node}`),

@@ -135,9 +135,9 @@ export interface LockServers {
   readonly group?: string;
   /** Maps each `host:port` that Sentinel reports to the address of its link (ioredis' natMap). */
   readonly natMap: Readonly<Record<string, Address>>;
-  /** For a managed Redis: the server that knows to which of `nodes` its one address leads. */
+  /** With a provider: the server that knows to which of `nodes` the one address leads. */
   readonly addressRecord?: Address;
-  /** For a managed Redis: its two nodes, by the roles in which they have started. */
+  /** With a provider: the two nodes, by the roles in which they have started. */
   readonly pair?: { readonly primary: string; readonly replica: string };
   /** These addresses refuse connections while their servers are dead, and forwarders must too. */
   readonly refusesWhileDead?: true;

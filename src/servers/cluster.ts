@@ -54,6 +54,8 @@ export interface Cluster extends AsyncDisposable {
    * that server. It is this cluster for the default server, and for one without a replica.
    */
   server(name: string | undefined): Cluster;
+  /** The names under which the proxy knows a server. */
+  nodesOf(server: string): string[];
   /** @throws InfrastructureError if there is no node of that name */
   node(name: string): Node;
   withRole(...roles: readonly NodeRole[]): Node[];

@@ -4,10 +4,11 @@ import { mayStore, shardsOf } from './kinds/redis-cluster/shards.ts';
 import type { LockKeySpec } from './links/proxy/lock-keys.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
 
-/** The primary and the replica of a named server. Empty unless it has a replica in this run. */
-export const nodesOfServer = (plan: ClusterPlan, server: string | undefined): string[] => {
+/** The primary and the replica of a named server, or else the one node that has its name. */
+export const nodesOfServer = (plan: ClusterPlan, server: string): string[] => {
   const topology = plan.namedServers?.find(({ name }) => name === server)?.topology;
-  const roles = topology ? ARRANGEMENTS[topology].roles : [];
+  if (!topology) return [server];
+  const { roles } = ARRANGEMENTS[topology];
   return plan.nodes.filter(({ role }) => roles.includes(role)).map(({ name }) => name);
 };
 

@@ -192,11 +192,13 @@ export interface Succession {
    */
   primary(failed?: string): Promise<string | undefined>;
   /** Nothing monitors the primary, so only `handOver` replaces it. */
-  readonly needsOperator?: true;
+  readonly needsOperator?: boolean;
   /** Whether all running servers know this primary, and serve their clients again. */
   isSettledOn?(primary: string): Promise<boolean>;
   /** Changes how long the primary must be down before it is replaced. Undefined is the default. */
   promoteAfter?(time: Millis | undefined): void;
+  /** Makes the running former primary a replica, unless the servers do that by themselves. */
+  reinstate?(): Promise<void>;
   /** Gives a restarted node the settings for elections that it has forgotten. */
   rejoin?(node: string): Promise<void>;
   /**

@@ -361,6 +361,10 @@ class StartedCluster implements Cluster {
     return this.#namedServers.find((server) => server.name === name)?.view ?? this;
   }
 
+  nodesOf(server: string): string[] {
+    return nodesOfServer(this.#plan, server);
+  }
+
   node(name: string): Node {
     const node = this.nodes.get(name);
     if (!node) throw new InfrastructureError(`no such node: ${name}`);
@@ -421,7 +425,7 @@ class StartedCluster implements Cluster {
       nodes.some(({ name, stack }) => stack && view.#has(name));
     const views = [this, ...this.#namedServers.filter(isInStack).map(({ view }) => view)];
     const data = this.#namedServers.find((server) => !isInStack(server));
-    const dataNodes = nodesOfServer(this.#plan, data?.name);
+    const dataNodes = data ? this.nodesOf(data.name) : [];
     const usedLinks = this.#linksOf(contender).filter(({ to }) => !dataNodes.includes(to));
     const replicatedData = data && { on: data.topology, servers: data.view.serversFor(contender) };
     return Object.assign(

@@ -60,13 +60,38 @@ it('restores a promoted standby, although the old primary still answers', async 
     const standbyName = cluster.serversFor('c1').nodes.at(-1)?.name ?? '';
     const standby = cluster.node(standbyName).server as PostgresServer;
     await vi.waitFor(async () => expect(await standby.value('select n from t')).toBe(1), PATIENCE);
-    await standby.call('select pg_promote(false)');
-    await vi.waitFor(() => standby.call('update t set n = 2'), PATIENCE);
+    await cluster.succession?.handOver?.();
+    await standby.call('update t set n = 2');
 
     await bed.stores.restore(saved);
 
     expect(await standby.value('select n from t')).toBe(1);
   });
+});
+
+it('follows each promotion, and has a synchronous standby for the next', async () => {
+  const servers = { synchronous: true } as const;
+  await withCluster(
+    'local',
+    { topologies: ['postgresql'], apart: [], servers },
+    async (cluster) => {
+      await using bed = await openStores(cluster, 'postgresql');
+      await bed.connect().query('create table t (n int)');
+      const readChanges = await bed.stores.watchRows();
+      for (const [index, primary] of ['postgres-2', 'postgres-1', 'postgres-2'].entries()) {
+        await cluster.succession?.handOver?.();
+        await bed.connect().query(`insert into t values (${index})`);
+        await cluster.succession?.reinstate?.();
+
+        expect(await cluster.succession?.primary()).toBe(primary);
+        const server = cluster.node(primary).server as PostgresServer;
+        const standby = () => server.value('select sync_state from pg_stat_replication');
+        await vi.waitFor(async () => expect(await standby()).toBe('sync'), PATIENCE);
+        expect(await server.value('select count(*)::int from t')).toBe(index + 1);
+        expect(await readChanges()).toMatchObject([{ added: { length: index + 1 } }]);
+      }
+    },
+  );
 });
 
 it('names a database that PgBouncer cannot reach', async () => {

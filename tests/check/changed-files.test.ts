@@ -45,7 +45,7 @@ it.each([
   ['a module in one of its folders', 'src/run/conductor/roll-call/roll-call.ts', true],
   ['a module with its name', 'src/history/failover/failover-record.ts', true],
   ['a module with the name of the recovery', 'src/run/planning/recovery-scenario.ts', true],
-  ['a server that fails over', 'src/servers/kinds/redis/managed/provider.ts', true],
+  ['a server that fails over', 'src/servers/provider.ts', true],
   ['a database that fails over', 'src/servers/kinds/postgresql/server.ts', true],
   ['a module that only it imports', 'src/model/lap.ts', true],
   ['a module that only it imports, through another', 'src/model/lap-count.ts', true],

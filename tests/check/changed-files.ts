@@ -45,6 +45,7 @@ export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
   'src/servers/kinds/postgresql/': ['tests/services/postgres/', ...FAILOVERS],
   // Each kind of server carries out its own failovers.
   'src/servers/kinds/': [...SCENARIOS, ...FAILOVERS],
+  'src/servers/provider.ts': [...SCENARIOS, ...FAILOVERS],
   'src/servers/runtime/docker/': COMPOSE,
   'src/servers/runtime/stack/': [...COMPOSE, 'src/cli/external-servers/'],
   'src/testbed/containers/': COMPOSE,

@@ -160,15 +160,15 @@ export class Conductor implements Disposable {
   }
 
   #beginLineOf(plan: RunPlan): Begin {
-    const nodes = this.#nodesUnderTest(plan);
-    return beginLineOf({ ...this.#options, plan }, { keys: this.#keys.contended, nodes });
-  }
-
-  #nodesUnderTest({ story: { recovery } }: RunPlan): string[] {
-    const { server } = recovery;
-    if (server === undefined) return lockNodesOf(this.#servers, this.#keys.proxied);
-    const nodes = nodesOfServer(this.#servers, server);
-    return nodes.length > 0 ? nodes : [server];
+    const servers = this.#servers;
+    const { server } = plan.story.recovery;
+    const nodes = server
+      ? nodesOfServer(servers, server)
+      : lockNodesOf(servers, this.#keys.proxied);
+    // In a chain, a server may have a replica although this lap only interrupts its connections.
+    const failingTopology = servers.namedServers?.find(({ name }) => name === server)?.topology;
+    const begin = beginLineOf({ ...this.#options, plan }, { keys: this.#keys.contended, nodes });
+    return { ...begin, ...(failingTopology && { failingTopology }) };
   }
 
   /**
@@ -274,7 +274,7 @@ export class Conductor implements Disposable {
       story: plan.story,
       stage,
       key: this.#mainKey,
-      cluster: bed.cluster.server(plan.story.recovery.server),
+      cluster: bed.cluster,
       contenders: bed.contenders,
       proxy: bed.proxy,
       history: this.#history,

@@ -1,4 +1,4 @@
-/** The last phase of a run of `recovery`. No lock is judged, so it has only the roll call. */
+/** The last phase of a run of `recovery`. It waits for no grant of a lock, only for the roll call. */
 
 import { hasSessions } from '../../history/failover/commands.ts';
 import type { InjectedFaults } from '../nemesis/injected-faults.ts';
@@ -41,7 +41,7 @@ export class FailoverRecovery implements RecoveryPhase {
   async prepare(): Promise<void> {
     const { lap, stage } = this.#context;
     if (!lap?.previous) return;
-    this.#whyNotWhole = await makeServersWhole(this.#context, lap.previous);
+    this.#whyNotWhole = await makeServersWhole(this.#context, lap.previous, lap.previousCluster);
     await stage.beginLap?.();
   }
 

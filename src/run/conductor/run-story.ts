@@ -22,7 +22,8 @@ const STOP_ATTEMPTS_LIMIT: Millis = 1_000;
  * Resolves to the time at which the contenders began.
  * @throws the error of a fault that could not be healed
  */
-export const runStory = async (context: StoryContext): Promise<Nanos> => {
+export const runStory = async (ofRun: StoryContext): Promise<Nanos> => {
+  const context = { ...ofRun, cluster: ofRun.cluster.server(ofRun.story.recovery.server) };
   const { story, stage, history, contenders, clock, seed, progress, afterStory } = context;
   const { begin, watch } = history;
   const log = new NemesisLog(history.nemesisWriter, clock, () => watch.look());

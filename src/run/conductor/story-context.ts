@@ -15,6 +15,8 @@ import type { RunHistory } from './run-history.ts';
 interface Lap {
   /** The record of the lap before it. Undefined for the first. */
   readonly previous: FailoverRecord | undefined;
+  /** The cluster as the faults of that lap saw it. */
+  readonly previousCluster: Cluster;
   /** Asked before the faults are healed. If another lap follows, the instances must stay. */
   readonly goesOn: () => boolean;
 }

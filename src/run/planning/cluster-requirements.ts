@@ -48,6 +48,7 @@ export const clusterRequirements = (plan: RunPlan): ClusterRequirements => {
     ...(workload.program?.traits.waitsForDisk && { waitsForDisk: true }),
     outages: needs.outages,
     processControls: needs.processControls,
+    ...plan.forChain,
   };
 };
 

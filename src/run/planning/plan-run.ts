@@ -6,6 +6,7 @@
 import { checkFault } from '../../faults/catalogue.ts';
 import type { FaultNeeds } from '../../faults/fault.ts';
 import { contenderNames, faultsOf, type Scenario, type Story } from '../../model/scenario.ts';
+import type { ClusterRequirements } from '../../servers/runtime/compose/plan-cluster.ts';
 import type { ScenarioPlan, Workload } from '../workload.ts';
 import { withKeysKeptOnDisk } from './kept-on-disk.ts';
 import type { Overrides } from './overrides.ts';
@@ -15,6 +16,8 @@ import { planOfRecovery } from './recovery-scenario.ts';
 export interface RunPlan extends ScenarioPlan {
   readonly workload: Workload;
   readonly needs: RunNeeds;
+  /** What further failovers need of its servers. It is not stored, since a replay plays only one. */
+  readonly forChain?: Pick<ClusterRequirements, 'namedServers' | 'servers'>;
 }
 
 /** What all faults of the run together need from the machine and from the links. */

@@ -89,7 +89,7 @@ export interface Runtime extends AsyncDisposable {
   /** Whether the node's working folder has that file or folder. */
   has(node: string, path: string): Promise<boolean>;
   /**
-   * The node must be dead.
+   * The node must be dead, unless it reads this file only on request.
    * @param like an existing file whose owner this one gets. Default: the file that is replaced.
    */
   writeFile(node: string, path: string, content: Buffer, like?: string): Promise<void>;

@@ -31,7 +31,7 @@ const namesRecovery = ({ only = [], require: required = [], recoverWithin }: Run
  * @param restOfTest resolves when the test's other parts have ended
  */
 export const beginRecoveryOfService = (
-  { service, deployment, recordings }: LearnedData,
+  { service, deployment, recordings, firstRun: { startTime } }: LearnedData,
   recovery: RecoveryTest,
   flags: RunFlags,
   restOfTest: Promise<void>,
@@ -39,12 +39,13 @@ export const beginRecoveryOfService = (
   if (recordings) {
     const start = {
       deployment,
+      startTime,
       isUntried: true,
       ...(!namesRecovery(flags) && { after: restOfTest }),
     };
     recovery.beginStream(service, start, recordings);
   } else if (!isSelfDriven(serviceOptionsOf(service.source))) {
-    recovery.beginStream(service, { deployment });
+    recovery.beginStream(service, { deployment, startTime });
   }
 };
 

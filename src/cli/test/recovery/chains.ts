@@ -13,6 +13,9 @@ const SLOW_START: Millis = 15_000;
 /** A start shows only after this time whether it needs the processor. */
 const LOOK_INTERVAL: Millis = 2_000;
 
+/** @param startTime undefined until a start has been timed */
+export const mayBeSlow = (startTime: Millis = SLOW_START): boolean => startTime >= SLOW_START;
+
 export interface ChainsOptions<Failover> {
   /** In the order in which they should be played. */
   readonly failovers: readonly Failover[];
@@ -101,9 +104,8 @@ export class Chains<Failover> {
   }
 
   #canFollow(played: readonly Failover[], next: Failover): boolean {
-    const isSlow = (this.#startTime ?? Number.POSITIVE_INFINITY) >= SLOW_START;
     const mustBeFirst = this.#onlyFirst.has(next) || this.#options.isRisky(next);
-    return isSlow && !mustBeFirst && this.#options.canFollow(played, next);
+    return mayBeSlow(this.#startTime) && !mustBeFirst && this.#options.canFollow(played, next);
   }
 
   /** An application that is stuck after one risky failover will probably be after the others too. */

@@ -16,7 +16,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { streamInWords } from '../../../report/scorecard/recording-in-words.ts';
-import { canFollow } from '../../../run/conductor/chain/chain.ts';
+import { canFollow, readyForAll } from '../../../run/conductor/chain/chain.ts';
 import type { Workload } from '../../../run/workload.ts';
 import type { Deployment } from '../../../testbed/deployment.ts';
 import type { UsersServers } from '../../../testbed/users-servers.ts';
@@ -35,7 +35,7 @@ import { measureLoad } from '../../scheduling/machine-load.ts';
 import { seedIn } from '../../selection/cells.ts';
 import { overridesOf } from '../../selection/selection.ts';
 import type { TestContext } from '../test-context.ts';
-import { Chains, USUAL_LAP } from './chains.ts';
+import { Chains, mayBeSlow, USUAL_LAP } from './chains.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { FailoverPlayer } from './failover-player.ts';
 import { forecastInWords } from './forecast.ts';
@@ -46,6 +46,8 @@ interface Start {
   readonly isUntried?: boolean;
   /** That of the test's other runs, if there were any. */
   readonly deployment?: Deployment;
+  /** How long the first of those took to start. */
+  readonly startTime?: Millis;
   /** The runs are planned at once, but start only when this has resolved. */
   readonly after?: Promise<void>;
 }
@@ -170,14 +172,20 @@ export class RecoveryTest implements AsyncDisposable {
   async #runAll(
     workload: Workload,
     on: TopologyKind,
-    { isUntried = false, deployment, after }: Start,
+    { isUntried = false, deployment, startTime, after }: Start,
   ): Promise<void> {
     const { context, scheduler, phases } = this.#test;
     const { flags, record } = context;
     const seed = record.seed ?? seedIn(flags);
     record.seed = seed;
     const usersServers = deployment ? deployment.usersServers : this.#usersServers();
-    const failovers = this.#plan(workload, on, usersServers, seed);
+    const planned = this.#plan(workload, on, usersServers, seed);
+    const plans = planned.map(({ plan }) => plan);
+    // The further replicas make each start slower, and a quick application gets no chains.
+    const failovers =
+      this.#service && mayBeSlow(startTime)
+        ? planned.map((one) => ({ ...one, plan: readyForAll(one.plan, plans) }))
+        : planned;
     if (failovers.length === 0) return;
     await after;
     const servers = { infra: flags.infra, composeFile: flags.composeFile, usersServers };
@@ -199,12 +207,8 @@ export class RecoveryTest implements AsyncDisposable {
       failovers,
       isRisky: ({ isRisky }) => isRisky,
       // Only a stream of requests can begin anew after a failover.
-      canFollow: (played, next) =>
-        this.#service !== undefined &&
-        canFollow(
-          played.map(({ plan }) => plan),
-          next.plan,
-        ),
+      canFollow: ([first], next) =>
+        this.#service !== undefined && first !== undefined && canFollow(first.plan, next.plan),
       isUntried,
       play: (chain) => player.play(chain),
       onFirstStart: (took, chainCount) => this.#forecast(took, failovers.length, chainCount),

@@ -7,8 +7,8 @@ import { connect, type Socket } from 'node:net';
 import { AbstractConnector, type RedisOptions } from 'ioredis';
 import type { Millis } from '../../../model/time.ts';
 import type { Address, LockServers } from '../../../model/topology.ts';
+import { resolveAddress } from '../../../servers/address-record.ts';
 import { RedisConnection } from '../../../servers/kinds/redis/connection.ts';
-import { resolveAddress } from '../../../servers/kinds/redis/managed/address-record.ts';
 
 const CLOSE_LIMIT: Millis = 50;
 

@@ -5,14 +5,13 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { FAILOVERS_BY_TOPOLOGY } from '../../../faults/server-failures/catalogue.ts';
+import { electsByItself } from '../../../faults/server-failures/catalogue.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { DATA_NODE } from '../../../model/data.ts';
 import { isInterruption } from '../../../model/failovers.ts';
-import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
+import { grouped } from '../../../model/grouped.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { miscountOf } from '../../../model/work-count.ts';
-import { namedServersOf } from '../../planning/cluster-requirements.ts';
+import { clusterRequirements, namedServersOf } from '../../planning/cluster-requirements.ts';
 import type { RunPlan } from '../../planning/plan-run.ts';
 
 /** How a run of `recovery` talks to the part of the test that hands out the failovers. */
@@ -36,32 +35,34 @@ export const hasLapEndedWell = ({ rollCall }: RunState): boolean => {
   return isDataRight && rollCall.idle.size === 0 && kills.length === 0 && !blindness;
 };
 
-const isPromotion = ({ story }: RunPlan): boolean => !isInterruption(story.recovery.failover);
-
-const failingTopologyOf = ({ story, topology }: RunPlan): TopologyKind =>
-  story.recovery.failingTopology ?? topology;
-
-/** The provider of a managed Redis is our own code, so its patience can change between two laps. */
-const fixedSettingsOf = (plan: RunPlan): object => {
-  const { servers = {} } = plan.story;
-  const { promoteAfter: _, ...others } = servers;
-  return hasAbility(failingTopologyOf(plan), 'moving-address') ? others : servers;
+/** @param first the lap that has set the servers up */
+export const canFollow = (first: RunPlan, next: RunPlan): boolean => {
+  if (!isDeepStrictEqual(first.needs, next.needs)) return false;
+  const { failover, failingTopology = next.topology } = next.story.recovery;
+  if (isInterruption(failover)) return true;
+  const { namedServers = [], servers = {} } = clusterRequirements(first);
+  const { promoteAfter, synchronous } = next.story.servers ?? {};
+  return (
+    namedServersOf(next).every(({ name }) => namedServers.some((one) => one.name === name)) &&
+    (!synchronous || servers.synchronous === true) &&
+    // A provider is our own code, so its patience can change between two laps.
+    (!electsByItself(failingTopology) || promoteAfter === servers.promoteAfter)
+  );
 };
 
-/** @param played the laps so far, of which the first has set the servers up */
-export const canFollow = (played: readonly RunPlan[], next: RunPlan): boolean => {
-  const [first] = played;
-  if (!first || !isDeepStrictEqual(first.needs, next.needs)) return false;
-  // A named server has a replica only in the runs in which it fails over.
-  if (!isDeepStrictEqual(namedServersOf(first), namedServersOf(next))) return false;
-  // The proxy stands before the database only if the first lap has needed that.
-  const isProxied =
-    next.story.recovery.server !== DATA_NODE || first.story.recovery.server === DATA_NODE;
-  // A member of etcd rejoins by itself. A former primary of PostgreSQL, which has no second
-  // failover, does not come back as a replica.
-  const canBeMadeWhole =
-    hasAbility(failingTopologyOf(first), 'consensus') ||
-    'steps' in (FAILOVERS_BY_TOPOLOGY[failingTopologyOf(first)]?.twice ?? {});
-  if (!isProxied || (played.some(isPromotion) && !canBeMadeWhole)) return false;
-  return !isPromotion(next) || isDeepStrictEqual(fixedSettingsOf(first), fixedSettingsOf(next));
+/**
+ * Gives a run the replicas that the other failovers need, so that those can follow it. A server
+ * whose connections it interrupts stays as it would be in a run of its own.
+ */
+export const readyForAll = (plan: RunPlan, all: readonly RunPlan[]): RunPlan => {
+  const { failover, server } = plan.story.recovery;
+  const wanted = [plan, ...all]
+    .flatMap(namedServersOf)
+    .filter(({ name }) => name !== server || !isInterruption(failover));
+  const namedServers = [...grouped(wanted, ({ topology }) => topology).values()].map(
+    ([one]) => one,
+  );
+  const synchronous = all.some(({ story }) => story.servers?.synchronous);
+  const servers = { ...plan.story.servers, ...(synchronous && { synchronous }) };
+  return { ...plan, forChain: { namedServers, servers } };
 };

@@ -54,6 +54,7 @@ export class Laps {
     if (!context.stage.beginLap) return runStory(context);
     let start: Nanos | undefined;
     let previous: FailoverRecord | undefined;
+    let previousCluster = context.cluster;
     for (;;) {
       let next: RunPlan | undefined;
       const goesOn = (): boolean => {
@@ -63,11 +64,12 @@ export class Laps {
       const began = await runStory({
         ...context,
         story: this.#plan.story,
-        lap: { previous, goesOn },
+        lap: { previous, previousCluster, goesOn },
       });
       start ??= began;
       if (!next) return start;
       previous = history.watch.run.rollCall.failover;
+      previousCluster = context.cluster.server(this.#plan.story.recovery.server);
       await this.#turnTo(next);
     }
   }

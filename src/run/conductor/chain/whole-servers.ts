@@ -2,13 +2,18 @@
 
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { until } from '../../../model/deadline.ts';
+import { messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { Cluster } from '../../../servers/cluster.ts';
 import { SUCCESSION_INTERVAL } from '../../../servers/server.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
 import type { StoryContext } from '../story-context.ts';
 
 /** Sentinel takes about ten seconds to make a returning primary a replica. */
 const REJOIN_LIMIT: Millis = 30_000;
+
+const successionsOf = (cluster: Cluster) =>
+  (cluster.shards ?? [cluster]).flatMap(({ succession }) => succession ?? []);
 
 /**
  * @param previous the record of the lap before, whose faults are healed
@@ -17,10 +22,14 @@ const REJOIN_LIMIT: Millis = 30_000;
 export const makeServersWhole = async (
   { cluster, proxy, story, signal, progress }: StoryContext,
   { servers: { formerPrimaries } }: FailoverRecord,
+  previousCluster: Cluster,
 ): Promise<string | undefined> => {
   progress('restoring the servers for the next failover');
-  const successions = (cluster.shards ?? [cluster]).flatMap(({ succession }) => succession ?? []);
+  const successions = successionsOf(previousCluster);
   for (const node of formerPrimaries) {
+    const failure = await previousCluster.succession?.reinstate?.().catch(messageOf);
+    signal.throwIfAborted();
+    if (failure) return `${node} did not become a replica (${failure})`;
     const follows = async (): Promise<true | undefined> =>
       (await Promise.all(successions.map((one) => one.follows(node)))).includes(true) || undefined;
     const rejoining = until(REJOIN_LIMIT, node, follows, signal, SUCCESSION_INTERVAL);
@@ -32,6 +41,7 @@ export const makeServersWhole = async (
     await proxy.switchConnections(formerPrimaries, 'closed');
     await proxy.switchConnections(formerPrimaries, 'open');
   }
-  for (const succession of successions) succession.promoteAfter?.(story.servers?.promoteAfter);
+  for (const succession of successionsOf(cluster))
+    succession.promoteAfter?.(story.servers?.promoteAfter);
   return undefined;
 };

@@ -9,8 +9,10 @@ import { UsageError } from '../../../model/errors.ts';
 import type { Open } from '../../../model/open-together.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address, LockServers } from '../../../model/topology.ts';
+import { resolveAddress } from '../../address-record.ts';
 import type { ClientSupport } from '../../kind.ts';
 import { forwarderTo } from '../../refusing-forwarder.ts';
+import { RedisConnection } from '../redis/connection.ts';
 import { PostgresConnection } from './connection.ts';
 
 const PRIMARY_LIMIT: Millis = 5_000;
@@ -30,53 +32,37 @@ export const postgresVariables = (host: string, port: string): Record<string, st
   PGSSLMODE: 'disable',
 });
 
-interface Candidate {
-  readonly name: string;
-  readonly address: Address;
-  readonly server: PostgresConnection;
-}
+type Primary = () => Promise<LockServers['nodes'][number]>;
 
-/** Undefined if the server does not answer. */
-const isStandby = ({ name, server }: Candidate): Promise<unknown> =>
-  within(ANSWER_LIMIT, name, server.value('select pg_is_in_recovery()')).catch(() => undefined);
-
-/**
- * Like a load balancer, this waits for a primary that answers. The standby is last in the list, so
- * after its promotion it wins, even if the old primary still accepts writes.
- */
-const answeringPrimary = (candidates: readonly Candidate[], open: Open) => {
+/** Like a load balancer, this lets a new connection wait until the primary answers. */
+const answering = (primary: Primary, { nodes }: LockServers, open: Open): Primary => {
   const closed = new AbortController();
   open({ [Symbol.asyncDispose]: async () => closed.abort() });
-  const find = async (): Promise<Address | undefined> =>
-    candidates[(await Promise.all(candidates.map(isStandby))).lastIndexOf(false)]?.address;
+  // These questions pass the proxy by, which would record them as the program's own queries.
+  const connections = nodes.map(({ name, address, unproxied = address }) =>
+    open(new PostgresConnection(name, unproxied)),
+  );
+  const find = async () => {
+    const node = await primary();
+    const isStandby = connections[nodes.indexOf(node)]?.value('select pg_is_in_recovery()');
+    const answer = await within(ANSWER_LIMIT, node.name, Promise.resolve(isStandby)).catch(
+      () => true,
+    );
+    return answer === false ? node : undefined;
+  };
   return () => until(PRIMARY_LIMIT, 'a primary PostgreSQL', find, closed.signal, POLL_INTERVAL);
 };
 
-/**
- * Like the endpoint of a hosted database, this leads to the first primary until the promotion, even
- * while that is dead, frozen or read-only.
- */
-const movingEndpoint = (first: Candidate, standby: Candidate) => {
-  let hasMoved = false;
-  return async (): Promise<Address> => {
-    if (!hasMoved && (await isStandby(standby)) === false) hasMoved = true;
-    return (hasMoved ? standby : first).address;
-  };
-};
-
 const addressOfPrimary = async (servers: LockServers, open: Open): Promise<Address> => {
-  // These questions pass the proxy by, which would record them as the program's own queries.
-  const candidates = servers.nodes.map(({ name, address, unproxied = address }) => ({
-    name,
-    address,
-    server: open(new PostgresConnection(name, unproxied)),
-  }));
-  const [first, standby] = candidates;
+  const { nodes, addressRecord, refusesWhileDead } = servers;
+  const [first] = nodes;
   if (!first) throw new UsageError('there is no PostgreSQL for this lock');
-  if (!standby) return first.address;
-  const target = servers.refusesWhileDead
-    ? movingEndpoint(first, standby)
-    : answeringPrimary(candidates, open);
+  if (!addressRecord) return first.address;
+  const ledger = open(new RedisConnection('the ledger', addressRecord));
+  const recorded: Primary = () => resolveAddress(ledger, nodes);
+  // The endpoint of a hosted database leads to its primary even while that is dead or read-only.
+  const primary = refusesWhileDead ? recorded : answering(recorded, servers, open);
+  const target = async () => (await primary()).address;
   const connectToTarget = async () => {
     const { host, port } = await target();
     return { socket: connect({ host, port }) };

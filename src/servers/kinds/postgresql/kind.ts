@@ -3,45 +3,35 @@
  * and a `pooled` server is behind PgBouncer.
  */
 
-import { until } from '../../../model/deadline.ts';
-import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { ReadyServers, ServerKind, StartContext } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
+import { catchUp, startProvider } from '../../provider.ts';
 import { postgresClients } from './clients.ts';
 import { PostgresConnection } from './connection.ts';
-import { promotionOf } from './promotion.ts';
+import { postgresMember, STANDBY_LIMIT } from './member.ts';
 import { SCHEMA } from './schema.ts';
 import { PostgresProbe, PostgresServer } from './server.ts';
 
-const CATCH_UP_LIMIT: Millis = 30_000;
+const proofs = { leads: 'it copies nobody', follows: 'it copies another' };
 
-const startPostgresql = async ({
-  plan,
-  start,
-  withRole,
-  signal,
-}: StartContext): Promise<ReadyServers> => {
+const startPostgresql = async (context: StartContext): Promise<ReadyServers> => {
+  const { plan, start, withRole, signal } = context;
   await start(plan.nodes.filter(({ role }) => role === 'database' || role === 'pooled'));
-  const servers = new Map(
-    withRole('database', 'pooled', 'standby').map(({ name, server }) => [
-      name,
-      server as PostgresServer,
-    ]),
+  const [primary, replica] = withRole('database', 'pooled', 'standby').map((node) =>
+    postgresMember(node, context),
   );
-  const [primary, standby] = servers.values();
+  const server = primary?.node.server as PostgresServer | undefined;
   // Create the tables of the built-in locks. There is no standby yet for which to wait.
-  await primary?.call(`set local synchronous_commit = local; ${SCHEMA}`);
+  await server?.call(`set local synchronous_commit = local; ${SCHEMA}`);
   // The standby starts with a copy of the primary.
   await start(plan.nodes.filter(({ role }) => role === 'standby'));
-  const version = String(await primary?.value('show server_version')).replace(/ .*/, '');
-  if (!primary || !standby) return { version };
-  // Wait until the standby has replayed the primary's log up to its present end.
-  const written = await primary.replication.position();
-  const hasCaughtUp = async (): Promise<true | undefined> =>
-    (await standby.replication.hasReached(written)) || undefined;
-  await until(CATCH_UP_LIMIT, 'the standby catching up', hasCaughtUp, signal);
-  return { version, succession: promotionOf(servers) };
+  const version = String(await server?.value('show server_version')).replace(/ .*/, '');
+  if (!primary || !replica) return { version };
+  await catchUp(replica.node, primary.node, STANDBY_LIMIT, signal);
+  // A scenario promotes the standby itself, and may want the former primary to go on taking writes.
+  const provided = await startProvider({ primary, replica, proofs, needsOperator: true }, context);
+  return { version, ...provided };
 };
 
 /** Only a primary gives out transaction ids, and asking for one changes no data. */

@@ -7,11 +7,11 @@ import { until } from '../../../model/deadline.ts';
 import type { Servers } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { LockServers, NodeRole } from '../../../model/topology.ts';
+import { announcedPortOf } from '../../announced-port.ts';
 import type { ReadyServers, StartContext } from '../../kind.ts';
 import type { ClientLink } from '../../links/links.ts';
 import type { NodePlan } from '../../runtime/plan.ts';
-import { announcedPortOf } from './announced-port.ts';
-import { startProvider } from './managed/start.ts';
+import { startManaged } from './managed/start.ts';
 import { promotionBy } from './promotion.ts';
 import { Sentinel, type SentinelTimers } from './sentinel.ts';
 import { type SentinelSettings, sentinelSettings, withDownAfter } from './sentinel-settings.ts';
@@ -42,7 +42,7 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
   if (planned('primary').length === 0) return { version };
   await context.start(planned('replica'));
   // Without sentinels, the test itself replaces a failed primary.
-  if (!settings) return { version, ...(await startProvider(context)) };
+  if (!settings) return { version, ...(await startManaged(context)) };
   await waitForReplicas(context);
   await context.start(
     planned('sentinel').map((node) => withDownAfter(node, DOWN_AFTER_UNTIL_READY)),

@@ -5,10 +5,10 @@
 
 import type { Open } from '../../../../model/open-together.ts';
 import type { Address, LockServers } from '../../../../model/topology.ts';
+import { resolveAddress } from '../../../address-record.ts';
 import { forwarderTo } from '../../../refusing-forwarder.ts';
 import { connectAuthenticated } from '../clients/authenticated-connection.ts';
 import { RedisConnection } from '../connection.ts';
-import { resolveAddress } from './address-record.ts';
 
 /** @param record the address of the ledger */
 export const openMovingAddress = (

@@ -8,7 +8,7 @@ import { LINKS_HOST } from '../../../runtime/stack/replica.ts';
 import type { Stack } from '../../../runtime/stack/stack.ts';
 import { redisOf } from '../server.ts';
 import { waitForReplicas } from '../wait-for-replicas.ts';
-import type { Member, MemberSettings } from './member.ts';
+import type { MemberSettings, RedisMember } from './member.ts';
 
 /**
  * Undefined for a server of our own.
@@ -41,8 +41,8 @@ const whyNoFailover = (info: string): string | undefined => {
 /** @throws UsageError if the image or the settings of the service allow no replica */
 export const attachStackReplica = async (
   { project, replicated }: Stack,
-  primary: Member,
-  replica: Member,
+  primary: RedisMember,
+  replica: RedisMember,
   context: StartContext,
 ): Promise<void> => {
   const refusal = (reason: string, cause?: unknown): UsageError =>

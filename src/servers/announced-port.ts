@@ -1,4 +1,4 @@
-import type { StartContext } from '../../kind.ts';
+import type { StartContext } from './kind.ts';
 
 /** Replicas and sentinels know a server by the port of the link through which they reach it. */
 export const announcedPortOf = (name: string, { plan, links }: StartContext): number => {

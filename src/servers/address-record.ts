@@ -1,0 +1,31 @@
+/**
+ * The record that says to which node the one address of a server leads, as a DNS record would. It is
+ * a hash on the ledger's server, which every process of the test can reach, no fault touches, and
+ * the proxy does not record.
+ */
+
+import { InfrastructureError } from '../model/errors.ts';
+import type { LockServers } from '../model/topology.ts';
+import type { RedisConnection } from './kinds/redis/connection.ts';
+
+const RECORD_KEY = 'redlock-chaos:primaries';
+
+/** @param server tells the servers of one run apart */
+export const moveAddress = async (
+  ledger: RedisConnection,
+  server: string,
+  primary: string,
+): Promise<void> => {
+  await ledger.call('HSET', RECORD_KEY, server, primary);
+};
+
+/** The one of these nodes that a new connection must reach now. It may be dead or frozen. */
+export const resolveAddress = async (
+  ledger: RedisConnection,
+  nodes: LockServers['nodes'],
+): Promise<LockServers['nodes'][number]> => {
+  const primaries = (await ledger.call('HVALS', RECORD_KEY)) as string[];
+  const node = nodes.find(({ name }) => primaries.includes(name));
+  if (!node) throw new InfrastructureError('the address of the primary leads to no server');
+  return node;
+};
