@@ -40,8 +40,9 @@ export class FailoverRecovery implements RecoveryPhase {
 
   async prepare(): Promise<void> {
     const { lap, stage } = this.#context;
-    if (!lap?.previous) return;
-    this.#whyNotWhole = await makeServersWhole(this.#context, lap.previous, lap.previousCluster);
+    const previous = lap?.earlier.at(-1);
+    if (!previous) return;
+    this.#whyNotWhole = await makeServersWhole(this.#context, previous);
     await stage.beginLap?.();
   }
 
@@ -61,7 +62,7 @@ export class FailoverRecovery implements RecoveryPhase {
     try {
       using _ = rollCall.attend();
       // In a later lap, an idle instance proves nothing. The test plays that failover again, alone.
-      const isLaterLap = this.#context.lap?.previous !== undefined;
+      const isLaterLap = Boolean(this.#context.lap?.earlier.length);
       if (!(await rollCall.awaitAnswers()) && !isLaterLap) await this.#examineIdle(rollCall);
       await rollCall.awaitEarlierWork();
     } catch (error) {

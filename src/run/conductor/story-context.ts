@@ -12,11 +12,9 @@ import type { Stage } from '../stage.ts';
 import type { RunHistory } from './run-history.ts';
 
 /** One failover of a chain. */
-interface Lap {
-  /** The record of the lap before it. Undefined for the first. */
-  readonly previous: FailoverRecord | undefined;
-  /** The cluster as the faults of that lap saw it. */
-  readonly previousCluster: Cluster;
+export interface Lap {
+  /** The laps before it, each with the cluster as its faults saw it. */
+  readonly earlier: readonly { readonly record: FailoverRecord; readonly cluster: Cluster }[];
   /** Asked before the faults are healed. If another lap follows, the instances must stay. */
   readonly goesOn: () => boolean;
 }

@@ -1,6 +1,5 @@
 /** Plays the laps of a chain one after the other, and keeps their histories apart. */
 
-import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import type { Begin } from '../../../model/event.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { RunPlan } from '../../planning/plan-run.ts';
@@ -9,7 +8,7 @@ import { endedHistory } from '../run-excerpt.ts';
 import type { RunHistory } from '../run-history.ts';
 import { runStory } from '../run-story.ts';
 import type { Schedule } from '../schedule.ts';
-import type { StoryContext } from '../story-context.ts';
+import type { Lap, StoryContext } from '../story-context.ts';
 import { type Chain, hasLapEndedWell } from './chain.ts';
 import { linesOfLap } from './lap-history.ts';
 
@@ -53,8 +52,7 @@ export class Laps {
     const { chain, history } = this.#options;
     if (!context.stage.beginLap) return runStory(context);
     let start: Nanos | undefined;
-    let previous: FailoverRecord | undefined;
-    let previousCluster = context.cluster;
+    let earlier: Lap['earlier'] = [];
     for (;;) {
       let next: RunPlan | undefined;
       const goesOn = (): boolean => {
@@ -64,12 +62,13 @@ export class Laps {
       const began = await runStory({
         ...context,
         story: this.#plan.story,
-        lap: { previous, previousCluster, goesOn },
+        lap: { earlier, goesOn },
       });
       start ??= began;
       if (!next) return start;
-      previous = history.watch.run.rollCall.failover;
-      previousCluster = context.cluster.server(this.#plan.story.recovery.server);
+      const record = history.watch.run.rollCall.failover;
+      const cluster = context.cluster.server(this.#plan.story.recovery.server);
+      if (record) earlier = [...earlier, { record, cluster }];
       await this.#turnTo(next);
     }
   }

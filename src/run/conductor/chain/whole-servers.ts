@@ -1,13 +1,12 @@
 /** Makes the servers whole again between two laps, so that one failover does not soften the next. */
 
-import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { until } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Cluster } from '../../../servers/cluster.ts';
 import { SUCCESSION_INTERVAL } from '../../../servers/server.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
-import type { StoryContext } from '../story-context.ts';
+import type { Lap, StoryContext } from '../story-context.ts';
 
 /** Sentinel takes about ten seconds to make a returning primary a replica. */
 const REJOIN_LIMIT: Millis = 30_000;
@@ -16,18 +15,18 @@ const successionsOf = (cluster: Cluster) =>
   (cluster.shards ?? [cluster]).flatMap(({ succession }) => succession ?? []);
 
 /**
- * @param previous the record of the lap before, whose faults are healed
+ * @param previous the lap before, whose faults are healed
  * @returns why they are not whole, as a clause. Undefined if they are.
  */
 export const makeServersWhole = async (
   { cluster, proxy, story, signal, progress }: StoryContext,
-  { servers: { formerPrimaries } }: FailoverRecord,
-  previousCluster: Cluster,
+  previous: Lap['earlier'][number],
 ): Promise<string | undefined> => {
   progress('restoring the servers for the next failover');
-  const successions = successionsOf(previousCluster);
+  const { formerPrimaries } = previous.record.servers;
+  const successions = successionsOf(previous.cluster);
   for (const node of formerPrimaries) {
-    const failure = await previousCluster.succession?.reinstate?.().catch(messageOf);
+    const failure = await previous.cluster.succession?.reinstate?.().catch(messageOf);
     signal.throwIfAborted();
     if (failure) return `${node} did not become a replica (${failure})`;
     const follows = async (): Promise<true | undefined> =>

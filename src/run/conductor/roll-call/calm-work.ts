@@ -66,8 +66,8 @@ type Obstacle = Pick<RollCallLine, 'why' | 'isUnused'>;
 export interface CalmOptions {
   /** The value of `--once-per`. */
   readonly period: Millis | undefined;
-  /** In a chain: the record of the lap before. */
-  readonly previous: FailoverRecord | undefined;
+  /** In a chain: the records of the laps before. */
+  readonly earlier: readonly FailoverRecord[];
   readonly now: () => Nanos;
 }
 
@@ -75,7 +75,7 @@ export interface CalmOptions {
 export const watchCalmWork = async (
   roster: Roster,
   record: FailoverRecord,
-  { period: statedPeriod, previous, now }: CalmOptions,
+  { period: statedPeriod, earlier, now }: CalmOptions,
 ): Promise<Obstacle | undefined> => {
   roster.progress('watching the instances work without a fault');
   const { begin, subject } = record;
@@ -95,12 +95,14 @@ export const watchCalmWork = async (
     return { why: `${names} sent nothing to ${server} within ${duration(limit)}` };
   }
   roster.record({ step: 'calm', instances: roster.alive, partPeriod, judgesOutcome: true });
+  // A record has only the parts of the work that use its own server.
+  const previous = earlier.findLast((lap) => lap.begin.failingServer === begin.failingServer);
   const isOver = (calm: Calm): boolean =>
     hasEnoughMainWork(record, calm) &&
     knowsEachPart(record, calm) &&
     (!previous || hasEachPartOf(previous, record, calm));
   // A later lap is soon given up, since its failover can be played on fresh processes.
-  const calmLimit = previous
+  const calmLimit = earlier.length
     ? nanosToMillis((MOST_PAUSES + 1) * longestPauseFor(partPeriod))
     : limit;
   while (!isOver({ ...record.calm, to: now() })) {

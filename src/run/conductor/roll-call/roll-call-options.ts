@@ -41,7 +41,7 @@ export const rollCallOptionsOf = (
     proxy: context.proxy,
     period: context.story.recovery.period,
     isInChain: context.lap !== undefined,
-    previous: context.lap?.previous,
+    earlier: context.lap?.earlier.map(({ record }) => record) ?? [],
     healFaults: () => faults.heal(),
     contenders: stage.contenders ?? contenders,
     watch: history.watch,
