@@ -5,8 +5,9 @@
  */
 
 import { InfrastructureError } from '../model/errors.ts';
-import type { LockServers } from '../model/topology.ts';
-import type { RedisConnection } from './kinds/redis/connection.ts';
+import type { Open } from '../model/open-together.ts';
+import type { Address, LockServers } from '../model/topology.ts';
+import { RedisConnection } from './kinds/redis/connection.ts';
 
 const RECORD_KEY = 'redlock-chaos:primaries';
 
@@ -28,4 +29,10 @@ export const resolveAddress = async (
   const node = nodes.find(({ name }) => primaries.includes(name));
   if (!node) throw new InfrastructureError('the address of the primary leads to no server');
   return node;
+};
+
+/** Returns a function that reads the primary's address from the ledger at `record`. */
+export const addressIn = (record: Address, { nodes }: LockServers, open: Open) => {
+  const ledger = open(new RedisConnection('the ledger', record));
+  return async () => (await resolveAddress(ledger, nodes)).address;
 };

@@ -129,11 +129,7 @@ export class HttpConnection implements Connection {
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered(
-      { name: this.#name, answers: (attemptLimit, stop) => this.answers(attemptLimit, stop) },
-      limit,
-      signal,
-    );
+    await untilAnswered(this.#name, this, limit, signal);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

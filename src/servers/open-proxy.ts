@@ -97,10 +97,8 @@ export const openProxy = async (
   // The server of `--data` keeps the application's data. It is proxied only in a test of that data,
   // in a run that interrupts its connections, and where the workload needs its queries.
   // All contenders get the same address for it, so `serversFor` gets an empty name.
-  const { mode, failingServer, includesDataServer } = options.keys;
-  const dataAddress =
-    (mode === 'data' || includesDataServer || failingServer === DATA_NODE) &&
-    cluster.serversFor('').data;
+  const { mode, includesDataServer } = options.keys;
+  const dataAddress = (mode === 'data' || includesDataServer) && cluster.serversFor('').data;
   if (dataAddress) {
     servers.push({ name: DATA_NODE, role: 'other', isInStack: isInStack(DATA_NODE) });
     links.push({

@@ -77,9 +77,12 @@ export const startProvider = async (
   if (!ledger || !place) throw new UsageError(`${plan.file}: a failover needs the ledger`);
   // Each kind starts its own nodes, and the ledger is a Redis.
   await ledger.server.answered(LEDGER_LIMIT, signal);
-  const leadAddressTo = (node: string) => moveAddress(redisOf(ledger), pair.primary, node);
-  await leadAddressTo(pair.primary);
-  const provider = new Provider(options, leadAddressTo);
+  await moveAddress(redisOf(ledger), pair.primary, pair.primary);
+  const onPromotion = async (node: string): Promise<void> => {
+    await options.onPromotion?.(node);
+    await moveAddress(redisOf(ledger), pair.primary, node);
+  };
+  const provider = new Provider({ ...options, onPromotion });
   provider.promoteAfter(plan.settings.promoteAfter);
   return {
     succession: provider,
@@ -93,7 +96,6 @@ class Provider implements Succession {
   readonly followsProof: string;
   readonly needsOperator: boolean;
   readonly #options: ProviderOptions;
-  readonly #moveAddress: (primary: string) => Promise<void>;
   #promoteAfter = USUAL_PROMOTION_DELAY;
   readonly #clock = clockFrom(newOrigin());
   readonly #stopped = new AbortController();
@@ -104,13 +106,12 @@ class Provider implements Succession {
   /** Changes of roles run one at a time, so each must check again that it is still needed. */
   readonly #change = pLimit(1);
 
-  constructor(options: ProviderOptions, leadAddressTo: (primary: string) => Promise<void>) {
+  constructor(options: ProviderOptions) {
     this.followsProof = options.proofs.follows;
     this.needsOperator = options.needsOperator === true;
     this.#options = options;
     this.#primary = options.primary;
     this.#replica = options.replica;
-    this.#moveAddress = leadAddressTo;
   }
 
   promoteAfter(time: Millis = USUAL_PROMOTION_DELAY): void {
@@ -213,7 +214,6 @@ class Provider implements Succession {
     const promoted = this.#replica;
     await promoted.lead();
     await this.#options.onPromotion?.(promoted.node.name);
-    await this.#moveAddress(promoted.node.name);
     this.#replica = this.#primary;
     this.#primary = promoted;
     this.#downSince = undefined;

@@ -4,10 +4,12 @@
  *
  * Forwarders run in the contenders' processes, so the conductor tells those about each death.
  */
+import { connect } from 'node:net';
 import pLimit from 'p-limit';
+import type { Open } from '../model/open-together.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address, LockServers } from '../model/topology.ts';
-import { Forwarder, type ForwarderOptions } from './forwarder.ts';
+import { Forwarder, type ForwarderOptions, type ServerConnection } from './forwarder.ts';
 import { Listener } from './links/proxy/listener.ts';
 
 /** An address that follows the primary leaves a dead server without any message. */
@@ -83,3 +85,14 @@ export const forwarderTo = (
   { refusesWhileDead }: Pick<LockServers, 'refusesWhileDead'>,
   options: RefusingOptions,
 ): Forwarder => (refusesWhileDead ? new RefusingForwarder(options) : new Forwarder(options));
+
+/** Opens an address that leads each new connection to the server that `target` names by then. */
+export const forwardTo = (
+  target: () => Promise<Address>,
+  servers: LockServers,
+  open: Open,
+  connectTo = ({ host, port }: Address): ServerConnection => ({ socket: connect(port, host) }),
+): Promise<Address> =>
+  open(
+    forwarderTo(servers, { target, connect: async () => connectTo(await target()) }),
+  ).listening();

@@ -5,16 +5,10 @@
  * them. Options such as `--server` reuse their places: the first given server takes over the links
  * of the first Redis, and so on. Links to the remaining places are removed.
  */
-import type { ClusterPlan, LinkPlan, NodePlan } from './runtime/plan.ts';
-
-interface Replaced extends Pick<ClusterPlan, 'namespaces'> {
-  /** The independent servers that were taken out of the plan, in their order. */
-  readonly places: readonly NodePlan[];
-  /** The servers that stay in the plan. */
-  readonly nodes: readonly NodePlan[];
-}
+import type { ClusterPlan, LinkPlan } from './runtime/plan.ts';
 
 /**
+ * Returns the `places` that it has taken out of the plan, and the `nodes` and `namespaces` that stay.
  * The caller adds the new servers to the plan itself.
  * @param names the names of the new servers, at most as many as the plan has places
  * @param redirect changes a link that leads to the new server at `index` in `names`
@@ -23,7 +17,7 @@ export const replaceServers = (
   plan: ClusterPlan,
   names: readonly string[],
   redirect: (link: LinkPlan, index: number) => LinkPlan = (link) => link,
-): Replaced => {
+) => {
   const places = plan.nodes.filter(({ role }) => role === 'independent');
   const relink = (link: LinkPlan): LinkPlan[] => {
     const index = places.findIndex(({ name }) => name === link.to);

@@ -303,6 +303,7 @@ class StartedCluster implements Cluster {
   readonly succession?: NonNullable<Cluster['succession']>;
   readonly shards?: readonly Shard[];
   readonly lockNodes: readonly Node[];
+  setup: Cluster['setup'];
   readonly #namedServers: readonly NamedServer[];
   readonly #plan: ClusterPlan;
   readonly #namespaces: readonly NamespaceLinks[];
@@ -337,6 +338,7 @@ class StartedCluster implements Cluster {
     this.#stackAddresses = stackAddresses;
     this.#namespaces = namespaces;
     this.#ready = ready.map(([, servers]) => servers);
+    this.setup = this.#ready.find(({ setup }) => setup)?.setup ?? runtime.stackSetup;
     this.#supervisions = this.#ready.flatMap((servers) => servers.supervise?.() ?? []);
     this.versions = {
       ...Object.assign({}, ...namedServers.map(({ view }) => view.versions)),
@@ -386,22 +388,6 @@ class StartedCluster implements Cluster {
     ]);
   }
 
-  /**
-   * The user's `--setup`, which testbed.ts assigns so that it is repeated after a fault has wiped
-   * all servers.
-   */
-  #userSetup: Cluster['setup'];
-
-  get setup(): Cluster['setup'] {
-    return (
-      this.#userSetup ?? this.#ready.find(({ setup }) => setup)?.setup ?? this.runtime.stackSetup
-    );
-  }
-
-  set setup(setup: Cluster['setup']) {
-    this.#userSetup = setup;
-  }
-
   get ledger(): Address {
     return this.addresses.get('ledger') as Address;
   }
@@ -414,15 +400,11 @@ class StartedCluster implements Cluster {
       : this.clientLinks.filter(({ from }) => from === 'contenders');
   }
 
-  #has(node: string): boolean {
-    return this.lockNodes.some(({ name }) => name === node);
-  }
-
   serversFor(contender: string): ReturnType<Cluster['serversFor']> {
     const { dataNode, nodes } = this.#plan;
     // The program knows each server of a stack by its name, and any other named one as `{data}`.
-    const isInStack = ({ view }: NamedServer): boolean =>
-      nodes.some(({ name, stack }) => stack && view.#has(name));
+    const isInStack = (server: NamedServer): boolean =>
+      nodes.some(({ name, stack }) => stack && name === server.name);
     const views = [this, ...this.#namedServers.filter(isInStack).map(({ view }) => view)];
     const data = this.#namedServers.find((server) => !isInStack(server));
     const dataNodes = data ? this.nodesOf(data.name) : [];
@@ -431,7 +413,7 @@ class StartedCluster implements Cluster {
     return Object.assign(
       {
         nodes: usedLinks
-          .filter(({ to }) => views.some((view) => view.#has(to)))
+          .filter(({ to }) => views.some((view) => view.lockNodes.includes(this.node(to))))
           .map((link) => ({ name: link.to, address: link.address })),
         ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
         ...(replicatedData && { replicatedData }),

@@ -11,25 +11,22 @@ const LONGEST_PAUSE: Millis = 100;
 /** How long to wait for the answer to a single health check. A busy machine may take that long. */
 export const PROBE_TIMEOUT: Millis = 2_000;
 
-interface AnswerCheck {
-  /** The server's name, for the error message. */
-  readonly name: string;
-  /** Tries once, and resolves with whether the server has answered. */
-  answers(limit: Millis, signal: AbortSignal): Promise<boolean>;
-  /** Waits between two tries. Default: a short pause. */
-  rest?(signal: AbortSignal): Promise<void>;
-}
-
-/** @throws InfrastructureError after `limit`, or the signal's reason */
+/**
+ * @param name the server's name, for the error message
+ * @param rest waits between two tries. Default: a short pause.
+ * @throws InfrastructureError after `limit`, or the signal's reason
+ */
 export const untilAnswered = async (
-  { name, answers, rest }: AnswerCheck,
+  name: string,
+  server: { answers(limit: Millis, signal: AbortSignal): Promise<boolean> },
   limit: Millis,
   signal?: AbortSignal,
+  rest?: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> => {
   const deadline = abortedAfter(limit, signal);
   let nextPause = FIRST_PAUSE;
   // Each try may use the whole limit: on a busy machine one answer may take long.
-  while (!(await answers(limit, deadline))) {
+  while (!(await server.answers(limit, deadline))) {
     signal?.throwIfAborted();
     if (deadline.aborted) {
       throw new InfrastructureError(`${name} does not answer within ${limit} ms`);

@@ -6,12 +6,8 @@
 
 import { DATA_NODE, DATA_PORT } from '../model/data.ts';
 import { hasAbility, type TopologyKind } from '../model/topology.ts';
-import {
-  type ClusterPlan,
-  CONTROL_PORT,
-  type NamespacePlan,
-  type NodePlan,
-} from './runtime/plan.ts';
+import { withOnlyNeededPorts } from './runtime/compose/plan-cluster.ts';
+import type { ClusterPlan, NamespacePlan, NodePlan } from './runtime/plan.ts';
 import { redisLoginOf } from './runtime/stack/access.ts';
 import { addressInStack } from './runtime/stack/isolate.ts';
 import { replicaNameOf } from './runtime/stack/replica.ts';
@@ -66,7 +62,7 @@ const forwardsTo = (node: NodePlan): NonNullable<NamespacePlan['forwards']> =>
 /** @param successors the nodes of the new plan, by the name of the place that each has taken */
 const reconnected = (
   namespace: NamespacePlan,
-  successors: ReadonlyMap<string, NodePlan>,
+  successors: ReadonlyMap<string, NodePlan | undefined>,
 ): NamespacePlan => {
   const links = namespace.links.flatMap((link) => {
     const node = successors.get(link.to);
@@ -76,10 +72,12 @@ const reconnected = (
     const upstream = upstreamOf(node) as string;
     return { ...link, name: `${link.from}>${node.name}`, to: node.name, upstream, ...login };
   });
-  const nodes = [...successors.values()].filter((node) => node.namespace === namespace.name);
-  const published = links.filter(({ port }) => namespace.ports.includes(port));
-  const ports = [CONTROL_PORT, ...[...nodes, ...published].map(({ port }) => port)];
-  return { ...namespace, links, ports, forwards: nodes.flatMap(forwardsTo) };
+  const nodes = [...successors.values()].flatMap((node) =>
+    node?.namespace === namespace.name ? node : [],
+  );
+  const ports = [...namespace.ports, DATA_PORT];
+  const forwards = nodes.flatMap(forwardsTo);
+  return withOnlyNeededPorts({ ...namespace, links, ports, forwards }, nodes);
 };
 
 /**
@@ -111,13 +109,8 @@ export const useStack = (
     const server = others[standalone.indexOf(place)];
     return server && { ...serviceAt(place, stack, server.name), role: 'other' };
   };
-  const successors = new Map(
-    plan.nodes.flatMap((place) => {
-      const node = successorOf(place);
-      return node ? [[place.name, node] as const] : [];
-    }),
-  );
-  const nodes = [...successors.values()];
+  const successors = new Map(plan.nodes.map((place) => [place.name, successorOf(place)]));
+  const nodes = [...successors.values()].filter((node) => node !== undefined);
   const [database] = soleRedis ? others : [];
   const placeOfRedis = plan.nodes.find(({ role }) => placesOfRedis.includes(role)) as NodePlan;
   const dataNode: NodePlan | undefined = database && {

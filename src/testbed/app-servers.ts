@@ -59,9 +59,8 @@ const originOf = (usersServers: UsersServers | undefined): Origin =>
 const usersOwn = (usersServers: UsersServers | undefined): AppServer[] => {
   const origin = originOf(usersServers);
   if (usersServers?.kind !== 'compose') {
-    return serverNamesOf(usersServers).map((name) =>
-      loneServer(name, origin === 'ours' ? productNamed(name) : undefined, origin),
-    );
+    const productOf = origin === 'ours' ? productNamed : () => undefined;
+    return serverNamesOf(usersServers).map((name) => loneServer(name, productOf(name), origin));
   }
   return usersServers.servers.map(({ name, product }) => ({
     ...loneServer(name, product, origin),

@@ -20,18 +20,18 @@ const PAIRS = [
 ] as const;
 
 const COUNTERPARTS = new Map<string, string>(
-  PAIRS.flatMap(([ofOn, ofData]) => [
-    [ofOn, `{${ofData}}`],
-    [ofData, `{${ofOn}}`],
+  PAIRS.flatMap(([first, second]) => [
+    [first, `{${second}}`],
+    [second, `{${first}}`],
   ]),
 );
 
 /** The products that the file has as `on` and as `data`. Undefined unless they are exchanged. */
 const exchangeIn = (typed: Flags, configured: Flags) => {
-  const ofOn = productOfOn(configured.on);
-  const ofData = productOfOn(typed.on);
-  if (!ofOn || !ofData || ofOn === ofData) return undefined;
-  return typed.data === ofOn && configured.data === ofData ? { ofOn, ofData } : undefined;
+  const first = productOfOn(configured.on);
+  const second = productOfOn(typed.on);
+  if (!first || !second || first === second) return undefined;
+  return typed.data === first && configured.data === second ? { first, second } : undefined;
 };
 
 /** Whether a typed `--on` names the product that the file has as the second of two servers. */
@@ -67,6 +67,6 @@ export const exchangeNotices = (typed: Flags, configured: Flags): string[] => {
   const exchange = exchangeIn(typed, configured);
   if (!exchange) return [];
   return [
-    `--on and --data exchange the servers of the configuration. In that file, {server} still means ${PRODUCT_NAMES[exchange.ofOn]}, and {${DATA_NODE}} ${PRODUCT_NAMES[exchange.ofData]}.`,
+    `--on and --data exchange the servers of the configuration. In that file, {server} still means ${PRODUCT_NAMES[exchange.first]}, and {${DATA_NODE}} ${PRODUCT_NAMES[exchange.second]}.`,
   ];
 };

@@ -194,12 +194,10 @@ export const checkAnswers = async (
   servers: readonly ExternalServer[],
   signal: AbortSignal,
 ): Promise<void> => {
-  const check = ({ label, endpoint }: ExternalServer): Promise<void> =>
-    untilAnswered(
-      { name: label, answers: (_limit, deadline) => acceptsConnections(endpoint, deadline) },
-      ANSWER_LIMIT,
-      signal,
-    );
+  const check = ({ label, endpoint }: ExternalServer): Promise<void> => {
+    const answers = (_: Millis, deadline: AbortSignal) => acceptsConnections(endpoint, deadline);
+    return untilAnswered(label, { answers }, ANSWER_LIMIT, signal);
+  };
   await Promise.all(servers.map(check));
 };
 

@@ -11,6 +11,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventsBetween } from '../../history/tail.ts';
 import { hidesHolds, isBlindness, MOST_PROXY_BYTES_OF_DATA } from '../../model/conversation.ts';
+import { DATA_NODE } from '../../model/data.ts';
 import { BlindProxyError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
 import type { Begin } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -128,10 +129,11 @@ export class Conductor implements Disposable {
     const { resource = 'orders' } = plan.story.workload;
     this.#names = { resource, keyPrefix, lockName: `${keyPrefix}${resource}` };
     const keys = plan.workload.keysIn(plan, this.#names);
-    const { failover, server: failingServer } = plan.story.recovery;
+    const { failover, server } = plan.story.recovery;
+    const ofServer = server === DATA_NODE && { includesDataServer: true };
     this.#keys = {
       ...keys,
-      proxied: { ...keys.proxied, ...(failover && { mode: 'recovery' }), failingServer },
+      proxied: { ...keys.proxied, ...(failover && { mode: 'recovery' }), ...ofServer },
     };
     const servers = planServers(plan, compose, deployment);
     this.#servers = plan.workload.hasDirectLinks ? withDirectLinks(servers) : servers;

@@ -11,7 +11,7 @@ import {
   situationIn,
 } from '../../../model/situation-names.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import { type AppServer, appServersOf } from '../../../testbed/app-servers.ts';
+import { appServersOf } from '../../../testbed/app-servers.ts';
 import { sharesLinks, type UsersServers } from '../../../testbed/users-servers.ts';
 import type { RunFlags } from '../../run-flags.ts';
 
@@ -21,19 +21,6 @@ const PAST_THE_PROXY = "with {announce}, the clients' connections do not pass th
 type Choice = Pick<RunFlags, 'only' | 'require' | 'namedKinds' | 'recoveryKinds'>;
 
 const isPlayed = (listed: ListedFailover): boolean => !('whyNot' in listed);
-
-const hitsServerOnRequest = ({ server }: ListedFailover, servers: readonly AppServer[]): boolean =>
-  servers.some(({ name, isOnRequest }) => isOnRequest && name === server);
-
-const failoversOn = (
-  servers: readonly AppServer[],
-  usersServers: UsersServers | undefined,
-): ListedFailover[] =>
-  failoversOf(servers).map((listed) =>
-    isPlayed(listed) && sharesLinks(usersServers) && !hitsServerOnRequest(listed, servers)
-      ? { ...listed, whyNot: PAST_THE_PROXY }
-      : listed,
-  );
 
 const checkPossible = (flag: string, name: string, all: readonly ListedFailover[]): void => {
   const named = all.filter((listed) => covers(name, kindNameOf(listed)));
@@ -55,9 +42,14 @@ export const chooseFailovers = (
   { only = [], require: required = [], namedKinds = [], recoveryKinds }: Choice,
 ): ListedFailover[] => {
   const servers = appServersOf(on, source.data, usersServers);
-  const all = failoversOn(servers, usersServers);
-  const failsOverOnRequest = (listed: ListedFailover): boolean =>
-    listed.failingTopology !== undefined && hitsServerOnRequest(listed, servers);
+  const onRequest = servers.find(({ isOnRequest }) => isOnRequest)?.name;
+  const isOnItsOwnLinks = ({ server }: ListedFailover): boolean =>
+    !sharesLinks(usersServers) || (server !== undefined && server === onRequest);
+  const all = failoversOf(servers).map((listed) =>
+    isPlayed(listed) && !isOnItsOwnLinks(listed) ? { ...listed, whyNot: PAST_THE_PROXY } : listed,
+  );
+  const failsOverOnRequest = ({ server, failingTopology }: ListedFailover): boolean =>
+    failingTopology !== undefined && server === onRequest;
   const { only: chosen, skipped = [] } = recoveryKinds ?? {};
   for (const name of namedKinds.filter((kind) => situationIn(kind) === 'recovery')) {
     checkPossible(chosen?.includes(name) ? '--only' : '--require', name, all);

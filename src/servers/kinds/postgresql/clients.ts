@@ -3,16 +3,14 @@
  * server, that is the address of its link. With a standby, it is that of a forwarder, which leads
  * each new connection to the current primary.
  */
-import { connect } from 'node:net';
 import { until, within } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { Open } from '../../../model/open-together.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address, LockServers } from '../../../model/topology.ts';
-import { resolveAddress } from '../../address-record.ts';
+import { addressIn } from '../../address-record.ts';
 import type { ClientSupport } from '../../kind.ts';
-import { forwarderTo } from '../../refusing-forwarder.ts';
-import { RedisConnection } from '../redis/connection.ts';
+import { forwardTo } from '../../refusing-forwarder.ts';
 import { PostgresConnection } from './connection.ts';
 
 const PRIMARY_LIMIT: Millis = 5_000;
@@ -32,42 +30,37 @@ export const postgresVariables = (host: string, port: string): Record<string, st
   PGSSLMODE: 'disable',
 });
 
-type Primary = () => Promise<LockServers['nodes'][number]>;
-
-/** Like a load balancer, this lets a new connection wait until the primary answers. */
-const answering = (primary: Primary, { nodes }: LockServers, open: Open): Primary => {
+/** Like a load balancer, this lets a new connection wait until the primary takes writes. */
+const answering = (primary: () => Promise<Address>, { nodes }: LockServers, open: Open) => {
   const closed = new AbortController();
   open({ [Symbol.asyncDispose]: async () => closed.abort() });
   // These questions pass the proxy by, which would record them as the program's own queries.
-  const connections = nodes.map(({ name, address, unproxied = address }) =>
-    open(new PostgresConnection(name, unproxied)),
+  const connections = new Map(
+    nodes.map(({ name, address, unproxied = address }) => [
+      address,
+      open(new PostgresConnection(name, unproxied)),
+    ]),
   );
-  const find = async () => {
-    const node = await primary();
-    const isStandby = connections[nodes.indexOf(node)]?.value('select pg_is_in_recovery()');
-    const answer = await within(ANSWER_LIMIT, node.name, Promise.resolve(isStandby)).catch(
-      () => true,
+  const find = async (): Promise<Address | undefined> => {
+    const address = await primary();
+    const asked = (connections.get(address) as PostgresConnection).value(
+      'select pg_is_in_recovery()',
     );
-    return answer === false ? node : undefined;
+    return (await within(ANSWER_LIMIT, 'the primary', asked).catch(() => true))
+      ? undefined
+      : address;
   };
   return () => until(PRIMARY_LIMIT, 'a primary PostgreSQL', find, closed.signal, POLL_INTERVAL);
 };
 
 const addressOfPrimary = async (servers: LockServers, open: Open): Promise<Address> => {
-  const { nodes, addressRecord, refusesWhileDead } = servers;
-  const [first] = nodes;
+  const [first] = servers.nodes;
   if (!first) throw new UsageError('there is no PostgreSQL for this lock');
-  if (!addressRecord) return first.address;
-  const ledger = open(new RedisConnection('the ledger', addressRecord));
-  const recorded: Primary = () => resolveAddress(ledger, nodes);
+  if (!servers.addressRecord) return first.address;
+  const primary = addressIn(servers.addressRecord, servers, open);
   // The endpoint of a hosted database leads to its primary even while that is dead or read-only.
-  const primary = refusesWhileDead ? recorded : answering(recorded, servers, open);
-  const target = async () => (await primary()).address;
-  const connectToTarget = async () => {
-    const { host, port } = await target();
-    return { socket: connect({ host, port }) };
-  };
-  return open(forwarderTo(servers, { target, connect: connectToTarget })).listening();
+  const target = servers.refusesWhileDead ? primary : answering(primary, servers, open);
+  return forwardTo(target, servers, open);
 };
 
 export const postgresClients: ClientSupport = {

@@ -62,11 +62,7 @@ export class PostgresConnection implements Connection {
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered(
-      { name: this.#name, answers: (attemptLimit, stop) => this.answers(attemptLimit, stop) },
-      limit,
-      signal,
-    );
+    await untilAnswered(this.#name, this, limit, signal);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

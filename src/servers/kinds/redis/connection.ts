@@ -80,15 +80,7 @@ export class RedisConnection implements Connection {
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered(
-      {
-        name: this.#name,
-        answers: (attemptLimit, stop) => this.answers(attemptLimit, stop),
-        rest: (stop) => this.#waitForConnection(stop),
-      },
-      limit,
-      signal,
-    );
+    await untilAnswered(this.#name, this, limit, signal, (stop) => this.#waitForConnection(stop));
   }
 
   /**

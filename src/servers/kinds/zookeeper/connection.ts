@@ -94,11 +94,7 @@ export class FourLetterConnection implements Connection {
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered(
-      { name: this.name, answers: (attemptLimit, stop) => this.answers(attemptLimit, stop) },
-      limit,
-      signal,
-    );
+    await untilAnswered(this.name, this, limit, signal);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {}
@@ -151,11 +147,7 @@ export class SessionConnection implements Connection {
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered(
-      { name: this.#name, answers: (attemptLimit, stop) => this.answers(attemptLimit, stop) },
-      limit,
-      signal,
-    );
+    await untilAnswered(this.#name, this, limit, signal);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

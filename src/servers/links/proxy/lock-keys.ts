@@ -39,9 +39,7 @@ export interface LockKeySpec {
    * default that is so in the modes `preflight` and `data`. In `recovery` it depends on the workload.
    */
   readonly concernsAllKeys?: boolean;
-  /** The one server that this failover hits, if the program has several. */
-  readonly failingServer?: string | undefined;
-  /** The server of `--data` is proxied too, although it is not the one that fails. */
+  /** The server of `--data` is proxied too, as it always is in the mode `data`. */
   readonly includesDataServer?: boolean;
   /** True for an application in which no lock was found. Its keys may then be on any server. */
   readonly isLockUnknown?: boolean;

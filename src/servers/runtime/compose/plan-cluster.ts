@@ -221,7 +221,7 @@ const settingsAsOptions = (
  * Publishes only the ports that the run needs: publishing takes most of the time that a container
  * needs to start.
  */
-const withOnlyNeededPorts = (
+export const withOnlyNeededPorts = (
   namespace: NamespacePlan,
   nodes: readonly NodePlan[],
 ): NamespacePlan => {

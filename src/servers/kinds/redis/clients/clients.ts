@@ -14,7 +14,7 @@ import type { Millis } from '../../../../model/time.ts';
 import type { Address, Endpoint, LockServers } from '../../../../model/topology.ts';
 import { Forwarder, type ServerConnection } from '../../../forwarder.ts';
 import type { ClientAddresses, ClientSupport } from '../../../kind.ts';
-import { forwarderTo } from '../../../refusing-forwarder.ts';
+import { forwarderTo, forwardTo } from '../../../refusing-forwarder.ts';
 import { RedisConnection } from '../connection.ts';
 import { openMovingAddress } from '../managed/moving-address.ts';
 import { firstMajorityOf } from '../promotion.ts';
@@ -37,32 +37,16 @@ const withoutCredentials = async (address: Endpoint, open: Open): Promise<Addres
     ? open(new Forwarder({ connect: async () => connectAuthenticated(address) })).listening()
     : address;
 
-const managedAddresses = async (
-  record: Address,
-  servers: LockServers,
-  open: Open,
-): Promise<ClientAddresses> => {
-  const url = urlOf(await openMovingAddress(record, servers, open));
-  return { nodes: [url], url, sentinels: [], variables: { REDIS_URL: url, REDIS_URLS: url } };
-};
-
-/** A URL that leads each new connection to the server that `target` names at that moment. */
-const movingUrl = async (
-  servers: LockServers,
-  open: Open,
-  target: () => Promise<Address>,
-): Promise<string> => {
-  const connect = async () => connectAuthenticated(await target());
-  return urlOf(await open(forwarderTo(servers, { target, connect })).listening());
-};
-
 /** `onDiscovery` is called when the program first connects to a sentinel. */
 const addresses = async (
   servers: LockServers,
   open: Open,
   onDiscovery?: () => void,
 ): Promise<ClientAddresses> => {
-  if (servers.addressRecord) return managedAddresses(servers.addressRecord, servers, open);
+  if (servers.addressRecord) {
+    const url = urlOf(await openMovingAddress(servers.addressRecord, servers, open));
+    return { nodes: [url], url, sentinels: [], variables: { REDIS_URL: url, REDIS_URLS: url } };
+  }
   const nodes = (
     await Promise.all(servers.nodes.map(({ address }) => withoutCredentials(address, open)))
   ).map(urlOf);
@@ -101,9 +85,8 @@ const addresses = async (
   const sentinelConnections = unproxiedSentinels.map((address, index) =>
     open(new RedisConnection(`sentinel ${index + 1}`, address)),
   );
-  const url = await movingUrl(servers, open, () =>
-    primaryOf(sentinelConnections, group, servers.natMap),
-  );
+  const primary = () => primaryOf(sentinelConnections, group, servers.natMap);
+  const url = urlOf(await forwardTo(primary, servers, open, connectAuthenticated));
   const sentinelVariables = {
     REDIS_SENTINELS: sentinelForwarders.map(({ host, port }) => `${host}:${port}`).join(),
     REDIS_SENTINEL_NAME: group,

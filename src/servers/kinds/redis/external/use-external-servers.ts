@@ -5,6 +5,7 @@
 import { isIPv6 } from 'node:net';
 import type { Address } from '../../../../model/topology.ts';
 import { replaceServers } from '../../../replace-servers.ts';
+import { withOnlyNeededPorts } from '../../../runtime/compose/plan-cluster.ts';
 import type { ClusterPlan, ExternalNode, NamespacePlan } from '../../../runtime/plan.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import type { ExternalServer } from './external-server.ts';
@@ -45,22 +46,13 @@ export const useExternalServers = (
       return { ...link, upstream: seenFromNamespace({ host, port }, mode), access };
     },
   );
-  const links = plan.namespaces.flatMap((namespace) => namespace.links);
-  const unusedServers = plannedServers.slice(servers.length).map(({ name }) => name);
-  // The ports of the replaced servers and of the removed links need not be published.
-  const unusedPorts = new Set(
-    [...plannedServers, ...links.filter(({ to }) => unusedServers.includes(to))].map(
-      ({ port }) => port,
-    ),
-  );
   const namespaces = replaced.namespaces.map(
     (namespace): NamespacePlan => ({
-      ...namespace,
+      ...withOnlyNeededPorts(namespace, replaced.nodes),
       hosts:
         mode === 'docker'
           ? { ...namespace.hosts, [THIS_MACHINE]: 'host-gateway' }
           : namespace.hosts,
-      ports: namespace.ports.filter((port) => !unusedPorts.has(port)),
     }),
   );
   return { ...plan, namespaces, nodes: replaced.nodes, externalNodes };

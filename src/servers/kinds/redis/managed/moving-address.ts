@@ -5,22 +5,13 @@
 
 import type { Open } from '../../../../model/open-together.ts';
 import type { Address, LockServers } from '../../../../model/topology.ts';
-import { resolveAddress } from '../../../address-record.ts';
-import { forwarderTo } from '../../../refusing-forwarder.ts';
+import { addressIn } from '../../../address-record.ts';
+import { forwardTo } from '../../../refusing-forwarder.ts';
 import { connectAuthenticated } from '../clients/authenticated-connection.ts';
-import { RedisConnection } from '../connection.ts';
 
 /** @param record the address of the ledger */
-export const openMovingAddress = (
-  record: Address,
-  servers: LockServers,
-  open: Open,
-): Promise<Address> => {
-  const ledger = open(new RedisConnection('the ledger', record));
-  const target = async () => (await resolveAddress(ledger, servers.nodes)).address;
-  const connect = async () => connectAuthenticated(await target());
-  return open(forwarderTo(servers, { target, connect })).listening();
-};
+export const openMovingAddress = (record: Address, servers: LockServers, open: Open) =>
+  forwardTo(addressIn(record, servers, open), servers, open, connectAuthenticated);
 
 /**
  * The servers of a stack as the user's code knows them. A Redis with a replica is one server, whose
