@@ -63,7 +63,7 @@ const LEVELS = {
     ['run', 'watch'],
     ['hunt', 'init'],
     ['client-check'],
-    ['test'],
+    ['test-command'],
     ['commands'],
   ],
 };

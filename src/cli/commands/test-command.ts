@@ -22,8 +22,8 @@ import { strayWordHint } from '../requests/stray-words.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { ALL, withDefaults } from '../run-flags.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
-import { withEarlierTest, withRulesOfRecheck } from '../test/recheck.ts';
-import { testAll } from '../test/test-all.ts';
+import { withEarlierTest, withRulesOfRecheck } from '../test-command/recheck.ts';
+import { testAll } from '../test-command/test-all.ts';
 
 /** @param command the user's program, which followed `--` */
 export const addTestCommand = (

@@ -26,7 +26,7 @@ import { readHeaders } from '../requests/read-headers.ts';
 import { checkedPattern, readRequests } from '../requests/read-requests.ts';
 import { withNames } from '../requests/request-names.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
-import { checkSkippedNames } from '../test/choose-situations.ts';
+import { checkSkippedNames } from '../test-command/choose-situations.ts';
 import { checkNoBlank } from './blanks.ts';
 import {
   COMMAND,
