@@ -74,7 +74,10 @@ it('calls a lost job a limit, which fails only --require failover', LIMIT, async
 it('does not call the job of a stored row lost, but fails --require failover', LIMIT, async () => {
   const options = ['--job-deadline', '3s', ...checkoutOptions('/parcels', 'managed')];
   const { code, trials } = await answerOf(...REQUIRED, ...options);
-  expect(trials).toEqual({ trials: 1, held: 1, warned: 1, late: { trials: 1, after: 3_000 } });
+  expect(trials).toEqual({
+    ...{ trials: 1, held: 1, warned: 1, late: { trials: 1, after: 3_000 } },
+    untried: expect.stringContaining('lagging-standby'),
+  });
   expect(code).toBe(1);
 });
 
