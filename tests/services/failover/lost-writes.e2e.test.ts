@@ -56,8 +56,8 @@ it('finds a forgotten counter with a new request, although the key is fixed', LI
 
 it('finds that WAIT for one of two replicas gives out a number twice', LIMIT, async () => {
   const options = checkoutOptions('/orders', 'sentinel', 'wait-1');
-  const { code, findings } = await answerOf(...FAILOVER, ...options);
-  expect(findings).toMatchObject([
+  const { code, findings, trials } = await answerOf(...FAILOVER, ...options);
+  expect(findings, JSON.stringify({ code, trials })).toMatchObject([
     { breach: { title: expect.stringContaining('given out twice') } },
   ]);
   expect(code).toBe(1);
