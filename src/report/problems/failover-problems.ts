@@ -4,11 +4,11 @@ import { failoverNameOf } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { asSentence, list, longDuration } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
-import { countInWords, deviationOf } from '../../model/work-count.ts';
+import { countInWords, deviationOf, type Miscount } from '../../model/work-count.ts';
 import { adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
 import type { Answer } from '../scorecard/answer.ts';
 import { recoveryOf } from '../scorecard/failovers-in-words.ts';
-import { type Trouble, type TroubleKind, troublesIn } from '../scorecard/troubles.ts';
+import { MISCOUNT_TITLES, type Trouble, troublesIn } from '../scorecard/troubles.ts';
 import { instanceProblemsOf, KINDS_OF_INSTANCES } from './instance-problems.ts';
 import type { UnnumberedProblem } from './problem.ts';
 import { type Names, problemOfTroubles } from './trouble-problem.ts';
@@ -53,27 +53,13 @@ interface Words {
   readonly advice?: string | undefined;
 }
 
-const MISCOUNTS = {
-  lost: {
-    title: 'Confirmed work is lost',
-    advice:
-      'Look for code that catches an error of the server, and still answers with a 2xx status. Let the request fail, so that its client tries again. If the work is stored only in Redis, a failover can also forget it, so keep it in your database.',
-  },
-  repeated: {
-    title: 'Work is repeated',
-    advice:
-      'Look for a client, a loop or a queue that sends a write again after an error, although the first one may have run. Give the write a key with a unique index, in the same transaction. If these rows only record attempts, name the tables of your real work with `count`.',
-  },
-  'not-done': {
-    title: 'Confirmed work stays unfinished',
-    advice:
-      'The request has stored its row, but its job has not followed. Look for code that catches an error when it enqueues the job, and for a job that is not retried. A periodic task that enqueues the unfinished rows again mends both. If you have such a task, give it more time with --job-deadline. If the missing rows are only a log, name the tables of your real work with `count`.',
-  },
-  'sum-differs': {
-    title: 'A sum differs from the confirmed requests',
-    advice: undefined,
-  },
-} as const satisfies Partial<Record<TroubleKind, Omit<Words, 'effects'>>>;
+const MISCOUNT_ADVICE: Readonly<Partial<Record<Miscount, string>>> = {
+  lost: 'Look for code that catches an error of the server, and still answers with a 2xx status. Let the request fail, so that its client tries again. If the work is stored only in Redis, a failover can also forget it, so keep it in your database.',
+  repeated:
+    'Look for a client, a loop or a queue that sends a write again after an error, although the first one may have run. Give the write a key with a unique index, in the same transaction. If these rows only record attempts, name the tables of your real work with `count`.',
+  'not-done':
+    'The request has stored its row, but its job has not followed. Look for code that catches an error when it enqueues the job, and for a job that is not retried. A periodic task that enqueues the unfinished rows again mends both. If you have such a task, give it more time with --job-deadline. If the missing rows are only a log, name the tables of your real work with `count`.',
+};
 
 const wordsOf = (alike: readonly [Trouble, ...Trouble[]], server: string): Words => {
   const [{ kind, recovery, row }] = alike;
@@ -86,9 +72,9 @@ const wordsOf = (alike: readonly [Trouble, ...Trouble[]], server: string): Words
     case 'sum-differs': {
       const isDropped = falseInvariant?.source === 'confirmation' && !falseInvariant.isUnconfirmed;
       const mayBeRetries = (kind === 'lost' || kind === 'not-done') && alike.every(hasRetries);
-      const advice = [MISCOUNTS[kind].advice ?? [], mayBeRetries ? AFTER_RETRIES : []].flat();
+      const advice = [MISCOUNT_ADVICE[kind] ?? [], mayBeRetries ? AFTER_RETRIES : []].flat();
       return {
-        title: `${isDropped ? 'Work is confirmed without being stored' : MISCOUNTS[kind].title} ${when}`,
+        title: `${isDropped ? 'Work is confirmed without being stored' : MISCOUNT_TITLES[kind]} ${when}`,
         effects: alike.flatMap(countOf),
         advice: falseInvariant ? undefined : advice.join(' '),
       };

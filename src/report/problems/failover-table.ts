@@ -25,7 +25,7 @@ import { failoverRowOf, type Scorecard } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { TROUBLES, troublesIn } from '../scorecard/troubles.ts';
 import type { Problem, ProblemLevel, Topic } from './problem.ts';
-import { namesIn } from './trouble-problem.ts';
+import { LEVEL_OF_COLOUR, namesIn } from './trouble-problem.ts';
 
 export interface Cell {
   /** `untested` is for what was not planned, and `unsure` for what has no answer. */
@@ -49,8 +49,6 @@ export interface FailoverTable {
 
 export const TABLE_TITLE = 'works again after';
 
-const MARKS = { red: 'failure', yellow: 'warning', grey: 'unsure' } as const;
-
 const NOT_PLANNED: Cell = { mark: 'untested', text: '', problems: [] };
 
 /** One unit and one decimal, so that the times of a column can be compared at a glance. */
@@ -63,7 +61,7 @@ const outcomeOf = (row: Answer): Pick<Cell, 'mark' | 'text'> => {
   const time = timeInWords(recoveryTimeOf(recoveryOf(row)?.instances ?? []));
   if (!worst) return { mark: 'pass', text: time };
   const text = worst.kind === 'slow' ? time : TROUBLES[worst.kind].word;
-  return { mark: MARKS[worst.colour], text };
+  return { mark: LEVEL_OF_COLOUR[worst.colour], text };
 };
 
 /** Such as `stuck #1 #2`. A bare number would read as a count. */

@@ -34,7 +34,7 @@ export const namesIn = ({ groups, lock, subject }: Scorecard): Names => {
   };
 };
 
-const LEVELS = { red: 'failure', yellow: 'warning', grey: 'unsure' } as const;
+export const LEVEL_OF_COLOUR = { red: 'failure', yellow: 'warning', grey: 'unsure' } as const;
 
 /** A run can have several troubles, and each has its proof in another check. */
 const findingsOf = ({ kind, run }: Trouble) => {
@@ -62,7 +62,7 @@ export const problemOfTroubles = (
   const general = advice.some(({ settings }) => settings) ? undefined : (breach?.advice ?? ofRun);
   const isNew = general !== undefined && !advice.some(({ text }) => text === general);
   return {
-    level: LEVELS[worst.colour],
+    level: LEVEL_OF_COLOUR[worst.colour],
     title: worst.run.isIgnored ? `${title} (ignored)` : title,
     effects,
     failovers: [...new Set(troubles.map(({ recovery }) => failoverNameOf(recovery)))],

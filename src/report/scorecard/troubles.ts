@@ -5,7 +5,7 @@
 
 import { duration } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
-import { miscountOf, onlyMeasureOff } from '../../model/work-count.ts';
+import { type Miscount, miscountOf, onlyMeasureOff } from '../../model/work-count.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
 import type { Answer } from './answer.ts';
 import { isBackAtWork, recoveryOf } from './failovers-in-words.ts';
@@ -34,11 +34,20 @@ const isProved = ({ falseInvariant }: RecoveryResult): boolean =>
 const isProvedByCount = (recovery: RecoveryResult): boolean =>
   isProved(recovery) && recovery.falseInvariant?.source !== undefined;
 
-const ofCount = (miscount: ReturnType<typeof miscountOf>, news: string) =>
+/** The headline and the title of the problem must call a wrong count by the same words. */
+export const MISCOUNT_TITLES: Readonly<Record<Miscount, string>> = {
+  lost: 'Confirmed work is lost',
+  repeated: 'Work is repeated',
+  'not-done': 'Confirmed work stays unfinished',
+  'sum-differs': 'A sum differs from the confirmed requests',
+};
+
+const ofCount = (miscount: Miscount) =>
   ({
     news: (_: string, alike: readonly RecoveryResult[]) => {
       const [only, ...others] = new Set(alike.map(({ work }) => onlyMeasureOff(work)));
-      return only && others.length === 0 ? `${news} (${only})` : news;
+      const title = MISCOUNT_TITLES[miscount];
+      return only && others.length === 0 ? `${title} (${only})` : title;
     },
     shows: ({ work }: RecoveryResult) => miscountOf(work) === miscount,
     isBug: isProvedByCount,
@@ -60,8 +69,8 @@ const DEFINITIONS = {
     isBug: isProved,
     topic: 'work',
   },
-  lost: { word: 'work lost', ...ofCount('lost', 'Confirmed work is lost') },
-  repeated: { word: 'repeated', ...ofCount('repeated', 'Work is repeated') },
+  lost: { word: 'work lost', ...ofCount('lost') },
+  repeated: { word: 'repeated', ...ofCount('repeated') },
   overlap: {
     word: 'overlap',
     news: () => 'Work can run twice at once',
@@ -98,7 +107,7 @@ const DEFINITIONS = {
   },
   'not-done': {
     word: 'unfinished',
-    ...ofCount('not-done', 'Confirmed work stays unfinished'),
+    ...ofCount('not-done'),
   },
   open: {
     word: 'no answer',
@@ -117,7 +126,7 @@ const DEFINITIONS = {
   },
   'sum-differs': {
     word: 'sum differs',
-    ...ofCount('sum-differs', 'A sum differs from the confirmed requests'),
+    ...ofCount('sum-differs'),
   },
   slow: {
     word: 'slow',
