@@ -109,7 +109,7 @@ const pathLockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] =
   return release || isQueue ? [{ acquire, release, key, lease }] : [];
 };
 
-/** The commands that take the next entry out of a list or a set, whoever has put it there. */
+/** Queues hand out jobs with these Redis commands, which pop an entry from a list or a set. */
 const TAKES_NEXT_ENTRY = /^(?:[LRSZ]POP|LMOVE)/i;
 
 const takesNextEntry = ({ command = '' }: Change): boolean => TAKES_NEXT_ENTRY.test(command);

@@ -83,7 +83,8 @@ export const fitRemedy = (question: RemedyQuestion, evidence: ProjectEvidence): 
   const offers = formsFor(client, evidence.project)
     .flatMap((form) => helpful.filter((settings) => settings.form === form))
     .map((settings) => fitSettings(settings, client, evidence));
-  // If no settings fit, we prefer those that need a newer client, since the user can upgrade it.
+  // The second choice is an offer whose settings need a newer version of the client, since the user
+  // can upgrade the client.
   const best =
     offers.find(({ remedy }) => remedy.kind === 'settings') ??
     offers.find(({ olderVersions }) => olderVersions) ??

@@ -65,7 +65,7 @@ const shortfallInWords =
       ? {
           kind: 'lost-work',
           title: `Confirmed work in ${what} is not done ${duration(waited)} after a failover`,
-          text: `A failover has forgotten the job of ${name}, although the client was told that the request had succeeded. The request has stored a row, but the rest of its work was not done after ${duration(waited)}. That shows in ${what}. A periodic task may still do that work, so ${ONLY_IF_REQUIRED}.`,
+          text: `A failover has forgotten the job of ${name}, although the client was told that the request had succeeded. The request has stored a row, but the rest of its work was not done after ${duration(waited)}. The missing work belongs in ${what}. A periodic task may still do that work, so ${ONLY_IF_REQUIRED}.`,
         }
       : {
           kind: 'lost-work',
