@@ -81,7 +81,14 @@ export const measure = async (
 ): Promise<Result | { readonly error: string }> => {
   const start = performance.now();
   const { stdout, stderr } = await invoke({
-    args: ['test', ...method.options, '--json', ...argumentsOf(row)],
+    args: [
+      'test',
+      ...method.options,
+      '--skip',
+      'recovery/long-outage',
+      '--json',
+      ...argumentsOf(row),
+    ],
     folder: join(folder, row.name),
     signal: interruption.signal,
   });

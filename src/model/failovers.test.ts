@@ -3,11 +3,11 @@ import { FAILOVER_IDS, keepsAllWrites } from './failovers.ts';
 import { ARRANGEMENTS, hasAbility, TOPOLOGY_KINDS } from './topology.ts';
 
 it.each([
-  ['managed', ['demoted', 'planned', 'closed', 'silent']],
-  ['sentinel', ['closed', 'silent']],
-  ['cluster', ['closed', 'silent']],
-  ['other', ['closed', 'silent']],
-  ['of a later release', ['closed', 'silent']],
+  ['managed', ['demoted', 'planned', 'closed', 'silent', 'long-outage']],
+  ['sentinel', ['closed', 'silent', 'long-outage']],
+  ['cluster', ['closed', 'silent', 'long-outage']],
+  ['other', ['closed', 'silent', 'long-outage']],
+  ['of a later release', ['closed', 'silent', 'long-outage']],
   ['postgresql', FAILOVER_IDS],
 ])('knows which failovers keep all writes on the topology %s', (topology, kinds) => {
   expect(FAILOVER_IDS.filter((id) => keepsAllWrites(topology, id))).toEqual(kinds);

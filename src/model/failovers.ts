@@ -24,6 +24,7 @@ export const FAILOVERS = {
   'quorum-lost': 'the quorum is lost',
   closed: 'its connections close',
   silent: 'its connections go silent',
+  'long-outage': 'the outage is long',
 } as const;
 
 export type FailoverId = keyof typeof FAILOVERS;
@@ -32,9 +33,14 @@ export const FAILOVER_IDS = Object.keys(FAILOVERS) as readonly FailoverId[];
 
 /**
  * A server without a replica cannot fail over. An *interruption* does to its clients' connections
- * what a failover would, and leaves the server alone.
+ * what a failover would, and leaves the server alone. A long outage is an interruption on every
+ * server, so that nothing but its length can be what a client fails on.
  */
-export const INTERRUPTION_IDS = ['closed', 'silent'] as const satisfies readonly FailoverId[];
+export const INTERRUPTION_IDS = [
+  'closed',
+  'silent',
+  'long-outage',
+] as const satisfies readonly FailoverId[];
 
 export const isInterruption = (id: FailoverId | undefined): boolean =>
   INTERRUPTION_IDS.some((interruption) => interruption === id);
@@ -81,6 +87,12 @@ export const failoverCaseOf = (name: FailoverName): FailoverCase => {
   return failover === name ? { failover } : { failover, server: name.slice(failover.length + 1) };
 };
 
+export const isLongOutage = (name: FailoverName | undefined): boolean =>
+  name !== undefined && failoverCaseOf(name).failover === 'long-outage';
+
+const withOwner = (text: string, owner: string | undefined): string =>
+  owner ? text.replace(/^its |\b(?=primary|election|failover|outage)/, () => `${owner} `) : text;
+
 /** Follows "What if", as in `db connections close` or `the PostgreSQL primary is killed`. */
 export const failoverInWords = ({
   failover,
@@ -94,12 +106,12 @@ export const failoverInWords = ({
   if (isInterruption(failover)) {
     const isNamedByProduct = server === undefined || (server === DATA_NODE && product === 'redis');
     const owner = isNamedByProduct ? productName : serverName;
-    return text.replace(/^its/, (its) => owner ?? its);
+    return withOwner(text, owner);
   }
   // A compose file may have several Redis servers, so they go by the names of their services.
   const isService = failingTopology && server !== undefined && server !== DATA_NODE;
   const owner = isService ? server : (failingTopology ?? server) && (productName ?? serverName);
-  return owner ? text.replace(/\b(?=primary|election|failover)/, () => `${owner} `) : text;
+  return withOwner(text, owner);
 };
 
 /** Compares by the server, and then by the kind. */

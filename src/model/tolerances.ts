@@ -82,6 +82,11 @@ export const TIME_TO_FOLLOW: Nanos = millisToNanos(20_000);
  * have taken over a minute to give up a frozen primary.
  */
 export const STUCK_AFTER: Millis = 90_000;
+/**
+ * A client that doubles its pauses may sleep for as long again as the outage has lasted, and its
+ * jitter can add to that. It is slow, but it must not be called stuck.
+ */
+export const stuckAfterOutage = (outage: Millis): Millis => Math.max(STUCK_AFTER, 2 * outage);
 /** An instance works again once its work has gone on for this long without an error. */
 export const STEADY_WORK: Nanos = millisToNanos(2_000);
 /** A part of an instance's work is expected back after a failover if it came at least this often. */

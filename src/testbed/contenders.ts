@@ -79,6 +79,8 @@ export interface ContendersOptions {
    * `wasAcquiring`: it was waiting for the lock.
    */
   readonly mayEnd?: (wasAcquiring: boolean) => boolean;
+  /** A program may rightly exit for as long as its server is away, and that can take minutes. */
+  readonly restartsWithoutLimit?: boolean;
   /** Whether the user's lock is a program or a module. Undefined for a built-in lock. */
   readonly customLock?: Source['kind'] | undefined;
   /** Gives the container of an instance, if the user's application runs in containers. */
@@ -174,7 +176,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
    */
   #acceptProgramEnd(name: string, incarnation: number, wasAcquiring: boolean): boolean {
     if (this.#finishing) return true;
-    if (incarnation >= MAX_INCARNATIONS || !this.#options.mayEnd?.(wasAcquiring)) return false;
+    const { restartsWithoutLimit, mayEnd } = this.#options;
+    const hasRestartLeft = restartsWithoutLimit || incarnation < MAX_INCARNATIONS;
+    if (!hasRestartLeft || !mayEnd?.(wasAcquiring)) return false;
     this.restart(name).catch(() => {}); // its error is recorded in the history
     // The program ended just before a fault paused it. That pause still lasts, so it applies to the
     // new incarnation.

@@ -230,6 +230,7 @@ export class Testbed implements AsyncDisposable {
       containerOf: (name) => containers?.of(name),
       destinationOf: (peer) => databaseGuard?.destinationOf(peer) ?? peer,
       customLock: program?.source.kind,
+      restartsWithoutLimit: options.proxy.keys.mode === 'recovery',
       project: runtime.project,
       writer,
       clock,

@@ -114,6 +114,8 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
   readonly skip?: readonly (SituationName | (string & {}))[];
   /** Fails unless each instance works again within so many milliseconds after a failover. */
   readonly recoverWithin?: number;
+  /** For how many milliseconds a server is away in `recovery/long-outage`. Default: 90,000. */
+  readonly outage?: number;
   /**
    * Known bugs that do not fail the test, such as `['release:foreign-delete']`, and data that the
    * serial check leaves out, such as `['column:orders.views']`.

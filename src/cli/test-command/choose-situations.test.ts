@@ -29,7 +29,8 @@ const failoversWith = (given: Flags) => {
   return chooseFailovers({ data: 'postgresql' }, flags.on ?? 'single', undefined, flags);
 };
 
-const OF_DATA = 'killed-data slow-election-data demoted-data frozen-data';
+const ON_REQUEST =
+  'killed-data slow-election-data demoted-data frozen-data long-outage long-outage-data';
 
 describe('the kinds of recovery', () => {
   it.each<[Flags, string]>([
@@ -37,8 +38,11 @@ describe('the kinds of recovery', () => {
     [{ only: ['recovery/silent'] }, 'silent silent-data'],
     [{ only: ['recovery/closed-data'], require: ['recovery/closed-data'] }, 'closed-data'],
     [{ only: ['recovery/closed'], skip: ['recovery/closed-data'] }, 'closed'],
-    [{ only: ['recovery', 'recovery/closed'] }, `closed silent closed-data silent-data ${OF_DATA}`],
-    [{ require: ['recovery'], skip: ['recovery/silent'] }, `closed closed-data ${OF_DATA}`],
+    [
+      { only: ['recovery', 'recovery/closed'] },
+      `closed silent closed-data silent-data ${ON_REQUEST}`,
+    ],
+    [{ require: ['recovery'], skip: ['recovery/silent'] }, `closed closed-data ${ON_REQUEST}`],
     [{ on: 'managed', only: ['recovery/killed-data'] }, 'killed-data'],
     [{ on: 'sentinel', only: ['recovery/frozen'] }, 'frozen'],
     [{ skip: ['recovery/closed'] }, ''],
@@ -70,7 +74,7 @@ it.each<[Flags, string]>([
   [
     {
       only: ['recovery'],
-      skip: `closed silent ${OF_DATA}`.split(' ').map((id) => `recovery/${id}`),
+      skip: `closed silent ${ON_REQUEST}`.split(' ').map((id) => `recovery/${id}`),
     },
     'leaves no kind',
   ],

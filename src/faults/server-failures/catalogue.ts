@@ -1,12 +1,13 @@
 /** Lists the kinds of failover for a program's servers, and says how each is played, or why not. */
 
 import { FAILOVER_IDS, type FailoverCase } from '../../model/failovers.ts';
+import type { Millis } from '../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../model/topology.ts';
 import { type AppServer, mentionOf } from '../../testbed/app-servers.ts';
 import { CLUSTER_FAILOVERS } from './cluster.ts';
 import { CONSUL_FAILOVERS, consensusFailoversOf } from './consensus.ts';
 import { type Failover, type Failovers, type NotPlayed, PATIENT_SERVERS } from './failover.ts';
-import { interruptionsOf } from './interruptions.ts';
+import { interruptionsOf, longOutageOf, USUAL_OUTAGE } from './interruptions.ts';
 import { MANAGED_FAILOVERS } from './managed.ts';
 import { POSTGRESQL_FAILOVERS } from './postgresql.ts';
 import { SENTINEL_FAILOVERS } from './sentinel.ts';
@@ -77,21 +78,35 @@ const failoversOfServer = (server: AppServer): ListedFailover[] => {
   return listed(failovers ?? {}, mention).filter((failover) => !mention || 'steps' in failover);
 };
 
+/** It names its server as the other kinds do, so that they share a column of the answer. */
+const longOutageOfServer = (server: AppServer, length: Millis): ListedFailover => {
+  const target = server.isDefault && !mentionOf(server)?.server ? {} : { server: server.name };
+  const hasSessions = hasAbility(server.topology, 'sessions');
+  return {
+    failover: 'long-outage',
+    ...target,
+    ...longOutageOf({ ...target, hasSessions }, length),
+  };
+};
+
 /** The order decides which part of `--shard` gets a kind, so new kinds belong at the end. */
-export const failoversOf = (servers: readonly AppServer[]): ListedFailover[] => {
+export const failoversOf = (
+  servers: readonly AppServer[],
+  outage = USUAL_OUTAGE,
+): ListedFailover[] => {
   const [first] = servers;
   if (!first) return [];
   const usual = servers.filter(({ isOnRequest }) => !isOnRequest).flatMap(failoversOfServer);
   const interruptions = servers.flatMap(interruptionsOfServer);
   const isImpatient = electsByItself(first.topology);
-  const onRequest = servers
-    .filter(({ isOnRequest }) => isOnRequest)
-    .flatMap(failoversOfServer)
-    .map((failover) =>
-      isImpatient && 'steps' in failover
-        ? { ...failover, servers: { ...PATIENT_SERVERS, ...failover.servers } }
-        : failover,
-    );
+  const onRequest = [
+    ...servers.filter(({ isOnRequest }) => isOnRequest).flatMap(failoversOfServer),
+    ...servers.map((server) => longOutageOfServer(server, outage)),
+  ].map((failover) =>
+    isImpatient && 'steps' in failover
+      ? { ...failover, servers: { ...PATIENT_SERVERS, ...failover.servers } }
+      : failover,
+  );
   const unplayed = usual.length > 0 ? [] : listed(unplayedOn(first, servers));
   return hasAbility(first.topology, 'sessions')
     ? [...unplayed, ...interruptions, ...usual, ...onRequest]

@@ -21,6 +21,8 @@ import {
 export interface Failover {
   readonly steps: readonly Step[];
   readonly servers?: Servers;
+  /** How long an instance may stay idle after the steps. Default: `STUCK_AFTER`. */
+  readonly stuckAfter?: Millis;
 }
 
 export interface NotPlayed {

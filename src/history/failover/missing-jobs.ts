@@ -8,6 +8,7 @@ import { waitOf } from '../jobs.ts';
 import type { RunState } from '../run-state.ts';
 import { NEVER } from '../time-span.ts';
 import type { JobAttempt } from '../work-record.ts';
+import { longestBackOffIn } from './back-off.ts';
 
 export interface SubmittedJob {
   readonly tries: readonly JobAttempt[];
@@ -51,7 +52,7 @@ const stateOf = (submission: Submission, now: Nanos, run: RunState): SubmittedJo
     return 'killed';
   }
   const wait = waitOf({ key: submission.job, tries, known: submission }, now, run);
-  const deadline = millisToNanos(run.subject.jobs?.deadline ?? 0);
+  const deadline = millisToNanos(Math.max(run.subject.jobs?.deadline ?? 0, longestBackOffIn(run)));
   return wait && wait.to === now && now - wait.from >= deadline ? 'lost' : 'pending';
 };
 

@@ -152,11 +152,13 @@ const idleBugInWords = (laggard: Laggard, reconnect: string) =>
       }
     : { title: NOT_BACK, advice: hasLostConnection(laggard) ? reconnect : IDLE };
 
-/** It has no advice where the usual one for a hung instance is all that is known. */
-export const bugInWords = (
-  symptom: Symptom,
-  laggard: Laggard,
-): { title: string; advice?: string } => {
+interface BugWords {
+  readonly title: string;
+  /** Absent where the usual one for a hung instance is all that is known. */
+  readonly advice?: string;
+}
+
+const bugOfSymptom = (symptom: Symptom, laggard: Laggard): BugWords => {
   const { begin, traffic } = laggard.record;
   const isRedisFailover =
     failingProductOf(begin, traffic) === 'redis' && !isInterruption(begin.failover);
@@ -201,4 +203,13 @@ export const bugInWords = (
     default:
       return { title: NOT_BACK };
   }
+};
+
+const OUTLAST_OUTAGE =
+  'If it survives the shorter failovers, look for a limit on its attempts or errors, and for a pause between attempts that grows without a cap. A pool that waits for a connection hides a short outage from the code above it.';
+
+export const bugInWords = (symptom: Symptom, laggard: Laggard): BugWords => {
+  const words = bugOfSymptom(symptom, laggard);
+  if (laggard.record.begin.failover !== 'long-outage') return words;
+  return { ...words, advice: `${OUTLAST_OUTAGE} ${words.advice ?? RECONNECT}` };
 };

@@ -16,9 +16,10 @@ import {
   RUN_FOLDERS,
   repeated,
   shard,
+  timeout,
   wholeNumber,
 } from './parsers.ts';
-import { BOOLEAN, listOf, recordOf, text, wholeNumberFrom } from './rules.ts';
+import { BOOLEAN, listOf, recordOf, TIMEOUT, text, wholeNumberFrom } from './rules.ts';
 
 /** The parts of a hunt, in their order: the two stages of the sweep, and the random schedules. */
 export const HUNT_PARTS = ['single', 'further', 'drawn'] as const;
@@ -161,6 +162,18 @@ export const RUN_OPTIONS = {
     parse: lengthOfTime('--recover-within'),
     groups: { test: 'passes' },
     api: wholeNumberFrom(1),
+    apiMethods: ['test'],
+    stored: 'never',
+    changesVerdict: true,
+  },
+  outage: {
+    flags: '--outage <time>',
+    description:
+      'Keep each server away for this long in the kind of failover `long-outage`, such as `2m`. The test plays that kind if `--only` or `--require` names it or `recovery`.',
+    byDefault: '`90s`',
+    parse: timeout('--outage'),
+    groups: { test: 'passes' },
+    api: TIMEOUT,
     apiMethods: ['test'],
     stored: 'never',
     changesVerdict: true,

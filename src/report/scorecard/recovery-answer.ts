@@ -11,6 +11,7 @@ import {
   failoverInWords,
   failoverNameOf,
   isInterruption,
+  isLongOutage,
 } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { anyOf, plural } from '../../model/phrases.ts';
@@ -221,8 +222,11 @@ export const recoveryAnswerOf = (
       ? `the test could not tell what happens ${whenInWords(open)}`
       : unplayed[0]?.why;
   const ofChosen = facts.untried.filter(({ why }) => why !== LEFT_OUT_BY_ONLY);
-  const whyNoRow =
-    rows.length === 0 ? ((ofChosen.at(-1) ?? facts.untried.at(-1))?.why ?? ENDED_EARLY) : undefined;
+  const mainUntried =
+    ofChosen.findLast(({ failover }) => !isLongOutage(failover)) ??
+    ofChosen.at(-1) ??
+    facts.untried.at(-1);
+  const whyNoRow = rows.length === 0 ? (mainUntried?.why ?? ENDED_EARLY) : undefined;
   const gaps: Gap[] = [
     ...gapsOf([...unplayed, ...facts.untried], rows.length === 0, allRuns),
     ...gapsOfStream(facts.recorded).map((text) => ({ text })),

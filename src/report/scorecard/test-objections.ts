@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import { EXIT } from '../../model/errors.ts';
+import { isLongOutage } from '../../model/failovers.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { list } from '../../model/phrases.ts';
 import { failureInWords, type TestFacts } from '../../model/test-facts.ts';
@@ -113,7 +114,11 @@ const failuresSeenOnce = (facts: TestFacts): TestObjection[] =>
 
 /** Whoever has chosen `recovery` gets no pass while one of its false invariants is undecided. */
 const undecidedInvariants = ({ only, recovery }: TestFacts): TestObjection[] => {
-  const isUndecided = recovery?.unconfirmed?.some(({ why }) => why === OUT_OF_TIME);
+  // A second long outage seldom fits into the time, and must not cost the other kinds their answer.
+  const hasOtherKinds = recovery?.planned.some((name) => !isLongOutage(name));
+  const isUndecided = recovery?.unconfirmed?.some(
+    ({ failover, why }) => why === OUT_OF_TIME && !(hasOtherKinds && isLongOutage(failover)),
+  );
   if (!isUndecided || !only?.includes('recovery')) return [];
   const text = `An invariant was false after a failover, but ${OUT_OF_TIME}. Give the test more time with --for.`;
   return [{ title: 'no invariant is false after a failover', text, exitCode: EXIT.inconclusive }];

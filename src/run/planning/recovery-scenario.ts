@@ -48,7 +48,7 @@ export const steadyWorkOf = (
 };
 
 export const recoveryScenario = (
-  { steps, servers, ...failoverCase }: FailoverCase & Failover,
+  { steps, servers, stuckAfter = STUCK_AFTER, ...failoverCase }: FailoverCase & Failover,
   topology: TopologyKind,
   steadyWork: ContenderSettings,
   times: Pick<Recovery, 'limit' | 'period'> = {},
@@ -64,7 +64,7 @@ export const recoveryScenario = (
       steps,
       ...(servers && { servers }),
       workload: steadyWork,
-      recovery: { ...STEADY_STORY.recovery, ...failoverCase, ...times },
+      recovery: { ...STEADY_STORY.recovery, within: stuckAfter, ...failoverCase, ...times },
     },
   });
 };

@@ -166,6 +166,6 @@ export const runService = async (
   // `started` resolves when the scenario begins. If the work is rare, or done only once, the
   // scenario would miss it after an earlier start.
   if (worksWithoutLoad && application && startsWithStory(application)) await started;
-  if (application) await slowDownRestarts(assignment, stop);
+  await slowDownRestarts(assignment, stop);
   await runRepeatedly(assignment, customLock, { ...context, ready });
 };

@@ -5,7 +5,7 @@ import type { RunResult } from '../../../src/model/verdict.ts';
 
 export const ORDER = ['--request', 'POST /orders'];
 
-/** @param kinds the failovers to play. Default: all that these servers have. */
+/** @param kinds the failovers to play. Default: all of these servers, except the long outage. */
 export const testRecovery = async (
   on: string,
   options: readonly string[],
@@ -16,6 +16,7 @@ export const testRecovery = async (
   const [file = '', ...form] = program.split(' ');
   const { stdout, stderr, code } = await redlockChaos(
     ...['test', '--json', '--retries', '0', '--infra', 'local', '--on', on, '--only', only],
+    ...(kinds ? [] : ['--skip', 'recovery/long-outage']),
     ...[...options, '--', 'node', join(import.meta.dirname, file), ...form],
   );
   const runs: RunResult[] = JSON.parse(stdout).runs;

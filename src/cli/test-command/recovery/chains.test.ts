@@ -15,6 +15,7 @@ interface Application {
   readonly failsLater?: readonly string[];
   readonly canFollow?: boolean;
   readonly neverWorks?: boolean;
+  readonly hasLongOutage?: boolean;
 }
 
 /** @returns what each start of the application has played */
@@ -24,7 +25,8 @@ const played = async (application: Application) => {
   let starting = 0;
   let mostAtOnce = 0;
   const chains: Chains<string> = new Chains({
-    failovers: KINDS,
+    failovers: application.hasLongOutage ? [...KINDS, 'long'] : KINDS,
+    isLong: (kind) => kind === 'long',
     isRisky: (kind) => kind === 'demoted' || kind === 'frozen',
     canFollow: () => canFollow,
     isUntried: true,
@@ -66,6 +68,15 @@ it.each([
   [60_000, 1],
 ])('lets starts of %i ms run %i at a time on a busy machine', async (start, count) => {
   expect((await played({ start, canFollow: false })).mostAtOnce).toBe(count);
+});
+
+it.each([
+  ['early if starts are quick', 3_000, 1],
+  ['last if starts are slow', 60_000, -1],
+])('gives the long outage a start of its own, %s', async (_, start, position) => {
+  const { starts } = await played({ start, hasLongOutage: true });
+  expect(starts.at(position)).toEqual(['long']);
+  expect(starts.toSpliced(position, 1)).toEqual((await played({ start })).starts);
 });
 
 it('starts a slow one only for the risky failovers', async () => {

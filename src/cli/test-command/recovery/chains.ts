@@ -21,6 +21,8 @@ export interface ChainsOptions<Failover> {
   readonly failovers: readonly Failover[];
   /** Instances often get stuck in it, so it begins a chain. */
   readonly isRisky: (failover: Failover) => boolean;
+  /** It waits for minutes, so it gets a start of its own. Those come last in `failovers`. */
+  readonly isLong: (failover: Failover) => boolean;
   /** Whether it may be played on the processes that have been through these. */
   readonly canFollow: (played: readonly Failover[], next: Failover) => boolean;
   /** No run has shown yet that the program works, so only one starts until it does. */
@@ -104,7 +106,8 @@ export class Chains<Failover> {
   }
 
   #canFollow(played: readonly Failover[], next: Failover): boolean {
-    const mustBeFirst = this.#onlyFirst.has(next) || this.#options.isRisky(next);
+    const { isRisky, isLong } = this.#options;
+    const mustBeFirst = this.#onlyFirst.has(next) || isRisky(next) || isLong(next);
     return mayBeSlow(this.#startTime) && !mustBeFirst && this.#options.canFollow(played, next);
   }
 
@@ -119,13 +122,19 @@ export class Chains<Failover> {
   /** The failover for which a further chain should start now, if any. */
   #nextFirst(): Failover | undefined {
     if (this.#isUntried) return this.#ends.length === 0 ? this.#waiting[0] : undefined;
+    // A long one decides when the test ends, so it begins early. But a slow start would take the
+    // processor from the others, and they matter more.
+    const { isLong } = this.#options;
+    const long = this.#waiting.find(isLong);
+    const usual = this.#waiting.filter((next) => !isLong(next));
+    if (long !== undefined && (usual.length === 0 || !mayBeSlow(this.#startTime))) return long;
     const flowing = [...this.#chains].filter((chain) => this.#isFlowing(chain));
-    const withoutChain = this.#waiting.find(
+    const withoutChain = usual.find(
       (next) => !flowing.some(({ played }) => this.#canFollow(played, next)),
     );
     if (withoutChain !== undefined || this.#startTime === undefined) return withoutChain;
-    const lastBeginsIn = (this.#waiting.length / flowing.length) * this.#lapTime;
-    return lastBeginsIn > this.#startTime + USUAL_LAP / 2 ? this.#waiting[0] : undefined;
+    const lastBeginsIn = (usual.length / flowing.length) * this.#lapTime;
+    return lastBeginsIn > this.#startTime + USUAL_LAP / 2 ? usual[0] : undefined;
   }
 
   #startChains(): void {

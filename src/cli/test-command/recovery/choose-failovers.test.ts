@@ -14,8 +14,12 @@ const own = (kind: string, command: string, ...names: string[]) =>
 
 it('waits for silence only if the user names the recovery', () => {
   expect(played({}, 'single', undefined, {})).toBe('closed');
-  expect(played({}, 'etcd-single', undefined, { only: ['recovery'] })).toBe('closed silent');
-  expect(played({}, 'single', undefined, { require: ['recovery'] })).toBe('closed silent');
+  expect(played({}, 'etcd-single', undefined, { only: ['recovery'] })).toBe(
+    'closed silent long-outage',
+  );
+  expect(played({}, 'single', undefined, { require: ['recovery'] })).toBe(
+    'closed silent long-outage',
+  );
 });
 
 it('gives each server runs of its own', () => {
@@ -65,13 +69,13 @@ it('fails the server of --data over only if the user names the recovery', () => 
   const data = 'postgresql';
   expect(played({ data }, 'single', undefined, {})).toBe('closed closed-data');
   expect(played({ data }, 'single', undefined, { require: ['recovery'] })).toBe(
-    'closed silent closed-data silent-data killed-data slow-election-data demoted-data frozen-data',
+    'closed silent closed-data silent-data killed-data slow-election-data demoted-data frozen-data long-outage long-outage-data',
   );
   expect(played({ data: 'redis' }, 'postgresql', undefined, { only: ['recovery'] })).toContain(
     'planned-data twice-data',
   );
   expect(played({ data: 'mysql' }, 'single', undefined, { only: ['recovery'] })).toBe(
-    'closed silent closed-data silent-data',
+    'closed silent closed-data silent-data long-outage long-outage-data',
   );
 });
 

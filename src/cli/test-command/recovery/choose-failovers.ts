@@ -3,6 +3,7 @@
 import { failoversOf, type ListedFailover } from '../../../faults/server-failures/catalogue.ts';
 import type { Source } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
+import type { FailoverId } from '../../../model/failovers.ts';
 import {
   covers,
   kindNameOf,
@@ -15,10 +16,11 @@ import { appServersOf } from '../../../testbed/app-servers.ts';
 import { sharesLinks, type UsersServers } from '../../../testbed/users-servers.ts';
 import type { RunFlags } from '../../run-flags.ts';
 
+const KINDS_ON_REQUEST: readonly FailoverId[] = ['silent', 'long-outage'];
 const ON_REQUEST = 'that takes long; add --only recovery or --require recovery';
 const PAST_THE_PROXY = "with {announce}, the clients' connections do not pass the test's proxy";
 
-type Choice = Pick<RunFlags, 'only' | 'require' | 'namedKinds' | 'recoveryKinds'>;
+type Choice = Pick<RunFlags, 'only' | 'require' | 'namedKinds' | 'recoveryKinds' | 'outage'>;
 
 const isPlayed = (listed: ListedFailover): boolean => !('whyNot' in listed);
 
@@ -39,13 +41,13 @@ export const chooseFailovers = (
   source: Pick<Source, 'data'>,
   on: TopologyKind,
   usersServers: UsersServers | undefined,
-  { only = [], require: required = [], namedKinds = [], recoveryKinds }: Choice,
+  { only = [], require: required = [], namedKinds = [], recoveryKinds, outage }: Choice,
 ): ListedFailover[] => {
   const servers = appServersOf(on, source.data, usersServers);
   const onRequest = servers.find(({ isOnRequest }) => isOnRequest)?.name;
   const isOnItsOwnLinks = ({ server }: ListedFailover): boolean =>
     !sharesLinks(usersServers) || (server !== undefined && server === onRequest);
-  const all = failoversOf(servers).map((listed) =>
+  const all = failoversOf(servers, outage).map((listed) =>
     isPlayed(listed) && !isOnItsOwnLinks(listed) ? { ...listed, whyNot: PAST_THE_PROXY } : listed,
   );
   const failsOverOnRequest = ({ server, failingTopology }: ListedFailover): boolean =>
@@ -62,7 +64,7 @@ export const chooseFailovers = (
     // One reason for all that is left out gives one entry in the answer.
     if (chosen) return isAmong(chosen) && !isAmong(skipped) ? undefined : LEFT_OUT_BY_ONLY;
     if (isAmong(skipped)) return LEFT_OUT_BY_SKIP;
-    const isOnRequest = listed.failover === 'silent' || failsOverOnRequest(listed);
+    const isOnRequest = KINDS_ON_REQUEST.includes(listed.failover) || failsOverOnRequest(listed);
     return isPlayed(listed) && isOnRequest && !isAskedFor ? ON_REQUEST : undefined;
   };
   const failovers = all.map((listed) => {

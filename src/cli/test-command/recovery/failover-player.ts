@@ -23,6 +23,7 @@ import type { FailoverChain } from './chains.ts';
 import { FalseInvariants } from './false-invariants.ts';
 import { LapProgress } from './lap-progress.ts';
 import { hasEndedWell, troubleInChain } from './later-laps.ts';
+import { hasTimeForOutage, keepsPlaceWhileWaiting, whyOutOfTime } from './long-outages.ts';
 import type { PlannedFailover } from './plan-failovers.ts';
 import { RefusalControls } from './refusal-controls.ts';
 
@@ -114,13 +115,14 @@ export class FailoverPlayer implements AsyncDisposable {
    */
   async #conclude({ planned, result, isLaterLap, hasFaultBegun, handle }: Attempt): Promise<void> {
     const { test, signal, playAlone } = this.#options;
-    if (!result) return planned.counted.finish(undefined);
-    const whyNot = whyInapplicable(result, hasFaultBegun);
+    const whyNot =
+      (result && whyInapplicable(result, hasFaultBegun)) ??
+      (planned.isOptional ? whyOutOfTime(result, signal.aborted) : undefined);
     if (whyNot !== undefined) {
       test.record.leaveOutFailover(planned.id, whyNot);
-      removeFolder(result);
-      return planned.counted.finish(undefined);
+      if (result) removeFolder(result);
     }
+    if (!result || whyNot !== undefined) return planned.counted.finish(undefined);
     if (isLaterLap && !hasEndedWell(result) && !signal.aborted) {
       this.#troubledLaps.set(planned, result);
       return playAlone(planned);
@@ -242,13 +244,13 @@ export class FailoverPlayer implements AsyncDisposable {
     const planned = take();
     if (!planned) return undefined;
     const attempt: Attempt = { planned, isLaterLap: false, hasFaultBegun: false };
-    if (signal.aborted) return attempt;
+    const lacksTime =
+      chain && planned.isOptional && !hasTimeForOutage(context.flags, test.phases.now());
+    if (signal.aborted || lacksTime) return attempt;
     using progress = new LapProgress(planned, () => {
       attempt.hasFaultBegun = true;
-      // From its first step on, the run mostly waits. It keeps its place only under `--jobs`, and
-      // on servers that all runs share.
-      const { jobs, infra } = context.flags;
-      if (jobs === undefined && infra !== 'external') place[Symbol.dispose]();
+      // From its first step on, the run mostly waits.
+      if (!keepsPlaceWhileWaiting(context.flags)) place[Symbol.dispose]();
     });
     const onDoubt = (sent: number): void => this.#startControlFor(attempt, sent);
     const onRefusal = (question: RefusalQuestion) =>

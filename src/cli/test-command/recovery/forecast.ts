@@ -2,7 +2,7 @@
 
 import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
-import { STUCK_AFTER } from '../../../model/tolerances.ts';
+import { stuckAfterOutage } from '../../../model/tolerances.ts';
 import { roughly } from '../../../report/terminal/time-left.ts';
 import { USUAL_LAP } from './chains.ts';
 
@@ -18,14 +18,17 @@ export interface FirstStart {
   readonly failoverCount: number;
   /** How many runs will go on side by side. */
   readonly runCount: number;
+  /** The time that the long outages add. */
+  readonly outages?: Millis;
 }
 
 /** @param hasOtherParts the test has more to do, so it cannot promise that the time is enough */
 export const forecastInWords = (start: FirstStart, hasOtherParts = false): string | undefined => {
-  const { took, elapsed, limit, failoverCount, runCount } = start;
+  const { took, elapsed, limit, failoverCount, runCount, outages = 0 } = start;
   // Starts hinder each other, but each also waits for a part of its time.
-  const usual = ((runCount - 1) * took) / 2 + Math.ceil(failoverCount / runCount) * USUAL_LAP;
-  const longest = usual + STUCK_AFTER;
+  const usual =
+    ((runCount - 1) * took) / 2 + Math.ceil(failoverCount / runCount) * USUAL_LAP + outages;
+  const longest = usual + stuckAfterOutage(outages);
   const need = `Your program started in ${duration(took)}. ${failoverCount > 1 ? `The ${failoverCount} failovers` : 'The failover'} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
   if (hasOtherParts && elapsed + usual <= limit) return undefined;
   if (elapsed + longest <= limit) return `${need} The time of --for is enough.`;

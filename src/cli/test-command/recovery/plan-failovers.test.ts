@@ -7,8 +7,8 @@ import { chooseFailovers } from './choose-failovers.ts';
 import { planFailovers } from './plan-failovers.ts';
 
 it.each([
-  [1, 2, 'managed', 'managed', ['frozen', 'slow-election', 'killed']],
-  [1, 3, 'managed', 'managed', ['demoted', 'slow-election']],
+  [1, 2, 'managed', 'managed', ['frozen', 'slow-election', 'killed', 'long-outage']],
+  [1, 3, 'managed', 'managed', ['demoted', 'slow-election', 'long-outage']],
   [3, 6, 'managed', 'managed', ['killed']],
   [3, 3, 'sentinel', 'sentinel', ['frozen-with-sentinel', 'twice']],
   [3, 3, 'cluster', 'cluster', ['killed', 'planned']],

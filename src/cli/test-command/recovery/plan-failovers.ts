@@ -10,6 +10,7 @@ import {
 } from '../../../model/failovers.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import type { Recovery } from '../../../model/scenario.ts';
+import { isKindNamed, kindNameOf } from '../../../model/situation-names.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { CountedRun } from '../../../report/terminal/batch-progress.ts';
 import type { Overrides } from '../../../run/planning/overrides.ts';
@@ -40,6 +41,10 @@ interface FailoverPlan {
   readonly id: FailoverName;
   readonly plan: RunPlan;
   readonly isRisky: boolean;
+  /** It is a long outage, which must not take the time that the other kinds need. */
+  readonly isLong: boolean;
+  /** The test has its answer even if the time is too short for this one. */
+  readonly isOptional: boolean;
 }
 
 export interface PlannedFailover extends FailoverPlan {
@@ -48,6 +53,7 @@ export interface PlannedFailover extends FailoverPlan {
 
 const isRisky = ({ failover }: FailoverCase): boolean => RISKY_FAILOVERS.includes(failover);
 const isSlow = ({ failover }: FailoverCase): boolean => SLOW_FAILOVERS.includes(failover);
+const isLong = ({ failover }: FailoverCase): boolean => failover === 'long-outage';
 const comesLast = ({ server, failingTopology }: FailoverCase): boolean =>
   server === DATA_NODE && failingTopology !== undefined;
 
@@ -77,13 +83,20 @@ export const planFailovers = (
 ): FailoverPlan[] => {
   const { index = 1, total = 1 } = flags.shard ?? {};
   // A kind must stay in its part of `--shard` whether or not the test has the kinds that come last.
-  const ofShard = withFirst(withFirst(all, isSlow), (listed) => !comesLast(listed))
+  const ordered = withFirst(withFirst(all, isSlow), (listed) => !comesLast(listed));
+  const ofShard = withFirst(ordered, (listed) => !isLong(listed))
     .flatMap((listed) => ('whyNot' in listed ? [] : listed))
     .filter((_, position) => position % total === index - 1);
   return withFirst(ofShard, isRisky).map((failover) => {
     const work = steadyWorkOf(workload, on, overrides);
     const scenario = recoveryScenario(failover, on, work, timesIn(flags));
     const plan = planRun(scenario, workload, overrides, seed);
-    return { id: failoverNameOf(failover), plan, isRisky: isRisky(failover) };
+    return {
+      id: failoverNameOf(failover),
+      plan,
+      isRisky: isRisky(failover),
+      isLong: isLong(failover),
+      isOptional: isLong(failover) && !isKindNamed(kindNameOf(failover), flags),
+    };
   });
 };

@@ -39,6 +39,7 @@ import { Chains, mayBeSlow, USUAL_LAP } from './chains.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { FailoverPlayer } from './failover-player.ts';
 import { forecastInWords } from './forecast.ts';
+import { keepsPlaceWhileWaiting, NO_TIME, outageIn } from './long-outages.ts';
 import { type PlannedFailover, planFailovers } from './plan-failovers.ts';
 
 interface Start {
@@ -66,6 +67,8 @@ export class RecoveryTest implements AsyncDisposable {
   #runs: Promise<void> | undefined;
   /** Undefined unless the program is a web service. */
   #service: StreamedService | undefined;
+  /** Plays the long outages that would have kept other runs of the test from a place. */
+  #playPostponed: (() => Promise<unknown>) | undefined;
 
   /** @param signal also aborts at the time limit */
   constructor(source: Source, test: TestContext, signal: AbortSignal) {
@@ -99,8 +102,10 @@ export class RecoveryTest implements AsyncDisposable {
     this.#runs ??= Promise.resolve();
   }
 
+  /** Call it when the other parts of the test have ended. */
   async finished(): Promise<void> {
     await this.#runs;
+    await this.#playPostponed?.();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -161,7 +166,10 @@ export class RecoveryTest implements AsyncDisposable {
         all,
         plans.map(({ id }) => id),
       );
-      return plans.map((planned) => ({ ...planned, counted: addRun(planned.plan, USUAL_LAP) }));
+      return plans.map((planned) => {
+        const usual = USUAL_LAP + (planned.isLong ? outageIn(flags) : 0);
+        return { ...planned, counted: addRun(planned.plan, usual) };
+      });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       this.#recordPlan(all, [], error.message);
@@ -184,7 +192,7 @@ export class RecoveryTest implements AsyncDisposable {
     // The further replicas make each start slower, and a quick application gets no chains.
     const failovers =
       this.#service && mayBeSlow(startTime)
-        ? planned.map((one) => ({ ...one, plan: readyForAll(one.plan, plans) }))
+        ? planned.map((one) => (one.isLong ? one : { ...one, plan: readyForAll(one.plan, plans) }))
         : planned;
     if (failovers.length === 0) return;
     await after;
@@ -203,29 +211,41 @@ export class RecoveryTest implements AsyncDisposable {
       signal: this.#signal,
     });
     this.#player = player;
+    const mayPostpone = keepsPlaceWhileWaiting(flags) && !failovers[0]?.isOptional;
+    const postponed = failovers.filter(({ isOptional }) => isOptional && mayPostpone);
     const chains = new Chains<PlannedFailover>({
-      failovers,
+      failovers: failovers.filter((one) => !postponed.includes(one)),
+      isLong: ({ isLong }) => isLong,
       isRisky: ({ isRisky }) => isRisky,
       // Only a stream of requests can begin anew after a failover.
       canFollow: ([first], next) =>
         this.#service !== undefined && first !== undefined && canFollow(first.plan, next.plan),
       isUntried,
       play: (chain) => player.play(chain),
-      onFirstStart: (took, chainCount) => this.#forecast(took, failovers.length, chainCount),
+      onFirstStart: (took, chainCount) => this.#forecast(took, failovers, chainCount),
       // Once the test has ended, nothing is started, so nothing needs to wait.
       isIdleAfter: (time) => isIdleAfter(time, this.#signal).catch(() => true),
       now: phases.now,
     });
     const unplayed = await chains.playAll();
-    if (chains.isUntried) this.#endAfterFirst(player.firstResult, unplayed, !deployment);
+    if (chains.isUntried) {
+      return this.#endAfterFirst(player.firstResult, [...unplayed, ...postponed], !deployment);
+    }
+    this.#playPostponed = () => {
+      for (const failover of postponed) chains.playAlone(failover);
+      return chains.playAll();
+    };
   }
 
-  #forecast(took: Millis, failoverCount: number, chainCount: number): void {
+  #forecast(took: Millis, failovers: readonly PlannedFailover[], chainCount: number): void {
     const { context, phases } = this.#test;
     const { flags } = context;
     const jobs = Number(flags.jobs) || chainCount;
     const times = { took, elapsed: phases.now(), limit: timeLimitOf(flags) };
-    const start = { ...times, failoverCount, runCount: Math.min(jobs, chainCount) };
+    const outageCount = failovers.filter(({ isLong }) => isLong).length;
+    const runCount = Math.min(jobs, chainCount);
+    const outages = Math.ceil(outageCount / runCount) * outageIn(flags);
+    const start = { ...times, failoverCount: failovers.length, runCount, outages };
     const forecast = forecastInWords(start, !isOnlyRecovery(flags.only));
     if (forecast !== undefined) context.say(forecast);
   }
@@ -236,6 +256,9 @@ export class RecoveryTest implements AsyncDisposable {
     others: readonly PlannedFailover[],
     isWholeTest: boolean,
   ): void {
+    for (const { id } of others.filter(({ isOptional }) => isOptional && !result)) {
+      this.#test.record.leaveOutFailover(id, NO_TIME);
+    }
     if (!result || this.#signal.aborted) return;
     const { failure, lastLines = [], recovery } = result;
     if (failure !== undefined && isWholeTest) {

@@ -17,7 +17,7 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { every } from '../../../model/ticks.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
-import { STUCK_AFTER, TIME_TO_FOLLOW } from '../../../model/tolerances.ts';
+import { TIME_TO_FOLLOW } from '../../../model/tolerances.ts';
 import type { ProxyControl } from '../../../model/trap.ts';
 import type { InjectedFault } from '../../nemesis/nemesis-log.ts';
 import { type CalmOptions, watchCalmWork } from './calm-work.ts';
@@ -54,6 +54,7 @@ export interface FailoverRollCallOptions
   readonly proxy: Pick<ProxyControl, 'setTrap'>;
   /** A kill of an instance would end the chain, and so cost a start. */
   readonly isInChain: boolean;
+  readonly stuckAfter: Millis;
 }
 
 const hasWork = ({ parts, roleParts }: Routine): boolean => parts.length + roleParts.length > 0;
@@ -175,7 +176,7 @@ export class FailoverRollCall implements RollCall {
       return Math.max(comebacks.get(name)?.reconnectedAt ?? NEVER, failedLoad?.at ?? 0);
     });
     const provedTimes = [...comebacks.values()].map(({ provedAt = 0 }) =>
-      Math.min(provedAt, readyAt + millisToNanos(STUCK_AFTER)),
+      Math.min(provedAt, readyAt + millisToNanos(this.#options.stuckAfter)),
     );
     const lastProgress = Math.max(lastStart, ...provedTimes);
     return Math.max(
@@ -249,7 +250,8 @@ export class FailoverRollCall implements RollCall {
     const roster = this.#roster;
     const wait = waitUnderLimit(this.#record);
     const timeLeft = (): Millis =>
-      (wait ?? STUCK_AFTER) - nanosToMillis(this.#options.now() - this.#record.readyAt);
+      (wait ?? this.#options.stuckAfter) -
+      nanosToMillis(this.#options.now() - this.#record.readyAt);
     while (roster.idle.length > 0 && roster.idle.every((name) => this.#isFailing(name))) {
       if (timeLeft() <= 0) return false;
       await awaitEachAnswer(roster, LOOK_INTERVAL);

@@ -3,6 +3,7 @@
 import { until } from '../../../model/deadline.ts';
 import { isInterruption } from '../../../model/failovers.ts';
 import type { Millis } from '../../../model/time.ts';
+import { STUCK_AFTER } from '../../../model/tolerances.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
 import type { InjectedFaults } from '../../nemesis/injected-faults.ts';
 import type { NemesisLog } from '../../nemesis/nemesis-log.ts';
@@ -33,13 +34,16 @@ export const rollCallOptionsOf = (
   faults: InjectedFaults,
 ): FailoverRollCallOptions => {
   const { stage, history, contenders, progress, signal } = context;
+  const { failover, within, period } = context.story.recovery;
   return {
     stage,
     now: history.clock.now,
     serves: (node, instance) => serves(context, node, instance),
     serverOf: (node) => context.cluster.nodes.get(node)?.server,
     proxy: context.proxy,
-    period: context.story.recovery.period,
+    period,
+    // In a scenario, `within` is only the time for the next grants of the lock.
+    stuckAfter: failover ? within : STUCK_AFTER,
     isInChain: context.lap !== undefined,
     earlier: context.lap?.earlier.map(({ record }) => record) ?? [],
     healFaults: () => faults.heal(),

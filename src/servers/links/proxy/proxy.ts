@@ -68,6 +68,9 @@ const routesOf = ({ contenders, links, servers, onLocalhost }: ProxyOptions): Ro
 
 export class QueryProxy implements ProxyControl, AsyncDisposable {
   readonly #port: MessagePort;
+  readonly #onRefusals: ProxyOptions['onRefusals'];
+  readonly #linkStates = new Map<string, LinkState>();
+  readonly #closedNodes = new Set<string>();
   readonly #routes: readonly Route[];
   /** The callbacks of the calls that await their answer, by id. */
   readonly #calls = new Map<
@@ -88,6 +91,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
   private constructor(port: MessagePort, options: ProxyOptions) {
     this.#port = port;
     this.#routes = routesOf(options);
+    this.#onRefusals = options.onRefusals;
     port.on('message', (message: FromProxy) => {
       if (message.type === 'answer') this.#calls.get(message.id)?.(message);
       else if (message.type === 'sprung') this.#resolveSprung(message.trap, message.query);
@@ -128,23 +132,24 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     }
     // The proxy must know when a fault takes a link down, to keep new connections waiting or refuse
     // them.
-    const states = new Map<string, LinkState>();
-    const reportRefusals = (): void =>
-      options.onRefusals?.(
-        proxy.#routes.map(({ link }, index) => ({
-          address: proxy.#addresses[index] as Address,
-          isRefused: states.get(link) === 'closed',
-        })),
-      );
     for (const link of options.links) {
       link.onSwitch?.(async (state) => {
         await proxy.#callIfOpen('switchLink', link.name, state);
-        states.set(link.name, state);
-        reportRefusals();
+        proxy.#linkStates.set(link.name, state);
+        proxy.#reportRefusals();
       });
     }
-    reportRefusals();
+    proxy.#reportRefusals();
     return proxy;
+  }
+
+  #reportRefusals(): void {
+    this.#onRefusals?.(
+      this.#routes.map(({ link, node }, index) => ({
+        address: this.#addresses[index] as Address,
+        isRefused: this.#linkStates.get(link) === 'closed' || this.#closedNodes.has(node),
+      })),
+    );
   }
 
   #call<Method extends keyof ProxyCalls>(
@@ -228,6 +233,11 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
   }
 
   switchConnections(nodes: readonly string[], state: ConnectionState): Promise<ConnectionChange> {
+    for (const node of nodes) {
+      if (state === 'closed') this.#closedNodes.add(node);
+      if (state === 'open') this.#closedNodes.delete(node);
+    }
+    this.#reportRefusals();
     return this.#call('switchConnections', nodes, state);
   }
 

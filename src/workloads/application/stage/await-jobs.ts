@@ -1,5 +1,6 @@
 /** Ends a run of `recovery` whose jobs the test submits, so that they can be counted. */
 
+import { longestBackOffIn } from '../../../history/failover/back-off.ts';
 import { confirmedJobsAt } from '../../../history/failover/missing-jobs.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
@@ -21,7 +22,8 @@ export const awaitJobs = async (
   if (!jobs || run.work.offers.length === 0 || run.rollCall.idle.size > 0) return;
   await Promise.all(run.begin.contenders.map((name) => contenders.gate(name, 'acquire', 'closed')));
   // The deadline begins anew while the workers make progress on a backlog.
-  const end = clock.now() + millisToNanos(jobs.deadline + WORK_LIMIT);
+  const end =
+    clock.now() + millisToNanos(Math.max(jobs.deadline, longestBackOffIn(run)) + WORK_LIMIT);
   const isAnyPending = (): boolean => {
     watch.look();
     return confirmedJobsAt(clock.now(), run).some(({ state }) => state === 'pending');

@@ -4,6 +4,7 @@
  * shorter time shows that it has no such task.
  */
 
+import { longestBackOffIn } from '../../../history/failover/back-off.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import { timeIn } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -24,6 +25,6 @@ export const awaitLateWork = async (
   { isAsync, isDone }: LateWork,
 ): Promise<Millis | undefined> => {
   const deadline = timeIn('--job-deadline', bed.options.jobDeadline) ?? (isAsync ? WORK_LIMIT : 0);
-  const limit = Math.max(bed.invariants.settle, deadline);
+  const limit = Math.max(bed.invariants.settle, deadline, isAsync ? longestBackOffIn(bed.run) : 0);
   return (await bed.until(isDone, limit, LOOK_INTERVAL)) ? undefined : limit;
 };

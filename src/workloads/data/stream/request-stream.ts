@@ -237,7 +237,9 @@ export class RequestStream implements AsyncDisposable {
 
   /** A fresh instance gets the usual pace again, since it is compared with the start of the old one. */
   get #isInLongWait(): boolean {
-    const { rollCall } = this.#bed.run;
+    const { rollCall, begin, faults } = this.#bed.run;
+    // At the usual pace, the jobs that pile up in a long outage could outlast the wait for them.
+    if (begin.failover === 'long-outage' && faults.lasting.length > 0) return true;
     return rollCall.isExperimenting && !rollCall.step('overdue') && !rollCall.step('end');
   }
 
