@@ -527,7 +527,7 @@ services:
   # folder must change whenever they do. Newer versions are set to behave as 10.11 does. Their snapshot isolation refuses a lost update that MySQL
   # allows, and the test cannot read queries through their TLS. With more warnings, the log would quote a query whose sort was aborted, and the
   # log is kept in the run's folder.
-  mysql:
+  mysql: &mariadb
     <<: *process
     image: ${MARIADB_IMAGE:-mariadb:10.11.14}
     mem_limit: 512m
@@ -558,9 +558,43 @@ services:
           cp -r "$$made" data
           echo yes >kept
         fi
+        if [ -d copy ]; then
+          rm -r data
+          mv copy data
+        fi
+        if [ -n "$$FIRST_STATEMENTS" ]; then
+          (umask 077 && echo "$$FIRST_STATEMENTS" >first.sql)
+          set -- "$$@" --init-file="$$PWD/first.sql"
+        fi
         exec "$$@" --datadir="$$PWD/data" --tmpdir="$$PWD"
       - mariadbd
     command: ["--bind-address=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}"]
+
+  # The same MariaDB twice, for the runs in which it fails over. The test creates its own account through FIRST_STATEMENTS, with a random password,
+  # and then lets the second follow the first. A former primary gets the data of its successor in the folder `copy`.
+  pod-mysql:
+    <<: *pod
+    labels: { redlock-chaos.role: pod }
+    profiles: [mysql-pair]
+    ports: ["127.0.0.1::18474", "127.0.0.1::16441", "127.0.0.1::16442", "127.0.0.1::17441", "127.0.0.1::17442"]
+  toxiproxy-mysql:
+    <<: *toxiproxy
+    network_mode: service:pod-mysql
+    labels: { redlock-chaos.role: toxiproxy }
+    profiles: [mysql-pair]
+    configs: [{ source: links-mysql, target: /etc/toxiproxy.json }]
+  mysql-1:
+    <<: *mariadb
+    network_mode: service:pod-mysql
+    labels: { redlock-chaos.role: mysql-primary, redlock-chaos.port: "16441" }
+    profiles: [mysql-pair]
+    command: ["--bind-address=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}", --port=16441, --log-bin=binlog, --binlog-format=ROW, --log-bin-trust-function-creators]
+  mysql-2:
+    <<: *mariadb
+    network_mode: service:pod-mysql
+    labels: { redlock-chaos.role: mysql-replica, redlock-chaos.port: "16442" }
+    profiles: [mysql-pair]
+    command: ["--bind-address=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}", --port=16442, --log-bin=binlog, --binlog-format=ROW, --log-bin-trust-function-creators]
 
   # MongoDB, for `--data mongodb` and `--on mongodb`. A run places it as it does MariaDB, and then makes it a replica set of one member. It asks for
   # no password. Its journal is small and never synced, since no fault takes the machine's cache away. Its log quotes the values of failed and slow
@@ -812,6 +846,14 @@ configs:
     content: |
       [
         {"name": "contenders>postgres-3", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:17433", "upstream": "pod-postgres-3:16443", "enabled": true}
+      ]
+  links-mysql:
+    content: |
+      [
+        {"name": "contenders>mysql-1", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:17441", "upstream": "pod-mysql:16441", "enabled": true},
+        {"name": "contenders>mysql-2", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:17442", "upstream": "pod-mysql:16442", "enabled": true},
+        {"name": "mysql-2>mysql-1", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:6441", "upstream": "pod-mysql:16441", "enabled": true},
+        {"name": "mysql-1>mysql-2", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:6442", "upstream": "pod-mysql:16442", "enabled": true}
       ]
   links-zookeeper-1:
     content: |

@@ -1,11 +1,13 @@
-/** Proves that a demoted Redis keeps its clients' connections, and refuses their writes. */
+/** Proves that a demoted server keeps its clients' connections, and refuses their writes. */
 
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
+import { FAILOVER_ERRORS } from '../model/topology.ts';
 import type { FaultContext, Proof } from './fault.ts';
 import { findPrimary } from './target.ts';
 
 const CONNECT_LIMIT: Millis = 10_000;
+const READ_ONLY_ERRORS = FAILOVER_ERRORS.filter(({ error }) => error === 'READONLY');
 
 /**
  * Connects to the primary as a client does.
@@ -26,10 +28,12 @@ export const prepareKeptConnection = async (
     const error = await probe.write?.().then(() => undefined, messageOf);
     const subject = `a connection to ${name} from before`;
     if (probe.connection !== connection) return { proved: false, detail: `${subject} was closed` };
-    const proved = error?.includes('READONLY') === true;
+    const [refusal] = READ_ONLY_ERRORS.flatMap(
+      ({ pattern }) => pattern.exec(error ?? '')?.[0] ?? [],
+    );
     return {
-      proved,
-      detail: `${subject} gets ${proved ? 'READONLY' : (error ?? 'no error')} for a write`,
+      proved: refusal !== undefined,
+      detail: `${subject} gets ${refusal ?? error ?? 'no error'} for a write`,
     };
   };
 };

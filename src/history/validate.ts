@@ -31,7 +31,7 @@ import { QUESTION_IDS } from '../model/question.ts';
 import { CONTROL_RESULTS } from '../model/recovery.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
-import { PRODUCTS, TOPOLOGY_KINDS } from '../model/topology.ts';
+import { FAILING_TOPOLOGIES, PRODUCTS } from '../model/topology.ts';
 import { ROUNDS } from '../model/trial.ts';
 import { decidingOf, type ServersOfHistory } from './quorum.ts';
 
@@ -108,7 +108,7 @@ const begin = z.object({
     .optional(),
   failover: z.enum(FAILOVER_IDS).optional(),
   failingServer: z.string().optional(),
-  failingTopology: z.enum(TOPOLOGY_KINDS).optional(),
+  failingTopology: z.enum(FAILING_TOPOLOGIES).optional(),
   recoverWithin: z.number().optional(),
   keys: z.array(z.string()),
   otherKeys: z.array(z.string()).optional(),

@@ -110,6 +110,8 @@ export interface Arrangement<Role extends string = string> extends QuorumRule {
   /** Of the compose file's servers with this role, only the first is started. */
   readonly onlyOne?: Role;
   readonly abilities: readonly Ability[];
+  /** A lone server becomes this for a failover. Neither `--on` nor a scenario's story can name it. */
+  readonly isOnlyForFailover?: true;
   readonly restartLoses: RestartLoss;
   /** Present if, and only if, it has the ability `succession`. */
   readonly failover?: FailoverTraits;

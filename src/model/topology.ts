@@ -38,7 +38,12 @@ export const ARRANGEMENTS: Readonly<Record<TopologyKind, Arrangement<NodeRole>>>
   {},
   ...LAYOUTS.map(({ arrangements }) => arrangements),
 );
-export const TOPOLOGY_KINDS = Object.keys(ARRANGEMENTS) as readonly TopologyKind[];
+/** The topologies that the failing server of a run can have. */
+export const FAILING_TOPOLOGIES = Object.keys(ARRANGEMENTS) as readonly TopologyKind[];
+/** The topologies on which a whole run can play. */
+export const TOPOLOGY_KINDS: readonly TopologyKind[] = FAILING_TOPOLOGIES.filter(
+  (kind) => !ARRANGEMENTS[kind].isOnlyForFailover,
+);
 
 /** Undefined for a topology that this version does not know, which a history may name. */
 export const arrangementOf = (topology: string): Arrangement | undefined =>
@@ -94,6 +99,13 @@ export const PRODUCT_NAMES: Readonly<Record<Product, string>> = {
   mongodb: 'MongoDB',
 };
 
+/** The topology in which a lone server of a product has a replica. Its first role is the primary. */
+export const PAIR_OF_PRODUCT: Readonly<Partial<Record<Product, TopologyKind>>> = {
+  redis: 'managed',
+  postgresql: 'postgresql',
+  mysql: 'mysql-pair',
+};
+
 /** The product behind a value of `--on`. Undefined for any other kind of server, such as etcd. */
 export const productOfOn = (on: string | undefined): Product | undefined =>
   arrangementOf(on ?? '')?.abilities.includes('redis')
@@ -111,6 +123,14 @@ export interface KnownServer extends Pick<Credentials, 'username' | 'password'> 
 
 /** The name of a topology in reports. An unknown kind is returned unchanged. */
 export const topologyInWords = (kind: string): string => arrangementOf(kind)?.words ?? kind;
+
+/** The two nodes of a server with a provider, by the roles in which they have started. */
+export interface ServerPair {
+  readonly primary: string;
+  readonly replica: string;
+  /** The server that knows which of them is the primary now. */
+  readonly addressRecord: Address;
+}
 
 /** The servers as a lock sees them, through its contender's own links. */
 export interface LockServers {
@@ -137,8 +157,8 @@ export interface LockServers {
   readonly natMap: Readonly<Record<string, Address>>;
   /** With a provider: the server that knows to which of `nodes` the one address leads. */
   readonly addressRecord?: Address;
-  /** With a provider: the two nodes, by the roles in which they have started. */
-  readonly pair?: { readonly primary: string; readonly replica: string };
+  /** The servers that have a provider. */
+  readonly pairs?: readonly ServerPair[];
   /** These addresses refuse connections while their servers are dead, and forwarders must too. */
   readonly refusesWhileDead?: true;
   /** The server of `--data`. */

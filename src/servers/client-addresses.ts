@@ -24,9 +24,8 @@ const dataAddressOf = async (servers: LockServers, open: Open): Promise<Address 
   const { data, replicatedData, refusesWhileDead } = servers;
   if (!replicatedData) return data;
   const pair = { ...replicatedData.servers, ...(refusesWhileDead && { refusesWhileDead }) };
-  const { hostname, port } = new URL(
-    (await clientsFor(replicatedData.on).addresses(pair, open)).url,
-  );
+  const { url } = await clientsFor(replicatedData.on).addresses(pair, open);
+  const { hostname, port } = new URL(url.includes('://') ? url : `tcp://${url}`);
   return { host: hostname, port: Number(port) };
 };
 

@@ -36,11 +36,21 @@ const planDatabase = (
   };
 };
 
+/** The primary keeps the name by which placeholders and earlier runs know the lone server. */
+const withNamedPrimary = (plan: ClusterPlan): ClusterPlan => {
+  const name = 'mysql';
+  const { places, nodes, namespaces } = replaceServers(plan, [name], undefined, 'mysql-primary');
+  const { service, ...place } = places[0] as NodePlan;
+  const primary: NodePlan = { ...place, name, database: name, service: { ...service, name } };
+  return { ...plan, namespaces, nodes: [primary, ...nodes] };
+};
+
 /**
  * Applies an option such as `--on mysql`: the database replaces the plan's standalone Redis servers,
- * as a server from `--server` would.
+ * as a server from `--server` would. A run in which it fails over has planned its pair instead.
  */
 export const useDatabase = (plan: ClusterPlan, database: StandaloneDatabase): ClusterPlan => {
+  if (!plan.nodes.some(({ role }) => role === 'independent')) return withNamedPrimary(plan);
   // `places` are the plans of the removed Redis servers. The database takes the first one's address.
   const { places, nodes, namespaces } = replaceServers(plan, [database]);
   const node = planDatabase(database, { ...(places[0] as NodePlan), name: database });

@@ -5,7 +5,7 @@
 
 import type { Open } from '../model/open-together.ts';
 import type { Millis } from '../model/time.ts';
-import type { Address, Endpoint, LockServers, NodeRole } from '../model/topology.ts';
+import type { Address, Endpoint, LockServers, NodeRole, ServerPair } from '../model/topology.ts';
 import type { Cluster, Node, Shard } from './cluster.ts';
 import type { ClientLink, Link } from './links/links.ts';
 import type { ImageRecipe } from './runtime/docker/build-images.ts';
@@ -30,7 +30,7 @@ export interface StartContext {
    * @throws InfrastructureError with the last log line of one that does not
    */
   start(nodes: readonly NodePlan[], limit?: Millis): Promise<void>;
-  /** Points a forward of the plan to another `host:port`, which closes its connections. */
+  /** Points a forward of the plan to another `host:port`, which opens it, or closes its connections. */
   redirectForward(name: string, upstream: string): Promise<void>;
 }
 
@@ -39,6 +39,8 @@ export interface ReadyServers {
   readonly version?: string;
   /** Finds and replaces the primary or leader. Undefined if the servers have no failover. */
   readonly succession?: Succession;
+  /** Set if the succession is a provider. */
+  readonly pair?: ServerPair;
   /** Begins to replace failed servers, if they cannot do that themselves. It ends with the cluster. */
   supervise?(): Disposable;
   /** Only for Redis Cluster, where each shard has its own succession. */
@@ -57,6 +59,8 @@ export interface ClientAddresses {
   readonly url: string;
   /** The server of `--data`, or a forwarder that leads to its current primary. */
   readonly data?: Address;
+  /** For each of the user's servers with a replica, by name: the forwarder to its primary. */
+  readonly primaries?: Readonly<Record<string, Address>>;
   readonly sentinels: readonly Address[];
   /** The name by which the sentinels know the primary and its replicas. */
   readonly group?: string;

@@ -8,6 +8,7 @@ import { DATA_NODE } from '../model/data.ts';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import { KEY_STORING_ROLES } from '../model/topology.ts';
 import type { Cluster } from './cluster.ts';
+import { OtherServer } from './kinds/other/server.ts';
 import { knownServersOf } from './known-servers.ts';
 import type { ProxiedServer } from './links/proxy/protocol.ts';
 import { type ProxyOptions, QueryProxy } from './links/proxy/proxy.ts';
@@ -70,8 +71,9 @@ export const openProxy = async (
     // The product is known only for some servers whose role is `other`.
     const { product, username, password } = known[name] ?? {};
     const login = password && { password, ...(username && { username }) };
-    const isOurs = role !== 'other' && plan.nodes.some((planned) => planned.name === name);
-    const admin = isOurs || product === 'redis' ? cluster.addresses.get(name) : undefined;
+    const isOurs = !isInStack(name) && plan.nodes.some((planned) => planned.name === name);
+    const isWatched = isOurs && !(node.server instanceof OtherServer);
+    const admin = isWatched || product === 'redis' ? cluster.addresses.get(name) : undefined;
     // An external server may speak TLS, as with a `rediss://` address of `--own-redis`.
     const speaksTls = cluster.addresses.get(name)?.tls !== undefined;
     return {

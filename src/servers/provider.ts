@@ -13,6 +13,7 @@ import type { Node } from './cluster.ts';
 import type { ReadyServers, StartContext } from './kind.ts';
 import { redisOf } from './kinds/redis/server.ts';
 import type { OldConnections, Succession } from './server.ts';
+import { leadHostNamesTo } from './use-stack.ts';
 
 /** What a provider can see of one node, and do to it. */
 export interface Member {
@@ -22,8 +23,8 @@ export interface Member {
   lead(): Promise<void>;
   /** It may lose its own data and restart for that. */
   follow(primary: this): Promise<void>;
-  /** Writes wait until the result is disposed of. Without this, a handover may lose some. */
-  pauseWrites?(): Promise<AsyncDisposable>;
+  /** Writes fail, or wait until the result is disposed of. Without this, a handover may lose some. */
+  pauseWrites?(): Promise<AsyncDisposable | undefined>;
   /** Not needed if `follow` closes the connections anyway. */
   closeClients?(): Promise<void>;
 }
@@ -41,10 +42,15 @@ interface ProviderOptions {
   readonly replica: Member;
   /** How a report says that a member leads, and that one follows. */
   readonly proofs: { readonly leads: string; readonly follows: string };
-  /** Only `handOver` promotes, and the former primary is left as it is until `reinstate`. */
+  /**
+   * Only `handOver` promotes. The former primary is left as it is until `reinstate`, unless it is
+   * to be demoted under its open connections.
+   */
   readonly needsOperator?: true;
-  /** Called before the address moves to this node. */
-  readonly onPromotion?: (primary: string) => Promise<void>;
+}
+
+interface ProviderSettings extends ProviderOptions {
+  moveAddressTo(primary: string): Promise<void>;
 }
 
 /**
@@ -69,8 +75,9 @@ export const catchUp = async (
 /** Puts a running primary and its replica behind one address. */
 export const startProvider = async (
   options: ProviderOptions,
-  { plan, runtime, withRole, signal }: StartContext,
+  context: StartContext,
 ): Promise<ReadyServers> => {
+  const { plan, runtime, withRole, signal } = context;
   const pair = { primary: options.primary.node.name, replica: options.replica.node.name };
   const [ledger] = withRole('ledger');
   const place = plan.nodes.find(({ name }) => name === ledger?.name);
@@ -78,16 +85,18 @@ export const startProvider = async (
   // Each kind starts its own nodes, and the ledger is a Redis.
   await ledger.server.answered(LEDGER_LIMIT, signal);
   await moveAddress(redisOf(ledger), pair.primary, pair.primary);
-  const onPromotion = async (node: string): Promise<void> => {
-    await options.onPromotion?.(node);
+  const moveAddressTo = async (node: string): Promise<void> => {
+    await leadHostNamesTo(node, context);
     await moveAddress(redisOf(ledger), pair.primary, node);
   };
-  const provider = new Provider({ ...options, onPromotion });
+  const provider = new Provider({ ...options, moveAddressTo });
   provider.promoteAfter(plan.settings.promoteAfter);
+  const addressRecord = runtime.address(place.namespace, place.port);
   return {
     succession: provider,
+    pair: { ...pair, addressRecord },
     ...(!options.needsOperator && { supervise: () => provider.supervise() }),
-    lockServers: () => ({ addressRecord: runtime.address(place.namespace, place.port), pair }),
+    lockServers: () => ({ addressRecord }),
   };
 };
 
@@ -95,7 +104,7 @@ class Provider implements Succession {
   readonly title = 'primary';
   readonly followsProof: string;
   readonly needsOperator: boolean;
-  readonly #options: ProviderOptions;
+  readonly #options: ProviderSettings;
   #promoteAfter = USUAL_PROMOTION_DELAY;
   readonly #clock = clockFrom(newOrigin());
   readonly #stopped = new AbortController();
@@ -106,7 +115,7 @@ class Provider implements Succession {
   /** Changes of roles run one at a time, so each must check again that it is still needed. */
   readonly #change = pLimit(1);
 
-  constructor(options: ProviderOptions) {
+  constructor(options: ProviderSettings) {
     this.followsProof = options.proofs.follows;
     this.needsOperator = options.needsOperator === true;
     this.#options = options;
@@ -156,7 +165,8 @@ class Provider implements Succession {
       if (await isDown(this.#replica)) {
         throw new InfrastructureError('there is no replica to promote');
       }
-      if (this.needsOperator || (await isDown(oldPrimary))) return this.#promote();
+      const leavesOldPrimary = this.needsOperator && connections !== 'keep';
+      if (leavesOldPrimary || (await isDown(oldPrimary))) return this.#promote();
       await using _ = await oldPrimary.pauseWrites?.();
       // A scenario may have cut replication in order to lose writes.
       await catchUp(this.#replica.node, oldPrimary.node, CATCH_UP_LIMIT).catch(() => {});
@@ -213,7 +223,7 @@ class Provider implements Succession {
   async #promote(): Promise<void> {
     const promoted = this.#replica;
     await promoted.lead();
-    await this.#options.onPromotion?.(promoted.node.name);
+    await this.#options.moveAddressTo(promoted.node.name);
     this.#replica = this.#primary;
     this.#primary = promoted;
     this.#downSince = undefined;

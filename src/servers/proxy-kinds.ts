@@ -27,6 +27,9 @@ export const KIND_PROXIES: KindProxies = {
   standby: openPostgresProxy,
   pooled: openPostgresProxy,
 
+  'mysql-primary': openRecognisedProxy,
+  'mysql-replica': openRecognisedProxy,
+
   other: openRecognisedProxy,
   member: etcdProxy,
   'lone-member': etcdProxy,

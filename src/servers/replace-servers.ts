@@ -5,6 +5,7 @@
  * them. Options such as `--server` reuse their places: the first given server takes over the links
  * of the first Redis, and so on. Links to the remaining places are removed.
  */
+import type { NodeRole } from '../model/topology.ts';
 import type { ClusterPlan, LinkPlan } from './runtime/plan.ts';
 
 /**
@@ -17,8 +18,9 @@ export const replaceServers = (
   plan: ClusterPlan,
   names: readonly string[],
   redirect: (link: LinkPlan, index: number) => LinkPlan = (link) => link,
+  replacedRole: NodeRole = 'independent',
 ) => {
-  const places = plan.nodes.filter(({ role }) => role === 'independent');
+  const places = plan.nodes.filter(({ role }) => role === replacedRole);
   const relink = (link: LinkPlan): LinkPlan[] => {
     const index = places.findIndex(({ name }) => name === link.to);
     if (index < 0) return [link];

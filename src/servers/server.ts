@@ -213,7 +213,7 @@ export interface Succession {
   /** Why no server was promoted, as the end of a sentence; empty if unknown. */
   whyNoPromotion(): Promise<string>;
   /**
-   * Requests a failover. Only a managed Redis lets the caller decide about the connections.
+   * Requests a failover. Only a managed Redis and MySQL let the caller decide about the connections.
    * @throws if that is refused
    */
   handOver?(connections?: OldConnections): Promise<void>;

@@ -11,6 +11,7 @@ import { recentConnections } from './runtime/connections.ts';
 import type { NodePlan } from './runtime/plan.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import { type Access, loginsOf } from './runtime/stack/access.ts';
+import { replicatedServerOf } from './runtime/stack/replica.ts';
 import { portOf, type StackServer } from './runtime/stack/stack.ts';
 
 /**
@@ -29,11 +30,12 @@ interface RunningServer extends StackServer {
 /** Pairs each of these nodes that comes from a stack with its server there, or its primary's. */
 export const inStack = (nodes: readonly (NodePlan | undefined)[]) =>
   nodes.flatMap((node) => {
+    if (!node?.stack) return [];
+    const { stack, stackService = '' } = node;
     const server =
-      node?.role === 'replica'
-        ? node.stack?.replicated
-        : node?.stack?.servers.find(({ name }) => name === node.stackService);
-    return node?.stack && server ? [{ node: node.name, stack: node.stack, server }] : [];
+      replicatedServerOf(stack, stackService) ??
+      stack.servers.find(({ name }) => name === stackService);
+    return server ? [{ node: node.name, stack, server }] : [];
   });
 
 /** Undefined unless the node is a MySQL server of a stack. */

@@ -12,8 +12,10 @@ import { type Address, ARRANGEMENTS, type Endpoint, type NodeRole } from '../mod
 import { checkReachable } from './check-reachable.ts';
 import type { Cluster, Node, Shard } from './cluster.ts';
 import type { ReadyServers, StartContext, StartedKind } from './kind.ts';
+import { PairedMysql } from './kinds/mysql/replication/server.ts';
 import { StackMysql } from './kinds/mysql/stack-server.ts';
 import { OtherServer } from './kinds/other/server.ts';
+import { StackPostgres } from './kinds/postgresql/stack-pair.ts';
 import { checkStartedVersion } from './kinds/redis/version.ts';
 import { kindOf, startedKindsOf } from './kinds.ts';
 import { knownServersOf } from './known-servers.ts';
@@ -26,12 +28,10 @@ import type { Program } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import type { Probe, Server } from './server.ts';
 import { mysqlAccountsOf, StackAddresses } from './stack-addresses.ts';
+import { STACK_READY_LIMIT, waitForAnswer } from './wait-for-answer.ts';
 
 const ANSWER_LIMIT: Millis = 2_000;
 const READY_LIMIT: Millis = 30_000;
-const STACK_READY_LIMIT: Millis = 100_000;
-/** While we wait for a server's first answer, we check this often whether it has exited. */
-const EXIT_CHECK_INTERVAL: Millis = 1_000;
 
 export interface StartOptions {
   readonly runtime: Runtime;
@@ -65,7 +65,8 @@ export const startCluster = async ({
   const programOfRole = (name: string, wanted: NodeRole): Promise<Program> =>
     runtime.program(name, plan.nodes.find(({ role }) => role === wanted) as NodePlan, signal);
   // Fail before anything starts if a program is missing or too old.
-  await Promise.all(kinds.map((kind) => kind.check?.(roles, programOfRole)));
+  const ourRoles = plan.nodes.flatMap(({ role, stack }) => (stack ? [] : role));
+  await Promise.all(startedKindsOf(ourRoles).map((kind) => kind.check?.(ourRoles, programOfRole)));
   for (const node of [...plan.nodes, plan.dataNode]) {
     if (node?.program) await runtime.program(node.program, node, signal);
   }
@@ -209,7 +210,10 @@ const adminLinkTo = (runtime: Runtime, plan: NodePlan): Server => {
   const { name, role, namespace, port, access, database } = plan;
   const endpoint = { ...runtime.address(namespace, port), ...access };
   const accounts = mysqlAccountsOf(plan);
-  if (accounts) return new StackMysql(name, endpoint, accounts);
+  if (accounts) return new (role === 'other' ? StackMysql : PairedMysql)(name, endpoint, accounts);
+  if (plan.stack && ARRANGEMENTS.postgresql.roles.includes(role)) {
+    return new StackPostgres(name, endpoint);
+  }
   const ownAddress = runtime.mode === 'docker' ? { host: '127.0.0.1', port } : endpoint;
   const ofProduct = database && STORE_PRODUCTS[database].connect?.(name, endpoint, ownAddress);
   return ofProduct ?? kindOf(role).connect(name, endpoint);
@@ -222,7 +226,6 @@ const connect = (runtime: Runtime, plan: NodePlan): Node => ({
   runs: async () => (await runtime.state(plan.name)) === 'running',
 });
 
-/** A server of a stack may first create its data folder, which takes MySQL a long time. */
 const readyLimitOf = ({ stack }: NodePlan): Millis => (stack ? STACK_READY_LIMIT : READY_LIMIT);
 
 /** @returns a function that opens its admin link, so that a start that fails leaves none open */
@@ -251,32 +254,6 @@ const connectExternal = ({ name, role, endpoint }: ExternalNode): Node => ({
 
 const disconnect = async (nodes: readonly Node[]): Promise<void> => {
   await Promise.all(nodes.map(({ server }) => server[Symbol.asyncDispose]()));
-};
-
-/**
- * Waits until a started server answers.
- * @throws InfrastructureError with the last line of its log: after `limit`, or within a second if
- *   the server has exited
- */
-const waitForAnswer = async (
-  { name, server }: Node,
-  runtime: Runtime,
-  limit: Millis,
-  signal: AbortSignal,
-): Promise<void> => {
-  for (let waited = 0; waited < limit; waited += EXIT_CHECK_INTERVAL) {
-    const answers = await server.answered(EXIT_CHECK_INTERVAL, signal).then(
-      () => true,
-      () => false,
-    );
-    signal.throwIfAborted();
-    if (answers) return;
-    if ((await runtime.state(name)) === 'exited') break;
-  }
-  const log = (await runtime.logs()).get(name)?.trimEnd().split('\n').at(-1);
-  throw new InfrastructureError(
-    `${name} does not answer; the last line of its log: ${log ?? 'none'}`,
-  );
 };
 
 type NamedServer = ServerPlan & { readonly view: StartedCluster };
@@ -410,6 +387,9 @@ class StartedCluster implements Cluster {
     const dataNodes = data ? this.nodesOf(data.name) : [];
     const usedLinks = this.#linksOf(contender).filter(({ to }) => !dataNodes.includes(to));
     const replicatedData = data && { on: data.topology, servers: data.view.serversFor(contender) };
+    const pairs = [this, ...this.#namedServers.map(({ view }) => view)].flatMap((view) =>
+      view.#ready.flatMap(({ pair }) => pair ?? []),
+    );
     return Object.assign(
       {
         nodes: usedLinks
@@ -420,10 +400,11 @@ class StartedCluster implements Cluster {
         // Defaults. A kind that needs more, such as Redis with Sentinel, overrides them below.
         sentinels: [],
         natMap: {},
-        announced: this.#stackAddresses.announced(usedLinks),
+        announced: this.#stackAddresses.announced(this.#linksOf(contender)),
         known: knownServersOf(this.#plan),
       },
       ...views.flatMap((view) => view.#ready.map((servers) => servers.lockServers?.(usedLinks))),
+      pairs.length > 0 && { pairs },
     );
   }
 

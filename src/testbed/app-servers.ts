@@ -7,6 +7,7 @@ import { DATA_NODE, isDataApart } from '../model/data.ts';
 import type { FailoverCase } from '../model/failovers.ts';
 import {
   ARRANGEMENTS,
+  PAIR_OF_PRODUCT,
   PRODUCTS,
   type Product,
   productOfOn,
@@ -28,26 +29,25 @@ export interface AppServer {
   readonly failingTopology: TopologyKind | undefined;
   /** A step or a kind of failover that names no server means this one. */
   readonly isDefault: boolean;
-  /** It is never restarted, and fails over only if the user asks for failovers. */
+  /** Why it cannot fail over, although its product can. */
+  readonly whyNoReplica?: string;
+  /** It fails over only if the user asks for failovers. */
   readonly isOnRequest: boolean;
+  /** It is never restarted, and its clock is never moved. */
+  readonly getsOnlyFailovers: boolean;
   /** The options show that it has the application's data, which no trial may destroy. */
   readonly storesData: boolean;
 }
-
-/** The topology that gives a lone server a replica, by who starts it and by its product. */
-const REPLICATED_AS: Partial<Record<Origin, Partial<Record<Product, TopologyKind>>>> = {
-  ours: { redis: 'managed', postgresql: 'postgresql' },
-  compose: { redis: 'managed' },
-};
 
 const loneServer = (name: string, product: Product | undefined, origin: Origin): AppServer => ({
   name,
   product,
   origin,
   topology: 'other',
-  failingTopology: product && REPLICATED_AS[origin]?.[product],
+  failingTopology: product && PAIR_OF_PRODUCT[product],
   isDefault: false,
-  isOnRequest: name === DATA_NODE,
+  isOnRequest: name === DATA_NODE || product === 'mysql' || product === 'postgresql',
+  getsOnlyFailovers: name === DATA_NODE,
   storesData: false,
 });
 
@@ -62,9 +62,10 @@ const usersOwn = (usersServers: UsersServers | undefined): AppServer[] => {
     const productOf = origin === 'ours' ? productNamed : () => undefined;
     return serverNamesOf(usersServers).map((name) => loneServer(name, productOf(name), origin));
   }
-  return usersServers.servers.map(({ name, product }) => ({
+  return usersServers.servers.map(({ name, product, whyNoReplica }) => ({
     ...loneServer(name, product, origin),
-    ...(!usersServers.failsOver && { failingTopology: undefined }),
+    ...(product === 'redis' && !usersServers.failsOver && { failingTopology: undefined }),
+    ...(whyNoReplica !== undefined && { failingTopology: undefined, whyNoReplica }),
   }));
 };
 
@@ -93,11 +94,13 @@ export const appServersOf = (
     topology: on,
     failingTopology: ARRANGEMENTS[on].failover && on,
     isDefault: true,
+    isOnRequest: false,
     storesData: !isDataApart(data, on),
   };
   // If the Redis of a stack is tested as one of ours, its database takes the place of `--data`.
-  const takesPlaceOfData = own.length > 1 && data === undefined;
-  return [first, ...(takesPlaceOfData ? [loneServer(DATA_NODE, undefined, 'compose')] : beside)];
+  const database = own.length > 1 && own.find(({ product }) => product !== 'redis');
+  if (!database || data !== undefined) return [first, ...beside];
+  return [first, { ...database, name: DATA_NODE, isOnRequest: true, getsOnlyFailovers: true }];
 };
 
 /** The server that a query to this node has reached, in a run in which none has got a replica. */
@@ -114,7 +117,9 @@ export const failingTopologyIn = (
 export type FailingServer = Pick<FailoverCase, 'server' | 'failingTopology'>;
 
 /** Undefined for a server that always has its replicas, and so needs no mention. */
-export const mentionOf = (server: AppServer): Required<FailingServer> | undefined => {
-  const { name, topology, failingTopology = topology } = server;
-  return failingTopology === topology ? undefined : { server: name, failingTopology };
+export const mentionOf = (server: AppServer): FailingServer | undefined => {
+  const { name, product, isDefault, topology, failingTopology = topology } = server;
+  if (failingTopology === topology) return undefined;
+  // Stored reports know the kinds of a stack's Redis by its name, even if it is the only server.
+  return isDefault && product !== 'redis' ? { failingTopology } : { server: name, failingTopology };
 };

@@ -14,6 +14,7 @@ import { type Address, type LockServers, mapReplicatedData } from '../model/topo
 import { clientAddressesOf, clientsFor } from '../servers/client-addresses.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { Forwarder } from '../servers/forwarder.ts';
+import type { ClientAddresses } from '../servers/kind.ts';
 import { type TlsSign, TlsWatch } from '../servers/links/tls-watch.ts';
 import { STORE_PRODUCTS } from '../servers/products.ts';
 import { procStat } from '../servers/runtime/proc-stat.ts';
@@ -59,6 +60,7 @@ interface ScriptOptions {
 export interface Shell extends AsyncDisposable {
   readonly variables: Readonly<Record<string, string>>;
   readonly servers: LockServers;
+  readonly primaries?: ClientAddresses['primaries'];
   /** Replaces the placeholders in a text. */
   fill(text: string): string;
   /**
@@ -190,6 +192,7 @@ export const openShell = (
     return {
       variables,
       servers: { ...servers, ...(addresses.data && { data: addresses.data }) },
+      primaries: addresses.primaries,
       fill,
       run: (script, signal, options) =>
         runScript(

@@ -19,10 +19,12 @@ import type { Shell } from './shell.ts';
 
 export const POSTGRESQL = 'postgresql';
 
-export type ServerAccess = Pick<Shell, 'variables' | 'servers'>;
+export type ServerAccess = Pick<Shell, 'variables' | 'servers' | 'primaries'>;
 
 export interface DataServer<Kind = ProductStore | undefined> {
   readonly name: string;
+  /** Its primary and its replica, if they share the store. */
+  readonly nodes?: readonly string[];
   /** Undefined if the test has no client for this server. */
   readonly store: Kind;
 }
@@ -75,7 +77,9 @@ const storeAt = (
 const storeOfKnown = (
   { host, port }: Address,
   { product, database, isBuiltIn: _, ...login }: KnownServer,
-): ProductStore => STORE_PRODUCTS[product].openStore({ host, port, ...login }, database);
+  hasStandby: boolean,
+): ProductStore =>
+  STORE_PRODUCTS[product].openStore({ host, port, ...login }, database, hasStandby);
 
 const ourRedisServers = ({ nodes }: Pick<LockServers, 'nodes'>): DataServer[] =>
   nodes.map(({ name, address }) => ({ name, store: redisStore(address) }));
@@ -86,14 +90,31 @@ const ourRedisServers = ({ nodes }: Pick<LockServers, 'nodes'>): DataServer[] =>
  * `other` for the user's own.
  */
 export const dataServersOf = (
-  { variables, servers: { nodes, data, replicatedData, known = {} } }: ServerAccess,
+  {
+    variables,
+    primaries,
+    servers: { nodes, data, replicatedData, known = {}, pairs = [] },
+  }: ServerAccess,
   on: TopologyKind,
 ): DataServer[] => {
   const values = Object.values(variables);
-  const storeOf = (name: string, address: Address): DataServer['store'] =>
-    storeAt(address, values, replicatedData !== undefined) ??
-    (known[name] && storeOfKnown(address, known[name]));
-  const atDataAddress = data ? [{ name: DATA_NODE, store: storeOf(DATA_NODE, data) }] : [];
+  const serverAt = (name: string, address: Address, members: string[] = [name]): DataServer => {
+    const hasStandby = members.length > 1;
+    const ofFile = known[members[0] as string];
+    const store =
+      storeAt(address, values, hasStandby) ?? (ofFile && storeOfKnown(address, ofFile, hasStandby));
+    return { name, store, ...(hasStandby && { nodes: members }) };
+  };
+  // A database with a replica gets one store, which follows its primary.
+  const databasePairs = pairs.filter(({ primary }) => known[primary]?.product !== 'redis');
+  const usersServer = ({ name, address }: LockServers['nodes'][number]): DataServer[] => {
+    const pair = databasePairs.find(({ primary, replica }) => [primary, replica].includes(name));
+    if (!pair) return [serverAt(name, address)];
+    const ofPrimary = primaries?.[name];
+    return ofPrimary ? [serverAt(name, ofPrimary, [pair.primary, pair.replica])] : [];
+  };
+  const dataNodes = replicatedData?.servers.nodes.map(({ name }) => name);
+  const atDataAddress = data ? [serverAt(DATA_NODE, data, dataNodes)] : [];
   // The store of a Redis stays with one server, so its replica needs another. The first keeps the
   // name under which runs without a replica have saved its data.
   const ofDataOption =
@@ -117,8 +138,6 @@ export const dataServersOf = (
   // servers may still have data.
   const isOnRedis = hasAbility(on, 'redis');
   if (data && on !== 'other' && !isOnRedis) return ofDataOption;
-  const lockServers = isOnRedis
-    ? ourRedisServers({ nodes })
-    : nodes.map(({ name, address }) => ({ name, store: storeOf(name, address) }));
+  const lockServers = isOnRedis ? ourRedisServers({ nodes }) : nodes.flatMap(usersServer);
   return [...ofDataOption, ...lockServers];
 };

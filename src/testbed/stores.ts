@@ -147,7 +147,7 @@ export class Stores implements AsyncDisposable {
 
   /** Whether the server of this name, as the history has it, is a database with rows. */
   isDatabase(node: string): boolean {
-    const server = this.#servers.find(({ name }) => name === node);
+    const server = this.#servers.find(({ name, nodes }) => name === node || nodes?.includes(node));
     // The nodes of our PostgreSQL are not listed by their names, since they share one store.
     return server ? hasRows(server) : this.#servers.some(({ name }) => name === POSTGRESQL);
   }

@@ -113,7 +113,7 @@ show-values: true`,
 const POSTGRESQL = Object.keys(databaseVariables('postgresql', '', ''));
 
 const SERVERS: Record<
-  Exclude<(typeof ON_CHOICES)[number], 'other'>,
+  Exclude<(typeof ON_CHOICES)[number], 'other' | 'mysql-pair'>,
   readonly [starts: string, variables: readonly string[]]
 > = {
   single: ['one Redis', ['REDIS_URL']],
@@ -153,7 +153,9 @@ export const VARIABLES = [
   table(
     ['`--on`', 'starts', 'variables'],
     ON_CHOICES.flatMap((on) =>
-      on === 'other' ? [] : [[code(on), SERVERS[on][0], codes(SERVERS[on][1])]],
+      on === 'other' || on === 'mysql-pair'
+        ? []
+        : [[code(on), SERVERS[on][0], codes(SERVERS[on][1])]],
     ),
   ),
   '### Other variables that your program gets',

@@ -112,7 +112,7 @@ export const withFailovers = (stack: Stack, { on }: Pick<RunFlags, 'on'>): Stack
   const servers = list(stack.servers.map(({ name }) => name));
   throw new UsageError(
     `--on managed fails over a Redis, and the test has found none among the servers of ${stack.project.file} (${servers})`,
-    { hint: 'Leave out --on. The test then interrupts the connections to those servers.' },
+    { hint: 'Leave out --on. A PostgreSQL or MySQL fails over without it.' },
   );
 };
 

@@ -3,6 +3,7 @@
  * chosen as `test --stack` would choose them. This file adds what the compose file usually lacks,
  * which is the command that creates the tables and their rows.
  */
+
 import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
 import { servicesUsedBy } from '../../servers/runtime/stack/addresses.ts';
@@ -10,7 +11,12 @@ import { chooseApplicationStack } from '../../servers/runtime/stack/application-
 import { failoverObstacleOf } from '../../servers/runtime/stack/failover-obstacle.ts';
 import { builderOf, type Project } from '../../servers/runtime/stack/project.ts';
 import { programOf } from '../../servers/runtime/stack/service-program.ts';
-import { redisServersIn, type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
+import {
+  redisServersIn,
+  type Stack,
+  sqlServersIn,
+  stackInWords,
+} from '../../servers/runtime/stack/stack.ts';
 import { filesInContainer, filesInFolder } from '../../testbed/project-files.ts';
 import { foreignAddressesIn } from './foreign-addresses.ts';
 import {
@@ -199,11 +205,12 @@ const proposeFailover = (stack: Stack) => {
     const obstacle = failoverObstacleOf(stack.project, name);
     return obstacle ? `The test gives Redis no replica, because ${name} ${obstacle}.` : [];
   });
-  const promoted = findings.length === 0 ? redises : [];
+  const managed = findings.length === 0 ? redises : [];
+  const promoted = [...managed, ...sqlServersIn(stack).map(({ name }) => name)];
   const interrupted = stack.servers
     .map(({ name }) => name)
     .filter((name) => !promoted.includes(name));
-  return { findings, settings: promoted.length > 0 ? [MANAGED_REDIS] : [], promoted, interrupted };
+  return { findings, settings: managed.length > 0 ? [MANAGED_REDIS] : [], promoted, interrupted };
 };
 
 /** @throws UsageError if the project has no application or no server, or cannot be isolated */

@@ -82,7 +82,7 @@ export const failoverOf = (servers: Servers): Failover => {
   const database = isOnMongo(servers) ? 'mongodb' : servers.sql;
   const names = database ? [PRODUCT_NAMES[database]] : [];
   const redis = servers.hasRedis ? ['Redis'] : [];
-  return database === 'postgresql'
+  return database !== 'mongodb'
     ? { promoted: [...redis, ...names], interrupted: [] }
     : { promoted: redis, interrupted: names };
 };

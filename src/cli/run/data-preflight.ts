@@ -42,6 +42,7 @@ import { seedIn } from '../selection/cells.ts';
 import type { Selection } from '../selection/selection.ts';
 import { deploymentOf } from './prepare-runs.ts';
 import { recordingTerminalOf } from './recording-terminal.ts';
+import { withReplicaObstacles } from './replica-obstacles.ts';
 import type { CommandContext } from './run-context.ts';
 
 /** Disposing of it ends the first run, and removes the folders of all runs of `runner`. */
@@ -156,7 +157,7 @@ const learnData = async (
   const service: DataService = {
     source,
     on,
-    servers: appServersOf(on, source.data, usersServers),
+    servers: appServersOf(on, source.data, withReplicaObstacles(usersServers, context)),
     isFailoverNamed: [flags.only, flags.require].flat().includes('failover'),
     ttl: ttl ?? DEFAULT_TTL,
     waitsForDisk,

@@ -17,6 +17,8 @@ import { skippedRunOf, type UnfitPair } from '../selection/unfit-pairs.ts';
 import { listenForInterrupt } from './interrupt.ts';
 
 export class CommandContext implements AsyncDisposable {
+  /** Why a database of the compose file can have no replica, by the name of its service. */
+  readonly replicaObstacles = new Map<string, string>();
   readonly flags: RunFlags;
   /** Counts from the start of the command. */
   readonly clock = clockFrom(newOrigin());

@@ -81,7 +81,7 @@ it.each<[Flags, string]>([
   [{ only: ['recovery/closed'], require: ['recovery/silent'] }, 'is not among --only'],
   [{ require: ['recovery/closed'] }, 'only all the kinds of recovery that it plays'],
   [{ skip: ['recovery'], recoverWithin: 5_000 }, '--skip recovery leaves it out'],
-  [{ on: 'managed', require: [LAGGING_STANDBY] }, 'needs PostgreSQL with a standby'],
+  [{ on: 'managed', require: [LAGGING_STANDBY] }, 'needs PostgreSQL or MySQL with a standby'],
 ])('refuses %j', (flags, message) => {
   expect(() => failoversWith(flags)).toThrow(message);
 });

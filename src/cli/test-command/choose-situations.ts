@@ -3,6 +3,7 @@
  * situations, and the third only scenarios.
  */
 
+import { standaloneDatabaseIn } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import { SITUATION_IDS } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -81,11 +82,13 @@ const checkRequiredKinds = (required: readonly string[], only: readonly string[]
 const checkLaggingStandby = (
   flag: string,
   names: readonly string[],
-  { on, data }: RunFlags,
+  { on, data, server, servers: composeFiles }: RunFlags,
 ): void => {
-  if (!names.includes(LAGGING_STANDBY) || [on, data].includes('postgresql')) return;
-  throw new UsageError(`${flag} ${LAGGING_STANDBY} needs PostgreSQL with a standby`, {
-    hint: 'Use --on postgresql or --data postgresql.',
+  const named = [on, data, standaloneDatabaseIn(server)];
+  const mayHaveStandby = composeFiles || named.includes('postgresql') || named.includes('mysql');
+  if (!names.includes(LAGGING_STANDBY) || mayHaveStandby) return;
+  throw new UsageError(`${flag} ${LAGGING_STANDBY} needs PostgreSQL or MySQL with a standby`, {
+    hint: 'Give postgresql or mysql to --on or --data, or name a compose file with --stack.',
   });
 };
 

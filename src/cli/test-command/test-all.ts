@@ -23,6 +23,7 @@ import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
 import type { RunOutput } from '../output/run-output.ts';
 import { preflightOfData } from '../run/data-preflight.ts';
+import { learnReplicaObstacles } from '../run/replica-obstacles.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
 import { CommandContext } from '../run/run-context.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -148,6 +149,7 @@ export const testAll = async (
   const test = { context, scheduler, record, display, phases };
   try {
     using _ = display.show();
+    await learnReplicaObstacles(source, context, deadline.signal);
     await using recovery = new RecoveryTest(source, test, deadline.signal);
     if (isOnlyRecovery(flags.only)) await beginRecoveryAlone(source, recovery, test, deadline);
     else await testDataAndLock({ source, scenarios, retries, recovery }, deadline, test);

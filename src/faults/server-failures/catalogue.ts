@@ -9,6 +9,7 @@ import { CONSUL_FAILOVERS, consensusFailoversOf } from './consensus.ts';
 import { type Failover, type Failovers, type NotPlayed, PATIENT_SERVERS } from './failover.ts';
 import { interruptionsOf, longOutageOf, USUAL_OUTAGE } from './interruptions.ts';
 import { MANAGED_FAILOVERS } from './managed.ts';
+import { MYSQL_FAILOVERS } from './mysql.ts';
 import { POSTGRESQL_FAILOVERS } from './postgresql.ts';
 import { SENTINEL_FAILOVERS } from './sentinel.ts';
 
@@ -17,6 +18,7 @@ export const FAILOVERS_BY_TOPOLOGY: Readonly<Partial<Record<TopologyKind, Failov
   sentinel: SENTINEL_FAILOVERS,
   cluster: CLUSTER_FAILOVERS,
   postgresql: POSTGRESQL_FAILOVERS,
+  'mysql-pair': MYSQL_FAILOVERS,
   etcd: consensusFailoversOf('etcd'),
   zookeeper: consensusFailoversOf('zookeeper'),
   consul: CONSUL_FAILOVERS,
@@ -29,25 +31,27 @@ export const electsByItself = (topology: TopologyKind): boolean =>
   topology === 'sentinel' || topology === 'cluster';
 
 /** Why a server of the user's compose file gets no failover. */
-export const whyNoReplicaInStack = (servers: readonly AppServer[]): string =>
-  servers.some((one) => one.origin === 'compose' && one.product === 'redis' && !one.failingTopology)
+export const whyNoReplicaInStack = ({ product, whyNoReplica }: AppServer): string =>
+  product === 'redis'
     ? 'the Redis of your compose file has no replica; add --on managed to give it one'
-    : 'of the servers of a compose file, the test fails over only Redis';
+    : (whyNoReplica ??
+      'of the servers of a compose file, the test fails over only Redis, PostgreSQL and MySQL');
 
-const whyNoReplica = ({ origin, topology }: AppServer, servers: readonly AppServer[]): string => {
-  if (origin === 'compose') return whyNoReplicaInStack(servers);
+const whyNoReplica = (server: AppServer): string => {
+  const { origin, topology } = server;
+  if (origin === 'compose') return whyNoReplicaInStack(server);
   const noReplica = 'there is no replica that could take over';
   if (topology.startsWith('postgresql')) return `${noReplica}; try --on postgresql`;
   return hasAbility(topology, 'redis')
     ? `${noReplica}; try --on managed, --on sentinel or --on cluster`
-    : 'the test plays these failovers only with --on managed, sentinel, cluster or postgresql';
+    : 'the test plays these failovers only with --on managed, sentinel, cluster, postgresql or mysql';
 };
 
 /** The kinds that the user may miss on a server that cannot fail over. */
-const unplayedOn = (server: AppServer, servers: readonly AppServer[]): Failovers => {
+const unplayedOn = (server: AppServer): Failovers => {
   const { topology } = server;
   if (!hasAbility(topology, 'sessions')) {
-    const notPlayed = { whyNot: whyNoReplica(server, servers) };
+    const notPlayed = { whyNot: whyNoReplica(server) };
     return { killed: notPlayed, demoted: notPlayed, frozen: notPlayed };
   }
   const whyNot = `there is only one server; try --on ${topology.replace('-single', '')}`;
@@ -59,6 +63,20 @@ const listed = (failovers: Failovers, server?: Omit<FailoverCase, 'failover'>): 
     const how = failovers[failover];
     return how ? { failover, ...server, ...how } : [];
   });
+
+/** A database whose replica has failed gets its own entries. One entry stands for all other servers. */
+const unplayedAmong = (servers: readonly AppServer[]): ListedFailover[] => {
+  const obstructed = servers.filter(({ whyNoReplica }) => whyNoReplica !== undefined);
+  const others = servers.filter((one) => !one.getsOnlyFailovers && !obstructed.includes(one));
+  const example =
+    others.find(({ product }) => product === 'redis') ?? others.find((one) => !one.failingTopology);
+  return [
+    ...(example && !example.failingTopology ? listed(unplayedOn(example)) : []),
+    ...obstructed.flatMap((one) =>
+      listed(unplayedOn(one), one.isDefault ? {} : { server: one.name }),
+    ),
+  ];
+};
 
 /**
  * Each server gets its own runs, since a crash on losing one would cure a hang on another. A session
@@ -107,7 +125,7 @@ export const failoversOf = (
       ? { ...failover, servers: { ...PATIENT_SERVERS, ...failover.servers } }
       : failover,
   );
-  const unplayed = usual.length > 0 ? [] : listed(unplayedOn(first, servers));
+  const unplayed = unplayedAmong(servers);
   return hasAbility(first.topology, 'sessions')
     ? [...unplayed, ...interruptions, ...usual, ...onRequest]
     : [...unplayed, ...usual, ...interruptions, ...onRequest];

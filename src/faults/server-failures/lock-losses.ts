@@ -3,7 +3,7 @@
  * a failover that loses the last writes. A workload chooses the moment, and may choose the target.
  */
 
-import type { FaultSpec, Step } from '../../model/scenario.ts';
+import type { FaultSpec, Servers, Step } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import {
   ARRANGEMENTS,
@@ -31,6 +31,8 @@ export interface ServerFailure {
   /** It must be in effect before the lock is taken. */
   readonly preparation?: NamedFault;
   readonly fault: NamedFault;
+  /** The settings with which the servers must have started. */
+  readonly servers?: Servers;
   /** The steps after which the servers work again. */
   readonly ending: readonly Step[];
   readonly loss: Loss;
@@ -114,6 +116,9 @@ const POSTGRESQL_HANDOVER: ServerFailure = {
   canLoseWrites: false,
 };
 
+/** MySQL may shut down before it has sent its last commits, so each waits for the replica. */
+const MYSQL_HANDOVER: ServerFailure = { ...POSTGRESQL_HANDOVER, servers: { synchronous: true } };
+
 const lossyFailoverOn: LockLoss['on'] = (topology) => {
   const { failover } = ARRANGEMENTS[topology];
   if (!failover) return { whyNot: 'these servers have no replica that could take over' };
@@ -129,6 +134,7 @@ const lossyFailoverOn: LockLoss['on'] = (topology) => {
     loss: { of: 'locks', whyLost: 'the promoted replica lacks the lock' },
     canLoseWrites: true,
     ...(topology === 'postgresql' && { lossless: POSTGRESQL_HANDOVER }),
+    ...(topology === 'mysql-pair' && { lossless: MYSQL_HANDOVER }),
   };
 };
 

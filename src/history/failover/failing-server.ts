@@ -13,7 +13,7 @@ export const failingTopologyOf = ({
 
 const productOfTopology = (begin: RunSettings): Product | undefined =>
   begin.failingServer === undefined
-    ? productOfOn(begin.topology)
+    ? productOfOn(failingTopologyOf(begin))
     : productOfOn(begin.failingTopology);
 
 /** Undefined for any other kind of server. */

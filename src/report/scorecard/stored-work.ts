@@ -65,7 +65,8 @@ export const countOfferOf = (runs: readonly ScoredRun[]): string[] => {
 
 const replicaOf = (topology: string, failovers: string): string[] => {
   if (arrangementOf(topology)?.failover?.loses === 'nothing') return [];
-  if (topology === 'postgresql') return [`In ${failovers}, the standby was synchronous.`];
+  if (arrangementOf(topology)?.failover?.keepsWritesWith === 'synchronous')
+    return [`In ${failovers}, the standby was synchronous.`];
   return [
     `In ${failovers}, the replica did not lag. The test tries that only in "the servers fail over".`,
   ];

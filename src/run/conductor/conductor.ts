@@ -168,7 +168,9 @@ export class Conductor implements Disposable {
       ? nodesOfServer(servers, server)
       : lockNodesOf(servers, this.#keys.proxied);
     // In a chain, a server may have a replica although this lap only interrupts its connections.
-    const failingTopology = servers.namedServers?.find(({ name }) => name === server)?.topology;
+    const failingTopology = server
+      ? servers.namedServers?.find(({ name }) => name === server)?.topology
+      : this.#options.plan.forChain?.topologies?.[0];
     const begin = beginLineOf({ ...this.#options, plan }, { keys: this.#keys.contended, nodes });
     return { ...begin, ...(failingTopology && { failingTopology }) };
   }

@@ -30,14 +30,20 @@ export const namedServersOf = ({ story }: RunPlan): ServerPlan[] => {
   return name !== undefined && topology ? [{ name, topology }] : [];
 };
 
+/** The default server may get a replica for this run alone too, as that of `--on mysql` does. */
+export const defaultTopologyOf = ({ topology, story }: RunPlan): TopologyKind => {
+  const { server, failingTopology = topology } = story.recovery;
+  return server === undefined ? failingTopology : topology;
+};
+
 /**
  * `apart` lists the servers, or the contenders, that get links of their own. `others` says whether
  * any contenders are left to use the shared links.
  */
 export const clusterRequirements = (plan: RunPlan): ClusterRequirements => {
-  const { topology, story, needs, workload } = plan;
+  const { story, needs, workload } = plan;
   return {
-    topologies: [serversToPlan(topology)],
+    topologies: [serversToPlan(defaultTopologyOf(plan))],
     namedServers: namedServersOf(plan),
     apart: needs.nodesWithOwnLinks,
     contenders: {

@@ -17,7 +17,7 @@ export interface RunPlan extends ScenarioPlan {
   readonly workload: Workload;
   readonly needs: RunNeeds;
   /** What further failovers need of its servers. It is not stored, since a replay plays only one. */
-  readonly forChain?: Pick<ClusterRequirements, 'namedServers' | 'servers'>;
+  readonly forChain?: Partial<Pick<ClusterRequirements, 'topologies' | 'namedServers' | 'servers'>>;
 }
 
 /** What all faults of the run together need from the machine and from the links. */

@@ -2,6 +2,7 @@
  * Creates and controls links, each of which is what Toxiproxy calls a proxy. Several faults may act
  * on one link at once, and each removes only its own toxic.
  */
+
 import type {
   ICreateToxicBody,
   Proxy as ToxiproxyProxy,
@@ -12,7 +13,12 @@ import { InfrastructureError } from '../../model/errors.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Address, Endpoint } from '../../model/topology.ts';
-import { CONTROL_PORT, type LinkPlan, type NamespacePlan } from '../runtime/plan.ts';
+import {
+  CONTROL_PORT,
+  type ForwardPlan,
+  type LinkPlan,
+  type NamespacePlan,
+} from '../runtime/plan.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { addBuffer, isBuffer } from './buffer-toxic.ts';
 import {
@@ -364,11 +370,11 @@ export const openLinks = async (
   // Forwards carry our own admin links through Toxiproxy. No fault acts on them, so they get no
   // `Link`.
   const bodies = [...namespace.links, ...(namespace.forwards ?? [])].map(
-    ({ name, port, upstream }) => ({
+    ({ name, port, upstream, startsClosed }: ForwardPlan) => ({
       name,
       listen: `${listen}:${port}`,
       upstream,
-      enabled: true,
+      enabled: !startsClosed,
     }),
   );
   // The client package cannot read Toxiproxy's answer to an empty list.

@@ -37,7 +37,7 @@ export interface NamespacePlan {
    * Ports that Toxiproxy passes on without any fault. They carry the admin links to the servers of
    * a stack.
    */
-  readonly forwards?: readonly Pick<LinkPlan, 'name' | 'port' | 'upstream'>[];
+  readonly forwards?: readonly ForwardPlan[];
   /** The namespace's idle container. Local mode needs none. */
   readonly owner: ServicePlan;
   /** Absent if it would have neither links nor forwards to carry. */
@@ -58,6 +58,11 @@ export interface LinkPlan {
   readonly upstream: string;
   /** Credentials, if it leads to an external server. */
   readonly access?: Credentials;
+}
+
+export interface ForwardPlan extends Pick<LinkPlan, 'name' | 'port' | 'upstream'> {
+  /** It refuses connections until it is redirected. */
+  readonly startsClosed?: boolean;
 }
 
 /** A link without Toxiproxy. `namespace` and `port` are those at which the server listens. */

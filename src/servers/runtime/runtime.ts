@@ -40,6 +40,14 @@ export interface Setup {
   readonly limit: Millis;
 }
 
+/** A folder of the node `from`, and its place in the node `to`. Both paths are as for `readFile`. */
+export interface FolderCopy {
+  readonly from: string;
+  readonly source: string;
+  readonly to: string;
+  readonly target: string;
+}
+
 export interface Runtime extends AsyncDisposable {
   readonly mode: 'docker' | 'local';
   readonly project: string;
@@ -93,6 +101,8 @@ export interface Runtime extends AsyncDisposable {
    * @param like an existing file whose owner this one gets. Default: the file that is replaced.
    */
   writeFile(node: string, path: string, content: Buffer, like?: string): Promise<void>;
+  /** The receiving node must be dead. If it is a server of the stack, it gets an empty disk first. */
+  copyFolder(copy: FolderCopy): Promise<void>;
   /** Makes the node lose all its data by its next start. The node must be dead. */
   emptyDisk(node: string): Promise<void>;
   state(node: string): Promise<ProcessState>;

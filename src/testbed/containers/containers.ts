@@ -14,7 +14,7 @@ import { INSTANCES_PER_ROLE, type Role, roleOf, rolesOf } from '../../model/role
 import { LISTEN, serviceOutputOf } from '../../model/service.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import type { LockServers } from '../../model/topology.ts';
-import { followingPrimary } from '../../servers/kinds/redis/managed/moving-address.ts';
+import { followingPrimary } from '../../servers/following-primary.ts';
 import type {
   Application,
   InstanceContainer,

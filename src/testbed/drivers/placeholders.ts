@@ -136,9 +136,9 @@ const serverValues = (
   serverAddresses: ServerAddresses,
 ): ((name: string) => string | undefined) => {
   const { servers, addresses } = serverAddresses;
-  // To the user, a Redis of their compose file and its replica are one server.
-  const replica = on === 'other' ? servers.pair?.replica : undefined;
-  const names = servers.nodes.map(({ name }) => name).filter((name) => name !== replica);
+  // To the user, a server of theirs and its replica are one.
+  const replicas = on === 'other' ? servers.pairs?.map(({ replica }) => replica) : undefined;
+  const names = servers.nodes.map(({ name }) => name).filter((name) => !replicas?.includes(name));
   const sentinels = addresses.sentinels.map(({ host, port }) => `${host}:${port}`);
   const sentinelNames = sentinels.map((_, index) => `sentinel-${index + 1}`);
   // Three values for each server and three for the default, in the order of `serverPlaceholders`.
@@ -173,7 +173,7 @@ const serverValues = (
 };
 
 interface ServerAddresses {
-  readonly servers: Pick<LockServers, 'nodes' | 'pair'>;
+  readonly servers: Pick<LockServers, 'nodes' | 'pairs'>;
   readonly addresses: ClientAddresses;
 }
 

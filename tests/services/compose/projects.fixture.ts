@@ -13,6 +13,7 @@ const TAGS = {
   redis: `${PREFIX}/redis`,
   postgres: `${PREFIX}/postgres`,
   mysql: `${PREFIX}/mysql`,
+  mariadb: `${PREFIX}/mariadb`,
   mongo: `${PREFIX}/mongo`,
 };
 
@@ -37,7 +38,7 @@ export const withStandIns = (files: Files): Files =>
     Object.entries(files).map(([name, text]) => [
       name,
       text.replaceAll(
-        /(?<=FROM |image: )(node|redis|postgres|mysql|mongo):\S+/g,
+        /(?<=FROM |image: )(node|redis|postgres|mysql|mariadb|mongo):\S+/g,
         (_, image: keyof typeof TAGS) => TAGS[image],
       ),
     ]),

@@ -1,12 +1,13 @@
 /**
- * Makes stand-ins for the public images `node:20-slim`, `redis:7`, `postgres:15`, `mysql:8` and
- * `mongo:8` from the programs of this machine, so that tests of compose files need no image
- * registry. A stand-in has the entrypoint, users, ports, volumes and stop signal of its public
+ * Makes stand-ins for the public images `node:20-slim`, `redis:7`, `postgres:15`, `mysql:8`,
+ * `mariadb:10` and `mongo:8` from the programs of this machine, so that tests of compose files need
+ * no registry. A stand-in has the entrypoint, users, ports, volumes and stop signal of its public
  * image, and a shell with the usual tools. The scripts in the images are in `stand-in-scripts/`.
  *
  * They differ from the public images in these ways:
  * - The versions are those that are installed here, and there is no apt.
  * - `npm install` and `npm ci` can install only pg, mysql2, mongodb and ioredis, in our own versions.
+ * - MariaDB has no client, and runs no scripts on a new database.
  * - MongoDB has no shell, and runs no scripts on a new database.
  * - PostgreSQL asks for the password on 127.0.0.1 too, and its locale is C.UTF-8.
  */
@@ -157,7 +158,9 @@ const mysql: Recipe = async (files) => {
   addSystem(files, 'mysql', 999, '/var/lib/mysql');
   files.folder('/root'); // the programs may lie in it, so every user must be able to enter it
   for (const name of ['mysqld', 'mysql', 'mysqladmin']) files.binary(join(folder, 'bin', name));
-  files.binary(join(folder, 'lib/plugin/component_reference_cache.so'));
+  for (const name of ['component_reference_cache', 'semisync_source', 'semisync_replica']) {
+    files.binary(join(folder, `lib/plugin/${name}.so`));
+  }
   files.copy(join(folder, 'share/mysql'));
   files.text('/etc/my.cnf', MY_CNF);
   files.folder('/run/mysqld', { owner: 999 });
@@ -169,6 +172,17 @@ const mysql: Recipe = async (files) => {
     'EXPOSE 3306 33060',
     'CMD ["mysqld"]',
   ];
+};
+
+const mariadb: Recipe = async (files) => {
+  addSystem(files, 'mysql', 999, '/var/lib/mysql');
+  files.binary('/usr/sbin/mariadbd', realpathSync(findProgram('mariadbd')));
+  for (const share of ['/usr/share/mysql', '/usr/share/mariadb'].filter(existsSync))
+    files.copy(share);
+  files.text('/etc/mysql/my.cnf', MY_CNF.replace(/collation.*\n/, ''));
+  files.folder('/run/mysqld', { owner: 999 });
+  addScript(files, 'docker-entrypoint.sh', 'mariadb-entrypoint.sh');
+  return [`ENV PATH=${PATH}`, 'VOLUME /var/lib/mysql', 'EXPOSE 3306', 'CMD ["mariadbd"]'];
 };
 
 /** It has Node.js and the driver in place of `mongosh`, to create the root account. */
@@ -187,7 +201,7 @@ const mongo: Recipe = async (files) => {
   ];
 };
 
-const RECIPES = { node, redis, postgres, mysql, mongo };
+const RECIPES = { node, redis, postgres, mysql, mariadb, mongo };
 
 /** The tag for each stand-in that is wanted. */
 export type StandInTags = Readonly<Partial<Record<keyof typeof RECIPES, string>>>;

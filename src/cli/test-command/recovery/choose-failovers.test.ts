@@ -43,11 +43,11 @@ const compose = (failsOver: boolean, servers: Record<string, string>) =>
     ...(failsOver && { failsOver }),
   }) as unknown as UsersServers;
 
-it('fails over each Redis of a compose file, and interrupts its other servers', () => {
+it('fails over each Redis of a compose file, and its database', () => {
   const stack = compose(true, { db: 'postgresql', cache: 'redis', 'job-queue': 'redis' });
   const recoveryKinds = { only: ['recovery/killed', 'recovery/closed'], skipped: [] } as const;
   expect(played({}, 'other', stack, { recoveryKinds })).toBe(
-    'killed-cache killed-job-queue closed-db',
+    'killed-cache killed-job-queue closed-db killed-db',
   );
   expect(failoverCaseOf('slow-election-job-queue')).toEqual({
     failover: 'slow-election',
@@ -74,7 +74,7 @@ it('fails the server of --data over only if the user names the recovery', () => 
   expect(played({ data: 'redis' }, 'postgresql', undefined, { only: ['recovery'] })).toContain(
     'planned-data twice-data',
   );
-  expect(played({ data: 'mysql' }, 'single', undefined, { only: ['recovery'] })).toBe(
+  expect(played({ data: 'mongodb' }, 'single', undefined, { only: ['recovery'] })).toBe(
     'closed silent closed-data silent-data long-outage long-outage-data',
   );
 });

@@ -44,14 +44,16 @@ export const chooseFailovers = (
   { only = [], require: required = [], namedKinds = [], recoveryKinds, outage }: Choice,
 ): ListedFailover[] => {
   const servers = appServersOf(on, source.data, usersServers);
-  const onRequest = servers.find(({ isOnRequest }) => isOnRequest)?.name;
-  const isOnItsOwnLinks = ({ server }: ListedFailover): boolean =>
-    !sharesLinks(usersServers) || (server !== undefined && server === onRequest);
+  const serverOf = ({ server }: ListedFailover) =>
+    servers.find(({ name, isDefault }) => (server === undefined ? isDefault : name === server));
+  const isOnItsOwnLinks = (listed: ListedFailover): boolean =>
+    !sharesLinks(usersServers) ||
+    (listed.server !== undefined && serverOf(listed)?.getsOnlyFailovers === true);
   const all = failoversOf(servers, outage).map((listed) =>
     isPlayed(listed) && !isOnItsOwnLinks(listed) ? { ...listed, whyNot: PAST_THE_PROXY } : listed,
   );
-  const failsOverOnRequest = ({ server, failingTopology }: ListedFailover): boolean =>
-    failingTopology !== undefined && server === onRequest;
+  const failsOverOnRequest = (listed: ListedFailover): boolean =>
+    listed.failingTopology !== undefined && serverOf(listed)?.isOnRequest === true;
   const { only: chosen, skipped = [] } = recoveryKinds ?? {};
   for (const name of namedKinds.filter((kind) => situationIn(kind) === 'recovery')) {
     checkPossible(chosen?.includes(name) ? '--only' : '--require', name, all);
@@ -77,7 +79,7 @@ export const chooseFailovers = (
     });
   }
   // If a second server can fail over, each run says which of them it is about.
-  return failovers.some(failsOverOnRequest)
-    ? failovers.map((listed) => (listed.server ? listed : { ...listed, failingTopology: on }))
+  return servers.length > 1 && failovers.some(failsOverOnRequest)
+    ? failovers.map((listed) => (listed.server ? listed : { failingTopology: on, ...listed }))
     : failovers;
 };

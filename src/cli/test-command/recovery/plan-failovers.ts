@@ -54,8 +54,11 @@ export interface PlannedFailover extends FailoverPlan {
 const isRisky = ({ failover }: FailoverCase): boolean => RISKY_FAILOVERS.includes(failover);
 const isSlow = ({ failover }: FailoverCase): boolean => SLOW_FAILOVERS.includes(failover);
 const isLong = ({ failover }: FailoverCase): boolean => failover === 'long-outage';
-const comesLast = ({ server, failingTopology }: FailoverCase): boolean =>
+const isOfDataOption = ({ server, failingTopology }: FailoverCase): boolean =>
   server === DATA_NODE && failingTopology !== undefined;
+/** That of MySQL, or of a compose file's PostgreSQL. */
+const isOfLoneDatabase = ({ server = DATA_NODE, failingTopology }: FailoverCase): boolean =>
+  failingTopology === 'mysql-pair' || (failingTopology === 'postgresql' && server !== DATA_NODE);
 
 const withFirst = <Item>(items: readonly Item[], comesFirst: (item: Item) => boolean): Item[] => [
   ...new Set([...items.filter(comesFirst), ...items]),
@@ -83,7 +86,10 @@ export const planFailovers = (
 ): FailoverPlan[] => {
   const { index = 1, total = 1 } = flags.shard ?? {};
   // A kind must stay in its part of `--shard` whether or not the test has the kinds that come last.
-  const ordered = withFirst(withFirst(all, isSlow), (listed) => !comesLast(listed));
+  const ordered = [isOfDataOption, isOfLoneDatabase].reduce(
+    (kinds, comesLast) => withFirst(kinds, (listed) => !comesLast(listed)),
+    withFirst(all, isSlow),
+  );
   const ofShard = withFirst(ordered, (listed) => !isLong(listed))
     .flatMap((listed) => ('whyNot' in listed ? [] : listed))
     .filter((_, position) => position % total === index - 1);

@@ -30,6 +30,7 @@ import {
 import { usersServersIn } from '../../external-servers/external-servers.ts';
 import { timeLimitOf } from '../../hunt/hunt-bed.ts';
 import { executionOf } from '../../run/data-preflight.ts';
+import { withReplicaObstacles } from '../../run/replica-obstacles.ts';
 import { concurrencyOf } from '../../run-flags.ts';
 import { measureLoad } from '../../scheduling/machine-load.ts';
 import { seedIn } from '../../selection/cells.ts';
@@ -134,7 +135,13 @@ export class RecoveryTest implements AsyncDisposable {
   }
 
   #failoversOn(on: TopologyKind, usersServers: UsersServers | undefined): ListedFailover[] {
-    return chooseFailovers(this.#source, on, usersServers, this.#test.context.flags);
+    const { context } = this.#test;
+    return chooseFailovers(
+      this.#source,
+      on,
+      withReplicaObstacles(usersServers, context),
+      context.flags,
+    );
   }
 
   #recordPlan(all: readonly ListedFailover[], planned: FailoverName[], whyNone?: string): void {

@@ -11,7 +11,11 @@ import { isInterruption } from '../../../model/failovers.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { miscountOf } from '../../../model/work-count.ts';
-import { clusterRequirements, namedServersOf } from '../../planning/cluster-requirements.ts';
+import {
+  clusterRequirements,
+  defaultTopologyOf,
+  namedServersOf,
+} from '../../planning/cluster-requirements.ts';
 import type { RunPlan } from '../../planning/plan-run.ts';
 
 /** How a run of `recovery` talks to the part of the test that hands out the failovers. */
@@ -40,9 +44,10 @@ export const canFollow = (first: RunPlan, next: RunPlan): boolean => {
   if (!isDeepStrictEqual(first.needs, next.needs)) return false;
   const { failover, failingTopology = next.topology } = next.story.recovery;
   if (isInterruption(failover)) return true;
-  const { namedServers = [], servers = {} } = clusterRequirements(first);
+  const { topologies, namedServers = [], servers = {} } = clusterRequirements(first);
   const { promoteAfter, synchronous } = next.story.servers ?? {};
   return (
+    [next.topology, ...topologies].includes(defaultTopologyOf(next)) &&
     namedServersOf(next).every(({ name }) => namedServers.some((one) => one.name === name)) &&
     (!synchronous || servers.synchronous === true) &&
     // A provider is our own code, so its patience can change between two laps.
@@ -64,5 +69,8 @@ export const readyForAll = (plan: RunPlan, all: readonly RunPlan[]): RunPlan => 
   );
   const synchronous = all.some(({ story }) => story.servers?.synchronous);
   const servers = { ...plan.story.servers, ...(synchronous && { synchronous }) };
-  return { ...plan, forChain: { namedServers, servers } };
+  const pair = all.map(defaultTopologyOf).find((topology) => topology !== plan.topology);
+  const interruptsDefault = server === undefined && isInterruption(failover);
+  const ofDefault = pair && !interruptsDefault && { topologies: [pair] };
+  return { ...plan, forChain: { ...ofDefault, namedServers, servers } };
 };

@@ -12,7 +12,12 @@ import { isRecord } from '../../../model/is-record.ts';
 import type { Scenario, Trigger } from '../../../model/scenario.ts';
 import { parseThreshold } from '../../../model/threshold.ts';
 import type { Millis } from '../../../model/time.ts';
-import { hasAbility, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
+import {
+  FAILING_TOPOLOGIES,
+  hasAbility,
+  TOPOLOGY_KINDS,
+  type TopologyKind,
+} from '../../../model/topology.ts';
 import { type FileMistake, findMistakes } from './mistakes.ts';
 import { at, below, entriesOf, storiesIn } from './raw-scenario.ts';
 import { defaultStepName, impossiblePromotions, unknownReferences } from './references.ts';
@@ -56,7 +61,7 @@ const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>)
   });
 
 const failingTopologyIn = ({ recovery }: Readonly<Record<string, unknown>>) =>
-  TOPOLOGY_KINDS.find((kind) => isRecord(recovery) && recovery['failingTopology'] === kind);
+  FAILING_TOPOLOGIES.find((kind) => isRecord(recovery) && recovery['failingTopology'] === kind);
 
 const mistakesOfStory = (topology: TopologyKind, story: unknown): FileMistake[] =>
   isRecord(story)

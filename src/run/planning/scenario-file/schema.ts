@@ -22,7 +22,12 @@ import {
   MOST_ASKERS,
   TRIGGER_EVENTS,
 } from '../../../model/scenario.ts';
-import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
+import {
+  ARRANGEMENTS,
+  FAILING_TOPOLOGIES,
+  TOPOLOGY_KINDS,
+  type TopologyKind,
+} from '../../../model/topology.ts';
 import { trialForm } from './trial-schema.ts';
 
 const millis = z.number().nonnegative();
@@ -254,7 +259,7 @@ const recovery = z.strictObject({
     .describe('Set by `test` in a run that only asks whether each instance works again.'),
   server: z.string().optional().describe('Set by `test`: the server that `failover` hits.'),
   failingTopology: z
-    .enum(TOPOLOGY_KINDS)
+    .enum(FAILING_TOPOLOGIES)
     .optional()
     .describe('Set by `test`: the topology of that server, if the program has two that fail over.'),
   limit: millis.optional().describe('Set by `test`: the value of `--recover-within`.'),

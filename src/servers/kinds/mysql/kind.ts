@@ -1,19 +1,21 @@
 /**
- * Registers MariaDB, which stands for MySQL, as a kind of server. A run starts and checks it like a
- * server of unknown protocol (the kind `other`). Only the recipe for its Docker image is its own:
- * the programs and folders that are copied from this machine.
+ * Registers MySQL as a kind of server. Our own is a MariaDB. This kind starts only a primary with its
+ * replica, since a lone server is started and checked like one of unknown protocol (`other`).
  */
 
 import { existsSync } from 'node:fs';
 import type { ServerKind } from '../../kind.ts';
-import { other } from '../other/kind.ts';
+import { otherClients } from '../other/kind.ts';
+import { MysqlProbe } from './replication/connection.ts';
+import { PairedMysql, takesWrite } from './replication/server.ts';
+import { startMysqlPair } from './replication/start.ts';
 
 /** The server, and the programs that its start script uses. */
 const TOOLS = ['mariadbd', 'id', 'cp', 'mv', 'rm', 'mkdir', 'cat', 'tr'];
 
 export const mysql: ServerKind = {
   name: 'mysql',
-  roles: ['mysql'],
+  roles: ['mysql', 'mysql-primary', 'mysql-replica'],
   image: {
     name: 'mariadb',
     program: 'mariadbd',
@@ -29,7 +31,12 @@ export const mysql: ServerKind = {
       ),
     optional: true,
   },
-  connect: other.connect,
-  probe: other.probe,
-  start: other.start,
+  connect: (name, endpoint) => new PairedMysql(name, endpoint, []),
+  probe: (name, endpoint) => new MysqlProbe(name, { username: 'app', ...endpoint }),
+  clients: otherClients,
+  takesWrite,
+  async check(_, program) {
+    await program('mariadbd', 'mysql-primary');
+  },
+  start: startMysqlPair,
 };

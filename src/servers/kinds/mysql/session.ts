@@ -16,6 +16,9 @@ export interface Session {
 
 export const SYSTEM_DATABASES = "('information_schema', 'performance_schema', 'mysql', 'sys')";
 
+/** The setting is a number in MySQL, and a word since MariaDB 12. */
+export const IS_WRITABLE = "select concat(@@read_only) in ('0', 'OFF')";
+
 /** If nothing says which database the application uses, it is the one with the most tables. */
 const LARGEST_DATABASE = `select table_schema from information_schema.tables
   where table_schema not in ${SYSTEM_DATABASES}
@@ -86,6 +89,10 @@ export const keptSession = (
 ): KeptConnection<Session> =>
   new KeptConnection({
     open: () => openSession(endpoint, database),
-    check: ({ connection }) => connection.ping(),
+    async check({ query }) {
+      // A demoted server keeps its connections, while a new one would reach its successor.
+      const [isWritable] = (await query(IS_WRITABLE)).flat();
+      if (!isWritable) throw new Error('another server is the primary');
+    },
     close: ({ connection }) => connection.destroy(),
   });

@@ -5,8 +5,8 @@
  */
 
 import { UsageError } from '../../../model/errors.ts';
+import { followingPrimary } from '../../following-primary.ts';
 import type { ClientSupport, StartedKind } from '../../kind.ts';
-import { followingPrimary } from '../redis/managed/moving-address.ts';
 import { READINESS_LIMIT } from './readiness.ts';
 import { OtherProbe, OtherServer } from './server.ts';
 import { runSetup } from './setup.ts';
@@ -14,7 +14,7 @@ import { runSetup } from './setup.ts';
 /**
  * A program gets the addresses of these servers from the user's `--env`, not from our variables.
  */
-const otherClients: ClientSupport = {
+export const otherClients: ClientSupport = {
   defaultAddress: 'the address in its own settings',
   variable: '--env',
   leaseStep: 1,
@@ -24,7 +24,11 @@ const otherClients: ClientSupport = {
     const nodes = reachable.map(({ address: { host, port } }) => `${host}:${port}`);
     const [url] = nodes;
     if (url === undefined) throw new UsageError('there is no server for your program');
-    return { nodes, url, sentinels: [], variables: {} };
+    const paired = reachable.filter(({ name }) =>
+      servers.pairs?.some((pair) => pair.primary === name),
+    );
+    const primaries = Object.fromEntries(paired.map(({ name, address }) => [name, address]));
+    return { nodes, url, primaries, sentinels: [], variables: {} };
   },
 };
 

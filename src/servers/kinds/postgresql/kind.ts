@@ -9,14 +9,15 @@ import { checkVersion } from '../../least-version.ts';
 import { catchUp, startProvider } from '../../provider.ts';
 import { postgresClients } from './clients.ts';
 import { PostgresConnection } from './connection.ts';
-import { postgresMember, STANDBY_LIMIT } from './member.ts';
+import { PROOFS, postgresMember, STANDBY_LIMIT } from './member.ts';
 import { SCHEMA } from './schema.ts';
 import { PostgresProbe, PostgresServer } from './server.ts';
-
-const proofs = { leads: 'it copies nobody', follows: 'it copies another' };
+import { startStackPair } from './stack-pair.ts';
 
 const startPostgresql = async (context: StartContext): Promise<ReadyServers> => {
   const { plan, start, withRole, signal } = context;
+  if (plan.nodes.some(({ role, stack }) => stack && role === 'standby'))
+    return startStackPair(context);
   await start(plan.nodes.filter(({ role }) => role === 'database' || role === 'pooled'));
   const [primary, replica] = withRole('database', 'pooled', 'standby').map((node) =>
     postgresMember(node, context),
@@ -30,7 +31,10 @@ const startPostgresql = async (context: StartContext): Promise<ReadyServers> => 
   if (!primary || !replica) return { version };
   await catchUp(replica.node, primary.node, STANDBY_LIMIT, signal);
   // A scenario promotes the standby itself, and may want the former primary to go on taking writes.
-  const provided = await startProvider({ primary, replica, proofs, needsOperator: true }, context);
+  const provided = await startProvider(
+    { primary, replica, proofs: PROOFS, needsOperator: true },
+    context,
+  );
   return { version, ...provided };
 };
 

@@ -9,12 +9,14 @@ import { catchUp, type Member } from '../../provider.ts';
 import { SUCCESSION_INTERVAL } from '../../server.ts';
 import type { PostgresServer } from './server.ts';
 
+export const PROOFS = { leads: 'it copies nobody', follows: 'it copies another' };
+
 export const STANDBY_LIMIT: Millis = 30_000;
 /** The start command in docker-compose.yml replaces the data by a copy of the server in this file. */
 const FOLLOW_FILE = 'follow';
 
-export const postgresMember = (node: Node, context: StartContext): Member => {
-  const { runtime, plan, signal } = context;
+/** The parts of a member that are the same wherever it runs. */
+export const promotable = (node: Node, { signal }: StartContext): Omit<Member, 'follow'> => {
   const server = node.server as PostgresServer;
   const state: Member['state'] = () =>
     server.follows().then(
@@ -29,13 +31,20 @@ export const postgresMember = (node: Node, context: StartContext): Member => {
       const leads = async () => (await state()) === 'primary' || undefined;
       await until(STANDBY_LIMIT, `promoting ${node.name}`, leads, signal, SUCCESSION_INTERVAL);
     },
+  };
+};
+
+export const postgresMember = (node: Node, context: StartContext): Member => {
+  const { runtime, plan, signal } = context;
+  return {
+    ...promotable(node, context),
     // Its log has parted from that of the new primary, so it needs a new copy.
     async follow({ node: primary }) {
       const source = `host=${primary.name} port=${announcedPortOf(primary.name, context)}\n`;
       await runtime.kill(node.name);
       await runtime.writeFile(node.name, FOLLOW_FILE, Buffer.from(source), 'data/PG_VERSION');
       await runtime.start(node.name);
-      await server.answered(STANDBY_LIMIT, signal);
+      await node.server.answered(STANDBY_LIMIT, signal);
       await catchUp(node, primary, STANDBY_LIMIT, signal);
       if (!plan.settings.synchronous) return;
       // This comes after the copy, which must not wait for a standby once it is promoted itself.

@@ -23,9 +23,23 @@ const withVersion = (service: ComposeService, redisVersion: RedisVersion): Compo
   return { ...service, image, needsExactImage: true };
 };
 
+const MYSQL_PAIR = ['pod-mysql', 'toxiproxy-mysql', 'mysql-1', 'mysql-2'];
+
+/** A user's file need not describe MySQL, whether it runs alone or with a replica. */
+const withOurMysql = (file: ComposeFile): ComposeFile => {
+  if (MYSQL_PAIR.some((name) => name in file.services)) return file;
+  const ours = readComposeFile(composePath());
+  const pair = Object.entries(ours.services).filter(([name]) => MYSQL_PAIR.includes(name));
+  return {
+    ...file,
+    services: { ...file.services, ...Object.fromEntries(pair) },
+    proxies: (config) => (config === 'links-mysql' ? ours : file).proxies(config),
+  };
+};
+
 /** @throws UsageError naming the first setting that is not supported */
 export const readBuiltInServers = (choice: BuiltInServersChoice): ComposeFile => {
-  const file = readComposeFile(choice.composeFile ?? composePath());
+  const file = withOurMysql(readComposeFile(choice.composeFile ?? composePath()));
   const redisVersion = redisVersionIn(choice.redisVersion);
   if (!redisVersion) return file;
   const services = Object.entries(file.services).map(

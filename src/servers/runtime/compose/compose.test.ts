@@ -90,6 +90,7 @@ describe('readComposeFile', () => {
         'kubernetes',
         'cluster',
         'mysql',
+        'mysql-pair',
         'mongodb',
       ]),
     );

@@ -208,10 +208,14 @@ const settingsAsOptions = (
   { servers = {}, waitsForDisk }: ClusterRequirements,
 ): string[] => {
   if (role === 'database' && servers.synchronous) return ['-c', 'synchronous_standby_names=*'];
+  const isRedis = Object.values(ARRANGEMENTS).some(
+    ({ roles, abilities }) => abilities.includes('redis') && roles.includes(role),
+  );
   const nodeTimeout = ARRANGEMENTS.cluster.roles.includes(role) && servers.promoteAfter;
   const settings = {
     ...(nodeTimeout && { 'cluster-node-timeout': String(nodeTimeout) }),
-    ...(KEY_STORING_ROLES.includes(role) && { ...(waitsForDisk && SYNCED_FILE), ...servers.redis }),
+    ...(isRedis &&
+      KEY_STORING_ROLES.includes(role) && { ...(waitsForDisk && SYNCED_FILE), ...servers.redis }),
     ...servers.nodes?.[name],
   };
   return Object.entries(settings).flatMap(([setting, value]) => [`--${setting}`, value]);

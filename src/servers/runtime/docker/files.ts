@@ -3,10 +3,13 @@
  * installs a server's configuration, and changes its data while it is dead. The engine's API
  * exchanges files as tar archives.
  */
-import type { Readable } from 'node:stream';
+
+import { posix } from 'node:path';
+import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { Container } from 'dockerode';
-import { extract, pack } from 'tar-stream';
+import { extract, type Header, pack } from 'tar-stream';
+import type { Millis } from '../../../model/time.ts';
 import { interpolate, userValue } from '../compose/interpolate.ts';
 import type { ServicePlan } from '../plan.ts';
 import { call, statusOf } from './call.ts';
@@ -103,4 +106,46 @@ export const copyServiceFiles = async (
       ...readOnly,
     })),
   );
+};
+
+/** Changes the header of each entry, while the archive streams. */
+export const withHeaders = (
+  archive: NodeJS.ReadableStream,
+  change: (header: Header) => Header,
+): Readable => {
+  const changed = pack();
+  const entries = extract().on('entry', (header, content, next) => {
+    content.pipe(changed.entry(change(header), next));
+  });
+  pipeline(archive, entries, (error) => (error ? changed.destroy(error) : changed.finalize()));
+  return Readable.from(changed, { objectMode: false });
+};
+
+interface ContainerFolder {
+  readonly container: Container;
+  readonly path: string;
+}
+
+export const COPY_LIMIT: Millis = 90_000;
+
+/**
+ * The copy keeps owners and modes, and gets any parent folders that are missing.
+ * @throws InfrastructureError
+ */
+export const copyBetweenContainers = (
+  from: ContainerFolder,
+  to: ContainerFolder,
+): Promise<void> => {
+  // Each name in the archive begins with that of the folder.
+  const moved = (name: string): string => posix.join('.', to.path, name.replace(/^[^/]*/, ''));
+  const copy = async (abortSignal: AbortSignal): Promise<void> => {
+    const original = await from.container.getArchive({ path: from.path, abortSignal });
+    // An extended header (`pax`) would still have the old name of a long path.
+    const archive = withHeaders(
+      original,
+      (header) => ({ ...header, name: moved(header.name), pax: null }) as Header,
+    );
+    await to.container.putArchive(archive, { path: '/', abortSignal });
+  };
+  return call(`copying ${from.path}`, copy, COPY_LIMIT);
 };

@@ -27,8 +27,10 @@ import {
 import { inlineFilesOf, type PathCopy } from '../stack/mounts.ts';
 import { dependenciesOf, isAwaitedToBeHealthy } from '../stack/project.ts';
 import { runsOwnCode } from '../stack/purposes.ts';
+import { replicaNameOf, replicatedDatabasesIn, replicationFilesOf } from '../stack/replica.ts';
 import { isRole, type SetupWait, type Stack, servicesOf } from '../stack/stack.ts';
 import { call, callUnlessGone } from './call.ts';
+import { writeContainerFiles } from './files.ts';
 import { readLog } from './logs.ts';
 import { StackCopier } from './stack-copies.ts';
 
@@ -63,6 +65,8 @@ export class RunningStack implements AsyncDisposable {
    * For each service, the user's files and folders that are copied in, since they are not mounted.
    */
   readonly #pathCopies: ReadonlyMap<string, readonly PathCopy[]>;
+  /** The databases that Compose must not start, since they first get a copy of their primary. */
+  readonly #awaitingData: Set<string>;
   readonly #copier: StackCopier;
   /** The containers and volumes that have their copies of the user's files. */
   readonly #filled = { services: new Set<string>(), volumes: new Set<string>() };
@@ -81,6 +85,9 @@ export class RunningStack implements AsyncDisposable {
     this.#docker = docker;
     this.#stack = stack;
     ({ file: this.#file, copies: this.#pathCopies } = isolateStack(stack, options));
+    this.#awaitingData = new Set(
+      replicatedDatabasesIn(stack).map(({ name }) => replicaNameOf(stack, name)),
+    );
     this.#copier = new StackCopier(docker, options);
   }
 
@@ -152,6 +159,14 @@ export class RunningStack implements AsyncDisposable {
     });
   }
 
+  /** Gives a dead server an empty disk, in a container that has not started yet. */
+  async renew(server: string): Promise<void> {
+    if ((await this.#inspect(server)).State.Status === 'created') return;
+    await this.emptyDisk(server);
+    this.#awaitingData.add(server);
+    await this.#enqueue(() => this.#recreate());
+  }
+
   /**
    * Starts a dead server. It does not wait for its health check, which may need servers that are
    * still dead.
@@ -204,14 +219,16 @@ export class RunningStack implements AsyncDisposable {
     const servicesWithoutUserFiles = this.services.filter(
       (service) => services.includes(service) && !this.#filled.services.has(service),
     );
-    const started = services.filter((service) => !isRole(this.#stack, service));
+    const started = services.filter(
+      (service) => !isRole(this.#stack, service) && !this.#awaitingData.has(service),
+    );
     const hasCopies = servicesWithoutUserFiles.some(
       (service) => this.#pathCopies.get(service)?.length,
     );
     const hasTemplates = started.length < services.length;
     if (hasCopies || hasTemplates) await up('--no-start', services);
     for (const service of servicesWithoutUserFiles) await this.#copyUserFiles(service, signal);
-    await up('--detach', started);
+    if (started.length > 0) await up('--detach', started);
   }
 
   /**
@@ -234,6 +251,8 @@ export class RunningStack implements AsyncDisposable {
         await this.#copier.copyFile(copy, this.container(service));
       }
     }
+    const files = replicationFilesOf(this.#stack, service);
+    if (files.length > 0) await writeContainerFiles(this.container(service), files);
     this.#filled.services.add(service);
   }
 

@@ -13,6 +13,7 @@ import type { NamespacePlan, NodePlan, ServicePlan } from '../plan.ts';
 import type { ProcessControl } from '../preload.ts';
 import type { Program } from '../programs.ts';
 import {
+  type FolderCopy,
   KEPT_FILE,
   type PauseKind,
   type ProcessState,
@@ -28,7 +29,13 @@ import { RunningApplication } from './application/running-application.ts';
 import { RunningServices } from './application/running-services.ts';
 import { call } from './call.ts';
 import { despiteRestart } from './engine.ts';
-import { containerHas, copyServiceFiles, readContainerFile, writeContainerFiles } from './files.ts';
+import {
+  containerHas,
+  copyBetweenContainers,
+  copyServiceFiles,
+  readContainerFile,
+  writeContainerFiles,
+} from './files.ts';
 import { programIn } from './images.ts';
 import { networkLabels, runLabels } from './labels.ts';
 import { removeProject } from './leftovers.ts';
@@ -204,7 +211,9 @@ export class DockerRuntime implements Runtime {
       signal,
     );
     const Container = this.#namespaces.idleContainerOf(namespace).id;
-    const Aliases = replicated ? [LINKS_HOST, ...replicated.hostNames] : [];
+    const Aliases = replicated
+      ? [LINKS_HOST, ...replicated.flatMap(({ hostNames }) => hostNames)]
+      : [];
     const join = (abortSignal: AbortSignal) => {
       // dockerode accepts the signal, though its types do not say so.
       const options = { Container, EndpointConfig: { Aliases }, abortSignal };
@@ -288,6 +297,15 @@ export class DockerRuntime implements Runtime {
     if (!existing) throw new InfrastructureError(`${node} has no file ${like}`);
     const file = { ...existing, path: this.#pathInWorkingFolder(node, path), content };
     await writeContainerFiles(container, [file]);
+  }
+
+  async copyFolder({ from, source, to, target }: FolderCopy): Promise<void> {
+    const found = this.#inStack(to);
+    await found?.stack.renew(found.service);
+    await copyBetweenContainers(
+      { container: this.#members.get(from), path: this.#pathInWorkingFolder(from, source) },
+      { container: this.#members.get(to), path: this.#pathInWorkingFolder(to, target) },
+    );
   }
 
   /**

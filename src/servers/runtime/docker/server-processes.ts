@@ -9,6 +9,7 @@ import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { ProcessControl } from '../preload.ts';
 import { type PauseKind, type ProcessState, THROTTLE_PERIOD } from '../runtime.ts';
+import { betweenHealthChecks } from './between-health-checks.ts';
 import { call, callUnlessGone } from './call.ts';
 import { psColumns } from './engine-kind.ts';
 import type { Members } from './members.ts';
@@ -48,6 +49,11 @@ export class ServerProcesses {
     );
   }
 
+  /** The engine may be on another machine, with another clock. */
+  async #engineTime(): Promise<string> {
+    return (await call('asking for its time', () => this.#docker.info())).SystemTime;
+  }
+
   async processId(node: string): Promise<number> {
     return (await this.#inspect(node)).State.Pid;
   }
@@ -84,6 +90,11 @@ export class ServerProcesses {
       (isInStack || (await hasSeveralProcesses(container, node, await this.#psColumnsOfEngine())));
     if (needsFreezer) this.#frozen.add(node);
     if (needsFreezer || how === 'freeze') {
+      if (isInStack)
+        await betweenHealthChecks(
+          () => this.#inspect(node),
+          () => this.#engineTime(),
+        );
       await freeze(node, container);
     } else {
       await call(`stopping ${node}`, (abortSignal) =>

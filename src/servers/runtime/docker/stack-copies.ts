@@ -11,16 +11,14 @@ import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { Container, MountSettings } from 'dockerode';
 import { InfrastructureError, messageOf, UsageError } from '../../../model/errors.ts';
-import type { Millis } from '../../../model/time.ts';
 import type { IsolateOptions } from '../stack/isolate.ts';
 import type { PathCopy } from '../stack/mounts.ts';
 import { call, callUnlessGone } from './call.ts';
 import { isDesktop } from './engine-kind.ts';
-import { readContainerFile, writeContainerFiles } from './files.ts';
+import { COPY_LIMIT, readContainerFile, writeContainerFiles } from './files.ts';
 import { writableForAll } from './writable-archive.ts';
 
 const MOUNTED_AT = '/copy';
-const COPY_LIMIT: Millis = 90_000;
 /** Larger folders are refused, since each run makes its own copy. */
 const LARGEST_FOLDER_BYTES = 2 ** 30;
 

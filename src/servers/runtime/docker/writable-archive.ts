@@ -3,17 +3,12 @@
  * container write to a shared folder, but shows its files as root's. A copy in a volume would
  * enforce that owner, and a service with `USER node` could no longer write to `.:/app`.
  */
-import { pipeline, Readable } from 'node:stream';
-import { extract, pack } from 'tar-stream';
+
+import type { Readable } from 'node:stream';
+import { withHeaders } from './files.ts';
 
 /** Lets everybody read and write, and also execute if the owner may. */
 const openMode = (mode = 0): number => mode | 0o666 | (mode & 0o100 ? 0o111 : 0);
 
-export const writableForAll = (archive: NodeJS.ReadableStream): Readable => {
-  const changed = pack();
-  const entries = extract().on('entry', (header, content, next) => {
-    content.pipe(changed.entry({ ...header, mode: openMode(header.mode) }, next));
-  });
-  pipeline(archive, entries, (error) => (error ? changed.destroy(error) : changed.finalize()));
-  return Readable.from(changed, { objectMode: false });
-};
+export const writableForAll = (archive: NodeJS.ReadableStream): Readable =>
+  withHeaders(archive, (header) => ({ ...header, mode: openMode(header.mode) }));

@@ -7,6 +7,7 @@
  */
 
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { until } from '../../../model/deadline.ts';
@@ -25,7 +26,7 @@ import {
 } from '../preload.ts';
 import { cacheFolder, checkLocalMode, ownProgram, type Program } from '../programs.ts';
 import type { ProcessState, Runtime } from '../runtime.ts';
-import { KEPT_FILE } from '../runtime.ts';
+import { type FolderCopy, KEPT_FILE } from '../runtime.ts';
 import { makeTempFolder } from '../temp-folder.ts';
 import { removeFolder } from './leftovers.ts';
 import { LoopbackNetwork } from './loopback.ts';
@@ -268,6 +269,12 @@ export class LocalRuntime implements Runtime {
 
   async writeFile(node: string, path: string, content: Buffer): Promise<void> {
     writeFileSync(this.#process(node).path(path), content);
+  }
+
+  copyFolder({ from, source, to, target }: FolderCopy): Promise<void> {
+    return cp(this.#process(from).path(source), this.#process(to).path(target), {
+      recursive: true,
+    });
   }
 
   /** A server's start command deletes its data if it finds `KEPT_FILE` empty. */

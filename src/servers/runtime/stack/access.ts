@@ -152,8 +152,8 @@ export const loginsOf = (stack: Stack, server: StackServer): Access[] => {
 export const accessOf = (stack: Stack, server: StackServer): Access =>
   loginsOf(stack, server)[0] ?? {};
 
-/** The login for the test's own connections to a Redis, which select no database. */
-export const redisLoginOf = (stack: Stack, server: StackServer): Omit<Access, 'database'> => {
+/** The login for the test's own connections to a server, which select no database. */
+export const adminLoginOf = (stack: Stack, server: StackServer): Omit<Access, 'database'> => {
   const { database: _, ...login } = accessOf(stack, server);
   return login;
 };

@@ -9,7 +9,7 @@ import { withAdminLogin } from './access.ts';
 import { hasOpenNetwork } from './check-isolable.ts';
 import { isolateMounts, namedVolumesIn, type PathCopy } from './mounts.ts';
 import { hostNamesOf, imageOf, type Mount, type Service } from './project.ts';
-import { mountsOfReplica, replicaNameOf } from './replica.ts';
+import { mountsOfReplica, replicaNameOf, replicatedServerOf } from './replica.ts';
 import { isCopiedKey, NETWORK_KEYS } from './service-keys.ts';
 import { isRole, portOf, type Stack, type StackServer, servicesOf } from './stack.ts';
 
@@ -53,24 +53,21 @@ export const isolateStack = (
   stack: Stack,
   { run, labels, idleImage }: IsolateOptions,
 ): IsolatedStack => {
-  const { project, servers, replicated } = stack;
+  const { project, servers, replicated = [] } = stack;
   const startedServices = servicesOf(stack);
   const mounts = new Map(startedServices.map(([name]) => [name, isolateMounts(stack, name)]));
-  const replica = replicated && replicaNameOf(stack, replicated.name);
-  if (replicated && replica) {
+  for (const { name } of replicated) {
+    const replica = replicaNameOf(stack, name);
     // A health check may write, and the test itself waits until the replica is in sync.
     const healthcheck = { disable: true };
-    startedServices.push([
-      replica,
-      { ...(project.services[replicated.name] as Service), healthcheck },
-    ]);
-    mounts.set(replica, mountsOfReplica(isolateMounts(stack, replicated.name)));
+    startedServices.push([replica, { ...(project.services[name] as Service), healthcheck }]);
+    mounts.set(replica, mountsOfReplica(isolateMounts(stack, name)));
   }
-  const originalOf = (name: string): string => (name === replica && replicated?.name) || name;
+  const originalOf = (name: string): string => replicatedServerOf(stack, name)?.name ?? name;
   const isServer = (name: string): boolean =>
     servers.some((server) => server.name === originalOf(name));
-  /** The host names of these two belong to our Toxiproxy, which leads them to the primary. */
-  const isReplicated = (name: string): boolean => originalOf(name) === replicated?.name;
+  /** The host names of a pair belong to our Toxiproxy, which leads them to the primary. */
+  const isReplicated = (name: string): boolean => replicatedServerOf(stack, name) !== undefined;
 
   const runSettingsOf = (name: string): Settings => ({
     container_name: containerName(run, name),
@@ -133,7 +130,7 @@ export const isolateStack = (
   });
 
   const services = startedServices.map(([name, service]) => {
-    const server = servers.find((candidate) => candidate.name === name);
+    const server = servers.find((candidate) => candidate.name === originalOf(name));
     return [
       name,
       isolatedService(name, server ? withAdminLogin(service, server) : service),

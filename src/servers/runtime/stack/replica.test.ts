@@ -15,8 +15,8 @@ const isolatedWithReplica = (redis: object, others: object = {}) => {
     ...others,
   });
   const stack = chooseApplicationStack(project, { services: ['web'], servers: [] });
-  const [replicated] = stack.servers;
-  return isolateStack({ ...stack, ...(replicated && { replicated }) }, OPTIONS);
+  const replicated = stack.servers.slice(0, 1);
+  return isolateStack({ ...stack, replicated }, OPTIONS);
 };
 
 const volume = (source: string, read_only: boolean) => ({

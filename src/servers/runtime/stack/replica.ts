@@ -1,10 +1,12 @@
 /**
- * Describes the replica that a run gives to a Redis of the user's compose file. It is a second
+ * Describes the replica that a run gives to a server of the user's compose file. It is a second
  * container of the same service, with the same image, command, variables and files, and with a disk
- * of its own. It starts as a primary, as that service does, and the test then makes it follow.
+ * of its own. A Redis starts as a primary, and the test then makes it follow. A database starts
+ * later, on a copy of its primary's files.
  */
 import type { IsolatedMounts } from './mounts.ts';
-import type { Stack } from './stack.ts';
+import type { Mount, Service } from './project.ts';
+import type { Stack, StackServer } from './stack.ts';
 
 /**
  * The host name of our Toxiproxy on the network of the stack. Replication passes through it, so that
@@ -31,4 +33,69 @@ export const mountsOfReplica = ({ volumes, copies }: IsolatedMounts): IsolatedMo
       'volume' in copy ? { ...copy, volume: ownVolumeFor(copy.volume) } : copy,
     ),
   };
+};
+
+/** The server of which this service is the primary or the replica in this run. */
+export const replicatedServerOf = (stack: Stack, service: string): StackServer | undefined =>
+  stack.replicated?.find(({ name }) => service === name || service === replicaNameOf(stack, name));
+
+export const replicatedDatabasesIn = ({ replicated = [] }: Stack): StackServer[] =>
+  replicated.filter(({ product }) => product !== 'redis');
+
+/**
+ * MySQL and MariaDB read `my.cnf` in the folder `MYSQL_HOME` after their other files, whatever their
+ * command is. With a binary log, only the last line lets an ordinary account create a trigger.
+ */
+const MYSQL_HOME = '/etc/redlock-chaos';
+const MYSQL_SETTINGS = `[mysqld]
+server-id=1
+log-bin=binlog
+loose-binlog-format=ROW
+loose-log-bin-trust-function-creators=1
+`;
+const NO_BINARY_LOG = /--(skip|disable)[-_]log[-_]bin\b/;
+
+/** The files that this service needs before its start, in order to be replicated. */
+export const replicationFilesOf = (stack: Stack, service: string) =>
+  replicatedServerOf(stack, service)?.product === 'mysql'
+    ? [
+        {
+          path: `${MYSQL_HOME}/my.cnf`,
+          content: Buffer.from(MYSQL_SETTINGS),
+          mode: 0o444,
+          uid: 0,
+          gid: 0,
+        },
+      ]
+    : [];
+
+const withBinaryLog = ({ command, environment }: Service): Partial<Service> => ({
+  environment: { ...environment, MYSQL_HOME },
+  ...(Array.isArray(command) && {
+    command: command.map((word) => word.replace(NO_BINARY_LOG, '--log-bin=binlog')),
+  }),
+});
+
+/** Docker can neither copy the files of a `tmpfs`, nor keep them through a restart. */
+const onDisk = ({ volumes, tmpfs }: Service): Mount[] => [
+  ...volumes.map((mount) =>
+    mount.type === 'tmpfs' ? { type: 'volume', target: mount.target } : mount,
+  ),
+  ...[tmpfs ?? []].flat().map((entry) => ({ type: 'volume', target: entry.replace(/:.*/, '') })),
+];
+
+/** Changes what would keep the databases of this run from being copied, stopped or replicated. */
+export const readyForReplicas = (stack: Stack): Stack => {
+  const { project } = stack;
+  const changed = replicatedDatabasesIn(stack).map(({ name, product }) => {
+    const service = project.services[name] as Service;
+    // On SIGTERM, PostgreSQL would wait until every client has left.
+    const ofProduct = product === 'mysql' ? withBinaryLog(service) : { stop_signal: 'SIGINT' };
+    return [
+      name,
+      { ...service, ...ofProduct, read_only: false, tmpfs: [], volumes: onDisk(service) },
+    ];
+  });
+  const services = { ...project.services, ...Object.fromEntries(changed) };
+  return { ...stack, project: { ...project, services } };
 };

@@ -41,6 +41,8 @@ export interface StackServer {
   readonly publishedPorts: readonly number[];
   /** Absent if the test does not know the server's protocol. */
   readonly product?: Product;
+  /** Set if the test has tried to give this database a replica, and has failed. */
+  readonly whyNoReplica?: string;
 }
 
 export interface StackRole {
@@ -63,8 +65,8 @@ export interface Stack {
   readonly caveats?: readonly string[];
   /** The user has asked for failovers of its Redis servers, with `--on managed`. */
   readonly failsOver?: true;
-  /** The server that has a replica in this run. Its host names lead to the current primary. */
-  readonly replicated?: StackServer;
+  /** The servers that have a replica in this run. Their host names lead to the current primary. */
+  readonly replicated?: readonly StackServer[];
 }
 
 /** How long the setups of a stack may take, and where that wait is shown. */
@@ -96,6 +98,9 @@ export const tcpPortsIn = (exposed: readonly string[]): number[] =>
 
 export const redisServersIn = ({ servers }: Pick<Stack, 'servers'>): StackServer[] =>
   servers.filter(({ product }) => product === 'redis');
+
+export const sqlServersIn = ({ servers }: Pick<Stack, 'servers'>): StackServer[] =>
+  servers.filter(({ product }) => product === 'postgresql' || product === 'mysql');
 
 export const isRole = ({ application }: Stack, service: string): boolean =>
   application.some(({ name }) => name === service);

@@ -84,13 +84,17 @@ const whySpared = (server: AppServer, { needs }: LockLoss, targets: FaultTargets
 const lockLossesOf = (lockLoss: LockLoss, targets: FaultTargets): Injection[] | string => {
   const { barriers, service } = targets;
   const serverOf = (node: string): AppServer => serverAt(node, service.servers);
-  const usual = barriers.find((node) => !serverOf(node).isOnRequest);
-  const onRequest = barriers.find((node) => serverOf(node).isOnRequest);
+  const mayBeSpared = (node: string): boolean => {
+    const { getsOnlyFailovers, isOnRequest, failingTopology } = serverOf(node);
+    const failsOver = lockLoss.needs === 'replicas' && failingTopology !== undefined;
+    return getsOnlyFailovers || (failsOver && isOnRequest);
+  };
+  const usual = barriers.find((node) => !mayBeSpared(node));
   const results = [
     usual && lockLossOn(usual, lockLoss, targets),
-    onRequest &&
-      (whySpared(serverOf(onRequest), lockLoss, targets) ??
-        lockLossOn(onRequest, lockLoss, targets)),
+    ...[...new Set(barriers.filter(mayBeSpared))].map(
+      (node) => whySpared(serverOf(node), lockLoss, targets) ?? lockLossOn(node, lockLoss, targets),
+    ),
   ].flatMap((result) => result || []);
   const [first = `${NO_LOCK}, since no request had to wait for another`] = results;
   const injections = results.filter((result) => typeof result !== 'string');
@@ -110,15 +114,19 @@ const lockLossOn = (
   const failsOver = lockLoss.needs === 'replicas';
   const failingTopology = failsOver ? server.failingTopology : undefined;
   if (failsOver && !failingTopology && server.origin === 'compose') {
-    return whyNoReplicaInStack(servers);
+    return whyNoReplicaInStack(server);
   }
   const topology = failingTopology ?? server.topology;
   const failure = lockLoss.on(topology, targets.profile.lease);
   if ('whyNot' in failure) return failure.whyNot;
   // The layout knows nothing of the user's own servers, but one that speaks SQL keeps its rows.
   const keepsRows = topology === 'other' && targets.profile.sqlServers?.includes(barrier);
+  // Such a database must keep its rows, even if a request writes to a cache too.
+  const isDatabase = server.isOnRequest && server.product !== 'redis' && failsOver;
   const harmsData =
-    !keepsRows && needsDataElsewhere(failure) && !hasDataElsewhere(barrier, targets);
+    !keepsRows &&
+    needsDataElsewhere(failure) &&
+    (isDatabase || !hasDataElsewhere(barrier, targets));
   const inject = (harmsData ? failure.lossless : failure)?.fault.inject;
   if (!inject) return WOULD_LOSE_DATA;
   return failsOver

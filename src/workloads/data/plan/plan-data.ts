@@ -3,7 +3,7 @@
  * trials aim, and the story that plays cases as the steps of a run.
  */
 
-import { lockLossNamed } from '../../../faults/server-failures/lock-losses.ts';
+import { lockLossNamed, serverFailureOn } from '../../../faults/server-failures/lock-losses.ts';
 import {
   type CallProfile,
   type CallQuery,
@@ -70,9 +70,15 @@ const laggingReplicaOf = (
 ): Pick<DataTrial, 'laggingReplica'> =>
   server?.topology === 'sentinel' && sendsWait(profile) ? { laggingReplica: LAGGING_REPLICA } : {};
 
-const serversOfCases = (cases: readonly PlannedTrial[]): Pick<Story, 'servers'> => {
+const serversOfCases = (cases: readonly DataStep[]): Pick<Story, 'servers'> => {
   const [replica] = cases.flatMap(({ trial }) => trial.data?.laggingReplica ?? []);
-  return replica ? { servers: { nodes: { [replica]: PREFERRED } } } : {};
+  if (replica) return { servers: { nodes: { [replica]: PREFERRED } } };
+  const [servers] = cases.flatMap(({ trial: { data, fault }, failing }) => {
+    const topology = failing?.failingTopology;
+    if (!data || !topology || typeof fault !== 'object') return [];
+    return serverFailureOn(data.fault, topology, fault)?.servers ?? [];
+  });
+  return servers ? { servers } : {};
 };
 
 /**

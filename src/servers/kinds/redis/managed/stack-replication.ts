@@ -5,7 +5,6 @@ import type { Node } from '../../../cluster.ts';
 import type { StartContext } from '../../../kind.ts';
 import type { NodePlan } from '../../../runtime/plan.ts';
 import { LINKS_HOST } from '../../../runtime/stack/replica.ts';
-import type { Stack } from '../../../runtime/stack/stack.ts';
 import { redisOf } from '../server.ts';
 import { waitForReplicas } from '../wait-for-replicas.ts';
 import type { MemberSettings, RedisMember } from './member.ts';
@@ -40,13 +39,13 @@ const whyNoFailover = (info: string): string | undefined => {
 
 /** @throws UsageError if the image or the settings of the service allow no replica */
 export const attachStackReplica = async (
-  { project, replicated }: Stack,
+  serviceInWords: string,
   primary: RedisMember,
   replica: RedisMember,
   context: StartContext,
 ): Promise<void> => {
   const refusal = (reason: string, cause?: unknown): UsageError =>
-    new UsageError(`--on managed: the service ${replicated?.name} of ${project.file} ${reason}`, {
+    new UsageError(`--on managed: ${serviceInWords} ${reason}`, {
       hint: 'Give it another image or command in a second compose file and repeat --stack, or leave out --on.',
       cause,
     });

@@ -5,7 +5,6 @@ import { announcedPortOf } from '../../../announced-port.ts';
 import type { ReadyServers, StartContext } from '../../../kind.ts';
 import { startProvider } from '../../../provider.ts';
 import type { NodePlan } from '../../../runtime/plan.ts';
-import { HOST_NAME_FORWARD, upstreamOf } from '../../../use-stack.ts';
 import { waitForReplicas } from '../wait-for-replicas.ts';
 import { RedisMember } from './member.ts';
 import { attachStackReplica, settingsInStack } from './stack-replication.ts';
@@ -23,11 +22,8 @@ export const startManaged = async (context: StartContext): Promise<ReadyServers>
   if (!primary || !replica) {
     throw new UsageError(`${plan.file}: a managed Redis needs a primary and a replica`);
   }
-  const { stack } = planOf(primary.node.name);
-  await (stack ? attachStackReplica(stack, primary, replica, context) : waitForReplicas(context));
-  const onPromotion = async (node: string): Promise<void> => {
-    const upstream = upstreamOf(planOf(node));
-    if (upstream) await context.redirectForward(HOST_NAME_FORWARD, upstream);
-  };
-  return startProvider({ primary, replica, proofs, onPromotion }, context);
+  const { stack, stackService } = planOf(primary.node.name);
+  const service = `the service ${stackService} of ${stack?.project.file}`;
+  await (stack ? attachStackReplica(service, primary, replica, context) : waitForReplicas(context));
+  return startProvider({ primary, replica, proofs }, context);
 };
