@@ -28,12 +28,12 @@ import { cellText, withTables } from './page.ts';
 import { renderMeasured } from './remedies.ts';
 import {
   hasDataCheck,
-  oldestRowsOf,
   onlyOf,
   type Pair,
   programOf,
   type Row,
   readPairs,
+  recoveryRowsOf,
   resultOf,
   rowsOf,
   stallOf,
@@ -149,7 +149,7 @@ const rowsByPart = (pairs: readonly Pair[], names: readonly string[]): Record<Pa
   const all = {
     healthy: [...new Map(trials.map((row) => [row.name, row])).values()],
     data: pairs.flatMap(rowsOf).filter(hasDataCheck),
-    recovery: [...pairs.flatMap(rowsOf), ...pairs.flatMap(oldestRowsOf)],
+    recovery: recoveryRowsOf(pairs),
   };
   const chosen = new Set(choose(Object.values(all).flat(), names, namesOf));
   const among = (rows: readonly Row[]) => rows.filter((row) => chosen.has(row));

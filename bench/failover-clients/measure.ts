@@ -1,7 +1,7 @@
 /** Runs `test --only recovery` on the program of one row. */
 import { join } from 'node:path';
 import { recoveryTimeOf } from '../../src/judge/recovery/instance-figures.ts';
-import { CLIENTS } from '../../src/model/clients/clients.ts';
+import { CLIENTS, type ClientProduct } from '../../src/model/clients/clients.ts';
 import type { FailoverId } from '../../src/model/failovers.ts';
 import type { RecoveryOutcome, RecoveryResult } from '../../src/model/recovery.ts';
 import { shellWords } from '../../src/model/shell-words.ts';
@@ -9,7 +9,7 @@ import type { Millis } from '../../src/model/time.ts';
 import { type Miscount, miscountOf } from '../../src/model/work-count.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { interruption } from '../harness/benchmark.ts';
-import { invoke } from '../harness/product.ts';
+import { invoke, ROOT } from '../harness/product.ts';
 import { conditionsSince, type Method, type RunConditions } from '../harness/results.ts';
 import { programOf, type Row } from './rows.ts';
 import { CREATE_TABLES } from './tables.ts';
@@ -60,15 +60,22 @@ export const cellOf = (recovery: RecoveryResult): Cell => ({
   ...countOf(recovery),
 });
 
-const SETUP = ['--setup', shellWords(['psql', '-c', CREATE_TABLES.join('; ')])];
+const SETUP_COMMANDS: Partial<Record<ClientProduct, string[]>> = {
+  postgresql: ['psql', '-c', CREATE_TABLES.join('; ')],
+  mysql: [
+    join(ROOT, 'node_modules', '.bin', 'tsx'),
+    join(import.meta.dirname, 'create-mysql-tables.ts'),
+  ],
+};
 
 const argumentsOf = (row: Row): string[] => {
   const { client, on, variant } = row;
   const program = [programOf(row), variant];
+  const setup = SETUP_COMMANDS[CLIENTS[client.id].product];
   const asRole = (role: string) => ['--process', `${role}=${shellWords([...program, role])}`];
   return [
     ...['--on', on, '--request', 'POST /orders'],
-    ...(CLIENTS[client.id].product === 'postgresql' ? SETUP : []),
+    ...(setup ? ['--setup', shellWords(setup)] : []),
     ...(client.isQueue ? ['web', 'worker'].flatMap(asRole) : ['--', ...program]),
   ];
 };

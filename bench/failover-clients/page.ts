@@ -18,6 +18,7 @@ import {
   type Pair,
   type Proposal,
   plainVersion,
+  playsFailovers,
   remedyNameOf,
   resultOf,
   rowsOf,
@@ -28,6 +29,7 @@ const HEADINGS: Record<Setup, string> = {
   sentinel: 'Redis Sentinel',
   cluster: 'Redis Cluster',
   postgresql: 'PostgreSQL with a standby',
+  mysql: 'MySQL with a replica',
   single: 'A server without a replica',
 };
 
@@ -55,6 +57,7 @@ const tableOf = (pairs: readonly Pair[], results: readonly Result[]): string => 
       { label: titleOf(client), row: defaults },
       ...proposals.map((proposal) => ({ label: `↳ ${labelOf(proposal)}`, row: proposal.row })),
     ])
+    .filter(({ row }) => playsFailovers(row))
     .map(({ label, row }) => ({ label, cells: resultOf(row, results)?.cells ?? {} }));
   const failovers = FAILOVER_IDS.filter((id) => lines.some(({ cells }) => cells[id]));
   return table(
@@ -83,14 +86,15 @@ const oldestTableOf = ({ pairs, results }: Evidence): string =>
     ),
   );
 
+const kindsInWords = (ids: readonly string[]): string => list(ids.map((id) => `\`${id}\``));
+
 const whereNoneHelps = (pairs: readonly Pair[], evidence: Evidence): string =>
   pairs
     .flatMap((pair) => {
       const { failovers } = measuredOf(pair, evidence);
       const ids = FAILOVER_IDS.filter((id) => failovers[id] === 'none-helps');
       if (ids.length === 0) return [];
-      const names = list(ids.map((id) => `\`${id}\``));
-      return `We have found no setting that helps ${CLIENTS[pair.client.id].title} with ${names}.`;
+      return `We have found no setting that helps ${CLIENTS[pair.client.id].title} with ${kindsInWords(ids)}.`;
     })
     .join(' ');
 
@@ -101,12 +105,17 @@ const INTRODUCTIONS = {
   django: "In Django's settings:",
 };
 
-const proposalText = ({ settings: { form, language, lines, note, since } }: Proposal): string =>
-  paragraphs(
+const proposalText = ({ label, row, settings }: Proposal): string => {
+  const { form, language, lines, note, since } = settings;
+  return paragraphs(
+    label === undefined
+      ? ''
+      : `These lines mend only ${kindsInWords(row.failovers ?? [])}, ${label}.`,
     INTRODUCTIONS[form],
     [`\`\`\`${language}`, ...lines, '```'].join('\n'),
     Object.keys(since).length > 0 ? `This needs at least ${releasesInWords(since)}. ${note}` : note,
   );
+};
 
 const adviceOf = ({ proposals }: Pair): string =>
   proposals.length > 0
@@ -136,6 +145,7 @@ const recoveryTablesOf = (evidence: Evidence): string => {
     ),
     ...Object.entries(HEADINGS).flatMap(([setup, heading]) => {
       const onSetup = pairs.filter((pair) => pair.setup === setup);
+      if (onSetup.length === 0) return [];
       const withoutRemedy = whereNoneHelps(onSetup, evidence);
       return [`### ${heading}`, tableOf(onSetup, results), withoutRemedy];
     }),

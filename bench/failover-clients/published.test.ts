@@ -19,7 +19,7 @@ import {
 import type { Result } from './measure.ts';
 import { withTables } from './page.ts';
 import { isSound, measuredOf, renderMeasured } from './remedies.ts';
-import { oldestRowsOf, type Pair, readPairs, resultOf, rowsOf } from './rows.ts';
+import { type Pair, readPairs, recoveryRowsOf, resultOf } from './rows.ts';
 
 const pairs = readPairs();
 const results = storedIn<Result>(join(import.meta.dirname, 'results.jsonl'));
@@ -38,9 +38,7 @@ it("the guide's tables follow from the programs and the stored results", () => {
 });
 
 it('each row has a result of its present code', () => {
-  const unmeasured = [...pairs.flatMap(rowsOf), ...pairs.flatMap(oldestRowsOf)].filter(
-    (row) => !resultOf(row, results),
-  );
+  const unmeasured = recoveryRowsOf(pairs).filter((row) => !resultOf(row, results));
   expect(unmeasured.map(({ name }) => name)).toEqual([]);
 });
 
@@ -121,6 +119,18 @@ it('each remedy has a cell in which its lines have recovered, with the count rig
     }),
   );
   expect(unproved).toEqual([]);
+});
+
+it('lines that begin with other lines mend all that those mend, so a report may print them alone', () => {
+  for (const { settings } of pairs.map((pair) => measuredOf(pair, evidence))) {
+    for (const { lines, recovers } of settings) {
+      const fuller = settings.filter((other) =>
+        lines.every((line, at) => line === other.lines[at]),
+      );
+      for (const other of fuller)
+        expect(other.recovers).toEqual(expect.arrayContaining([...recovers]));
+    }
+  }
 });
 
 it('each line of the settings fits a report of 80 columns', () => {

@@ -5,7 +5,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import type { ClientNeed } from '../../src/model/clients/client-needs.ts';
-import { CLIENTS, type ClientId, type Setup } from '../../src/model/clients/clients.ts';
+import {
+  CLIENTS,
+  type ClientId,
+  type ClientProduct,
+  type Setup,
+} from '../../src/model/clients/clients.ts';
 import { FORMS, type Settings } from '../../src/model/clients/remedy.ts';
 import { FAILOVER_IDS, type FailoverId, isInterruption } from '../../src/model/failovers.ts';
 import type { Millis } from '../../src/model/time.ts';
@@ -28,9 +33,11 @@ const proposalSchema = z.strictObject({
   form: z.enum(FORMS).default('code'),
   /** Ends the names of its rows and of its variant. Default: by its form. */
   row: z.string().optional(),
+  /** What the page calls it. Default: by its form. */
+  label: z.string().optional(),
   failovers: failoversSchema,
   /** What it sets explicitly, so that it can help even where the benchmark's defaults recover. */
-  meets: z.array(z.enum(['time-out', 'watch-subscription'])).default([]),
+  meets: z.array(z.enum(['time-out', 'renew-pool', 'watch-subscription'])).default([]),
   /** For each check on a healthy server that they fail, a clause of the note's first sentence. */
   costs: z.partialRecord(z.enum([...CHECK_IDS, 'misuse']), z.string().min(1)).default({}),
   note: z.string(),
@@ -66,11 +73,11 @@ export type Client = z.output<typeof clientSchema>;
 interface Servers {
   readonly setup: Setup;
   /** The value of `--on`. */
-  readonly on: TopologyKind;
+  readonly on: TopologyKind | 'mysql';
   readonly mode: Mode;
 }
 
-const SERVERS: Record<'redis' | 'postgresql', readonly Servers[]> = {
+const SERVERS: Record<ClientProduct, readonly Servers[]> = {
   redis: [
     { setup: 'managed', on: 'managed', mode: 'address' },
     { setup: 'sentinel', on: 'sentinel', mode: 'sentinel' },
@@ -80,6 +87,10 @@ const SERVERS: Record<'redis' | 'postgresql', readonly Servers[]> = {
   postgresql: [
     { setup: 'postgresql', on: 'postgresql', mode: 'address' },
     { setup: 'single', on: 'postgresql-single', mode: 'address' },
+  ],
+  mysql: [
+    { setup: 'mysql', on: 'mysql', mode: 'address' },
+    { setup: 'single', on: 'mysql', mode: 'address' },
   ],
 };
 
@@ -112,6 +123,8 @@ export interface Row extends Servers {
 /** Our settings for one mode of a client, with the row that measures them. */
 export interface Proposal {
   readonly row: Row;
+  /** Tells it from other settings of the same form. */
+  readonly label: string | undefined;
   /** The same lines, and the defaults, on the oldest releases that the report names. */
   readonly oldest: { readonly row: Row; readonly defaults: Row };
   readonly settings: Required<Settings>;
@@ -145,11 +158,20 @@ export const oldestRowsOf = ({ setup, proposals }: Pair): Row[] =>
 export const programOf = ({ client, pins }: Row): string =>
   buildWorker({ ...client.worker, with: pins.with }, pins.version).path;
 
+/** Undefined if it plays all kinds that its servers have. */
+const kindsOf = ({ failovers, setup }: Row): FailoverId[] | undefined =>
+  failovers?.filter((id) => isInterruption(id) === (setup === 'single'));
+
+/** A single server is never demoted, so settings for that kind are only checked for harm there. */
+export const playsFailovers = (row: Row): boolean => kindsOf(row)?.length !== 0;
+
+export const recoveryRowsOf = (pairs: readonly Pair[]): Row[] =>
+  [...pairs.flatMap(rowsOf), ...pairs.flatMap(oldestRowsOf)].filter(playsFailovers);
+
 /** The value of `--only`. */
-export const onlyOf = ({ failovers, setup }: Row): string =>
-  failovers
-    ?.filter((id) => isInterruption(id) === (setup === 'single'))
-    .map((id) => `recovery/${id}`)
+export const onlyOf = (row: Row): string =>
+  kindsOf(row)
+    ?.map((id) => `recovery/${id}`)
     .join(',') ?? 'recovery';
 
 /** A stall needs no replica, so one server stands for all setups that have a single address. */
@@ -219,6 +241,7 @@ const pairsOf = (client: Client, clients: readonly Client[]): Pair[] => {
           : { lines: linesOf(program, row.variant), language };
       return {
         row,
+        label: entry.label,
         oldest: oldestOf(entry, row),
         settings: { ...source, form, since, note: noteOf(entry) },
         meets,
@@ -248,13 +271,14 @@ export const resultOf = <Stored extends { subject: string; digest: string }>(
   results.findLast(({ subject, digest }) => subject === row.name && digest === row.digest);
 
 /** What the tables call a proposal. */
-export const labelOf = ({ settings: { form, lines } }: Proposal): string =>
-  ({
+export const labelOf = ({ label, settings: { form, lines } }: Proposal): string =>
+  label ??
+  {
     code: 'our settings',
     asyncio: 'with asyncio',
     url: `\`${lines[0]}\``,
     django: "in Django's settings",
-  })[form];
+  }[form];
 
 /** What the tables put after a client's name. */
 export const PLACES: Record<Mode, string> = {
@@ -266,6 +290,7 @@ export const PLACES: Record<Mode, string> = {
 /** Such as "Celery, in Django's settings", for a table that lists only settings. */
 export const remedyNameOf = (proposal: Proposal): string => {
   const { client, mode } = proposal.row;
-  const form = proposal.settings.form === 'code' ? '' : `, ${labelOf(proposal)}`;
+  const isUsual = proposal.settings.form === 'code' && proposal.label === undefined;
+  const form = isUsual ? '' : `, ${labelOf(proposal)}`;
   return `${CLIENTS[client.id].title}${PLACES[mode]}${form}`;
 };

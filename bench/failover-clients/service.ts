@@ -4,18 +4,15 @@ import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { CLIENTS } from '../../src/model/clients/clients.ts';
 import { type Open, openTogether } from '../../src/model/open-together.ts';
-import { withCluster } from '../../src/servers/cluster.fixture.ts';
+import { openTestRuntime } from '../../src/servers/cluster.fixture.ts';
 import type { Cluster } from '../../src/servers/cluster.ts';
-import { clientsOf } from '../../src/servers/kinds.ts';
 import type { Runtime } from '../../src/servers/runtime/runtime.ts';
 import type { Stock } from './harms.ts';
 import { JobRuns } from './job-runs.ts';
 import type { Row } from './rows.ts';
 import { ServiceProcess } from './service-process.ts';
-import { openPostgresql } from './stores/postgresql.ts';
-import { openRedis } from './stores/redis.ts';
+import { openStore, startServers } from './stores/start-store.ts';
 import type { Route, Store } from './stores/store.ts';
 
 export type Role = 'web' | 'worker';
@@ -47,11 +44,6 @@ export interface Service {
   checkRunning(): void;
 }
 
-const STORES = { redis: openRedis, postgresql: openPostgresql };
-
-/** A busy machine must not set off a failover, which could lose confirmed writes. */
-const WITHOUT_FAILOVER = { promoteAfter: 60_000 };
-
 /** `test` sets these for every program, and some of ours read them when they start. */
 const TEST_VARIABLES = { CONTENDER: 'c1', LOCK_TTL_MS: '2000' };
 
@@ -78,7 +70,7 @@ const startService = async (
   { folder, signal }: ServiceOptions,
   open: Open,
 ): Promise<Service> => {
-  const store = await STORES[CLIENTS[row.client.id].product](cluster, open);
+  const store = await openStore(row, cluster, open);
   const jobRuns = open(new JobRuns());
   const port = await unusedPort();
   const shared = { PORT: String(port), WORK_URL: await jobRuns.listen(), ...TEST_VARIABLES };
@@ -86,8 +78,7 @@ const startService = async (
   const processes: ServiceProcess[] = [];
   for (const role of roles) {
     const route = await store.openRoute();
-    const addresses = await clientsOf(row.on)?.addresses(route.servers, open);
-    const usual = addresses?.variables ?? {};
+    const usual = route.variables;
     const variables = { ...usual, ...(hasOwnUrl && (await store.ownUrls(usual))), ...shared };
     const log = join(folder, `${role}.log`);
     routes.set(role, route);
@@ -111,12 +102,11 @@ export const withService = async (
 ): Promise<void> => {
   rmSync(options.folder, { recursive: true, force: true });
   mkdirSync(options.folder, { recursive: true });
-  const requirements = { topologies: [subject.row.on], apart: [], servers: WITHOUT_FAILOVER };
-  await withCluster(options.infra, requirements, async (cluster) => {
-    await using service = await openTogether(async (open, close) => ({
-      ...(await startService(subject, cluster, options, open)),
-      [Symbol.asyncDispose]: close,
-    }));
-    await use(service);
-  });
+  await using runtime = await openTestRuntime(options.infra);
+  await using cluster = await startServers(subject.row, runtime);
+  await using service = await openTogether(async (open, close) => ({
+    ...(await startService(subject, cluster, options, open)),
+    [Symbol.asyncDispose]: close,
+  }));
+  await use(service);
 };

@@ -1,4 +1,4 @@
-/** Each request to a service on PostgreSQL adds a row to both tables, in one transaction. */
+/** Each request to a service on a database adds a row to both tables, in one transaction. */
 export const CREATE_TABLES = ['orders', 'payments'].map(
   (name) => `CREATE TABLE ${name} (id serial PRIMARY KEY)`,
 );

@@ -322,6 +322,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         versions: values(text),
         urlVariables: list(fields({ name: text, product: text })),
         cacheSettings: optional(text),
+        databaseSettings: optional(text),
         celerySettings: optional(text),
       }),
     ),

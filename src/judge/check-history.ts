@@ -184,16 +184,18 @@ export const checkHistory = async (
   const narrator = new Narrator(facts);
   const decisive = decisiveOverlap(checks);
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
+  const recoveryResult = resultOfRecovery(recovery, facts.run);
   const judged = {
     ...judgement,
     ...mistakes,
-    ...((judgement.verdict === 'unavailable' && remedyOfRecovery(recovery)) ||
+    ...((judgement.verdict === 'unavailable' &&
+      remedyOfRecovery(recovery, recoveryResult?.recovery)) ||
       remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts)),
     checks,
   };
   const explanation = overlap
     ? explainOverlap(overlap, judged, narrator)
-    : (resultOfRecovery(recovery, facts.run) ?? {
+    : (recoveryResult ?? {
         outcome: explainWithoutOverlap(judged, passFacts, narrator),
       });
   const needsExplanation = judged.causeUnknown || Boolean(judged.mistakes?.length);

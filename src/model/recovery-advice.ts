@@ -24,7 +24,7 @@ export const JDBC_DRIVER = 'PostgreSQL JDBC Driver';
 export interface Dependency {
   /** A `ClientId`, or the package of a client that the benchmark lacks. */
   readonly name: string;
-  /** `redis` or `postgresql`. */
+  /** `redis`, `postgresql` or `mysql`. */
   readonly product: string;
   /** Such as `package.json`. */
   readonly file: string;
@@ -42,6 +42,8 @@ export interface ProjectTraits {
   readonly urlVariables: readonly { readonly name: string; readonly product: string }[];
   /** The file of Django's settings that has `CACHES`. */
   readonly cacheSettings?: string;
+  /** The file of Django's settings that has `DATABASES`. */
+  readonly databaseSettings?: string;
   /** The file of Django's settings from which Celery reads the names with the prefix `CELERY_`. */
   readonly celerySettings?: string;
 }

@@ -10,7 +10,7 @@ import { renderMarkdown } from './formats/markdown.ts';
 import { failoversOf } from './html/failover-table.ts';
 import { renderHtml } from './html/html.ts';
 import { recoveryOf } from './html/recovery.ts';
-import { adviceLinesOf } from './outcome/client-advice-in-words.ts';
+import { adviceLinesOf, adviceParagraphsOf } from './outcome/client-advice-in-words.ts';
 import type { Reported } from './report.ts';
 import { scorecardOf } from './scorecard/scorecard.ts';
 import { renderConclusion } from './terminal/conclusion.ts';
@@ -129,6 +129,23 @@ it.each<[Partial<RecoveryAdvice>, string]>([
   const text = adviceLinesOf(await stuckRun('frozen', { ...ADVICE, ...change })).join(' ');
   expect(text).toContain(words);
   expect(text).toContain('must close a connection that stays silent');
+});
+
+it.each([
+  [[LINE, 'more'], [[LINE, 'more']]],
+  [
+    ['other', 'more'],
+    [[LINE], ['other', 'more']],
+  ],
+])('prints no line twice if another failover needs %j', async (lines, printed) => {
+  const remedy = { kind: 'settings', version: '9.9', language: 'js', lines } as const;
+  const runs = [await stuckRun('demoted', ADVICE), await stuckRun('frozen', { ...ADVICE, remedy })];
+  expect(adviceParagraphsOf(runs).map(({ settings }) => settings?.lines)).toEqual(printed);
+});
+
+it('says why a timeout was not enough, beside the lines for a pool', async () => {
+  const run = await stuckRun('frozen', { ...ADVICE, need: 'renew-pool' });
+  expect(adviceLinesOf(run)).toEqual([expect.stringContaining('a timeout already'), `  ${LINE}`]);
 });
 
 const since = { ioredis: '5.4.2' };

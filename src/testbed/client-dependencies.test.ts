@@ -100,7 +100,7 @@ it("leaves Django's settings alone if Celery gets its transport options in code"
 });
 
 it.each([
-  ['knex', ['node-redis'], { 'node-redis': '4', 'node-postgres': '8.6' }],
+  ['knex', ['node-redis'], { 'node-redis': '4', 'node-postgres': '8.6', knex: '3' }],
   ['pool', ['node-postgres'], {}],
 ])(
   'finds what the code of %s sets up, and what its ranges say',
@@ -142,3 +142,51 @@ it.each([
     version,
   );
 });
+
+const foundAmong = (files: Readonly<Record<string, string>>, command: string) => {
+  const project = mkdtempSync(join(folder, 'tests', 'project-'));
+  for (const [file, text] of Object.entries(files)) writeFileSync(join(project, file), text);
+  return foundIn(basename(project), command);
+};
+
+const packageWith = (...names: string[]) => ({
+  'package.json': JSON.stringify({
+    dependencies: Object.fromEntries(names.map((name) => [name, '*'])),
+  }),
+});
+
+it.each<[Record<string, string>, string]>([
+  [packageWith('knex', 'mysql2'), 'mysql2 knex-mysql2'],
+  [packageWith('knex', 'mysql'), 'mysql'],
+  [packageWith('sequelize', 'mysql2'), 'mysql2 sequelize'],
+  [{ 'requirements.txt': 'SQLAlchemy\nPyMySQL' }, 'sqlalchemy-pymysql'],
+  [{ 'requirements.txt': 'SQLAlchemy\nDjango\nmysqlclient' }, ''],
+  [{ 'go.mod': 'require github.com/go-sql-driver/mysql v1.7.1' }, 'go-mysql-driver'],
+  [{ 'pom.xml': 'spring-boot-starter-jdbc mysql-connector-j' }, 'hikaricp-mysql'],
+  [{ 'pom.xml': 'spring-boot-starter-jdbc mariadb-java-client' }, ''],
+])('finds the clients of MySQL in %j', (files, expected) => {
+  const { clients } = foundAmong(files, './start');
+  const names = clients.flatMap(({ name, product }) => (product === 'mysql' ? name : []));
+  expect(names.join(' ')).toBe(expected);
+});
+
+it.each([
+  ['psycopg2-binary', '2'],
+  ['psycopg[binary]==3.2.1', '3.2.1'],
+  ['psycopg2\npsycopg', undefined],
+])("finds Django's database, and the version of psycopg in %j", (driver, version) => {
+  const files = { 'requirements.txt': `Django\n${driver}`, 'settings.py': 'DATABASES = {}' };
+  const { project } = foundAmong(files, 'gunicorn wsgi');
+  expect(project).toMatchObject({ clientsInCode: ['django'], databaseSettings: 'settings.py' });
+  expect(project.versions['psycopg']).toBe(version);
+});
+
+it.each(['classes:./*', "'*'", 'HikariCP-4.0.3.jar:mysql-connector-j-8.4.0.jar'])(
+  'finds the libraries on the class path %s',
+  (path) => {
+    const jars = { 'HikariCP-4.0.3.jar': '', 'mysql-connector-j-8.4.0.jar': '' };
+    const { clients, project } = foundAmong(jars, `java -cp ${path} Shop`);
+    expect(clients.map(({ name }) => name)).toContain('hikaricp-mysql');
+    expect(project.versions['hikaricp']).toBe('4.0.3');
+  },
+);

@@ -1,11 +1,16 @@
-/** Finds the clients of Redis and PostgreSQL in the user's project, and how it sets them up. */
+/** Finds the clients of each server in the user's project, and how it sets them up. */
 
 import { basename, dirname, relative } from 'node:path';
 import { CLIENTS, type ClientId } from '../model/clients/clients.ts';
 import { commandOf, type Source } from '../model/custom-lock.ts';
 import type { DependenciesLine, Dependency, ProjectTraits } from '../model/recovery-advice.ts';
 import { runsInContainers } from '../model/roles.ts';
-import { type ClientSigns, LANGUAGES, type Language } from './client-languages.ts';
+import {
+  type ClientSigns,
+  DJANGO_DATABASES,
+  LANGUAGES,
+  type Language,
+} from './client-languages.ts';
 import { manifestsIn } from './manifests.ts';
 import { filesInFolder, nearestOf, type ProjectFiles } from './project-files.ts';
 
@@ -28,6 +33,7 @@ interface Traces {
   /** The manifest that lists it. Django's caches are chosen in a source file instead. */
   readonly namedIn: string | undefined;
   readonly installed: { readonly version: string; readonly file: string } | undefined;
+  readonly version: string | undefined;
   readonly isInCode: boolean;
 }
 
@@ -44,14 +50,23 @@ const readLanguage = (language: Language, files: ProjectFiles, command: readonly
   const manifests = manifestsIn(files).filter(({ file }) => language.manifest.test(file));
   const sources = sourcesIn(language, files);
   const findPackage = language.packagesIn?.(files, command);
-  const measured = Object.entries(language.measured) as [ClientId, ClientSigns][];
-  const traces = measured.map(([id, { listed, code, creates, package: name }]): Traces => {
+  const manifestWith = (name: string) => manifests.find(({ words }) => words.includes(name))?.file;
+  const hasPackage = (name: string): boolean =>
+    (manifestWith(name) ?? findPackage?.(name)) !== undefined;
+  const measured = (Object.entries(language.measured) as [ClientId, ClientSigns][]).filter(
+    ([, { drivers }]) => drivers?.some(hasPackage) ?? true,
+  );
+  const traces = measured.map(([id, signs]): Traces => {
+    const { listed, code, creates, predecessor, package: name } = signs;
     const source = sources.find(({ text }) => code.test(text) && (creates?.test(text) ?? true));
     const manifest = manifests.find(({ words }) => words.some((word) => listed?.test(word)));
+    const installed = name === undefined ? undefined : findPackage?.(name);
+    const hasOnlyPredecessor = !manifest && predecessor?.packages.some(hasPackage);
     return {
       id,
       namedIn: (listed ? manifest : source)?.file,
-      installed: name === undefined ? undefined : findPackage?.(name),
+      installed,
+      version: installed?.version ?? (hasOnlyPredecessor ? predecessor?.version : undefined),
       isInCode: source !== undefined,
     };
   });
@@ -62,7 +77,7 @@ const readLanguage = (language: Language, files: ProjectFiles, command: readonly
         return file === undefined ? [] : { name, product, file };
       }),
     );
-  const others = othersIn((name) => manifests.find(({ words }) => words.includes(name))?.file);
+  const others = othersIn(manifestWith);
   const named = traces.flatMap(({ id, namedIn }) => dependencyOf(id, namedIn));
   // A project that only installs an application lists no client, and gets them with that package.
   const installedClients = traces
@@ -78,9 +93,10 @@ const readLanguage = (language: Language, files: ProjectFiles, command: readonly
 
 const djangoSettingsIn = (
   sources: readonly SourceFile[],
-): Pick<ProjectTraits, 'cacheSettings' | 'celerySettings'> => {
+): Pick<ProjectTraits, 'cacheSettings' | 'databaseSettings' | 'celerySettings'> => {
   const fileWith = (pattern: RegExp) => sources.find(({ text }) => pattern.test(text))?.file;
   const cacheSettings = fileWith(/^[ \t]*CACHES\b[^=\n]*=/m);
+  const databaseSettings = fileWith(DJANGO_DATABASES);
   const hasPrefix = fileWith(/namespace\s*=\s*['"]CELERY['"]/) !== undefined;
   // A setting with the prefix would hide the options that the code gives to the application itself.
   const hasOptionsInCode = fileWith(/\b(broker_transport_options|task_publish_retry_policy)\b/);
@@ -90,7 +106,11 @@ const djangoSettingsIn = (
     (fileWith(/^[ \t]*CELERY_BROKER_TRANSPORT_OPTIONS\b[^=\n]*=/m) ??
       fileWith(/^[ \t]*CELERY_BROKER_URL\b[^=\n]*=/m) ??
       fileWith(/^CELERY_\w+ =/m));
-  return { ...(cacheSettings && { cacheSettings }), ...(celerySettings && { celerySettings }) };
+  return {
+    ...(cacheSettings && { cacheSettings }),
+    ...(databaseSettings && { databaseSettings }),
+    ...(celerySettings && { celerySettings }),
+  };
 };
 
 /** Only their names are kept, since a URL may have a password. */
@@ -142,12 +162,15 @@ export const clientDependenciesOf = (
   return {
     clients: findings
       .flatMap(({ clients }) => clients)
-      .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index),
+      .filter(
+        ({ name, product }, index, all) =>
+          all.findIndex((other) => other.name === name && other.product === product) === index,
+      ),
     project: {
       clientsInCode: traces.flatMap(({ id, isInCode }) => (isInCode ? id : [])),
       ...(sources.some(({ text }) => ASYNCIO_CLIENT.test(text)) && { usesAsyncio: true }),
       versions: Object.fromEntries(
-        traces.flatMap(({ id, installed }) => (installed ? [[id, installed.version]] : [])),
+        traces.flatMap(({ id, version }) => (version ? [[id, version]] : [])),
       ),
       urlVariables: urlVariablesIn(variables),
       ...djangoSettingsIn(sources),

@@ -1,4 +1,4 @@
-/** How the clients of Redis and PostgreSQL show in a project, for each language. */
+/** How the clients of Redis, PostgreSQL and MySQL show in a project, for each language. */
 
 import type { ClientId } from '../model/clients/clients.ts';
 import {
@@ -19,6 +19,10 @@ export interface ClientSigns {
   readonly code: RegExp;
   /** Must match that file too, if our settings are those of a pool that the library only offers. */
   readonly creates?: RegExp;
+  /** The project must also have one of these packages, if the library runs on other drivers too. */
+  readonly drivers?: readonly string[];
+  /** An earlier major version that was published under other names. */
+  readonly predecessor?: { readonly packages: readonly string[]; readonly version: string };
 }
 
 export interface Language {
@@ -57,6 +61,19 @@ const inJava = (artifact: string, listed: RegExp): ClientSigns => ({
   code: /./,
 });
 
+const SQLALCHEMY: ClientSigns = {
+  ...inPython('sqlalchemy', '(flask-)?sqlalchemy|sqlmodel'),
+  creates: /\b(create_engine|SQLAlchemy)\(/,
+};
+const HIKARICP = inJava(
+  'hikaricp',
+  /^(hikaricp|spring-boot-starter-(jdbc|jooq|data-jdbc|data-jpa))$/,
+);
+const NODE_ORMS = ['@prisma/client', 'sequelize', 'typeorm'];
+const JDBC_POOLS = ['c3p0', 'commons-dbcp2', 'tomcat-jdbc'];
+
+export const DJANGO_DATABASES = /^[ \t]*DATABASES\b[^=\n]*=/m;
+
 export const LANGUAGES: readonly Language[] = [
   {
     manifest: /^package\.json$/,
@@ -69,10 +86,14 @@ export const LANGUAGES: readonly Language[] = [
       bullmq: inNode('bullmq', '(@nestjs/)?bullmq'),
       bull: inNode('bull', '(@nestjs/)?bull'),
       'node-postgres': { ...inNode('pg'), creates: /\bnew (\w+\.)*Pool\b/ },
+      knex: inNode('knex'),
+      mysql2: { ...inNode('mysql2', 'mysql2(/promise(\\.js)?)?'), creates: /\bcreatePool\(/ },
+      'knex-mysql2': { ...inNode('knex'), drivers: ['mysql2'] },
     },
     others: {
       redis: ['bee-queue', 'iovalkey'],
-      postgresql: ['postgres', '@prisma/client', 'knex', 'sequelize', 'typeorm', 'pg-promise'],
+      postgresql: ['postgres', ...NODE_ORMS, 'pg-promise'],
+      mysql: ['mysql', 'mariadb', ...NODE_ORMS],
     },
   },
   {
@@ -89,14 +110,22 @@ export const LANGUAGES: readonly Language[] = [
       'django-cache': { package: 'django', code: /django\.core\.cache\.backends\.redis\b/ },
       'django-redis': { package: 'django-redis', code: /django_redis\.cache\b/ },
       'flask-caching': inPython('flask-caching'),
-      sqlalchemy: {
-        ...inPython('sqlalchemy', '(flask-)?sqlalchemy|sqlmodel'),
-        creates: /\b(create_engine|SQLAlchemy)\(/,
-      },
+      sqlalchemy: SQLALCHEMY,
+      'sqlalchemy-pymysql': { ...SQLALCHEMY, drivers: ['pymysql'] },
       'sqlalchemy-asyncpg': { package: 'sqlalchemy', code: /create_async_engine/ },
       asyncpg: { ...inPython('asyncpg'), creates: /\bcreate_pool\(/ },
+      psycopg: {
+        ...inPython('psycopg', 'psycopg(-pool)?'),
+        creates: /\b(ConnectionPool|psycopg\.connect)\(/,
+        predecessor: { packages: ['psycopg2', 'psycopg2-binary'], version: '2' },
+      },
+      django: { ...inPython('django'), code: DJANGO_DATABASES },
     },
-    others: { redis: ['valkey', 'aioredis', 'redis-py-cluster'], postgresql: ['django', 'peewee'] },
+    others: {
+      redis: ['valkey', 'aioredis', 'redis-py-cluster'],
+      postgresql: ['peewee'],
+      mysql: ['peewee'],
+    },
   },
   {
     manifest: /^go\.mod$/,
@@ -107,6 +136,11 @@ export const LANGUAGES: readonly Language[] = [
       'go-redis': inGo('go-redis', 'github.com/redis/go-redis/v9'),
       asynq: inGo('asynq', 'github.com/hibiken/asynq'),
       pgx: { ...inGo('pgx', 'github.com/jackc/pgx/v5'), creates: /\/v5\/pgxpool"/ },
+      'go-mysql-driver': {
+        ...inGo('go-sql-driver', 'github.com/go-sql-driver/mysql'),
+        // GORM hands the project's DSN to this driver.
+        code: /"(github\.com\/go-sql-driver|gorm\.io\/driver)\/mysql"/,
+      },
     },
     others: { redis: ['redigo', 'rueidis'], postgresql: ['pq'] },
   },
@@ -121,14 +155,13 @@ export const LANGUAGES: readonly Language[] = [
         /^(lettuce-core|spring-boot-starter-data-redis(-reactive)?)$/,
       ),
       redisson: inJava('redisson', /^redisson/),
-      hikaricp: inJava(
-        'hikaricp',
-        /^(hikaricp|spring-boot-starter-(jdbc|jooq|data-jdbc|data-jpa))$/,
-      ),
+      hikaricp: HIKARICP,
+      'hikaricp-mysql': { ...HIKARICP, drivers: ['mysql-connector-j', 'mysql-connector-java'] },
     },
     others: {
       redis: ['jedis'],
-      postgresql: ['r2dbc-postgresql', 'c3p0', 'commons-dbcp2', 'tomcat-jdbc'],
+      postgresql: ['r2dbc-postgresql', ...JDBC_POOLS],
+      mysql: JDBC_POOLS,
     },
   },
   {

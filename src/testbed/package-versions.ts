@@ -1,7 +1,7 @@
 /** Finds the versions of the packages that a project has installed or pinned. */
 
 import { readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { isOlder } from '../model/clients/versions.ts';
 import { isRecord } from '../model/is-record.ts';
 import { nearestOf, type ProjectFiles, packageSectionIn } from './project-files.ts';
@@ -110,10 +110,27 @@ const BY_SPRING_BOOT: Readonly<Record<string, { before: string; version: string 
   'lettuce-core': [{ before: '3', version: '6.1' }],
 };
 
-export const javaPackagesIn = (files: ProjectFiles): FindPackage => {
+const CLASS_PATH_OPTION = /^(-cp|-classpath|--class-path)$/;
+
+const jarsIn = (files: ProjectFiles, words: readonly string[]): [string, Package][] =>
+  words
+    .filter((_, index) => CLASS_PATH_OPTION.test(words[index - 1] ?? ''))
+    // The command of a role is a text for the shell, and still has its quotes.
+    .flatMap((path) => path.replace(/['"]/g, '').split(delimiter))
+    .flatMap((entry) =>
+      entry.endsWith('*') ? namesIn(files.locate(dirname(entry))) : basename(entry),
+    )
+    .flatMap((jar): [string, Package][] => {
+      const [, name, version] = /^(.+?)-(\d.*)\.jar$/.exec(jar) ?? [];
+      return name && version ? [[name, { version, file: 'the class path' }]] : [];
+    });
+
+/** @param words those of the instance's command, which may have a class path */
+export const javaPackagesIn = (files: ProjectFiles, words: readonly string[]): FindPackage => {
   const pom = files.read('pom.xml').toLowerCase();
   const property = (name: string) => pom.split(`<${name}>`)[1]?.split('<')[0];
   const pins = [
+    ...jarsIn(files, words),
     ...pinsIn(files, 'pom.xml', IN_POM),
     ...['build.gradle', 'build.gradle.kts'].flatMap((file) =>
       [IN_GRADLE, BOOT_PLUGIN].flatMap((pin) => pinsIn(files, file, pin)),

@@ -50,7 +50,7 @@ class HealthyChecks {
     await until(PATIENCE, 'the start of the program', answers, this.#signal, 200);
     // Only a job shows that a worker has started.
     if (routes.has('worker')) await this.#works();
-    return (await this.#waitIn('listen', () => store.publish())).outcome;
+    return (await this.#waitIn('listen', async () => store.publish?.())).outcome;
   }
 
   async blocking(): Promise<Outcome | undefined> {

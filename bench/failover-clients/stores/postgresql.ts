@@ -1,10 +1,11 @@
 /** PostgreSQL in the checks of harm. Its writes wait in the server. */
 import type { Open } from '../../../src/model/open-together.ts';
 import type { Millis } from '../../../src/model/time.ts';
+import type { TopologyKind } from '../../../src/model/topology.ts';
 import type { Cluster } from '../../../src/servers/cluster.ts';
 import { PostgresConnection } from '../../../src/servers/kinds/postgresql/connection.ts';
 import { CREATE_TABLES } from '../tables.ts';
-import { addressOf, CONTENDER, type Store } from './store.ts';
+import { addressOf, CONTENDER, type Store, variablesFor } from './store.ts';
 
 const SERVER = 'postgres-1';
 const OWN_NAME = 'shop';
@@ -16,7 +17,11 @@ const SLOW_INSERTS = [
   'ALTER TABLE orders ADD slept text DEFAULT slept()',
 ];
 
-export const openPostgresql = async (cluster: Cluster, open: Open): Promise<Store> => {
+export const openPostgresql = async (
+  cluster: Cluster,
+  on: TopologyKind,
+  open: Open,
+): Promise<Store> => {
   const database = open(new PostgresConnection(SERVER, addressOf(cluster, SERVER)));
   const run = async (...statements: readonly string[]): Promise<void> => {
     for (const statement of statements) await database.call(statement);
@@ -26,7 +31,7 @@ export const openPostgresql = async (cluster: Cluster, open: Open): Promise<Stor
   await run(...CREATE_TABLES, ...SLOW_INSERTS);
   return {
     openRoute: async () => ({
-      servers: cluster.serversFor(CONTENDER),
+      variables: await variablesFor(on, cluster.serversFor(CONTENDER), open),
       // A lock makes the first write of each transaction wait, as a migration would. That write
       // still runs if its client has given it up, whereas the second one is never sent. So a later
       // COMMIT on the same connection leaves an order without a payment.

@@ -1,13 +1,14 @@
 /** Redis in the checks of harm. A relay holds its replies back. */
 import type { Open } from '../../../src/model/open-together.ts';
+import type { TopologyKind } from '../../../src/model/topology.ts';
 import type { Cluster } from '../../../src/servers/cluster.ts';
 import { RedisConnection } from '../../../src/servers/kinds/redis/connection.ts';
 import { SlowReplies } from './slow-replies.ts';
-import { addressOf, CONTENDER, type Store } from './store.ts';
+import { addressOf, CONTENDER, type Store, variablesFor } from './store.ts';
 
 const OWN = { user: 'shop', password: 'scratch', database: 3 };
 
-export const openRedis = async (cluster: Cluster, open: Open): Promise<Store> => {
+export const openRedis = async (cluster: Cluster, on: TopologyKind, open: Open): Promise<Store> => {
   const connections = cluster
     .withRole('independent', 'primary', 'shard', 'other-shard')
     .map(({ name }) => open(new RedisConnection(name, addressOf(cluster, name))));
@@ -17,8 +18,9 @@ export const openRedis = async (cluster: Cluster, open: Open): Promise<Store> =>
   return {
     async openRoute() {
       const replies = open(new SlowReplies());
+      const servers = await replies.inFrontOf(cluster.serversFor(CONTENDER));
       return {
-        servers: await replies.inFrontOf(cluster.serversFor(CONTENDER)),
+        variables: await variablesFor(on, servers, open),
         stall: async () => replies.hold(),
         resume: async () => replies.release(),
         delayBy: async (delay) => replies.delayBy(delay),

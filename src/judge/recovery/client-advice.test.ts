@@ -10,6 +10,7 @@ import { recogniseClient } from './recognise-client.ts';
 
 const listed = (names: readonly string[]) =>
   names.map((name) => ({ name, product: 'redis', file: 'package.json' }));
+const MYSQL2 = { library: 'Node-MySQL-2' };
 const inShort = (client?: RecognisedClient) => `${client?.name}${client?.isUncertain ? '?' : ''}`;
 
 it.each<[ClientClue, string[], string]>([
@@ -36,8 +37,22 @@ it.each<[ClientClue, string[], string]>([
 });
 
 it.each<[ClientClue, string[], string[], string]>([
-  [{}, ['node-postgres', 'knex'], [], 'knex'],
-  [{}, ['node-postgres', 'knex'], ['node-postgres'], 'node-postgres? knex?'],
+  [{}, ['node-postgres', 'knex'], [], 'Knex, unproved'],
+  [{}, ['node-postgres', 'knex'], ['knex'], 'Knex'],
+  [{}, ['psycopg', 'django'], ['django'], 'Django'],
+  [{}, ['psycopg', 'sqlalchemy'], ['sqlalchemy'], 'SQLAlchemy'],
+  [{}, ['psycopg'], ['psycopg'], 'psycopg'],
+  [MYSQL2, ['mysql2', 'knex-mysql2'], ['knex', 'knex-mysql2'], 'mysql2 with Knex'],
+  [MYSQL2, ['mysql2'], ['mysql2'], 'mysql2'],
+  [MYSQL2, ['mysql2', 'sequelize'], [], 'mysql2, unproved'],
+  [MYSQL2, ['mysql2', 'sequelize'], ['mysql2'], 'mysql2?'],
+  [{ library: 'pymysql' }, [], ['sqlalchemy', 'sqlalchemy-pymysql'], 'PyMySQL with SQLAlchemy'],
+  [{ library: 'pymysql' }, [], ['django'], 'PyMySQL, unproved'],
+  [{ library: 'libmariadb' }, ['sqlalchemy-pymysql'], ['sqlalchemy-pymysql'], 'libmariadb'],
+  [{ library: 'MySQL Connector Java' }, ['hikaricp-mysql'], [], 'Connector/J with HikariCP'],
+  [{ library: 'MySQL Connector/J' }, ['c3p0'], [], 'Connector/J'],
+  [{ library: 'MariaDB Connector/J' }, ['hikaricp-mysql'], [], 'MariaDB Connector/J'],
+  [{}, ['node-postgres', 'knex'], ['node-postgres', 'knex'], 'node-postgres? Knex?'],
   [{}, ['node-postgres'], [], ''],
   [{}, ['redis-py', 'redis-py-cluster'], [], 'redis-py-cluster'],
   [{}, ['sqlalchemy', 'sqlalchemy-asyncpg'], ['sqlalchemy-asyncpg'], ''],
@@ -168,6 +183,34 @@ it.each([
   history.during(4, serve(history, WORKS, WORKS));
   expect(await adviceIn(history)).toEqual(expected);
 });
+
+it.each([
+  ['closes each in turn', 0, 'renew-pool', 'Let the pool'],
+  ['never gives the first one up', 1, 'time-out', 'Close a connection'],
+])(
+  'tells what a pool with silent connections lacks if it %s',
+  async (_, firstClosed, need, advice) => {
+    const history = new FailoverHistory({ ...SERVICE, failover: 'frozen' });
+    const pool = Array.from({ length: 18 }, (_, index) => `pooled-${index}`);
+    const clue = { library: 'ioredis' };
+    history.during(3, (name) =>
+      history.request(name, 201, () => {
+        for (const client of pool) history.command(name, 'old', { client, clue });
+      }),
+    );
+    history.failOver('pause');
+    for (const [index, client] of pool.entries()) {
+      for (const name of BOTH) history.command(name, 'old', { client, reply: null });
+      history.during(5, (name) => history.request(name, 500));
+      for (const name of index >= firstClosed ? BOTH : []) history.close(name, 'old', client);
+    }
+    history.step('overdue');
+    expect(await history.judge()).toMatchObject({
+      advice: expect.stringContaining(advice),
+      recovery: { clientAdvice: [{ need }] },
+    });
+  },
+);
 
 it('advises no timeout if only a subscriber gets no replies', async () => {
   const history = failedOver('pause');

@@ -6,6 +6,7 @@ import { laggardsAt, laggardsIn } from '../../history/failover/laggards.ts';
 import { SUBSCRIBES, UNSUBSCRIBES } from '../../history/failover/listening.ts';
 import { isOpen, isSilent, type Laggard, symptomOf } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ClientNeed } from '../../model/clients/client-needs.ts';
 import { isInterruption } from '../../model/failovers.ts';
@@ -46,6 +47,27 @@ const staysWithSilence = (laggard: Laggard): boolean => {
     .some((command) => command.at > (from + to) / 2 || isOpen(command, laggard));
 };
 
+/** One or two closed connections may belong to another client of the same instance. */
+const FEWEST_TIMEOUTS = 3;
+
+/** Whether it gives up silent connections one after the other, and still has more of them to try. */
+const timesOutInTurn = (laggard: Laggard): boolean => {
+  const { name, record, from, to } = laggard;
+  const isOld = (connection: number): boolean =>
+    record.traffic.connectionsOf(name, 0, from).some((line) => line.connection === connection);
+  const unanswered = record.traffic
+    .sentBy(name, 0, to)
+    .filter((command) => isSilent(command, laggard) && (command.reply?.at ?? NEVER) > to);
+  const isLate = ({ at }: Exchange): boolean => at > (from + to) / 2;
+  // A command that has waited all this time shows that some timeout is missing after all.
+  if (unanswered.some((command) => !isLate(command) && isOpen(command, laggard))) return false;
+  const givenUp = unanswered.filter(
+    (command) => isOld(command.connection) && !isOpen(command, laggard),
+  );
+  const connections = new Set(givenUp.map(({ connection }) => connection));
+  return connections.size >= FEWEST_TIMEOUTS && givenUp.some(isLate);
+};
+
 export const isSubscription = ({ shape }: Exchange): boolean =>
   SUBSCRIBES.test(shape) || UNSUBSCRIBES.test(shape);
 
@@ -68,7 +90,7 @@ const needOfSubscriber = (
     ? 'watch-subscription'
     : undefined;
 
-const needOf = (laggard: Laggard): ClientNeed | undefined => {
+const needBySymptom = (laggard: Laggard): ClientNeed | undefined => {
   const symptom = symptomOf(laggard);
   const { kind, command } = symptom;
   const error = command && failoverErrorOf(command);
@@ -91,6 +113,13 @@ const needOf = (laggard: Laggard): ClientNeed | undefined => {
     default:
       return undefined;
   }
+};
+
+const needOf = (laggard: Laggard): ClientNeed | undefined => {
+  const need = needBySymptom(laggard);
+  // A pool that also opens new connections has no symptom but its checks of the old ones.
+  const mayBePool = need === undefined || need === 'time-out';
+  return mayBePool && timesOutInTurn(laggard) ? 'renew-pool' : need;
 };
 
 /** A process that is starting anew has not connected either, but its crash is the cause of that. */

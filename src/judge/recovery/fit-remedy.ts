@@ -36,6 +36,12 @@ const formsFor = (client: ClientId, project: ProjectTraits | undefined): Form[] 
   return isOutsideCode(client, project) ? ['django', 'url', 'code'] : ['django', 'code', 'url'];
 };
 
+/** The other clients with lines for Django's settings are caches. */
+const DJANGO_FILES: Partial<Record<ClientId, 'celerySettings' | 'databaseSettings'>> = {
+  celery: 'celerySettings',
+  django: 'databaseSettings',
+};
+
 /** Undefined if there is no place at which the settings would be safe. */
 const placesOf = (
   { form }: SettingsRemedy,
@@ -44,7 +50,7 @@ const placesOf = (
 ): string[] | undefined => {
   if (form === 'url') return urlPlacesOf(client, project, neighbours);
   if (form !== 'django') return [];
-  return [(client === 'celery' ? project?.celerySettings : project?.cacheSettings) ?? []].flat();
+  return [project?.[DJANGO_FILES[client] ?? 'cacheSettings'] ?? []].flat();
 };
 
 const olderVersionsOf = (

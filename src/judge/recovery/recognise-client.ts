@@ -6,13 +6,9 @@
  */
 
 import { CLIENTS, type ClientId } from '../../model/clients/clients.ts';
+import { POOLED_DRIVERS, type PooledDriver } from '../../model/clients/drivers.ts';
 import { clientsOfLayer, LAYER_IDS, LAYERS } from '../../model/clients/layers.ts';
-import {
-  type ClientClue,
-  type Dependency,
-  JDBC_DRIVER,
-  type RecognisedClient,
-} from '../../model/recovery-advice.ts';
+import type { ClientClue, Dependency, RecognisedClient } from '../../model/recovery-advice.ts';
 
 type Dependencies = readonly Dependency[];
 type IsInCode = (client: ClientId) => boolean;
@@ -58,18 +54,37 @@ const layersOf = ({ layer, library }: ClientClue, dependencies: Dependencies): C
   }));
 };
 
-const poolOf = (dependencies: Dependencies): Candidate => {
-  const evidence = `the connection calls itself "${JDBC_DRIVER}"`;
-  const listed = dependencies.find(({ name }) => name === 'hikaricp');
+const jdbcPoolOf = (
+  { name, pools: [pool] }: PooledDriver,
+  evidence: string,
+  dependencies: Dependencies,
+): Candidate => {
+  const listed = dependencies.find((dependency) => dependency.name === pool);
   if (listed)
     return candidate(
-      'hikaricp',
+      pool,
       `${evidence}, and ${listed.file} has this pool among its dependencies`,
       dependencies.length === 1,
     );
   return dependencies.length > 0
-    ? candidate(JDBC_DRIVER, evidence, true)
-    : { ...candidate('hikaricp', evidence, false), ...UNPROVED };
+    ? candidate(name, evidence, true)
+    : { ...candidate(pool, evidence, false), ...UNPROVED };
+};
+
+const poolsOn = (
+  driver: PooledDriver,
+  evidence: string,
+  dependencies: Dependencies,
+  isInCode: IsInCode,
+): Candidate[] => {
+  if (driver.isJdbc) return [jdbcPoolOf(driver, evidence, dependencies)];
+  const pools = driver.pools.filter(isInCode);
+  if (pools.length === 0) return [{ ...candidate(driver.name, evidence, true), ...UNPROVED }];
+  // A library that the benchmark lacks, such as Sequelize, may run on the same driver.
+  const isCertain = pools.length === 1 && dependencies.every(({ name }) => clientIdOf(name));
+  return pools.map((pool) =>
+    candidate(pool, `${evidence}, and your code sets up this pool`, isCertain),
+  );
 };
 
 /** The statements show only the driver, whereas our settings are those of its pool. */
@@ -89,17 +104,21 @@ const byStatements = (
 const isLayer = ({ name }: Dependency): boolean =>
   LAYER_IDS.flatMap(clientsOfLayer).some((client) => client === name);
 
+/** Unlike a driver, these are a project's client even if a package sets them up for it. */
+const FRAMEWORKS: readonly ClientId[] = ['django', 'knex', 'knex-mysql2'];
+
 const byDependencies = (dependencies: Dependencies, isInCode: IsInCode): Candidate[] => {
   const hasAsyncpg = dependencies.some(({ name }) => name === 'asyncpg');
   const possible = dependencies.filter((dependency) => {
     const id = clientIdOf(dependency.name);
     // SQLAlchemy's engine for asyncio can also run on psycopg.
     if (id === 'sqlalchemy-asyncpg' && !hasAsyncpg) return false;
-    return id === undefined || (!isLayer(dependency) && isInCode(id));
+    return id === undefined || FRAMEWORKS.includes(id) || (!isLayer(dependency) && isInCode(id));
   });
-  return possible.map(({ name, file }) =>
-    candidate(name, `it is a dependency in ${file}`, possible.length === 1),
-  );
+  return possible.map(({ name, file }) => {
+    const client = candidate(name, `it is a dependency in ${file}`, possible.length === 1);
+    return { ...client, ...(client.id && !isInCode(client.id) && UNPROVED) };
+  });
 };
 
 /**
@@ -118,8 +137,11 @@ export const recogniseClient = (
   const layers = layersOf(clue, dependencies);
   if (layers.length > 0) return layers;
   if (statements) return [byStatements(statements, dependencies, isInCode)];
-  if (library === JDBC_DRIVER) return [poolOf(dependencies)];
   if (library === undefined) return byDependencies(dependencies, isInCode);
   const nameWithVersion = version === undefined ? library : `${library} ${version}`;
-  return [candidate(library, `the connection calls itself "${nameWithVersion}"`, true)];
+  const evidence = `the connection calls itself "${nameWithVersion}"`;
+  const driver = POOLED_DRIVERS.get(library);
+  return driver
+    ? poolsOn(driver, evidence, dependencies, isInCode)
+    : [candidate(library, evidence, true)];
 };

@@ -89,12 +89,21 @@ export const withRecovery = (
   );
 };
 
+/** The usual advice on a silent server asks for a timeout, which this client has already. */
+const RENEW_POOL =
+  'Let the pool discard all its connections when one has gone silent. If it cannot do that, shorten its check of a connection, limit the lifetime of each, or keep fewer idle ones.';
+
 /** Undefined unless an instance is late, or lacks a precaution. A bug has its advice in its finding. */
 export const remedyOfRecovery = (
   recovery: JudgedRecovery | undefined,
+  { clientAdvice }: Pick<RecoveryResult, 'clientAdvice'> = {},
 ): Pick<RunResult, 'precaution' | 'advice' | 'causeUnknown'> | undefined => {
   const { precaution, advice } = recovery ?? {};
   if (advice !== undefined) return { advice };
+  const hasTimeout = clientAdvice?.every(
+    ({ need, isUntried }) => isUntried || need === 'renew-pool',
+  );
+  if (precaution === 'no-reply-timeout' && hasTimeout) return { precaution, advice: RENEW_POOL };
   return precaution && { precaution, advice: PRECAUTIONS[precaution].advice(undefined) };
 };
 

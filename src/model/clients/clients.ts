@@ -1,30 +1,14 @@
 /** The client libraries whose failovers bench/failover-clients measures. */
 
-export type ClientId =
-  | 'ioredis'
-  | 'node-redis'
-  | 'redis-py'
-  | 'go-redis'
-  | 'lettuce'
-  | 'redisson'
-  | 'bullmq'
-  | 'bull'
-  | 'celery'
-  | 'celery-results'
-  | 'rq'
-  | 'dramatiq'
-  | 'asynq'
-  | 'django-cache'
-  | 'django-redis'
-  | 'flask-caching'
-  | 'node-postgres'
-  | 'sqlalchemy'
-  | 'sqlalchemy-asyncpg'
-  | 'asyncpg'
-  | 'pgx'
-  | 'hikaricp';
+export type ClientProduct = 'redis' | 'postgresql' | 'mysql';
 
-export const CLIENTS: Record<ClientId, { title: string; product: 'redis' | 'postgresql' }> = {
+interface Client {
+  readonly title: string;
+  readonly product: ClientProduct;
+}
+
+/** A library that serves several products has an entry for each, since its settings differ. */
+export const CLIENTS = {
   ioredis: { title: 'ioredis', product: 'redis' },
   'node-redis': { title: 'node-redis', product: 'redis' },
   'redis-py': { title: 'redis-py', product: 'redis' },
@@ -47,7 +31,17 @@ export const CLIENTS: Record<ClientId, { title: string; product: 'redis' | 'post
   asyncpg: { title: 'asyncpg', product: 'postgresql' },
   pgx: { title: 'pgx', product: 'postgresql' },
   hikaricp: { title: 'HikariCP', product: 'postgresql' },
-};
+  psycopg: { title: 'psycopg', product: 'postgresql' },
+  django: { title: 'Django', product: 'postgresql' },
+  knex: { title: 'Knex', product: 'postgresql' },
+  mysql2: { title: 'mysql2', product: 'mysql' },
+  'knex-mysql2': { title: 'mysql2 with Knex', product: 'mysql' },
+  'sqlalchemy-pymysql': { title: 'PyMySQL with SQLAlchemy', product: 'mysql' },
+  'go-mysql-driver': { title: 'Go-MySQL-Driver', product: 'mysql' },
+  'hikaricp-mysql': { title: 'Connector/J with HikariCP', product: 'mysql' },
+} satisfies Record<string, Client>;
+
+export type ClientId = keyof typeof CLIENTS;
 
 /** `single` is a server without a replica. */
-export type Setup = 'managed' | 'sentinel' | 'cluster' | 'postgresql' | 'single';
+export type Setup = 'managed' | 'sentinel' | 'cluster' | 'postgresql' | 'mysql' | 'single';

@@ -89,14 +89,17 @@ const entryFor = ({ client, setup }: RemedyQuestion): MeasuredClient | undefined
     (entry) => entry.client === client && entry.setup === setup,
   );
 
+/** Most programs of the benchmark have neither a subscription nor a large pool. */
+const SELDOM_MEASURED: readonly ClientNeed[] = ['watch-subscription', 'renew-pool'];
+
 /** All settings that would help, in any form. The safest of each form comes first. */
 export const settingsFor = (question: RemedyQuestion): SettingsRemedy[] => {
   const { failover, need } = question;
   const entry = entryFor(question);
   if (entry === undefined) return [];
-  // Most programs of the benchmark have no subscription. And where our defaults were not stuck,
-  // the user's client differs by its age or its options, so only an explicit setting can help.
-  const mustMeetNeed = need === 'watch-subscription' || entry.failovers[failover] !== 'settings';
+  // Where our defaults were not stuck, the user's client differs by its age or its options, so only
+  // an explicit setting can help.
+  const mustMeetNeed = SELDOM_MEASURED.includes(need) || entry.failovers[failover] !== 'settings';
   return entry.settings.flatMap(({ recovers, meets, ...settings }) =>
     recovers.includes(failover) && (!mustMeetNeed || meets.includes(need))
       ? { kind: 'settings', version: entry.version, ...settings }
@@ -109,7 +112,7 @@ export const remedyWithoutSettings = (question: RemedyQuestion): Remedy => {
   const entry = entryFor(question);
   const kind = entry?.failovers[question.failover];
   const isKnown = kind === 'defaults-recover' || kind === 'none-helps';
-  return entry && isKnown && question.need !== 'watch-subscription'
+  return entry && isKnown && !SELDOM_MEASURED.includes(question.need)
     ? { kind, version: entry.version }
     : { kind: 'unmeasured' };
 };

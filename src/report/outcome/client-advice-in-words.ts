@@ -70,8 +70,11 @@ const settingsParagraphOf = (
 ): AdviceParagraph => {
   const { since = {} } = settings;
   const isCertain = alike.some(({ client }) => !client?.isUncertain);
-  // The crash may come from the user's own code, which no setting mends.
-  const needs = needsInWords(alike.filter(({ need }) => !isCertain || need === 'stay-up'));
+  // The crash may come from the user's own code, which no setting mends. And a user who has set a
+  // timeout must learn why that was not enough.
+  const needs = needsInWords(
+    alike.filter(({ need }) => !isCertain || need === 'stay-up' || need === 'renew-pool'),
+  );
   const what = settings.form === 'url' ? 'parameters' : 'lines';
   const sentences = [
     needs,
@@ -127,13 +130,29 @@ const paragraphOf = (
   }
 };
 
+const linesOf = ({ remedy }: RecoveryAdvice): readonly string[] =>
+  remedy.kind === 'settings' ? remedy.lines : [];
+
+/**
+ * A client's lines for a frozen server may begin with those for a demoted one. A user who needs both
+ * gets only the longer ones, and so pastes nothing twice.
+ */
+const withFullestSettings = (ofClient: readonly AdviceOnFailover[]): AdviceOnFailover[] =>
+  ofClient.map((advice) => {
+    const own = linesOf(advice);
+    const extendsOwn = (lines: readonly string[]): boolean =>
+      own.length > 0 && lines.length > own.length && own.every((line, at) => line === lines[at]);
+    const fuller = ofClient.find((other) => extendsOwn(linesOf(other)));
+    return fuller ? { ...advice, remedy: fuller.remedy } : advice;
+  });
+
 const clientParagraphsOf = (runs: readonly RunResult[]): AdviceParagraph[] => {
   const advice = recoveriesIn(runs).flatMap((recovery) =>
     (recovery.clientAdvice ?? []).map((entry) => ({ ...entry, when: failoverInWords(recovery) })),
   );
   return [...grouped(advice, ({ client }) => client?.name).values()].flatMap((ofClient) => {
     const { client } = ofClient.find((entry) => !entry.client?.isUncertain) ?? ofClient[0];
-    const byRemedy = grouped(ofClient, ({ remedy }) => JSON.stringify(remedy));
+    const byRemedy = grouped(withFullestSettings(ofClient), ({ remedy }) => JSON.stringify(remedy));
     return [...byRemedy.values()]
       .map(paragraphOf)
       .map((paragraph, at) =>

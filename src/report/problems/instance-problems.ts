@@ -18,10 +18,11 @@ import { type Names, problemOfTroubles } from './trouble-problem.ts';
 
 export const KINDS_OF_INSTANCES: readonly TroubleKind[] = ['stuck', 'late', 'slow'];
 
-/** A client that lacks any of the first three needs the same change: it must drop the connection. */
+/** A client that lacks any of the first four needs the same change: it must drop the connection. */
 const LACKS = {
   'leave-read-only': 'connection',
   'time-out': 'connection',
+  'renew-pool': 'connection',
   'watch-subscription': 'connection',
   reconnect: 'reconnect',
   'stay-up': 'stay-up',

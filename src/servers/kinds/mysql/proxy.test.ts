@@ -10,7 +10,7 @@ const packet = (sequence: number, ...parts: (string | number[])[]) => {
   return Buffer.concat([Buffer.from([body.length, 0, 0, sequence]), body]);
 };
 
-const connection = (flags = [0x00, 0x02]) => {
+const connection = (flags = [0x00, 0x02], attributes = '') => {
   const seen = { queries: [] as Query[], replies: [] as Reply[], sent: [] as Buffer[] };
   const context: ConnectionContext = {
     by: 'c1',
@@ -21,7 +21,7 @@ const connection = (flags = [0x00, 0x02]) => {
     toClient: (_, reply) => reply && seen.replies.push(reply),
   };
   const protocol = mysqlProtocol(context, clockFrom('0'), new MysqlTls());
-  protocol.fromClient(packet(1, flags, [0, 0], 'app'));
+  protocol.fromClient(packet(1, flags, [0, 0], 'app', attributes));
   protocol.fromServer(packet(2, [0, 0, 0, 2, 0]));
   return { protocol, ...seen };
 };
@@ -37,6 +37,21 @@ it.each([
   expect(describeMysql(`UPDATE \`cards\` SET number = ${value}`).sql).toBe(
     'UPDATE cards SET number = ?',
   );
+});
+
+it.each([
+  [
+    '\x0c_client_name\x07pymysql\x0f_client_version\x051.1.0\x04user\x03ann',
+    { library: 'pymysql', version: '1.1.0' },
+  ],
+  ['\x0c_client_name\x11MySQL Connector/J', { library: 'MySQL Connector/J' }],
+  ['\x0c_client_name\x07pym', undefined],
+  ['\x0c_client_name\x02\x1b[', undefined],
+  ['', undefined],
+])('reads the client library from the attributes %j of a login', (attributes, clue) => {
+  const { protocol, queries } = connection(undefined, attributes);
+  protocol.fromClient(packet(0, [3], `select '${attributes}'`));
+  expect(queries.map(({ client }) => client)).toEqual([clue, undefined]);
 });
 
 it('knows a greeting', () => {

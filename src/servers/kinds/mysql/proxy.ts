@@ -34,6 +34,7 @@ import {
   withComments,
 } from '../postgresql/proxy/statement.ts';
 import { MessageBuffer } from '../postgresql/proxy/wire.ts';
+import { clientClueIn } from './client-clue.ts';
 import { CertificateProof } from './proxy-certificate-proof.ts';
 import { Outcome } from './proxy-outcome.ts';
 import {
@@ -246,7 +247,13 @@ class MysqlProtocol implements Protocol {
     const content = form === 'results' ? this.#context.answers?.begin() : undefined;
     const outcome = new Outcome(statement, command !== QUERY, content);
     this.#queue.push({ id, statement, response, outcome, preparing });
-    this.#context.toServer(packet, { id, topic: topicOf(statement.kind), ...recordOf(statement) });
+    const client = command === undefined ? clientClueIn(packet) : undefined;
+    this.#context.toServer(packet, {
+      id,
+      topic: topicOf(statement.kind),
+      ...recordOf(statement),
+      ...(client && { client }),
+    });
   }
 
   /** A packet that runs no SQL is recorded only by a name, such as `prepare`. */
