@@ -33,6 +33,7 @@ import { stepContenderClock } from './step-contender-clock.ts';
 import { stopContender } from './stop-contender.ts';
 import { terminateContender } from './terminate-contender.ts';
 import { throttle } from './throttle.ts';
+import { vanish } from './vanish.ts';
 
 export const FAULTS: readonly Fault[] = [
   // contenders' links to nodes
@@ -48,6 +49,7 @@ export const FAULTS: readonly Fault[] = [
   // nodes
   killFault,
   pauseFault,
+  vanish,
   isolate,
   throttle,
   slowDisk,

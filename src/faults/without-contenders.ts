@@ -28,6 +28,7 @@ const NO_CONTENDERS: ContenderControl = {
   restart: throwNoContenders,
   block: throwNoContenders,
   wall: throwNoContenders,
+  setVanished: throwNoContenders,
   setClock: throwNoContenders,
   checkClock: throwNoContenders,
 };

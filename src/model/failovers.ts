@@ -13,6 +13,7 @@ export const FAILOVERS = {
   demoted: 'the primary is demoted',
   frozen: 'the primary freezes',
   'frozen-with-sentinel': 'a sentinel freezes with it',
+  vanished: 'the primary vanishes',
   'sentinels-restart': 'all sentinels restart',
   'subscription-killed': "a subscription's node dies",
   planned: 'the failover is planned',

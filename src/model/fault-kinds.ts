@@ -89,6 +89,13 @@ const EFFECTS = {
   'hold-replies': { holdsReplies: true },
   kill: { silencesNode: 'went down', stopsNode: true, losesKeys: true, deposesPrimary: true },
   pause: { silencesNode: 'froze', stopsNode: true, deposesPrimary: true, stallsHolder: true },
+  vanish: {
+    silencesNode: 'vanished',
+    stopsNode: true,
+    deposesPrimary: true,
+    stallsHolder: true,
+    losesQueries: true,
+  },
   isolate: { silencesNode: 'lost all connections', deposesPrimary: true },
   throttle: {},
   'slow-disk': {},

@@ -29,6 +29,7 @@ const KINDS_OF_ONE_SERVER: readonly FailoverId[] = [
   'slow-election',
   'demoted',
   'frozen',
+  'vanished',
   'planned',
   'twice',
   ...INTERRUPTION_IDS,

@@ -133,9 +133,10 @@ export interface Trap {
  * What the proxy does with the connections to a server.
  * - `closed`: it closes them, and refuses new ones.
  * - `silent`: it ends them for the server, and leaves the clients waiting. New ones work.
+ * - `vanished`: it silences them, and drops every packet on them and on new ones.
  * - `open`: it accepts connections again, and closes the silent ones.
  */
-export type ConnectionState = 'closed' | 'silent' | 'open';
+export type ConnectionState = 'closed' | 'silent' | 'vanished' | 'open';
 
 export interface ConnectionChange {
   /** How many connections were closed or silenced. */

@@ -8,6 +8,9 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '../model/topology.ts';
 import type { TlsWatch } from './links/tls-watch.ts';
+import { ownDropper } from './runtime/vanish/dropper.ts';
+import { Hop } from './runtime/vanish/vanished-addresses.ts';
+import { VanishingPort } from './runtime/vanish/vanishing-port.ts';
 
 const LOCALHOST = '127.0.0.1';
 
@@ -24,6 +27,8 @@ export interface ServerConnection {
 export interface ForwarderOptions {
   /** Connects a new client to a server. If this fails, the client's connection is closed. */
   readonly connect: () => Promise<ServerConnection>;
+  /** The address to which `connect` would lead now. The forwarder vanishes when that does. */
+  readonly target?: () => Promise<Address>;
   /**
    * Called for each connection, with the address to which its client has connected. It returns a
    * function that rewrites the server's data.
@@ -39,6 +44,7 @@ export class Forwarder implements AsyncDisposable {
   readonly #options: ForwarderOptions;
   readonly #listener: Server;
   readonly #openSockets = new Set<Socket>();
+  #hop: Hop | undefined;
 
   constructor(options: ForwarderOptions) {
     this.#options = options;
@@ -84,13 +90,23 @@ export class Forwarder implements AsyncDisposable {
 
   /** Starts to listen, by default on a free port, and returns the address. */
   async listening({ host, port }: Address = { host: LOCALHOST, port: 0 }): Promise<Address> {
+    const packets = new VanishingPort(this.#listener, ownDropper);
     this.#listener.listen(port, host);
     await once(this.#listener, 'listening');
-    const address = this.#listener.address();
-    return { host, port: typeof address === 'object' && address ? address.port : 0 };
+    const bound = this.#listener.address();
+    const address = { host, port: typeof bound === 'object' && bound ? bound.port : 0 };
+    await this.vanishWithTarget(address, packets);
+    return address;
+  }
+
+  protected async vanishWithTarget(address: Address, port: VanishingPort): Promise<void> {
+    const { target } = this.#options;
+    this.#hop = target && new Hop({ address, target, port });
+    await this.#hop?.follow();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#hop?.[Symbol.dispose]();
     this.#listener.close();
     for (const socket of this.#openSockets) socket.destroy();
   }

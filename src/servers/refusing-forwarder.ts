@@ -56,6 +56,7 @@ class RefusingForwarder extends Forwarder {
     this.#listener = listener;
     openForwarders.add(this);
     await this.followTarget();
+    await this.vanishWithTarget(listener.address, listener.packets);
     return listener.address;
   }
 

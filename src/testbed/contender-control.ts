@@ -4,6 +4,7 @@ import type { ClientTraffic } from '../model/client-traffic.ts';
 import type { ReportedTraits } from '../model/custom-lock.ts';
 import type { Cancellable, GateName } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
+import type { Address } from '../model/topology.ts';
 
 import type { FirstProcess } from './first-process.ts';
 
@@ -79,6 +80,11 @@ export interface ContenderControl {
    * service.
    */
   traits?(contender: string): Promise<ReportedTraits>;
+  /**
+   * Lets the forwarders and relays that lead to these addresses of the proxy vanish, or return.
+   * @throws Error if one of them cannot drop its packets
+   */
+  setVanished(addresses: readonly Address[], hasVanished: boolean): Promise<void>;
   /** Reads its wall clock. */
   wall(contender: string): Promise<Millis>;
   /**

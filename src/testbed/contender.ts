@@ -121,6 +121,7 @@ export class Contender {
       case 'traits':
       case 'cancelled':
       case 'program':
+      case 'followed':
       case 'looked':
         this.#replies.get(message.id)?.(message);
         this.#replies.delete(message.id);

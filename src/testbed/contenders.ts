@@ -21,10 +21,12 @@ import {
   type Nanos,
   nanosToMillis,
 } from '../model/time.ts';
+import type { Address } from '../model/topology.ts';
 import type { Refusal } from '../servers/refusing-forwarder.ts';
 import type { InstanceContainer } from '../servers/runtime/application.ts';
 import { connectionsOfGroups } from '../servers/runtime/connections.ts';
 import { processTable } from '../servers/runtime/process-table.ts';
+import { reportVanished } from '../servers/runtime/vanish/vanished-addresses.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contender } from './contender.ts';
 import { ContenderClocks } from './contender-clocks.ts';
@@ -118,6 +120,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   /** Counts a program's connections and queries. testbed.ts sets it once the proxies listen. */
   trafficOf: ((name: string) => Promise<ClientTraffic>) | undefined;
   #refusals: readonly Refusal[] | undefined;
+  #vanished: readonly Address[] = [];
 
   constructor(options: ContendersOptions) {
     this.#options = options;
@@ -208,6 +211,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
       signal.throwIfAborted();
       if (this.#refusals) member.tell({ type: 'refusals', refusals: this.#refusals });
+      // Even an empty list is sent, since its process may remember that of an earlier run.
+      void this.#tellVanished(member);
       member.tell(this.#withOwnClock(assignment));
       await within(START_SLOT_LIMIT, what, member.ready, signal).catch(() => {});
     }
@@ -237,6 +242,23 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   setRefusals(refusals: readonly Refusal[]): void {
     this.#refusals = refusals;
     for (const member of this.#incarnations) member.tell({ type: 'refusals', refusals });
+  }
+
+  #tellVanished(member: Contender) {
+    return member.ask((id) => ({ type: 'vanished', id, addresses: this.#vanished }));
+  }
+
+  async setVanished(addresses: readonly Address[], hasVanished: boolean): Promise<void> {
+    const others = this.#vanished.filter((address) => !addresses.includes(address));
+    this.#vanished = hasVanished ? [...others, ...addresses] : others;
+    const follow = async (member: Contender): Promise<void> => {
+      const answer = this.#tellVanished(member);
+      const reply = member.host.isStopped ? undefined : await answer;
+      if (reply?.type === 'followed' && reply.failure) throw new InfrastructureError(reply.failure);
+    };
+    // The forwarders and relays of containers belong to this process.
+    const following = [reportVanished(this, this.#vanished), ...this.#incarnations.map(follow)];
+    await within(REPLY_LIMIT, 'the forwarders following their server', Promise.all(following));
   }
 
   recover(): void {
@@ -534,6 +556,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#incarnations.map((member) => member.kill()));
+    void reportVanished(this, []).catch(() => {}); // its relays may be gone already
     await this.#supervisor?.[Symbol.asyncDispose]();
     if (!this.#options.pool) await this.#pool[Symbol.asyncDispose]();
     this.#clocks?.[Symbol.dispose]();

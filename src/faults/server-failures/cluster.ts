@@ -28,7 +28,7 @@ const onEachUsedShard = ({ steps }: Failover): Failover => ({
   ),
 });
 
-const { killed, frozen, planned, twice } = COMMON_FAILOVERS;
+const { killed, frozen, vanished, planned, twice } = COMMON_FAILOVERS;
 
 export const CLUSTER_FAILOVERS: Failovers = {
   killed: onEachUsedShard(killed),
@@ -38,6 +38,7 @@ export const CLUSTER_FAILOVERS: Failovers = {
   ),
   frozen: onEachUsedShard(frozen),
   'frozen-with-sentinel': NO_SENTINELS,
+  vanished: onEachUsedShard(vanished),
   'sentinels-restart': NO_SENTINELS,
   'subscription-killed': {
     servers: PATIENT_SERVERS,

@@ -12,6 +12,7 @@ import {
   inject,
   KILL_PRIMARY,
   promotion,
+  VANISH_PRIMARY,
 } from './steps.ts';
 
 /**
@@ -49,6 +50,7 @@ const CALM_BETWEEN_FAILOVERS: Millis = 5_000;
 export const COMMON_FAILOVERS = {
   killed: { steps: [inject('kill', KILL_PRIMARY), promotion()] },
   frozen: { steps: [inject('freeze', FREEZE_PRIMARY), promotion()] },
+  vanished: { steps: [inject('vanish', VANISH_PRIMARY), promotion()] },
   planned: { steps: [inject('handover', HAND_OVER), promotion(), demotion()] },
   twice: {
     steps: [

@@ -11,6 +11,7 @@ import {
   inject,
   KILL_PRIMARY,
   promotion,
+  VANISH_PRIMARY,
 } from './steps.ts';
 
 const USUAL_GAP: Millis = 2_000;
@@ -32,5 +33,6 @@ export const POSTGRESQL_FAILOVERS: Failovers = {
     heal('return', 'stop'),
   ),
   frozen: promotedAfter(USUAL_GAP, inject('freeze', FREEZE_PRIMARY)),
+  vanished: promotedAfter(USUAL_GAP, inject('vanish', VANISH_PRIMARY)),
   twice: impossible('PostgreSQL has only one standby here'),
 };

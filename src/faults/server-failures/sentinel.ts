@@ -23,7 +23,7 @@ const deaths = SENTINEL_NAMES.map((name, index) => {
   return index === 0 ? death : delayed(BETWEEN_DEATHS, death);
 });
 
-const { killed, frozen, planned, twice } = COMMON_FAILOVERS;
+const { killed, frozen, vanished, planned, twice } = COMMON_FAILOVERS;
 
 export const SENTINEL_FAILOVERS: Failovers = {
   killed: { ...killed, servers: PATIENT_SERVERS },
@@ -39,6 +39,7 @@ export const SENTINEL_FAILOVERS: Failovers = {
       promotion(),
     ],
   },
+  vanished: { ...vanished, servers: PATIENT_SERVERS },
   'sentinels-restart': {
     servers: PATIENT_SERVERS,
     steps: [

@@ -10,6 +10,7 @@ const AT_ONCE = { when: { on: 'previous' }, limit: STEP_LIMIT } as const;
 
 export const KILL_PRIMARY = { kind: 'kill', nodes: 'primary' } as const satisfies FaultSpec;
 export const FREEZE_PRIMARY = { kind: 'pause', nodes: 'primary' } as const satisfies FaultSpec;
+export const VANISH_PRIMARY = { kind: 'vanish', nodes: 'primary' } as const satisfies FaultSpec;
 export const HAND_OVER = { kind: 'planned-failover' } as const satisfies FaultSpec;
 
 export const inject = (name: string, fault: FaultSpec): Step => ({

@@ -51,7 +51,7 @@ export class Listening {
       this.#blockingReads.delete(event.connection);
     }
     if (event.type === 'reply') this.#seeReply(event);
-    if (event.type !== 'fault' || event.fault !== 'pause') return;
+    if (event.type !== 'fault' || !['pause', 'vanish'].includes(event.fault)) return;
     for (const node of event.targets) {
       if (event.phase === 'inject') this.#frozenNodes.add(node);
       if (event.phase === 'healed') this.#frozenNodes.delete(node);

@@ -153,8 +153,9 @@ export const remarksOn = (
   record: FailoverRecord,
 ): string[] => {
   const openCount = record.loads.filter(({ isCutOff }) => isCutOff).length;
+  // A query to a vanished host is a burst too, but it gets no reply.
   const isUnreadable = record.traffic.all.some(
-    ({ node, topic }) => topic === 'burst' && record.begin.nodes.includes(node),
+    ({ node, topic, reply }) => topic === 'burst' && reply && record.begin.nodes.includes(node),
   );
   const unjudged = [...new Set(record.begin.contenders.map(processOf))]
     .filter((name) => record.wasConnected(name) && !record.comebacks.has(name))

@@ -15,7 +15,9 @@ import { STEADY_WORK } from '../../model/tolerances.ts';
 import { partInWords, stoppedPartsInWords, stoppedPartsOf } from './parts-in-words.ts';
 
 const nodeInWords = (node: string, { record, frozenNodes }: Laggard): string => {
-  if (frozenNodes.includes(node)) return `the frozen ${node}`;
+  if (frozenNodes.includes(node)) {
+    return `the ${record.begin.failover === 'vanished' ? 'vanished' : 'frozen'} ${node}`;
+  }
   if (record.servers.newPrimaries.includes(node)) return `the new primary ${node}`;
   return record.servers.formerPrimaries.includes(node)
     ? `the former primary ${node}`

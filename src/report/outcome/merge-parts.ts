@@ -197,7 +197,7 @@ const leastTimeOf = ({ timeNeeded, timeLimit = 0 }: TestFacts): number =>
   timeNeeded?.millis ?? timeLimit;
 
 /** The parts of earlier releases list no `ofAllParts`, and always shared these kinds. */
-const FORMER_FAILOVERS = FAILOVER_IDS.filter((id) => !isInterruption(id));
+const FORMER_FAILOVERS = FAILOVER_IDS.filter((id) => !isInterruption(id) && id !== 'vanished');
 
 /** Each part plays its share of the failovers. One that was left to no part counts as unfinished. */
 const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFacts => {

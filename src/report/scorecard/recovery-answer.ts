@@ -143,7 +143,7 @@ const gapsOf = (
 };
 
 const NO_PACKET_LOSS =
-  'whether each instance works again if the host of the primary vanishes (the test drops no packets, so a new connection never times out, and TCP keepalives are answered)';
+  'whether each instance works again if the host of the primary vanishes (a silent server still answers new connections and TCP keepalives; --only vanished drops the packets of a primary that has a replica)';
 
 const RARE_HEARTBEAT =
   "whether a service stays healthy in Consul's catalog, if its heartbeat comes less often than every 5 s (state its period with --once-per)";
@@ -151,6 +151,7 @@ const RARE_HEARTBEAT =
 const isOnConsul = ({ result }: ScoredRun): boolean => result.topology.startsWith('consul');
 const failoverOf = (row: Answer) => recoveryOf(row)?.failover;
 const hasPromotion = (row: Answer): boolean => !isInterruption(failoverOf(row));
+const hasVanished = (row: Answer): boolean => failoverOf(row) === 'vanished';
 const hasSilence = (row: Answer): boolean =>
   ['frozen', 'leader-frozen', 'silent'].includes(failoverOf(row) ?? '');
 
@@ -230,7 +231,9 @@ export const recoveryAnswerOf = (
   const gaps: Gap[] = [
     ...gapsOf([...unplayed, ...facts.untried], rows.length === 0, allRuns),
     ...gapsOfStream(facts.recorded).map((text) => ({ text })),
-    ...(rows.some(hasSilence) ? [{ text: NO_PACKET_LOSS, isUsual: true }] : []),
+    ...(rows.some(hasSilence) && !rows.some(hasVanished)
+      ? [{ text: NO_PACKET_LOSS, isUsual: true }]
+      : []),
     ...(rows.length > 0 && runs.some(isOnConsul) ? [{ text: RARE_HEARTBEAT }] : []),
   ];
   return {

@@ -89,6 +89,7 @@ class Channel implements ContenderControl {
   restart = notHere;
   block = notHere;
   wall = notHere;
+  setVanished = notHere;
   setClock = notHere;
   checkClock = notHere;
 }

@@ -68,6 +68,10 @@ export const preloadPath = (architecture: string): string =>
 export const guardPath = (architecture: string): string =>
   join(packageRoot(), 'native', `guard-${architecture}`);
 
+/** The path of the program of native/drop-packets.c, for `amd64` or `arm64`. */
+export const dropPacketsPath = (architecture: string): string =>
+  join(packageRoot(), 'native', `drop-packets-${architecture}`);
+
 /** A template of `redlock-chaos init`. */
 export const starterFile = (language: string, file: string): string =>
   join(packageRoot(), 'starters', language, file);

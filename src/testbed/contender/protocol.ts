@@ -75,6 +75,8 @@ export type RunMessage =
   | { readonly type: 'recover' }
   /** Says which forwarders must refuse connections. */
   | { readonly type: 'refusals'; readonly refusals: readonly Refusal[] }
+  /** Names the proxy's addresses that drop all packets; answered by `followed` with the same id. */
+  | { readonly type: 'vanished'; readonly id: number; readonly addresses: readonly Address[] }
   /** Blocks the event loop for so long. */
   | { readonly type: 'block'; readonly for: Millis }
   /** Reads the wall clock; answered by `wall` with the same id. */
@@ -113,6 +115,8 @@ export type FromContender =
   /** `found`: there was something to cancel. */
   | { readonly type: 'cancelled'; readonly id: number; readonly found: boolean }
   | { readonly type: 'program'; readonly id: number; readonly pid: number | undefined }
+  /** `failure`: why one of its forwarders cannot drop packets. */
+  | { readonly type: 'followed'; readonly id: number; readonly failure: string | undefined }
   | { readonly type: 'looked'; readonly id: number }
   /** `on`: the kinds of servers that the module asks for, such as `etcd`. */
   | { readonly type: 'described'; readonly on?: readonly string[] }

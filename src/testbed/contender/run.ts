@@ -4,10 +4,12 @@
  * signals that the contender's loops wait for.
  */
 
+import { messageOf } from '../../model/errors.ts';
 import type { Body } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
 import { clockFrom, type Millis, millisToNanos } from '../../model/time.ts';
 import { applyRefusals } from '../../servers/refusing-forwarder.ts';
+import { reportVanished } from '../../servers/runtime/vanish/vanished-addresses.ts';
 import type { ProgramHost } from '../drivers/contender-context.ts';
 import type { Asker } from './asker.ts';
 import type { FromContender, RunMessage } from './protocol.ts';
@@ -109,6 +111,11 @@ export class Run {
           id,
           found: this.#asker(message.asker)?.cancel(message.operation) ?? false,
         };
+      case 'vanished': {
+        // All contenders of this process are in one run, so the latest list holds for them all.
+        const following = reportVanished(process, message.addresses);
+        return { type: 'followed', id, failure: await following.then(() => undefined, messageOf) };
+      }
       case 'wall':
         return { type: 'wall', id, wall: this.wall() };
       case 'traits':

@@ -76,7 +76,10 @@ export const openHostNames = async (
   try {
     for (const [index, { port, link }] of servers.entries()) {
       const forwarder = open(
-        new Forwarder({ connect: async () => ({ socket: connect(link.port, link.host) }) }),
+        new Forwarder({
+          target: async () => link,
+          connect: async () => ({ socket: connect(link.port, link.host) }),
+        }),
       );
       await forwarder.listening({ host: network.address(index + 1), port });
     }

@@ -15,6 +15,7 @@ import type { TopologyKind } from '../../../model/topology.ts';
 import { appServersOf } from '../../../testbed/app-servers.ts';
 import { sharesLinks, type UsersServers } from '../../../testbed/users-servers.ts';
 import type { RunFlags } from '../../run-flags.ts';
+import { withObstaclesToVanishing, withoutUnnamedVanishing } from './vanishing-hosts.ts';
 
 const KINDS_ON_REQUEST: readonly FailoverId[] = ['silent', 'long-outage'];
 const ON_REQUEST = 'that takes long; add --only recovery or --require recovery';
@@ -49,7 +50,7 @@ export const chooseFailovers = (
   const isOnItsOwnLinks = (listed: ListedFailover): boolean =>
     !sharesLinks(usersServers) ||
     (listed.server !== undefined && serverOf(listed)?.getsOnlyFailovers === true);
-  const all = failoversOf(servers, outage).map((listed) =>
+  const all = withObstaclesToVanishing(failoversOf(servers, outage)).map((listed) =>
     isPlayed(listed) && !isOnItsOwnLinks(listed) ? { ...listed, whyNot: PAST_THE_PROXY } : listed,
   );
   const failsOverOnRequest = (listed: ListedFailover): boolean =>
@@ -69,7 +70,7 @@ export const chooseFailovers = (
     const isOnRequest = KINDS_ON_REQUEST.includes(listed.failover) || failsOverOnRequest(listed);
     return isPlayed(listed) && isOnRequest && !isAskedFor ? ON_REQUEST : undefined;
   };
-  const failovers = all.map((listed) => {
+  const failovers = withoutUnnamedVanishing(all, { namedKinds }).map((listed) => {
     const whyNot = whyOmitted(listed);
     return whyNot === undefined ? listed : { ...listed, whyNot };
   });

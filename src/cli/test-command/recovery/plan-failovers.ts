@@ -25,6 +25,7 @@ const RISKY_FAILOVERS: readonly FailoverId[] = [
   'demoted',
   'frozen',
   'frozen-with-sentinel',
+  'vanished',
   'leader-frozen',
   'quorum-lost',
   'silent',
@@ -36,6 +37,8 @@ const SLOW_FAILOVERS: readonly FailoverId[] = [
   'twice',
   'closed',
 ];
+/** `--shard` deals these out after all others, in this order. */
+const LAST_KINDS: readonly FailoverId[] = ['long-outage', 'vanished'];
 
 interface FailoverPlan {
   readonly id: FailoverName;
@@ -90,7 +93,8 @@ export const planFailovers = (
     (kinds, comesLast) => withFirst(kinds, (listed) => !comesLast(listed)),
     withFirst(all, isSlow),
   );
-  const ofShard = withFirst(ordered, (listed) => !isLong(listed))
+  const ofShard = ordered
+    .sort((one, other) => LAST_KINDS.indexOf(one.failover) - LAST_KINDS.indexOf(other.failover))
     .flatMap((listed) => ('whyNot' in listed ? [] : listed))
     .filter((_, position) => position % total === index - 1);
   return withFirst(ofShard, isRisky).map((failover) => {

@@ -8,6 +8,8 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '../../../model/topology.ts';
+import { ownDropper } from '../../runtime/vanish/dropper.ts';
+import { VanishingPort } from '../../runtime/vanish/vanishing-port.ts';
 
 /**
  * The range of ports to choose from. It lies below the ports of outgoing connections, one of which
@@ -18,6 +20,7 @@ const MAX_ATTEMPTS = 100;
 
 export class Listener {
   readonly address: Address;
+  readonly packets: VanishingPort;
   readonly #server: Server;
   /**
    * Each listener first binds the UDP port of the same number. That reserves the number against the
@@ -28,6 +31,7 @@ export class Listener {
   private constructor(server: Server, address: Address) {
     this.#server = server;
     this.address = address;
+    this.packets = new VanishingPort(server, ownDropper);
   }
 
   /** Listens on a random free port of `host`. */

@@ -406,6 +406,24 @@ export class ProxiedConnection {
     this.#sockets.server.destroy();
   }
 
+  isOf(client: Socket): boolean {
+    return client === this.#tcpSockets.client;
+  }
+
+  /** The packets of this query were dropped, so only its size is known. */
+  recordLostQuery(byteCount: number): void {
+    this.silence();
+    this.#bursts.fromClient(Buffer.alloc(byteCount));
+    this.#log.flush();
+  }
+
+  /** The client has given the connection up, and the packet that said so was dropped. */
+  recordLostClose(): void {
+    this.silence();
+    this.#recordClosed();
+    this.#log.flush();
+  }
+
   /** Closes both sockets, and drops what is held back. */
   close(): void {
     this.#recordClosed();

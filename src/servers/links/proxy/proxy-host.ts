@@ -218,18 +218,30 @@ class ProxyHost implements ProxyCalls {
     const listeners = this.#listeners.flatMap(({ node, listener }) =>
       nodes.includes(node) ? listener : [],
     );
-    for (const listener of listeners) {
-      if (state === 'closed') listener.refuse();
-      if (state === 'open') await listener.accept();
-    }
+    for (const listener of listeners) await this.#switchListener(listener, state);
     const connections = [...this.#connections].filter(
       ({ name, isSilent }) => nodes.includes(name.node) && (state !== 'open' || isSilent),
     );
     for (const connection of connections) {
-      if (state === 'silent') connection.silence();
+      if (state === 'silent' || state === 'vanished') connection.silence();
       else connection.close();
     }
     return { count: connections.length, addresses: listeners.map(({ address }) => address) };
+  }
+
+  async #switchListener(listener: Listener, state: ConnectionState): Promise<void> {
+    const connectionOf = (client: Socket) => [...this.#connections].find((one) => one.isOf(client));
+    if (state === 'closed') listener.refuse();
+    if (state === 'vanished') {
+      listener.packets.vanish({
+        onLostData: (client, byteCount) => connectionOf(client)?.recordLostQuery(byteCount),
+        onGivenUp: (client) => connectionOf(client)?.recordLostClose(),
+      });
+    }
+    if (state === 'open') {
+      listener.packets.reappear();
+      await listener.accept();
+    }
   }
 
   async silenceJobFetches(nodes: readonly string[], pollers: readonly Poller[]): Promise<number> {

@@ -8,17 +8,20 @@
  */
 
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import type { Address } from '../../../model/topology.ts';
+import { readTcpTables } from '../vanish/client-sockets.ts';
+import { VanishingPort } from '../vanish/vanishing-port.ts';
 import { listeningPortsIn } from './listening-ports.ts';
 import type { FromRelay, ToRelay } from './messages.ts';
 import { Tunnel } from './tunnel.ts';
 
 /** We poll, since no event tells that another process has begun to listen. */
 const POLL_INTERVAL = 50;
+const DROPPER = '/tmp/drop-packets';
 
 /** The relay gives its connections odd numbers, and the other end of the tunnel even ones. */
 let lastConnection = -1;
@@ -26,6 +29,7 @@ let relayPorts: readonly number[] = [];
 /** Where the instance serves. Undefined while that is being looked for. */
 let target: Address | undefined;
 let isLooking = false;
+const vanishingPorts: VanishingPort[] = [];
 
 const listen = async (addresses: readonly Address[]): Promise<void> => {
   relayPorts = addresses.map(({ port }) => port);
@@ -35,6 +39,7 @@ const listen = async (addresses: readonly Address[]): Promise<void> => {
       tunnel.tell({ type: 'accepted', connection: lastConnection, index });
       tunnel.join(lastConnection, socket);
     });
+    vanishingPorts[index] = new VanishingPort(server, () => DROPPER);
     return once(server.listen(address), 'listening');
   });
   await Promise.all(listening).then(
@@ -50,16 +55,8 @@ const accepts = async (address: Address): Promise<boolean> => {
     .finally(() => socket.destroy());
 };
 
-const observedPort = (): number | undefined => {
-  const tables = ['tcp', 'tcp6'].map((name) => {
-    try {
-      return readFileSync(`/proc/net/${name}`, 'latin1');
-    } catch {
-      return ''; // the engine has no IPv6
-    }
-  });
-  return listeningPortsIn(tables.join('\n')).find((port) => !relayPorts.includes(port));
-};
+const observedPort = (): number | undefined =>
+  listeningPortsIn(readTcpTables()).find((port) => !relayPorts.includes(port));
 
 /**
  * The address at which the instance accepts connections, if any. It may listen on loopback, or only
@@ -94,12 +91,30 @@ const connectToInstance = (connection: number): void => {
   tunnel.join(connection, socket);
 };
 
+const switchPort = (message: Extract<ToRelay, { type: 'vanish' | 'reappear' }>): void => {
+  const port = vanishingPorts[message.index];
+  try {
+    if (message.type === 'vanish') {
+      const program = message.droppers[process.arch];
+      if (!program) throw new Error(`the test cannot drop packets on ${process.arch}`);
+      writeFileSync(DROPPER, program, { encoding: 'base64', mode: 0o700 });
+      port?.vanish();
+    } else {
+      port?.reappear();
+    }
+    tunnel.tell({ type: 'switched' });
+  } catch (error) {
+    tunnel.tell({ type: 'switched', failure: (error as Error).message });
+  }
+};
+
 const tunnel = new Tunnel<ToRelay, FromRelay>(
   (frame) => process.stdout.write(frame),
   (message) => {
     if (message.type === 'listen') void listen(message.addresses);
     else if (message.type === 'await-port') void awaitPort(message.port);
-    else connectToInstance(message.connection);
+    else if (message.type === 'connect') connectToInstance(message.connection);
+    else switchPort(message);
   },
 );
 

@@ -12,12 +12,23 @@ export type ToRelay =
    * Waits until the instance accepts connections on this port, or else on any; answered by `open`.
    */
   | { readonly type: 'await-port'; readonly port: number | undefined }
+  /**
+   * Drops all packets at the address with this index, or takes new connections there again; answered
+   * by `switched`. `droppers` has the program for that in Base64, by the values of `process.arch`.
+   */
+  | {
+      readonly type: 'vanish';
+      readonly index: number;
+      readonly droppers: Readonly<Record<string, string>>;
+    }
+  | { readonly type: 'reappear'; readonly index: number }
   /** Connects to the port that was found. */
   | { readonly type: 'connect'; readonly connection: number };
 
 export type FromRelay =
   | { readonly type: 'ready' }
   | { readonly type: 'failed'; readonly reason: string }
+  | { readonly type: 'switched'; readonly failure?: string }
   /** The instance has connected to the address with this index. */
   | { readonly type: 'accepted'; readonly connection: number; readonly index: number }
   /** The instance has begun to accept connections, or has refused one. */

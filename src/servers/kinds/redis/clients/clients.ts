@@ -34,7 +34,12 @@ const urlOf = ({ host, port }: Address): string => `redis://${host}:${port}`;
  */
 const withoutCredentials = async (address: Endpoint, open: Open): Promise<Address> =>
   needsAuthentication(address)
-    ? open(new Forwarder({ connect: async () => connectAuthenticated(address) })).listening()
+    ? open(
+        new Forwarder({
+          target: async () => address,
+          connect: async () => connectAuthenticated(address),
+        }),
+      ).listening()
     : address;
 
 /** `onDiscovery` is called when the program first connects to a sentinel. */

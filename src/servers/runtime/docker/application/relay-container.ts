@@ -28,6 +28,8 @@ import { lastLineOf } from '../../stack/compose-program.ts';
 import { closedNetworkOf } from '../../stack/isolate.ts';
 import { hostNamesOf, type Service } from '../../stack/project.ts';
 import { portOf, type Stack, type StackServer } from '../../stack/stack.ts';
+import { allDroppers } from '../../vanish/dropper.ts';
+import { Hop } from '../../vanish/vanished-addresses.ts';
 import { call } from '../call.ts';
 import { attach, followOutput } from './attach.ts';
 import { nodeScriptOptions, type RelayAccess } from './engine-access.ts';
@@ -117,6 +119,9 @@ export class RelayContainer implements Disposable {
   /** Undefined while the instance does not run, and if it gets no requests. */
   #entrancePorts: InstanceOptions['entrance'];
   #lastConnectionId = 0;
+  readonly #hops: readonly Hop[];
+  /** Each awaits a message `switched`, and the relay sends those in order. */
+  readonly #switches: ((failure?: string) => void)[] = [];
 
   private constructor(container: Container, stream: Duplex, forwards: readonly Forward[]) {
     this.container = container;
@@ -126,6 +131,11 @@ export class RelayContainer implements Disposable {
       (frame) => stream.writable && stream.write(frame),
       (message) => this.#receive(message),
     );
+    this.#hops = forwards.map(({ outside }, index) => {
+      const vanish = () => this.#switchPort({ type: 'vanish', index, droppers: allDroppers() });
+      const reappear = () => this.#switchPort({ type: 'reappear', index });
+      return new Hop({ target: async () => outside, port: { vanish, reappear } });
+    });
     this.#entrance = createServer({ allowHalfOpen: true }, (socket) => {
       // Both ends of the tunnel number their new connections. To avoid clashes, this end uses even
       // numbers, and the relay odd ones.
@@ -214,8 +224,19 @@ export class RelayContainer implements Disposable {
     return start(container, forwards);
   }
 
+  async #switchPort(message: ToRelay): Promise<void> {
+    this.#tunnel.tell(message);
+    const failure = await new Promise<string | undefined>((resolve) =>
+      this.#switches.push(resolve),
+    );
+    if (failure !== undefined) throw new InfrastructureError(`in a container, ${failure}`);
+  }
+
   #receive(message: FromRelay): void {
     switch (message.type) {
+      case 'switched':
+        this.#switches.shift()?.(message.failure);
+        break;
       case 'ready':
         this.#settleReady();
         break;
@@ -250,6 +271,8 @@ export class RelayContainer implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    for (const hop of this.#hops) hop[Symbol.dispose]();
+    for (const settle of this.#switches.splice(0)) settle();
     this.resetEntrance(undefined);
     this.#tunnel.close();
     this.#stream.destroy();

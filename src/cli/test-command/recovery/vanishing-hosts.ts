@@ -1,0 +1,39 @@
+/** Decides on which servers the test lets the primary vanish. It does so only on request. */
+
+import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
+import { isKindNamed, kindNameOf, type SituationChoice } from '../../../model/situation-names.ts';
+import { whyNoDropper } from '../../../servers/runtime/vanish/dropper.ts';
+
+const NO_REPLICA = 'only the primary of a Redis, PostgreSQL or MySQL that has a replica can vanish';
+
+const isVanishing = ({ failover }: ListedFailover): boolean => failover === 'vanished';
+
+/** Gives each server that cannot vanish an entry that says why. */
+export const withObstaclesToVanishing = (
+  all: readonly ListedFailover[],
+  obstacle = whyNoDropper(),
+): ListedFailover[] => {
+  const servers = new Set(all.flatMap((listed) => ('steps' in listed ? [listed.server] : [])));
+  const lone = [...servers].filter(
+    (server) => !all.some((listed) => isVanishing(listed) && listed.server === server),
+  );
+  return [
+    ...all.map((listed) =>
+      obstacle && isVanishing(listed) ? { ...listed, whyNot: obstacle } : listed,
+    ),
+    ...lone.map(
+      (server): ListedFailover => ({
+        failover: 'vanished',
+        ...(server && { server }),
+        whyNot: NO_REPLICA,
+      }),
+    ),
+  ];
+};
+
+/** The answer mentions a vanished host anyway, so the kind is not even listed unless it is named. */
+export const withoutUnnamedVanishing = (
+  all: readonly ListedFailover[],
+  choice: SituationChoice,
+): ListedFailover[] =>
+  all.filter((listed) => !isVanishing(listed) || isKindNamed(kindNameOf(listed), choice));
