@@ -30,23 +30,35 @@ interface TryOptions extends Pick<OpenOptions, 'say' | 'publishAddress'> {
   readonly signal: AbortSignal;
 }
 
-/** @returns why the server can have no replica, or undefined if it can */
+const startAs = async (
+  topology: TopologyKind,
+  stack: Stack,
+  { compose, signal, ...options }: TryOptions,
+): Promise<void> => {
+  const wanted = { topologies: [topology], apart: [], servers: { synchronous: true as const } };
+  const plan = useStack(planCluster(compose, wanted), stack);
+  const run = { project: newProject(), outlivesUs: false, file: compose.path };
+  await using runtime = await openRuntime('docker', { ...options, ...run });
+  await using _ = await startCluster({ runtime, plan, signal });
+};
+
+/**
+ * @returns why the server can have no replica, or undefined if it can
+ * @throws InfrastructureError if it does not start alone either, since the replica is then not to blame
+ */
 export const tryReplica = async (
   server: StackServer,
   stack: Stack,
-  { compose, signal, ...options }: TryOptions,
+  options: TryOptions,
 ): Promise<string | undefined> => {
-  const topologies = [PAIR_OF_PRODUCT[server.product as Product] as TopologyKind];
-  const ours = planCluster(compose, { topologies, apart: [], servers: { synchronous: true } });
-  const plan = useStack(ours, stackAround(server, stack));
-  const run = { project: newProject(), outlivesUs: false, file: compose.path };
-  await using runtime = await openRuntime('docker', { ...options, ...run });
+  const services = stackAround(server, stack);
   try {
-    await using _ = await startCluster({ runtime, plan, signal });
+    await startAs(PAIR_OF_PRODUCT[server.product as Product] as TopologyKind, services, options);
     return undefined;
   } catch (error) {
-    signal.throwIfAborted();
-    if (error instanceof InfrastructureError) return error.message;
-    throw error;
+    options.signal.throwIfAborted();
+    if (!(error instanceof InfrastructureError)) throw error;
+    await startAs('independent', services, options);
+    return error.message;
   }
 };

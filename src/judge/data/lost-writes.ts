@@ -35,7 +35,7 @@ const waitForAll = (harm: keyof typeof ON_MISSING_REPLICA): string =>
 const IF_HARMLESS = 'If the difference does no harm, as in a log, pass its table to --ignore.';
 
 const SYNCHRONOUS_STANDBY =
-  'To keep every commit, make the standby synchronous with synchronous_standby_names. Each commit then waits for it, and none succeeds while it is down.';
+  'To keep every commit, make the standby synchronous, with synchronous_standby_names on PostgreSQL or semi-synchronous replication on MySQL. Each commit then waits for it. While it is down, PostgreSQL confirms no commit, and MySQL stops waiting for it after a timeout.';
 
 const REMEDIES = {
   repeated:

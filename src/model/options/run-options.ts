@@ -125,7 +125,7 @@ export const RUN_OPTIONS = {
   },
   require: {
     flags: '--require <situations>',
-    description: `Fail the test unless your application survives these situations, even where a failure would count only as a limit or a missing precaution. Put commas between them. They are ${SITUATION_IDS.map((id) => `\`${id}\``).join(', ')}. \`failover/lagging-standby\` requires \`failover\`, and lets the standby of PostgreSQL lag.`,
+    description: `Fail the test unless your application survives these situations, even where a failure would count only as a limit or a missing precaution. Put commas between them. They are ${SITUATION_IDS.map((id) => `\`${id}\``).join(', ')}. \`failover/lagging-standby\` requires \`failover\`, and lets the standby of PostgreSQL or MySQL lag.`,
     parse: eachName(CHOOSABLE_NAMES, situationNamed('--require')),
     groups: { test: 'passes' },
     api: listOf("a list of situations, such as ['long-work']"),

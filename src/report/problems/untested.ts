@@ -28,7 +28,7 @@ const untriedInWords = (card: Scorecard, { recovery }: TestFacts): string[] => {
 const laggingReplicaInWords = ({ only, data }: TestFacts): string[] => {
   if (!only?.includes('failover') || hasOpenLostWrites(data)) return ['a lagging replica'];
   const { skipped = NOTHING_REPLICATED, untried } = data?.faults[LOST_WRITE] ?? {};
-  if (untried) return ['a lagging standby of PostgreSQL'];
+  if (untried) return ['a lagging standby of the database'];
   return skipped === NOTHING_REPLICATED ? [] : [`a lagging replica (${skipped})`];
 };
 

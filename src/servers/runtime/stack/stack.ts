@@ -208,7 +208,7 @@ export const stackInWords = (stack: Stack): string[] => {
         ? server.name
         : `${server.name}:${portOf(stack, server)}`,
     ),
-    'with a replica for the failovers:': (stack.failsOver ? redisServersIn(stack) : []).map(
+    '--on managed gives a replica to': (stack.failsOver ? redisServersIn(stack) : []).map(
       ({ name }) => name,
     ),
     'without faults:': support,

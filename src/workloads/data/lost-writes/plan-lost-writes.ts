@@ -63,14 +63,14 @@ export const serversThatMayLag = (service: DataService) =>
     return failover?.loses === 'latest-writes' ? { server, ...failover } : [];
   });
 
-/** @param mayStandbyLag the user has asked for a lagging standby of PostgreSQL */
+/** @param mayStandbyLag the user has asked for a lagging standby of PostgreSQL or MySQL */
 export const planLostWrites = (
   profile: CallProfile,
   service: DataService,
   mayStandbyLag: boolean,
 ): FaultPlan => {
   const candidates = serversThatMayLag(service);
-  // Most hosted PostgreSQL has a synchronous standby, where a lost commit would be a false alarm.
+  // Most hosted databases have a synchronous standby, where a lost commit would be a false alarm.
   const lagging = candidates.filter(
     (one) => mayStandbyLag || one.keepsWritesWith !== 'synchronous',
   );

@@ -61,7 +61,7 @@ export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentProfil
   readonly isRacesOnly?: boolean | undefined;
   /** The situations of `--only`. The races run in any case, since they show where faults matter. */
   readonly only?: readonly string[] | undefined;
-  /** The user has asked for a standby of PostgreSQL that lags. */
+  /** The user has asked for a standby of PostgreSQL or MySQL that lags. */
   readonly mayStandbyLag?: boolean | undefined;
   readonly onInternalError: OnInternalError;
 }
