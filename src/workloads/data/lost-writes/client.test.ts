@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
-import { hasStoppedForOtherReason } from './client.ts';
+import { hasMissedOtherReplica, hasStoppedForOtherReason } from './client.ts';
 
 const PROFILE = {
   requests: [
@@ -22,4 +22,14 @@ it.for([
   ['a write without a reply', [query('INCR', null)], false],
 ] as const)('says why a refused request that sent %s has stopped', ([, queries, expected]) => {
   expect(hasStoppedForOtherReason(queries, PROFILE, ({ node }) => node !== 'data')).toBe(expected);
+});
+
+it.for([
+  [1, 0, true],
+  [1, 1, false],
+  [2, 0, false],
+] as const)('knows whether a WAIT for %i that got %i has missed the other replica', (row) => {
+  const [asked, confirmed, expected] = row;
+  const wait = { ...query('WAIT', { replicas: confirmed }), replicas: asked };
+  expect(hasMissedOtherReplica([query('INCR'), wait])).toBe(expected);
 });

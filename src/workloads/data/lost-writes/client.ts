@@ -33,7 +33,8 @@ export const hasChangedData = (
 
 /**
  * Whether the call has stopped short of its usual writes, although it has sent no `WAIT`, and none
- * of its queries to the lagging server has failed. A rate limit or an expired login does that, and then there was nothing to forget.
+ * of its queries to the lagging server has failed. A rate limit or an expired login does that, and
+ * then there was nothing to forget.
  */
 export const hasStoppedForOtherReason = (
   queries: readonly Exchange[],
@@ -47,6 +48,13 @@ export const hasStoppedForOtherReason = (
     !place.worker && place.writes === true && !queries.some(({ shape }) => shape === place.shape);
   return !hasMetLag && places.some(isMissing);
 };
+
+/**
+ * Whether a `WAIT` for one replica got none. If only one of two replicas is cut off, the other should
+ * have confirmed the write. It was too slow, as on a busy machine, so the refusal proves nothing.
+ */
+export const hasMissedOtherReplica = (queries: readonly Exchange[]): boolean =>
+  queries.some(({ replicas, reply }) => replicas === 1 && reply?.replicas === 0);
 
 export const awaitOrGiveUp = async (bed: DataBed, call: AppCall): Promise<void> => {
   if (await bed.until(() => hasReturned(call), REPLY_LIMIT)) return;

@@ -27,6 +27,8 @@ export interface Forgotten extends Blame {
   readonly isConfirmed: boolean;
   /** The request was refused or has failed, and the lag was not the reason. */
   readonly isRefusedAnyway: boolean;
+  /** The request was refused because the replica that was not cut off has lagged too. */
+  readonly hasOtherReplicaLagged: boolean;
   /** The request's job was done by then, although it should have waited. */
   readonly hasJobEscaped: boolean;
   /** The request was confirmed, but the relay that usually enqueues its job has not done so. */

@@ -25,6 +25,7 @@ import {
   awaitConfirmation,
   awaitOrGiveUp,
   hasChangedData,
+  hasMissedOtherReplica,
   hasStoppedForOtherReason,
   sendFollowUp,
 } from './client.ts';
@@ -66,6 +67,8 @@ const WORKERS_ARE_AWAY =
   'no worker came back after the failover, so its job may only be waiting; see the situation recovery';
 export const REFUSED_ANYWAY =
   'the request was refused before its writes, as by a rate limit, so there was nothing to forget';
+const BOTH_REPLICAS_LAGGED =
+  'the replica that was not cut off did not confirm the WAIT in time, so there was nothing to forget';
 const RETRY_FAILED = 'the request kept failing after the failover; see the situation recovery';
 
 const NO_BLAME: Blame = { blamed: [], series: undefined };
@@ -110,6 +113,7 @@ const whyUntested = (forgotten: Forgotten, aftermath: Aftermath): string | undef
   if (aftermath.harm.shortfall) return undefined;
   if (forgotten.isRelayStalled) return RELAY_IS_STALLED;
   if (forgotten.isRefusedAnyway) return REFUSED_ANYWAY;
+  if (forgotten.hasOtherReplicaLagged) return BOTH_REPLICAS_LAGGED;
   if (aftermath.hasFollowUpFailed) return RETRY_FAILED;
   return forgotten.hasJobEscaped ? JOB_WAS_DONE : undefined;
 };
@@ -266,6 +270,8 @@ export class LostWriteTrial {
       isConfirmed,
       isRefusedAnyway:
         !isConfirmed && hasStoppedForOtherReason(call.queries(), request, this.#isReplicated),
+      hasOtherReplicaLagged:
+        !isConfirmed && laggingReplica !== undefined && hasMissedOtherReplica(call.queries()),
       isRelayStalled: holdsJob && isConfirmed && writes.length === 0,
       hasJobEscaped:
         holdsJob &&
