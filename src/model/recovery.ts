@@ -143,7 +143,7 @@ export interface TroubleInChain {
   readonly failover: FailoverName;
   /** A clause, such as `an invariant was false`. */
   readonly text: string;
-  /** The run's folder, if what it shows deserves a warning. */
+  /** The run's folder. Earlier releases kept none if an instance had only not recovered in time. */
   readonly folder?: string;
 }
 

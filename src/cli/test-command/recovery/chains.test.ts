@@ -16,6 +16,8 @@ interface Application {
   readonly canFollow?: boolean;
   readonly neverWorks?: boolean;
   readonly hasLongOutage?: boolean;
+  /** The test has made a first run, whose start took as long. */
+  readonly hasFirstRun?: boolean;
 }
 
 /** @returns what each start of the application has played */
@@ -29,7 +31,8 @@ const played = async (application: Application) => {
     isLong: (kind) => kind === 'long',
     isRisky: (kind) => kind === 'demoted' || kind === 'frozen',
     canFollow: () => canFollow,
-    isUntried: true,
+    isUntried: !application.hasFirstRun,
+    earlierStartTime: application.hasFirstRun ? start : undefined,
     now: Date.now,
     isIdleAfter: (time) => sleep(time).then(() => false),
     onFirstStart() {},
@@ -68,6 +71,10 @@ it.each([
   [60_000, 1],
 ])('lets starts of %i ms run %i at a time on a busy machine', async (start, count) => {
   expect((await played({ start, canFollow: false })).mostAtOnce).toBe(count);
+});
+
+it('begins one slow start at a time if only the first run has shown how slow they are', async () => {
+  expect((await played({ start: 60_000, hasFirstRun: true })).mostAtOnce).toBe(1);
 });
 
 it.each([

@@ -27,6 +27,8 @@ export interface ChainsOptions<Failover> {
   readonly canFollow: (played: readonly Failover[], next: Failover) => boolean;
   /** No run has shown yet that the program works, so only one starts until it does. */
   readonly isUntried: boolean;
+  /** How long the first run of the test took to start, if there was one. */
+  readonly earlierStartTime?: Millis | undefined;
   /** Starts the application, and plays what the chain hands out. */
   readonly play: (chain: FailoverChain<Failover>) => Promise<void>;
   /** Called once, when the first start is over. */
@@ -157,7 +159,7 @@ export class Chains<Failover> {
    */
   async #awaitTurn(chain: ChainState<Failover>): Promise<void> {
     const isBlocked = (): boolean =>
-      (this.#startTime ?? 0) >= SLOW_START &&
+      (this.#startTime ?? this.#options.earlierStartTime ?? 0) >= SLOW_START &&
       chain.played.length > 0 &&
       [...this.#chains].some(({ state }) => state === 'due' || state === 'starting');
     while (isBlocked()) if (await this.#options.isIdleAfter(LOOK_INTERVAL)) break;

@@ -141,7 +141,7 @@ export class FailoverPlayer implements AsyncDisposable {
     const lap = this.#troubledLaps.get(planned);
     const trouble = lap && troubleInChain(lap, alone);
     if (trouble) this.#options.test.record.noteTroubleInChain({ failover: planned.id, ...trouble });
-    if (lap && !trouble?.folder) removeFolder(lap);
+    else if (lap) removeFolder(lap);
   }
 
   /** The same run with other options for its stream. A program without one stays as it is. */

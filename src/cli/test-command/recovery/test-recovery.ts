@@ -228,6 +228,7 @@ export class RecoveryTest implements AsyncDisposable {
       canFollow: ([first], next) =>
         this.#service !== undefined && first !== undefined && canFollow(first.plan, next.plan),
       isUntried,
+      earlierStartTime: startTime,
       play: (chain) => player.play(chain),
       onFirstStart: (took, chainCount) => this.#forecast(took, failovers, chainCount),
       // Once the test has ended, nothing is started, so nothing needs to wait.
