@@ -41,6 +41,8 @@ interface SetupContext {
    * runs.
    */
   readonly dump: SetupDump | undefined;
+  /** Rules a dump out, as a clause that follows "because". */
+  readonly whyNoDump: string | undefined;
   /** The history in which to note until when the database stays empty. */
   readonly emptinessTo: LiveHistory | undefined;
 }
@@ -81,7 +83,7 @@ const runCommand = async (
 export const setupOf = (script: string, program: UsersProgram, context: SetupContext): Setup => ({
   limit: context.limit,
   async run() {
-    const { cluster, servers, resources, dump, emptinessTo } = context;
+    const { cluster, servers, resources, dump, whyNoDump, emptinessTo } = context;
     const shellWith = (tlsSigns?: Map<string, ReadonlySet<TlsSign>>): Promise<Shell> =>
       openShell(program, resources, '--setup', (open) =>
         withoutLinks(cluster, servers, open, tlsSigns),
@@ -101,7 +103,7 @@ export const setupOf = (script: string, program: UsersProgram, context: SetupCon
     const watching =
       emptinessTo && stores.sql && noteWhileEmpty(emptinessTo, stores.sql, end.signal);
     try {
-      await (dump ? dump.fill(stores, command) : command());
+      await (dump ? dump.fill(stores, command, whyNoDump) : command());
     } finally {
       end.abort();
       await watching;

@@ -10,9 +10,13 @@ it('repeats a slow setup that changes more of Redis than keys, and restores only
 }) => {
   await using bed = await startStores('postgresql', signal);
   const { stores, redis, query } = bed;
+  const said: string[] = [];
   const runsOf = async (command: string, ...words: string[]): Promise<number> => {
     let runs = 0;
-    const dump = new SetupDump({ ...clockFrom('0'), now: () => millisToNanos(runs * 60_000) });
+    const dump = new SetupDump((line) => said.push(line), {
+      ...clockFrom('0'),
+      now: () => millisToNanos(runs * 60_000),
+    });
     for (const _ of [1, 2]) {
       await dump.fill(stores, async () => {
         runs += 1;
@@ -28,10 +32,12 @@ it('repeats a slow setup that changes more of Redis than keys, and restores only
     flush: await runsOf('FLUSHDB'),
     read: await runsOf('GET', 'version'),
     library: await runsOf('FUNCTION', 'LOAD', 'REPLACE', LIBRARY),
-    script: await runsOf('SCRIPT', 'LOAD', 'return 1'),
     user: await runsOf('ACL', 'SETUSER', 'shop'),
     setting: await runsOf('CONFIG', 'SET', 'hz', '20'),
-  }).toEqual({ flush: 1, read: 1, library: 2, script: 2, user: 2, setting: 2 });
+  }).toEqual({ flush: 1, read: 1, library: 2, user: 2, setting: 2 });
+  expect(said).toEqual(
+    Array(3).fill(expect.stringMatching(/must repeat it, because .* its users/)),
+  );
 
   const script = String(await redis.call('SCRIPT', 'LOAD', 'return 1'));
   await redis.call('SET', 'sold', '1');
@@ -41,4 +47,30 @@ it('repeats a slow setup that changes more of Redis than keys, and restores only
   expect(await redis.call('EVALSHA', script, '0')).toBe(1);
   expect(await redis.call('ACL', 'USERS')).toContain('shop');
   expect(await redis.call('CONFIG', 'GET', 'hz')).toContain('20');
+});
+
+it('gives a later run the keys and the scripts of a slow setup', async ({ signal }) => {
+  const script = `-- Größe\nreturn redis.call("INCR", KEYS[1])`;
+  let runs = 0;
+  const dump = new SetupDump(undefined, {
+    ...clockFrom('0'),
+    now: () => millisToNanos(runs * 60_000),
+  });
+  await using first = await startStores('postgresql', signal);
+  let hash = '';
+  await dump.fill(first.stores, async () => {
+    runs += 1;
+    hash = String(await first.redis.call('SCRIPT', 'LOAD', script));
+    await first.redis.call(
+      'EVAL',
+      'return redis.call("SET", KEYS[1], 7, "EX", 900)',
+      '1',
+      'version',
+    );
+  });
+
+  await using later = await startStores('postgresql', signal);
+  await dump.fill(later.stores, () => Promise.reject(new Error('the setup has run again')));
+  expect(await later.redis.call('TTL', 'version')).toBeGreaterThan(800);
+  expect(await later.redis.call('EVALSHA', hash, '1', 'version')).toBe(8);
 });

@@ -1,69 +1,130 @@
 /**
  * Saves time on a slow `--setup`. The migrations of an application may take longer than its test,
  * and every run has fresh servers. So a slow setup runs only once, and later runs load a dump of
- * the database that it has made.
+ * what it has left in the SQL database and in Redis.
  */
 
+import { firstLineOf } from '../model/errors.ts';
+import { duration } from '../model/phrases.ts';
 import { type Clock, clockFrom, type Millis, nanosToMillis } from '../model/time.ts';
-import { asStoreError, StoreError, type Stores } from './stores.ts';
+import { STATEMENT_LIMIT, UnrestorableData } from '../servers/store.ts';
+import { fallsDueSoon } from './due-times.ts';
+import { loadRedis, type RedisCopies, watchRedis } from './redis-copies.ts';
+import type { Stores } from './stores.ts';
 
 /** Below this, loading a dump saves little. */
 const SLOW_SETUP: Millis = 2_000;
-/** A timestamp within this time may fall due during the test. No test lasts longer. */
-const SOON: Millis = 3_600_000;
-const TIMESTAMP = /\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d/g;
+/** Below this, the user loses too little time to be told of it. */
+const NOTICEABLE_SETUP: Millis = 5_000;
 
-/**
- * Whether the dump has a timestamp in the near future, such as that of a scheduled job. That job
- * would be due earlier in each later run, so such a dump cannot stand for the setup.
- */
-const fallsDueSoon = (statements: readonly string[], now: Millis): boolean =>
-  statements
-    .flatMap((statement) => statement.match(TIMESTAMP) ?? [])
-    .map((text) => Date.parse(`${text}Z`))
-    .some((time) => time > now && time < now + SOON);
+interface Dump {
+  /** Undefined if there is no SQL database. */
+  readonly statements: readonly string[] | undefined;
+  readonly redis: RedisCopies;
+}
 
-/** A text that changes with whatever a dump of the SQL database lacks, or the error of reading it. */
-const stateOutsideDump = (stores: Stores): Promise<string | StoreError> =>
-  Promise.all([stores.fingerprint(stores.sql), stores.stateCommands()]).then(
-    (texts) => texts.join(),
-    asStoreError,
+/** Its message follows the word "because". */
+class NoDump extends Error {}
+
+const reasonOf = (error: unknown): string => {
+  if (error instanceof NoDump) return error.message;
+  return error instanceof UnrestorableData
+    ? `a server has ${error.message}`
+    : `the test could not copy its result (${firstLineOf(error)})`;
+};
+
+const valuesInRedis = async ({ redis }: Stores): Promise<string[]> => {
+  const primaries = await Promise.all(redis.map(({ store }) => store.readKeys(STATEMENT_LIMIT)));
+  return primaries.flatMap((primary) =>
+    [...(primary?.keys.values() ?? [])].map((key) => key.value),
   );
+};
+
+const dumpOfDatabase = async ({ sql }: Stores): Promise<Dump['statements']> => {
+  const statements = await sql?.dump();
+  if (!sql || statements) return statements;
+  throw new NoDump(
+    'a dump would miss a part of the database, such as a stored setting, a second database, or a view or trigger of MySQL',
+  );
+};
+
+/** Looks at the servers before the setup. Its `dump` throws unless a dump can stand for the setup. */
+const watchServers = async (stores: Stores, clock: Clock) => {
+  const { sql } = stores;
+  // It will have data before the setup in later runs too, and a dump needs an empty database.
+  if (sql && !(await sql.isEmpty())) throw new NoDump('the database had tables before it');
+  const copied = [...(sql ? [sql] : []), ...stores.redis.map(({ store }) => store)];
+  const othersBefore = await stores.fingerprint(copied);
+  const watch = await watchRedis(stores.redis);
+  return {
+    async dump(): Promise<Dump> {
+      if (othersBefore !== (await stores.fingerprint(copied))) {
+        throw new NoDump('the test can copy only Redis and one SQL database');
+      }
+      const now = clock.wall();
+      const redis = await watch.copies();
+      const hasKeys = [...redis.values()].some((copy) => copy !== undefined);
+      if (!sql && !hasKeys) throw new NoDump('it has left nothing in a server');
+      const statements = await dumpOfDatabase(stores);
+      const values = hasKeys ? await valuesInRedis(stores) : [];
+      if (fallsDueSoon({ statements: statements ?? [], values }, now)) {
+        throw new NoDump('it has stored a time within the next hour, such as that of a job');
+      }
+      return { statements, redis };
+    },
+    [Symbol.dispose]: () => watch[Symbol.dispose](),
+  };
+};
 
 export class SetupDump {
+  readonly #say: (line: string) => void;
   readonly #clock: Clock;
-  /** The dump, once one has been made. */
-  #statements: readonly string[] | undefined;
+  #dump: Dump | undefined;
+  /** Undefined until the first setup has ended. */
+  #setupTime: Millis | undefined;
   #isFirstRun = true;
+  #hasSaidWhy = false;
 
-  constructor(clock = clockFrom('0')) {
+  constructor(say: (line: string) => void = () => {}, clock = clockFrom('0')) {
+    this.#say = say;
     this.#clock = clock;
   }
 
   /**
    * Gives fresh servers the data of `setup`. If a dump cannot be made or loaded, `setup` runs
-   * instead. That costs only time, so such a failure is not reported.
+   * instead, and the user is told why.
+   * @param obstacle rules out a dump, as a clause that follows "because"
    */
-  async fill(stores: Stores, setup: () => Promise<void>): Promise<void> {
-    const { sql } = stores;
-    if (sql && this.#statements) return await sql.load(this.#statements).catch(setup);
-    // Only the first run tries to make a dump.
-    if (!sql || !this.#isFirstRun) return await setup();
-    this.#isFirstRun = false;
-    const wasEmpty = await sql.isEmpty().catch(() => false);
-    const otherStoresBefore = await stateOutsideDump(stores);
+  async fill(stores: Stores, setup: () => Promise<void>, obstacle?: string): Promise<void> {
+    if (this.#isFirstRun) {
+      this.#isFirstRun = false;
+      return await this.#setUpFirst(stores, setup, obstacle);
+    }
+    if (!this.#dump) return await setup();
+    const { statements, redis } = this.#dump;
+    const loadDatabase = async () => statements && (await stores.sql?.load(statements));
+    await loadRedis(stores.redis, redis, loadDatabase).catch((error: unknown) => {
+      this.#sayWhyRepeated(`its result could not be loaded (${firstLineOf(error)})`);
+      return setup();
+    });
+  }
+
+  async #setUpFirst(stores: Stores, setup: () => Promise<void>, obstacle?: string): Promise<void> {
+    const watch = obstacle ?? (await watchServers(stores, this.#clock).catch(reasonOf));
+    using _ = typeof watch === 'string' ? undefined : watch;
     const began = this.#clock.now();
     await setup();
-    if (nanosToMillis(this.#clock.now() - began) < SLOW_SETUP) return;
-    // If the database had data before the setup, it will in later runs too, and a dump can only be
-    // loaded into an empty one.
-    if (!wasEmpty) return;
-    // The dump would miss what the setup has done to another server, such as a Redis. So the
-    // state there must be readable, and unchanged.
-    if (otherStoresBefore instanceof StoreError) return;
-    if (otherStoresBefore !== (await stateOutsideDump(stores))) return;
-    const now = this.#clock.wall();
-    const statements = await sql.dump().catch(() => undefined);
-    if (statements && !fallsDueSoon(statements, now)) this.#statements = statements;
+    this.#setupTime = nanosToMillis(this.#clock.now() - began);
+    if (this.#setupTime < SLOW_SETUP) return;
+    const dump = typeof watch === 'string' ? watch : await watch.dump().catch(reasonOf);
+    if (typeof dump === 'string') this.#sayWhyRepeated(dump);
+    else this.#dump = dump;
+  }
+
+  #sayWhyRepeated(reason: string): void {
+    const time = this.#setupTime ?? 0;
+    if (this.#hasSaidWhy || time < NOTICEABLE_SETUP) return;
+    this.#hasSaidWhy = true;
+    this.#say(`--setup took ${duration(time)}, and each run must repeat it, because ${reason}.`);
   }
 }

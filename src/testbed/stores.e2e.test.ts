@@ -13,7 +13,7 @@ const SCHEMA = `create schema "Shop";
 
 it.for([
   { setup: 'only migrates', sql: '', runs: 1 },
-  { setup: 'also writes to Redis', sql: '', key: 'job', runs: 2 },
+  { setup: 'also writes to Redis', sql: '', key: 'job', runs: 1 },
   {
     setup: 'schedules a job',
     sql: "create table jobs as select date_trunc('minute', now()) + '10 minutes' as due",
@@ -23,7 +23,10 @@ it.for([
   'runs a slow setup that $setup for $runs of two test beds',
   async ({ sql, key, runs }, { signal }) => {
     let made = 0;
-    const dump = new SetupDump({ ...clockFrom('0'), now: () => millisToNanos(made * 60_000) });
+    const dump = new SetupDump(undefined, {
+      ...clockFrom('0'),
+      now: () => millisToNanos(made * 60_000),
+    });
     for (const _ of [1, 2]) {
       await using bed = await startStores('postgresql', signal);
       await dump.fill(bed.stores, async () => {
@@ -33,6 +36,7 @@ it.for([
       expect(
         await bed.stores.sql?.read('select t from "Shop".items i join lines on item = i.id'),
       ).toEqual([[['t', 'a "b", \\c']]]);
+      if (key) expect(await bed.redis.call('GET', key)).toBe('1');
     }
     expect(made).toBe(runs);
   },

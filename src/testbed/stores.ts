@@ -130,9 +130,13 @@ export class Stores implements AsyncDisposable {
     return this.#servers.filter(hasRows).map(({ store }) => store);
   }
 
+  get redis(): DataServer<RedisStore>[] {
+    return this.#servers.filter(isRedis);
+  }
+
   /** The names of the servers that `watchKeys` sees. */
   get redisServers(): string[] {
-    return this.#servers.filter(isRedis).map(({ name }) => name);
+    return this.redis.map(({ name }) => name);
   }
 
   /** The names of the data servers for which the test has no client. */
@@ -181,27 +185,16 @@ export class Stores implements AsyncDisposable {
   }
 
   /**
-   * A text that is equal for equal data, on all servers but that of `except`.
+   * A text that is equal for equal data, on all servers but those of `except`.
    * @throws StoreError if the test cannot see all of that data
    */
-  async fingerprint(except?: Store): Promise<string> {
+  async fingerprint(except: readonly Store[] = []): Promise<string> {
     // A server without a store stays in the list, so that `withStore` throws for it.
-    const servers = this.#servers.filter(({ store }) => !store || store !== except);
+    const servers = this.#servers.filter(({ store }) => !store || !except.includes(store));
     const fingerprints = await Promise.all(
       servers.map((server) => withStore(server, 'reading', (store) => store.fingerprints())),
     );
     return JSON.stringify(fingerprints.map((ofServer) => [...ofServer].sort()));
-  }
-
-  /**
-   * A text that changes whenever a Redis runs a command that may change more than its keys.
-   * @throws StoreError
-   */
-  async stateCommands(): Promise<string> {
-    const counts = this.#servers
-      .filter(isRedis)
-      .map((server) => withStore(server, 'reading', () => server.store.stateCommands()));
-    return JSON.stringify(await Promise.all(counts));
   }
 
   async parts(): Promise<StoredParts> {

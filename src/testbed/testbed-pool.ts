@@ -24,10 +24,15 @@ export class TestbedPool implements AsyncDisposable {
    */
   readonly programStarts: Slots;
   readonly commandSupport = new CommandSupport();
-  readonly setupDump = new SetupDump();
+  readonly setupDump: SetupDump;
   readonly otherDatabases: OtherDatabases;
 
-  constructor(processors: number, otherDatabases = new OtherDatabases()) {
+  constructor(
+    processors: number,
+    otherDatabases = new OtherDatabases(),
+    setupDump = new SetupDump(),
+  ) {
+    this.setupDump = setupDump;
     this.otherDatabases = otherDatabases;
     this.testbedStarts = new Slots(processors + 1);
     this.programStarts = new Slots(processors + 1);

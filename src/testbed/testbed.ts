@@ -95,6 +95,9 @@ interface Parts {
   readonly databaseGuard: DatabaseGuard | undefined;
 }
 
+const STATE_OUTSIDE_SERVERS =
+  'it may fill a volume or a support service, and the test copies only the servers';
+
 const runUserSetup = async (
   { runtime, program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
   {
@@ -109,14 +112,11 @@ const runUserSetup = async (
   const { source } = program;
   // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
   // dump from an earlier run may then replace the command.
-  const sharedDump = checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined;
+  const dump = checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined;
   // For work that is due once in each period, the history notes when the servers were still empty,
   // since the application cannot have stored its schedule before. A dump may bring a schedule of
   // any age, so with one there is no such note.
-  const notesEmpty = !sharedDump && shouldNoteEmptyServers(history, program);
-  // A dump has only the database. If the stack has volumes or support services, which are new in
-  // each run, the setup must run again to fill those.
-  const dump = runtime.stackServices?.hasStateOutsideServers ? undefined : sharedDump;
+  const notesEmpty = !dump && shouldNoteEmptyServers(history, program);
   if (notesEmpty) noteEmptyServers(history, history.clock.now());
   if (source.setup === undefined) return;
   doing?.('waiting for the end of --setup');
@@ -133,6 +133,7 @@ const runUserSetup = async (
     doing,
     signal,
     dump,
+    whyNoDump: runtime.stackServices?.hasStateOutsideServers ? STATE_OUTSIDE_SERVERS : undefined,
   };
   const setupWith = (emptinessTo: LiveHistory | undefined) =>
     setupOf(script, program, { ...context, emptinessTo });

@@ -10,6 +10,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import type { Runs, SkippedRun } from '../../report/report.ts';
 import { Progress, type ProgressOptions } from '../../report/terminal/progress.ts';
 import { OtherDatabases } from '../../testbed/database-guard/other-databases.ts';
+import { SetupDump } from '../../testbed/setup-dump.ts';
 import { TestbedPool } from '../../testbed/testbed-pool.ts';
 import { askYesOrNo, canAsk } from '../ask-yes-or-no.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -44,7 +45,11 @@ export class CommandContext implements AsyncDisposable {
         }),
     });
     this.signal = AbortSignal.any([this.#interrupt.signal, this.otherDatabases.signal]);
-    this.pool = new TestbedPool(availableParallelism(), this.otherDatabases);
+    this.pool = new TestbedPool(
+      availableParallelism(),
+      this.otherDatabases,
+      new SetupDump(this.say),
+    );
   }
 
   /** Prints an error in redlock-chaos itself, once. It spoils one run, and the command goes on. */

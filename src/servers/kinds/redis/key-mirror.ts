@@ -63,6 +63,10 @@ export const ttlOf = (
   { at }: KeyState<unknown>,
 ): Millis | undefined => (Number.isFinite(expiresAt) ? Math.max(0, expiresAt - at) : undefined);
 
+/** RESTORE takes 0 for "no expiry", so 1 ms is added for a key in its last millisecond. */
+export const ttlToRestore = (key: MirroredKey<unknown>, state: KeyState<unknown>): Millis =>
+  (ttlOf(key, state) ?? -1) + 1;
+
 const timeOf = async (client: Redis): Promise<Millis> => {
   const [seconds, micros] = await client.time();
   return 1_000 * Number(seconds) + Math.floor(Number(micros) / 1_000);

@@ -1,7 +1,7 @@
 /**
- * Tells whether anything but the keys of a Redis may have changed: its functions, scripts, search
- * indexes, users or settings. Each module adds more such state, so this does not read the state. It
- * reads how often the server has run each command.
+ * Tells whether anything but the keys and the scripts of a Redis may have changed: its functions,
+ * search indexes, users or settings. Each module adds more such state, so this does not read the
+ * state. It reads how often the server has run each command.
  */
 
 import type { Redis } from 'ioredis';
@@ -14,11 +14,14 @@ const HARMLESS_CATEGORY =
 const HARMLESS_COMMAND =
   /^(?:info|time|role|monitor|replconf|psync|config\|get|script\|exists|(?:function|module)\|list|cluster\|(?:info|nodes|slots|shards))$/;
 
+/** The commands that a script runs are counted too, so they need no further care. */
+const SCRIPT_COMMAND = /^(?:eval(?:sha)?(?:_ro)?|script\|load)$/;
+
 /** The place of the categories in a reply to COMMAND INFO. */
 const CATEGORIES = 6;
 
 const isHarmless = async (client: Redis, command: string): Promise<boolean> => {
-  if (HARMLESS_COMMAND.test(command)) return true;
+  if (HARMLESS_COMMAND.test(command) || SCRIPT_COMMAND.test(command)) return true;
   // A module may put any command into those categories. Its commands have a dot in their names.
   if (command.includes('.')) return false;
   const [description] = (await client.call('COMMAND', 'INFO', command)) as (string[][] | null)[];

@@ -11,6 +11,7 @@ import type { StoredKey } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { STATEMENT_LIMIT, type Store, UnrestorableData } from '../../store.ts';
+import { loadCopy, type RedisCopy, removeKeysOf, watchScripts } from './copy.ts';
 import type { PrimaryKeys } from './key-changes.ts';
 import {
   databaseOf,
@@ -20,10 +21,19 @@ import {
   keyOf,
   type MirroredKey,
   ttlOf,
+  ttlToRestore,
 } from './key-mirror.ts';
 import { readKey, textOfBytes } from './key-text.ts';
 import { stateCommandsOf } from './state-commands.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
+
+export interface CopyWatch extends Disposable {
+  /**
+   * Undefined if the server has not changed.
+   * @throws UnrestorableData if a copy would miss a part of the change
+   */
+  copy(): Promise<RedisCopy | undefined>;
+}
 
 export interface RedisStore extends Store<Dumps> {
   readonly holds: 'keys';
@@ -32,8 +42,10 @@ export interface RedisStore extends Store<Dumps> {
    * @throws UnrestorableData if there are too many keys, or the error with which Redis refuses
    */
   readKeys(limit: Millis): Promise<PrimaryKeys | undefined>;
-  /** A text that changes with each command that may change more than keys. */
-  stateCommands(): Promise<string>;
+  /** Begins to watch a primary, so that what happens to it from now on can be copied. */
+  watchForCopy(): Promise<CopyWatch>;
+  loadCopy(copy: RedisCopy): Promise<void>;
+  removeKeysOf(copy: RedisCopy): Promise<void>;
   /** Takes two results of `save`. */
   keysChangedBetween(before: unknown, after: unknown): string[];
 }
@@ -97,9 +109,6 @@ const changedParts = (saved: Dumps, current: Dumps): string[] => {
   return parts;
 };
 
-/** RESTORE takes 0 for "no expiry", so 1 ms is added for a key in its last millisecond. */
-const ttlToRestore = (ttl: Millis | undefined): Millis => (ttl === undefined ? 0 : ttl + 1);
-
 /** Restores the changed keys in one transaction, so that no client sees only some of them. */
 const restore = async (client: Redis, saved: Dumps, changed: readonly string[]): Promise<void> => {
   if (changed.length === 0) return;
@@ -107,8 +116,7 @@ const restore = async (client: Redis, saved: Dumps, changed: readonly string[]):
   for (const part of changed) {
     const dump = saved.keys.get(part);
     transaction.select(databaseOf(part));
-    if (dump)
-      transaction.restore(keyOf(part), ttlToRestore(ttlOf(dump, saved)), dump.value, 'REPLACE');
+    if (dump) transaction.restore(keyOf(part), ttlToRestore(dump, saved), dump.value, 'REPLACE');
     else transaction.del(keyOf(part));
   }
   // If Redis refuses to queue a command, its reply to EXEC does not say why. ioredis has the reason
@@ -142,13 +150,32 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
     const info = await client.info();
     return info.includes('role:master') ? dumps.read(client, info) : { keys: new Map(), at: 0 };
   };
+  const watchForCopy = async (first: Redis): Promise<CopyWatch> => {
+    const before = await dumpAll(first);
+    const commandsBefore = await stateCommandsOf(first);
+    const watch = await watchScripts(endpoint, first);
+    const copy = async (client: Redis): Promise<RedisCopy | undefined> => {
+      if (commandsBefore !== (await stateCommandsOf(client))) {
+        throw new UnrestorableData('changed more than its keys and scripts, such as its users');
+      }
+      const after = await dumpAll(client);
+      const scripts = await watch.read(client);
+      if (changedParts(before, after).length === 0 && scripts.length === 0) return undefined;
+      // Such a server may not be the test's own, and the copy would have keys of others.
+      if (before.keys.size > 0) throw new UnrestorableData('keys that were there before');
+      return { dumps: after, scripts };
+    };
+    return { copy: () => withClient(copy), [Symbol.dispose]: () => watch[Symbol.dispose]() };
+  };
   return {
     holds: 'keys',
     readKeys: (limit) =>
       withClient((client) => readPrimary(client, texts, limit)).catch((error: Error) =>
         isOutage(error) ? undefined : Promise.reject(error),
       ),
-    stateCommands: () => withClient(stateCommandsOf),
+    watchForCopy: () => withClient(watchForCopy),
+    loadCopy: (copy) => withClient((client) => loadCopy(client, copy)),
+    removeKeysOf: (copy) => withClient((client) => removeKeysOf(client, copy)),
     async fingerprints() {
       const { keys } = await withClient(dumpAll);
       return new Map(
