@@ -342,6 +342,70 @@
   control: [v9.20.1]
   worker: { sources: [go-redis-subscriber.go], package: github.com/redis/go-redis/v9 }
 
+# The fifth list has six reports of failovers on MySQL and PostgreSQL, in the order in which a search
+# gave them. Their kinds of failover come from the reports, and nothing was run before the list was
+# fixed.
+- name: hikari-read-only
+  list: 5
+  report: https://github.com/brettwooldridge/HikariCP/issues/1971
+  summary: A pool keeps its connections to a demoted MySQL, and every write fails.
+  symptom: { failover: demoted }
+  options:
+    &mysql-recovery [--on, mysql, --only, recovery, --require, recovery, --request, POST /orders]
+  buggy: ["5.0.1"]
+  control: ["6.2.1", evict]
+  worker:
+    sources: [HikariMysqlService.java, OrderService.java]
+    package: com.zaxxer:HikariCP
+    with: { "mysql:mysql-connector-java": "8.0.30" }
+- name: mysql2-read-only
+  list: 5
+  report: https://github.com/sidorares/node-mysql2/pull/4075
+  summary: A pool hands out a connection again after it has got MySQL's read-only error.
+  symptom: { failover: demoted }
+  options: *mysql-recovery
+  buggy: ["3.17.1"]
+  control: ["3.17.2"]
+  worker: { sources: [mysql2-service.mjs, order-service.mjs], package: mysql2 }
+- name: mysql-removed-node
+  list: 5
+  report: https://github.com/mysqljs/mysql/issues/1061
+  summary: A cluster of pools has no server left after MySQL has crashed and come back.
+  symptom: { failover: killed }
+  options: *mysql-recovery
+  # This release needs `timers.enroll`, which Node.js 24 has removed.
+  buggy: ["2.6.2"]
+  control: ["2.6.2", restore]
+  worker: { sources: [mysql-cluster-service.mjs, order-service.mjs], package: mysql }
+- name: go-libs-read-only
+  list: 5
+  report: https://github.com/formancehq/go-libs/pull/601
+  summary: A pool keeps sessions on a read-only PostgreSQL, and their writes fail.
+  symptom: { failover: demoted }
+  options: [--on, postgresql, --only, recovery, --require, recovery, --request, POST /orders]
+  buggy: [v5.0.2]
+  control: [v5.1.0]
+  worker: { sources: [go-libs-service.go], package: github.com/formancehq/go-libs/v5 }
+- name: pgjdbc-endless-check
+  list: 5
+  report: https://github.com/pgjdbc/pgjdbc/issues/1556
+  summary: The check of a connection to the former PostgreSQL primary ignores its timeout, and hangs.
+  # The reporter's primary vanished. Of the kinds that `recovery` plays, a freeze is the nearest.
+  symptom: { failover: frozen }
+  options: &postgres-recovery [--on, postgresql, --only, recovery, --require, recovery]
+  buggy: ["42.2.6"]
+  control: ["42.2.7"]
+  worker: { sources: [PgjdbcRecorder.java], package: org.postgresql:postgresql }
+- name: neoq-lost-listener
+  list: 5
+  report: https://github.com/acaloiaro/neoq/pull/128
+  summary: A worker takes no more jobs after its listener has lost its connection to PostgreSQL.
+  symptom: { failover: killed }
+  options: *postgres-recovery
+  buggy: [v0.65.0]
+  control: [v0.66.0]
+  worker: { sources: [neoq-app.go], package: github.com/acaloiaro/neoq }
+
 # These guided the work on the product, and belong to no list.
 - name: bullmq-closing-unrenewed
   report: https://github.com/taskforcesh/bullmq/issues/2258
