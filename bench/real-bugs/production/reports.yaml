@@ -342,9 +342,8 @@
   control: [v9.20.1]
   worker: { sources: [go-redis-subscriber.go], package: github.com/redis/go-redis/v9 }
 
-# The fifth list has six reports of failovers on MySQL and PostgreSQL, in the order in which a search
-# gave them. Their kinds of failover come from the reports, and nothing was run before the list was
-# fixed.
+# The fifth list has reports of failovers on MySQL and PostgreSQL, as a search gave them. Their kinds
+# of failover come from the reports, and no symptom was reproduced before the first test.
 - name: hikari-read-only
   list: 5
   report: https://github.com/brettwooldridge/HikariCP/issues/1971
@@ -377,15 +376,6 @@
   buggy: ["2.6.2"]
   control: ["2.6.2", restore]
   worker: { sources: [mysql-cluster-service.mjs, order-service.mjs], package: mysql }
-- name: go-libs-read-only
-  list: 5
-  report: https://github.com/formancehq/go-libs/pull/601
-  summary: A pool keeps sessions on a read-only PostgreSQL, and their writes fail.
-  symptom: { failover: demoted }
-  options: [--on, postgresql, --only, recovery, --require, recovery, --request, POST /orders]
-  buggy: [v5.0.2]
-  control: [v5.1.0]
-  worker: { sources: [go-libs-service.go], package: github.com/formancehq/go-libs/v5 }
 - name: pgjdbc-endless-check
   list: 5
   report: https://github.com/pgjdbc/pgjdbc/issues/1556
@@ -396,15 +386,30 @@
   buggy: ["42.2.6"]
   control: ["42.2.7"]
   worker: { sources: [PgjdbcRecorder.java], package: org.postgresql:postgresql }
-- name: neoq-lost-listener
+# These two were also listed, but remain untested, since their affected releases could not be
+# installed:
+# - https://github.com/formancehq/go-libs/pull/601, v5.0.2 against v5.1.0, in `demoted`
+# - https://github.com/acaloiaro/neoq/pull/128, v0.65.0 against v0.66.0, in `killed`
+# The next two of the search were added for that reason, before any report of this list was tested.
+- name: pg-listen-no-listen
   list: 5
-  report: https://github.com/acaloiaro/neoq/pull/128
-  summary: A worker takes no more jobs after its listener has lost its connection to PostgreSQL.
+  report: https://github.com/andywer/pg-listen/issues/14
+  summary: A subscriber gets no more notifications after PostgreSQL has ended its connection.
   symptom: { failover: killed }
   options: *postgres-recovery
-  buggy: [v0.65.0]
-  control: [v0.66.0]
-  worker: { sources: [neoq-app.go], package: github.com/acaloiaro/neoq }
+  buggy: ["1.2.0"]
+  control: ["1.3.0"]
+  worker:
+    { sources: [pg-listen-app.mjs, work-address.mjs], package: pg-listen, with: { pg: "7.9.0" } }
+- name: postgres-js-lost-listener
+  list: 5
+  report: https://github.com/porsager/postgres/issues/490
+  summary: Of several listeners on one channel, only the last works again after a lost connection.
+  symptom: { failover: killed }
+  options: *postgres-recovery
+  buggy: ["3.3.0"]
+  control: ["3.3.1"]
+  worker: { sources: [postgres-js-app.mjs, work-address.mjs], package: postgres }
 
 # These guided the work on the product, and belong to no list.
 - name: bullmq-closing-unrenewed
