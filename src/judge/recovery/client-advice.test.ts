@@ -185,11 +185,11 @@ it.each([
 });
 
 it.each([
-  ['closes each in turn', 0, 'renew-pool', 'Let the pool'],
-  ['never gives the first one up', 1, 'time-out', 'Close a connection'],
+  ['closes each in turn', 0, 'renew-pool', 'Let the pool', 'times out on one old connection'],
+  ['never gives the first one up', 1, 'time-out', 'Close a connection', 'waits for a reply'],
 ])(
   'tells what a pool with silent connections lacks if it %s',
-  async (_, firstClosed, need, advice) => {
+  async (_, firstClosed, need, advice, symptom) => {
     const history = new FailoverHistory({ ...SERVICE, failover: 'frozen' });
     const pool = Array.from({ length: 18 }, (_, index) => `pooled-${index}`);
     const clue = { library: 'ioredis' };
@@ -207,7 +207,7 @@ it.each([
     history.step('overdue');
     expect(await history.judge()).toMatchObject({
       advice: expect.stringContaining(advice),
-      recovery: { clientAdvice: [{ need }] },
+      recovery: { clientAdvice: [{ need }], text: expect.stringContaining(symptom) },
     });
   },
 );

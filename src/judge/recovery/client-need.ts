@@ -5,8 +5,8 @@ import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { laggardsAt, laggardsIn } from '../../history/failover/laggards.ts';
 import { SUBSCRIBES, UNSUBSCRIBES } from '../../history/failover/listening.ts';
 import { isOpen, isSilent, type Laggard, symptomOf } from '../../history/failover/symptom.ts';
+import { timesOutInTurn } from '../../history/failover/timeouts-in-turn.ts';
 import type { RunState } from '../../history/run-state.ts';
-import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ClientNeed } from '../../model/clients/client-needs.ts';
 import { isInterruption } from '../../model/failovers.ts';
@@ -45,27 +45,6 @@ const staysWithSilence = (laggard: Laggard): boolean => {
     .sentBy(name, 0, to)
     .filter((command) => isSilent(command, laggard))
     .some((command) => command.at > (from + to) / 2 || isOpen(command, laggard));
-};
-
-/** One or two closed connections may belong to another client of the same instance. */
-const FEWEST_TIMEOUTS = 3;
-
-/** Whether it gives up silent connections one after the other, and still has more of them to try. */
-const timesOutInTurn = (laggard: Laggard): boolean => {
-  const { name, record, from, to } = laggard;
-  const isOld = (connection: number): boolean =>
-    record.traffic.connectionsOf(name, 0, from).some((line) => line.connection === connection);
-  const unanswered = record.traffic
-    .sentBy(name, 0, to)
-    .filter((command) => isSilent(command, laggard) && (command.reply?.at ?? NEVER) > to);
-  const isLate = ({ at }: Exchange): boolean => at > (from + to) / 2;
-  // A command that has waited all this time shows that some timeout is missing after all.
-  if (unanswered.some((command) => !isLate(command) && isOpen(command, laggard))) return false;
-  const givenUp = unanswered.filter(
-    (command) => isOld(command.connection) && !isOpen(command, laggard),
-  );
-  const connections = new Set(givenUp.map(({ connection }) => connection));
-  return connections.size >= FEWEST_TIMEOUTS && givenUp.some(isLate);
 };
 
 export const isSubscription = ({ shape }: Exchange): boolean =>

@@ -7,6 +7,7 @@ import {
   serverInWords,
 } from '../../history/failover/failing-server.ts';
 import { type Laggard, missingPartsOf, type Symptom } from '../../history/failover/symptom.ts';
+import { timesOutInTurn } from '../../history/failover/timeouts-in-turn.ts';
 import { isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
@@ -102,6 +103,8 @@ export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
     case 'keeps-failing':
       return `keeps getting ${errorInWords(symptom)} ${symptom.isOldConnection ? 'on its old connection to' : 'from'} ${node}`;
     case 'waits-for-frozen':
+      if (timesOutInTurn(laggard))
+        return `times out on one old connection to ${node} after the other`;
       if (laggard.frozenNodes.length === 0)
         return `waits for a reply on a silent connection to ${node}`;
       return symptom.isRetrying ? `keeps asking ${node}` : `waits for a reply from ${node}`;
