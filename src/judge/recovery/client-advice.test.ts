@@ -228,6 +228,17 @@ it('advises no timeout if only a subscriber gets no replies', async () => {
   expect(await adviceIn(history)).toEqual(['ioredis watch-subscription']);
 });
 
+it('does not name the crash of a recovered peer as a cause of a stuck instance', async () => {
+  const history = failedOver('pause');
+  history.command('c1', 'old', { reply: null, client: 'own', clue: { library: 'ioredis' } });
+  history.write('c2', { type: 'rerun', code: 1 });
+  history.during(90, serve(history, WORKS, WORKS), ['c2']);
+  history.step('overdue', ['c1']);
+  const { recovery } = await history.judge();
+  expect(recovery?.text).toMatch(/^c1 is still stuck .*; c2 crashed, and needed a restart$/);
+  expect(recovery?.clientAdvice?.map(({ need }) => need)).not.toContain('stay-up');
+});
+
 it('does not choose between two clients after a crash', async () => {
   const history = failedOver('kill');
   history.write('c1', { type: 'rerun', code: 1 });

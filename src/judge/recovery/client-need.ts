@@ -121,15 +121,18 @@ export const needyInstancesIn = (
   const { readyAt, comebacks } = record;
   const hasFailed = outcome !== 'recovered' && outcome !== 'open';
   const laggards = hasFailed ? laggardsIn(run) : [];
+  const wasSlow = ({ isStandby, afterMillis = 0 }: InstanceRecovery): boolean =>
+    (isSlow || hasFailed) && !isStandby && afterMillis > limitMillis;
   return [...comebacks].flatMap(([name, { workedAt = readyAt }]) => {
     const figures = instances.find((own) => own.name === record.shownName(name));
     const laggard = laggards.find((other) => other.name === name);
     const instance =
       laggard ?? laggardsAt(readyAt + LATE_IN_OUTAGE * (workedAt - readyAt), [name], run)[0];
     if (!instance || !figures) return [];
-    const isOverLimit = !figures.isStandby && (figures.afterMillis ?? 0) > limitMillis;
-    const wasSlow = (isSlow || hasFailed) && isOverLimit;
-    const ownNeed = laggard || wasSlow ? needOf(instance) : undefined;
+    const isHarmed = laggard !== undefined || wasSlow(figures);
+    // The proof is about the instance that has failed, so the crash of a peer is no cause of it.
+    if (!isHarmed && laggards.length > 0) return [];
+    const ownNeed = isHarmed ? needOf(instance) : undefined;
     // To exit when the session is lost is a correct way to get a new one.
     const need = hasSessions(record.begin) ? ownNeed : withCrash(ownNeed, figures);
     return need ? { ...instance, need } : [];

@@ -120,7 +120,12 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
   if (instances.length === 0)
     return openRecovery('the test saw no work of the instances themselves');
   const stuck = stuckAmong(laggards, run) ?? lockedOutIn(run, record) ?? lateAmong(record, run);
-  if (stuck) return { ...failureOf(stuck, run), instances };
+  if (stuck) {
+    const failure = failureOf(stuck, run);
+    const recovered = instances.filter(({ afterMillis }) => afterMillis !== undefined);
+    const crashes = failure.outcome === 'late' ? [] : crashesInWords(recovered);
+    return { ...failure, text: [failure.text, ...crashes].join('; '), instances };
+  }
   const [laggard] = laggards;
   if (laggard) {
     const names = laggards.map(({ name }) => name);
