@@ -96,7 +96,12 @@ export const comparisonIn = (run: RunState) => {
   // A log of elections shows nothing more while an instance leads, so one election is enough.
   const keepsWorking =
     run.subject.leadership.showsOnlyElections || record.outworks(instance, successorWork);
-  const hadTimeEnough = otherStart.at - firstChance.at > firstSuccessorWork.at - secondChance.at;
+  // The successor's time includes its start, which may be slow. The idle instance is still alone
+  // during the equally slow start of its peer, so that counts too.
+  const [rivalCommand] =
+    record.afterFailover?.traffic.sentBy(otherWork.instance, otherStart.at, otherWork.at) ?? [];
+  const aloneUntil = Math.max(otherStart.at, rivalCommand?.at ?? 0);
+  const hadTimeEnough = aloneUntil - firstChance.at > firstSuccessorWork.at - secondChance.at;
   if (!record.killedIdle.has(instance) || !keepsWorking || !hadTimeEnough) return undefined;
   return { instance, firstChance, otherStart, otherWork, successorStart, firstSuccessorWork };
 };

@@ -233,7 +233,7 @@ describe("a leader's work", () => {
 
 describe('a part of the role that has stopped', () => {
   const refreshes = (name: string) => every(5, 'SET NX', 'lock:price', [name]);
-  const outcomeIfFreshOnes = async (...acts: ((name: string) => Act)[]) => {
+  const outcomeIfFreshOnes = async (act: (name: string) => Act, [peerStart, ownStart] = [0, 0]) => {
     const calm = [ORDERS, refreshes('c1'), every(1, 'HSET', 'other', ['c2'])];
     const history = play(failedOver(calm), 20, 'new', [ORDERS, calm[2] as Act]);
     const alone = (name: string, seconds: number, own: Act[]) =>
@@ -244,11 +244,13 @@ describe('a part of the role that has stopped', () => {
     alone('c1', 70, [ORDERS, every(1, 'HSET', 'other')]);
     history.step('overdue', ['c1']);
     history.step('fresh', ['c2']);
-    alone('c2', 6, [ORDERS, ...acts.map((act) => act('c2'))]);
+    alone('c1', peerStart, [ORDERS]);
+    alone('c2', 6, [ORDERS, act('c2')]);
     history.step('alone', ['c1']);
     alone('c1', 10, [ORDERS]);
     history.restart('c1');
-    alone('c1', 30, [ORDERS, ...acts.map((act) => act('c1'))]);
+    alone('c1', ownStart, []);
+    alone('c1', 30, [ORDERS, act('c1')]);
     return (await history.judge()).recovery;
   };
 
@@ -257,6 +259,13 @@ describe('a part of the role that has stopped', () => {
       outcome: 'stuck',
       text: expect.stringContaining('no longer sends SET NX lock:price'),
     });
+  });
+
+  it.each([
+    ['is proved if both fresh instances start slowly', 65, 'stuck'],
+    ['is not proved if the successor needs longer than the idle one was alone', 0, 'open'],
+  ])('%s', async (_, peerStart, outcome) => {
+    expect((await outcomeIfFreshOnes(refreshes, [peerStart, 65]))?.outcome).toBe(outcome);
   });
 
   it('is not proved by fresh instances that do other work', async () => {
