@@ -1,16 +1,14 @@
 // Does one piece of work for each notification that pg-listen delivers, and sends one each second.
-import { Socket } from 'node:net';
 import pg from 'pg';
 import pgListen from 'pg-listen';
 import { supply, work } from './work-address.mjs';
 
 // pg 7 connects only a socket that is `closed`, which a new socket was until Node.js 14.
-const { get: readyState } = Object.getOwnPropertyDescriptor(Socket.prototype, 'readyState');
-Object.defineProperty(Socket.prototype, 'readyState', {
-  get() {
-    return this.pending && !this.connecting ? 'closed' : readyState.call(this);
-  },
-});
+const { connect } = pg.Connection.prototype;
+pg.Connection.prototype.connect = function (...address) {
+  Object.defineProperty(this.stream, 'readyState', { value: 'closed' });
+  return connect.apply(this, address);
+};
 
 const database = { connectionString: process.env.DATABASE_URL };
 const subscriber = (pgListen.default ?? pgListen)(database);
