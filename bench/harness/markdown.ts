@@ -54,18 +54,21 @@ export const methodOf = (results: readonly Conditions[]): string => {
 
 const END = '<!-- end of results -->';
 
-/** By the name of the benchmark, with which the name of each of its sections begins. */
+const MAIN_PAGE = 'docs/results/other-software.md';
+
+/** By the name of a section, or else by that of its benchmark, with which it begins. */
 const OTHER_PAGES: Readonly<Record<string, string>> = {
   performance: 'docs/results/performance.md',
   lesson: 'docs/results/defences.md',
   'lost-writes': 'docs/results/defences.md',
   applications: 'bench/applications.md',
   production: 'bench/real-bugs/README.md',
+  'production -- list-5': MAIN_PAGE,
   'real-bugs': 'bench/real-bugs/README.md',
 };
 
 const pagePath = (section: string, folder?: string): string => {
-  const page = OTHER_PAGES[section.replace(/ .*/, '')] ?? 'docs/results/other-software.md';
+  const page = OTHER_PAGES[section] ?? OTHER_PAGES[section.replace(/ .*/, '')] ?? MAIN_PAGE;
   return folder === undefined ? join(ROOT, page) : join(folder, basename(page));
 };
 

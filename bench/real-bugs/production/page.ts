@@ -1,6 +1,6 @@
 /**
- * Renders the results for `bench/real-bugs/README.md`. The table of a list's first tests always
- * stays on the page, because a later test is of a bug that has been seen.
+ * Renders the results of each list. The table of its first tests always stays on the page, because
+ * a later test is of a bug that has been seen.
  */
 import { join } from 'node:path';
 import { code, methodOf, paragraphs, table } from '../../harness/markdown.ts';
@@ -124,7 +124,7 @@ export const renderList = (
   );
 };
 
-const SHOWN_LISTS = [2, 3, 4];
+const SHOWN_LISTS = [2, 3, 4, 5];
 
 export const renderSections = (
   reports: readonly Report[],
