@@ -15,6 +15,9 @@
 # `since` has the oldest releases on which the settings are measured. A project with an older one gets
 # no lines. `failovers` limits the kinds that are played, and so those that get a remedy.
 #
+# `vanishes` adds the kind `vanished` to the defaults, and to the settings without `failovers` of
+# their own. `isKeepalive` marks the settings that a report offers as TCP keepalives.
+#
 # `stallSeconds` is the length of the stall in the data check, 8 by default. It must outlast every
 # timeout of the settings, and should let a write time out twice.
 - id: ioredis
@@ -126,15 +129,25 @@
   language: java
   worker: { sources: [LettuceFailover.java, OrderService.java], package: "io.lettuce:lettuce-core" }
   stallSeconds: 12
+  vanishes: true
   healthy: { source: LettuceHealthy.java }
   modes:
     address:
-      since: { lettuce: "6.2.6" }
-      costs:
-        slow: &lettuce-3-s a command, a blocking read or an attempt to connect now fails if it takes more than 3 s
-        blocking: *lettuce-3-s
-      note: Use a client without these lines for such commands, and for a replica, MULTI and WATCH. We found no option that makes Lettuce give up an open connection. So these lines delete an unused key every 3 s, and reconnect after READONLY or a timeout. REJECT_COMMANDS then fails the waiting commands, which Lettuce would otherwise send again. Choose a key that your ACL lets you delete.
-      harms: *may-have-run
+      - since: { lettuce: "6.2.6" }
+        costs:
+          slow: &lettuce-3-s a command, a blocking read or an attempt to connect now fails if it takes more than 3 s
+          blocking: *lettuce-3-s
+        note: Use a client without these lines for such commands, and for a replica, MULTI and WATCH. We found no option that makes Lettuce give up an open connection. So these lines delete an unused key every 3 s, and reconnect after READONLY or a timeout. REJECT_COMMANDS then fails the waiting commands, which Lettuce would otherwise send again. Choose a key that your ACL lets you delete.
+        harms: *may-have-run
+      - <<: &keepalives
+          row: keepalives
+          label: with keepalives
+          isKeepalive: true
+          failovers: [frozen, vanished]
+        with: { "io.netty:netty-transport-native-epoll:linux-x86_64": 4.2.17.Final }
+        since: { lettuce: "6.3.0" }
+        oldestWith: { "io.netty:netty-transport-native-epoll:linux-x86_64": 4.1.101.Final }
+        note: A connection is now closed if its host acknowledges nothing for 10 s, or accepts no data for that long. The lines belong before client.connect(). They need Linux and the dependency netty-transport-native-epoll, with the classifier of your platform, since Lettuce cannot set TCP_USER_TIMEOUT without it. REJECT_COMMANDS fails the commands of a closed connection, which Lettuce would otherwise send again. A write that has failed may still have run.
     sentinel:
       since: { lettuce: "6.2.6" }
       costs: &lettuce-costs
@@ -266,13 +279,21 @@
     with: { redis: "8.2.1" }
   stallSeconds: 26
   failovers: [demoted, frozen, silent]
+  vanishes: true
+  healthy: { source: rq_healthy.py }
   modes:
     address:
-      - note: We tried these lines, with worker_options passed to each Worker. They did not help, so no report prints them.
+      - failovers: [demoted, frozen, silent]
+        costs:
+          slow: a call of enqueue now fails if it takes more than 12 s
+        note: We tried these lines, with worker_options passed to each Worker. They did not help, so no report prints them.
         meets: [time-out]
         harms:
           lost: A worker that gives up a slow connection can lose the job that was on its way.
           unconfirmed: A call of enqueue that has failed may still have added its job.
+      - <<: *keepalives
+        since: { rq: "1.16.2", redis-py: "4.6.0" }
+        note: With these lines on each Queue and each Worker, a connection is closed if its host acknowledges nothing for 10 s. But a worker then exited, as it does with the defaults, and a job was lost. So no report prints them.
 
 - id: dramatiq
   version: "2.2.1"
@@ -283,11 +304,16 @@
     package: dramatiq
     with: { redis: "5.2.1" }
   failovers: [demoted, frozen, silent]
+  vanishes: true
   healthy: { source: dramatiq_healthy.py }
   modes:
     address:
-      - note: Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice. We propose no socket_timeout, because a worker with one lost a message when our benchmark stalled the server.
+      - failovers: [demoted, frozen, silent]
+        note: Each read-only connection then fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice. We propose no socket_timeout, because a worker with one lost a message when our benchmark stalled the server.
         since: { dramatiq: "1.15.0", redis-py: "4.1.0" }
+      - <<: *keepalives
+        since: { dramatiq: "1.15.0", redis-py: "4.1.0" }
+        note: A connection is now closed if its host acknowledges nothing for 10 s, or accepts no data for that long. If you also need our options for a read-only server, pass all of them to one call. Only Linux has TCP_USER_TIMEOUT, without which a command that was sent to the vanished host still waits. A call of send that has failed may still have added its message.
 
 - id: asynq
   version: "v0.26.0"
@@ -469,3 +495,188 @@
       note: So raise socketTimeout, which is in seconds, above your longest query. It closes the connection, so the server rolls an open transaction back. Each read-only connection fails one write before the pool replaces it.
       harms:
         unconfirmed: A COMMIT, or a statement outside a transaction, may still take effect after it has timed out.
+
+- id: psycopg
+  version: "3.3.11"
+  language: python
+  worker:
+    sources: [psycopg_failover.py, order_service.py, polling.py]
+    package: "psycopg[binary]"
+    with: { psycopg-pool: "3.3.4" }
+  failovers: [demoted, frozen, silent]
+  vanishes: true
+  healthy: { source: psycopg_healthy.py }
+  modes:
+    address:
+      - <<: &read-only
+          row: read-only
+          label: for a read-only server
+          failovers: [demoted]
+        since: &oldest-psycopg { psycopg: "3.1.8" }
+        oldestWith: &oldest-pool { psycopg-pool: "3.1.5" }
+        note: Each read-only connection then fails one write, and is closed. So is one on which you write in a transaction that you made read-only. Without a pool, call PrimaryConnection.connect(url), and connect again when the connection is closed. The method wait is an internal one, so test again after an upgrade.
+      - <<: &timeout
+          row: timeout
+          label: with a timeout
+          failovers: [frozen, silent]
+          meets: [time-out]
+          harms:
+            unconfirmed: A COMMIT, or a statement outside a transaction, may still take effect after it has timed out.
+        failovers: [frozen, silent, vanished]
+        since: *oldest-psycopg
+        oldestWith: *oldest-pool
+        costs:
+          slow: *slow-query
+          blocking: *slow-query
+          quiet: so does a wait in notifies()
+        note: So raise that time above your longest query, and use a plain connection for LISTEN. The error says that the server has closed the connection. psycopg has no option for this, so these lines override its internal method wait, and start a thread for each query. Test again after an upgrade. Without a pool, call TimedConnection.connect(url). If you also have our PrimaryConnection, derive this class from that one.
+      - <<: *keepalives
+        since: *oldest-psycopg
+        oldestWith: *oldest-pool
+        note: &libpq-keepalives A connection is now closed if its host acknowledges nothing for 10 s, or accepts no data for that long, as in a large COPY that waits for a lock. tcp_user_timeout needs Linux and libpq 12. Without it, a query that was sent to the vanished host still waits. A COMMIT that has failed may still have taken effect.
+
+- id: django
+  version: "5.2.20"
+  language: python
+  worker:
+    sources: [django_failover.py, django_database.py, order_service.py]
+    package: django
+    with: { "psycopg[binary]": "3.3.11" }
+  failovers: [demoted, frozen, silent]
+  vanishes: true
+  healthy: { source: django_healthy.py }
+  modes:
+    address:
+      - <<: *read-only
+        form: django
+        since: { django: "3.2" }
+        oldestWith: &psycopg2 { psycopg2-binary: "2.9.5" }
+        note: Django then replaces each connection after 10 s, which is how it gets rid of a read-only one. It does so only between two requests, so a loop of your own must call close_old_connections(). CONN_HEALTH_CHECKS does not help, because a read-only server passes that check. These lines change nothing if you use the option pool, whose max_lifetime has the same purpose.
+      - <<: *timeout
+        form: django
+        failovers: [frozen, silent, vanished]
+        since: { django: "4.2", psycopg: "3.1.8" }
+        costs: &query-costs { slow: *slow-query, blocking: *slow-query }
+        note: So raise that time above your longest query. It applies to all databases and to every command but migrate. The error says that the server has closed the connection. Neither Django nor psycopg has an option for this, so these lines replace an internal method of psycopg 3, and start a thread for each query. Test again after an upgrade.
+      - <<: *keepalives
+        form: django
+        since: { django: "3.2" }
+        oldestWith: *psycopg2
+        note: *libpq-keepalives
+
+- id: knex
+  version: "3.3.0"
+  language: js
+  worker:
+    sources: [knex-failover.mjs, knex-orders.mjs, order-service.mjs, polling.mjs]
+    package: knex
+    with: { pg: "8.23.1" }
+  failovers: [demoted, frozen, silent]
+  healthy: { source: knex-healthy.mjs }
+  modes:
+    address:
+      - <<: *read-only
+        since: &oldest-knex { knex: "2.0.0", node-postgres: "8.7.3" }
+        note: The first write that is refused then renews the whole pool, also if you made its transaction read-only yourself. No transaction is cut short, and nothing is sent again. The lines belong after the creation of knex. They use internal names of its pool, so test again after an upgrade.
+      - <<: *timeout
+        since: *oldest-knex
+        costs: *query-costs
+        note: &knex-timeout So raise that time above your longest query, and run migrations without these lines. config is your own configuration of Knex. The lines close the connection, so the server rolls an open transaction back. They use internal names of the driver, so test again after an upgrade.
+
+- id: mysql2
+  version: "3.27.0"
+  language: js
+  worker:
+    sources: [mysql2-failover.mjs, mysql2-order.mjs, order-service.mjs, polling.mjs]
+    package: mysql2
+  failovers: [demoted, frozen, silent]
+  healthy: { source: mysql2-healthy.mjs }
+  modes:
+    address:
+      - <<: *read-only
+        since: { mysql2: "2.3.3" }
+        note: The pool now replaces each connection after 10 s, which is how it gets rid of a read-only one, and the server counts those as aborted. It waits until the connection is released, so await each query before you call release(). The lines belong after createPool.
+      - <<: *timeout
+        since: { mysql2: "2.3.3" }
+        costs: *query-costs
+        note: So raise that time above your longest query. The lines belong after createPool. They close the connection, so the server rolls an open transaction back. The option timeout of a query is no substitute, because it keeps the silent connection. _command is an internal name, so test again after an upgrade.
+
+- id: knex-mysql2
+  version: "3.3.0"
+  language: js
+  worker:
+    sources: [knex-mysql2-failover.mjs, knex-orders.mjs, order-service.mjs, polling.mjs]
+    package: knex
+    with: { mysql2: "3.27.0" }
+  failovers: [demoted, frozen, silent]
+  healthy: { source: knex-healthy.mjs }
+  modes:
+    address:
+      - <<: *read-only
+        since: &oldest-knex-mysql2 { knex: "2.0.0", mysql2: "2.3.3" }
+        note: The first write that is refused then renews the whole pool. No transaction is cut short, and nothing is sent again. The lines belong after the creation of knex. They use internal names of its pool, so test again after an upgrade.
+      - <<: *timeout
+        since: *oldest-knex-mysql2
+        costs: *query-costs
+        note: *knex-timeout
+
+- id: sqlalchemy-pymysql
+  version: "2.1.10"
+  language: python
+  worker:
+    sources: [sqlalchemy_pymysql_failover.py, pymysql_engine.py, order_service.py, polling.py]
+    package: sqlalchemy
+    with: { pymysql: "1.2.4" }
+  failovers: [demoted, frozen, silent]
+  healthy: { source: sqlalchemy_pymysql_healthy.py }
+  modes:
+    address:
+      - <<: *read-only
+        since: { sqlalchemy: "2.0.0" }
+        oldestWith: &oldest-pymysql { pymysql: "1.0.2" }
+        note: The first write that is refused then renews the whole pool, and nothing is sent again. The lines belong after the creation of your engine. pool_pre_ping does not help, because a read-only server answers the ping.
+      - <<: *timeout
+        since: { sqlalchemy: "2.0.0" }
+        oldestWith: *oldest-pymysql
+        costs: *query-costs
+        note: So raise read_timeout above your longest query. The lines belong after the creation of your engine. A timeout closes the connection, so the server rolls an open transaction back, and SQLAlchemy renews its pool.
+
+- id: go-mysql-driver
+  version: v1.11.0
+  language: go
+  worker:
+    sources: [mysql-failover.go, mysql-orders.go, order-service.go]
+    package: github.com/go-sql-driver/mysql
+  failovers: [demoted, frozen, silent]
+  healthy: { source: mysql-healthy.go }
+  modes:
+    address:
+      - <<: *read-only
+        since: { go-mysql-driver: "1.6.0" }
+        note: config is your mysql.Config, and a DSN takes rejectReadOnly=true instead. The driver then closes a connection that refuses a write, also in a transaction that you made read-only. Outside a transaction, database/sql sends the refused statement again. That is harmless for a single statement, but a procedure or multiStatements may have done a part of its work.
+      - <<: *timeout
+        since: { go-mysql-driver: "1.6.0" }
+        costs: *query-costs
+        note: So raise ReadTimeout above your longest query. config is your mysql.Config, and a DSN takes timeout=5s&readTimeout=3s&writeTimeout=3s instead. A timeout closes the connection, so the server rolls an open transaction back. The query is not sent again.
+
+- id: hikaricp-mysql
+  version: "7.1.0"
+  language: java
+  worker:
+    sources: [HikariMysqlFailover.java, MysqlOrders.java, OrderService.java]
+    package: com.zaxxer:HikariCP
+    with: { "com.mysql:mysql-connector-j": "26.10.0" }
+  failovers: [demoted, frozen, silent]
+  healthy: { source: HikariMysqlHealthy.java }
+  modes:
+    address:
+      - <<: *read-only
+        since: { hikaricp: "6.2.0" }
+        oldestWith: { "com.mysql:mysql-connector-j": "8.0.33" }
+        note: Each read-only connection then fails one write before the pool replaces it, and nothing is sent again. A pool has only one such override, so if you have your own, add the two codes to it.
+      - <<: *timeout
+        meets: [time-out, renew-pool]
+        since: { hikaricp: "3.4.5" }
+        oldestWith: { "mysql:mysql-connector-java": "8.0.21" }
+        costs: *query-costs
+        note: So raise socketTimeout, which is in milliseconds, above your longest query. The pool checks its old connections one after the other, and now waits 0.5 s for each instead of 5 s, so a pool of 30 needs 15 s. Without a test query, that wait cannot be shorter than a second. The same limit applies while the pool sets up a new connection, so raise it if your server is far away.

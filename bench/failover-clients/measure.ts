@@ -11,7 +11,7 @@ import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { interruption } from '../harness/benchmark.ts';
 import { invoke, ROOT } from '../harness/product.ts';
 import { conditionsSince, type Method, type RunConditions } from '../harness/results.ts';
-import { programOf, type Row } from './rows.ts';
+import { programOf, type Row, resultOf, testsOf } from './rows.ts';
 import { CREATE_TABLES } from './tables.ts';
 
 /** How the instances of one row came through one failover. */
@@ -36,6 +36,12 @@ export interface Result extends RunConditions, Pick<Method, 'options' | 'build'>
   readonly digest: string;
   readonly cells: Partial<Record<FailoverId, Cell>>;
 }
+
+export const resultsOf = (row: Row, results: readonly Result[]): Result[] =>
+  testsOf(row).flatMap((test) => resultOf(test, results) ?? []);
+
+export const cellsOf = (row: Row, results: readonly Result[]): Result['cells'] =>
+  Object.assign({}, ...resultsOf(row, results).map(({ cells }) => cells));
 
 const countOf = ({ work }: RecoveryResult): Pick<Cell, 'miscount'> => {
   const miscount = miscountOf(work);

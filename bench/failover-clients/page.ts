@@ -7,7 +7,7 @@ import { list } from '../../src/model/phrases.ts';
 import { methodOf, paragraphs, table, withResults } from '../harness/markdown.ts';
 import { dataTableOf } from './data-table.ts';
 import { healthyTableOf } from './healthy/table.ts';
-import type { Cell, Result } from './measure.ts';
+import { type Cell, cellsOf, type Result, resultsOf } from './measure.ts';
 import { type Evidence, isSound, measuredOf } from './remedies.ts';
 import {
   type Client,
@@ -18,10 +18,9 @@ import {
   type Pair,
   type Proposal,
   plainVersion,
-  playsFailovers,
   remedyNameOf,
-  resultOf,
   rowsOf,
+  testsOf,
 } from './rows.ts';
 
 const HEADINGS: Record<Setup, string> = {
@@ -57,8 +56,8 @@ const tableOf = (pairs: readonly Pair[], results: readonly Result[]): string => 
       { label: titleOf(client), row: defaults },
       ...proposals.map((proposal) => ({ label: `↳ ${labelOf(proposal)}`, row: proposal.row })),
     ])
-    .filter(({ row }) => playsFailovers(row))
-    .map(({ label, row }) => ({ label, cells: resultOf(row, results)?.cells ?? {} }));
+    .filter(({ row }) => testsOf(row).length > 0)
+    .map(({ label, row }) => ({ label, cells: cellsOf(row, results) }));
   const failovers = FAILOVER_IDS.filter((id) => lines.some(({ cells }) => cells[id]));
   return table(
     ['client', ...failovers.map((id) => `\`${id}\``)],
@@ -75,7 +74,7 @@ const oldestTableOf = ({ pairs, results }: Evidence): string =>
         pair.proposals
           .filter(({ oldest }) => oldestRowsOf(pair).includes(oldest.row))
           .map((proposal) => {
-            const cells = resultOf(proposal.oldest.row, results)?.cells ?? {};
+            const cells = cellsOf(proposal.oldest.row, results);
             return [
               remedyNameOf(proposal),
               releasesInWords(proposal.settings.since),
@@ -84,6 +83,29 @@ const oldestTableOf = ({ pairs, results }: Evidence): string =>
           }),
       ),
     ),
+  );
+
+const vanishingTableOf = ({ pairs, results }: Evidence): string =>
+  table(
+    [
+      'client',
+      '`frozen`',
+      '`vanished`',
+      '`frozen`, with keepalives',
+      '`vanished`, with keepalives',
+    ],
+    pairs
+      .filter(({ setup }) => setup !== 'single')
+      .flatMap(({ client, defaults, proposals }) =>
+        proposals
+          .filter(({ isKeepalive }) => isKeepalive)
+          .map(({ row }) => [
+            titleOf(client),
+            ...[defaults, row]
+              .map((own) => cellsOf(own, results))
+              .flatMap(({ frozen, vanished }) => [cellText(frozen), cellText(vanished)]),
+          ]),
+      ),
   );
 
 const kindsInWords = (ids: readonly string[]): string => list(ids.map((id) => `\`${id}\``));
@@ -105,12 +127,13 @@ const INTRODUCTIONS = {
   django: "In Django's settings:",
 };
 
-const proposalText = ({ label, row, settings }: Proposal): string => {
+const proposalText = ({ label, row, settings, isKeepalive }: Proposal): string => {
   const { form, language, lines, note, since } = settings;
+  // Keepalives play `frozen` only to show that they do not help there.
+  const usual = isKeepalive ? [] : (row.failovers ?? []);
+  const kinds = [...usual, ...(row.vanishes ? ['vanished'] : [])];
   return paragraphs(
-    label === undefined
-      ? ''
-      : `These lines mend only ${kindsInWords(row.failovers ?? [])}, ${label}.`,
+    label === undefined ? '' : `Our settings ${label} are meant only for ${kindsInWords(kinds)}.`,
     INTRODUCTIONS[form],
     [`\`\`\`${language}`, ...lines, '```'].join('\n'),
     Object.keys(since).length > 0 ? `This needs at least ${releasesInWords(since)}. ${note}` : note,
@@ -139,7 +162,7 @@ const recoveryTablesOf = (evidence: Evidence): string => {
     methodOf(
       pairs
         .flatMap(rowsOf)
-        .flatMap((row) => resultOf(row, results) ?? [])
+        .flatMap((row) => resultsOf(row, results))
         // The tables show which kinds a row has played.
         .map((result) => ({ ...result, options: result.options.with(1, 'recovery') })),
     ),
@@ -159,6 +182,7 @@ const recoveryTablesOf = (evidence: Evidence): string => {
 export const withTables = (page: string, evidence: Evidence): string => {
   const sections = {
     'failover-clients': recoveryTablesOf(evidence),
+    'failover-clients -- keepalives': vanishingTableOf(evidence),
     'failover-clients -- --only healthy': healthyTableOf(evidence.pairs, evidence.healthyResults),
     'failover-clients -- --only data': dataTableOf(evidence.pairs, evidence.dataResults),
   };

@@ -16,7 +16,7 @@ import {
   healthyTrialsOf,
   outcomesOf,
 } from './healthy/results.ts';
-import type { Result } from './measure.ts';
+import { cellsOf, type Result } from './measure.ts';
 import { withTables } from './page.ts';
 import { isSound, measuredOf, renderMeasured } from './remedies.ts';
 import { type Pair, readPairs, recoveryRowsOf, resultOf } from './rows.ts';
@@ -79,7 +79,7 @@ it("each printed remedy names the oldest release of its client's own package", (
 it('a mode has settings only if its defaults have failed in some failover', () => {
   const nameOf = ({ client, mode }: Pair) => `${client.id}.${mode}`;
   const failing = pairs.filter(({ defaults }) =>
-    Object.values(resultOf(defaults, results)?.cells ?? {}).some((cell) => !isSound(cell)),
+    Object.values(cellsOf(defaults, results)).some((cell) => !isSound(cell)),
   );
   const withSettings = pairs.filter(({ proposals }) => proposals.length > 0);
   expect(new Set(withSettings.map(nameOf))).toEqual(new Set(failing.map(nameOf)));
@@ -112,7 +112,7 @@ it('each remedy has a cell in which its lines have recovered, with the count rig
   const unproved = pairs.flatMap((pair) =>
     measuredOf(pair, evidence).settings.flatMap(({ lines, recovers }) => {
       const proposal = pair.proposals.find(({ settings }) => settings.lines === lines);
-      const cells = proposal && resultOf(proposal.row, results)?.cells;
+      const cells = proposal && cellsOf(proposal.row, results);
       return recovers
         .filter((id) => cells?.[id]?.outcome !== 'recovered' || cells[id].miscount)
         .map((id) => `${proposal?.row.name} ${id}`);

@@ -10,15 +10,15 @@ import {
   healthyTrialsOf,
   outcomesOf,
 } from './healthy/results.ts';
-import type { Cell, Result } from './measure.ts';
+import { type Cell, cellsOf, type Result } from './measure.ts';
 import {
   oldestRowsOf,
   type Pair,
   type Proposal,
   plainVersion,
   type Row,
-  resultOf,
   rowsOf,
+  testsOf,
 } from './rows.ts';
 
 export const isSound = ({ outcome, isSlow, hasCrashed }: Cell): boolean =>
@@ -77,10 +77,11 @@ const isHarmless = ({ row, declaredCosts }: Proposal, { pairs, healthyResults }:
   return trials.length > 0 && trials.every(passes);
 };
 
-/** The oldest releases do not play these kinds, so one that is like them speaks for them. */
+/** Where the oldest releases do not play these kinds, one that is like them speaks for them. */
 const LIKE_ON_OLDEST: Partial<Record<FailoverId, FailoverId>> = {
   silent: 'frozen',
   'frozen-with-sentinel': 'frozen',
+  vanished: 'frozen',
 };
 
 /** The failovers from which its lines recover on the newest releases, but not on the oldest. */
@@ -90,10 +91,11 @@ const missedOnOldest = ({ row }: Proposal, { pairs, results }: Evidence): Failov
     const oldest = oldestRowsOf(pair).find((other) => isSameRemedy(other, row));
     if (!newest || !oldest) return [];
     const recovers = (own: Row, id: FailoverId): boolean => {
-      const cell = resultOf(own, results)?.cells[id];
+      const cell = cellsOf(own, results)[id];
       return cell?.outcome === 'recovered' && !cell.hasCrashed && !cell.miscount;
     };
-    return (oldest.failovers ?? []).filter((id) => recovers(newest, id) && !recovers(oldest, id));
+    const played = testsOf(oldest).flatMap(({ failovers }) => failovers ?? []);
+    return played.filter((id) => recovers(newest, id) && !recovers(oldest, id));
   });
 
 /** One proposal that helps is enough, however the others have done. */
@@ -101,27 +103,29 @@ const BEST_FIRST = ['settings', 'defaults-recover', 'none-helps'] as const;
 
 export const measuredOf = (pair: Pair, evidence: Evidence): MeasuredClient => {
   const { client, setup, defaults, proposals } = pair;
-  const withDefaults = resultOf(defaults, evidence.results)?.cells;
+  const withDefaults = cellsOf(defaults, evidence.results);
   const trials = proposals.map((proposal) => {
-    const cells = resultOf(proposal.row, evidence.results)?.cells ?? {};
+    const cells = cellsOf(proposal.row, evidence.results);
     const unmended = Object.values(cells).flatMap(({ errors = [] }) => errors);
     const isSafe = keepsData(proposal, evidence) && isHarmless(proposal, evidence);
     const missed = missedOnOldest(proposal, evidence);
-    const isProved = (id: FailoverId) => isSafe && !missed.includes(LIKE_ON_OLDEST[id] ?? id);
+    const isProved = (id: FailoverId) =>
+      isSafe && !missed.some((kind) => kind === id || kind === LIKE_ON_OLDEST[id]);
     const kindIn = (id: FailoverId): MeasuredKind => {
-      const kind = kindOf(withDefaults?.[id], cells[id], unmended);
+      const kind = kindOf(withDefaults[id], cells[id], unmended);
       return kind === 'settings' && !isProved(id) ? 'none-helps' : kind;
     };
     const recovers = FAILOVER_IDS.filter(
       (id) => kindIn(id) === 'settings' || (isProved(id) && cells[id] && isRight(cells[id])),
     );
-    return { kindIn, settings: { ...proposal.settings, recovers, meets: proposal.meets } };
+    const { settings, meets, isKeepalive } = proposal;
+    return {
+      kindIn,
+      settings: { ...settings, recovers, meets, ...(isKeepalive && { isKeepalive }) },
+    };
   });
   const failovers = FAILOVER_IDS.flatMap((id) => {
-    const kinds = [
-      kindOf(withDefaults?.[id], undefined),
-      ...trials.map(({ kindIn }) => kindIn(id)),
-    ];
+    const kinds = [kindOf(withDefaults[id], undefined), ...trials.map(({ kindIn }) => kindIn(id))];
     const best = BEST_FIRST.find((kind) => kinds.includes(kind));
     return best ? [[id, best]] : [];
   });

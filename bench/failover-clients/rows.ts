@@ -18,7 +18,7 @@ import type { TopologyKind } from '../../src/model/topology.ts';
 import { buildWorker, digestOf, recipeSchema, sourcePath } from '../harness/build-worker.ts';
 import { HARMS, type Harm } from './harms.ts';
 import { CHECK_IDS, type CheckId } from './healthy/outcomes.ts';
-import { linesOf, onlyVariant, parametersOf } from './variants.ts';
+import { linesOf, onlyVariant, parametersOf, withoutVariants } from './variants.ts';
 
 /** How a client finds the primary. */
 const modeSchema = z.enum(['address', 'sentinel', 'cluster']);
@@ -26,7 +26,7 @@ export type Mode = z.output<typeof modeSchema>;
 
 const clientIdSchema = z.enum(Object.keys(CLIENTS) as ClientId[]);
 
-/** The only kinds that are played. Default: all. */
+/** The only kinds that are played. Default: those of `--only recovery`. */
 const failoversSchema = z.array(z.enum(FAILOVER_IDS)).optional();
 
 const proposalSchema = z.strictObject({
@@ -36,6 +36,10 @@ const proposalSchema = z.strictObject({
   /** What the page calls it. Default: by its form. */
   label: z.string().optional(),
   failovers: failoversSchema,
+  /** A report prints these lines apart from the others, and names them as TCP keepalives. */
+  isKeepalive: z.literal(true).optional(),
+  /** The packages that it needs in the place of the worker's `with`. */
+  with: z.record(z.string(), z.string()).optional(),
   /** What it sets explicitly, so that it can help even where the benchmark's defaults recover. */
   meets: z.array(z.enum(['time-out', 'renew-pool', 'watch-subscription'])).default([]),
   /** For each check on a healthy server that they fail, a clause of the note's first sentence. */
@@ -66,6 +70,8 @@ const clientSchema = z.strictObject({
   healthy: z.strictObject({ source: z.string(), hasWorker: z.boolean().optional() }).optional(),
   stallSeconds: z.number().default(8),
   failovers: failoversSchema,
+  /** Its defaults also play `vanished`, as do the settings that have no `failovers` of their own. */
+  vanishes: z.boolean().default(false),
   modes: z.partialRecord(modeSchema, adviceSchema),
 });
 export type Client = z.output<typeof clientSchema>;
@@ -97,7 +103,7 @@ const SERVERS: Record<ClientProduct, readonly Servers[]> = {
 const ROW_FORMS = { code: 'settings', asyncio: 'asyncio', url: 'url', django: 'django' } as const;
 
 /** These leave a connection open, so they are the kinds in which the settings have to act. */
-export const KINDS_ON_OLDEST: readonly FailoverId[] = ['demoted', 'frozen'];
+export const KINDS_ON_OLDEST: readonly FailoverId[] = ['demoted', 'frozen', 'vanished'];
 
 /** The version of a client's own package, and the further packages with their versions. */
 export interface Pins {
@@ -111,11 +117,15 @@ export interface Row extends Servers {
   readonly client: Client;
   /** The end of its name, such as `defaults`, `settings` or `url`. */
   readonly form: string;
-  /** Undefined if it plays all kinds. */
+  /** Undefined if it plays those of `--only recovery`. */
   readonly failovers: readonly FailoverId[] | undefined;
+  /** It also plays `vanished`, in a test of its own. */
+  readonly vanishes: boolean;
   /** The program's argument. */
   readonly variant: string;
   readonly pins: Pins;
+  /** The variants that are measured only with other packages, and may not compile with these. */
+  readonly foreignVariants: readonly string[];
   /** Changes with the packages, and with the code that this row runs. */
   readonly digest: string;
 }
@@ -128,6 +138,7 @@ export interface Proposal {
   /** The same lines, and the defaults, on the oldest releases that the report names. */
   readonly oldest: { readonly row: Row; readonly defaults: Row };
   readonly settings: Required<Settings>;
+  readonly isKeepalive: boolean;
   /** The checks on a healthy server whose failure the first sentence of its note states. */
   readonly declaredCosts: readonly CheckId[];
   readonly meets: readonly ClientNeed[];
@@ -155,18 +166,27 @@ export const oldestRowsOf = ({ setup, proposals }: Pair): Row[] =>
   );
 
 /** Builds the program of a row, unless that has been done. Returns its path. */
-export const programOf = ({ client, pins }: Row): string =>
-  buildWorker({ ...client.worker, with: pins.with }, pins.version).path;
+export const programOf = ({ client: { worker }, pins, foreignVariants }: Row): string => {
+  const source = readFileSync(sourcePath(worker.sources[0]), 'utf8');
+  const text = withoutVariants(source, foreignVariants);
+  return buildWorker({ ...worker, with: pins.with }, pins.version, text).path;
+};
 
 /** Undefined if it plays all kinds that its servers have. */
 const kindsOf = ({ failovers, setup }: Row): FailoverId[] | undefined =>
   failovers?.filter((id) => isInterruption(id) === (setup === 'single'));
 
 /** A single server is never demoted, so settings for that kind are only checked for harm there. */
-export const playsFailovers = (row: Row): boolean => kindsOf(row)?.length !== 0;
+const playsFailovers = (row: Row): boolean => kindsOf(row)?.length !== 0;
+
+/** `--only recovery` lets no host vanish, so that kind has a test and a stored result of its own. */
+export const testsOf = (row: Row): Row[] => {
+  const vanishing: Row = { ...row, name: `${row.name}.vanished`, failovers: ['vanished'] };
+  return [row, ...(row.vanishes ? [vanishing] : [])].filter(playsFailovers);
+};
 
 export const recoveryRowsOf = (pairs: readonly Pair[]): Row[] =>
-  [...pairs.flatMap(rowsOf), ...pairs.flatMap(oldestRowsOf)].filter(playsFailovers);
+  [...pairs.flatMap(rowsOf), ...pairs.flatMap(oldestRowsOf)].flatMap(testsOf);
 
 /** The value of `--only`. */
 export const onlyOf = (row: Row): string =>
@@ -193,7 +213,39 @@ const oldestPinsOf = (client: Client, entry: ProposalEntry, clients: readonly Cl
   });
   const { [client.worker.package]: version = client.version, ...others } =
     Object.fromEntries(named);
-  return { version, with: { ...(entry.oldestWith ?? client.worker.with), ...others } };
+  return {
+    version,
+    with: { ...(entry.oldestWith ?? entry.with ?? client.worker.with), ...others },
+  };
+};
+
+const newestPinsOf = ({ version, worker }: Client, entry?: ProposalEntry): Pins => ({
+  version,
+  with: entry?.with ?? worker.with,
+});
+
+const rowFormOf = ({ row, form }: ProposalEntry): string => row ?? ROW_FORMS[form];
+
+const foreignVariantsOf = (client: Client, pins: Pins, clients: readonly Client[]): string[] =>
+  Object.entries(client.modes).flatMap(([mode, entries]) =>
+    entries.flatMap((entry) => {
+      const own = [newestPinsOf(client, entry), oldestPinsOf(client, entry, clients)];
+      return own.some((one) => isDeepStrictEqual(one, pins)) ? [] : `${mode}-${rowFormOf(entry)}`;
+    }),
+  );
+
+type Kinds = Pick<Row, 'failovers' | 'vanishes'>;
+
+const kindsAmong = (failovers: readonly FailoverId[]): Kinds => ({
+  failovers: failovers.filter((id) => id !== 'vanished'),
+  vanishes: failovers.includes('vanished'),
+});
+
+/** Keepalives act only if a host vanishes. For other settings, `frozen` stands for that kind. */
+const kindsOnOldestOf = ({ isKeepalive }: ProposalEntry, { failovers, mode }: Row): Kinds => {
+  if (isKeepalive) return kindsAmong(['vanished']);
+  const kinds: FailoverId[] = mode === 'address' ? ['demoted', 'frozen'] : ['frozen'];
+  return kindsAmong(kinds.filter((kind) => failovers?.includes(kind) ?? true));
 };
 
 const noteOf = ({ costs, note, harms }: ProposalEntry): string => {
@@ -204,37 +256,38 @@ const noteOf = ({ costs, note, harms }: ProposalEntry): string => {
 
 const pairsOf = (client: Client, clients: readonly Client[]): Pair[] => {
   const { id, language, worker, modes } = client;
-  const newest: Pins = { version: client.version, with: worker.with };
   const [program = '', ...imports] = worker.sources.map((source) =>
     readFileSync(sourcePath(source), 'utf8'),
   );
   return SERVERS[CLIENTS[id].product].flatMap((servers): Pair[] => {
     const advice = modes[servers.mode];
     if (advice === undefined) return [];
-    const rowOf = (form: string, failovers = client.failovers, pins = newest, suffix = ''): Row => {
+    const rowOf = (form: string, kinds: Kinds, pins: Pins, suffix = ''): Row => {
       const variant = `${servers.mode}-${form}`;
       const digest = digestOf([pins.version, pins.with, onlyVariant(program, variant), imports]);
       const name = `${id}.${servers.setup}.${form}${suffix}`;
-      return { ...servers, name, client, form, failovers, variant, pins, digest };
+      const foreignVariants = foreignVariantsOf(client, pins, clients);
+      return { ...servers, ...kinds, name, client, form, variant, pins, foreignVariants, digest };
     };
-    const defaults = rowOf('defaults');
+    const usualKinds: Kinds = {
+      failovers: client.failovers,
+      vanishes: client.vanishes && servers.mode === 'address',
+    };
+    const defaults = rowOf('defaults', usualKinds, newestPinsOf(client));
     const oldestOf = (entry: ProposalEntry, row: Row): Proposal['oldest'] => {
       const pins = oldestPinsOf(client, entry, clients);
-      if (isDeepStrictEqual(pins, newest)) return { row, defaults };
+      if (isDeepStrictEqual(pins, row.pins)) return { row, defaults };
       const suffix = `@${Object.values(entry.since).join('+')}`;
-      const kinds = KINDS_ON_OLDEST.filter(
-        (kind) =>
-          (row.failovers?.includes(kind) ?? true) &&
-          (kind !== 'demoted' || servers.mode === 'address'),
-      );
+      const kinds = kindsOnOldestOf(entry, row);
       return {
         row: rowOf(row.form, kinds, pins, suffix),
         defaults: rowOf('defaults', kinds, pins, suffix),
       };
     };
     const proposals = advice.map((entry): Proposal => {
-      const { form, harms, costs, since, meets } = entry;
-      const row = rowOf(entry.row ?? ROW_FORMS[form], entry.failovers);
+      const { form, harms, costs, since, meets, failovers, isKeepalive = false } = entry;
+      const kinds = failovers ? kindsAmong(failovers) : usualKinds;
+      const row = rowOf(rowFormOf(entry), kinds, newestPinsOf(client, entry));
       const source =
         form === 'url'
           ? { lines: [parametersOf(program, row.variant)], language: 'text' }
@@ -244,6 +297,7 @@ const pairsOf = (client: Client, clients: readonly Client[]): Pair[] => {
         label: entry.label,
         oldest: oldestOf(entry, row),
         settings: { ...source, form, since, note: noteOf(entry) },
+        isKeepalive,
         meets,
         declaredHarms: HARMS.filter((harm) => harm in harms),
         declaredCosts: CHECK_IDS.filter((check) => check in costs),
@@ -256,7 +310,7 @@ const pairsOf = (client: Client, clients: readonly Client[]): Pair[] => {
 export const readPairs = (): Pair[] => {
   const clients = z
     .array(clientSchema)
-    .parse(parse(readFileSync(join(import.meta.dirname, 'clients.yaml'), 'utf8')));
+    .parse(parse(readFileSync(join(import.meta.dirname, 'clients.yaml'), 'utf8'), { merge: true }));
   return clients.flatMap((client) => pairsOf(client, clients));
 };
 

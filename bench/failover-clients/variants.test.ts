@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest';
-import { linesOf, onlyVariant, parametersOf, withPastedLines } from './variants.ts';
+import {
+  linesOf,
+  onlyVariant,
+  parametersOf,
+  withoutVariants,
+  withPastedLines,
+} from './variants.ts';
 
 const PROGRAM = `switch (variant) {
   case 'plain':
@@ -59,4 +65,11 @@ it.each([
 ])('a change of %s concerns the variant %s: %s', (word, variant, isChanged) => {
   const changed = onlyVariant(PROGRAM.replace(word, 'other'), variant);
   expect(changed !== onlyVariant(PROGRAM, variant)).toBe(isChanged);
+});
+
+it.each([
+  ['careful', "switch (variant) {\n  case 'plain':\n    return open();\n}\nserve();\n"],
+  ['plain', PROGRAM.replace("  case 'plain':\n    return open();\n", '')],
+])('removes the variant %s, and leaves no brace unmatched', (variant, rest) => {
+  expect(withoutVariants(PROGRAM, [variant])).toBe(rest);
 });

@@ -65,3 +65,11 @@ export const parametersOf = (source: string, variant: string): string => {
 /** The source without the other variants, whose changes leave this one's results valid. */
 export const onlyVariant = (source: string, variant: string): string =>
   withSpaces(source).replace(CASE, (text, _indent, name) => (name === variant ? text : ''));
+
+/** A `case`, with the line that closes its block if it has opened one. */
+const WHOLE_CASE =
+  /^( *)case ['"]([\w-]+)['"](?:.*\{\n(?:\n*\1 .*\n)*\1\}\n|.*\n(?:\n*\1 .*\n)*)/gm;
+
+/** The source without these variants. Unlike that of `onlyVariant`, it can still be compiled. */
+export const withoutVariants = (source: string, variants: readonly string[]): string =>
+  source.replace(WHOLE_CASE, (text, _indent, name) => (variants.includes(name) ? '' : text));

@@ -26,7 +26,7 @@ export const recipeSchema = z.strictObject({
   sources: z.tuple([z.string()], z.string()),
   /** A crate's features follow its name: `tokio+macros`. */
   package: z.string(),
-  /** Further packages, with their versions. */
+  /** Further packages, with their versions. A Maven classifier follows its artifact and a colon. */
   with: z.record(z.string(), z.string()).default({}),
   runtime: z.enum(['python-3.6', 'python-3.7', 'java-11']).optional(),
 });
@@ -71,8 +71,9 @@ const pythonOf = ({ ofRuntime }: Build): string =>
 
 const pomOf = ({ packages }: Build): string => {
   const dependencies = packages.map(([name, version]) => {
-    const [group, artifact] = name.split(':');
-    return `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>`;
+    const [group, artifact, platform] = name.split(':');
+    const classifier = platform ? `<classifier>${platform}</classifier>` : '';
+    return `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version>${classifier}</dependency>`;
   });
   return `<project><modelVersion>4.0.0</modelVersion><groupId>bench</groupId><artifactId>worker</artifactId><version>1</version>
 <dependencies>${dependencies.join('\n')}</dependencies></project>`;

@@ -7,7 +7,7 @@ import { extname } from 'node:path';
 import { buildWorker, digestOf, type Recipe, sourcePath } from '../../harness/build-worker.ts';
 import type { Row } from '../rows.ts';
 import { rolesOf, type Subject } from '../service.ts';
-import { onlyVariant, withPastedLines } from '../variants.ts';
+import { onlyVariant, withoutVariants, withPastedLines } from '../variants.ts';
 
 const SERVICES: Readonly<Record<string, string>> = {
   '.mjs': 'healthy-service.mjs',
@@ -39,7 +39,7 @@ export const buildProject = (row: Row): Subject => {
   const { recipe, text } = projectOf(row);
   return {
     row,
-    program: buildWorker(recipe, row.pins.version, text).path,
+    program: buildWorker(recipe, row.pins.version, withoutVariants(text, row.foreignVariants)).path,
     roles: row.client.healthy?.hasWorker === false ? ['web'] : rolesOf(row.client),
     // The lines for Sentinel and Cluster take no URL.
     hasOwnUrl: row.mode === 'address',

@@ -47,6 +47,19 @@ public class LettuceFailover {
             }), 3, 3, TimeUnit.SECONDS);
         return connection.sync();
       }
+      case "address-keepalives" -> {
+        var client = RedisClient.create(uri); // not printed
+        var socket = client.getOptions().getSocketOptions().mutate()
+          .keepAlive(SocketOptions.KeepAliveOptions.builder().enable()
+            .idle(Duration.ofSeconds(4))
+            .interval(Duration.ofSeconds(2)).count(3).build())
+          .tcpUserTimeout(SocketOptions.TcpUserTimeoutOptions.builder()
+            .enable().tcpUserTimeout(Duration.ofSeconds(10)).build());
+        client.setOptions(client.getOptions().mutate()
+          .socketOptions(socket.build())
+          .disconnectedBehavior(
+            ClientOptions.DisconnectedBehavior.REJECT_COMMANDS).build());
+        return client.connect().sync(); }
       case "sentinel-defaults" -> {
         return RedisClient.create(uri).connect().sync();
       }

@@ -34,6 +34,10 @@ public class LettuceHealthy {
         // paste
         return new Connections(connection.sync(), client::connectPubSub);
       }
+      case "address-keepalives" -> {
+        var client = RedisClient.create(uri);
+        // paste
+        return new Connections(client.connect().sync(), client::connectPubSub); }
       case "sentinel-defaults" -> {
         var client = RedisClient.create(uri);
         return new Connections(client.connect().sync(), client::connectPubSub);

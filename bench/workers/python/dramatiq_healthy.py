@@ -17,6 +17,8 @@ match sys.argv[1]:
         broker = RedisBroker(url=url)
     case "address-settings":
         # paste
+    case "address-keepalives":
+        # paste
 
 ship = dramatiq.actor(work, broker=broker)
 if "worker" in sys.argv[2:]:

@@ -25,6 +25,21 @@ match sys.argv[1]:
             retry_on_error=[redis.ReadOnlyError],
         )
         worker_options = {"worker_ttl": 17}
+    case "address-keepalives":
+        import socket
+
+        tcp = dict(KEEPIDLE=4, KEEPINTVL=2, KEEPCNT=3, USER_TIMEOUT=10_000)
+        connection = redis.Redis.from_url(
+            url,
+            socket_connect_timeout=5,
+            socket_keepalive=True,
+            socket_keepalive_options={
+                getattr(socket, f"TCP_{name}"): value
+                for name, value in tcp.items()
+                if hasattr(socket, f"TCP_{name}")
+            },
+        )
+        worker_options = {}  # not printed
 
 queue = Queue("orders", connection=connection)
 if "worker" in sys.argv[2:]:
