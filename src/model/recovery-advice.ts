@@ -66,13 +66,8 @@ export interface RecognisedClient {
   readonly isUncertain?: true;
 }
 
-export interface RecoveryAdvice {
-  readonly need: ClientNeed;
-  /** The instances whose client it is. Absent in the runs of earlier releases. */
-  readonly instances?: readonly string[];
-  /** Absent if the test has not recognised it. */
-  readonly client?: RecognisedClient;
-  /** What the benchmark has seen of this client in this kind of failover. */
+/** What the benchmark has seen of a client, as far as it applies to one project. */
+export interface FittedRemedy {
   readonly remedy: Remedy;
   /** Where the settings go: the variables that have a URL, or the file of Django's settings. */
   readonly places?: readonly string[];
@@ -80,6 +75,18 @@ export interface RecoveryAdvice {
   readonly olderVersions?: Partial<Record<ClientId, string>>;
   /** The settings are code, but the test has found no source file that uses this client. */
   readonly isOutsideCode?: true;
+}
+
+export interface RecoveryAdvice extends FittedRemedy {
+  readonly need: ClientNeed;
+  /** The instances whose client it is. Absent in the runs of earlier releases. */
+  readonly instances?: readonly string[];
+  /** Absent if the test has not recognised it. */
+  readonly client?: RecognisedClient;
+  /** The kind of failover in which `remedy` was measured, if that is not the kind of this run. */
+  readonly measuredIn?: 'frozen';
+  /** Present if the client waits on a silent connection, as it would if the host had vanished. */
+  readonly keepalives?: FittedRemedy;
   /** This client is still connected to the failed server, but has sent nothing since the fault. */
   readonly isUntried?: true;
 }

@@ -169,6 +169,11 @@ export interface RecoveryFacts {
   readonly planned: readonly FailoverName[];
   /** Only under `--shard`: the failovers that all parts together were to play. */
   readonly ofAllParts?: readonly FailoverName[];
+  /**
+   * The kinds that let the host of a server vanish, whether or not they are played. Absent in the
+   * reports of earlier releases.
+   */
+  readonly vanishing?: readonly FailoverName[];
   /** The failovers after which an invariant was false without proving a bug, each with the reason. */
   readonly unconfirmed?: readonly { readonly failover: FailoverName; readonly why: string }[];
   readonly troubleInChains?: readonly TroubleInChain[];

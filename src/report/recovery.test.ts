@@ -2,8 +2,9 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { FailoverHistory, SERVICE } from '../judge/recovery/failover-history.fixture.ts';
-import type { FailoverId } from '../model/failovers.ts';
-import type { RecoveryAdvice } from '../model/recovery-advice.ts';
+import type { FailoverId, FailoverName } from '../model/failovers.ts';
+import type { FittedRemedy, RecoveryAdvice } from '../model/recovery-advice.ts';
+import type { TestFacts } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { renderJunit } from './formats/junit.ts';
 import { renderMarkdown } from './formats/markdown.ts';
@@ -11,9 +12,11 @@ import { failoversOf } from './html/failover-table.ts';
 import { renderHtml } from './html/html.ts';
 import { recoveryOf } from './html/recovery.ts';
 import { adviceLinesOf, adviceParagraphsOf } from './outcome/client-advice-in-words.ts';
+import { problemsOf } from './problems/problems.ts';
 import type { Reported } from './report.ts';
 import { scorecardOf } from './scorecard/scorecard.ts';
 import { renderConclusion } from './terminal/conclusion.ts';
+import { renderWholeProblem } from './terminal/draw-problems.ts';
 import { drawRecoveries } from './terminal/draw-recovery.ts';
 import { styleOf } from './text/style.ts';
 
@@ -57,15 +60,17 @@ const stuckRun = async (
   };
 };
 
+const FACTS: TestFacts = {
+  ...{ required: [], ignored: [], occasional: [], unfinished: [], isOutOfTime: false },
+  sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no lock' },
+  recovery: { planned: ['demoted', 'frozen'], untried: [] },
+};
+
 const reported: Reported = {
   version: '1',
   runs: [await stuckRun('frozen'), await stuckRun('demoted')],
   skipped: [],
-  test: {
-    ...{ required: [], ignored: [], occasional: [], unfinished: [], isOutOfTime: false },
-    sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no lock' },
-    recovery: { planned: ['demoted', 'frozen'], untried: [] },
-  },
+  test: FACTS,
   historyOf: () => Readable.from([]),
   display: { width: 60, color: false, unicode: true, cwd: '/app' },
 };
@@ -167,4 +172,67 @@ it.each<[string, RecoveryAdvice['remedy']]>([
   expect(adviceLinesOf(run)).toEqual([
     expect.stringContaining('no settings for your ioredis 5.3.2. Ours need at least ioredis 5.4.2'),
   ]);
+});
+
+const KEEPALIVE_LINE = 'keepalives_idle=4,';
+const KEEPALIVES: FittedRemedy = {
+  remedy: { kind: 'settings', version: '9.9', language: 'python', lines: [KEEPALIVE_LINE] },
+};
+const UNMEASURED: FittedRemedy = { remedy: { kind: 'unmeasured' } };
+
+const reportOn = (run: RunResult, vanishing: FailoverName[]) => ({
+  ...reported,
+  runs: [run],
+  test: { ...FACTS, recovery: { planned: [], untried: [], vanishing } },
+});
+
+/** The text of `report 1`, in one line. */
+const detailsOf = (report: ReturnType<typeof reportOn>): string => {
+  const [problem] = problemsOf(scorecardOf(report), report.test);
+  const style = styleOf({ width: 80, color: false, unicode: true });
+  return problem ? renderWholeProblem(problem, style).replace(/\s+/g, ' ') : '';
+};
+
+it('names keepalives after the remedy for a frozen server, with their check', async () => {
+  const run = await stuckRun('frozen', { ...ADVICE, keepalives: KEEPALIVES });
+  const report = reportOn(run, ['vanished']);
+  const inOrder =
+    /socketTimeout.*cut no slow query short.*not help with a frozen server.*keepalives_idle.*npx redlock-chaos test --only recovery\/vanished\b/s;
+  expect(detailsOf(report)).toMatch(inOrder);
+  expect(failoversOf(scorecardOf(report), report.test)).toMatch(inOrder);
+  expect(renderMarkdown(report)).toMatch(inOrder);
+});
+
+it.each<[FailoverName[], string]>([
+  [['vanished', 'vanished-data'], 'test --only recovery/vanished-data '],
+  [['vanished'], 'cannot let this host vanish'],
+])('checks the keepalives of a silent database if %j can vanish', async (vanishing, words) => {
+  const run = await stuckRun('silent', { ...ADVICE, keepalives: KEEPALIVES });
+  const recovery = run.recovery && { recovery: { ...run.recovery, server: 'data' } };
+  const details = detailsOf(reportOn({ ...run, ...recovery }, vanishing));
+  expect(details).toContain(words);
+  expect(details).not.toContain('recovery/vanished ');
+});
+
+it('keeps the general advice if only the keepalives have lines', async () => {
+  const run = await stuckRun('frozen', { ...ADVICE, ...UNMEASURED, keepalives: KEEPALIVES });
+  expect(detailsOf(reportOn(run, []))).toContain(run.advice);
+});
+
+it('names keepalives for an unknown client, and claims no measurement', async () => {
+  const run = await stuckRun('frozen', { need: 'time-out', ...UNMEASURED, keepalives: UNMEASURED });
+  const details = detailsOf(reportOn(run, ['vanished']));
+  expect(details).toMatch(/TCP_USER_TIMEOUT.*no lines that fit.*--only recovery\/vanished/);
+  expect(details).not.toContain('recovers in our benchmark');
+});
+
+it('puts keepalives first after a vanished host, and says where a timeout was measured', async () => {
+  const run = await stuckRun('vanished', {
+    ...ADVICE,
+    measuredIn: 'frozen',
+    keepalives: KEEPALIVES,
+  });
+  expect(detailsOf(reportOn(run, ['vanished']))).toMatch(
+    /keepalives first.*keepalives_idle.*if the primary freezes\. We have not measured them.*socketTimeout/,
+  );
 });

@@ -153,6 +153,27 @@ it.each([
   expect(recovery?.clientAdvice?.map(({ remedy }) => remedy.kind)).toEqual([kind]);
 });
 
+it.each([
+  ['frozen', null, 'unmeasured'],
+  ['demoted', 'READONLY', undefined],
+] as const)(
+  'has lines for MySQL after %s, and keepalives only in silence',
+  async (failover, reply, kind) => {
+    const history = new FailoverHistory({ ...SERVICE, topology: 'mysql-pair', failover });
+    const project = { clientsInCode: ['mysql2'], versions: {}, urlVariables: [] };
+    for (const instance of BOTH)
+      history.write('conductor', { type: 'dependencies', instance, clients: [], project });
+    const serveWith = (status: number, reply: string | null) => (name: string) =>
+      history.request(name, status, () => history.command(name, 'old', { reply, clue: MYSQL2 }));
+    history.during(3, serveWith(201, 'OK'));
+    history.failOver(reply ? 'planned-failover' : 'pause');
+    history.during(90, serveWith(500, reply));
+    history.step('overdue');
+    const [advice] = (await history.judge()).recovery?.clientAdvice ?? [];
+    expect([advice?.remedy.kind, advice?.keepalives?.remedy.kind]).toEqual(['settings', kind]);
+  },
+);
+
 it('also names a client that the failing requests no longer reach', async () => {
   const history = failedOver();
   history.during(90, (name) =>

@@ -3,13 +3,13 @@
 import { failingTopologyOf } from '../../history/failover/failing-server.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { ClientNeed } from '../../model/clients/client-needs.ts';
-import { isInterruption } from '../../model/failovers.ts';
+import { type FailoverId, isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
-import type { RecoveryAdvice } from '../../model/recovery-advice.ts';
+import type { FittedRemedy, RecoveryAdvice } from '../../model/recovery-advice.ts';
 import { type NeedyInstance, needyInstancesIn } from './client-need.ts';
 import { cluesIn } from './connection-clues.ts';
-import { fitRemedy } from './fit-remedy.ts';
+import { fitKeepalives, fitRemedy } from './fit-remedy.ts';
 import { projectEvidenceOf } from './project-evidence.ts';
 import { type Candidate, recogniseClient } from './recognise-client.ts';
 import {
@@ -18,7 +18,16 @@ import {
   workingConnectionsOf,
 } from './suspect-connections.ts';
 
-const UNMEASURED = { kind: 'unmeasured' } as const;
+const UNMEASURED: FittedRemedy = { remedy: { kind: 'unmeasured' } };
+const UNPROVED: FittedRemedy = { remedy: { kind: 'unfit', reason: 'client' } };
+
+const SILENT_KINDS: readonly FailoverId[] = [
+  'frozen',
+  'frozen-with-sentinel',
+  'vanished',
+  'silent',
+];
+const NEEDS_IN_SILENCE: readonly ClientNeed[] = ['time-out', 'renew-pool', 'watch-subscription'];
 
 const adviceFor = (
   instance: NeedyInstance,
@@ -38,22 +47,29 @@ const adviceFor = (
       (alike) => alike.find(({ isUncertain }) => !isUncertain) ?? alike[0],
     );
   };
+  const keepalivesIf = (need: ClientNeed, keepalives: FittedRemedy) =>
+    SILENT_KINDS.includes(failover) && NEEDS_IN_SILENCE.includes(need) && { keepalives };
   const advise = ({ id, isUnproved, ...client }: Candidate, need: ClientNeed): RecoveryAdvice => {
-    if (!id) return { need, client, remedy: UNMEASURED };
-    if (isUnproved) return { need, client, remedy: { kind: 'unfit', reason: 'client' } };
-    return { need, client, ...fitRemedy({ client: id, setup, failover, need }, evidence) };
+    if (!id || isUnproved) {
+      const unfitted = id ? UNPROVED : UNMEASURED;
+      return { need, client, ...unfitted, ...keepalivesIf(need, unfitted) };
+    }
+    const question = { client: id, setup, failover, need };
+    const keepalives = keepalivesIf(need, fitKeepalives(question, evidence));
+    return { need, client, ...fitRemedy(question, evidence), ...keepalives };
   };
+  const unrecognised = [{ need, ...UNMEASURED, ...keepalivesIf(need, UNMEASURED) }];
 
   const stuck = stuckConnectionsOf(instance);
   if (stuck.length === 0) {
     // After a crash, or without any traffic, nothing shows which of several clients is at fault.
     const used = clientsOn(record.commandsOf(name, 0, record.faultAt).map((own) => own.connection));
-    if (used.length === 0) return [{ need, remedy: UNMEASURED }];
+    if (used.length === 0) return unrecognised;
     const doubt = used.length > 1 && ({ isUncertain: true } as const);
     return used.map((client) => advise({ ...client, ...doubt }, need));
   }
   const culprits = clientsOn(stuck);
-  if (culprits.length === 0) return [{ need, remedy: UNMEASURED }];
+  if (culprits.length === 0) return unrecognised;
   const working = clientsOn(workingConnectionsOf(instance));
   const untried = (outcome === 'recovered' ? [] : untriedConnectionsOf(instance)).flatMap((own) =>
     clientsOn([own.connection])
@@ -69,11 +85,18 @@ const adviceFor = (
 const doubtOf = ({ client, isUntried }: RecoveryAdvice): number =>
   Number(client?.isUncertain === true) * 2 + Number(isUntried === true);
 
+/** As the benchmark names it. */
+const setupOf = ({ begin }: RunState, { failover }: RecoveryResult): string => {
+  if (isInterruption(failover)) return 'single';
+  const topology = failingTopologyOf(begin);
+  return topology === 'mysql-pair' ? 'mysql' : topology;
+};
+
 /** Empty if all went well, or if no setting of a client is about what went wrong. */
 export const adviceOn = (run: RunState, recovery: RecoveryResult): RecoveryAdvice[] => {
   const record = run.rollCall.afterFailover;
   if (!record || record.blindness || recovery.instances.length === 0) return [];
-  const setup = isInterruption(recovery.failover) ? 'single' : failingTopologyOf(run.begin);
+  const setup = setupOf(run, recovery);
   const advice = needyInstancesIn(run, record, recovery).flatMap((instance) =>
     adviceFor(instance, recovery, setup).map((one) => ({
       ...one,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { ClientId } from '../../model/clients/clients.ts';
 import type { RemedyQuestion } from '../../model/clients/remedy.ts';
 import type { ProjectTraits } from '../../model/recovery-advice.ts';
-import { fitRemedy, type ProjectEvidence } from './fit-remedy.ts';
+import { fitKeepalives, fitRemedy, type ProjectEvidence } from './fit-remedy.ts';
 
 const urls = (...names: string[]) => names.map((name) => ({ name, product: 'redis' }));
 const PACKAGED: ProjectTraits = {
@@ -108,4 +108,31 @@ it('gives a silent subscription only settings that watch it', () => {
   const question = { setup: 'managed', failover: 'frozen', need: 'watch-subscription' } as const;
   expect(remedyOf({ client: 'asynq', ...question }).remedy.kind).toBe('settings');
   expect(remedyOf({ client: 'redis-py', ...question }).remedy.kind).toBe('unmeasured');
+});
+
+const VANISHED = { failover: 'vanished', need: 'time-out' } as const;
+
+it.each<[ClientId, string, string | undefined]>([
+  ['psycopg', 'postgresql', undefined],
+  ['ioredis', 'managed', 'frozen'],
+])(
+  'gives %s a timeout after a vanished host, and no keepalives in its place',
+  (client, setup, kind) => {
+    const { remedy, measuredIn } = remedyOf({ client, setup, ...VANISHED });
+    expect(remedy.kind).toBe('settings');
+    expect(JSON.stringify(remedy)).not.toContain('keepalives_idle');
+    expect(measuredIn).toBe(kind);
+  },
+);
+
+it.each<[ClientId, string, Record<string, string>, string]>([
+  ['psycopg', 'postgresql', {}, 'settings'],
+  ['psycopg', 'single', {}, 'settings'],
+  ['psycopg', 'postgresql', { psycopg: '2' }, 'unfit'],
+  ['lettuce', 'sentinel', {}, 'unmeasured'],
+  ['ioredis', 'managed', {}, 'unmeasured'],
+])('gives %s on %s with %j keepalives of the kind %s', (client, setup, announced, kind) => {
+  const neighbours = { libraries: [], hasListener: false };
+  const { remedy } = fitKeepalives({ client, setup }, { project: PACKAGED, announced, neighbours });
+  expect(remedy.kind).toBe(kind);
 });

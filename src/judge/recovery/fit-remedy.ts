@@ -3,6 +3,7 @@
 import type { ClientId } from '../../model/clients/clients.ts';
 import {
   type Form,
+  keepalivesFor,
   type Misfit,
   type RemedyQuestion,
   remedyWithoutSettings,
@@ -10,10 +11,9 @@ import {
   settingsFor,
 } from '../../model/clients/remedy.ts';
 import { isOlder } from '../../model/clients/versions.ts';
-import type { ProjectTraits, RecoveryAdvice } from '../../model/recovery-advice.ts';
+import type { FittedRemedy, ProjectTraits, RecoveryAdvice } from '../../model/recovery-advice.ts';
 import { type Neighbours, urlPlacesOf } from './url-places.ts';
 
-type FittedRemedy = Pick<RecoveryAdvice, 'remedy' | 'places' | 'olderVersions' | 'isOutsideCode'>;
 type Versions = ProjectTraits['versions'];
 
 /** All that the history shows of the project whose client is stuck. */
@@ -83,20 +83,44 @@ const fitSettings = (
   };
 };
 
-export const fitRemedy = (question: RemedyQuestion, evidence: ProjectEvidence): FittedRemedy => {
-  const { client } = question;
-  const helpful = settingsFor(question);
+const bestOffer = (
+  helpful: readonly SettingsRemedy[],
+  client: ClientId,
+  evidence: ProjectEvidence,
+): FittedRemedy | undefined => {
   const offers = formsFor(client, evidence.project)
     .flatMap((form) => helpful.filter((settings) => settings.form === form))
     .map((settings) => fitSettings(settings, client, evidence));
   // The second choice is an offer whose settings need a newer version of the client, since the user
   // can upgrade the client.
-  const best =
+  return (
     offers.find(({ remedy }) => remedy.kind === 'settings') ??
     offers.find(({ olderVersions }) => olderVersions) ??
-    offers[0];
+    offers[0]
+  );
+};
+
+export const fitRemedy = (
+  question: RemedyQuestion,
+  evidence: ProjectEvidence,
+): FittedRemedy & Pick<RecoveryAdvice, 'measuredIn'> => {
+  const { client, failover } = question;
+  const best = bestOffer(settingsFor(question), client, evidence);
   if (best) return best;
   const remedy = remedyWithoutSettings(question);
+  if (failover === 'vanished' && remedy.kind === 'unmeasured') {
+    // Few clients are measured on a vanished host, whose silence is like that of a frozen server.
+    const alike = bestOffer(settingsFor({ ...question, failover: 'frozen' }), client, evidence);
+    if (alike?.remedy.kind === 'settings') return { ...alike, measuredIn: 'frozen' };
+  }
   const measured = remedy.kind === 'defaults-recover' ? { [client]: remedy.version } : {};
   return { remedy, ...olderVersionsOf(measured, evidence) };
 };
+
+export const fitKeepalives = (
+  question: Pick<RemedyQuestion, 'client' | 'setup'>,
+  evidence: ProjectEvidence,
+): FittedRemedy =>
+  bestOffer(keepalivesFor(question), question.client, evidence) ?? {
+    remedy: { kind: 'unmeasured' },
+  };

@@ -62,6 +62,8 @@ export interface MeasuredSettings extends Required<Settings> {
    * since a program of the benchmark can recover without ever needing that.
    */
   readonly meets: readonly ClientNeed[];
+  /** They set TCP keepalives, which a report offers apart from all other settings. */
+  readonly isKeepalive?: true;
 }
 
 export type MeasuredKind = Exclude<Remedy['kind'], 'unfit'>;
@@ -84,15 +86,20 @@ export interface RemedyQuestion {
   readonly need: ClientNeed;
 }
 
+const ENTRIES = measured as readonly MeasuredClient[];
+
 const entryFor = ({ client, setup }: RemedyQuestion): MeasuredClient | undefined =>
-  (measured as readonly MeasuredClient[]).find(
-    (entry) => entry.client === client && entry.setup === setup,
-  );
+  ENTRIES.find((entry) => entry.client === client && entry.setup === setup);
+
+const remedyOf = (
+  { version }: MeasuredClient,
+  { lines, language, form, since, note }: MeasuredSettings,
+): SettingsRemedy => ({ kind: 'settings', version, lines, language, form, since, note });
 
 /** Most programs of the benchmark have neither a subscription nor a large pool. */
 const SELDOM_MEASURED: readonly ClientNeed[] = ['watch-subscription', 'renew-pool'];
 
-/** All settings that would help, in any form. The safest of each form comes first. */
+/** All settings but keepalives that would help, in any form. The safest of each form comes first. */
 export const settingsFor = (question: RemedyQuestion): SettingsRemedy[] => {
   const { failover, need } = question;
   const entry = entryFor(question);
@@ -100,10 +107,26 @@ export const settingsFor = (question: RemedyQuestion): SettingsRemedy[] => {
   // Where our defaults were not stuck, the user's client differs by its age or its options, so only
   // an explicit setting can help.
   const mustMeetNeed = SELDOM_MEASURED.includes(need) || entry.failovers[failover] !== 'settings';
-  return entry.settings.flatMap(({ recovers, meets, ...settings }) =>
-    recovers.includes(failover) && (!mustMeetNeed || meets.includes(need))
-      ? { kind: 'settings', version: entry.version, ...settings }
-      : [],
+  return entry.settings
+    .filter(({ recovers, isKeepalive }) => recovers.includes(failover) && !isKeepalive)
+    .filter(({ meets }) => !mustMeetNeed || meets.includes(need))
+    .map((settings) => remedyOf(entry, settings));
+};
+
+/**
+ * The keepalives with which the client has recovered from a vanished host. A single server cannot
+ * vanish, and its client connects as it does to any one address.
+ */
+export const keepalivesFor = ({
+  client,
+  setup,
+}: Pick<RemedyQuestion, 'client' | 'setup'>): SettingsRemedy[] => {
+  const setups = setup === 'single' ? ['managed', 'postgresql', 'mysql'] : [setup];
+  return ENTRIES.filter((entry) => entry.client === client && setups.includes(entry.setup)).flatMap(
+    (entry) =>
+      entry.settings
+        .filter(({ recovers, isKeepalive }) => isKeepalive && recovers.includes('vanished'))
+        .map((settings) => remedyOf(entry, settings)),
   );
 };
 

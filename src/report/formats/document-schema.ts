@@ -329,6 +329,9 @@ export const testFactsSchema = z.object({
       ofAllParts: z.exactOptional(
         z.array(failoverName).describe('the failovers of all parts of --shard'),
       ),
+      vanishing: z.exactOptional(
+        z.array(failoverName).describe('the kinds that can let the host of a server vanish'),
+      ),
       unconfirmed: z.exactOptional(
         z
           .array(z.object({ failover: failoverName, why: z.string() }))

@@ -1,6 +1,6 @@
 /** Escapes text for Markdown, and writes its blocks. */
 
-import type { AdviceParagraph } from '../outcome/client-advice-in-words.ts';
+import type { AdviceParagraph } from '../outcome/advice-paragraph.ts';
 import { cutTo } from '../text/columns.ts';
 import { escapeText } from '../text/escape.ts';
 
@@ -50,8 +50,9 @@ export const cellText = (text: string): string =>
   prose(cutTo(text, LONGEST_REASON)).replaceAll('|', '&#124;');
 
 export const adviceBlocks = (advice: readonly AdviceParagraph[]): string[] =>
-  advice.flatMap(({ text, settings }) => [
+  advice.flatMap(({ text, settings, command }) => [
     prose(text),
     ...(settings ? [codeBlock(settings.lines, settings.language)] : []),
+    ...(command ? [codeBlock([command], 'sh')] : []),
     ...(settings?.note ? [prose(settings.note)] : []),
   ]);

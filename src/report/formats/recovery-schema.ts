@@ -70,16 +70,7 @@ const versions = z.record(z.string(), z.string());
 
 const since = z.exactOptional(versions.describe('the oldest releases that the settings fit'));
 
-export const recoveryAdvice = z.object({
-  need: z.enum(Object.keys(CLIENT_NEEDS) as ClientNeed[]).describe('what any client must do'),
-  instances: z.exactOptional(z.array(z.string()).describe('the instances whose client it is')),
-  client: z.exactOptional(
-    z.object({
-      name: z.string(),
-      evidence: z.string().describe('how it was recognised'),
-      isUncertain: z.exactOptional(z.literal(true)),
-    }),
-  ),
+const fittedRemedy = z.object({
   remedy: z.union([
     z.object({
       kind: z.literal('settings'),
@@ -107,6 +98,25 @@ export const recoveryAdvice = z.object({
     versions.describe("the project's versions that are older than since, or else than version"),
   ),
   isOutsideCode: z.exactOptional(z.literal(true).describe('no source file uses this client')),
+});
+
+export const recoveryAdvice = z.object({
+  need: z.enum(Object.keys(CLIENT_NEEDS) as ClientNeed[]).describe('what any client must do'),
+  instances: z.exactOptional(z.array(z.string()).describe('the instances whose client it is')),
+  client: z.exactOptional(
+    z.object({
+      name: z.string(),
+      evidence: z.string().describe('how it was recognised'),
+      isUncertain: z.exactOptional(z.literal(true)),
+    }),
+  ),
+  ...fittedRemedy.shape,
+  measuredIn: z.exactOptional(
+    z.literal('frozen').describe('the kind in which the settings were measured, if not this one'),
+  ),
+  keepalives: z.exactOptional(
+    fittedRemedy.describe('the TCP keepalives that would mend a vanished host'),
+  ),
   isUntried: z.exactOptional(
     z.literal(true).describe('it is still connected to the failed server, but has not used it'),
   ),

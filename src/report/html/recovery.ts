@@ -9,11 +9,8 @@ import {
 } from '../../model/recovery-activity.ts';
 import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import {
-  ADVICE_TITLE,
-  type AdviceParagraph,
-  adviceParagraphsOf,
-} from '../outcome/client-advice-in-words.ts';
+import type { AdviceParagraph } from '../outcome/advice-paragraph.ts';
+import { ADVICE_TITLE, adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
 import {
   BACKGROUND_IN_WORDS,
   EVENTS,
@@ -120,9 +117,10 @@ const drawingsOf = (runs: readonly RunResult[]): string => {
 
 export const adviceBlocksOf = (advice: readonly AdviceParagraph[]): string =>
   advice
-    .flatMap(({ text, settings }) => [
+    .flatMap(({ text, settings, command }) => [
       `<p>${prose(text)}</p>`,
       settings ? `<pre class="command">${settings.lines.map(html).join('\n')}</pre>` : '',
+      command ? `<pre class="command">${html(command)}</pre>` : '',
       settings?.note ? `<p>${prose(settings.note)}</p>` : '',
     ])
     .join('');

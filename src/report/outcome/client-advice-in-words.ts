@@ -1,29 +1,31 @@
 /** Words the advice on each client. Failovers with the same remedy share one paragraph. */
 
 import { CLIENT_NEEDS } from '../../model/clients/client-needs.ts';
-import type { Remedy, Settings } from '../../model/clients/remedy.ts';
+import type { Settings } from '../../model/clients/remedy.ts';
 import { releasesInWords } from '../../model/clients/versions.ts';
-import { failoverInWords } from '../../model/failovers.ts';
+import { FAILOVERS } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
-import { anyOf, list } from '../../model/phrases.ts';
 import type { RecognisedClient, RecoveryAdvice } from '../../model/recovery-advice.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import {
+  type AdviceOnFailover,
+  type AdviceParagraph,
+  adviceIn,
+  instructionsOf,
+  leadingFirst,
+  misfitInWords,
+  type SomeAdvice,
+  unwrappedLinesOf,
+  whenInWords,
+} from './advice-paragraph.ts';
+import {
+  isMendedByKeepalives,
+  keepaliveParagraphsOf,
+  type Vanishing,
+} from './keepalives-in-words.ts';
 import { recoveriesIn } from './recovery-in-words.ts';
 
 export const ADVICE_TITLE = 'What to change';
-
-export interface AdviceParagraph {
-  readonly text: string;
-  /** Its lines follow the text, and must not be wrapped. */
-  readonly settings?: Settings;
-}
-
-interface AdviceOnFailover extends RecoveryAdvice {
-  readonly when: string;
-}
-
-const whenInWords = (advice: readonly AdviceOnFailover[]): string =>
-  anyOf([...new Set(advice.map(({ when }) => when))]);
 
 const needsInWords = (advice: readonly AdviceOnFailover[]): string =>
   [...grouped(advice, ({ need }) => need)]
@@ -35,40 +37,18 @@ const recognitionInWords = (client: RecognisedClient | undefined): string => {
   return `The client ${client.isUncertain ? 'may be' : 'is'} ${client.name}: ${client.evidence}.`;
 };
 
-const misfitInWords = (
-  { reason, since = {} }: Extract<Remedy, { kind: 'unfit' }>,
-  { olderVersions = {} }: RecoveryAdvice,
-): string => {
-  switch (reason) {
-    case 'version':
-      return `We know no settings for your ${releasesInWords(olderVersions)}. Ours need at least ${releasesInWords(since)}, so test again after an upgrade.`;
-    case 'client':
-      return 'The test has not found that your own code sets up this client or its pool, so we name no setting.';
-    case 'shared-url':
-      return 'Our settings would go into a URL that a queue or a subscriber may read too, and they would break that. So we name none.';
-  }
-};
-
-const OUTSIDE_CODE =
-  "The test has found no source file of yours that uses this client, and we know no parameters of a URL that fit your project. If the application is somebody else's, ask its maintainers for these settings. Until then, restart an instance that is stuck.";
-
-/** Ends with a colon, since the lines follow. */
-const instructionOf = ({ form }: Settings, places: readonly string[]): string => {
-  if (form === 'url') {
-    return places.length > 0
-      ? `Add them to the URL in ${list(places)}:`
-      : "No variable of this test has the server's URL. If your application can take one, add them to it:";
-  }
-  if (form === 'django') return `Add them to the end of ${places[0] ?? "Django's settings"}:`;
-  return 'Use them where the client is created, and keep your other options:';
+const measuredWhenInWords = (alike: SomeAdvice): string => {
+  const measured = alike.filter(({ measuredIn }) => !measuredIn);
+  if (measured.length === alike.length) return whenInWords(alike);
+  const when = measured.length > 0 ? whenInWords(measured) : FAILOVERS.frozen;
+  return `${when}. We have not measured them on a host that vanishes, which is just as silent`;
 };
 
 const settingsParagraphOf = (
-  alike: readonly [AdviceOnFailover, ...AdviceOnFailover[]],
+  alike: SomeAdvice,
   measured: string,
   settings: Settings,
 ): AdviceParagraph => {
-  const { since = {} } = settings;
   const isCertain = alike.some(({ client }) => !client?.isUncertain);
   // The crash may come from the user's own code, which no setting mends. And a user who has set a
   // timeout must learn why that was not enough.
@@ -81,23 +61,19 @@ const settingsParagraphOf = (
     alike.every(({ isUntried }) => isUntried)
       ? 'It was still connected to the failed server, but had not used that connection again, so it may be the next to fail.'
       : '',
-    `With these ${what}, ${measured} recovers in our benchmark if ${whenInWords(alike)}.`,
-    Object.keys(since).length > 0 ? `They need at least ${releasesInWords(since)}.` : '',
-    alike.every(({ isOutsideCode }) => isOutsideCode) ? OUTSIDE_CODE : '',
-    isCertain ? '' : `If this is ${alike[0].client?.name}, they apply to you.`,
-    instructionOf(settings, [...new Set(alike.flatMap(({ places = [] }) => places))]),
+    `With these ${what}, ${measured} recovers in our benchmark if ${measuredWhenInWords(alike)}.`,
+    ...instructionsOf(alike, settings),
   ];
   return { text: sentences.filter(Boolean).join(' '), settings };
 };
 
 /** @param alike all have the same client and remedy */
-const paragraphOf = (
-  alike: readonly [AdviceOnFailover, ...AdviceOnFailover[]],
-): AdviceParagraph => {
+const paragraphOf = (alike: SomeAdvice): AdviceParagraph => {
   const [{ client, remedy, olderVersions }] = alike;
   const needs = needsInWords(alike);
   if (!client) return { text: needs };
   if (remedy.kind === 'unmeasured') {
+    if (alike.every(isMendedByKeepalives)) return { text: needs };
     return {
       text: `${needs} Our benchmark has not measured ${client.name} in this case, so we name no setting.`,
     };
@@ -146,20 +122,23 @@ const withFullestSettings = (ofClient: readonly AdviceOnFailover[]): AdviceOnFai
     return fuller ? { ...advice, remedy: fuller.remedy } : advice;
   });
 
-const clientParagraphsOf = (runs: readonly RunResult[]): AdviceParagraph[] => {
-  const advice = recoveriesIn(runs).flatMap((recovery) =>
-    (recovery.clientAdvice ?? []).map((entry) => ({ ...entry, when: failoverInWords(recovery) })),
-  );
+const clientParagraphsOf = (
+  runs: readonly RunResult[],
+  vanishing: Vanishing,
+): AdviceParagraph[] => {
+  const advice = recoveriesIn(runs).flatMap(adviceIn);
   return [...grouped(advice, ({ client }) => client?.name).values()].flatMap((ofClient) => {
     const { client } = ofClient.find((entry) => !entry.client?.isUncertain) ?? ofClient[0];
     const byRemedy = grouped(withFullestSettings(ofClient), ({ remedy }) => JSON.stringify(remedy));
-    return [...byRemedy.values()]
-      .map(paragraphOf)
-      .map((paragraph, at) =>
-        at === 0
-          ? { ...paragraph, text: `${recognitionInWords(client)} ${paragraph.text}` }
-          : paragraph,
-      );
+    const paragraphs = [
+      ...[...byRemedy.values()].map(paragraphOf),
+      ...keepaliveParagraphsOf(ofClient, vanishing),
+    ];
+    return leadingFirst(paragraphs).map((paragraph, at) =>
+      at === 0
+        ? { ...paragraph, text: `${recognitionInWords(client)} ${paragraph.text}` }
+        : paragraph,
+    );
   });
 };
 
@@ -174,15 +153,15 @@ const latenessParagraphsOf = (runs: readonly RunResult[]): AdviceParagraph[] => 
   return [...new Set(texts)].map((text) => ({ text }));
 };
 
-export const adviceParagraphsOf = (runs: readonly RunResult[]): AdviceParagraph[] => [
-  ...clientParagraphsOf(runs),
-  ...latenessParagraphsOf(runs),
-];
+export const adviceParagraphsOf = (
+  runs: readonly RunResult[],
+  vanishing?: Vanishing,
+): AdviceParagraph[] => [...clientParagraphsOf(runs, vanishing), ...latenessParagraphsOf(runs)];
 
 /** For the formats in which each run stands alone, as a test case of JUnit does. */
 export const adviceLinesOf = (run: RunResult): string[] =>
-  adviceParagraphsOf([run]).flatMap(({ text, settings }) => [
-    text,
-    ...(settings?.lines ?? []).map((line) => `  ${line}`),
-    ...(settings?.note ? [settings.note] : []),
+  adviceParagraphsOf([run]).flatMap((paragraph) => [
+    paragraph.text,
+    ...unwrappedLinesOf(paragraph).map((line) => `  ${line}`),
+    ...(paragraph.settings?.note ? [paragraph.settings.note] : []),
   ]);

@@ -206,7 +206,9 @@ const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFa
   const unconfirmed = [first, second].flatMap((part) => part.unconfirmed ?? []);
   const troubleInChains = [first, second].flatMap((part) => part.troubleInChains ?? []);
   const recorded = first.recorded ?? second.recorded;
+  const vanishing = first.vanishing ?? second.vanishing;
   return {
+    ...(vanishing && { vanishing }),
     ...(recorded && { recorded }),
     ...(troubleInChains.length > 0 && { troubleInChains }),
     ...(ofAllParts && { ofAllParts }),

@@ -6,6 +6,7 @@ import { asSentence, list, longDuration } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
 import { countInWords, deviationOf, type Miscount } from '../../model/work-count.ts';
 import { adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
+import type { Vanishing } from '../outcome/keepalives-in-words.ts';
 import type { Answer } from '../scorecard/answer.ts';
 import { recoveryOf } from '../scorecard/failovers-in-words.ts';
 import { MISCOUNT_TITLES, type Trouble, troublesIn } from '../scorecard/troubles.ts';
@@ -164,7 +165,11 @@ const notesOf = (rows: readonly Answer[], troubled: readonly Answer[]): Unnumber
   );
 };
 
-export const failoverProblemsOf = (rows: readonly Answer[], names: Names): UnnumberedProblem[] => {
+export const failoverProblemsOf = (
+  rows: readonly Answer[],
+  names: Names,
+  vanishing: Vanishing,
+): UnnumberedProblem[] => {
   const troubles = troublesIn(rows);
   const ofInstances = troubles.filter(({ kind }) => KINDS_OF_INSTANCES.includes(kind));
   const others = troubles.filter((one) => !ofInstances.includes(one));
@@ -175,7 +180,7 @@ export const failoverProblemsOf = (rows: readonly Answer[], names: Names): Unnum
   const rowsOf = (some: readonly Trouble[]): Answer[] => some.map(({ row }) => row);
   const problems = [
     ...otherProblemsOf(others, rowsOf(ofInstances), names),
-    ...instanceProblemsOf(ofInstances, names),
+    ...instanceProblemsOf(ofInstances, names, vanishing),
   ];
   return [...problems, ...notesOf(withNotes, rowsOf(troubles))];
 };

@@ -11,7 +11,9 @@ import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
 import type { RecoveryAdvice } from '../../model/recovery-advice.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
+import { adviceIn } from '../outcome/advice-paragraph.ts';
 import { adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
+import { keepaliveParagraphsOf, type Vanishing } from '../outcome/keepalives-in-words.ts';
 import type { Trouble, TroubleKind } from '../scorecard/troubles.ts';
 import type { UnnumberedProblem } from './problem.ts';
 import { type Names, problemOfTroubles } from './trouble-problem.ts';
@@ -168,22 +170,28 @@ const effectsOf = (alike: readonly Sighting[], names: Names): string[] => {
 
 const MAY_NEED_LONGER = 'If it only needs longer than the wait, allow that with --recover-within.';
 
+/** Without a client, its advice only repeats that of the proof. A slow instance has no proof. */
+const addsToProof = ({ client }: RecoveryAdvice, { outcome }: RecoveryResult): boolean =>
+  client !== undefined || outcome === 'recovered';
+
 /** A client that was not used again belongs to no cause, but its settings may be needed next. */
-const adviceOf = (alike: readonly Sighting[]) => {
+const adviceOf = (alike: readonly Sighting[], vanishing: Vanishing) => {
   const results = alike.map(({ run: { result }, recovery, clients }) => {
     const untried = (recovery.clientAdvice ?? []).filter(({ isUntried }) => isUntried);
     const { clientAdvice: _, ...rest } = recovery;
-    // Without a client, its advice only repeats that of the proof. A slow instance has no proof.
-    const isKept = ({ client }: RecoveryAdvice) => client ?? recovery.outcome === 'recovered';
-    const clientAdvice = [...clients, ...untried].filter(isKept);
+    const clientAdvice = [...clients, ...untried].filter((one) => addsToProof(one, recovery));
     return { ...result, recovery: { ...rest, ...(clientAdvice.length > 0 && { clientAdvice }) } };
   });
-  return adviceParagraphsOf(results);
+  const leftOut = alike.flatMap(({ recovery, clients }) =>
+    adviceIn({ ...recovery, clientAdvice: clients.filter((one) => !addsToProof(one, recovery)) }),
+  );
+  return [...adviceParagraphsOf(results, vanishing), ...keepaliveParagraphsOf(leftOut, vanishing)];
 };
 
 export const instanceProblemsOf = (
   troubles: readonly Trouble[],
   names: Names,
+  vanishing: Vanishing,
 ): UnnumberedProblem[] =>
   [...grouped(troubles.flatMap(sightingsOf), (one) => causeOf(one, names)).values()].map(
     (alike) => {
@@ -192,7 +200,7 @@ export const instanceProblemsOf = (
       return problemOfTroubles(alike, {
         title: titleOf(alike, names),
         effects: [...effectsOf(alike, names), ...(mayNeedLonger ? [MAY_NEED_LONGER] : [])],
-        advice: adviceOf(alike),
+        advice: adviceOf(alike, vanishing),
       });
     },
   );

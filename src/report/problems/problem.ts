@@ -2,7 +2,7 @@
 
 import type { Proof } from '../../model/duty.ts';
 import type { FailoverName } from '../../model/failovers.ts';
-import type { AdviceParagraph } from '../outcome/client-advice-in-words.ts';
+import type { AdviceParagraph } from '../outcome/advice-paragraph.ts';
 import type { Answer } from '../scorecard/answer.ts';
 import type { ScorecardEntry } from '../scorecard/entries.ts';
 import type { TestFinding } from '../scorecard/findings.ts';

@@ -54,7 +54,11 @@ export const problemsOf = (card: Scorecard, facts: TestFacts): Problem[] => {
     )
     .flatMap((group) => listedEntriesOf(group, facts).map((entry) => problemOfEntry(group, entry)));
   const known = [...findings, ...ofScenarios];
-  const ofFailovers = failoverProblemsOf(card.recovery?.rows ?? [], namesIn(card));
+  const ofFailovers = failoverProblemsOf(
+    card.recovery?.rows ?? [],
+    namesIn(card),
+    facts.recovery?.vanishing,
+  );
   const problems = isOfFailovers
     ? worstFirst([
         ...known.filter(({ level }) => level === 'failure'),

@@ -3,7 +3,7 @@
 import { type FailoverCase, failoverNameOf } from '../../model/failovers.ts';
 import { asSentence } from '../../model/phrases.ts';
 import type { InstanceRecovery } from '../../model/recovery.ts';
-import type { AdviceParagraph } from '../outcome/client-advice-in-words.ts';
+import { type AdviceParagraph, leadingFirst } from '../outcome/advice-paragraph.ts';
 import { serverNameOf } from '../scorecard/failovers-in-words.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import { TROUBLES, type Trouble } from '../scorecard/troubles.ts';
@@ -59,7 +59,8 @@ export const problemOfTroubles = (
   const [finding] = findingsOf(worst);
   const breach = finding?.breach ?? finding?.notice;
   const ofRun = finding?.check === 'liveness' ? worst.run.result.advice : undefined;
-  const general = advice.some(({ settings }) => settings) ? undefined : (breach?.advice ?? ofRun);
+  const hasSettings = advice.some(({ settings, rank }) => settings && rank !== 'aside');
+  const general = hasSettings ? undefined : (breach?.advice ?? ofRun);
   const isNew = general !== undefined && !advice.some(({ text }) => text === general);
   return {
     level: LEVEL_OF_COLOUR[worst.colour],
@@ -71,7 +72,7 @@ export const problemOfTroubles = (
       kind: 'explanation',
       rows: [...new Set(troubles.map(({ row }) => row))],
       proof: breach ?? finding?.evidence,
-      advice: [...(isNew ? [{ text: general }] : []), ...advice],
+      advice: leadingFirst([...(isNew ? [{ text: general }] : []), ...advice]),
     },
   };
 };

@@ -3,11 +3,8 @@
 import { basename } from 'node:path';
 import { failoverInWords } from '../../model/failovers.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import {
-  ADVICE_TITLE,
-  type AdviceParagraph,
-  adviceParagraphsOf,
-} from '../outcome/client-advice-in-words.ts';
+import { type AdviceParagraph, unwrappedLinesOf } from '../outcome/advice-paragraph.ts';
+import { ADVICE_TITLE, adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
 import { recoveriesIn } from '../outcome/recovery-in-words.ts';
 import { replayCommand } from '../outcome/run-in-words.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
@@ -16,13 +13,14 @@ import { wrap } from '../text/wrap.ts';
 import { drawRecoveries } from './draw-recovery.ts';
 import { offerLines } from './offer.ts';
 
-/** The settings are never wrapped, so that they can be copied. */
+/** The settings are never wrapped, so that they can be copied. Keepalives stand apart. */
 export const drawAdvice = (advice: readonly AdviceParagraph[], style: Style): string[] => {
   const paragraph = (text = ''): string[] => wrap(style.text(text), style.width, '   ');
-  return advice.flatMap(({ text, settings }) => [
-    ...paragraph(text),
-    ...(settings?.lines ?? []).map((line) => `       ${style.bold(style.text(line))}`.trimEnd()),
-    ...paragraph(settings?.note),
+  return advice.flatMap((one, at) => [
+    ...(at > 0 && one.rank !== advice[at - 1]?.rank ? [''] : []),
+    ...paragraph(one.text),
+    ...unwrappedLinesOf(one).map((line) => `       ${style.bold(style.text(line))}`.trimEnd()),
+    ...paragraph(one.settings?.note),
   ]);
 };
 

@@ -8,9 +8,9 @@ import { isUnfit } from '../../../judge/verdict/exit-code.ts';
 import type { Source } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
 import { CrashError, UsageError } from '../../../model/errors.ts';
-import { type FailoverName, failoverNameOf } from '../../../model/failovers.ts';
+import { failoverNameOf } from '../../../model/failovers.ts';
 import { isOnlyRecovery } from '../../../model/question.ts';
-import type { StreamedRoutes, UntriedFailover } from '../../../model/recovery.ts';
+import type { RecoveryFacts, StreamedRoutes, UntriedFailover } from '../../../model/recovery.ts';
 import { whyLeftOut } from '../../../model/situation-names.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
@@ -18,6 +18,7 @@ import type { RunResult } from '../../../model/verdict.ts';
 import { streamInWords } from '../../../report/scorecard/recording-in-words.ts';
 import { canFollow, readyForAll } from '../../../run/conductor/chain/chain.ts';
 import type { Workload } from '../../../run/workload.ts';
+import { appServersOf } from '../../../testbed/app-servers.ts';
 import type { Deployment } from '../../../testbed/deployment.ts';
 import type { UsersServers } from '../../../testbed/users-servers.ts';
 import type { DataService } from '../../../workloads/data/data-service.ts';
@@ -42,6 +43,7 @@ import { FailoverPlayer } from './failover-player.ts';
 import { forecastInWords } from './forecast.ts';
 import { keepsPlaceWhileWaiting, NO_TIME, outageIn } from './long-outages.ts';
 import { type PlannedFailover, planFailovers } from './plan-failovers.ts';
+import { vanishingKindsOf } from './vanishing-hosts.ts';
 
 interface Start {
   /** No run has shown yet that the program works, or that it has requests for a stream. */
@@ -99,7 +101,8 @@ export class RecoveryTest implements AsyncDisposable {
 
   /** Records why the failovers that these servers allow are not played. */
   leaveOut(on: TopologyKind, why: string): void {
-    if (!this.#runs) this.#recordPlan(this.#failoversOn(on, this.#usersServers()), [], why);
+    if (!this.#runs)
+      this.#recordPlan(this.#failoversOn(on, this.#usersServers()), { planned: [] }, why);
     this.#runs ??= Promise.resolve();
   }
 
@@ -144,7 +147,11 @@ export class RecoveryTest implements AsyncDisposable {
     );
   }
 
-  #recordPlan(all: readonly ListedFailover[], planned: FailoverName[], whyNone?: string): void {
+  #recordPlan(
+    all: readonly ListedFailover[],
+    plan: Pick<RecoveryFacts, 'planned' | 'vanishing'>,
+    whyNone?: string,
+  ): void {
     const { context, record, display } = this.#test;
     const untried = all.flatMap((listed): UntriedFailover | [] => {
       const failover = failoverNameOf(listed);
@@ -152,8 +159,8 @@ export class RecoveryTest implements AsyncDisposable {
       return { failover, why: listed.whyNot, ...(listed.cannotOccur && { cannotOccur: true }) };
     });
     const ofAllParts = all.filter((listed) => !('whyNot' in listed)).map(failoverNameOf);
-    record.planRecovery({ planned, untried, ...(context.flags.shard && { ofAllParts }) });
-    if (planned.length === 0) display.leaveOut('recovery');
+    record.planRecovery({ ...plan, untried, ...(context.flags.shard && { ofAllParts }) });
+    if (plan.planned.length === 0) display.leaveOut('recovery');
   }
 
   #plan(
@@ -169,17 +176,22 @@ export class RecoveryTest implements AsyncDisposable {
     try {
       const addRun = display.planRecovery();
       const plans = planFailovers(all, { workload, on, overrides, seed, flags });
-      this.#recordPlan(
-        all,
-        plans.map(({ id }) => id),
+      const servers = appServersOf(
+        on,
+        this.#source.data,
+        withReplicaObstacles(usersServers, context),
       );
+      this.#recordPlan(all, {
+        planned: plans.map(({ id }) => id),
+        vanishing: vanishingKindsOf(servers),
+      });
       return plans.map((planned) => {
         const usual = USUAL_LAP + (planned.isLong ? outageIn(flags) : 0);
         return { ...planned, counted: addRun(planned.plan, usual) };
       });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      this.#recordPlan(all, [], error.message);
+      this.#recordPlan(all, { planned: [] }, error.message);
       return [];
     }
   }

@@ -5,7 +5,7 @@ import type { TopologyKind } from '../../../model/topology.ts';
 import { whyNoDropper } from '../../../servers/runtime/vanish/dropper.ts';
 import { appServersOf } from '../../../testbed/app-servers.ts';
 import { chooseFailovers } from './choose-failovers.ts';
-import { withObstaclesToVanishing } from './vanishing-hosts.ts';
+import { vanishingKindsOf, withObstaclesToVanishing } from './vanishing-hosts.ts';
 
 const vanishingOn = (on: TopologyKind, ...namedKinds: string[]): string[] =>
   chooseFailovers({ data: 'postgresql' }, on, undefined, { only: ['recovery'], namedKinds })
@@ -32,4 +32,13 @@ it('says that it needs Linux', () => {
   expect(all.filter(({ failover }) => failover === 'vanished')).toMatchObject([
     { whyNot: expect.stringContaining('Linux') },
   ]);
+});
+
+it.skipIf(whyNoDropper()).each<[TopologyKind, string | undefined, string[]]>([
+  ['managed', 'mysql', ['vanished', 'vanished-data']],
+  ['single', 'postgresql', ['vanished-data']],
+  ['single', './start-server', []],
+])('tells a report which hosts of %s with the data %s can vanish', (on, data, kinds) => {
+  expect(vanishingKindsOf(appServersOf(on, data))).toEqual(kinds);
+  expect(vanishingKindsOf(appServersOf(on, data), 'this is no Linux')).toEqual([]);
 });

@@ -1,8 +1,10 @@
 /** Decides on which servers the test lets the primary vanish. It does so only on request. */
 
-import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
+import { failoversOf, type ListedFailover } from '../../../faults/server-failures/catalogue.ts';
+import { type FailoverName, failoverNameOf } from '../../../model/failovers.ts';
 import { isKindNamed, kindNameOf, type SituationChoice } from '../../../model/situation-names.ts';
 import { whyNoDropper } from '../../../servers/runtime/vanish/dropper.ts';
+import type { AppServer } from '../../../testbed/app-servers.ts';
 
 const NO_REPLICA = 'only the primary of a Redis, PostgreSQL or MySQL that has a replica can vanish';
 
@@ -37,3 +39,22 @@ export const withoutUnnamedVanishing = (
   choice: SituationChoice,
 ): ListedFailover[] =>
   all.filter((listed) => !isVanishing(listed) || isKindNamed(kindNameOf(listed), choice));
+
+/**
+ * The kinds with which a report tells the user to check keepalives. An interruption of the default
+ * server names no server, so that one is listed without its name too.
+ */
+export const vanishingKindsOf = (
+  servers: readonly AppServer[],
+  obstacle = whyNoDropper(),
+): FailoverName[] => {
+  const kinds = withObstaclesToVanishing(failoversOf(servers), obstacle)
+    .filter((listed) => isVanishing(listed) && !('whyNot' in listed))
+    .flatMap((listed): FailoverName[] => {
+      const isOfDefault = servers.some(
+        ({ name, isDefault }) => isDefault && name === listed.server,
+      );
+      return isOfDefault ? ['vanished', failoverNameOf(listed)] : [failoverNameOf(listed)];
+    });
+  return [...new Set(kinds)];
+};
