@@ -23,7 +23,7 @@ const connect = (variant) => {
       knex.client.pool.on('createSuccess', (_, client) => {
         const { stream } = client.connection;
         stream.setTimeout(3000).on('timeout', () => {
-          if (!client.readyForQuery) stream.destroy(new Error('No reply'));
+          if (!client.readyForQuery) stream.destroy(new Error('Timeout'));
         });
       });
       return knex;
