@@ -17,6 +17,7 @@ it.each([
 it.each([
   { only: ['failover', 'recovery'], require: ['recovery'], on: 'managed' },
   { only: ['deploy', 'recovery'], on: 'single' },
+  { only: ['failover'], on: 'single', data: 'mysql' },
 ] as const)('accepts %j', (flags) => {
   expect(() => checkOnly(withDefaults(flags))).not.toThrow();
 });

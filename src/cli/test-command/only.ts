@@ -5,11 +5,13 @@ import { UsageError } from '../../model/errors.ts';
 import { FAILOVER_SITUATIONS, isChosen } from '../../model/question.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import { hasAbility, topologyInWords } from '../../model/topology.ts';
+import { appServersOf } from '../../testbed/app-servers.ts';
 import { type RunFlags, SERVER_OPTIONS } from '../run-flags.ts';
 import { chooseFailovers } from './recovery/choose-failovers.ts';
 
 /** @throws UsageError if another option asks for something that `--only` leaves out */
-export const checkOnly = ({ only, on, racesOnly, require: required = [] }: RunFlags): void => {
+export const checkOnly = (flags: RunFlags): void => {
+  const { only, on, data, racesOnly, require: required = [] } = flags;
   if (!only) return;
   if (only.length === 0)
     throw new UsageError('--only names no situation', { hint: 'Such as --only recovery.' });
@@ -26,7 +28,9 @@ export const checkOnly = ({ only, on, racesOnly, require: required = [] }: RunFl
   }
   const needsReplica =
     only.includes('failover') && only.every((id) => FAILOVER_SITUATIONS.includes(id));
-  if (needsReplica && on && hasAbility(on, 'redis') && hasAbility(on, 'sole-server')) {
+  const isLoneRedis = on !== undefined && hasAbility(on, 'redis') && hasAbility(on, 'sole-server');
+  if (!needsReplica || !isLoneRedis) return;
+  if (appServersOf(on, data, undefined).every(({ failingTopology }) => !failingTopology)) {
     throw new UsageError(`a failover needs a replica, and ${topologyInWords(on)} has none`, {
       hint: 'Use --on managed, --on sentinel or --on cluster, whichever is most like your production.',
     });
