@@ -36,7 +36,7 @@ it('repeats a slow setup that changes more of Redis than keys, and restores only
     setting: await runsOf('CONFIG', 'SET', 'hz', '20'),
   }).toEqual({ flush: 1, read: 1, library: 2, user: 2, setting: 2 });
   expect(said).toEqual(
-    Array(3).fill(expect.stringMatching(/must repeat it, because .* its users/)),
+    Array(3).fill(expect.stringMatching(/must repeat it, because .* run [A-Z]+ [A-Z]+, whose/)),
   );
 
   const script = String(await redis.call('SCRIPT', 'LOAD', 'return 1'));

@@ -28,11 +28,15 @@ const isHarmless = async (client: Redis, command: string): Promise<boolean> => {
   return description?.[CATEGORIES]?.some((category) => HARMLESS_CATEGORY.test(category)) ?? false;
 };
 
-/** The numbers of calls of all commands that are not known to be harmless, as a text. */
-export const stateCommandsOf = async (client: Redis): Promise<string> => {
+/** The number of calls of each command that is not known to be harmless, such as `FUNCTION LOAD`. */
+export const stateCommandsOf = async (client: Redis): Promise<Map<string, string>> => {
   const statistics = await client.info('commandstats');
-  const counts = [...statistics.matchAll(/^cmdstat_([^:]+):calls=\d+/gm)].map(
-    async ([count, command = '']) => ((await isHarmless(client, command)) ? [] : count),
-  );
-  return (await Promise.all(counts)).flat().sort().join();
+  const counts = new Map<string, string>();
+  for (const [, command = '', count = ''] of statistics.matchAll(
+    /^cmdstat_([^:]+):calls=(\d+)/gm,
+  )) {
+    if (await isHarmless(client, command)) continue;
+    counts.set(command.toUpperCase().replace('|', ' '), count);
+  }
+  return counts;
 };

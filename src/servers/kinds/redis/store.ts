@@ -155,8 +155,10 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
     const commandsBefore = await stateCommandsOf(first);
     const watch = await watchScripts(endpoint, first);
     const copy = async (client: Redis): Promise<RedisCopy | undefined> => {
-      if (commandsBefore !== (await stateCommandsOf(client))) {
-        throw new UnrestorableData('changed more than its keys and scripts, such as its users');
+      for (const [command, count] of await stateCommandsOf(client)) {
+        if (count !== commandsBefore.get(command)) {
+          throw new UnrestorableData(`run ${command}, whose effect the test cannot copy`);
+        }
       }
       const after = await dumpAll(client);
       const scripts = await watch.read(client);
