@@ -577,7 +577,7 @@
     address:
       - <<: *read-only
         since: &oldest-knex { knex: "2.0.0", node-postgres: "8.7.3" }
-        note: The first write that is refused then renews the whole pool, also if you made its transaction read-only yourself. No transaction is cut short, and nothing is sent again. The lines belong after the creation of knex. They use internal names of its pool, so test again after an upgrade.
+        note: The first write that is refused then renews the whole pool, also if you made its transaction read-only yourself. No transaction is cut short, and nothing is sent again. The lines belong after the creation of your instance of Knex, which they call knex. If yours has another name, such as db, use that. They use internal names of its pool, so test again after an upgrade.
       - <<: *timeout
         since: *oldest-knex
         costs: *query-costs
@@ -614,7 +614,7 @@
     address:
       - <<: *read-only
         since: &oldest-knex-mysql2 { knex: "2.0.0", mysql2: "2.3.3" }
-        note: The first write that is refused then renews the whole pool. No transaction is cut short, and nothing is sent again. The lines belong after the creation of knex. They use internal names of its pool, so test again after an upgrade.
+        note: The first write that is refused then renews the whole pool. No transaction is cut short, and nothing is sent again. The lines belong after the creation of your instance of Knex, which they call knex. If yours has another name, such as db, use that. They use internal names of its pool, so test again after an upgrade.
       - <<: *timeout
         since: *oldest-knex-mysql2
         costs: *query-costs

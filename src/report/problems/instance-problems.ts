@@ -102,6 +102,8 @@ const faultInWords = (alike: readonly [Sighting, ...Sighting[]], server: string)
     case 'stay-up':
       return `exits when ${server} fails`;
     default: {
+      // The test stops waiting at the user's limit, and so cannot tell slow from stuck.
+      if (first.kind === 'late') return `does not work again in time after ${server} has failed`;
       if (first.kind !== 'stuck') return `is slow to work again after ${server} has failed`;
       const title = hungInstanceIn(first)?.title ?? '';
       return SUBJECT_OF_BUG.test(title) && !title.includes('in time')
