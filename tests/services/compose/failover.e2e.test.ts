@@ -106,7 +106,7 @@ describe.skipIf(missing)(`a compose file's Redis${missing ? ` (it needs ${missin
 
   it('follows the primary, for the instances and for a scheduler', async () => {
     const expectUntouched = await startUsersRedis();
-    using command = start('--on', 'managed', '--only', 'recovery/killed');
+    using command = start('--on', 'managed', '--only', 'recovery/killed-redis');
     const { code, stdout, stderr } = await command.finished;
     expect(code, stderr + stdout).toBe(0);
     expect(stdout).toMatch(/works again after +redis\n killed .* \d[\d.]* s/);
@@ -125,14 +125,15 @@ describe.skipIf(missing)(`a compose file's Redis${missing ? ` (it needs ${missin
 
   it('has no replica without the option, which the answer names', async () => {
     using command = start('--only', 'recovery/killed');
-    const { code, stderr } = await command.finished;
-    expect(code).toBe(64);
-    expect(stderr).toContain('add --on managed');
+    const { code, stdout, stderr } = await command.finished;
+    expect(code, stderr + stdout).toBe(0);
+    expect(stdout).toMatch(/works again after +postgres\n/);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain('add --on managed');
   });
 
   it('leaves nothing after Ctrl-C', async () => {
     const expectUntouched = await startUsersRedis();
-    using command = start('--on', 'managed', '--only', 'recovery/frozen');
+    using command = start('--on', 'managed', '--only', 'recovery/frozen-redis');
     const hasInstances = async () =>
       expect((await leftBehind()).join()).toMatch(/^(?=.*redis-replica)(?=.*worker-2-instance)/);
     await vi.waitFor(hasInstances, { timeout: 240_000, interval: 200 });
