@@ -14,7 +14,7 @@ import type { Stores } from './stores.ts';
 
 /** Below this, loading a dump saves little. */
 const SLOW_SETUP: Millis = 2_000;
-/** Below this, the user loses too little time to be told of it. */
+/** Repeating a quicker setup costs so little time that a message about it would only be noise. */
 const NOTICEABLE_SETUP: Millis = 5_000;
 
 interface Dump {
@@ -92,7 +92,7 @@ export class SetupDump {
 
   /**
    * Gives fresh servers the data of `setup`. If a dump cannot be made or loaded, `setup` runs
-   * instead, and the user is told why.
+   * instead, and a message gives the reason.
    * @param obstacle rules out a dump, as a clause that follows "because"
    */
   async fill(stores: Stores, setup: () => Promise<void>, obstacle?: string): Promise<void> {

@@ -233,7 +233,7 @@ export class Stores implements AsyncDisposable {
    *   read of the changes.
    */
   async watchKeys(): Promise<() => Promise<KeyChange[]>> {
-    const servers = this.#servers.filter(isRedis);
+    const servers = this.redis;
     if (servers.length === 0) return async () => [];
     const before = await readPrimaries(servers);
     return async () => keyChangesBetween(before, await readPrimaries(servers));
@@ -295,12 +295,10 @@ export class Stores implements AsyncDisposable {
    * @throws StoreError
    */
   async saveKeys(): Promise<SavedData> {
-    const saved = this.#servers
-      .filter(isRedis)
-      .map(
-        async (server) =>
-          [server.name, await withStore(server, 'saving', (store) => store.save())] as const,
-      );
+    const saved = this.redis.map(
+      async (server) =>
+        [server.name, await withStore(server, 'saving', (store) => store.save())] as const,
+    );
     return new Map(await Promise.all(saved));
   }
 
@@ -309,7 +307,7 @@ export class Stores implements AsyncDisposable {
    * @throws StoreError
    */
   async restoreKeys(saved: SavedData, includes: (key: string) => boolean): Promise<void> {
-    for (const server of this.#servers.filter(isRedis)) {
+    for (const server of this.redis) {
       await withStore(server, 'restoring', (store) =>
         store.restore(saved.get(server.name), includes),
       );
@@ -325,9 +323,9 @@ export class Stores implements AsyncDisposable {
 
   /** The keys of Redis by which two saved states differ. */
   keysChangedBetween(before: SavedData, after: SavedData): string[] {
-    return this.#servers
-      .filter(isRedis)
-      .flatMap(({ name, store }) => store.keysChangedBetween(before.get(name), after.get(name)));
+    return this.redis.flatMap(({ name, store }) =>
+      store.keysChangedBetween(before.get(name), after.get(name)),
+    );
   }
 
   /** @throws StoreError */
