@@ -94,12 +94,15 @@ describe('lock libraries', () => {
   });
 
   it('a lock that needs only one node has two holders without any fault', async () => {
-    const ran = await runCase(
-      'baseline',
-      'redlock-one-vote',
-      '--expect',
-      'violated:mutual-exclusion:split-brain',
-    );
+    // Two attempts must meet while a release is on its way, so the instances ask without a pause.
+    const story: Story = {
+      workload: { contenders: 4, ttl: 3_000, hold: [20, 30], think: [0, 1], retry: [0, 1] },
+      steps: [],
+      recovery: { grants: 100, within: 60_000 },
+      coverage: { faultsMeetLiveLock: false },
+      expect: violates('mutual-exclusion:split-brain', 'one vote is no majority'),
+    };
+    const ran = await runCase(caseOf('independent', story), 'redlock-one-vote');
     expectRun(ran.run, { verdict: 'violated', asExpected: true });
     expect(ofType(ran.history, 'fault')).toEqual([]);
     const first = ran.run.checks.find(({ name }) => name === 'mutual-exclusion')?.findings[0];

@@ -64,7 +64,7 @@ it('passes a transaction under every fault, although its driver looks for the me
   ]);
   expect(code, said).toBe(0);
   expect(said).toContain('✓ an instance dies during a request');
-  expect(said).toContain('✓ MongoDB connections close');
+  expect(said).toContain('Each instance works again if MongoDB connections close.');
 });
 
 it.each([
