@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
-import { hasMissedOtherReplica, hasStoppedForOtherReason } from './client.ts';
+import { hasMissedOtherReplica, hasResentWrite, hasStoppedForOtherReason } from './client.ts';
 
 const PROFILE = {
   requests: [
@@ -32,4 +32,19 @@ it.for([
   const [asked, confirmed, expected] = row;
   const wait = { ...query('WAIT', { replicas: confirmed }), replicas: asked };
   expect(hasMissedOtherReplica([query('INCR'), wait])).toBe(expected);
+});
+
+const sent = (at: number, connection: number, reply: object | null = {}) => ({
+  ...query('INCR', reply),
+  at,
+  connection,
+});
+
+it.for([
+  ['lost its reply, and came again on a new connection', [sent(1, 7, null), sent(2, 8)], true],
+  ['was answered both times', [sent(1, 7), sent(2, 8)], false],
+  ['is still under way', [sent(1, 7), sent(2, 8, null)], false],
+] as const)('knows whether a write that %s was sent again', ([, queries, expected]) => {
+  expect(hasResentWrite(queries, ['INCR'])).toBe(expected);
+  expect(hasResentWrite(queries, ['SET'])).toBe(false);
 });

@@ -56,6 +56,21 @@ export const hasStoppedForOtherReason = (
 export const hasMissedOtherReplica = (queries: readonly Exchange[]): boolean =>
   queries.some(({ replicas, reply }) => replicas === 1 && reply?.replicas === 0);
 
+/**
+ * Whether one of these writes has lost its reply, and was sent again on another connection. Sentinel
+ * causes that when it closes the connections to its new primary. The first copy may have used up the
+ * forgotten number, which the client then never gets.
+ */
+export const hasResentWrite = (queries: readonly Exchange[], shapes: readonly string[]): boolean =>
+  queries.some(
+    ({ shape, reply, connection, at }) =>
+      shapes.includes(shape) &&
+      !reply &&
+      queries.some(
+        (copy) => copy.shape === shape && copy.at > at && copy.connection !== connection,
+      ),
+  );
+
 export const awaitOrGiveUp = async (bed: DataBed, call: AppCall): Promise<void> => {
   if (await bed.until(() => hasReturned(call), REPLY_LIMIT)) return;
   call.abandon();

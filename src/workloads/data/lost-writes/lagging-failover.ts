@@ -19,6 +19,8 @@ const PROMOTION_LIMIT: Millis = 90_000;
 export class LaggingFailover {
   /** The primaries that have been killed. */
   readonly formerPrimaries: string[] = [];
+  /** The replicas that have taken over from them. */
+  readonly successors: string[] = [];
   readonly #bed: DataBed;
   readonly #nemesis: Pick<TrialsOptions, 'inject' | 'heal'>;
   readonly #step: string;
@@ -71,14 +73,16 @@ export class LaggingFailover {
     await this.#inject(`kill-${primary}`, checkFault({ ...KILL_PRIMARY, nodes: primary }));
     this.formerPrimaries.push(primary);
 
+    let successor: string | undefined;
     const isReplaced = async (): Promise<boolean> => {
-      const successor = await succession.primary(primary);
+      successor = await succession.primary(primary);
       if (successor === undefined || successor === primary) return false;
       return (await succession.isSettledOn?.(successor)) ?? true;
     };
     if (!(await this.#bed.until(isReplaced, PROMOTION_LIMIT, SUCCESSION_INTERVAL))) {
       throw new TooLateError(`no replica took over from ${primary}`);
     }
+    this.successors.push(successor as string);
   }
 
   /** The servers make each a replica, without which a request that sends WAIT cannot succeed. */

@@ -26,6 +26,7 @@ import {
   awaitOrGiveUp,
   hasChangedData,
   hasMissedOtherReplica,
+  hasResentWrite,
   hasStoppedForOtherReason,
   sendFollowUp,
 } from './client.ts';
@@ -69,6 +70,10 @@ export const REFUSED_ANYWAY =
   'the request was refused before its writes, as by a rate limit, so there was nothing to forget';
 const BOTH_REPLICAS_LAGGED =
   'the replica that was not cut off did not confirm the WAIT in time, so there was nothing to forget';
+const OTHER_REPLICA_WON =
+  'the sentinels promoted the replica that was not cut off, so nothing was forgotten';
+const WRITTEN_IN_VAIN =
+  'the request after the failover had to repeat a write, and the first copy may have hidden the loss';
 const RETRY_FAILED = 'the request kept failing after the failover; see the situation recovery';
 
 const NO_BLAME: Blame = { blamed: [], series: undefined };
@@ -116,6 +121,26 @@ const whyUntested = (forgotten: Forgotten, aftermath: Aftermath): string | undef
   if (forgotten.hasOtherReplicaLagged) return BOTH_REPLICAS_LAGGED;
   if (aftermath.hasFollowUpFailed) return RETRY_FAILED;
   return forgotten.hasJobEscaped ? JOB_WAS_DONE : undefined;
+};
+
+/** Why a follow-up that has done no harm may only have been lucky. */
+const whyLossIsHidden = (
+  round: Round,
+  { successors }: LaggingFailover,
+  { writes, isConfirmed }: Forgotten,
+  { harm, afterFollowUp }: Aftermath,
+  { laggingReplica }: StoredTrial['data'],
+): string | undefined => {
+  if (!isConfirmed || !afterFollowUp || harm.surplus || harm.shortfall) return undefined;
+  if (laggingReplica !== undefined && !successors.includes(laggingReplica))
+    return OTHER_REPLICA_WON;
+  const queries = round.made
+    .slice(1)
+    .flatMap((call) => call.queries())
+    .filter(({ node }) => successors.includes(node));
+  const shapes = writes.map(({ shape }) => shape);
+  const hasFailedAtWait = laggingReplica !== undefined && hasMissedOtherReplica(queries);
+  return hasFailedAtWait || hasResentWrite(queries, shapes) ? WRITTEN_IN_VAIN : undefined;
 };
 
 /** The one harm that the proof is about. */
@@ -183,7 +208,10 @@ export class LostWriteTrial {
     const aftermath = await this.#examineNewPrimary(round, failover, forgotten);
     if (!aftermath) return { round, serial: undefined, whyUntested: WORKERS_ARE_AWAY };
     const conclusion = await this.#conclude(round, forgotten, aftermath);
-    return { round, ...conclusion, whyUntested: whyUntested(forgotten, aftermath) };
+    const why =
+      whyUntested(forgotten, aftermath) ??
+      whyLossIsHidden(round, failover, forgotten, aftermath, this.#trial);
+    return { round, ...conclusion, whyUntested: why };
   }
 
   /** Either follow-up is judged by what both usually do. */
