@@ -83,7 +83,7 @@ export interface TestFacts {
  * two: `start` lasts until the instances are ready and includes `--setup`, and `learning` is the
  * rest.
  */
-export const PHASES = ['firstRun', 'start', 'learning', 'races', 'faults'] as const;
+export const PHASES = ['firstRun', 'start', 'learning', 'lostWrites', 'races', 'faults'] as const;
 export type Phase = (typeof PHASES)[number];
 
 /** The milliseconds of each phase that has begun. */

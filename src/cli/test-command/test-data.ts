@@ -34,6 +34,7 @@ import type { LearnedData } from '../run/data-preflight.ts';
 import { concurrencyOf, type RunFlags } from '../run-flags.ts';
 import { partWithoutRuns } from '../selection/part-of-cells.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
+import { keepsPlaceWhileWaiting } from './recovery/long-outages.ts';
 import type { TestContext } from './test-context.ts';
 
 const MOST_WARNINGS = 8;
@@ -131,6 +132,19 @@ const race = (
   return sweep.raceUntil(() => now() >= end, RACES_ARE_SLOW);
 };
 
+const loseWritesFirst = async (
+  sweep: DataSweep,
+  runs: LiveRuns,
+  flags: RunFlags,
+  phases: TestContext['phases'],
+): Promise<void> => {
+  if (!flags.only?.includes('failover') || !sweep.planEarlyLostWrites()) return;
+  phases.begin('lostWrites');
+  // These trials need servers of their own, and the races should not need a further start.
+  using _ = keepsPlaceWhileWaiting(flags) ? undefined : runs.setIdleRunsAside();
+  await sweep.loseWritesFirst();
+};
+
 /** The trials of this part, for the live display. */
 const workOf = (sweep: DataSweep, part: 'races' | 'faults'): TestWork[] =>
   sweep.progress
@@ -187,7 +201,7 @@ export const testData = async (
     return await testLock(signal, { profile: learnedProfile });
   }
 
-  phases.beginRaces(readyAt);
+  phases.splitFirstRun(readyAt);
   const trialSignal = AbortSignal.any([signal, record.signal]);
   await using runs = new LiveRuns({
     first: firstRun,
@@ -241,6 +255,7 @@ export const testData = async (
   };
   if (flags.racesOnly) {
     skipLock(RACES_ONLY);
+    phases.begin('races');
     return await sweep.race();
   }
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: false }));
@@ -251,9 +266,10 @@ export const testData = async (
   const whyLockIsUntestable = whyLockIsLeftOut ?? missingLoadReason;
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
-  if (flags.only?.includes('failover')) await sweep.loseWritesFirst();
+  await loseWritesFirst(sweep, runs, flags, phases);
+  phases.begin('races');
   await race(sweep, learnedProfile, flags, phases.now);
-  phases.beginFaults();
+  phases.begin('faults');
   const coveredSituations = await sweep.planFaults();
   if (signal.aborted) return;
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: true }));

@@ -112,13 +112,13 @@ export class TestDisplay {
    * @returns a function that adds a scenario, and returns the handle through which its run reports
    */
   planScenarios(signal: AbortSignal): (plan: RunPlan, usual: Millis) => CountedRun {
-    this.#settings.phases.beginFaults();
+    this.#settings.phases.begin('faults');
     return this.#planRuns('scenarios', () => !this.isGivenUp(signal));
   }
 
   /** Like `planScenarios`, for the failovers. A test without any never shows this part. */
   planRecovery(): (plan: RunPlan, usual: Millis) => CountedRun {
-    if (this.#readers.size === 0) this.#settings.phases.beginFaults();
+    if (this.#readers.size === 0) this.#settings.phases.begin('faults');
     return this.#planRuns('recovery', () => true);
   }
 

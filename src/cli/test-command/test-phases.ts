@@ -17,24 +17,23 @@ export class TestPhases {
   }
 
   /**
-   * Only a test of the data has races. Its first run is now split into two phases: the start of the
+   * Only a test of the data has trials. Its first run is now split into two phases: the start of the
    * instances, and the learning of their queries.
    * @param readyAt when the instances of the first run were ready
    */
-  beginRaces(readyAt: Millis): void {
+  splitFirstRun(readyAt: Millis): void {
     this.#beginnings = new Map<Phase, Millis>([
       ['start', 0],
       ['learning', readyAt],
-      ['races', this.now()],
     ]);
   }
 
   /**
-   * The faults of the data and those of the lock run side by side, so the phase begins with
-   * whichever comes first.
+   * Only the first call for a phase counts, since the faults of the data and those of the lock run
+   * side by side.
    */
-  beginFaults(): void {
-    if (!this.#beginnings.has('faults')) this.#beginnings.set('faults', this.now());
+  begin(phase: 'lostWrites' | 'races' | 'faults'): void {
+    if (!this.#beginnings.has(phase)) this.#beginnings.set(phase, this.now());
   }
 
   get current(): CurrentPhase {

@@ -382,6 +382,7 @@ export const testFactsSchema = z.object({
         ),
         start: z.exactOptional(millis.describe('until the instances were ready, with --setup')),
         learning: z.exactOptional(millis.describe('the requests, sent one after the other')),
+        lostWrites: z.exactOptional(millis.describe('if their trials came before the races')),
         races: z.exactOptional(millis),
         faults: z.exactOptional(millis),
       })

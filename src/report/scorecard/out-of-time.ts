@@ -24,6 +24,7 @@ const PHASE_WORDS: Readonly<Record<Phase, string>> = {
   firstRun: 'the first run',
   start: 'start and setup',
   learning: 'learning the requests',
+  lostWrites: 'the trials of lost writes',
   races: 'races',
   faults: 'faults',
 };

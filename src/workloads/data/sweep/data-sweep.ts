@@ -349,10 +349,14 @@ export class DataSweep {
    * For a user who has asked about the failover, and should not wait for the races of a large
    * application. These trials need no result of them.
    */
-  async loseWritesFirst(): Promise<void> {
+  planEarlyLostWrites(): boolean {
     // Recorded requests may depend on sessions in the first run, which such a trial would end.
-    if (this.#options.profile.recordedPairs || !this.#planLostWrites()) return;
-    await this.#inject([LOST_WRITE], { isLast: false });
+    return !this.#options.profile.recordedPairs && this.#planLostWrites();
+  }
+
+  /** Call it if `planEarlyLostWrites` has found any trial. */
+  loseWritesFirst(): Promise<void> {
+    return this.#inject([LOST_WRITE], { isLast: false });
   }
 
   /** @returns whether there is any such trial */
