@@ -62,6 +62,13 @@ export interface Stage {
   afterRollCall?(): Promise<void>;
   /** Gets ready for a further failover of a chain. Without this, a run plays only one. */
   beginLap?(): Promise<void>;
+  /**
+   * Keeps the work coming while `cure` gets the stuck instances of a chain going, and then waits for
+   * the work that has piled up.
+   * @param isNeedless ends that wait
+   * @returns whether the cure has worked, and the data of a further lap can be judged
+   */
+  whileCuring?(cure: () => Promise<boolean>, isNeedless: () => boolean): Promise<boolean>;
   /** Called when the contenders have been told to begin, before the first step. */
   go?(): Promise<void>;
   /**

@@ -76,6 +76,13 @@ const watchServers = async (stores: Stores, clock: Clock) => {
   };
 };
 
+export interface SetupCost {
+  /** In the first run. */
+  readonly took: Millis;
+  /** Later runs cannot get a dump in its place. */
+  readonly isRepeated: boolean;
+}
+
 export class SetupDump {
   readonly #say: (line: string) => void;
   readonly #clock: Clock;
@@ -88,6 +95,12 @@ export class SetupDump {
   constructor(say: (line: string) => void = () => {}, clock = clockFrom('0')) {
     this.#say = say;
     this.#clock = clock;
+  }
+
+  /** Undefined unless a setup has ended, and was slow enough to be worth a word. */
+  get cost(): SetupCost | undefined {
+    const took = this.#setupTime ?? 0;
+    return took < NOTICEABLE_SETUP ? undefined : { took, isRepeated: this.#hasSaidWhy };
   }
 
   /**

@@ -93,7 +93,7 @@ export class FailoverRecord {
   endedAt: Nanos = NEVER;
   lastAt: Nanos = 0;
   readonly listening: Listening;
-  readonly #comebacks: Comebacks;
+  #comebacks: Comebacks;
   #calmSince: Nanos = 0;
   #calmUntil: Nanos = NEVER;
   #overdueAt: Nanos = NEVER;
@@ -263,6 +263,8 @@ export class FailoverRecord {
   }
 
   #followInstances({ step, at, instances }: EventOf<'roll-call'>): void {
+    // The cure of a chain calls the roll a second time, and nothing of the first counts then.
+    if (step === 'begin' && this.comebacks.size > 0) this.#comebacks = new Comebacks(this.subject);
     for (const name of instances) {
       if (step === 'begin') this.#comebacks.survivors.set(name, this.#comebackOf(name, at));
       if (step === 'relapse') this.#relapse(name, at);

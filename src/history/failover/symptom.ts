@@ -61,6 +61,15 @@ export const isSilent = (
   { record, frozenNodes }: Pick<Laggard, 'record' | 'frozenNodes'>,
 ): boolean => frozenNodes.includes(node) || record.silenced.has(connection);
 
+/** Whether it keeps a connection open that is silent, or leads to a former primary. */
+export const keepsStaleConnection = (laggard: Laggard): boolean => {
+  const { name, record, to } = laggard;
+  const { formerPrimaries } = record.servers;
+  const isStale = (command: Exchange): boolean =>
+    isSilent(command, laggard) || formerPrimaries.includes(command.node);
+  return record.commandsOf(name, 0, to).some((one) => isStale(one) && isOpen(one, laggard));
+};
+
 /**
  * Whether it has sent its commands to the servers that work. A blocking read or a wait for a lock
  * has no reply yet, but counts too.

@@ -86,8 +86,8 @@ export interface ConductorOptions extends Pick<StoryContext, 'isWanted'> {
   readonly pool: TestbedPool | undefined;
   readonly knownBugs?: ReadonlySet<string> | undefined;
   readonly chain?: Chain | undefined;
-  /** Gets each lap of a chain but the last. The run goes on when this has resolved. */
-  readonly onLap: (lap: FinishedLap) => Promise<void>;
+  /** Judges a lap for `Chain.onLap`. The run goes on when this has resolved. */
+  readonly onLap: (lap: FinishedLap, isCured: boolean) => Promise<void>;
   /** Called when servers run and all contenders have connected. */
   readonly onStarted: () => void;
 }
@@ -295,7 +295,7 @@ export class Conductor implements Disposable {
     });
   }
 
-  /** Undefined unless the run has played several failovers. Call it when the run has ended. */
+  /** Undefined unless the run has gone on after its first failover. Call it when the run has ended. */
   lastLap(): FinishedLap | undefined {
     return this.#laps?.last();
   }

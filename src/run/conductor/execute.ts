@@ -184,9 +184,10 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
         return wantedSteps.has(step);
       }),
     chain,
-    async onLap(lap) {
+    async onLap(lap, isCured) {
       if (runtime) await conductor.keepLogs(runtime);
-      await chain?.onLap(await judgeAndStore({ ...run, plan: lap.plan, folder: saveLap(lap) }));
+      const result = await judgeAndStore({ ...run, plan: lap.plan, folder: saveLap(lap) });
+      await chain?.onLap(result, isCured);
     },
     onStarted: () => startPermit?.[Symbol.dispose](),
   });

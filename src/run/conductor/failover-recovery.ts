@@ -4,7 +4,7 @@ import { hasSessions } from '../../history/failover/commands.ts';
 import type { InjectedFaults } from '../nemesis/injected-faults.ts';
 import type { InjectedFault, NemesisLog } from '../nemesis/nemesis-log.ts';
 import type { Overtime } from '../nemesis/overtime.ts';
-import { makeServersWhole } from './chain/whole-servers.ts';
+import { setPatienceOfProvider } from './chain/whole-servers.ts';
 import { overtimeOf, type RecoveryPhase } from './recovery-phase.ts';
 import { EphemeralKeyWatch } from './roll-call/ephemeral-keys.ts';
 import { FailoverRollCall } from './roll-call/failover-roll-call.ts';
@@ -16,7 +16,6 @@ export class FailoverRecovery implements RecoveryPhase {
   readonly #context: StoryContext;
   readonly #rollCall: FailoverRollCall | undefined;
   readonly #keyWatch: Disposable | undefined;
-  #whyNotWhole: string | undefined;
 
   constructor(context: StoryContext, log: NemesisLog, faults: InjectedFaults) {
     const { failover } = context.history.watch.run.rollCall;
@@ -38,17 +37,19 @@ export class FailoverRecovery implements RecoveryPhase {
     this.#keyWatch?.[Symbol.dispose]();
   }
 
+  get #isLaterLap(): boolean {
+    return Boolean(this.#context.lap?.earlier.length);
+  }
+
   async prepare(): Promise<void> {
-    const { lap, stage } = this.#context;
-    const previous = lap?.earlier.at(-1);
-    if (!previous) return;
-    this.#whyNotWhole = await makeServersWhole(this.#context, previous);
-    await stage.beginLap?.();
+    if (!this.#isLaterLap) return;
+    setPatienceOfProvider(this.#context);
+    await this.#context.stage.beginLap?.();
   }
 
   /** A failover needs instances that work. */
   async beforeSteps(): Promise<boolean> {
-    return (await this.#rollCall?.beforeFailover(this.#whyNotWhole)) ?? true;
+    return (await this.#rollCall?.beforeFailover()) ?? true;
   }
 
   readonly meet = async (fault: InjectedFault): Promise<AsyncDisposable | undefined> =>
@@ -61,9 +62,11 @@ export class FailoverRecovery implements RecoveryPhase {
     await rollCall.begin();
     try {
       using _ = rollCall.attend();
-      // In a later lap, an idle instance proves nothing. The test plays that failover again, alone.
-      const isLaterLap = Boolean(this.#context.lap?.earlier.length);
-      if (!(await rollCall.awaitAnswers()) && !isLaterLap) await this.#examineIdle(rollCall);
+      const hasEachAnswered = await rollCall.awaitAnswers();
+      // In a later lap, an idle instance may suffer from an earlier failover. Only closing its stale
+      // connection could refute that, so without one the test plays this failover again, alone.
+      const canBeProved = !this.#isLaterLap || rollCall.hasStaleConnection;
+      if (!hasEachAnswered && canBeProved) await this.#examineIdle(rollCall);
       await rollCall.awaitEarlierWork();
     } catch (error) {
       rollCall.cutShort();

@@ -13,9 +13,9 @@ import type { RunHistory } from './run-history.ts';
 
 /** One failover of a chain. */
 export interface Lap {
-  /** The laps before it, each with the cluster as its faults saw it. */
-  readonly earlier: readonly { readonly record: FailoverRecord; readonly cluster: Cluster }[];
-  /** Asked before the faults are healed. If another lap follows, the instances must stay. */
+  /** The records of the laps before it. */
+  readonly earlier: readonly FailoverRecord[];
+  /** Asked before the faults are healed. If the chain goes on, the instances must stay. */
   readonly goesOn: () => boolean;
 }
 

@@ -1,8 +1,13 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Chains, USUAL_LAP } from './chains.ts';
-import { forecastInWords } from './forecast.ts';
+import { Chains, type FailoverChain, USUAL_LAP } from './chains.ts';
 
 const KINDS = ['demoted', 'frozen', 'slow', 'twice', 'killed', 'planned'];
+const OF_TWO_SERVERS = [
+  ...['demoted', 'frozen', 'silent', 'demoted-data', 'frozen-data', 'silent-data'],
+  ...['slow', 'twice', 'killed', 'planned', 'killed-data', 'closed-data'],
+];
+const isRisky = (kind: string) => /^(demoted|frozen|silent)/.test(kind);
+const serverOf = (kind: string) => kind.split('-')[1];
 const sleep = (time: number) => new Promise((resolve) => setTimeout(resolve, time));
 
 beforeEach(() => vi.useFakeTimers());
@@ -10,6 +15,9 @@ afterEach(() => vi.useRealTimers());
 
 interface Application {
   readonly start: number;
+  readonly kinds?: readonly string[];
+  /** A stuck instance cannot be made to work again. */
+  readonly isIncurable?: boolean;
   readonly stuckIn?: readonly string[];
   /** These fail only after another failover. */
   readonly failsLater?: readonly string[];
@@ -23,13 +31,26 @@ interface Application {
 /** @returns what each start of the application has played */
 const played = async (application: Application) => {
   const { start, stuckIn = [], failsLater = [], canFollow = true, neverWorks } = application;
+  const { kinds = KINDS } = application;
   const starts: string[][] = [];
   let starting = 0;
   let mostAtOnce = 0;
+  const playLaps = async (chain: FailoverChain<string>, first: string, laps: string[]) => {
+    for (let kind: string | undefined = first; kind !== undefined; kind = chain.next()) {
+      await sleep(USUAL_LAP);
+      if (laps.push(kind) > 1 && failsLater.includes(kind)) return chains.playAlone(kind);
+      if (!stuckIn.includes(kind)) continue;
+      chain.onHeldUp();
+      await sleep(90_000);
+      if (application.isIncurable) return;
+    }
+  };
   const chains: Chains<string> = new Chains({
-    failovers: application.hasLongOutage ? [...KINDS, 'long'] : KINDS,
+    failovers: application.hasLongOutage ? [...kinds, 'long'] : kinds,
     isLong: (kind) => kind === 'long',
-    isRisky: (kind) => kind === 'demoted' || kind === 'frozen',
+    isRisky,
+    serverOf,
+    mostChains: 3,
     canFollow: () => canFollow,
     isUntried: !application.hasFirstRun,
     earlierStartTime: application.hasFirstRun ? start : undefined,
@@ -38,7 +59,7 @@ const played = async (application: Application) => {
     onFirstStart() {},
     async play(chain) {
       const laps: string[] = [];
-      let kind = chain.begin();
+      const kind = chain.begin();
       if (kind === undefined) return;
       starts.push(laps);
       mostAtOnce = Math.max(mostAtOnce, ++starting);
@@ -46,13 +67,7 @@ const played = async (application: Application) => {
       starting -= 1;
       if (neverWorks) return;
       chain.onReady();
-      for (; kind !== undefined; kind = chain.next()) {
-        await sleep(USUAL_LAP);
-        if (laps.push(kind) > 1 && failsLater.includes(kind)) return chains.playAlone(kind);
-        if (!stuckIn.includes(kind)) continue;
-        chain.onHeldUp();
-        return void (await sleep(90_000));
-      }
+      await playLaps(chain, kind, laps);
     },
   });
   const [unplayed] = await Promise.all([chains.playAll(), vi.runAllTimersAsync()]);
@@ -93,11 +108,26 @@ it('starts a slow one only for the risky failovers', async () => {
   ]);
 });
 
-it('goes on elsewhere while instances are stuck', async () => {
-  const { starts } = await played({ start: 60_000, stuckIn: ['demoted', 'frozen'] });
-  expect(starts.slice(0, 2)).toEqual([['demoted'], ['frozen']]);
-  expect(starts.flat().sort()).toEqual(KINDS.toSorted());
-  expect(starts.length).toBeLessThan(5);
+it.each([
+  ['recovers', []],
+  ['gets stuck', OF_TWO_SERVERS.filter(isRisky)],
+])('plays the failovers of two servers in three chains if it %s', async (_, stuckIn) => {
+  const application = { start: 30_000, kinds: OF_TWO_SERVERS, hasFirstRun: true, stuckIn };
+  const { starts } = await played(application);
+  expect(starts.map(([first]) => first)).toEqual(['demoted', 'frozen', 'silent']);
+  expect(starts.flat().sort()).toEqual(OF_TWO_SERVERS.toSorted());
+  const firstOfEachServer = starts.flatMap((laps) =>
+    [undefined, 'data'].map((server) => laps.find((kind) => serverOf(kind) === server)),
+  );
+  expect(firstOfEachServer.sort()).toEqual(OF_TWO_SERVERS.filter(isRisky).sort());
+});
+
+it('replaces a chain whose stuck instances cannot be cured', async () => {
+  const stuckIn = ['demoted', 'frozen', 'silent'];
+  const application = { start: 30_000, kinds: OF_TWO_SERVERS, stuckIn, isIncurable: true };
+  const { starts } = await played(application);
+  expect(starts.slice(0, 3)).toEqual(stuckIn.map((kind) => [kind]));
+  expect(starts.flat().sort()).toEqual(OF_TWO_SERVERS.toSorted());
 });
 
 it('plays a failover on fresh processes if it has failed after another', async () => {
@@ -111,13 +141,4 @@ it('starts a program that does not work only once', async () => {
     starts: [[]],
     unplayed: KINDS.slice(1),
   });
-});
-
-it.each([
-  [600_000, /is enough\.$/],
-  [200_000, /enough only if each instance recovers\. For a full answer on them, use --for 7m/],
-  [90_000, /too short.*use --for 7m/],
-])('says whether %i ms will be enough', (limit, words) => {
-  const start = { took: 40_000, elapsed: 45_000, failoverCount: 8, runCount: 3 };
-  expect(forecastInWords({ ...start, limit })).toMatch(words);
 });

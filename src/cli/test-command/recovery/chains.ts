@@ -1,8 +1,7 @@
 /**
  * Decides how often the application is started for its failovers. A start needs the processor, and
  * a wait does not. So if a start is quick, each failover gets one. If it is slow, a few chains (see
- * run/conductor/chain) play the failovers one after the other, and a further chain is started only
- * when that saves more time than it costs.
+ * run/conductor/chain) play the failovers one after the other.
  */
 
 import type { Millis } from '../../../model/time.ts';
@@ -19,8 +18,14 @@ export const mayBeSlow = (startTime: Millis = SLOW_START): boolean => startTime 
 export interface ChainsOptions<Failover> {
   /** In the order in which they should be played. */
   readonly failovers: readonly Failover[];
-  /** Instances often get stuck in it, so it begins a chain. */
+  /**
+   * Instances often get stuck in it, on connections that they have had since their start. An earlier
+   * failover of that server would have closed those, so it must be the first there.
+   */
   readonly isRisky: (failover: Failover) => boolean;
+  readonly serverOf: (failover: Failover) => string | undefined;
+  /** More chains than this go on side by side only for failovers that no other chain can play. */
+  readonly mostChains: number;
   /** It waits for minutes, so it gets a start of its own. Those come last in `failovers`. */
   readonly isLong: (failover: Failover) => boolean;
   /** Whether it may be played on the processes that have been through these. */
@@ -44,10 +49,11 @@ export interface FailoverChain<Failover> {
    * @returns its first failover. Undefined if another chain has taken that meanwhile.
    */
   begin(): Failover | undefined;
+  hasNext(): boolean;
   /** Undefined if it is to end. */
   next(): Failover | undefined;
   onReady(): void;
-  /** An instance may be stuck, so it will take no further failover. */
+  /** An instance may be stuck, so it will take its next failover late. */
   onHeldUp(): void;
   /** Its processes have ended, though its last result may still await a confirmation. */
   onEnd(): void;
@@ -74,7 +80,6 @@ export class Chains<Failover> {
   /** Resolves when the chain that was queued last is due. */
   #lastTurn: Promise<void> = Promise.resolve();
   #isUntried: boolean;
-  #hasHeldUp = false;
 
   constructor(options: ChainsOptions<Failover>) {
     this.#options = options;
@@ -108,17 +113,19 @@ export class Chains<Failover> {
   }
 
   #canFollow(played: readonly Failover[], next: Failover): boolean {
-    const { isRisky, isLong } = this.#options;
-    const mustBeFirst = this.#onlyFirst.has(next) || isRisky(next) || isLong(next);
-    return mayBeSlow(this.#startTime) && !mustBeFirst && this.#options.canFollow(played, next);
+    const { isRisky, isLong, serverOf, canFollow } = this.#options;
+    const isServerUsed = played.some((one) => serverOf(one) === serverOf(next));
+    const needsFresh = this.#onlyFirst.has(next) || isLong(next) || (isRisky(next) && isServerUsed);
+    return mayBeSlow(this.#startTime) && !needsFresh && canFollow(played, next);
   }
 
-  /** An application that is stuck after one risky failover will probably be after the others too. */
-  #isFlowing({ state, played }: ChainState<Failover>): boolean {
-    const [first, second] = played;
-    const isInRiskyLap =
-      first !== undefined && second === undefined && this.#options.isRisky(first);
-    return state !== 'held-up' && !(isInRiskyLap && this.#hasHeldUp);
+  /** A chain can play only one risky failover of each server, so each needs a chain of its own. */
+  #lacksChain(next: Failover): boolean {
+    const { isRisky, serverOf } = this.#options;
+    const isRival = (other: Failover): boolean =>
+      other === next || (isRisky(next) && isRisky(other) && serverOf(other) === serverOf(next));
+    const takers = [...this.#chains].filter(({ played }) => this.#canFollow(played, next));
+    return takers.length < this.#waiting.filter(isRival).length;
   }
 
   /** The failover for which a further chain should start now, if any. */
@@ -126,15 +133,14 @@ export class Chains<Failover> {
     if (this.#isUntried) return this.#ends.length === 0 ? this.#waiting[0] : undefined;
     // A long one decides when the test ends, so it begins early. But a slow start would take the
     // processor from the others, and they matter more.
-    const { isLong } = this.#options;
+    const { isLong, mostChains } = this.#options;
     const long = this.#waiting.find(isLong);
     const usual = this.#waiting.filter((next) => !isLong(next));
     if (long !== undefined && (usual.length === 0 || !mayBeSlow(this.#startTime))) return long;
-    const flowing = [...this.#chains].filter((chain) => this.#isFlowing(chain));
-    const withoutChain = usual.find(
-      (next) => !flowing.some(({ played }) => this.#canFollow(played, next)),
-    );
+    const withoutChain = usual.find((next) => this.#lacksChain(next));
     if (withoutChain !== undefined || this.#startTime === undefined) return withoutChain;
+    if (this.#chains.size >= mostChains) return undefined;
+    const flowing = [...this.#chains].filter(({ state }) => state !== 'held-up');
     const lastBeginsIn = (usual.length / flowing.length) * this.#lapTime;
     return lastBeginsIn > this.#startTime + USUAL_LAP / 2 ? usual[0] : undefined;
   }
@@ -167,13 +173,17 @@ export class Chains<Failover> {
   }
 
   /** Under `--jobs`, a chain may wait for its place while one that runs could play its failover. */
-  #takeNext({ played }: ChainState<Failover>): Failover | undefined {
+  #listWithNext({ played }: ChainState<Failover>): Failover[] | undefined {
     const queued = [...this.#chains].filter(({ state }) => state === 'queued' || state === 'due');
-    for (const list of [this.#waiting, ...queued.map((other) => other.played)]) {
-      const index = list.findIndex((next) => this.#canFollow(played, next));
-      if (index >= 0) return list.splice(index, 1)[0];
-    }
-    return undefined;
+    return [this.#waiting, ...queued.map((other) => other.played)].find((list) =>
+      list.some((next) => this.#canFollow(played, next)),
+    );
+  }
+
+  #takeNext(chain: ChainState<Failover>): Failover | undefined {
+    const list = this.#listWithNext(chain) ?? [];
+    const index = list.findIndex((next) => this.#canFollow(chain.played, next));
+    return list.splice(index, 1)[0];
   }
 
   #handleOf(chain: ChainState<Failover>): FailoverChain<Failover> {
@@ -185,10 +195,12 @@ export class Chains<Failover> {
         began = now();
         return chain.played[0];
       },
+      hasNext: () => this.#listWithNext(chain) !== undefined,
       next: () => {
         const next = this.#takeNext(chain);
         if (next === undefined) return undefined;
         chain.played.push(next);
+        chain.state = 'playing';
         this.#lapTime = now() - began;
         began = now();
         this.#startChains();
@@ -210,7 +222,6 @@ export class Chains<Failover> {
       },
       onHeldUp: () => {
         chain.state = 'held-up';
-        this.#hasHeldUp = true;
         this.#startChains();
       },
     };

@@ -22,7 +22,7 @@ import type { TestContext } from '../test-context.ts';
 import type { FailoverChain } from './chains.ts';
 import { FalseInvariants } from './false-invariants.ts';
 import { LapProgress } from './lap-progress.ts';
-import { hasEndedWell, troubleInChain } from './later-laps.ts';
+import { countsInChain, troubleInChain } from './later-laps.ts';
 import { hasTimeForOutage, keepsPlaceWhileWaiting, whyOutOfTime } from './long-outages.ts';
 import type { PlannedFailover } from './plan-failovers.ts';
 import { RefusalControls } from './refusal-controls.ts';
@@ -43,8 +43,10 @@ interface Attempt {
   planned: PlannedFailover;
   isLaterLap: boolean;
   hasFaultBegun: boolean;
-  /** The lap before it, until that has got its result. */
-  previous?: Attempt | undefined;
+  /** That failover has got its result while the run went on. */
+  isConcluded?: boolean;
+  /** Its stuck instances have worked again once their stale connections were closed. */
+  isCured?: boolean;
   handle?: RunHandle;
   result?: RunResult;
 }
@@ -88,8 +90,8 @@ export class FailoverPlayer implements AsyncDisposable {
     const isFirstChain = this.#chainCount === 1;
     let attempt = await this.#start(() => chain.begin(), chain);
     for (let retries = retriesOf(test.context.flags); retries > 0; retries -= 1) {
-      const { result, planned, hasFaultBegun, isLaterLap } = attempt ?? {};
-      if (!result || isLaterLap || isUnfit(result) || signal.aborted) break;
+      const { result, planned, hasFaultBegun, isLaterLap, isConcluded } = attempt ?? {};
+      if (!result || isLaterLap || isConcluded || isUnfit(result) || signal.aborted) break;
       const hasNoRollCall = hasFaultBegun && result.recovery?.instances.length === 0;
       // The servers of a later run may have failed to start only because the machine is busy.
       const hasNoServers = !isFirstChain && result.exitCode === EXIT.infrastructure;
@@ -101,7 +103,8 @@ export class FailoverPlayer implements AsyncDisposable {
     }
     chain.onEnd();
     if (isFirstChain) this.firstResult = attempt?.result;
-    if (attempt) await this.#conclude(attempt);
+    if (attempt?.isConcluded && attempt.result) removeFolder(attempt.result);
+    else if (attempt) await this.#conclude(attempt);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -109,21 +112,21 @@ export class FailoverPlayer implements AsyncDisposable {
     await this.#refusalControls[Symbol.asyncDispose]();
   }
 
-  /**
-   * A later lap counts only if it has ended well. Anything else may be the doing of an earlier
-   * failover, so that kind is played again on fresh processes.
-   */
-  async #conclude({ planned, result, isLaterLap, hasFaultBegun, handle }: Attempt): Promise<void> {
+  /** A later lap that may suffer from an earlier failover is played again, on fresh processes. */
+  async #conclude(attempt: Attempt): Promise<void> {
+    const { planned, result, isLaterLap, isCured = false, hasFaultBegun, handle } = attempt;
     const { test, signal, playAlone } = this.#options;
+    // After Ctrl-C, the time of `--for` is not to blame.
+    const mayLackTime = planned.isOptional && !test.context.signal.aborted;
     const whyNot =
       (result && whyInapplicable(result, hasFaultBegun)) ??
-      (planned.isOptional ? whyOutOfTime(result, signal.aborted) : undefined);
+      (mayLackTime ? whyOutOfTime(result, signal.aborted) : undefined);
     if (whyNot !== undefined) {
       test.record.leaveOutFailover(planned.id, whyNot);
       if (result) removeFolder(result);
     }
     if (!result || whyNot !== undefined) return planned.counted.finish(undefined);
-    if (isLaterLap && !hasEndedWell(result) && !signal.aborted) {
+    if (isLaterLap && !countsInChain(result, isCured) && !signal.aborted) {
       this.#troubledLaps.set(planned, result);
       return playAlone(planned);
     }
@@ -209,22 +212,23 @@ export class FailoverPlayer implements AsyncDisposable {
   }
 
   #lapsOf(attempt: Attempt, chain: FailoverChain<PlannedFailover>, progress: LapProgress): Chain {
+    const conclude = (lap: Attempt): Promise<void> => this.#conclude(lap);
     return {
       mostLaps: this.#options.failoverCount,
       onReady: chain.onReady,
       onHeldUp: chain.onHeldUp,
+      hasNext: chain.hasNext,
       next() {
         const next = chain.next();
         if (!next) return undefined;
-        const previous = { ...attempt };
-        Object.assign(attempt, { planned: next, isLaterLap: true, hasFaultBegun: false, previous });
+        const lap = { planned: next, isLaterLap: true, hasFaultBegun: false, isConcluded: false };
+        Object.assign(attempt, lap);
         progress.turnTo(next);
         return next.plan;
       },
-      onLap: async (result) => {
-        const { previous } = attempt;
-        attempt.previous = undefined;
-        if (previous) await this.#conclude({ ...previous, result });
+      onLap(result, isCured) {
+        attempt.isConcluded = true;
+        return conclude({ ...attempt, result, isCured });
       },
     };
   }
@@ -271,9 +275,6 @@ export class FailoverPlayer implements AsyncDisposable {
         progress,
       },
     );
-    if (!attempt.previous) return attempt;
-    // The run has failed while it healed its servers, so the next lap never began.
-    this.#options.playAlone(attempt.planned);
-    return { ...attempt.previous, result: attempt.result };
+    return attempt;
   }
 }

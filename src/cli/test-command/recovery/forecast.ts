@@ -4,14 +4,20 @@ import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import { stuckAfterOutage } from '../../../model/tolerances.ts';
 import { roughly } from '../../../report/terminal/time-left.ts';
-import { USUAL_LAP } from './chains.ts';
+import type { SetupCost } from '../../../testbed/setup-dump.ts';
+import { mayBeSlow, USUAL_LAP } from './chains.ts';
 
 const MINUTE: Millis = 60_000;
 /** The advised time has this much room for a busy machine. */
 const MARGIN = 1.5;
 
 export interface FirstStart {
+  /** With the setup. */
   readonly took: Millis;
+  /** Undefined if the start had no slow setup. */
+  readonly setup?: SetupCost | undefined;
+  /** It was that of the test's first run, so each run of the failovers has yet to start. */
+  readonly isOfFirstRun?: boolean;
   /** How much of the time of `--for` has passed. */
   readonly elapsed: Millis;
   readonly limit: Millis;
@@ -22,15 +28,23 @@ export interface FirstStart {
   readonly outages?: Millis;
 }
 
+const startInWords = ({ took, setup }: FirstStart): string => {
+  const ofSetup =
+    setup &&
+    `, of which --setup took ${duration(setup.took)} and ${setup.isRepeated ? 'runs again for each start' : 'is not repeated'}`;
+  return `Your program started in ${duration(took)}${ofSetup ?? ''}.`;
+};
+
 /** @param hasOtherParts the test has more to do, so it cannot promise that the time is enough */
 export const forecastInWords = (start: FirstStart, hasOtherParts = false): string | undefined => {
-  const { took, elapsed, limit, failoverCount, runCount, outages = 0 } = start;
-  // Starts hinder each other, but each also waits for a part of its time.
-  const usual =
-    ((runCount - 1) * took) / 2 + Math.ceil(failoverCount / runCount) * USUAL_LAP + outages;
+  const { took, setup, elapsed, limit, failoverCount, runCount, outages = 0 } = start;
+  const laterStart = took - (setup && !setup.isRepeated ? setup.took : 0);
+  // The runs start one after the other, and the early ones take more of the failovers.
+  const starts = (start.isOfFirstRun ? laterStart : 0) + ((runCount - 1) * laterStart) / 2;
+  const usual = starts + Math.ceil(failoverCount / runCount) * USUAL_LAP + outages;
   const longest = usual + stuckAfterOutage(outages);
-  const need = `Your program started in ${duration(took)}. ${failoverCount > 1 ? `The ${failoverCount} failovers` : 'The failover'} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
-  if (hasOtherParts && elapsed + usual <= limit) return undefined;
+  const need = `${startInWords(start)} ${failoverCount > 1 ? `The ${failoverCount} failovers` : 'The failover'} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
+  if (hasOtherParts && elapsed + usual <= limit) return mayBeSlow(took) ? need : undefined;
   if (elapsed + longest <= limit) return `${need} The time of --for is enough.`;
   const advised = Math.ceil((MARGIN * (elapsed + longest)) / MINUTE);
   const shortfall =

@@ -7,11 +7,21 @@ import { TIME_TO_FOLLOW } from '../../../model/tolerances.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { countInWords, miscountOf } from '../../../model/work-count.ts';
 
-export const hasEndedWell = ({ recovery, failure }: RunResult): boolean =>
-  failure === undefined &&
-  recovery?.outcome === 'recovered' &&
-  !recovery.falseInvariant &&
-  !miscountOf(recovery.work);
+const hasRightData = ({ recovery, failure }: RunResult): boolean =>
+  failure === undefined && !recovery?.falseInvariant && !miscountOf(recovery?.work);
+
+const hasEndedWell = (result: RunResult): boolean =>
+  hasRightData(result) && result.recovery?.outcome === 'recovered';
+
+/**
+ * Whether a later lap has the result that its failover would have alone.
+ * @param isCured its stuck instances have worked again once their stale connections were closed
+ */
+export const countsInChain = (lap: RunResult, isCured: boolean): boolean => {
+  const outcome = lap.recovery?.outcome;
+  const isOwnHarm = isCured && (outcome === 'unprepared' || outcome === 'late');
+  return hasEndedWell(lap) || (isOwnHarm && hasRightData(lap));
+};
 
 const troubleOf = (lap: RunResult, alone: RunResult): string | undefined => {
   const { work, falseInvariant, instances = [], outcome } = lap.recovery ?? {};

@@ -51,6 +51,8 @@ interface FailoverPlan {
 }
 
 export interface PlannedFailover extends FailoverPlan {
+  /** The name of the server that it hits. */
+  readonly server: string | undefined;
   readonly counted: CountedRun;
 }
 

@@ -40,7 +40,7 @@ import type { TestContext } from '../test-context.ts';
 import { Chains, mayBeSlow, USUAL_LAP } from './chains.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { FailoverPlayer } from './failover-player.ts';
-import { forecastInWords } from './forecast.ts';
+import { type FirstStart, forecastInWords } from './forecast.ts';
 import { keepsPlaceWhileWaiting, NO_TIME, outageIn } from './long-outages.ts';
 import { type PlannedFailover, planFailovers } from './plan-failovers.ts';
 import { vanishingKindsOf } from './vanishing-hosts.ts';
@@ -55,6 +55,9 @@ interface Start {
   /** The runs are planned at once, but start only when this has resolved. */
   readonly after?: Promise<void>;
 }
+
+/** The first run of the test is one of them, if there was any. */
+const MOST_SLOW_STARTS = 4;
 
 const isIdleAfter = async (time: Millis, signal: AbortSignal): Promise<boolean> => {
   await pause(time, signal);
@@ -187,7 +190,9 @@ export class RecoveryTest implements AsyncDisposable {
       });
       return plans.map((planned) => {
         const usual = USUAL_LAP + (planned.isLong ? outageIn(flags) : 0);
-        return { ...planned, counted: addRun(planned.plan, usual) };
+        const { server = servers.find(({ isDefault }) => isDefault)?.name } =
+          planned.plan.story.recovery;
+        return { ...planned, server, counted: addRun(planned.plan, usual) };
       });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
@@ -232,17 +237,26 @@ export class RecoveryTest implements AsyncDisposable {
     this.#player = player;
     const mayPostpone = keepsPlaceWhileWaiting(flags) && !failovers[0]?.isOptional;
     const postponed = failovers.filter(({ isOptional }) => isOptional && mayPostpone);
+    const mostChains = MOST_SLOW_STARTS - (startTime === undefined ? 0 : 1);
+    if (startTime !== undefined) {
+      const runCount = Math.min(failovers.length, mayBeSlow(startTime) ? mostChains : Infinity);
+      this.#forecast({ took: startTime, runCount, isOfFirstRun: true }, failovers);
+    }
     const chains = new Chains<PlannedFailover>({
       failovers: failovers.filter((one) => !postponed.includes(one)),
       isLong: ({ isLong }) => isLong,
       isRisky: ({ isRisky }) => isRisky,
+      serverOf: ({ server }) => server,
+      mostChains,
       // Only a stream of requests can begin anew after a failover.
       canFollow: ([first], next) =>
         this.#service !== undefined && first !== undefined && canFollow(first.plan, next.plan),
       isUntried,
       earlierStartTime: startTime,
       play: (chain) => player.play(chain),
-      onFirstStart: (took, chainCount) => this.#forecast(took, failovers, chainCount),
+      onFirstStart: (took, runCount) => {
+        if (startTime === undefined) this.#forecast({ took, runCount }, failovers);
+      },
       // Once the test has ended, nothing is started, so nothing needs to wait.
       isIdleAfter: (time) => isIdleAfter(time, this.#signal).catch(() => true),
       now: phases.now,
@@ -257,15 +271,17 @@ export class RecoveryTest implements AsyncDisposable {
     };
   }
 
-  #forecast(took: Millis, failovers: readonly PlannedFailover[], chainCount: number): void {
+  #forecast(
+    first: Pick<FirstStart, 'took' | 'runCount' | 'isOfFirstRun'>,
+    failovers: readonly PlannedFailover[],
+  ): void {
     const { context, phases } = this.#test;
-    const { flags } = context;
-    const jobs = Number(flags.jobs) || chainCount;
-    const times = { took, elapsed: phases.now(), limit: timeLimitOf(flags) };
+    const { flags, pool } = context;
+    const runCount = Math.min(Number(flags.jobs) || first.runCount, first.runCount);
+    const times = { setup: pool.setupDump.cost, elapsed: phases.now(), limit: timeLimitOf(flags) };
     const outageCount = failovers.filter(({ isLong }) => isLong).length;
-    const runCount = Math.min(jobs, chainCount);
     const outages = Math.ceil(outageCount / runCount) * outageIn(flags);
-    const start = { ...times, failoverCount: failovers.length, runCount, outages };
+    const start = { ...first, ...times, failoverCount: failovers.length, runCount, outages };
     const forecast = forecastInWords(start, !isOnlyRecovery(flags.only));
     if (forecast !== undefined) context.say(forecast);
   }

@@ -24,19 +24,32 @@ export interface Chain {
   readonly mostLaps: number;
   /** The instances have started, and work. */
   onReady(): void;
-  /** An instance has not recovered soon, so the run will be busy for long, and play no further lap. */
+  /** An instance has not recovered soon, so the run will be busy for long. */
   onHeldUp(): void;
-  /** Asked when a lap has ended well. Undefined ends the run. */
+  /** Whether a failover is waiting that could be the next lap. */
+  hasNext(): boolean;
+  /** Asked when the run is ready for a further lap. Undefined ends the run. */
   next(): RunPlan | undefined;
-  /** Gets the result of each lap but the last, which is the result of the run. */
-  onLap(result: RunResult): Promise<void>;
+  /**
+   * Gets the result of a lap after which the run may go on. If `next` then gives no lap, the run's
+   * own result only repeats this one.
+   * @param isCured its stuck instances have worked again once their stale connections were closed
+   */
+  onLap(result: RunResult, isCured: boolean): Promise<void>;
 }
 
-/** Whether the same processes all work again, and have left no doubt about the data. */
-export const hasLapEndedWell = ({ rollCall }: RunState): boolean => {
-  const { count, kills = [], blindness } = rollCall.afterFailover ?? {};
-  const isDataRight = count !== undefined && !count.falseInvariant && !miscountOf(count.work);
-  return isDataRight && rollCall.idle.size === 0 && kills.length === 0 && !blindness;
+/**
+ * - `well`: the same processes all work again, and have left no doubt about the data.
+ * - `stuck`: an instance has waited in vain, so the run needs a cure before a further lap.
+ * - `unclear`: no further lap can follow.
+ */
+export const endingOfLap = ({ rollCall }: RunState): 'well' | 'stuck' | 'unclear' => {
+  const record = rollCall.afterFailover;
+  if (!record || record.blindness || rollCall.step('skipped')) return 'unclear';
+  const { count, kills } = record;
+  if (count && (count.falseInvariant || miscountOf(count.work))) return 'unclear';
+  if (rollCall.step('overdue') ?? rollCall.step('unlock')) return 'stuck';
+  return count && rollCall.idle.size === 0 && kills.length === 0 ? 'well' : 'unclear';
 };
 
 /** @param first the lap that has set the servers up */

@@ -1,16 +1,19 @@
 /** Plays the laps of a chain one after the other, and keeps their histories apart. */
 
+import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import type { Begin } from '../../../model/event.ts';
-import type { Nanos } from '../../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { RunPlan } from '../../planning/plan-run.ts';
 import type { HistoryIndex } from '../history-index.ts';
 import { endedHistory } from '../run-excerpt.ts';
 import type { RunHistory } from '../run-history.ts';
 import { runStory } from '../run-story.ts';
 import type { Schedule } from '../schedule.ts';
-import type { Lap, StoryContext } from '../story-context.ts';
-import { type Chain, hasLapEndedWell } from './chain.ts';
+import type { StoryContext } from '../story-context.ts';
+import { type Chain, endingOfLap } from './chain.ts';
+import { Cure } from './cure.ts';
 import { linesOfLap } from './lap-history.ts';
+import { makeServersWhole } from './whole-servers.ts';
 
 export interface FinishedLap {
   readonly plan: RunPlan;
@@ -25,8 +28,8 @@ interface LapsOptions {
   readonly history: RunHistory;
   readonly indexSoFar: () => HistoryIndex;
   readonly beginLineOf: (plan: RunPlan) => Begin;
-  /** Gets each lap but the last. The run goes on when this has resolved. */
-  readonly onLap: (lap: FinishedLap) => Promise<void>;
+  /** Judges a lap for `Chain.onLap`. The run goes on when this has resolved. */
+  readonly onLap: (lap: FinishedLap, isCured: boolean) => Promise<void>;
   /** Lets the proxy record as much in the next lap as in a run of its own. */
   readonly renewSizeLimit: () => Promise<unknown>;
 }
@@ -36,6 +39,9 @@ export class Laps {
   #plan: RunPlan;
   /** Where the present lap begins in the history of the chain. */
   #firstPosition = 0;
+  /** Set between two laps. What happens then belongs to the history of neither. */
+  #finished: FinishedLap | undefined;
+  #earlier: FailoverRecord[] = [];
 
   constructor(options: LapsOptions) {
     const { chain, history, plan } = options;
@@ -49,59 +55,77 @@ export class Laps {
 
   /** @returns the time at which the first lap began */
   async play(context: StoryContext): Promise<Nanos> {
-    const { chain, history } = this.#options;
     if (!context.stage.beginLap) return runStory(context);
     let start: Nanos | undefined;
-    let earlier: Lap['earlier'] = [];
     for (;;) {
-      let next: RunPlan | undefined;
-      const goesOn = (): boolean => {
-        next = hasLapEndedWell(history.watch.run) ? chain.next() : undefined;
-        return next !== undefined;
-      };
-      const began = await runStory({
-        ...context,
-        story: this.#plan.story,
-        lap: { earlier, goesOn },
-      });
+      let goesOn = false;
+      const lap = { earlier: this.#earlier, goesOn: () => (goesOn = this.#goesOn()) };
+      const ofLap = { ...context, story: this.#plan.story, lap };
+      const began = await runStory(ofLap);
       start ??= began;
+      const next = goesOn && (await this.#finishLap(ofLap)) && this.#options.chain.next();
       if (!next) return start;
-      const record = history.watch.run.rollCall.failover;
-      const cluster = context.cluster.server(this.#plan.story.recovery.server);
-      if (record) earlier = [...earlier, { record, cluster }];
       await this.#turnTo(next);
     }
   }
 
   get isChained(): boolean {
-    return this.#firstPosition > 0;
+    return this.#firstPosition > 0 || this.#finished !== undefined;
   }
 
-  /** Undefined if the run has had only one lap, whose history is that of the run. */
+  /** Undefined if the run has ended with its first lap, whose history is then that of the run. */
   last(): FinishedLap | undefined {
-    return this.isChained ? this.#presentLap(this.#options.indexSoFar()) : undefined;
+    return this.isChained ? (this.#finished ?? this.#presentLap()) : undefined;
   }
 
-  #presentLap(index: HistoryIndex): FinishedLap {
-    const { begin, schedule } = this.#options.history;
-    const lines = linesOfLap(index, begin, this.#firstPosition);
+  /** A later lap that is stuck goes on in any case, since it counts only if it can be cured. */
+  #goesOn(): boolean {
+    const { chain, history } = this.#options;
+    const ending = endingOfLap(history.watch.run);
+    return (ending === 'stuck' && this.isChained) || (ending !== 'unclear' && chain.hasNext());
+  }
+
+  /** @returns whether the servers and the instances are ready for a further lap */
+  async #finishLap(context: StoryContext): Promise<boolean> {
+    const { chain, history, onLap } = this.#options;
+    const record = history.watch.run.rollCall.afterFailover as FailoverRecord;
+    const cure = endingOfLap(history.watch.run) === 'stuck' ? new Cure(context, record) : undefined;
+    const needsProof = cure !== undefined && this.isChained;
+    const finished = this.#presentLap();
+    this.#finished = finished;
+    this.#earlier = [...this.#earlier, record];
+
+    if (!needsProof) await onLap(finished, false);
+    const areServersWhole = await makeServersWhole(context, record);
+    const isWanted = (): boolean => areServersWhole && chain.hasNext();
+    const mayCure = needsProof ? areServersWhole : isWanted();
+    const isCured = mayCure && cure !== undefined && (await cure.awaitReconnection());
+    if (needsProof) await onLap(finished, isCured);
+    if (!cure || !isWanted()) return isWanted();
+    const startTime = nanosToMillis((this.#earlier[0] ?? record).calm.from);
+    return cure.complete(startTime, () => !isWanted());
+  }
+
+  #presentLap(): FinishedLap {
+    const { history, indexSoFar } = this.#options;
+    const index = indexSoFar();
+    const lines = linesOfLap(index, history.begin, this.#firstPosition);
     return {
       plan: this.#plan,
       history: endedHistory(index, {}, lines),
-      schedule: schedule.entries,
+      schedule: history.schedule.entries,
     };
   }
 
   async #turnTo(next: RunPlan): Promise<void> {
-    const { history, indexSoFar, beginLineOf, onLap, renewSizeLimit } = this.#options;
+    const { history, indexSoFar, beginLineOf, renewSizeLimit } = this.#options;
     const index = indexSoFar();
-    const finished = this.#presentLap(index);
     this.#plan = next;
+    this.#finished = undefined;
     this.#firstPosition = index.lineCount;
     const begin = beginLineOf(next);
     const earlierEvents = linesOfLap(index, begin, this.#firstPosition).map(({ event }) => event);
     history.beginLap(begin, earlierEvents);
-    await onLap(finished);
     await renewSizeLimit();
   }
 }

@@ -7,6 +7,7 @@ import { rarestPauseIn, waitUnderLimit } from '../../../history/failover/recover
 import { type Routine, routineOf } from '../../../history/failover/routine.ts';
 import {
   isSeenTrying,
+  keepsStaleConnection,
   mayBeKeptOut,
   needsNoComparison,
   symptomOf,
@@ -91,8 +92,8 @@ export class FailoverRollCall implements RollCall {
   }
 
   /** @returns whether the instances work, so that a failover can show something */
-  async beforeFailover(whyNotWhole?: string): Promise<boolean> {
-    if (skipsFor(this.#roster, whyNotWhole ?? whyImpossible(this.#options))) return false;
+  async beforeFailover(): Promise<boolean> {
+    if (skipsFor(this.#roster, whyImpossible(this.#options))) return false;
     const obstacle = await watchCalmWork(this.#roster, this.#record, this.#options);
     if (obstacle) this.#roster.record({ step: 'skipped', instances: [], ...obstacle });
     return !obstacle;
@@ -183,6 +184,11 @@ export class FailoverRollCall implements RollCall {
       lastProgress + timeToShow,
       Math.min(Math.max(...readyTimes) + timeToShow, latest),
     );
+  }
+
+  /** Whether an idle instance keeps a connection that is silent, or leads to a former primary. */
+  get hasStaleConnection(): boolean {
+    return laggardsIn(this.#run).some(keepsStaleConnection);
   }
 
   /** Records that the rest of the history shows the test's own doing. */

@@ -45,7 +45,7 @@ export const rollCallOptionsOf = (
     // In a scenario, `within` is only the time for the next grants of the lock.
     stuckAfter: failover ? within : STUCK_AFTER,
     isInChain: context.lap !== undefined,
-    earlier: context.lap?.earlier.map(({ record }) => record) ?? [],
+    earlier: context.lap?.earlier ?? [],
     healFaults: () => faults.heal(),
     contenders: stage.contenders ?? contenders,
     watch: history.watch,

@@ -116,7 +116,7 @@ export class RequestStream implements AsyncDisposable {
     for (const { name } of this.#requests) this.#tally.set(name, { sent: 0, confirmed: 0 });
     this.overlapping = 0;
     this.#failed = [];
-    this.#isPaused = false;
+    this.resume();
     if (this.#requests.length > 0) this.#flow ??= this.#sendUntilStopped();
   }
 
@@ -182,11 +182,11 @@ export class RequestStream implements AsyncDisposable {
   async pause(): Promise<Disposable> {
     this.#isPaused = true;
     await this.#bed.until(() => this.#openRequests.size === 0, this.#hangTime);
-    return {
-      [Symbol.dispose]: () => {
-        this.#isPaused = false;
-      },
-    };
+    return { [Symbol.dispose]: () => this.resume() };
+  }
+
+  resume(): void {
+    this.#isPaused = false;
   }
 
   /** Resolves when each request that is open now has ended, or has been given up. */

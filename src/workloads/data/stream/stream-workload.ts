@@ -56,6 +56,10 @@ const stageOf = (
 ): Stage => ({
   go: async () => stream.start(),
   beginLap: () => counter.beginAnew(),
+  async whileCuring(cure, isNeedless) {
+    stream.resume();
+    return (await cure()) && counter.settle(isNeedless);
+  },
   askToWork: (instance, isAsked) => stream.askToWork(instance, isAsked),
   whileAtRest: (kill) => counter.whileAtRest(kill),
   async afterRollCall() {
@@ -71,7 +75,7 @@ const stageOf = (
       why: 'the test ended while it was waiting for that',
     } as const;
     bed.write({ type: 'count', work, requests: stream.sentCount });
-    bed.write(await counter.count(onDoubt));
+    bed.write(await counter.count({ onDoubt }));
   },
 });
 

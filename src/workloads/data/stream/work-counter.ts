@@ -49,6 +49,13 @@ interface Count {
   readonly work: readonly Gauge[];
 }
 
+interface CountOptions {
+  /** Called before the wait for late work, if an invariant is false by then. */
+  readonly onDoubt?: ((requests: number) => void) | undefined;
+  /** Ends that wait, since nobody needs the count any more. */
+  readonly isNeedless?: () => boolean;
+}
+
 export class WorkCounter {
   readonly #bed: DataBed;
   readonly #stream: RequestStream;
@@ -64,6 +71,9 @@ export class WorkCounter {
   #confirmedEarlier: number | undefined;
   #whyUncounted: string | undefined;
   #checksInvariants = false;
+  /** Why the work was not counted even before any fault. */
+  #whyNeverCounted: string | undefined;
+  #hasKilledAtWork = false;
 
   constructor(bed: DataBed, stream: RequestStream) {
     this.#bed = bed;
@@ -142,11 +152,23 @@ export class WorkCounter {
     if (this.#whyUncounted === undefined) await this.#learnGauges().catch(this.#leaveUncounted);
     // An invariant that a few requests make false says nothing about a failover.
     this.#checksInvariants = hasInvariant(options) && !failureAmong(await invariants.settled());
+    this.#whyNeverCounted = this.#whyUncounted;
   }
 
   /** Counts from now on. Call it while the stream is paused, after an earlier count. */
   async beginAnew(): Promise<void> {
     await this.#warmUp().catch(this.#leaveUncounted);
+  }
+
+  /**
+   * Waits for the work that a stuck instance has left undone, which must not be counted with that of
+   * the next failover.
+   * @returns whether a further failover can be judged as well as the first
+   */
+  async settle(isNeedless: () => boolean): Promise<boolean> {
+    if (this.#hasKilledAtWork || isNeedless()) return false;
+    const { falseInvariant } = await this.count({ isNeedless });
+    return !falseInvariant && !isNeedless() && this.#whyUncounted === this.#whyNeverCounted;
   }
 
   /** A pool notices only at their next use that the test has closed some of its connections. */
@@ -176,6 +198,7 @@ export class WorkCounter {
     using _ = await this.#stream.pause();
     const isAtRest = await this.#data.awaitRest().then(({ isAtRest }) => isAtRest, whyUnreadable);
     if (isAtRest !== true) {
+      this.#hasKilledAtWork = true;
       this.#whyUncounted ??= KILLED_AT_WORK;
       this.#checksInvariants = false;
     }
@@ -259,14 +282,15 @@ export class WorkCounter {
   }
 
   /** Rows may be stored late by any application, as by one that keeps a failed write in memory. */
-  async #awaitMissingWork(): Promise<Millis | undefined> {
+  async #awaitMissingWork(isNeedless?: () => boolean): Promise<Millis | undefined> {
     const shortIn = (count: Count | undefined): Gauge[] =>
       count?.work.filter((gauge) => deviationOfGauge(gauge, count.reading) < 0) ?? [];
     const lacksRows = shortIn(await this.#count()).some(({ kind }) => kind === 'rows');
     return awaitLateWork(this.#bed, {
       isAsync: this.#data.hasJobs || lacksRows,
       isDone: async () =>
-        shortIn(await this.#count()).length === 0 && !(await this.#falseInvariant()),
+        isNeedless?.() ||
+        (shortIn(await this.#count()).length === 0 && !(await this.#falseInvariant())),
     });
   }
 
@@ -280,17 +304,14 @@ export class WorkCounter {
     });
   }
 
-  /**
-   * Ends the stream, and says what it has left.
-   * @param onDoubt is called before the wait for late work, if an invariant is false by then
-   */
-  async count(onDoubt?: (requests: number) => void): Promise<CountLine> {
+  /** Ends the stream, and says what it has left. */
+  async count({ onDoubt, isNeedless }: CountOptions = {}): Promise<CountLine> {
     const { options } = this.#bed;
     await this.#stream.pause();
     const retried = await this.#stream.retryFailed();
     await this.#data.awaitRest().catch(whyUnreadable);
     if (onDoubt && (await this.#falseInvariant())) onDoubt(this.#stream.sentCount);
-    const waited = await this.#awaitMissingWork();
+    const waited = await this.#awaitMissingWork(isNeedless);
     const brokenInvariant = waited === undefined ? undefined : await this.#falseInvariant();
     const first = await this.#count(waited !== undefined);
     const count = first && (await this.#withoutRefuted(first));

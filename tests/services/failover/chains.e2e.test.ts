@@ -1,0 +1,43 @@
+// @module-tag long
+// @module-tag nightly
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { FailoverName } from '../../../src/model/failovers.ts';
+import { ORDER, testRecovery } from './test-recovery.fixture.ts';
+
+const SETUP = ['--setup', `node '${join(import.meta.dirname, 'two-servers.mjs')}' setup`];
+
+// With one job, no further chain takes the failovers that the first could play after its cure.
+const testInOneChain = (options: readonly string[], kinds: readonly FailoverName[]) =>
+  testRecovery(
+    'managed',
+    [...SETUP, ...ORDER, '--data', 'postgresql', '--jobs', '1', ...options],
+    'slow-shop.mjs',
+    kinds,
+  );
+
+it.concurrent('cures stuck instances by closing their stale connections, and goes on', async () => {
+  // The limit ends the wait for a stuck instance, which would otherwise take 90 s.
+  const options = ['--env', 'CLIENT=defaults', '--recover-within', '10s'];
+  const test = await testInOneChain(options, ['demoted', 'demoted-data', 'planned']);
+  const { code, outcomes, runs, story, stderr } = test;
+  expect(outcomes, story).toEqual({
+    demoted: 'late',
+    'demoted-data': 'late',
+    planned: 'recovered',
+  });
+  const last = runs.find(({ recovery }) => recovery?.failover === 'planned');
+  expect(last?.recovery?.work?.kind, story).toBe('counted');
+  expect(stderr.match(/servers starting/g), stderr).toHaveLength(1);
+  expect(stderr).not.toContain('restarting web');
+  expect(code).toBe(2);
+});
+
+it.concurrent('restarts only the instances if they never connect again', async () => {
+  const options = ['--env', 'CLIENT=gives-up', '--recover-within', '20s'];
+  const test = await testInOneChain(options, ['killed', 'killed-data']);
+  const { code, outcomes, story, stderr } = test;
+  expect(outcomes, story).toEqual({ killed: 'late', 'killed-data': 'recovered' });
+  expect(stderr.match(/servers starting/g), stderr).toHaveLength(1);
+  expect(code).toBe(2);
+});
