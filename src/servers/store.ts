@@ -113,9 +113,10 @@ export interface SqlStore<Saved = unknown> extends RowStore<Saved> {
   advanceGenerators(statements: readonly string[]): Promise<void>;
   /**
    * The statements that recreate this database in an empty one, with the values of its id
-   * generators. Undefined if they would miss a part of it.
+   * generators.
+   * @throws UnrestorableData that names the part which they would miss
    */
-  dump(): Promise<readonly string[] | undefined>;
+  dump(): Promise<readonly string[]>;
   /** Runs the statements of a dump. If one fails, the database stays empty. */
   load(statements: readonly string[]): Promise<void>;
   /**

@@ -74,3 +74,29 @@ it('gives a later run the keys and the scripts of a slow setup', async ({ signal
   expect(await later.redis.call('TTL', 'version')).toBeGreaterThan(800);
   expect(await later.redis.call('EVALSHA', hash, '1', 'version')).toBe(8);
 });
+
+it('gives a later run the settings that a slow setup has stored in PostgreSQL', async ({
+  signal,
+}) => {
+  const settings = `select setrole::regrole::text as role, setdatabase = 0 as everywhere, setting
+    from pg_db_role_setting, unnest(setconfig) setting order by setting`;
+  let runs = 0;
+  const dump = new SetupDump(undefined, {
+    ...clockFrom('0'),
+    now: () => millisToNanos(runs * 60_000),
+  });
+  await using first = await startStores('postgresql', signal);
+  await dump.fill(first.stores, async () => {
+    runs += 1;
+    await first.query(`create table stock (units int);
+      alter role postgres set timezone = 'Europe/Oslo';
+      alter database postgres set search_path = "My, shop", public;
+      alter role postgres in database postgres set application_name = 'it''s a=b'`);
+  });
+
+  await using later = await startStores('postgresql', signal);
+  await dump.fill(later.stores, () => Promise.reject(new Error('the setup has run again')));
+  const stored = await first.stores.sql?.read(settings);
+  expect(stored).toHaveLength(3);
+  expect(await later.stores.sql?.read(settings)).toEqual(stored);
+});

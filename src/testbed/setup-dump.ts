@@ -29,7 +29,7 @@ class NoDump extends Error {}
 const reasonOf = (error: unknown): string => {
   if (error instanceof NoDump) return error.message;
   return error instanceof UnrestorableData
-    ? `a server has ${error.message}`
+    ? `a server has ${error.message}, which the test cannot copy`
     : `the test could not copy its result (${firstLineOf(error)})`;
 };
 
@@ -37,14 +37,6 @@ const valuesInRedis = async ({ redis }: Stores): Promise<string[]> => {
   const primaries = await Promise.all(redis.map(({ store }) => store.readKeys(STATEMENT_LIMIT)));
   return primaries.flatMap((primary) =>
     [...(primary?.keys.values() ?? [])].map((key) => key.value),
-  );
-};
-
-const dumpOfDatabase = async ({ sql }: Stores): Promise<Dump['statements']> => {
-  const statements = await sql?.dump();
-  if (!sql || statements) return statements;
-  throw new NoDump(
-    'a dump would miss a part of the database, such as a stored setting, a second database, or a view or trigger of MySQL',
   );
 };
 
@@ -65,7 +57,7 @@ const watchServers = async (stores: Stores, clock: Clock) => {
       const redis = await watch.copies();
       const hasKeys = [...redis.values()].some((copy) => copy !== undefined);
       if (!sql && !hasKeys) throw new NoDump('it has left nothing in a server');
-      const statements = await dumpOfDatabase(stores);
+      const statements = await sql?.dump();
       const values = hasKeys ? await valuesInRedis(stores) : [];
       if (fallsDueSoon({ statements: statements ?? [], values }, now)) {
         throw new NoDump('it has stored a time within the next hour, such as that of a job');

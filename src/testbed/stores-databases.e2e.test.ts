@@ -89,7 +89,7 @@ describe('on postgresql', () => {
     await bed.query('create table t as select 1 as n');
     expect(await readChanges()).toMatchObject([{ table: 'postgres.t' }]);
     await expect(stores.save()).rejects.toThrow('a second PostgreSQL database');
-    expect(await stores.sql?.dump()).toBeUndefined();
+    await expect(stores.sql?.dump()).rejects.toThrow('a second PostgreSQL database');
   });
 });
 
@@ -147,6 +147,6 @@ describe('on mysql', () => {
     await bed.query('drop database billing');
     await bed.stores.sql?.load(dump ?? []);
     await bed.runIn('billing', WALLETS);
-    expect(await bed.stores.sql?.dump()).toBeUndefined();
+    await expect(bed.stores.sql?.dump()).rejects.toThrow('the second database billing');
   });
 });

@@ -81,7 +81,7 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
 
     const dump = await sql.dump();
     await query('drop table orders, orders_seq; drop sequence tickets');
-    await sql.load(dump ?? []);
+    await sql.load(dump);
     const [id, ticket, counter] = await order();
     expect([id, counter]).toEqual([3, 4]);
     expect(ticket).toBeGreaterThan(2);

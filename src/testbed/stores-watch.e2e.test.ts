@@ -157,7 +157,7 @@ it('only watches a database in which an extension manages tables', async ({ sign
   await expect(stores.save()).rejects.toThrow(
     'the extension citext, which the test cannot restore',
   );
-  expect(await stores.sql?.dump()).toBeUndefined();
+  await expect(stores.sql?.dump()).rejects.toThrow('the extension citext');
   const readChanges = await stores.watchRows();
   await query(`create table _timescaledb_internal.chunk_1 () inherits (metrics);
     insert into chunks values ('_timescaledb_internal.chunk_1');

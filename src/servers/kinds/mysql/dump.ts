@@ -4,26 +4,33 @@
  * of running the command again.
  */
 
+import { UnrestorableData } from '../../store.ts';
 import { listDatabases } from './other-databases.ts';
 import { type Session, SYSTEM_DATABASES } from './session.ts';
 import { quotedName, readTable } from './table-rows.ts';
 import { checkRowCount, EXACT_ROWS, insertsOf, tablesOf } from './tables.ts';
 
-/** Finds what a dump would miss: triggers, routines, events, views and other databases' tables. */
-const BEYOND_A_DUMP = `select 1 from information_schema.triggers where trigger_schema = database()
-  union select 1 from information_schema.routines where routine_schema not in ${SYSTEM_DATABASES}
-  union select 1 from information_schema.events where event_schema not in ${SYSTEM_DATABASES}
-  union select 1 from information_schema.tables where table_schema not in ${SYSTEM_DATABASES}
-    and (table_schema <> database() or table_type not in ('BASE TABLE', 'SEQUENCE'))`;
+/** Names what a dump would miss: triggers, routines, events, views and other databases' tables. */
+const BEYOND_A_DUMP = `select 'trigger', trigger_name from information_schema.triggers
+    where trigger_schema = database()
+  union select 'routine', routine_name from information_schema.routines
+    where routine_schema not in ${SYSTEM_DATABASES}
+  union select 'event', event_name from information_schema.events
+    where event_schema not in ${SYSTEM_DATABASES}
+  union select 'second database', table_schema from information_schema.tables
+    where table_schema not in ${SYSTEM_DATABASES} and table_schema <> database()
+  union select if(table_type = 'VIEW', 'view', 'table'), table_name from information_schema.tables
+    where table_schema = database() and table_type not in ('BASE TABLE', 'SEQUENCE')`;
 
 /**
- * Undefined if the statements would miss a part of the database. A table's definition includes its
- * AUTO_INCREMENT value, and MariaDB treats a sequence as a table whose one row is its state.
- * @throws UnrestorableData if the database is too large
+ * A table's definition includes its AUTO_INCREMENT value, and MariaDB treats a sequence as a table
+ * whose one row is its state.
+ * @throws UnrestorableData if the database is too large, or the statements would miss a part of it
  */
-export const dumpDatabase = async (session: Session): Promise<string[] | undefined> => {
+export const dumpDatabase = async (session: Session): Promise<string[]> => {
   const { query } = session;
-  if ((await query(BEYOND_A_DUMP)).length > 0) return undefined;
+  const [missed] = await query(BEYOND_A_DUMP);
+  if (missed) throw new UnrestorableData(`the ${missed.join(' ')}`);
   await checkRowCount(session);
   await query(EXACT_ROWS);
   const tables = await tablesOf(session);

@@ -133,7 +133,7 @@ describe.for(MYSQL_SERVERS.filter(lookForProgram))('%s', (server) => {
       expect(await store.fingerprints()).toEqual(fingerprints);
 
       await query('drop table t');
-      await store.load(dump ?? []);
+      await store.load(dump);
       expect(await look()).toEqual(before);
     }));
 });

@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import type { Endpoint } from '../../../model/topology.ts';
 import { findProgram } from '../../runtime/programs.ts';
 import { STATEMENT_LIMIT } from '../../store.ts';
+import type { Session } from './session.ts';
 
 const OPTIONS = [
   '--no-password',
@@ -50,3 +51,32 @@ export const dumpDatabase = async (
     .replace(HEADER, (header) => header.replaceAll(NOT_FOR_THE_SERVER, ''))
     .replace(LAST_PSQL_COMMAND, '\n');
 };
+
+/**
+ * One block for each setting that `ALTER ROLE` or `ALTER DATABASE` has stored. `FROM CURRENT` takes
+ * a list such as `search_path` as it is, while a literal would become its only item. A server that
+ * has the setting already is left alone. The test's own one, from stack-pair.ts, is left out.
+ */
+const STORED_SETTINGS = `select format('do %L', format(
+    'declare usual text := current_setting(%1$L, true); begin
+      if not exists (select from pg_db_role_setting where %3$L = any(setconfig)
+        and setrole = %4$s and setdatabase = %5$s) then
+        perform set_config(%1$L, %2$L, true);
+        alter role %6$s %7$s set %1$I from current;
+        perform set_config(%1$L, usual, true);
+      end if;
+    end',
+    name, substr(setting, length(name) + 2), setting,
+    case when setrole = 0 then '0' else format('%L::regrole', setrole::regrole) end,
+    case when setdatabase = 0 then '0'
+      else '(select oid from pg_database where datname = current_database())' end,
+    case when setrole = 0 then 'all' else setrole::regrole::text end,
+    case when setdatabase <> 0 then format('in database %I', datname) end)) as statement
+  from pg_db_role_setting left join pg_database on pg_database.oid = setdatabase,
+    unnest(setconfig) setting, split_part(setting, '=', 1) name
+  where coalesce(datname, current_database()) = current_database()
+    and (setdatabase, setrole, setting) <> (0, 0, 'synchronous_commit=on')`;
+
+/** `pg_dump` leaves these out, although migrations store some, such as the time zone of a role. */
+export const storedSettingsOf = async (session: Session): Promise<string[]> =>
+  (await session.query<{ statement: string }>(STORED_SETTINGS)).map(({ statement }) => statement);

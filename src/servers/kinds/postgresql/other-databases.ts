@@ -71,7 +71,7 @@ export class OtherDatabases {
   }
 
   /** Whether some of the data may be outside the main database. */
-  async mayHaveData(session: Session, main?: Reading): Promise<boolean> {
+  async #mayHaveData(session: Session, main?: Reading): Promise<boolean> {
     const databases = await (main ? this.#list(session, main) : session.query<Database>(DATABASES));
     if (databases.some(({ name }) => name !== MAINTENANCE)) return true;
     const [maintenance] = databases;
@@ -82,8 +82,8 @@ export class OtherDatabases {
   }
 
   /** @throws UnrestorableData if the other databases may have data, since they are not restored */
-  async checkUnused(session: Session, main: Reading): Promise<void> {
-    if (await this.mayHaveData(session, main))
+  async checkUnused(session: Session, main?: Reading): Promise<void> {
+    if (await this.#mayHaveData(session, main))
       throw new UnrestorableData('a second PostgreSQL database');
   }
 

@@ -10,7 +10,7 @@ import { checkSize, type SqlStore, STATEMENT_LIMIT, UnrestorableData } from '../
 import { blockedStatements } from './blocked-statements.ts';
 import { Compactor } from './compactor.ts';
 import { checksumsOf, partsOf, rowsOfPart } from './data-parts.ts';
-import { dumpDatabase } from './dump.ts';
+import { dumpDatabase, storedSettingsOf } from './dump.ts';
 import { generatorStatements } from './generators.ts';
 import { Mirror, type Reading } from './mirror.ts';
 import type { Moment } from './moment.ts';
@@ -23,13 +23,6 @@ import { changesBetween, checksumOf, columnsIn, totalRowCountOf } from './table-
 import { TRANSACTION_SETTINGS, withSnapshot } from './transaction.ts';
 
 const TABLES_AND_SEQUENCES = `select from ${USERS_RELATIONS} where relkind in ('r', 'S')`;
-/**
- * Finds what rules out a dump: stored settings, which it would miss, and extensions that would need
- * special steps to load. The one setting that does not count is the test's own, from stack-pair.ts.
- */
-const BEYOND_A_DUMP = `select from pg_db_role_setting
-  where (setdatabase, setrole, setconfig) <> (0, 0, '{synchronous_commit=on}'::text[])
-  union all select from (${MANAGING_EXTENSIONS}) managing`;
 
 /** @throws UnrestorableData if the tables and parts together have too many rows */
 const checksumsOfParts = async (session: Session, { catalog, tables }: Reading) => {
@@ -150,12 +143,14 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
     isEmpty: () =>
       inTransaction(async (client) => (await client.query(TABLES_AND_SEQUENCES)).rows.length === 0),
     dump: () =>
-      inTransaction(async (client) =>
-        (await client.query(BEYOND_A_DUMP)).rows.length > 0 ||
-        (await others.mayHaveData(new Session(client)))
-          ? undefined
-          : [await dumpDatabase(target.endpoint, await databaseOf(target))],
-      ),
+      inTransaction(async (client) => {
+        const session = new Session(client);
+        const [extension] = await session.query<{ name: string }>(MANAGING_EXTENSIONS);
+        if (extension) throw new UnrestorableData(`the extension ${extension.name}`);
+        await others.checkUnused(session);
+        const dump = await dumpDatabase(target.endpoint, await databaseOf(target));
+        return [dump, ...(await storedSettingsOf(session))];
+      }),
     load,
     read: (text) =>
       inTransaction(async (client) => {
