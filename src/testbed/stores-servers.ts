@@ -25,6 +25,8 @@ export interface DataServer<Kind = ProductStore | undefined> {
   readonly name: string;
   /** Its primary and its replica, if they share the store. */
   readonly nodes?: readonly string[];
+  /** For a Redis that has or is a replica: the name of the server that was the first primary. */
+  readonly firstPrimary?: string;
   /** Undefined if the test has no client for this server. */
   readonly store: Kind;
 }
@@ -84,6 +86,13 @@ const storeOfKnown = (
 const ourRedisServers = ({ nodes }: Pick<LockServers, 'nodes'>): DataServer[] =>
   nodes.map(({ name, address }) => ({ name, store: redisStore(address) }));
 
+/** Marks a primary and its replicas, which come after it. Each shard of a cluster has other keys. */
+const asReplicaSet = (servers: DataServer[], on: TopologyKind): DataServer[] => {
+  const [{ name: firstPrimary = '' } = {}] = servers;
+  const isOneSet = on === 'managed' || on === 'sentinel';
+  return isOneSet ? servers.map((server) => ({ ...server, firstPrimary })) : servers;
+};
+
 /**
  * The servers that may have data of the application. `nodes` are the lock's servers, and `data` is
  * the separate database of `--data`, if there is one. `on` is the kind of the lock's servers, or
@@ -109,7 +118,10 @@ export const dataServersOf = (
   const databasePairs = pairs.filter(({ primary }) => known[primary]?.product !== 'redis');
   const usersServer = ({ name, address }: LockServers['nodes'][number]): DataServer[] => {
     const pair = databasePairs.find(({ primary, replica }) => [primary, replica].includes(name));
-    if (!pair) return [serverAt(name, address)];
+    if (!pair) {
+      const ofRedis = pairs.find(({ primary, replica }) => [primary, replica].includes(name));
+      return [{ ...serverAt(name, address), ...(ofRedis && { firstPrimary: ofRedis.primary }) }];
+    }
     const ofPrimary = primaries?.[name];
     return ofPrimary ? [serverAt(name, ofPrimary, [pair.primary, pair.replica])] : [];
   };
@@ -119,8 +131,11 @@ export const dataServersOf = (
   // name under which runs without a replica have saved its data.
   const ofDataOption =
     replicatedData && hasAbility(replicatedData.on, 'redis')
-      ? ourRedisServers(replicatedData.servers).map((server, index) =>
-          index === 0 ? { ...server, name: DATA_NODE } : server,
+      ? asReplicaSet(
+          ourRedisServers(replicatedData.servers).map((server, index) =>
+            index === 0 ? { ...server, name: DATA_NODE } : server,
+          ),
+          replicatedData.on,
         )
       : atDataAddress;
   if (on.startsWith('postgresql')) {
@@ -138,6 +153,8 @@ export const dataServersOf = (
   // servers may still have data.
   const isOnRedis = hasAbility(on, 'redis');
   if (data && on !== 'other' && !isOnRedis) return ofDataOption;
-  const lockServers = isOnRedis ? ourRedisServers({ nodes }) : nodes.flatMap(usersServer);
+  const lockServers = isOnRedis
+    ? asReplicaSet(ourRedisServers({ nodes }), on)
+    : nodes.flatMap(usersServer);
   return [...ofDataOption, ...lockServers];
 };

@@ -106,6 +106,24 @@ const readPrimaries = async (
   throw new StoreError(`comparing the data on ${names} failed (no Redis primary answers)`);
 };
 
+/**
+ * Gives the name of each first primary to the Redis that has taken over from it, and the other way
+ * round. What was saved before a failover can then be restored, and compared with later states.
+ */
+const byPresentRole = async (servers: readonly DataServer[]): Promise<DataServer[]> => {
+  const members = servers.filter(isRedis).filter(({ firstPrimary }) => firstPrimary !== undefined);
+  const arePrimary = await Promise.all(members.map(({ store }) => store.isPrimary()));
+  const primaries = members.filter((_, index) => arePrimary[index]);
+  return servers.map((server) => {
+    const { name, firstPrimary } = server;
+    const [primary, rival] = primaries.filter((one) => one.firstPrimary === firstPrimary);
+    const first = members.find((one) => one.name === firstPrimary);
+    if (!primary || rival || !first) return server;
+    if (name === first.name) return { name, store: primary.store };
+    return name === primary.name ? { name, store: first.store } : server;
+  });
+};
+
 export class Stores implements AsyncDisposable {
   /** The names of the document stores that a command or a compose file of the user starts. */
   readonly usersDocumentServers: readonly string[];
@@ -190,7 +208,9 @@ export class Stores implements AsyncDisposable {
    */
   async fingerprint(except: readonly Store[] = []): Promise<string> {
     // A server without a store stays in the list, so that `withStore` throws for it.
-    const servers = this.#servers.filter(({ store }) => !store || !except.includes(store));
+    const servers = (await byPresentRole(this.#servers)).filter(
+      ({ store }) => !store || !except.includes(store),
+    );
     const fingerprints = await Promise.all(
       servers.map((server) => withStore(server, 'reading', (store) => store.fingerprints())),
     );
@@ -269,7 +289,7 @@ export class Stores implements AsyncDisposable {
    * @throws StoreError if the test cannot save all of the data
    */
   async save(earlier?: SavedData): Promise<SavedData> {
-    const saved = this.#servers.map(async (server) => {
+    const saved = (await byPresentRole(this.#servers)).map(async (server) => {
       const save = (store: Store) => store.save(earlier?.get(server.name));
       return [server.name, await withStore(server, 'saving', save)] as const;
     });
@@ -284,7 +304,7 @@ export class Stores implements AsyncDisposable {
    */
   async restore(saved: SavedData, includes = (_name: string): boolean => true): Promise<void> {
     await Promise.all(
-      this.#servers.map((server) =>
+      (await byPresentRole(this.#servers)).map((server) =>
         withStore(server, 'restoring', (store) => store.restore(saved.get(server.name), includes)),
       ),
     );
@@ -295,7 +315,7 @@ export class Stores implements AsyncDisposable {
    * @throws StoreError
    */
   async saveKeys(): Promise<SavedData> {
-    const saved = this.redis.map(
+    const saved = (await byPresentRole(this.redis)).map(
       async (server) =>
         [server.name, await withStore(server, 'saving', (store) => store.save())] as const,
     );
@@ -307,7 +327,7 @@ export class Stores implements AsyncDisposable {
    * @throws StoreError
    */
   async restoreKeys(saved: SavedData, includes: (key: string) => boolean): Promise<void> {
-    for (const server of this.redis) {
+    for (const server of await byPresentRole(this.redis)) {
       await withStore(server, 'restoring', (store) =>
         store.restore(saved.get(server.name), includes),
       );

@@ -166,6 +166,7 @@ export class Nemesis {
           settings: options.story.workload,
           inject: (step, fault) => this.#injectInTrial(step, fault),
           heal: (step) => options.injectedFaults.heal([step]),
+          healAll: () => options.injectedFaults.heal(),
         })
       : undefined;
   }

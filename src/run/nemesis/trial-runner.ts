@@ -31,6 +31,8 @@ export interface TrialsOptions {
   readonly inject: (step: string, fault: AimableFault) => Promise<boolean>;
   /** Heals the fault of that step. Resolves to whether the healing was proved. */
   readonly heal: (step: string) => Promise<boolean>;
+  /** Like `heal`, for each fault that still lasts. */
+  readonly healAll: () => Promise<boolean>;
 }
 
 export interface TrialRunner {

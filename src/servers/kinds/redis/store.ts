@@ -42,6 +42,8 @@ export interface RedisStore extends Store<Dumps> {
    * @throws UnrestorableData if there are too many keys, or the error with which Redis refuses
    */
   readKeys(limit: Millis): Promise<PrimaryKeys | undefined>;
+  /** False if it does not answer. */
+  isPrimary(): Promise<boolean>;
   /** Begins to watch a primary, so that what happens to it from now on can be copied. */
   watchForCopy(): Promise<CopyWatch>;
   loadCopy(copy: RedisCopy): Promise<void>;
@@ -174,6 +176,11 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
     readKeys: (limit) =>
       withClient((client) => readPrimary(client, texts, limit)).catch((error: Error) =>
         isOutage(error) ? undefined : Promise.reject(error),
+      ),
+    isPrimary: () =>
+      withClient((client) => client.info('replication')).then(
+        (info) => info.includes('role:master'),
+        () => false,
       ),
     watchForCopy: () => withClient(watchForCopy),
     loadCopy: (copy) => withClient((client) => loadCopy(client, copy)),

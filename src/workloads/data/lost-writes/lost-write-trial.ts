@@ -194,7 +194,7 @@ export class LostWriteTrial {
     this.#comparer = check && new Comparer(check, this.#requests, profile);
   }
 
-  /** Every experiment comes first, since the data cannot be restored on a new primary. */
+  /** Every experiment comes first, since an instance may be stuck after the failover. */
   async play(): Promise<LostWriteRound> {
     const { bed, starter, nemesis } = this.#context;
     await this.#takeSamples();

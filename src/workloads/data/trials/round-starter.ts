@@ -33,6 +33,7 @@ import { RecordedRounds } from './recorded-rounds.ts';
 import { ReplayChecks } from './replay-checks.ts';
 import { Round, type RoundContext, type RoundTrial } from './round.ts';
 import type { Script } from './script.ts';
+import { ServerRepair } from './server-repair.ts';
 import { varyTokens } from './vary-tokens.ts';
 import { WarmInstances } from './warm-instances.ts';
 
@@ -47,6 +48,7 @@ export class RoundStarter {
   /** The data is never restored, and no instance is warmed up. The run plays only one trial. */
   readonly isCold: boolean;
   readonly lateWrites: LateWrites;
+  readonly repair: ServerRepair;
   /** Undefined unless the requests are recorded. */
   readonly recorded: RecordedRounds | undefined;
   /** Undefined unless the requests are recorded. */
@@ -79,6 +81,7 @@ export class RoundStarter {
     this.calls = calls;
     this.#profile = profile;
     this.#nemesis = nemesis;
+    this.repair = new ServerRepair(bed, nemesis);
     this.#saved = saved;
     this.#knownStates = states;
     this.#lifetimes = serialChecks?.lifetimes ?? new Lifetimes();
@@ -162,6 +165,7 @@ export class RoundStarter {
   async start(step: string, script: Script, trial: RoundTrial): Promise<Round> {
     const bed = this.#bed;
     const { pair = ONLY_PAIR } = trial;
+    await this.repair.ensureWhole();
     await this.#awaitInstances();
     // A side prepares at the instance that gets its first call.
     const firstCalls = plannedCallsOf(script).map(({ side, instance }) => [side, instance]);

@@ -16,6 +16,7 @@ afterAll(() => {
 vi.mock('./round-starter.ts', () => ({
   RoundStarter: class {
     readonly start = start;
+    readonly repair = { ensureWhole: async () => {} };
     readonly lateWrites = { watchFrom: () => {}, stopWatching: () => {} };
   },
 }));

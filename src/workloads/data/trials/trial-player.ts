@@ -223,7 +223,8 @@ export class TrialPlayer {
       topology: failingTopologyOf(this.#nemesis.begin) as TopologyKind,
     });
     try {
-      const { replayChecks } = this.#starter;
+      const { replayChecks, repair } = this.#starter;
+      await repair.ensureWhole();
       const check = data.inTurn ? undefined : await this.#serialCheck(data);
       // An instance may stay broken after a fault, and that must not discredit a failure. So the
       // requests are checked before it.
@@ -234,7 +235,7 @@ export class TrialPlayer {
         this.#playOrder(step, order),
       );
       const outcome = await this.#playRounds({ step, data, script, check });
-      // A further check would restore the data, which is impossible on a new primary.
+      // A further check would restore the data, for which the servers must first be made whole.
       const canCheckAgain =
         !replacesPrimary(data.fault) && !(hasFault && outcome.result === 'broken');
       const hasAged =
