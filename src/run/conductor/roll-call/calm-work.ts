@@ -71,6 +71,33 @@ export interface CalmOptions {
   readonly now: () => Nanos;
 }
 
+interface CalmLimits extends Pick<CalmOptions, 'now'> {
+  /** The record of the last lap on the same server, if there was one. */
+  readonly previous: FailoverRecord | undefined;
+  readonly limit: Millis;
+  readonly partPeriod: Millis;
+}
+
+const awaitEnoughWork = async (
+  roster: Roster,
+  record: FailoverRecord,
+  { previous, limit, partPeriod, now }: CalmLimits,
+): Promise<Obstacle | undefined> => {
+  // A part of the last lap that stays away is soon given up, since the failover can be played on
+  // fresh processes. Work that only comes slowly would be no quicker there.
+  const limitOfPart = nanosToMillis((MOST_PAUSES + 1) * longestPauseFor(partPeriod));
+  for (;;) {
+    const calm = { ...record.calm, to: now() };
+    const isKnown = hasEnoughMainWork(record, calm) && knowsEachPart(record, calm);
+    if (isKnown && (!previous || hasEachPartOf(previous, record, calm))) return undefined;
+    const calmLimit = isKnown ? limitOfPart : limit;
+    if (nanosToMillis(calm.to - calm.from) > calmLimit) {
+      return { why: `its work did not keep coming in the ${duration(calmLimit)} before the fault` };
+    }
+    await roster.wait(LOOK_INTERVAL);
+  }
+};
+
 /** @returns undefined if the failover can begin */
 export const watchCalmWork = async (
   roster: Roster,
@@ -97,20 +124,8 @@ export const watchCalmWork = async (
   roster.record({ step: 'calm', instances: roster.alive, partPeriod, judgesOutcome: true });
   // A record has only the parts of the work that use its own server.
   const previous = earlier.findLast((lap) => lap.begin.failingServer === begin.failingServer);
-  const isOver = (calm: Calm): boolean =>
-    hasEnoughMainWork(record, calm) &&
-    knowsEachPart(record, calm) &&
-    (!previous || hasEachPartOf(previous, record, calm));
-  // A later lap is soon given up, since its failover can be played on fresh processes.
-  const calmLimit = earlier.length
-    ? nanosToMillis((MOST_PAUSES + 1) * longestPauseFor(partPeriod))
-    : limit;
-  while (!isOver({ ...record.calm, to: now() })) {
-    if (nanosToMillis(now() - record.calm.from) > calmLimit) {
-      return { why: `its work did not keep coming in the ${duration(calmLimit)} before the fault` };
-    }
-    await roster.wait(LOOK_INTERVAL);
-  }
+  const obstacle = await awaitEnoughWork(roster, record, { previous, limit, partPeriod, now });
+  if (obstacle) return obstacle;
   roster.record({ step: 'aim', instances: roster.alive });
   const { calm } = record;
   if (isLockServer || roster.alive.some((name) => usesServer(name, calm))) return undefined;
