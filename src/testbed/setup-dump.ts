@@ -95,6 +95,11 @@ export class SetupDump {
     return took < NOTICEABLE_SETUP ? undefined : { took, isRepeated: this.#hasSaidWhy };
   }
 
+  /** How long a start should take if the first one, with its setup, has taken this long. */
+  laterStartAfter(firstStart: Millis): Millis {
+    return this.#dump ? firstStart - (this.#setupTime ?? 0) : firstStart;
+  }
+
   /**
    * Gives fresh servers the data of `setup`. If a dump cannot be made or loaded, `setup` runs
    * instead, and a message gives the reason.

@@ -38,6 +38,7 @@ import { SpareRuns } from '../../workloads/data/sweep/spare-runs.ts';
 import { checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { concurrencyOf } from '../run-flags.ts';
+import type { StartCost } from '../scheduling/start-turns.ts';
 import { seedIn } from '../selection/cells.ts';
 import type { Selection } from '../selection/selection.ts';
 import { deploymentOf } from './prepare-runs.ts';
@@ -56,6 +57,7 @@ export interface LearnedData extends AsyncDisposable {
   readonly spareRuns: SpareRuns;
   /** When its instances were ready, on the clock of the command. */
   readonly readyAt: Millis;
+  readonly startCost: StartCost;
   /** Makes further runs of the data. */
   readonly runner: StoryRunner;
   /**
@@ -193,6 +195,7 @@ const learnData = async (
     });
   const freeJobs = concurrencyOf(flags)(deployment.mode).least - 1;
   const spareRuns = new SpareRuns(startSpareRun, Math.min(mostSpareRuns, freeJobs));
+  let processorTime: Millis = 0;
   const startRun = (requestIndex: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,
@@ -200,6 +203,9 @@ const learnData = async (
       learns: requestIndex,
       ...common,
       onDoing: statusLine.doing,
+      onReady(used) {
+        processorTime ||= used;
+      },
       onLearning: (requestCount) =>
         flags.rechecked
           ? spareRuns.startUpTo(flags.rechecked.occurrences.length - 1)
@@ -251,6 +257,10 @@ const learnData = async (
       deployment,
       warnings,
       spareRuns,
+      startCost: {
+        time: context.pool.setupDump.laterStartAfter(firstRun.startTime),
+        processorTime,
+      },
     };
     const readyAt = began + firstRun.startTime;
     return { ...learned, firstRun, readyAt, runner, serialChecks, [Symbol.asyncDispose]: close };

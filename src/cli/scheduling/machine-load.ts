@@ -4,7 +4,7 @@
  * at the idle time of the processors, and at the free memory.
  */
 
-import { cpus, freemem } from 'node:os';
+import { availableParallelism, cpus, freemem } from 'node:os';
 import { pause } from '../../model/deadline.ts';
 import { clockFrom, type Millis, nanosToMillis } from '../../model/time.ts';
 
@@ -35,6 +35,18 @@ const processorTimes = (): { idle: number; all: number } =>
       all: 0,
     },
   );
+
+/**
+ * How many processors have had nothing to do, on average. For example, 0.5 is half of one.
+ * @throws the signal's reason
+ */
+export const idleProcessorsDuring = async (time: Millis, signal: AbortSignal): Promise<number> => {
+  const before = processorTimes();
+  await pause(time, signal);
+  const { idle, all } = processorTimes();
+  // A container may be allowed fewer processors than the machine shows as idle.
+  return (availableParallelism() * (idle - before.idle)) / Math.max(1, all - before.all);
+};
 
 /** Node 20.12 lacks `availableMemory`, which heeds a container's limit. */
 const availableMemory = (): number => process.availableMemory?.() ?? freemem();

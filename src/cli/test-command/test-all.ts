@@ -30,6 +30,7 @@ import type { RunFlags } from '../run-flags.ts';
 import { concurrencyOf, retriesOf } from '../run-flags.ts';
 import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
+import { StartTurns } from '../scheduling/start-turns.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { writeLastTest } from '../stored-runs/last-test.ts';
@@ -146,7 +147,8 @@ export const testAll = async (
     record.setTimes(phases.timeSpent, timeNeededIn(display.state)),
   );
   if (flags.racesOnly) display.leaveOut('faults', 'scenarios', 'queries');
-  const test = { context, scheduler, record, display, phases };
+  const startTurns = new StartTurns(deadline.signal);
+  const test = { context, scheduler, startTurns, record, display, phases };
   try {
     using _ = display.show();
     await learnReplicaObstacles(source, context, deadline.signal);
@@ -198,6 +200,7 @@ const testDataAndLock = async (
     test.display.leaveOut('races', 'faults');
     return await testTheLock(signal);
   }
+  test.startTurns.measured(data.startCost);
   let endRestOfTest = (): void => {};
   const restOfTest = new Promise<void>((resolve) => {
     endRestOfTest = resolve;

@@ -2,6 +2,7 @@
 
 import type { CommandContext } from '../run/run-context.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
+import type { StartTurns } from '../scheduling/start-turns.ts';
 import type { TestDisplay } from './test-display.ts';
 import type { TestPhases } from './test-phases.ts';
 import type { TestRecord } from './test-record.ts';
@@ -12,6 +13,7 @@ export interface TestContext {
    * Limits how many runs go on at once. Every run that may overlap with another goes through it.
    */
   readonly scheduler: Scheduler;
+  readonly startTurns: StartTurns;
   readonly record: TestRecord;
   readonly display: TestDisplay;
   readonly phases: TestPhases;

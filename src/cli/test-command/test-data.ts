@@ -132,17 +132,31 @@ const race = (
   return sweep.raceUntil(() => now() >= end, RACES_ARE_SLOW);
 };
 
-const loseWritesFirst = async (
+/** A user who has asked about the failover should not wait for the races of a large application. */
+const loseWritesAndRace = async (
   sweep: DataSweep,
   runs: LiveRuns,
-  flags: RunFlags,
-  phases: TestContext['phases'],
+  learnedProfile: CallProfile,
+  { context: { flags }, startTurns, phases }: TestContext,
 ): Promise<void> => {
-  if (!flags.only?.includes('failover') || !sweep.planEarlyLostWrites()) return;
+  const playRaces = (): Promise<void> => {
+    phases.begin('races');
+    return race(sweep, learnedProfile, flags, phases.now);
+  };
+  if (!flags.only?.includes('failover') || !sweep.planEarlyLostWrites()) return playRaces();
   phases.begin('lostWrites');
+  if (keepsPlaceWhileWaiting(flags)) return sweep.loseWritesFirst().then(playRaces);
   // These trials need servers of their own, and the races should not need a further start.
-  using _ = keepsPlaceWhileWaiting(flags) ? undefined : runs.setIdleRunsAside();
-  await sweep.loseWritesFirst();
+  const aside = runs.setIdleRunsAside();
+  const lostWrites = sweep.loseWritesFirst();
+  // Once the costly starts are over, the trials mostly wait, and leave the processor to the races.
+  const startsAreOver = async (): Promise<void> =>
+    (await startTurns.take('races'))[Symbol.dispose]();
+  const races = (startTurns.areCostly ? startsAreOver() : lostWrites)
+    .finally(() => aside[Symbol.dispose]())
+    .then(playRaces);
+  await Promise.allSettled([lostWrites, races]);
+  await Promise.all([lostWrites, races]);
 };
 
 /** The trials of this part, for the live display. */
@@ -177,8 +191,9 @@ export const testData = async (
     readyAt,
   }: LearnedData,
   { testLock, ...settings }: DataTestSettings,
-  { context, scheduler, record, display, phases }: TestContext,
+  test: TestContext,
 ): Promise<void> => {
+  const { context, scheduler, startTurns, record, display, phases } = test;
   const { flags, onInternalError } = context;
   const failure = new AbortController();
   const signal = AbortSignal.any([settings.signal, failure.signal]);
@@ -207,15 +222,18 @@ export const testData = async (
     first: firstRun,
     spare: { runs: spareRuns, profile: learnedProfile },
     admit: scheduler.admit,
-    start: (dataCase, number, latestProfile = learnedProfile) =>
-      LiveRun.start(runner, withProfile(service, latestProfile), {
+    async start(dataCase, number, latestProfile = learnedProfile) {
+      const turn = await startTurns.take('trial');
+      return LiveRun.start(runner, withProfile(service, latestProfile), {
         dataCase,
         seed: `${result.seed}-d${number}`,
         signal: trialSignal,
         serialChecks,
         recordings,
+        turn,
         onWarning: (warning) => warnings.add(warning),
-      }),
+      });
+    },
   });
   const { baseline, recheck } = record.rules;
   const entries = recheck ? entriesForOthers(recheck) : baseline?.entries;
@@ -230,6 +248,7 @@ export const testData = async (
     signal: trialSignal,
     shard: flags.shard,
     isRacesOnly: flags.racesOnly,
+    areStartsCostly: startTurns.areCostly,
     mayStandbyLag: isKindNamed(LAGGING_STANDBY, flags),
     only: remainingSituations(flags),
     onWarning: (warning, proof) => record.announceWarning(warning, proof),
@@ -266,9 +285,7 @@ export const testData = async (
   const whyLockIsUntestable = whyLockIsLeftOut ?? missingLoadReason;
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
-  await loseWritesFirst(sweep, runs, flags, phases);
-  phases.begin('races');
-  await race(sweep, learnedProfile, flags, phases.now);
+  await loseWritesAndRace(sweep, runs, learnedProfile, test);
   phases.begin('faults');
   const coveredSituations = await sweep.planFaults();
   if (signal.aborted) return;

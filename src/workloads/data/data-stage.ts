@@ -15,7 +15,13 @@ import type { Stage } from '../../run/stage.ts';
 import type { WorkloadContext } from '../../run/workload.ts';
 import { tlsWarningsOf } from '../../servers/tls-trouble.ts';
 import { asStoreError } from '../../testbed/stores.ts';
-import { type Caller, loopCaller, requestCaller, startInstances } from './calls/callers.ts';
+import {
+  type Caller,
+  loopCaller,
+  type OnReady,
+  requestCaller,
+  startInstances,
+} from './calls/callers.ts';
 import { Calls } from './calls/calls.ts';
 import { DataBed } from './calls/data-bed.ts';
 import type { FailedQuery, QueryToFail } from './code-lines/query-failer.ts';
@@ -61,6 +67,7 @@ export interface Director {
   direct(run: DirectedRun, signal: AbortSignal): Promise<void>;
   /** Gets a remark that the user should read, perhaps more than once. */
   readonly onWarning: (warning: string) => void;
+  readonly onReady?: OnReady | undefined;
   /** The position of the `--request` to learn first, if the calls are not known. Default: 0. */
   readonly learns?: number | undefined;
   /** Gets the number of requests that the run is about to learn. */
@@ -109,7 +116,7 @@ class Instances implements AsyncDisposable {
     const bed = this.#bed;
     const caller = await (loop ? loopCaller(bed, loop) : requestCaller(bed));
     this.#caller = caller;
-    await startInstances(bed, caller);
+    await startInstances(bed, caller, this.#shared.director?.onReady);
     this.startTime = bed.since(0);
     return caller;
   }

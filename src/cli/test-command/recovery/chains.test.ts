@@ -24,8 +24,8 @@ interface Application {
   readonly canFollow?: boolean;
   readonly neverWorks?: boolean;
   readonly hasLongOutage?: boolean;
-  /** The test has made a first run, whose start took as long. */
   readonly hasFirstRun?: boolean;
+  readonly hasTimeToSpare?: boolean;
 }
 
 /** @returns what each start of the application has played */
@@ -33,8 +33,6 @@ const played = async (application: Application) => {
   const { start, stuckIn = [], failsLater = [], canFollow = true, neverWorks } = application;
   const { kinds = KINDS } = application;
   const starts: string[][] = [];
-  let starting = 0;
-  let mostAtOnce = 0;
   const playLaps = async (chain: FailoverChain<string>, first: string, laps: string[]) => {
     for (let kind: string | undefined = first; kind !== undefined; kind = chain.next()) {
       await sleep(USUAL_LAP);
@@ -53,25 +51,22 @@ const played = async (application: Application) => {
     mostChains: 3,
     canFollow: () => canFollow,
     isUntried: !application.hasFirstRun,
-    earlierStartTime: application.hasFirstRun ? start : undefined,
+    hasTimeToSpare: () => application.hasTimeToSpare ?? false,
     now: Date.now,
-    isIdleAfter: (time) => sleep(time).then(() => false),
     onFirstStart() {},
     async play(chain) {
       const laps: string[] = [];
       const kind = chain.begin();
       if (kind === undefined) return;
       starts.push(laps);
-      mostAtOnce = Math.max(mostAtOnce, ++starting);
       await sleep(start);
-      starting -= 1;
       if (neverWorks) return;
       chain.onReady();
       await playLaps(chain, kind, laps);
     },
   });
   const [unplayed] = await Promise.all([chains.playAll(), vi.runAllTimersAsync()]);
-  return { starts, unplayed, mostAtOnce };
+  return { starts, unplayed };
 };
 
 it.each([
@@ -82,23 +77,13 @@ it.each([
 });
 
 it.each([
-  [3_000, 5],
-  [60_000, 1],
-])('lets starts of %i ms run %i at a time on a busy machine', async (start, count) => {
-  expect((await played({ start, canFollow: false })).mostAtOnce).toBe(count);
-});
-
-it('begins one slow start at a time if only the first run has shown how slow they are', async () => {
-  expect((await played({ start: 60_000, hasFirstRun: true })).mostAtOnce).toBe(1);
-});
-
-it.each([
-  ['early if starts are quick', 3_000, 1],
-  ['last if starts are slow', 60_000, -1],
-])('gives the long outage a start of its own, %s', async (_, start, position) => {
-  const { starts } = await played({ start, hasLongOutage: true });
-  expect(starts.at(position)).toEqual(['long']);
-  expect(starts.toSpliced(position, 1)).toEqual((await played({ start })).starts);
+  ['early if starts are quick', { start: 3_000 }, 1],
+  ['early if there is time to spare', { start: 60_000, hasTimeToSpare: true }, 1],
+  ['last if starts are slow', { start: 60_000 }, -1],
+])('gives the long outage a start of its own, %s', async (_, application, position) => {
+  const { starts } = await played({ ...application, hasLongOutage: true });
+  expect(starts.at(position)?.[0]).toBe('long');
+  expect(starts).toHaveLength((await played(application)).starts.length + 1);
 });
 
 it('starts a slow one only for the risky failovers', async () => {

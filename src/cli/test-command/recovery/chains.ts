@@ -5,15 +5,13 @@
  */
 
 import type { Millis } from '../../../model/time.ts';
+import { SLOW_START } from '../../scheduling/start-turns.ts';
 
 /** How long a failover takes on a running application that recovers, with its calm before it. */
 export const USUAL_LAP: Millis = 30_000;
-const SLOW_START: Millis = 15_000;
-/** A start shows only after this time whether it needs the processor. */
-const LOOK_INTERVAL: Millis = 2_000;
 
 /** @param startTime undefined until a start has been timed */
-export const mayBeSlow = (startTime: Millis = SLOW_START): boolean => startTime >= SLOW_START;
+const mayBeSlow = (startTime: Millis = SLOW_START): boolean => startTime >= SLOW_START;
 
 export interface ChainsOptions<Failover> {
   /** In the order in which they should be played. */
@@ -32,18 +30,18 @@ export interface ChainsOptions<Failover> {
   readonly canFollow: (played: readonly Failover[], next: Failover) => boolean;
   /** No run has shown yet that the program works, so only one starts until it does. */
   readonly isUntried: boolean;
-  /** How long the first run of the test took to start, if there was one. */
-  readonly earlierStartTime?: Millis | undefined;
+  /** Whether the time allows slow starts for the long failovers before the others are played. */
+  readonly hasTimeToSpare: () => boolean;
   /** Starts the application, and plays what the chain hands out. */
   readonly play: (chain: FailoverChain<Failover>) => Promise<void>;
   /** Called once, when the first start is over. */
   readonly onFirstStart: (took: Millis, chainCount: number) => void;
-  /** Whether the machine has processor time to spare after this time. */
-  readonly isIdleAfter: (time: Millis) => Promise<boolean>;
   readonly now: () => Millis;
 }
 
 export interface FailoverChain<Failover> {
+  /** The failover that is meant for it, although another chain may still take that. */
+  readonly planned: Failover;
   /**
    * Call it right before the start.
    * @returns its first failover. Undefined if another chain has taken that meanwhile.
@@ -62,8 +60,8 @@ export interface FailoverChain<Failover> {
 interface ChainState<Failover> {
   /** Until it has begun, this has the failover that is meant for it. */
   readonly played: Failover[];
-  /** It is `due` once it only waits for the scheduler. */
-  state: 'queued' | 'due' | 'starting' | 'playing' | 'held-up';
+  readonly isLong: boolean;
+  state: 'queued' | 'starting' | 'playing' | 'held-up';
 }
 
 export class Chains<Failover> {
@@ -77,8 +75,6 @@ export class Chains<Failover> {
   #startTime: Millis | undefined;
   /** How long the latest lap has taken that was followed by another. */
   #lapTime = USUAL_LAP;
-  /** Resolves when the chain that was queued last is due. */
-  #lastTurn: Promise<void> = Promise.resolve();
   #isUntried: boolean;
 
   constructor(options: ChainsOptions<Failover>) {
@@ -119,28 +115,35 @@ export class Chains<Failover> {
     return mayBeSlow(this.#startTime) && !needsFresh && canFollow(played, next);
   }
 
+  /** Those that have not begun with a long failover, and so can soon take another. */
+  get #usualChains(): ChainState<Failover>[] {
+    return [...this.#chains].filter(({ isLong }) => !isLong);
+  }
+
   /** A chain can play only one risky failover of each server, so each needs a chain of its own. */
   #lacksChain(next: Failover): boolean {
     const { isRisky, serverOf } = this.#options;
     const isRival = (other: Failover): boolean =>
       other === next || (isRisky(next) && isRisky(other) && serverOf(other) === serverOf(next));
-    const takers = [...this.#chains].filter(({ played }) => this.#canFollow(played, next));
+    const takers = this.#usualChains.filter(({ played }) => this.#canFollow(played, next));
     return takers.length < this.#waiting.filter(isRival).length;
   }
 
   /** The failover for which a further chain should start now, if any. */
   #nextFirst(): Failover | undefined {
     if (this.#isUntried) return this.#ends.length === 0 ? this.#waiting[0] : undefined;
-    // A long one decides when the test ends, so it begins early. But a slow start would take the
-    // processor from the others, and they matter more.
-    const { isLong, mostChains } = this.#options;
+    // A long one decides when the test ends, so it begins early. But if the time is short, a slow
+    // start would take the processor from the others, and they matter more.
+    const { isLong, mostChains, hasTimeToSpare } = this.#options;
     const long = this.#waiting.find(isLong);
     const usual = this.#waiting.filter((next) => !isLong(next));
-    if (long !== undefined && (usual.length === 0 || !mayBeSlow(this.#startTime))) return long;
+    const mayBeEarly =
+      this.#startTime !== undefined && (!mayBeSlow(this.#startTime) || hasTimeToSpare());
+    if (long !== undefined && (usual.length === 0 || mayBeEarly)) return long;
     const withoutChain = usual.find((next) => this.#lacksChain(next));
     if (withoutChain !== undefined || this.#startTime === undefined) return withoutChain;
-    if (this.#chains.size >= mostChains) return undefined;
-    const flowing = [...this.#chains].filter(({ state }) => state !== 'held-up');
+    if (this.#usualChains.length >= mostChains) return undefined;
+    const flowing = this.#usualChains.filter(({ state }) => state !== 'held-up');
     const lastBeginsIn = (usual.length / flowing.length) * this.#lapTime;
     return lastBeginsIn > this.#startTime + USUAL_LAP / 2 ? usual[0] : undefined;
   }
@@ -148,33 +151,20 @@ export class Chains<Failover> {
   #startChains(): void {
     for (let first = this.#nextFirst(); first !== undefined; first = this.#nextFirst()) {
       this.#waiting.splice(this.#waiting.indexOf(first), 1);
-      const chain: ChainState<Failover> = { played: [first], state: 'queued' };
+      const isLong = this.#options.isLong(first);
+      const chain: ChainState<Failover> = { played: [first], isLong, state: 'queued' };
       this.#chains.add(chain);
-      const handle = this.#handleOf(chain);
-      this.#lastTurn = this.#lastTurn.then(() => this.#awaitTurn(chain));
-      const end = this.#lastTurn.then(() => this.#options.play(handle)).finally(handle.onEnd);
+      const handle = this.#handleOf(chain, first);
+      const end = this.#options.play(handle).finally(handle.onEnd);
       // `playAll` throws its error.
       end.catch(() => {});
       this.#ends.push(end);
     }
   }
 
-  /**
-   * Slow starts that share the processor would all end late. One after the other, the first ones
-   * are already waiting for their instances while the later ones start.
-   */
-  async #awaitTurn(chain: ChainState<Failover>): Promise<void> {
-    const isBlocked = (): boolean =>
-      (this.#startTime ?? this.#options.earlierStartTime ?? 0) >= SLOW_START &&
-      chain.played.length > 0 &&
-      [...this.#chains].some(({ state }) => state === 'due' || state === 'starting');
-    while (isBlocked()) if (await this.#options.isIdleAfter(LOOK_INTERVAL)) break;
-    chain.state = 'due';
-  }
-
-  /** Under `--jobs`, a chain may wait for its place while one that runs could play its failover. */
+  /** A chain may wait for its place or its turn while one that runs could play its failover. */
   #listWithNext({ played }: ChainState<Failover>): Failover[] | undefined {
-    const queued = [...this.#chains].filter(({ state }) => state === 'queued' || state === 'due');
+    const queued = [...this.#chains].filter(({ state }) => state === 'queued');
     return [this.#waiting, ...queued.map((other) => other.played)].find((list) =>
       list.some((next) => this.#canFollow(played, next)),
     );
@@ -186,10 +176,11 @@ export class Chains<Failover> {
     return list.splice(index, 1)[0];
   }
 
-  #handleOf(chain: ChainState<Failover>): FailoverChain<Failover> {
+  #handleOf(chain: ChainState<Failover>, planned: Failover): FailoverChain<Failover> {
     const { now, onFirstStart } = this.#options;
     let began = 0;
     return {
+      planned,
       begin: () => {
         chain.state = 'starting';
         began = now();

@@ -5,6 +5,7 @@ import { isUnfit } from '../../../judge/verdict/exit-code.ts';
 import { EXIT } from '../../../model/errors.ts';
 import { isInterruption } from '../../../model/failovers.ts';
 import type { ControlResult } from '../../../model/recovery.ts';
+import type { Millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { CountLine } from '../../../model/work-count.ts';
 import { failoverInProgress } from '../../../report/problems/failover-table.ts';
@@ -13,6 +14,7 @@ import { type ExecuteOptions, execute, type RunHandle } from '../../../run/condu
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
 import type { RefusalQuestion } from '../../../workloads/data/stream/refusal-control.ts';
 import {
+  type StreamControl,
   type StreamedService,
   type StreamOptions,
   streamWorkload,
@@ -88,7 +90,7 @@ export class FailoverPlayer implements AsyncDisposable {
     const { test, signal } = this.#options;
     this.#chainCount += 1;
     const isFirstChain = this.#chainCount === 1;
-    let attempt = await this.#start(() => chain.begin(), chain);
+    let attempt = await this.#start(() => chain.begin(), { chain });
     for (let retries = retriesOf(test.context.flags); retries > 0; retries -= 1) {
       const { result, planned, hasFaultBegun, isLaterLap, isConcluded } = attempt ?? {};
       if (!result || isLaterLap || isConcluded || isUnfit(result) || signal.aborted) break;
@@ -99,7 +101,7 @@ export class FailoverPlayer implements AsyncDisposable {
       test.context.progress.detail(
         `${result.scenario} is played again: ${result.failure ?? result.recovery?.text}.`,
       );
-      attempt = await this.#start(() => planned, chain);
+      attempt = await this.#start(() => planned, { chain });
     }
     chain.onEnd();
     if (isFirstChain) this.firstResult = attempt?.result;
@@ -154,8 +156,11 @@ export class FailoverPlayer implements AsyncDisposable {
   }
 
   /** Plays a run whose folder nobody needs. */
-  async #playAside(planned: PlannedFailover): Promise<RunResult | undefined> {
-    const { result } = (await this.#start(() => planned)) ?? {};
+  async #playAside(
+    planned: PlannedFailover,
+    control?: StreamControl,
+  ): Promise<RunResult | undefined> {
+    const { result } = (await this.#start(() => planned, { control })) ?? {};
     if (result) removeFolder(result);
     return result;
   }
@@ -163,7 +168,7 @@ export class FailoverPlayer implements AsyncDisposable {
   async #playControl(requests: number, planned: PlannedFailover): Promise<CountLine | undefined> {
     const counts: CountLine[] = [];
     const control = { requests, onCount: (line: CountLine) => counts.push(line) };
-    await this.#playAside({ ...planned, plan: this.#withStream(planned.plan, { control }) });
+    await this.#playAside(planned, control);
     return counts[0];
   }
 
@@ -207,7 +212,9 @@ export class FailoverPlayer implements AsyncDisposable {
     if (test.context.flags.infra === 'external' || signal.aborted) return undefined;
     const results: ControlResult[] = [];
     const refusalTrial = { question, onResult: (result: ControlResult) => results.push(result) };
-    removeFolder(await execute(this.#withStream(plan, { refusalTrial }), { ...execution, signal }));
+    using turn = await test.startTurns.take('risky-failover');
+    const control = this.#withStream(plan, { refusalTrial, onReady: () => turn[Symbol.dispose]() });
+    removeFolder(await execute(control, { ...execution, signal }));
     return results[0];
   }
 
@@ -235,15 +242,21 @@ export class FailoverPlayer implements AsyncDisposable {
 
   /**
    * @param take is asked once the machine has room for a start
-   * @param chain undefined for a run that only confirms another
+   * @param options has no chain for a run that only confirms another
    */
   async #start(
     take: () => PlannedFailover | undefined,
-    chain?: FailoverChain<PlannedFailover>,
+    {
+      chain,
+      control,
+    }: { chain?: FailoverChain<PlannedFailover>; control?: StreamControl | undefined },
   ): Promise<Attempt | undefined> {
     const { test, execution, signal, service } = this.#options;
-    const { context, scheduler } = test;
+    const { context, scheduler, startTurns } = test;
     using place = await scheduler.admit();
+    using turn = await startTurns.take(
+      chain?.planned.isRisky === false ? 'rest' : 'risky-failover',
+    );
     using slot = await context.pool.testbedStarts.take(true);
     const planned = take();
     if (!planned) return undefined;
@@ -253,6 +266,8 @@ export class FailoverPlayer implements AsyncDisposable {
     if (signal.aborted || lacksTime) return attempt;
     using progress = new LapProgress(planned, () => {
       attempt.hasFaultBegun = true;
+      // A program without a stream of requests gives no earlier sign that it has started.
+      turn[Symbol.dispose]();
       // From its first step on, the run mostly waits.
       if (!keepsPlaceWhileWaiting(context.flags)) place[Symbol.dispose]();
     });
@@ -264,17 +279,21 @@ export class FailoverPlayer implements AsyncDisposable {
     const onBegin = (handle: RunHandle): void => {
       attempt.handle = handle;
     };
-    attempt.result = await execute(
-      chain ? this.#withStream(planned.plan, { onDoubt, onRefusal }) : planned.plan,
-      {
-        ...execution,
-        ...(chain && { chain: this.#lapsOf(attempt, chain, progress) }),
-        ...(chain && service && { onBegin }),
-        slot,
-        signal,
-        progress,
-      },
-    );
+    const began = test.phases.now();
+    const onReady = (processorTime: Millis): void => {
+      const time = context.pool.setupDump.laterStartAfter(test.phases.now() - began);
+      startTurns.measured({ time, processorTime });
+      turn[Symbol.dispose]();
+    };
+    const stream = chain ? { onDoubt, onRefusal } : control && { control };
+    attempt.result = await execute(this.#withStream(planned.plan, { ...stream, onReady }), {
+      ...execution,
+      ...(chain && { chain: this.#lapsOf(attempt, chain, progress) }),
+      ...(chain && service && { onBegin }),
+      slot,
+      signal,
+      progress,
+    });
     return attempt;
   }
 }

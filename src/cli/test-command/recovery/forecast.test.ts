@@ -12,7 +12,7 @@ it.each([
 });
 
 it('promises nothing if the test has other parts, and is silent about a quick application', () => {
-  expect(forecastInWords(START, true)).toMatch(
+  expect(forecastInWords({ ...START, isCostly: true }, true)).toMatch(
     /3 min more, or 4 min if an instance stays stuck\.$/,
   );
   expect(forecastInWords({ ...START, took: 2_000 }, true)).toBeUndefined();

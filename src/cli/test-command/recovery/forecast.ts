@@ -5,7 +5,7 @@ import type { Millis } from '../../../model/time.ts';
 import { stuckAfterOutage } from '../../../model/tolerances.ts';
 import { roughly } from '../../../report/terminal/time-left.ts';
 import type { SetupCost } from '../../../testbed/setup-dump.ts';
-import { mayBeSlow, USUAL_LAP } from './chains.ts';
+import { USUAL_LAP } from './chains.ts';
 
 const MINUTE: Millis = 60_000;
 /** The advised time has this much room for a busy machine. */
@@ -14,6 +14,7 @@ const MARGIN = 1.5;
 export interface FirstStart {
   /** With the setup. */
   readonly took: Millis;
+  readonly isCostly?: boolean | undefined;
   /** Undefined if the start had no slow setup. */
   readonly setup?: SetupCost | undefined;
   /** It was that of the test's first run, so each run of the failovers has yet to start. */
@@ -35,21 +36,29 @@ const startInWords = ({ took, setup }: FirstStart): string => {
   return `Your program started in ${duration(took)}${ofSetup ?? ''}.`;
 };
 
-/** @param hasOtherParts the test has more to do, so it cannot promise that the time is enough */
-export const forecastInWords = (start: FirstStart, hasOtherParts = false): string | undefined => {
-  const { took, setup, elapsed, limit, failoverCount, runCount, outages = 0 } = start;
+/** How much longer the failovers take if each instance recovers. */
+const usualTimeAfter = (start: FirstStart): Millis => {
+  const { took, setup, failoverCount, runCount, outages = 0 } = start;
   const laterStart = took - (setup && !setup.isRepeated ? setup.took : 0);
   // The runs start one after the other, and the early ones take more of the failovers.
   const starts = (start.isOfFirstRun ? laterStart : 0) + ((runCount - 1) * laterStart) / 2;
-  const usual = starts + Math.ceil(failoverCount / runCount) * USUAL_LAP + outages;
+  return starts + Math.ceil(failoverCount / runCount) * USUAL_LAP + outages;
+};
+
+export const hasTimeToSpare = (start: FirstStart): boolean =>
+  start.elapsed + usualTimeAfter(start) <= start.limit;
+
+/** @param hasOtherParts the test has more to do, so it cannot promise that the time is enough */
+export const forecastInWords = (start: FirstStart, hasOtherParts = false): string | undefined => {
+  const { elapsed, limit, failoverCount, outages = 0 } = start;
+  const usual = usualTimeAfter(start);
   const longest = usual + stuckAfterOutage(outages);
   const need = `${startInWords(start)} ${failoverCount > 1 ? `The ${failoverCount} failovers` : 'The failover'} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
-  if (hasOtherParts && elapsed + usual <= limit) return mayBeSlow(took) ? need : undefined;
+  if (hasOtherParts && hasTimeToSpare(start)) return start.isCostly ? need : undefined;
   if (elapsed + longest <= limit) return `${need} The time of --for is enough.`;
   const advised = Math.ceil((MARGIN * (elapsed + longest)) / MINUTE);
-  const shortfall =
-    elapsed + usual <= limit
-      ? 'The time of --for is enough only if each instance recovers'
-      : 'The time of --for is too short, so the kinds that most often fail come first';
+  const shortfall = hasTimeToSpare(start)
+    ? 'The time of --for is enough only if each instance recovers'
+    : 'The time of --for is too short, so the kinds that most often fail come first';
   return `${need} ${shortfall}. For a full answer on them, use --for ${advised}m.`;
 };

@@ -6,7 +6,6 @@
 import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
 import { isUnfit } from '../../../judge/verdict/exit-code.ts';
 import type { Source } from '../../../model/custom-lock.ts';
-import { pause } from '../../../model/deadline.ts';
 import { CrashError, UsageError } from '../../../model/errors.ts';
 import { failoverNameOf } from '../../../model/failovers.ts';
 import { isOnlyRecovery } from '../../../model/question.ts';
@@ -33,14 +32,14 @@ import { timeLimitOf } from '../../hunt/hunt-bed.ts';
 import { executionOf } from '../../run/data-preflight.ts';
 import { withReplicaObstacles } from '../../run/replica-obstacles.ts';
 import { concurrencyOf } from '../../run-flags.ts';
-import { measureLoad } from '../../scheduling/machine-load.ts';
+import { SLOW_START } from '../../scheduling/start-turns.ts';
 import { seedIn } from '../../selection/cells.ts';
 import { overridesOf } from '../../selection/selection.ts';
 import type { TestContext } from '../test-context.ts';
-import { Chains, mayBeSlow, USUAL_LAP } from './chains.ts';
+import { Chains, USUAL_LAP } from './chains.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { FailoverPlayer } from './failover-player.ts';
-import { type FirstStart, forecastInWords } from './forecast.ts';
+import { type FirstStart, forecastInWords, hasTimeToSpare } from './forecast.ts';
 import { keepsPlaceWhileWaiting, NO_TIME, outageIn } from './long-outages.ts';
 import { type PlannedFailover, planFailovers } from './plan-failovers.ts';
 import { vanishingKindsOf } from './vanishing-hosts.ts';
@@ -58,11 +57,8 @@ interface Start {
 
 /** The first run of the test is one of them, if there was any. */
 const MOST_SLOW_STARTS = 4;
-
-const isIdleAfter = async (time: Millis, signal: AbortSignal): Promise<boolean> => {
-  await pause(time, signal);
-  return (await measureLoad(signal)) === 'idle';
-};
+/** Two servers have this many risky kinds, whose long waits can then lie side by side. */
+const MOST_CHAINS = 5;
 
 export class RecoveryTest implements AsyncDisposable {
   readonly #source: Source;
@@ -71,6 +67,7 @@ export class RecoveryTest implements AsyncDisposable {
   readonly #signal: AbortSignal;
   #player: FailoverPlayer | undefined;
   #runs: Promise<void> | undefined;
+  #hasTimeToSpare = false;
   /** Undefined unless the program is a web service. */
   #service: StreamedService | undefined;
   /** Plays the long outages that would have kept other runs of the test from a place. */
@@ -206,7 +203,7 @@ export class RecoveryTest implements AsyncDisposable {
     on: TopologyKind,
     { isUntried = false, deployment, startTime, after }: Start,
   ): Promise<void> {
-    const { context, scheduler, phases } = this.#test;
+    const { context, scheduler, startTurns, phases } = this.#test;
     const { flags, record } = context;
     const seed = record.seed ?? seedIn(flags);
     record.seed = seed;
@@ -215,7 +212,7 @@ export class RecoveryTest implements AsyncDisposable {
     const plans = planned.map(({ plan }) => plan);
     // The further replicas make each start slower, and a quick application gets no chains.
     const failovers =
-      this.#service && mayBeSlow(startTime)
+      this.#service && startTurns.areCostly !== false
         ? planned.map((one) => (one.isLong ? one : { ...one, plan: readyForAll(one.plan, plans) }))
         : planned;
     if (failovers.length === 0) return;
@@ -237,9 +234,9 @@ export class RecoveryTest implements AsyncDisposable {
     this.#player = player;
     const mayPostpone = keepsPlaceWhileWaiting(flags) && !failovers[0]?.isOptional;
     const postponed = failovers.filter(({ isOptional }) => isOptional && mayPostpone);
-    const mostChains = MOST_SLOW_STARTS - (startTime === undefined ? 0 : 1);
+    const mostChains = this.#mostChainsAfter(startTime);
     if (startTime !== undefined) {
-      const runCount = Math.min(failovers.length, mayBeSlow(startTime) ? mostChains : Infinity);
+      const runCount = Math.min(failovers.length, startTurns.areCostly ? mostChains : Infinity);
       this.#forecast({ took: startTime, runCount, isOfFirstRun: true }, failovers);
     }
     const chains = new Chains<PlannedFailover>({
@@ -252,13 +249,13 @@ export class RecoveryTest implements AsyncDisposable {
       canFollow: ([first], next) =>
         this.#service !== undefined && first !== undefined && canFollow(first.plan, next.plan),
       isUntried,
-      earlierStartTime: startTime,
+      hasTimeToSpare: () => this.#hasTimeToSpare,
       play: (chain) => player.play(chain),
       onFirstStart: (took, runCount) => {
+        // A program without a stream of requests has not been measured yet.
+        startTurns.measured({ time: took, processorTime: 0 });
         if (startTime === undefined) this.#forecast({ took, runCount }, failovers);
       },
-      // Once the test has ended, nothing is started, so nothing needs to wait.
-      isIdleAfter: (time) => isIdleAfter(time, this.#signal).catch(() => true),
       now: phases.now,
     });
     const unplayed = await chains.playAll();
@@ -271,18 +268,27 @@ export class RecoveryTest implements AsyncDisposable {
     };
   }
 
+  /** @param firstStart undefined if the test has made no first run */
+  #mostChainsAfter(firstStart: Millis | undefined): number {
+    if (firstStart === undefined) return MOST_SLOW_STARTS;
+    const isSlow = this.#test.context.pool.setupDump.laterStartAfter(firstStart) >= SLOW_START;
+    return isSlow ? MOST_SLOW_STARTS - 1 : MOST_CHAINS;
+  }
+
   #forecast(
     first: Pick<FirstStart, 'took' | 'runCount' | 'isOfFirstRun'>,
     failovers: readonly PlannedFailover[],
   ): void {
-    const { context, phases } = this.#test;
+    const { context, startTurns, phases } = this.#test;
     const { flags, pool } = context;
     const runCount = Math.min(Number(flags.jobs) || first.runCount, first.runCount);
     const times = { setup: pool.setupDump.cost, elapsed: phases.now(), limit: timeLimitOf(flags) };
     const outageCount = failovers.filter(({ isLong }) => isLong).length;
     const outages = Math.ceil(outageCount / runCount) * outageIn(flags);
     const start = { ...first, ...times, failoverCount: failovers.length, runCount, outages };
-    const forecast = forecastInWords(start, !isOnlyRecovery(flags.only));
+    this.#hasTimeToSpare = hasTimeToSpare(start);
+    const isCostly = startTurns.areCostly;
+    const forecast = forecastInWords({ ...start, isCostly }, !isOnlyRecovery(flags.only));
     if (forecast !== undefined) context.say(forecast);
   }
 

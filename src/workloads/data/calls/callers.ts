@@ -9,6 +9,8 @@ import { TooLateError } from '../../../model/errors.ts';
 import { openTogether } from '../../../model/open-together.ts';
 import { duration } from '../../../model/phrases.ts';
 import { startLimitOf } from '../../../model/service.ts';
+import { sum } from '../../../model/sum.ts';
+import type { Millis } from '../../../model/time.ts';
 import type { Trap } from '../../../model/trap.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import { lateStartError } from '../../../testbed/drivers/slow-start.ts';
@@ -134,8 +136,15 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
     };
   });
 
+/** Is told how much processor time the instances have used until all were ready. */
+export type OnReady = (processorTime: Millis) => void;
+
 /** Starts all instances, and resolves when they are ready. */
-export const startInstances = async (bed: DataBed, caller: Caller): Promise<void> => {
+export const startInstances = async (
+  bed: DataBed,
+  caller: Caller,
+  onReady?: OnReady,
+): Promise<void> => {
   // An application with roles may migrate its database when web starts, so one instance of web
   // starts alone.
   const firstGroupSize = bed.roles.length > 0 && !bed.isSelfDriven ? 1 : 0;
@@ -147,6 +156,7 @@ export const startInstances = async (bed: DataBed, caller: Caller): Promise<void
     );
     await Promise.all(group.map((instance) => caller.ready(instance)));
   }
+  onReady?.(sum(instances.map((instance) => testbed.contenders.cpu(instance))));
 };
 
 /** The place at which an instance waits for its next round. */

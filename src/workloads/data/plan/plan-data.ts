@@ -172,6 +172,8 @@ export const caseOf = (
   };
 };
 
+export const alone = (dataCase: DataCase): DataCase => ({ ...dataCase, isAlone: true });
+
 /** Asks for a run without a restore or a warm-up, whose director says what it is to play. */
 export const ON_FRESH_SERVERS: DataCase = {
   name: 'on-fresh-servers',

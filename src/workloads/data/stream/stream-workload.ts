@@ -7,7 +7,7 @@ import { openTogether } from '../../../model/open-together.ts';
 import type { CountLine } from '../../../model/work-count.ts';
 import type { Stage } from '../../../run/stage.ts';
 import type { Workload, WorkloadContext } from '../../../run/workload.ts';
-import { requestCaller, startInstances } from '../calls/callers.ts';
+import { type OnReady, requestCaller, startInstances } from '../calls/callers.ts';
 import { DataBed } from '../calls/data-bed.ts';
 import { awaitLateWorkers } from '../calls/late-start.ts';
 import type { DataService } from '../data-service.ts';
@@ -32,6 +32,7 @@ export interface StreamedService extends DataService {
 
 export interface StreamOptions extends RefusalOptions {
   readonly control?: StreamControl;
+  readonly onReady?: OnReady;
   /** An invariant is false after so many requests, unless late work mends it. */
   readonly onDoubt?: (requests: number) => void;
 }
@@ -82,7 +83,7 @@ const stageOf = (
 const openStreamStage = (
   { source, on, client, profile }: StreamedService,
   context: WorkloadContext,
-  { control, onDoubt, refusalTrial, onRefusal }: StreamOptions,
+  { control, onReady, onDoubt, refusalTrial, onRefusal }: StreamOptions,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
     const bed = open(
@@ -101,7 +102,7 @@ const openStreamStage = (
       call.answer(bed.options.callAnswer ?? '{}');
     };
     const caller = open(await requestCaller(bed));
-    await startInstances(bed, caller);
+    await startInstances(bed, caller, onReady);
     const stream = open(new RequestStream(bed, (line) => bed.write(line)));
     const counter = new WorkCounter(bed, stream);
     // A recorded client also sends requests that the stream does not count.

@@ -14,13 +14,14 @@ import {
 import type { DataService } from '../data-service.ts';
 import { REFUSED_ANYWAY } from '../lost-writes/lost-write-trial.ts';
 import { pairNameOf } from '../plan/pairs.ts';
-import { type DataCase, isPairSearch } from '../plan/plan-data.ts';
+import { alone, type DataCase, isPairSearch } from '../plan/plan-data.ts';
 import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
 import type { PairRaces } from '../races/pair-races.ts';
 import { ProvedMistakes } from '../races/proved-mistakes.ts';
 import type { SerialChecks } from '../serial/serial-checks.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { Confirmation } from './confirmation.ts';
+import { countsAfterFailover } from './failover-series.ts';
 import type { LiveRuns } from './live-runs.ts';
 import { type DataSuspicion, type Failure, PlayedBatch } from './played-batch.ts';
 import { Prover, type ProverOptions } from './prover.ts';
@@ -77,6 +78,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
    * experiments before it, as a rate limit in its memory does, so their next try has none.
    */
   readonly #refusedTrials = new Set<string>();
+  /** The trials whose result may have been the doing of an earlier failover in their run. */
+  readonly #troubledTrials = new Set<string>();
   readonly #prover: Prover;
   readonly #pairs: SweptPairs;
 
@@ -122,6 +125,11 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     this.serialFacts = joinedSerialFacts(this.serialFacts, outcome.serial);
   }
 
+  #withItsNeeds(dataCase: DataCase): DataCase {
+    if (this.#refusedTrials.has(dataCase.name)) return { ...dataCase, isCold: true };
+    return this.#troubledTrials.has(dataCase.name) ? alone(dataCase) : dataCase;
+  }
+
   /** The next race of the same pair, or the same fault with both calls held. */
   #trialAfter(dataCase: DataCase): DataCase | undefined {
     const { fault, at } = dataCase.trial.data;
@@ -137,14 +145,19 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
    */
   async run(cases: readonly DataCase[], { isWanted, onStep }: BatchHooks): Promise<PlayedBatch> {
     const { runs, signal } = this.#options;
-    const runFor = (dataCase: DataCase) =>
-      runs.take(this.#refusedTrials.has(dataCase.name) ? { ...dataCase, isCold: true } : dataCase);
+    const runFor = (dataCase: DataCase) => runs.take(this.#withItsNeeds(dataCase));
     const run = await runFor(cases[0] as DataCase);
     const batch = new PlayedBatch(run, runFor);
     const playFrom = async (dataCase: DataCase | undefined): Promise<boolean> => {
       if (!dataCase) return true;
       onStep?.(dataCase.name);
+      const isLater = run.hasFailedOver;
       const outcome = await run.play(dataCase);
+      if (isLater && !countsAfterFailover(outcome, this.outcomes.values())) {
+        this.#troubledTrials.add(dataCase.name);
+        batch.troubledTrial = dataCase;
+        return false;
+      }
       // A batch may play many pairs, and must not keep their traces in memory.
       batch.outcomes.set(dataCase, { ...outcome, trace: undefined });
       this.#record(dataCase, outcome);
@@ -159,6 +172,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
         this.#pairs.areRacesOver()
       )
         break;
+      if (dataCase !== cases[0] && !run.canPlay(this.#withItsNeeds(dataCase))) break;
       // Another run may have taken the trial meanwhile.
       if ((await isWanted?.(dataCase.name, '')) === false) continue;
       if (isPairSearch(dataCase)) {
@@ -194,6 +208,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   async outcomeOf({
     outcomes,
     search,
+    troubledTrial,
   }: PlayedBatch): Promise<BatchOutcome<DataCase, DataSuspicion>> {
     const casesWith = (...results: TrialOutcome['result'][]): DataCase[] =>
       [...outcomes].flatMap(([dataCase, { result }]) => (results.includes(result) ? dataCase : []));
@@ -201,7 +216,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       judged: casesWith('holds', 'broken'),
       absent: casesWith('absent', 'unfinished-job'),
       failed: [...casesWith('open'), ...(search && !search.trials ? [search.task] : [])],
-      unreached: [],
+      unreached: troubledTrial ? [troubledTrial] : [],
       discovered: search?.trials,
       whyNoAnswer: [...outcomes.values()].findLast((outcome) => outcome.result === 'open')?.why,
       suspicions: [...outcomes].flatMap(([blamed, failure]) =>

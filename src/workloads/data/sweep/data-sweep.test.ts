@@ -801,3 +801,56 @@ it.for([
     expect(trialsOf('failover').length > 0).toBe(isTaken);
   },
 );
+
+describe('the lost locks of an application whose start is costly', () => {
+  const COSTLY = {
+    service: serviceOn('managed', 'postgresql'),
+    only: ['failover'],
+    areStartsCostly: true,
+  };
+  const LATER = 'failover-at-1-first';
+  const runsOfFailovers = (played: FakeRuns['played']): number[] =>
+    played.filter(({ trial }) => trial.fault === 'failover').map(({ run }) => run);
+
+  it.each([
+    ['share a run', {}, [2, 2, 2]],
+    ['share none if starts are cheap', { areStartsCostly: false }, [2, 3, 4]],
+    ['share none on Redis Cluster', { service: serviceOn('cluster', 'postgresql') }, [2, 3, 4]],
+  ])('%s', async (_, options, runs) => {
+    const { played, facts } = await sweepWith(() => HOLDS, { ...COSTLY, ...options });
+    expect(runsOfFailovers(played)).toEqual(runs);
+    expect(facts.faults['failover']).toMatchObject({ trials: 3, held: 3 });
+  });
+
+  it('blames no trial for a failure that it shows only after another failover', async () => {
+    const play = withOutcomes(LATER, breaking('data:stale-holder'));
+    const { played, facts, finds, kept } = await sweepWith(play, COSTLY);
+    expect(played.filter(({ name }) => name === LATER).map(({ run }) => run)).toEqual([2, 3]);
+    expect(facts.faults['failover']).toMatchObject({ trials: 3, held: 3 });
+    expect([finds, kept]).toEqual([[], []]);
+  });
+
+  it('proves a bug only with trials on fresh servers', async () => {
+    const play: Play = (_, name) => (name === LATER ? breaking('data:stale-holder') : HOLDS);
+    const { played, finds } = await sweepWith(play, COSTLY);
+    expect(finds).toEqual([LATER]);
+    // The first three are the passed trial, the one that has failed after it, and its new try.
+    expect(runsOfFailovers(played)).toEqual([2, 2, 3, 4, 5]);
+  });
+
+  it('holds no other fault in a run that has failed over', async () => {
+    const { played } = await sweepWith(() => HOLDS, { ...COSTLY, only: undefined });
+    const failedOver = runsOfFailovers(played);
+    const faults = played
+      .filter(({ run }) => failedOver.includes(run))
+      .map((one) => one.trial.fault);
+    expect(new Set(faults)).toEqual(new Set(['failover']));
+  });
+
+  it('does not wait for the end of a lease of an hour', async () => {
+    const profile = { ...PROFILE, locks: true, lease: 3_600_000 } as const;
+    const { played } = await sweepWith(() => HOLDS, { ...COSTLY, profile });
+    const patiences = played.flatMap(({ trial }) => trial.patience ?? []);
+    expect(patiences).toEqual([1_500, 1_500, 1_500]);
+  });
+});

@@ -41,6 +41,7 @@ import { isLeaseTooLong, planTakeover, type TimingOutcome } from '../plan/takeov
 import { likelyRacesOf } from '../races/forecast.ts';
 import type { PairSearch } from '../recording/pair-search.ts';
 import { type DataSearchOptions, DataSearchRules } from './data-search.ts';
+import { inFailoverSeries } from './failover-series.ts';
 import { mostRunsFor } from './live-runs.ts';
 import { PairSweep, type RoleFault, talliesOf, workersAmong } from './pair-sweep.ts';
 import type { DataSuspicion, PlayedBatch } from './played-batch.ts';
@@ -63,6 +64,8 @@ export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentProfil
   readonly only?: readonly string[] | undefined;
   /** The user has asked for a standby of PostgreSQL or MySQL that lags. */
   readonly mayStandbyLag?: boolean | undefined;
+  /** The trials that lose a lock in a failover then share their runs, where they can. */
+  readonly areStartsCostly?: boolean | undefined;
   readonly onInternalError: OnInternalError;
 }
 
@@ -345,10 +348,7 @@ export class DataSweep {
     return isFailoverAnswered ? [...new Set([...answered, 'failover' as const])] : answered;
   }
 
-  /**
-   * For a user who has asked about the failover, and should not wait for the races of a large
-   * application. These trials need no result of them.
-   */
+  /** These trials need no result of the races. */
   planEarlyLostWrites(): boolean {
     // Recorded requests may depend on sessions in the first run, which such a trial would end.
     return !this.#options.profile.recordedPairs && this.#planLostWrites();
@@ -383,12 +383,18 @@ export class DataSweep {
     return faults['kill']?.isBroken && 'a crash already breaks the data, so fix that first';
   }
 
-  /** A takeover is missing if another part of `--shard` measures it. The lease then stands in. */
-  readonly #takeoverOf = (index: number): Takeover =>
-    this.#takeovers.get(index) ?? {
-      kind: 'after',
-      delay: profilesIn(this.#options.profile)[index]?.lease ?? 0,
-    };
+  /**
+   * A takeover is missing if no fault must outlast the lock, or if another part of `--shard`
+   * measures it. The lease then stands in, unless it is too long to wait for.
+   */
+  readonly #takeoverOf = (index: number): Takeover => {
+    const { profile, service } = this.#options;
+    const ofRequest = profilesIn(profile)[index] ?? profile;
+    const ofLease: Takeover = isLeaseTooLong(ofRequest, service)
+      ? { kind: 'never' }
+      : { kind: 'after', delay: ofRequest.lease ?? 0 };
+    return this.#takeovers.get(index) ?? ofLease;
+  };
 
   /** @returns whether the fault has any trial */
   #planFault(aim: RoleFault): boolean {
@@ -485,7 +491,10 @@ export class DataSweep {
   }
 
   async #inject(faults: readonly DataFault[], { isLast }: { isLast: boolean }): Promise<void> {
-    const cases = faults.flatMap((fault) => this.#casesOf(fault));
+    const { service, areStartsCostly } = this.#options;
+    const cases = faults
+      .flatMap((fault) => this.#casesOf(fault))
+      .map((dataCase) => (areStartsCostly ? inFailoverSeries(dataCase, service) : dataCase));
     const onProgress = (progress: { readonly waiting: number }): void => {
       this.#hasMoreTrials = progress.waiting > 0 || !isLast;
     };

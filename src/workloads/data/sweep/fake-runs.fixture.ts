@@ -87,6 +87,7 @@ export class FakeRuns {
       });
       return ended;
     };
+    let hasFailedOver = false;
     const isReusable = (): boolean => !ended && !first?.isAlone;
     return {
       startTime: 10,
@@ -94,9 +95,13 @@ export class FakeRuns {
         return isReusable();
       },
       canPlay: ({ isAlone, series }) =>
-        isReusable() && !isAlone && [undefined, first?.series].includes(series),
+        isReusable() && !isAlone && (series ? series === first?.series : !hasFailedOver),
+      get hasFailedOver() {
+        return hasFailedOver;
+      },
       play: async ({ name, trial: { data } }) => {
         if (ended) throw new Error(`${name} is played on a run that has ended`);
+        hasFailedOver ||= data.fault === 'failover';
         this.played.push({ run: number, name, trial: data });
         const tries = this.played.filter((one) => one.run === number && one.name === name).length;
         await this.#delay();

@@ -40,6 +40,8 @@ interface LiveRunOptions extends Omit<Director, 'direct'>, SharedByRuns {
   /** The first trial, which decides the servers. The first run of a test has none. */
   readonly dataCase?: DataCase;
   readonly seed: string;
+  /** It is disposed of when the instances are ready, or when the run has ended before that. */
+  readonly turn?: Disposable;
   readonly signal: AbortSignal;
   /** Gets what the run does until it is ready for its first trial. */
   readonly onDoing?: (text: string) => void;
@@ -65,6 +67,7 @@ export class LiveRun {
   readonly #tries = new Map<string, number>();
   /** The size of the history when the latest trial began. */
   #bytesBeforeTrial = 0;
+  #hasFailedOver = false;
 
   private constructor(runner: StoryRunner, service: DataService, options: LiveRunOptions) {
     this.#runner = runner;
@@ -80,14 +83,14 @@ export class LiveRun {
   ): Promise<LiveRun> {
     const run = new LiveRun(runner, service, options);
     await new Promise<void>((resolve, reject) => {
-      run.#ended = run.#execute(resolve);
+      run.#ended = run.#execute(resolve).finally(() => options.turn?.[Symbol.dispose]());
       run.#ended.then(() => resolve(), reject);
     });
     return run;
   }
 
   #execute(onReady: () => void): Promise<RunResult | undefined> {
-    const { dataCase, seed, signal, onDoing, serialChecks, recordings, ...director } =
+    const { dataCase, seed, turn, signal, onDoing, serialChecks, recordings, ...director } =
       this.#options;
     const direct = (directed: DirectedRun, runSignal: AbortSignal) =>
       new Promise<void>((resolve, reject) => {
@@ -113,7 +116,7 @@ export class LiveRun {
       story: storyOfCases([LEARNING, ...(dataCase ? [dataCase] : [])], this.#service),
       isWanted: async (step) => step === LEARNING.name,
       workload: dataWorkload(this.#service, {
-        director: { ...director, direct },
+        director: { onReady: () => turn?.[Symbol.dispose](), ...director, direct },
         serialChecks,
         recordings,
       }),
@@ -169,12 +172,19 @@ export class LiveRun {
   }
 
   canPlay({ isAlone, series }: DataCase): boolean {
-    const hasItsServers = series === undefined || series === this.#options.dataCase?.series;
+    const hasItsServers =
+      series === undefined ? !this.#hasFailedOver : series === this.#options.dataCase?.series;
     return this.isReusable && !isAlone && hasItsServers;
+  }
+
+  /** One of its trials has replaced the primary. */
+  get hasFailedOver(): boolean {
+    return this.#hasFailedOver;
   }
 
   /** A trial that spoils the run ends it. */
   async play(dataCase: DataCase): Promise<PlayedTrial> {
+    this.#hasFailedOver ||= dataCase.trial.data.fault === 'failover';
     const played = await this.#playOnce(dataCase);
     // Data may age at any moment, and an experiment on a cause gets no further try from the search.
     return 'hasAged' in played ? this.#playOnce(dataCase) : played;

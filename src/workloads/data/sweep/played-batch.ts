@@ -1,7 +1,7 @@
 /** What a batch of trials leaves behind, with the runs on which its failures can be repeated. */
 
 import type { Suspicion } from '../../../search/search.ts';
-import type { DataCase } from '../plan/plan-data.ts';
+import { alone, type DataCase } from '../plan/plan-data.ts';
 import type { LiveRun, PlayedTrial } from './live-run.ts';
 
 export type Failure = Extract<PlayedTrial, { readonly result: 'broken' }>;
@@ -29,6 +29,8 @@ export class PlayedBatch {
    * if the search of their pair goes on.
    */
   readonly undecidedProbes: DataCase[] = [];
+  /** The result of this trial does not count after an earlier failover, so it needs fresh servers. */
+  troubledTrial: DataCase | undefined;
   /** Set if the batch has searched for pairs. `trials` is undefined if that has failed. */
   search: { readonly task: DataCase; readonly trials: readonly DataCase[] | undefined } | undefined;
   readonly #takeRun: (dataCase: DataCase) => Promise<LiveRun>;
@@ -41,9 +43,11 @@ export class PlayedBatch {
   /** The latest run, or a fresh one if that cannot be used again. */
   async runFor(dataCase: DataCase): Promise<LiveRun> {
     const latest = this.runs.at(-1) as LiveRun;
-    if (latest.canPlay(dataCase)) return latest;
+    // An earlier failover must have no part in the repeat or the control of another.
+    const wanted = dataCase.trial.data.fault === 'failover' ? alone(dataCase) : dataCase;
+    if (latest.canPlay(wanted)) return latest;
     await latest.close();
-    const run = await this.#takeRun(dataCase);
+    const run = await this.#takeRun(wanted);
     this.runs.push(run);
     return run;
   }

@@ -1,5 +1,6 @@
 /** Estimates how long a trial takes, for the queue and for the progress display. */
 
+import { FAILOVER_TIME } from '../../../faults/server-failures/lock-losses.ts';
 import {
   type CallProfile,
   type DataTrial,
@@ -35,12 +36,14 @@ export const timeOfTrial = (data: DataTrial, measurements: Measurements): Millis
   const roundTime = (held.duration ?? 0) + (rival.duration ?? 0) + ROUND_OVERHEAD;
   const waitAfterReplies = held.isAsync ? 2 * quietTimeOf(held) : 0;
   const restartTime = data.fault === 'kill' ? measurements.startTime / 2 : 0;
+  const failoverTime = data.fault === 'failover' ? FAILOVER_TIME : 0;
   const usesUpPatience = held.locks || data.fault === 'delay';
   const holdTime = data.holdsFor ?? (usesUpPatience ? (data.patience ?? 0) : 0);
   return (
     (data.rounds ?? 1) * (roundTime + waitAfterReplies) +
     expectedJobTime(data, measurements) +
     restartTime +
+    failoverTime +
     holdTime
   );
 };
