@@ -43,23 +43,44 @@ const connectionOf = ({ event }: IndexedLine): number | undefined =>
 
 const stillHolds = ({ type }: HistoryEvent): boolean => type === 'dependencies';
 
-/** @param firstPosition that of the lap's first line in the history of the chain */
-export const linesOfLap = (
-  index: HistoryIndex,
-  begin: Begin,
-  firstPosition: number,
-): IndexedLine[] => {
-  const [first, ...lines] = index.blocks.flatMap((block) => index.read(block));
-  if (!first) return [];
-  const earlier = lines.filter(({ position }) => position < firstPosition);
-  const ofOpenConnections = [...grouped(earlier, connectionOf)].flatMap(([connection, ofOne]) =>
+/** The lines that a later lap needs of these. The first one begins the history. */
+const carriedOver = ([first, ...lines]: readonly IndexedLine[]): IndexedLine[] => {
+  const ofOpenConnections = [...grouped(lines, connectionOf)].flatMap(([connection, ofOne]) =>
     connection === undefined || ofOne.some(isConnectionClosed) ? [] : stateOfConnection(ofOne),
   );
-  const { writer, incarnation, seq, at } = first.event;
-  return [
-    { ...first, event: { writer, incarnation, seq, at, ...begin } },
-    ...earlier.filter(({ event }) => stillHolds(event)),
-    ...ofOpenConnections,
-    ...lines.filter(({ position }) => position >= firstPosition),
-  ].sort((one, other) => one.position - other.position);
+  const kept = [...lines.filter(({ event }) => stillHolds(event)), ...ofOpenConnections];
+  return first ? [first, ...kept.sort((one, other) => one.position - other.position)] : [];
 };
+
+/** A lap has megabytes of lines, so those of the earlier laps are not read again. */
+export class LapHistory {
+  #carried: IndexedLine[] = [];
+  /** Where the present lap begins in the history of the chain. */
+  #firstPosition = 0;
+
+  get isLaterLap(): boolean {
+    return this.#firstPosition > 0;
+  }
+
+  /** The lines of the present lap so far, with `begin` as the first. */
+  linesIn(index: HistoryIndex, begin: Begin): IndexedLine[] {
+    const [first, ...lines] = this.#readLines(index);
+    if (!first) return [];
+    const { writer, incarnation, seq, at } = first.event;
+    return [{ ...first, event: { writer, incarnation, seq, at, ...begin } }, ...lines];
+  }
+
+  /** Ends the present lap with the last line of the index. */
+  turn(index: HistoryIndex): void {
+    this.#carried = carriedOver(this.#readLines(index));
+    this.#firstPosition = index.lineCount;
+  }
+
+  #readLines(index: HistoryIndex): IndexedLine[] {
+    const ofLap = index.blocks
+      .filter(({ positions }) => positions.last >= this.#firstPosition)
+      .flatMap((block) => index.read(block))
+      .filter(({ position }) => position >= this.#firstPosition);
+    return [...this.#carried, ...ofLap];
+  }
+}

@@ -12,7 +12,7 @@ import type { Schedule } from '../schedule.ts';
 import type { StoryContext } from '../story-context.ts';
 import { type Chain, endingOfLap } from './chain.ts';
 import { Cure } from './cure.ts';
-import { linesOfLap } from './lap-history.ts';
+import { LapHistory } from './lap-history.ts';
 import { makeServersWhole } from './whole-servers.ts';
 
 export interface FinishedLap {
@@ -36,9 +36,8 @@ interface LapsOptions {
 
 export class Laps {
   readonly #options: LapsOptions;
+  readonly #lapHistory = new LapHistory();
   #plan: RunPlan;
-  /** Where the present lap begins in the history of the chain. */
-  #firstPosition = 0;
   /** Set between two laps. What happens then belongs to the history of neither. */
   #finished: FinishedLap | undefined;
   #earlier: FailoverRecord[] = [];
@@ -70,7 +69,7 @@ export class Laps {
   }
 
   get isChained(): boolean {
-    return this.#firstPosition > 0 || this.#finished !== undefined;
+    return this.#lapHistory.isLaterLap || this.#finished !== undefined;
   }
 
   /** Undefined if the run has ended with its first lap, whose history is then that of the run. */
@@ -109,7 +108,7 @@ export class Laps {
   #presentLap(): FinishedLap {
     const { history, indexSoFar } = this.#options;
     const index = indexSoFar();
-    const lines = linesOfLap(index, history.begin, this.#firstPosition);
+    const lines = this.#lapHistory.linesIn(index, history.begin);
     return {
       plan: this.#plan,
       history: endedHistory(index, {}, lines),
@@ -122,9 +121,9 @@ export class Laps {
     const index = indexSoFar();
     this.#plan = next;
     this.#finished = undefined;
-    this.#firstPosition = index.lineCount;
+    this.#lapHistory.turn(index);
     const begin = beginLineOf(next);
-    const earlierEvents = linesOfLap(index, begin, this.#firstPosition).map(({ event }) => event);
+    const earlierEvents = this.#lapHistory.linesIn(index, begin).map(({ event }) => event);
     history.beginLap(begin, earlierEvents);
     await renewSizeLimit();
   }
