@@ -63,9 +63,9 @@ export class FailoverRecovery implements RecoveryPhase {
     try {
       using _ = rollCall.attend();
       const hasEachAnswered = await rollCall.awaitAnswers();
-      // In a later lap, an idle instance may suffer from an earlier failover. Only closing its stale
-      // connection could refute that, so without one the test plays this failover again, alone.
-      const canBeProved = !this.#isLaterLap || rollCall.hasStaleConnection;
+      // In a later lap, an idle instance may suffer from an earlier failover. Only the removal of
+      // its obstacle could refute that, so without one the test plays this failover again, alone.
+      const canBeProved = !this.#isLaterLap || rollCall.hasRemovableObstacle;
       if (!hasEachAnswered && canBeProved) await this.#examineIdle(rollCall);
       await rollCall.awaitEarlierWork();
     } catch (error) {

@@ -41,3 +41,15 @@ it.concurrent('restarts only the instances if they never connect again', async (
   expect(stderr.match(/servers starting/g), stderr).toHaveLength(1);
   expect(code).toBe(2);
 });
+
+it.concurrent('proves a lock that a later lap leaves behind, without a further start', async () => {
+  const options = ['--env', 'START_MILLIS=15000', '--jobs', '1', '--recover-within', '6s'];
+  const test = await testRecovery('managed', [...ORDER, ...options], 'tickets.mjs locks', [
+    'demoted',
+    'killed',
+  ]);
+  const { runs, story, stderr } = test;
+  const killed = runs.find(({ recovery }) => recovery?.failover === 'killed');
+  expect(killed?.recovery?.leftLocks, story).toMatchObject([{ key: 'lock:orders' }]);
+  expect(stderr.match(/servers starting/g), stderr).toHaveLength(1);
+});

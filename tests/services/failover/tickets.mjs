@@ -1,8 +1,10 @@
 // node tickets.mjs FORM: a web service whose requests can be refused, rightly or not.
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, report } from './client.mjs';
 
+await sleep(Number(process.env.START_MILLIS ?? 0));
 const redis = connect('sends-once');
 const RELEASE =
   "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0";

@@ -47,7 +47,7 @@ interface Attempt {
   hasFaultBegun: boolean;
   /** That failover has got its result while the run went on. */
   isConcluded?: boolean;
-  /** Its stuck instances have worked again once their stale connections were closed. */
+  /** Its stuck instances have worked again without a restart. */
   isCured?: boolean;
   handle?: RunHandle;
   result?: RunResult;

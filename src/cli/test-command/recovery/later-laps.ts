@@ -15,7 +15,7 @@ const hasEndedWell = (result: RunResult): boolean =>
 
 /**
  * Whether a later lap has the result that its failover would have alone.
- * @param isCured its stuck instances have worked again once their stale connections were closed
+ * @param isCured its stuck instances have worked again without a restart (see `Cure`)
  */
 export const countsInChain = (lap: RunResult, isCured: boolean): boolean => {
   const outcome = lap.recovery?.outcome;

@@ -33,7 +33,7 @@ export interface Chain {
   /**
    * Gets the result of a lap after which the run may go on. If `next` then gives no lap, the run's
    * own result only repeats this one.
-   * @param isCured its stuck instances have worked again once their stale connections were closed
+   * @param isCured its stuck instances have worked again without a restart (see `Cure`)
    */
   onLap(result: RunResult, isCured: boolean): Promise<void>;
 }

@@ -28,8 +28,9 @@ export class Cure {
   }
 
   /**
-   * Call it when the stale connections have been closed. They worked before the fault, so an
-   * instance that works without them was held up by this failover, and not by an earlier one.
+   * Call it when the stale connections have been closed, and any lock that was left behind has been
+   * deleted. Neither was in the way before the fault, so an instance that works without them was
+   * held up by this failover, and not by an earlier one.
    * @returns whether each stuck instance works again without a restart
    */
   async awaitReconnection(): Promise<boolean> {

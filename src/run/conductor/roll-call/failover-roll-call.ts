@@ -186,9 +186,14 @@ export class FailoverRollCall implements RollCall {
     );
   }
 
-  /** Whether an idle instance keeps a connection that is silent, or leads to a former primary. */
-  get hasStaleConnection(): boolean {
-    return laggardsIn(this.#run).some(keepsStaleConnection);
+  /**
+   * Whether the instances are held up by something that the test can take away: a connection that
+   * is silent or leads to a former primary, or a lock that refuses their requests.
+   */
+  get hasRemovableObstacle(): boolean {
+    const to = this.#options.now();
+    const blockades = this.#record.locks.blockadesIn({ from: to - RECENT_ERROR, to });
+    return blockades.length > 0 || laggardsIn(this.#run).some(keepsStaleConnection);
   }
 
   /** Records that the rest of the history shows the test's own doing. */
