@@ -117,3 +117,14 @@ it('looks only while a fault of a link is in force', async () => {
   await play.stage.wait(LOOKS);
   expect([looks, unproved()]).toEqual([0, []]);
 });
+
+it('looks less often at a long fault, and still finds a late bypass', async () => {
+  cut('c1>redis-1');
+  await play.stage.wait(20_000);
+  looks = 0;
+  await play.stage.wait(20_000);
+  expect(looks).toBe(10);
+  connected = { c1: ['127.0.0.1:1'] };
+  await play.stage.wait(2_000);
+  expect(unproved()).toHaveLength(1);
+});

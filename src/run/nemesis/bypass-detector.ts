@@ -16,6 +16,12 @@ import type { InjectedFaults } from './injected-faults.ts';
 import type { InjectedFault, NemesisLog } from './nemesis-log.ts';
 
 const LOOK_EVERY: Millis = 250;
+/**
+ * A look reads all sockets of the machine, and a failover lasts for minutes. So a fault that has had
+ * this many looks gets the further ones at longer intervals.
+ */
+const QUICK_LOOKS = 40;
+const LATER_LOOK_EVERY: Millis = 2_000;
 
 export interface BypassDetectorOptions {
   readonly cluster: Pick<Cluster, 'links' | 'directAddresses'>;
@@ -34,7 +40,11 @@ export class BypassDetector implements Disposable {
    * With `every`, the detectors of all runs look at the same moment, so the machine's connections
    * are listed only once.
    */
-  readonly #timer = every(LOOK_EVERY, () => this.#lookUnlessBusy());
+  readonly #timers = [
+    every(LOOK_EVERY, () => this.#lookIfAny((looks) => looks < QUICK_LOOKS)),
+    every(LATER_LOOK_EVERY, () => this.#lookIfAny((looks) => looks >= QUICK_LOOKS)),
+  ];
+  readonly #lookCounts = new WeakMap<InjectedFault, number>();
   readonly #options: BypassDetectorOptions;
   /** The faults whose bypass has been reported, so that each is reported only once. */
   readonly #reported = new Set<InjectedFault>();
@@ -46,20 +56,22 @@ export class BypassDetector implements Disposable {
     this.#options = options;
   }
 
-  #lookUnlessBusy(): void {
-    if (this.#isLooking) return;
+  /** @param isDue is asked for each active fault, with the number of looks that it has had */
+  #lookIfAny(isDue: (looks: number) => boolean): void {
+    const looksAt = (injected: InjectedFault): number => this.#lookCounts.get(injected) ?? 0;
+    const faults = this.#options.injectedFaults.active.filter(
+      (injected) => !this.#reported.has(injected) && this.#linksOf(injected).length > 0,
+    );
+    if (this.#isLooking || !faults.map(looksAt).some(isDue)) return;
+    for (const injected of faults) this.#lookCounts.set(injected, looksAt(injected) + 1);
     this.#isLooking = true;
-    void this.#look().finally(() => {
+    void this.#look(faults).finally(() => {
       this.#isLooking = false;
     });
   }
 
-  async #look(): Promise<void> {
-    const { injectedFaults, connections, log, onBypass } = this.#options;
-    const faults = injectedFaults.active.filter(
-      (injected) => !this.#reported.has(injected) && this.#linksOf(injected).length > 0,
-    );
-    if (faults.length === 0) return;
+  async #look(faults: readonly InjectedFault[]): Promise<void> {
+    const { connections, log, onBypass } = this.#options;
     const connected = [...((await connections()) ?? [])];
     if (this.#isDisposed) return;
     for (const injected of faults) {
@@ -106,6 +118,6 @@ export class BypassDetector implements Disposable {
 
   [Symbol.dispose](): void {
     this.#isDisposed = true;
-    this.#timer[Symbol.dispose]();
+    for (const timer of this.#timers) timer[Symbol.dispose]();
   }
 }

@@ -62,6 +62,12 @@ const openFilesOf = (pid: number): string[] =>
   );
 
 /**
+ * The processes of the test that have had a listener. They are asked first, since a Toxiproxy has
+ * many, and reading the open files of all processes can take a tenth of a second.
+ */
+const earlierOwners = new Set<number>();
+
+/**
  * Tells who listens at the destination.
  * @param project The name of the run. A server of `--server` that has gone into the background no
  * longer descends from us, but its open files have this name in their paths.
@@ -78,12 +84,15 @@ export const ownerOf = (destination: Destination, project: string): 'test' | 'ot
   const descendsFromUs = (pid: number | undefined): boolean =>
     pid !== undefined && (pid === process.pid || descendsFromUs(processes.get(pid)?.parent));
   const ownStart = processes.get(process.pid)?.startedAt ?? 0;
-  const isOurs = [...processes.values()].some(({ pid, startedAt }) => {
+  const likelyOwners = [...earlierOwners].flatMap((pid) => processes.get(pid) ?? []);
+  const owner = [...likelyOwners, ...processes.values()].find(({ pid, startedAt }) => {
     // A process that is older than this one cannot belong to the test.
     const files = startedAt >= ownStart ? openFilesOf(pid) : [];
     return (
       hasListener(files) && (descendsFromUs(pid) || files.some((file) => file.includes(project)))
     );
   });
-  return isOurs ? 'test' : 'other';
+  if (!owner) return 'other';
+  earlierOwners.add(owner.pid);
+  return 'test';
 };
