@@ -106,6 +106,11 @@ export class RollCallRecord {
     return this.step('experiment') !== undefined;
   }
 
+  /** One lock may hide another, so the test may delete locks several times. */
+  get unlocks(): RollCallStep[] {
+    return this.steps.filter(({ step }) => step === 'unlock');
+  }
+
   step(name: RollCallStep['step']): RollCallStep | undefined {
     return this.steps.find(({ step }) => step === name);
   }

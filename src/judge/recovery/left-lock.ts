@@ -4,6 +4,7 @@ import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { laggardsAt } from '../../history/failover/laggards.ts';
 import type { Blockade } from '../../history/failover/request-locks.ts';
 import { isOpen, isSilent, type Laggard } from '../../history/failover/symptom.ts';
+import type { RollCallStep } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { keyInProse, longDuration, span } from '../../model/phrases.ts';
@@ -21,15 +22,19 @@ const hangOfHolder = ({ grant, from }: Blockade, holder: Laggard): Exchange | un
   return command && isSilent(command, holder) && isOpen(command, holder) ? command : undefined;
 };
 
+const locksRemovedIn = (step: RollCallStep, record: FailoverRecord): BlockingLock[] => {
+  const blockades = record.locks.blockadesIn({ from: record.readyAt, to: step.at });
+  return (step.locks ?? []).flatMap((lock) => {
+    const blockade = blockades.findLast(({ key }) => key === lock.key);
+    return blockade ? { ...lock, blockade } : [];
+  });
+};
+
 /** Undefined unless the test has removed such a lock, and an instance that it kept out then worked. */
 export const lockedOutIn = (run: RunState, record: FailoverRecord): Stuck | undefined => {
   const step = run.rollCall.step('unlock');
   if (!step) return undefined;
-  const blockades = record.locks.blockadesIn({ from: record.readyAt, to: step.at });
-  const locks = (step.locks ?? []).flatMap((lock): BlockingLock | [] => {
-    const blockade = blockades.findLast(({ key }) => key === lock.key);
-    return blockade ? { ...lock, blockade } : [];
-  });
+  const locks = run.rollCall.unlocks.flatMap((unlock) => locksRemovedIn(unlock, record));
   const wasKeptOut = ({ name }: Laggard): boolean =>
     locks.some(({ blockade }) => blockade.refusals.some(({ by }) => by === name));
   const alike = laggardsAt(step.at, step.instances, run).filter(wasKeptOut);

@@ -82,11 +82,17 @@ const restartLinesOf = ({ restart, laggard: { name, record } }: Stuck): ProofLin
   ];
 };
 
-const lockLinesOf = ({ locks = [] }: Stuck, { rollCall }: RunState): ProofLine[] =>
+const removalLinesOf = (key: string, { rollCall: { unlocks } }: RunState): ProofLine[] => {
+  const step = unlocks.find(({ locks }) => locks?.some((lock) => lock.key === key));
+  const effect = step === unlocks.at(-1) ? ', and the work goes on' : '';
+  return lineAt(step, 'test', `deletes ${key}${effect}`);
+};
+
+const lockLinesOf = ({ locks = [] }: Stuck, run: RunState): ProofLine[] =>
   locks.flatMap(({ key, blockade: { grant, refusals } }) => [
     ...(grant ? [exchangeLine(grant, 'takes the lock')] : []),
     ...refusals.slice(-1).map((refusal) => exchangeLine(refusal, 'is refused')),
-    ...lineAt(rollCall.step('unlock'), 'test', `deletes ${key}, and the work goes on`),
+    ...removalLinesOf(key, run),
   ]);
 
 const proofOf = (stuck: Stuck, run: RunState): ProofLine[] => {

@@ -39,13 +39,19 @@ const AFTER_RETRIES =
 const hasRetries = ({ recovery: { work } }: Trouble): boolean =>
   work?.kind === 'counted' && work.retried !== undefined;
 
+const titleOfLeftLocks = (keys: readonly string[]): string =>
+  keys.length > 1
+    ? `The locks ${list(keys)} are left behind, and keep requests out`
+    : `The lock ${list(keys)} is left behind, and keeps requests out`;
+
 const leftLockInWords = ({ leftLocks = [] }: RecoveryResult): string[] =>
-  leftLocks.map(({ holder, millisLeft }) => {
+  leftLocks.map(({ key, holder, millisLeft }) => {
+    const subject = leftLocks.length > 1 ? `The lock ${key}` : 'It';
     const lease =
       millisLeft === undefined
         ? 'never expires'
         : `has ${longDuration(millisLeft)} of its lease left`;
-    return `It ${holder ? `was taken by ${holder}, and ` : ''}${lease}.`;
+    return `${subject} ${holder ? `was taken by ${holder}, and ` : ''}${lease}.`;
   });
 
 interface Words {
@@ -93,7 +99,7 @@ const wordsOf = (alike: readonly [Trouble, ...Trouble[]], server: string): Words
       };
     case 'blocked':
       return {
-        title: `The lock ${list(leftLocks.map(({ key }) => key))} is left behind, and keeps requests out`,
+        title: titleOfLeftLocks(leftLocks.map(({ key }) => key)),
         effects: leftLockInWords(recovery),
       };
     case 'quits':

@@ -22,6 +22,11 @@ it.concurrent('names each lock that a failover leaves behind, and no other key',
   expect(code).toBe(2);
 });
 
+it.concurrent('names an inner lock that the outer one has hidden', async () => {
+  const { recovery, story } = await play('killed', 'nested-locks', SOON);
+  expect(recovery?.leftLocks, story).toMatchObject([{ key: 'lock:event' }, { key: 'lock:seats' }]);
+});
+
 // With one job, the control must not wait for the place of the run that waits for it.
 it.concurrent('passes a service whose sale ends without a fault too', async () => {
   const { code, recovery, story } = await play('slow-election', 'ends-sale', ['--jobs', '1']);

@@ -42,8 +42,8 @@ import { Roster, type RosterOptions } from './roster.ts';
 
 const LOOK_INTERVAL: Millis = 500;
 const RECENT_ERROR: Nanos = millisToNanos(10_000);
-/** After these steps, an idle instance needs the time to show its work anew. */
-const NEW_STARTS = ['relapse', 'control', 'replica', 'unlock'] as const;
+/** After these steps and each `unlock`, an idle instance needs the time to show its work anew. */
+const NEW_STARTS = ['relapse', 'control', 'replica'] as const;
 
 export interface FailoverRollCallOptions
   extends RosterOptions,
@@ -167,6 +167,7 @@ export class FailoverRollCall implements RollCall {
     const lastStart = Math.max(
       readyAt,
       ...NEW_STARTS.map((step) => this.#run.rollCall.step(step)?.at ?? 0),
+      ...this.#run.rollCall.unlocks.map(({ at }) => at),
     );
     const timeToShow = millisToNanos(LONGEST_WAIT) + 2 * rarestPauseIn(record);
     const limit = waitUnderLimit(record);
@@ -212,17 +213,29 @@ export class FailoverRollCall implements RollCall {
     return asExperiment(this.#roster, async () => {
       const roster = this.#roster;
       await this.#awaitComebacks();
-      const excuses = [
-        () => this.#replica.settle(),
-        () => removeLeftLocks(roster, this.#record, this.#options),
-        () => this.#refusalChecks.settle(),
-      ];
-      for (const tryExcuse of excuses) {
-        const hasNewChance = roster.idle.length > 0 && (await tryExcuse());
-        if (hasNewChance && !(await this.awaitAnswers())) await this.#awaitComebacks();
+      await this.#giveChanceAfter(() => this.#replica.settle());
+      // Requests reach an inner lock only once the outer one is gone.
+      let hasUnlocked = true;
+      while (hasUnlocked) {
+        hasUnlocked = await this.#giveChanceAfter(() =>
+          removeLeftLocks(roster, this.#record, this.#options),
+        );
       }
+      await this.#giveChanceAfter(() =>
+        this.#refusalChecks.settle({ isStuck: laggardsIn(this.#run).some(needsNoComparison) }),
+      );
       if (roster.idle.length > 0) await this.#examineLaggard();
     });
+  }
+
+  /**
+   * Lets the idle instances show their work once more, if `tryExcuse` has changed something for them.
+   * @returns whether it has
+   */
+  async #giveChanceAfter(tryExcuse: () => Promise<boolean>): Promise<boolean> {
+    const hasNewChance = this.#roster.idle.length > 0 && (await tryExcuse());
+    if (hasNewChance && !(await this.awaitAnswers())) await this.#awaitComebacks();
+    return hasNewChance;
   }
 
   /** An instance whose new work succeeds has not recovered while its earlier work hangs. */

@@ -6,6 +6,7 @@
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { latelyIn } from '../../../history/failover/lately.ts';
 import type { Blockade } from '../../../history/failover/request-locks.ts';
+import type { RollCallStep } from '../../../history/roll-call.ts';
 import { FOR_EVER } from '../../../model/event.ts';
 import type { LeftLock } from '../../../model/recovery.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
@@ -35,6 +36,12 @@ const readLock = async (
   return state.pttl <= lock.lease - age ? { key, millisLeft: state.pttl } : undefined;
 };
 
+/** That rules out a key that the test has removed before, and one that was taken only after that. */
+const mayBeLeftByFailover = ({ key, grant }: Blockade, unlocks: readonly RollCallStep[]): boolean =>
+  unlocks.every(
+    ({ at, locks = [] }) => (grant?.at ?? 0) < at && locks.every((lock) => lock.key !== key),
+  );
+
 /** @returns whether there was any */
 export const removeLeftLocks = async (
   roster: Roster,
@@ -47,6 +54,7 @@ export const removeLeftLocks = async (
   const firstKill = record.kills.find(({ at }) => at > record.faultAt)?.at ?? to;
   const blockades = record.locks
     .blockadesIn({ from, to })
+    .filter((blockade) => mayBeLeftByFailover(blockade, roster.run.rollCall.unlocks))
     .filter((blockade) => blockade.from < Math.min(from, firstKill));
   const states = await Promise.all(blockades.map((blockade) => readLock(blockade, options)));
   const locks = states.flatMap((state) => state ?? []);

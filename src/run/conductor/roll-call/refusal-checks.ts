@@ -40,15 +40,15 @@ export class RefusalChecks implements Disposable {
 
   /**
    * Waits for the control of each refusal that could still decide the verdict.
+   * @param isStuck an instance is proved to be stuck, and may well have the lock that refuses others
    * @returns whether there was any
    */
-  async settle(): Promise<boolean> {
+  async settle({ isStuck = false } = {}): Promise<boolean> {
     const { refusals, failedLoads, readyAt, begin, locks } = this.#record;
     const dueAt = readyAt + millisToNanos(begin.recoverWithin ?? Number.POSITIVE_INFINITY);
     const late = failedLoads.filter((load) => load.from > dueAt && !locks.hasKeptOut(load));
-    for (const { first } of refusals.inDoubt([...this.#failuresOfIdle, ...late])) {
-      this.#start(first);
-    }
+    const ofIdle = this.#failuresOfIdle.filter((load) => !isStuck || !locks.hasKeptOut(load));
+    for (const { first } of refusals.inDoubt([...ofIdle, ...late])) this.#start(first);
     if (!this.isBusy) return false;
     this.#roster.progress('checking whether the same requests are refused without a fault');
     // The control has the deadline of a run.
