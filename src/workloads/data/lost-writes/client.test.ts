@@ -1,7 +1,12 @@
 import { expect, it } from 'vitest';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
-import { hasMissedOtherReplica, hasResentWrite, hasStoppedForOtherReason } from './client.ts';
+import {
+  hasFailedAfterWrite,
+  hasMissedOtherReplica,
+  hasResentWrite,
+  hasStoppedForOtherReason,
+} from './client.ts';
 
 const PROFILE = {
   requests: [
@@ -47,4 +52,17 @@ it.for([
 ] as const)('knows whether a write that %s was sent again', ([, queries, expected]) => {
   expect(hasResentWrite(queries, ['INCR'])).toBe(expected);
   expect(hasResentWrite(queries, ['SET'])).toBe(false);
+});
+
+const waitWith = (reply: object | null) => ({ ...query('WAIT', reply), replicas: 1 });
+
+it.for([
+  ['lost its connection at its WAIT', 'unknown', [query('INCR'), waitWith(null)], true],
+  ['was refused for its WAIT', 'refused', [query('INCR'), waitWith({ replicas: 0 })], true],
+  ['was refused as a duplicate', 'refused', [query('INCR')], false],
+  ['has succeeded', 'accepted', [query('INCR'), waitWith({ replicas: 0 })], false],
+  ['had its write rejected', 'unknown', [query('INCR', { error: 'READONLY' })], false],
+  ['has failed before its write', 'unknown', [query('GET')], false],
+] as const)('knows whether a try that %s has written in vain', ([, outcome, queries, expected]) => {
+  expect(hasFailedAfterWrite({ outcome, queries }, ['INCR'])).toBe(expected);
 });

@@ -6,6 +6,7 @@ import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import { type AppCall, quietTimeOf } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import type { CallReply } from '../clients/reply.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Round } from '../trials/round.ts';
 import { type IsReplicated, replicatedIn } from './forgotten.ts';
@@ -70,6 +71,23 @@ export const hasResentWrite = (queries: readonly Exchange[], shapes: readonly st
         (copy) => copy.shape === shape && copy.at > at && copy.connection !== connection,
       ),
   );
+
+interface Try {
+  readonly outcome: CallReply['outcome'] | undefined;
+  readonly queries: readonly Exchange[];
+}
+
+/**
+ * Whether this try has made one of these writes, and has then failed, as at a `WAIT` that got no
+ * replica or lost its connection. It may have used up the forgotten number too.
+ */
+export const hasFailedAfterWrite = (
+  { outcome, queries }: Try,
+  shapes: readonly string[],
+): boolean => {
+  const hasFailed = outcome === 'refused' ? hasMissedOtherReplica(queries) : outcome !== 'accepted';
+  return hasFailed && queries.some(({ shape, reply }) => shapes.includes(shape) && !reply?.error);
+};
 
 export const awaitOrGiveUp = async (bed: DataBed, call: AppCall): Promise<void> => {
   if (await bed.until(() => hasReturned(call), REPLY_LIMIT)) return;

@@ -25,6 +25,7 @@ import {
   awaitConfirmation,
   awaitOrGiveUp,
   hasChangedData,
+  hasFailedAfterWrite,
   hasMissedOtherReplica,
   hasResentWrite,
   hasStoppedForOtherReason,
@@ -127,20 +128,25 @@ const whyUntested = (forgotten: Forgotten, aftermath: Aftermath): string | undef
 const whyLossIsHidden = (
   round: Round,
   { successors }: LaggingFailover,
-  { writes, isConfirmed }: Forgotten,
+  { writes, isConfirmed, series }: Forgotten,
   { harm, afterFollowUp }: Aftermath,
   { laggingReplica }: StoredTrial['data'],
 ): string | undefined => {
   if (!isConfirmed || !afterFollowUp || harm.surplus || harm.shortfall) return undefined;
   if (laggingReplica !== undefined && !successors.includes(laggingReplica))
     return OTHER_REPLICA_WON;
-  const queries = round.made
-    .slice(1)
-    .flatMap((call) => call.queries())
-    .filter(({ node }) => successors.includes(node));
+  const tries = round.made.slice(1).map((call) => ({
+    outcome: call.returned()?.reply.outcome,
+    queries: call.queries().filter(({ node }) => successors.includes(node)),
+  }));
   const shapes = writes.map(({ shape }) => shape);
-  const hasFailedAtWait = laggingReplica !== undefined && hasMissedOtherReplica(queries);
-  return hasFailedAtWait || hasResentWrite(queries, shapes) ? WRITTEN_IN_VAIN : undefined;
+  const queries = tries.flatMap((one) => one.queries);
+  // Other services may always fail once after a harmless write, such as that of a session.
+  const mayUseUpLoss = laggingReplica !== undefined || series !== undefined;
+  const isInVain =
+    hasResentWrite(queries, shapes) ||
+    (mayUseUpLoss && tries.some((one) => hasFailedAfterWrite(one, shapes)));
+  return isInVain ? WRITTEN_IN_VAIN : undefined;
 };
 
 /** The one harm that the proof is about. */
