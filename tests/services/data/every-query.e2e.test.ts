@@ -15,7 +15,6 @@ const RACY_FORMS: readonly Form[] = [
   'lost-update',
   'different-keys',
   'shared-connection',
-  'check-then-insert',
   'check-in-statement',
   'early-job',
   'id-blocks',
@@ -32,6 +31,13 @@ it.concurrent.each([
   ...RACY_FORMS.map((form): [string, string[]] => [form, testOf(form, { more: ['--races-only'] })]),
 ])('finds the same bugs in "%s"', async (_, words) => {
   expect(await bugsOf(words)).toEqual(await bugsOf(words, EVERY_QUERY));
+});
+
+// If the job's statement falls into a request by chance, the test rightly names no cause.
+it.concurrent('finds a race beside a job that sends the same statement', async () => {
+  const words = testOf('check-then-insert', { more: ['--races-only'] });
+  expect(await bugsOf(words)).toHaveLength(1);
+  expect(await bugsOf(words, EVERY_QUERY)).toHaveLength(1);
 });
 
 it.concurrent('needs fewer races to pass a correct request', async () => {

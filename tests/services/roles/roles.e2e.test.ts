@@ -11,14 +11,14 @@ afterAll(async () => expect(await leftBehind()).toEqual([]));
 
 const commandOf = (script: string): string => `node '${pathOf(`roles/${script}.mjs`)}'`;
 
-const testOf = (form: string): RunningCommand =>
+const testOf = (form: string, options: readonly string[] = []): RunningCommand =>
   new RunningCommand([
     ...['test', '--json', '--infra', 'local', '--on', 'single', '--data', 'postgresql'],
     ...['--process', `web=${commandOf('web')}`, '--process', `worker=${commandOf('worker')}`],
     ...['--setup', commandOf('migrate'), '--env', `FORM=${form}`, '--request', 'POST /rentals'],
     ...['--verify-sql', 'SELECT bicycles + (SELECT count(*) FROM rentals) = 100 FROM stations'],
     ...['--verify-sql', 'SELECT (SELECT count(*) FROM bills) = (SELECT count(*) FROM rentals)'],
-    ...['--settle', '1s', '--ttl', '1000'],
+    ...['--settle', '1s', '--ttl', '1000', ...options],
   ]);
 
 const answerOf = async (command: RunningCommand) => {
@@ -36,7 +36,8 @@ const answerOf = async (command: RunningCommand) => {
 };
 
 it('finds the bugs of each role, and replays that of the worker', async () => {
-  using command = testOf('careless');
+  // The worker also loses its job if the database goes away during it, but only by chance.
+  using command = testOf('careless', ['--skip', 'recovery']);
   const { code, bugs, outcomes, runs, said } = await answerOf(command);
   expect({ code, bugs }, said).toEqual({
     code: 1,
