@@ -12,26 +12,26 @@ const RELEASE =
 let saleEndsAt;
 let hasFailed = false;
 
-const underLock = async (lock, work) => {
-  const token = randomUUID();
-  if (!(await redis.set(lock, token, 'EX', 3_600, 'NX'))) return 423;
-  return work().finally(() => redis.eval(RELEASE, 1, lock, token));
-};
-const sell = () => redis.incr('tickets').then(() => 201);
-
 /** Each form gives the status of its reply. */
 const FORMS = {
   // The key of the request stays, and that of the lock is released. Each path has its own lock.
   async locks({ url }) {
-    await redis.set(`seen:${randomUUID()}`, '1', 'EX', 86_400, 'NX');
-    return underLock(`lock:${url.slice(1)}`, sell);
+    const lock = `lock:${url.slice(1)}`;
+    const token = randomUUID();
+    await redis.set(`seen:${token}`, '1', 'EX', 86_400, 'NX');
+    if (!(await redis.set(lock, token, 'EX', 3_600, 'NX'))) return 423;
+    await redis.incr('tickets').finally(() => redis.eval(RELEASE, 1, lock, token));
+    return 201;
   },
-  // If the inner release fails, it does not try the outer one.
+  // Whichever release a failover meets first, both keys stay.
   async 'nested-locks'() {
     const token = randomUUID();
-    if (!(await redis.set('lock:event', token, 'EX', 3_600, 'NX'))) return 423;
-    const status = await underLock('lock:seats', sell);
+    const take = (lock) => redis.set(lock, token, 'EX', 3_600, 'NX');
+    if (!(await take('lock:event'))) return 423;
+    const status = (await take('lock:seats')) ? 201 : 423;
+    if (status === 201) await redis.incr('tickets');
     await redis.eval(RELEASE, 1, 'lock:event', token);
+    if (status === 201) await redis.eval(RELEASE, 1, 'lock:seats', token);
     return status;
   },
   // Correct: its sale ends during a slow election, but not because of it.
