@@ -37,7 +37,7 @@ it.for(['managed', 'sentinel'])('plays several lost locks in one run on %s', LIM
 });
 
 it('still finds the write that a lost lock makes stale', LIMIT, async () => {
-  const { code, stderr, bugs } = await answerOf('managed', 'stale');
-  expect(bugs, stderr).toEqual(['data:stale-holder']);
+  const { code, runs, faults, bugs } = await answerOf('managed', 'stale');
+  expect(bugs, JSON.stringify({ code, runs, faults })).toEqual(['data:stale-holder']);
   expect(code).toBe(1);
 });
