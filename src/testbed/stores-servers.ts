@@ -86,11 +86,17 @@ const storeOfKnown = (
 const ourRedisServers = ({ nodes }: Pick<LockServers, 'nodes'>): DataServer[] =>
   nodes.map(({ name, address }) => ({ name, store: redisStore(address) }));
 
-/** Marks a primary and its replicas, which come after it. Each shard of a cluster has other keys. */
+/**
+ * Whether all Redis servers have the same keys, so that saved keys can be restored on whichever has
+ * become the primary. Each shard of a Redis Cluster has other keys.
+ */
+export const isReplicaSet = (topology: TopologyKind | undefined): boolean =>
+  topology === 'managed' || topology === 'sentinel';
+
+/** Marks a primary and its replicas, which come after it. */
 const asReplicaSet = (servers: DataServer[], on: TopologyKind): DataServer[] => {
   const [{ name: firstPrimary = '' } = {}] = servers;
-  const isOneSet = on === 'managed' || on === 'sentinel';
-  return isOneSet ? servers.map((server) => ({ ...server, firstPrimary })) : servers;
+  return isReplicaSet(on) ? servers.map((server) => ({ ...server, firstPrimary })) : servers;
 };
 
 /**

@@ -11,7 +11,7 @@ import { SLOW_START } from '../../scheduling/start-turns.ts';
 export const USUAL_LAP: Millis = 30_000;
 
 /** @param startTime undefined until a start has been timed */
-const mayBeSlow = (startTime: Millis = SLOW_START): boolean => startTime >= SLOW_START;
+export const mayBeSlow = (startTime: Millis = SLOW_START): boolean => startTime >= SLOW_START;
 
 export interface ChainsOptions<Failover> {
   /** In the order in which they should be played. */

@@ -32,11 +32,10 @@ import { timeLimitOf } from '../../hunt/hunt-bed.ts';
 import { executionOf } from '../../run/data-preflight.ts';
 import { withReplicaObstacles } from '../../run/replica-obstacles.ts';
 import { concurrencyOf } from '../../run-flags.ts';
-import { SLOW_START } from '../../scheduling/start-turns.ts';
 import { seedIn } from '../../selection/cells.ts';
 import { overridesOf } from '../../selection/selection.ts';
 import type { TestContext } from '../test-context.ts';
-import { Chains, USUAL_LAP } from './chains.ts';
+import { Chains, mayBeSlow, USUAL_LAP } from './chains.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { FailoverPlayer } from './failover-player.ts';
 import { type FirstStart, forecastInWords, hasTimeToSpare } from './forecast.ts';
@@ -271,7 +270,7 @@ export class RecoveryTest implements AsyncDisposable {
   /** @param firstStart undefined if the test has made no first run */
   #mostChainsAfter(firstStart: Millis | undefined): number {
     if (firstStart === undefined) return MOST_SLOW_STARTS;
-    const isSlow = this.#test.context.pool.setupDump.laterStartAfter(firstStart) >= SLOW_START;
+    const isSlow = mayBeSlow(this.#test.context.pool.setupDump.laterStartAfter(firstStart));
     return isSlow ? MOST_SLOW_STARTS - 1 : MOST_CHAINS;
   }
 

@@ -136,7 +136,10 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
     };
   });
 
-/** Is told how much processor time the instances have used until all were ready. */
+/**
+ * A callback for the moment when all instances are ready. It gets the processor time that they have
+ * used together to start, which decides whether later starts must take turns.
+ */
 export type OnReady = (processorTime: Millis) => void;
 
 /** Starts all instances, and resolves when they are ready. */

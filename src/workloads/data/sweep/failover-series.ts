@@ -4,9 +4,9 @@
  * new primary a replica again.
  */
 
+import { isReplicaSet } from '../../../testbed/stores-servers.ts';
 import type { DataService } from '../data-service.ts';
 import type { DataCase } from '../plan/plan-data.ts';
-import { canBeRepaired } from '../trials/server-repair.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
 export const inFailoverSeries = (dataCase: DataCase, { on }: DataService): DataCase => {
@@ -17,7 +17,7 @@ export const inFailoverSeries = (dataCase: DataCase, { on }: DataService): DataC
     trial.data.fault === 'failover' &&
     !isCold &&
     trial.data.laggingReplica === undefined &&
-    canBeRepaired(failing?.failingTopology ?? on);
+    isReplicaSet(failing?.failingTopology ?? on);
   return canShare ? { ...shared, series: `failover of ${failing?.server ?? on}` } : dataCase;
 };
 

@@ -8,15 +8,12 @@ import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import { SUCCESSION_INTERVAL } from '../../../servers/server.ts';
+import { isReplicaSet } from '../../../testbed/stores-servers.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { UnprovedError } from './round.ts';
 
 /** Sentinel takes about ten seconds to make a returning primary a replica. */
 const REJOIN_LIMIT: Millis = 30_000;
-
-/** The stores cannot tell which replica of a Redis Cluster has taken over which saved keys. */
-export const canBeRepaired = (topology: TopologyKind | undefined): boolean =>
-  topology === 'managed' || topology === 'sentinel';
 
 export class ServerRepair {
   readonly #bed: DataBed;
@@ -32,7 +29,7 @@ export class ServerRepair {
   /** @throws UnprovedError */
   async ensureWhole(): Promise<void> {
     const bed = this.#bed;
-    if (!canBeRepaired(failingTopologyOf(this.#nemesis.begin) as TopologyKind)) return;
+    if (!isReplicaSet(failingTopologyOf(this.#nemesis.begin) as TopologyKind)) return;
     const kills = bed.run.faults.all.filter(({ kind }) => kind === 'kill');
     const formerPrimaries = kills.slice(this.#repairedKills).flatMap(({ nodes }) => nodes);
     if (formerPrimaries.length === 0) return;
