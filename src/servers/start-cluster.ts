@@ -40,6 +40,8 @@ export interface StartOptions {
   readonly keys?: LockKeySpec;
   /** How long the user's setup of the servers may take. Default: that of `--setup-timeout`. */
   readonly setupLimit?: Millis;
+  /** The caller runs `runtime.stackMigrations` itself. */
+  readonly defersMigrations?: boolean;
   readonly signal: AbortSignal;
   /** Shows the user what the start is waiting for. */
   readonly doing?: ((text: string) => void) | undefined;
@@ -54,6 +56,7 @@ export const startCluster = async ({
   plan,
   keys,
   setupLimit = setupLimitOf(undefined),
+  defersMigrations,
   signal: outerSignal,
   doing,
 }: StartOptions): Promise<Cluster> => {
@@ -91,7 +94,7 @@ export const startCluster = async ({
     allNodes.filter(({ role }) => roles.includes(role));
   // The start of a stack includes its setup, which gets the user's time limit.
   const withSetupWait = (node: NodePlan): NodePlan =>
-    node.stack ? { ...node, setupWait: { limit: setupLimit, doing } } : node;
+    node.stack ? { ...node, setupWait: { limit: setupLimit, defersMigrations, doing } } : node;
   const start = async (planned: readonly NodePlan[], limit?: Millis): Promise<void> => {
     if (planned.length === 0) return;
     await progress.waitFor(`${list(planned.map(({ name }) => name))} to start`, () =>

@@ -117,6 +117,8 @@ export interface SqlStore<Saved = unknown> extends RowStore<Saved> {
    * @throws UnrestorableData that names the part which they would miss
    */
   dump(): Promise<readonly string[]>;
+  /** A text that changes when an account is added, which no dump would have. */
+  accounts(): Promise<string>;
   /** Runs the statements of a dump. If one fails, the database stays empty. */
   load(statements: readonly string[]): Promise<void>;
   /**

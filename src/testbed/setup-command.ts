@@ -8,12 +8,13 @@ import { appendFileSync } from 'node:fs';
 import type { InstanceAssignment } from '../model/custom-lock.ts';
 import { within } from '../model/deadline.ts';
 import { showWait } from '../model/long-wait.ts';
+import { list } from '../model/phrases.ts';
 import type { Millis } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { setupFailure, setupTimeout } from '../servers/kinds/other/setup.ts';
 import type { TlsSign } from '../servers/links/tls-watch.ts';
-import type { Setup } from '../servers/runtime/runtime.ts';
+import type { Setup, StackMigrations } from '../servers/runtime/runtime.ts';
 import { withTlsCause } from '../servers/tls-trouble.ts';
 import { noteWhileEmpty } from './empty-servers.ts';
 import type { UsersProgram } from './instance-resources.ts';
@@ -41,6 +42,8 @@ interface SetupContext {
    * runs.
    */
   readonly dump: SetupDump | undefined;
+  /** The one-off services of a compose file, which run before the command. */
+  readonly migrations: StackMigrations | undefined;
   /** Rules a dump out, as a clause that follows "because". */
   readonly whyNoDump: string | undefined;
   /** The history in which to note until when the database stays empty. */
@@ -76,19 +79,34 @@ const runCommand = async (
   if (codeOrSignal !== 0) throw setupFailure(codeOrSignal, output, hint);
 };
 
+const nameOf = (
+  script: string | undefined,
+  { services = [] }: Partial<StackMigrations> = {},
+): string => {
+  if (services.length === 0) return '--setup';
+  return `the setup by ${list(script === undefined ? services : [...services, '--setup'])}`;
+};
+
 /**
  * Wraps the script so that it can be run again when the servers have lost their data. `run` throws
  * an InfrastructureError with the last line of a command that fails.
+ * @param script undefined if only migrations or a dump fill the servers
  */
-export const setupOf = (script: string, program: UsersProgram, context: SetupContext): Setup => ({
+export const setupOf = (
+  script: string | undefined,
+  program: UsersProgram,
+  context: SetupContext,
+): Setup => ({
   limit: context.limit,
   async run() {
-    const { cluster, servers, resources, dump, whyNoDump, emptinessTo } = context;
+    const { cluster, servers, resources, dump, whyNoDump, emptinessTo, migrations } = context;
     const shellWith = (tlsSigns?: Map<string, ReadonlySet<TlsSign>>): Promise<Shell> =>
       openShell(program, resources, '--setup', (open) =>
         withoutLinks(cluster, servers, open, tlsSigns),
       );
-    const command = async (): Promise<void> => {
+    const run = async (): Promise<void> => {
+      await migrations?.run(context.signal);
+      if (script === undefined) return;
       // The command gets a shell with forwarders of its own, which note signs of TLS to explain a
       // failure. The connections of our stores must not be mixed into those signs.
       const tlsSigns = new Map<string, ReadonlySet<TlsSign>>();
@@ -103,7 +121,8 @@ export const setupOf = (script: string, program: UsersProgram, context: SetupCon
     const watching =
       emptinessTo && stores.sql && noteWhileEmpty(emptinessTo, stores.sql, end.signal);
     try {
-      await (dump ? dump.fill(stores, command, whyNoDump) : command());
+      const work = { name: nameOf(script, migrations), obstacle: whyNoDump, run };
+      await (dump ? dump.fill(stores, work) : run());
     } finally {
       end.abort();
       await watching;

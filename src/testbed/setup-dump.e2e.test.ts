@@ -3,6 +3,9 @@ import { clockFrom, millisToNanos } from '../model/time.ts';
 import { SetupDump } from './setup-dump.ts';
 import { startStores } from './stores.fixture.ts';
 
+const setup = (run: () => Promise<void>) => ({ name: '--setup', run });
+const NEVER_AGAIN = setup(() => Promise.reject(new Error('the setup has run again')));
+
 const LIBRARY = "#!lua name=shop\nredis.register_function('one', function() return 1 end)";
 
 it('repeats a slow setup that changes more of Redis than keys, and restores only keys', async ({
@@ -18,10 +21,16 @@ it('repeats a slow setup that changes more of Redis than keys, and restores only
       now: () => millisToNanos(runs * 60_000),
     });
     for (const _ of [1, 2]) {
-      await dump.fill(stores, async () => {
-        runs += 1;
-        await Promise.all([query('create table stock (units int)'), redis.call(command, ...words)]);
-      });
+      await dump.fill(
+        stores,
+        setup(async () => {
+          runs += 1;
+          await Promise.all([
+            query('create table stock (units int)'),
+            redis.call(command, ...words),
+          ]);
+        }),
+      );
       await query('drop table stock');
     }
     return runs;
@@ -58,19 +67,22 @@ it('gives a later run the keys and the scripts of a slow setup', async ({ signal
   });
   await using first = await startStores('postgresql', signal);
   let hash = '';
-  await dump.fill(first.stores, async () => {
-    runs += 1;
-    hash = String(await first.redis.call('SCRIPT', 'LOAD', script));
-    await first.redis.call(
-      'EVAL',
-      'return redis.call("SET", KEYS[1], 7, "EX", 900)',
-      '1',
-      'version',
-    );
-  });
+  await dump.fill(
+    first.stores,
+    setup(async () => {
+      runs += 1;
+      hash = String(await first.redis.call('SCRIPT', 'LOAD', script));
+      await first.redis.call(
+        'EVAL',
+        'return redis.call("SET", KEYS[1], 7, "EX", 900)',
+        '1',
+        'version',
+      );
+    }),
+  );
 
   await using later = await startStores('postgresql', signal);
-  await dump.fill(later.stores, () => Promise.reject(new Error('the setup has run again')));
+  await dump.fill(later.stores, NEVER_AGAIN);
   expect(await later.redis.call('TTL', 'version')).toBeGreaterThan(800);
   expect(await later.redis.call('EVALSHA', hash, '1', 'version')).toBe(8);
 });
@@ -86,16 +98,19 @@ it('gives a later run the settings that a slow setup has stored in PostgreSQL', 
     now: () => millisToNanos(runs * 60_000),
   });
   await using first = await startStores('postgresql', signal);
-  await dump.fill(first.stores, async () => {
-    runs += 1;
-    await first.query(`create table stock (units int);
+  await dump.fill(
+    first.stores,
+    setup(async () => {
+      runs += 1;
+      await first.query(`create table stock (units int);
       alter role postgres set timezone = 'Europe/Oslo';
       alter database postgres set search_path = "My, shop", public;
       alter role postgres in database postgres set application_name = 'it''s a=b'`);
-  });
+    }),
+  );
 
   await using later = await startStores('postgresql', signal);
-  await dump.fill(later.stores, () => Promise.reject(new Error('the setup has run again')));
+  await dump.fill(later.stores, NEVER_AGAIN);
   const stored = await first.stores.sql?.read(settings);
   expect(stored).toHaveLength(3);
   expect(await later.stores.sql?.read(settings)).toEqual(stored);

@@ -1,11 +1,13 @@
 /**
- * Saves time on a slow `--setup`. The migrations of an application may take longer than its test,
- * and every run has fresh servers. So a slow setup runs only once, and later runs load a dump of
- * what it has left in the SQL database and in Redis.
+ * Saves time on slow migrations. They may take longer than the test of their application, and every
+ * run has fresh servers. So a slow setup runs only once, and later runs load a dump of what it has
+ * left in the SQL database and in Redis. The same holds for a migration that the application runs at
+ * its start.
  */
 
 import { firstLineOf } from '../model/errors.ts';
-import { duration } from '../model/phrases.ts';
+import { asSentence, duration } from '../model/phrases.ts';
+import { sum } from '../model/sum.ts';
 import { type Clock, clockFrom, type Millis, nanosToMillis } from '../model/time.ts';
 import { STATEMENT_LIMIT, UnrestorableData } from '../servers/store.ts';
 import { fallsDueSoon } from './due-times.ts';
@@ -25,6 +27,8 @@ interface Dump {
 
 /** Its message follows the word "because". */
 class NoDump extends Error {}
+
+const DUE_SOON = 'it has stored a time within the next hour, such as that of a job';
 
 const reasonOf = (error: unknown): string => {
   if (error instanceof NoDump) return error.message;
@@ -47,11 +51,15 @@ const watchServers = async (stores: Stores, clock: Clock) => {
   if (sql && !(await sql.isEmpty())) throw new NoDump('the database had tables before it');
   const copied = [...(sql ? [sql] : []), ...stores.redis.map(({ store }) => store)];
   const othersBefore = await stores.fingerprint(copied);
+  const accountsBefore = await sql?.accounts();
   const watch = await watchRedis(stores.redis);
   return {
     async dump(): Promise<Dump> {
       if (othersBefore !== (await stores.fingerprint(copied))) {
         throw new NoDump('the test can copy only Redis and one SQL database');
+      }
+      if (accountsBefore !== (await sql?.accounts())) {
+        throw new NoDump('it has created an account in the database');
       }
       const now = clock.wall();
       const redis = await watch.copies();
@@ -59,82 +67,134 @@ const watchServers = async (stores: Stores, clock: Clock) => {
       if (!sql && !hasKeys) throw new NoDump('it has left nothing in a server');
       const statements = await sql?.dump();
       const values = hasKeys ? await valuesInRedis(stores) : [];
-      if (fallsDueSoon({ statements: statements ?? [], values }, now)) {
-        throw new NoDump('it has stored a time within the next hour, such as that of a job');
-      }
+      if (fallsDueSoon({ statements: statements ?? [], values }, now)) throw new NoDump(DUE_SOON);
       return { statements, redis };
     },
     [Symbol.dispose]: () => watch[Symbol.dispose](),
   };
 };
 
+/** What fills fresh servers before the application starts. */
+export interface SetupWork {
+  /** Such as `--setup`, or `the setup by migrate`. */
+  readonly name: string;
+  /** Rules out a dump, as a clause that follows "because". */
+  readonly obstacle?: string | undefined;
+  run(): Promise<void>;
+}
+
+/** A migration that an instance has run while it started. */
+export interface StartMigration extends Pick<SetupWork, 'obstacle'> {
+  readonly took: Millis;
+}
+
 export interface SetupCost {
+  readonly name: string;
   /** In the first run. */
   readonly took: Millis;
   /** Later runs cannot get a dump in its place. */
   readonly isRepeated: boolean;
 }
 
+const START_MIGRATION = 'the migration at its start';
+
 export class SetupDump {
   readonly #say: (line: string) => void;
   readonly #clock: Clock;
   #dump: Dump | undefined;
-  /** Undefined until the first setup has ended. */
-  #setupTime: Millis | undefined;
+  /** The setup of the first run, and then the migration of its application, as each has ended. */
+  #costs: SetupCost[] = [];
   #isFirstRun = true;
-  #hasSaidWhy = false;
+  #isMigrationKnown = false;
 
   constructor(say: (line: string) => void = () => {}, clock = clockFrom('0')) {
     this.#say = say;
     this.#clock = clock;
   }
 
-  /** Undefined unless a setup has ended, and was slow enough to be worth a word. */
-  get cost(): SetupCost | undefined {
-    const took = this.#setupTime ?? 0;
-    return took < NOTICEABLE_SETUP ? undefined : { took, isRepeated: this.#hasSaidWhy };
+  /** The parts of the first start that were slow enough to be worth a word. */
+  get costs(): SetupCost[] {
+    return this.#costs.filter(({ took }) => took >= NOTICEABLE_SETUP);
+  }
+
+  get hasDump(): boolean {
+    return this.#dump !== undefined;
   }
 
   /** How long a start should take if the first one, with its setup, has taken this long. */
   laterStartAfter(firstStart: Millis): Millis {
-    return this.#dump ? firstStart - (this.#setupTime ?? 0) : firstStart;
+    return firstStart - sum(this.#costs.map(({ took, isRepeated }) => (isRepeated ? 0 : took)));
   }
 
   /**
-   * Gives fresh servers the data of `setup`. If a dump cannot be made or loaded, `setup` runs
+   * Gives fresh servers the data of the setup. If a dump cannot be made or loaded, the setup runs
    * instead, and a message gives the reason.
-   * @param obstacle rules out a dump, as a clause that follows "because"
    */
-  async fill(stores: Stores, setup: () => Promise<void>, obstacle?: string): Promise<void> {
-    if (this.#isFirstRun) {
-      this.#isFirstRun = false;
-      return await this.#setUpFirst(stores, setup, obstacle);
-    }
-    if (!this.#dump) return await setup();
+  async fill(stores: Stores, setup: SetupWork): Promise<void> {
+    const isFirst = this.#isFirstRun && !this.#dump;
+    this.#isFirstRun = false;
+    if (isFirst) return await this.#setUpFirst(stores, setup);
+    if (!this.#dump) return await setup.run();
     const { statements, redis } = this.#dump;
-    const loadDatabase = async () => statements && (await stores.sql?.load(statements));
+    const loadDatabase = async (): Promise<void> => {
+      if (!statements || !stores.sql) return;
+      // A load that fails empties the database, which must not cost it the tables of its own start.
+      if (!(await stores.sql.isEmpty())) throw new Error('the database has tables from its start');
+      await stores.sql.load(statements);
+    };
     await loadRedis(stores.redis, redis, loadDatabase).catch((error: unknown) => {
-      this.#sayWhyRepeated(`its result could not be loaded (${firstLineOf(error)})`);
-      return setup();
+      this.#giveUpDump(`its result could not be loaded (${firstLineOf(error)})`);
+      return setup.run();
     });
   }
 
-  async #setUpFirst(stores: Stores, setup: () => Promise<void>, obstacle?: string): Promise<void> {
+  /** Call it when the instances are ready, and before their first request. Only one call counts. */
+  async keepMigrated(stores: Stores, { took, obstacle }: StartMigration): Promise<void> {
+    if (this.#isMigrationKnown || took < SLOW_SETUP) return;
+    this.#isMigrationKnown = true;
+    const dump = obstacle ?? (await this.#dumpMigrated(stores).catch(reasonOf));
+    this.#add({ name: START_MIGRATION, took }, dump);
+  }
+
+  async #dumpMigrated({ sql }: Stores): Promise<Dump> {
+    const repeated = this.#costs.find(({ isRepeated }) => isRepeated);
+    if (repeated) throw new NoDump(`it follows ${repeated.name}, which each run repeats`);
+    if (!sql) throw new NoDump('the test cannot read its database');
+    const now = this.#clock.wall();
+    const statements = await sql.dump();
+    if (fallsDueSoon({ statements, values: [] }, now)) throw new NoDump(DUE_SOON);
+    // Redis now also has what the running instances keep there, so it stays as the setup has left it.
+    return { statements, redis: this.#dump?.redis ?? new Map() };
+  }
+
+  async #setUpFirst(stores: Stores, { name, obstacle, run }: SetupWork): Promise<void> {
     const watch = obstacle ?? (await watchServers(stores, this.#clock).catch(reasonOf));
     using _ = typeof watch === 'string' ? undefined : watch;
     const began = this.#clock.now();
-    await setup();
-    this.#setupTime = nanosToMillis(this.#clock.now() - began);
-    if (this.#setupTime < SLOW_SETUP) return;
+    await run();
+    const took = nanosToMillis(this.#clock.now() - began);
+    if (took < SLOW_SETUP) return this.#add({ name, took }, 'it is quick');
     const dump = typeof watch === 'string' ? watch : await watch.dump().catch(reasonOf);
-    if (typeof dump === 'string') this.#sayWhyRepeated(dump);
+    this.#add({ name, took }, dump);
+  }
+
+  /** @param dump the reason if there is none */
+  #add(cost: Omit<SetupCost, 'isRepeated'>, dump: Dump | string): void {
+    this.#costs.push({ ...cost, isRepeated: typeof dump === 'string' });
+    if (typeof dump === 'string') this.#sayWhyRepeated(cost, dump);
     else this.#dump = dump;
   }
 
-  #sayWhyRepeated(reason: string): void {
-    const time = this.#setupTime ?? 0;
-    if (this.#hasSaidWhy || time < NOTICEABLE_SETUP) return;
-    this.#hasSaidWhy = true;
-    this.#say(`--setup took ${duration(time)}, and each run must repeat it, because ${reason}.`);
+  #giveUpDump(reason: string): void {
+    for (const cost of this.#costs) if (!cost.isRepeated) this.#sayWhyRepeated(cost, reason);
+    this.#costs = this.#costs.map((cost) => ({ ...cost, isRepeated: true }));
+    this.#dump = undefined;
+  }
+
+  #sayWhyRepeated({ name, took }: Omit<SetupCost, 'isRepeated'>, reason: string): void {
+    if (took < NOTICEABLE_SETUP) return;
+    this.#say(
+      `${asSentence(name)} took ${duration(took)}, and each run must repeat it, because ${reason}.`,
+    );
   }
 }

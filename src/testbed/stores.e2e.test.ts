@@ -29,10 +29,11 @@ it.for([
     });
     for (const _ of [1, 2]) {
       await using bed = await startStores('postgresql', signal);
-      await dump.fill(bed.stores, async () => {
+      const run = async () => {
         made += 1;
         await Promise.all([bed.query(`${SCHEMA}; ${sql}`), key && bed.redis.call('SET', key, '1')]);
-      });
+      };
+      await dump.fill(bed.stores, { name: '--setup', run });
       expect(
         await bed.stores.sql?.read('select t from "Shop".items i join lines on item = i.id'),
       ).toEqual([[['t', 'a "b", \\c']]]);

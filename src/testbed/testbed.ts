@@ -35,7 +35,9 @@ import { InstanceResources, type UsersProgram } from './instance-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 import { withServerVariables } from './server-variables.ts';
 import { setupOf } from './setup-command.ts';
+import type { SetupDump, StartMigration } from './setup-dump.ts';
 import { openShell, type Shell, withOwnAddresses, withoutLinks } from './shell.ts';
+import type { Stores } from './stores.ts';
 import { checkNoContainer } from './unreached-instance.ts';
 import { WorkAddresses } from './work-address/work-addresses.ts';
 
@@ -98,8 +100,18 @@ interface Parts {
 const STATE_OUTSIDE_SERVERS =
   'it may fill a volume or a support service, and the test copies only the servers';
 
+const whyNoDumpIn = ({ stackServices }: Runtime): string | undefined =>
+  stackServices?.hasStateOutsideServers ? STATE_OUTSIDE_SERVERS : undefined;
+
+/**
+ * With an invariant or the serial check, the test needs only the data that the setup leaves. A dump
+ * from an earlier run may then replace it.
+ */
+const dumpFor = ({ program, pool }: TestbedOptions): SetupDump | undefined =>
+  program && checksData(serviceOptionsOf(program.source)) ? pool?.setupDump : undefined;
+
 const runUserSetup = async (
-  { runtime, program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
+  options: TestbedOptions,
   {
     cluster,
     resources,
@@ -108,21 +120,22 @@ const runUserSetup = async (
     databaseGuard,
   }: Omit<Parts, 'contenders' | 'proxy'>,
 ): Promise<void> => {
+  const { runtime, program, logs, contenders, doing, signal, history } = options;
   if (!resources || !program || !dockerGuard || !databaseGuard) return;
   const { source } = program;
-  // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
-  // dump from an earlier run may then replace the command.
-  const dump = checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined;
+  const dump = dumpFor(options);
   // For work that is due once in each period, the history notes when the servers were still empty,
   // since the application cannot have stored its schedule before. A dump may bring a schedule of
   // any age, so with one there is no such note.
   const notesEmpty = !dump && shouldNoteEmptyServers(history, program);
   if (notesEmpty) noteEmptyServers(history, history.clock.now());
-  if (source.setup === undefined) return;
-  doing?.('waiting for the end of --setup');
-  const { script, hint } = containers
-    ? setupInService(source.setup, source)
-    : { script: source.setup, hint: undefined };
+  const { stackMigrations: migrations } = runtime;
+  if (source.setup === undefined && !migrations && !dump?.hasDump) return;
+  doing?.(`waiting for the end of ${source.setup === undefined ? 'the setup' : '--setup'}`);
+  const { script, hint } =
+    containers && source.setup !== undefined
+      ? setupInService(source.setup, source)
+      : { script: source.setup, hint: undefined };
   const context = {
     cluster,
     servers: cluster.serversFor(contenders[0] ?? ''),
@@ -133,7 +146,8 @@ const runUserSetup = async (
     doing,
     signal,
     dump,
-    whyNoDump: runtime.stackServices?.hasStateOutsideServers ? STATE_OUTSIDE_SERVERS : undefined,
+    migrations,
+    whyNoDump: whyNoDumpIn(runtime),
   };
   const setupWith = (emptinessTo: LiveHistory | undefined) =>
     setupOf(script, program, { ...context, emptinessTo });
@@ -142,7 +156,8 @@ const runUserSetup = async (
   await setupWith(notesEmpty && source.data === undefined ? history : undefined).run();
   // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup usually
   // fills a separate database, which no fault wipes.
-  if (!isDataApart(source.data, program.on)) cluster.setup = setupWith(undefined);
+  if (script !== undefined && !isDataApart(source.data, program.on))
+    cluster.setup = setupWith(undefined);
 };
 
 export class Testbed implements AsyncDisposable {
@@ -185,6 +200,12 @@ export class Testbed implements AsyncDisposable {
   /** The variables of `--env` and of the test's databases, with their placeholders. */
   get variables(): UsersProgram['environment'] {
     return this.#options.program?.environment ?? {};
+  }
+
+  /** Lets later runs begin with the database as the start of the instances has left it. */
+  async keepMigratedDatabase(stores: Stores, migration: StartMigration): Promise<void> {
+    const obstacle = whyNoDumpIn(this.#options.runtime) ?? migration.obstacle;
+    await dumpFor(this.#options)?.keepMigrated(stores, { ...migration, obstacle });
   }
 
   /** Names TLS as the cause of this failure of the run, if the proxy has seen that. */
@@ -261,6 +282,7 @@ export class Testbed implements AsyncDisposable {
         plan: databaseGuard?.plan ?? plan,
         keys: options.proxy.keys,
         setupLimit: setupLimitOf(program?.source),
+        defersMigrations: dumpFor(options) !== undefined,
         signal,
         doing,
       });

@@ -48,6 +48,11 @@ export interface FolderCopy {
   readonly target: string;
 }
 
+export interface StackMigrations {
+  readonly services: readonly string[];
+  run(signal: AbortSignal): Promise<void>;
+}
+
 export interface Runtime extends AsyncDisposable {
   readonly mode: 'docker' | 'local';
   readonly project: string;
@@ -113,6 +118,8 @@ export interface Runtime extends AsyncDisposable {
    * stack.
    */
   readonly stackSetup?: Setup | undefined;
+  /** Undefined unless a stack has started without its migrations. */
+  readonly stackMigrations?: StackMigrations | undefined;
   /** The services of the stack, once it has started. */
   readonly stackServices?: StackServices | undefined;
   /** The user's application, once a stack that has it in containers has started. */

@@ -29,6 +29,7 @@ import { type DataService, withRecordedRoutes } from './data-service.ts';
 import { learnDeafRoles } from './learn/deaf-roles.ts';
 import { type Learned, learnCalls } from './learn/learn-calls.ts';
 import { learnLoop } from './learn/learn-loop.ts';
+import { migrationIn } from './learn/start-migration.ts';
 import { warnOfOtherDatabases, withUnusedDatabase } from './learn/unused-database.ts';
 import { type Extension, learnRecording, withMorePairs } from './recording/learn-recording.ts';
 import type { Observation, SerialOrder } from './serial/observation.ts';
@@ -173,6 +174,9 @@ class Instances implements AsyncDisposable {
     await Promise.all(restarted.map((instance) => caller.ready(instance)));
     const { recordings, director } = this.#shared;
     if (!recordings) director?.onLearning?.(appRequestsOf(bed.options).length);
+    const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
+    const migration = migrationIn(sent.sort((one, other) => one.line - other.line));
+    if (migration) await bed.testbed.keepMigratedDatabase(bed.stores, migration);
     const learned = await (recordings
       ? learnRecording(bed, caller, step, { recordings, onLearning: director?.onLearning })
       : learnCalls(bed, caller, step, index));

@@ -23,7 +23,11 @@ it.each([
   [false, /--setup took 200 s and is not repeated\..*is enough\.$/],
 ])('names a slow setup, and counts it only if it is repeated (%s)', (isRepeated, words) => {
   const first = { took: 220_000, elapsed: 230_000, isOfFirstRun: true };
-  expect(forecastInWords({ ...START, ...first, setup: { took: 200_000, isRepeated } })).toMatch(
-    words,
-  );
+  expect(
+    forecastInWords({
+      ...START,
+      ...first,
+      setups: [{ name: '--setup', took: 200_000, isRepeated }],
+    }),
+  ).toMatch(words);
 });

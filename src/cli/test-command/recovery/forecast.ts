@@ -1,6 +1,7 @@
 /** Says after the first start of the application whether the time of `--for` will be enough. */
 
 import { duration } from '../../../model/phrases.ts';
+import { sum } from '../../../model/sum.ts';
 import type { Millis } from '../../../model/time.ts';
 import { stuckAfterOutage } from '../../../model/tolerances.ts';
 import { roughly } from '../../../report/terminal/time-left.ts';
@@ -15,8 +16,8 @@ export interface FirstStart {
   /** With the setup. */
   readonly took: Millis;
   readonly isCostly?: boolean | undefined;
-  /** Undefined if the start had no slow setup. */
-  readonly setup?: SetupCost | undefined;
+  /** Its slow parts that fill the servers. */
+  readonly setups?: readonly SetupCost[];
   /** It was that of the test's first run, so each run of the failovers has yet to start. */
   readonly isOfFirstRun?: boolean;
   /** How much of the time of `--for` has passed. */
@@ -29,17 +30,19 @@ export interface FirstStart {
   readonly outages?: Millis;
 }
 
-const startInWords = ({ took, setup }: FirstStart): string => {
-  const ofSetup =
-    setup &&
-    `, of which --setup took ${duration(setup.took)} and ${setup.isRepeated ? 'runs again for each start' : 'is not repeated'}`;
-  return `Your program started in ${duration(took)}${ofSetup ?? ''}.`;
+const startInWords = ({ took, setups = [] }: FirstStart): string => {
+  const parts = setups.map(
+    (setup) =>
+      `${setup.name} took ${duration(setup.took)} and ${setup.isRepeated ? 'runs again for each start' : 'is not repeated'}`,
+  );
+  const ofSetups = parts.length > 0 ? `, of which ${parts.join(', while ')}` : '';
+  return `Your program started in ${duration(took)}${ofSetups}.`;
 };
 
 /** How much longer the failovers take if each instance recovers. */
 const usualTimeAfter = (start: FirstStart): Millis => {
-  const { took, setup, failoverCount, runCount, outages = 0 } = start;
-  const laterStart = took - (setup && !setup.isRepeated ? setup.took : 0);
+  const { took, setups = [], failoverCount, runCount, outages = 0 } = start;
+  const laterStart = took - sum(setups.map((setup) => (setup.isRepeated ? 0 : setup.took)));
   // The runs start one after the other, and the early ones take more of the failovers.
   const starts = (start.isOfFirstRun ? laterStart : 0) + ((runCount - 1) * laterStart) / 2;
   return starts + Math.ceil(failoverCount / runCount) * USUAL_LAP + outages;

@@ -281,7 +281,11 @@ export class RecoveryTest implements AsyncDisposable {
     const { context, startTurns, phases } = this.#test;
     const { flags, pool } = context;
     const runCount = Math.min(Number(flags.jobs) || first.runCount, first.runCount);
-    const times = { setup: pool.setupDump.cost, elapsed: phases.now(), limit: timeLimitOf(flags) };
+    const times = {
+      setups: pool.setupDump.costs,
+      elapsed: phases.now(),
+      limit: timeLimitOf(flags),
+    };
     const outageCount = failovers.filter(({ isLong }) => isLong).length;
     const outages = Math.ceil(outageCount / runCount) * outageIn(flags);
     const start = { ...first, ...times, failoverCount: failovers.length, runCount, outages };

@@ -150,6 +150,13 @@ export const mysqlStore = (
     indirectNames: () => mainConnection.use(indirectNames),
     blockedStatements: () => lockConnection.use(blockedStatements),
     isEmpty: async () => (await inNewSession(tablesOf)).length === 0,
+    // An account that may create others may also see them here.
+    accounts: () =>
+      inNewSession(async ({ query }) =>
+        String(
+          await query('select distinct grantee from information_schema.user_privileges order by 1'),
+        ),
+      ),
     dump: () => inNewSession(dumpDatabase),
     async load(statements) {
       try {

@@ -142,6 +142,10 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
       ),
     isEmpty: () =>
       inTransaction(async (client) => (await client.query(TABLES_AND_SEQUENCES)).rows.length === 0),
+    accounts: () =>
+      inTransaction(async (client) =>
+        JSON.stringify((await client.query('select rolname from pg_roles order by 1')).rows),
+      ),
     dump: () =>
       inTransaction(async (client) => {
         const session = new Session(client);

@@ -24,6 +24,7 @@ import {
   namespaceOwnerOf,
   volumeName,
 } from '../stack/isolate.ts';
+import { migrationsOf } from '../stack/migrations.ts';
 import { inlineFilesOf, type PathCopy } from '../stack/mounts.ts';
 import { dependenciesOf, isAwaitedToBeHealthy } from '../stack/project.ts';
 import { runsOwnCode } from '../stack/purposes.ts';
@@ -67,6 +68,8 @@ export class RunningStack implements AsyncDisposable {
   readonly #pathCopies: ReadonlyMap<string, readonly PathCopy[]>;
   /** The databases that Compose must not start, since they first get a copy of their primary. */
   readonly #awaitingData: Set<string>;
+  /** The setups that only `migrate` starts. */
+  readonly migrations: readonly string[];
   readonly #copier: StackCopier;
   /** The containers and volumes that have their copies of the user's files. */
   readonly #filled = { services: new Set<string>(), volumes: new Set<string>() };
@@ -88,6 +91,7 @@ export class RunningStack implements AsyncDisposable {
     this.#awaitingData = new Set(
       replicatedDatabasesIn(stack).map(({ name }) => replicaNameOf(stack, name)),
     );
+    this.migrations = setupWait?.defersMigrations ? migrationsOf(stack) : [];
     this.#copier = new StackCopier(docker, options);
   }
 
@@ -104,11 +108,17 @@ export class RunningStack implements AsyncDisposable {
   }
 
   /**
-   * Resolves when all setups have ended, and all other services are ready.
+   * Resolves when all setups but the `migrations` have ended, and all other services are ready.
    * @throws InfrastructureError that names a service that is not ready
    */
   up(signal: AbortSignal): Promise<void> {
-    return this.#enqueue(() => this.#bringUp(Object.keys(this.#file.services), signal));
+    const services = Object.keys(this.#file.services);
+    return this.#enqueue(() => this.#bringUp(services, signal, this.migrations));
+  }
+
+  /** @throws InfrastructureError that names a migration that has failed */
+  migrate(signal: AbortSignal): Promise<void> {
+    return this.#enqueue(() => this.#bringUp(this.migrations, signal));
   }
 
   /** The paths of the files that are written into a service's container, and not mounted. */
@@ -208,8 +218,13 @@ export class RunningStack implements AsyncDisposable {
    * Starts these services. Compose heeds `depends_on` among them, and leaves all others alone.
    * Containers that need copies of the user's files are created first, and filled before they
    * start. The container of a role, such as `web`, is only a template, and is never started.
+   * @param later those among the services that are only created for now
    */
-  async #composeUp(services: readonly string[], signal: AbortSignal): Promise<void> {
+  async #composeUp(
+    services: readonly string[],
+    signal: AbortSignal,
+    later: readonly string[] = [],
+  ): Promise<void> {
     const up = (option: string, names: readonly string[]): Promise<void> =>
       runCompose(
         { content: this.#file, folder: this.#stack.project.folder },
@@ -220,7 +235,10 @@ export class RunningStack implements AsyncDisposable {
       (service) => services.includes(service) && !this.#filled.services.has(service),
     );
     const started = services.filter(
-      (service) => !isRole(this.#stack, service) && !this.#awaitingData.has(service),
+      (service) =>
+        !isRole(this.#stack, service) &&
+        !this.#awaitingData.has(service) &&
+        !later.includes(service),
     );
     const hasCopies = servicesWithoutUserFiles.some(
       (service) => this.#pathCopies.get(service)?.length,
@@ -260,7 +278,11 @@ export class RunningStack implements AsyncDisposable {
    * Starts these services, and polls until they are ready. `up --wait` would not do: it fails when
    * a setup ends for which no service waits.
    */
-  async #bringUp(services: readonly string[], signal = this.#ended.signal): Promise<void> {
+  async #bringUp(
+    services: readonly string[],
+    signal = this.#ended.signal,
+    later: readonly string[] = [],
+  ): Promise<void> {
     const stop = AbortSignal.any([signal, this.#ended.signal]);
     const deadline = abortedAfter(this.readyLimit, stop);
     let awaited = 'the services of --stack';
@@ -275,7 +297,7 @@ export class RunningStack implements AsyncDisposable {
     );
     let isStarted = false;
     try {
-      await this.#composeUp(services, deadline);
+      await this.#composeUp(services, deadline, later);
       isStarted = true;
       let notReady = await this.#worstNotReady(services);
       while (notReady) {

@@ -19,6 +19,7 @@ import {
   type ProcessState,
   type Runtime,
   type Setup,
+  type StackMigrations,
 } from '../runtime.ts';
 import { closedNetworkOf } from '../stack/isolate.ts';
 import { imageOf } from '../stack/project.ts';
@@ -225,6 +226,12 @@ export class DockerRuntime implements Runtime {
   get stackSetup(): Setup | undefined {
     const stack = this.#stack;
     return stack && { run: () => stack.setUpAgain(), limit: stack.readyLimit };
+  }
+
+  get stackMigrations(): StackMigrations | undefined {
+    const stack = this.#stack;
+    if (!stack?.migrations.length) return undefined;
+    return { services: stack.migrations, run: (signal) => stack.migrate(signal) };
   }
 
   /** Undefined unless the node is a service of the user's stack. */

@@ -72,6 +72,8 @@ export interface Stack {
 /** How long the setups of a stack may take, and where that wait is shown. */
 export interface SetupWait {
   readonly limit: Millis;
+  /** The migrations (see migrations.ts) do not run at the start, but only on request. */
+  readonly defersMigrations?: boolean | undefined;
   readonly doing?: ((text: string) => void) | undefined;
 }
 

@@ -118,6 +118,8 @@ export class ServingCheck {
   }
 }
 
+export const changesSchema = ({ shape }: Exchange): boolean => MIGRATION.test(shape);
+
 const firstOfEachShape = (sent: readonly Exchange[]): Exchange[] => {
   const seen = new Set<string>();
   return sent.filter(({ shape }) => !seen.has(shape) && seen.add(shape));
@@ -131,9 +133,9 @@ export const endOfStart = async (bed: DataBed, instance: string, limit: Millis):
   await bed.until(() => {
     const sent = bed.sentBy(instance, 0);
     const firsts = new Set(firstOfEachShape(sent));
-    const lastNew = sent.findLast((query) => MIGRATION.test(query.shape) || firsts.has(query));
+    const lastNew = sent.findLast((query) => changesSchema(query) || firsts.has(query));
     if (!lastNew) return true;
-    const isMigrating = MIGRATION.test(lastNew.shape) && !lastNew.reply;
+    const isMigrating = changesSchema(lastNew) && !lastNew.reply;
     return !isMigrating && bed.since(doneAt(lastNew)) > QUIET_AFTER_START;
   }, limit);
 };
