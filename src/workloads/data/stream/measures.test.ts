@@ -194,3 +194,12 @@ it.for<[string, Quantities, Partial<ShortfallEvidence>, string | undefined]>([
     }),
   ).toBe(shortfall);
 });
+
+it('keeps the words of a key without a colon in its name', () => {
+  const results = (count: number) =>
+    dataOf(
+      [],
+      Array.from({ length: count }, (_, id) => counter(`task-result-${id}f3a9c07e1b2`, 0)),
+    );
+  expect(namesOf(results)).toEqual(['key:task-result-*']);
+});

@@ -3,7 +3,8 @@
  * example, 3 new rows in `orders` give 3 for its rows, and 3 for its rows with `billed` set.
  */
 
-import { KEY_PREFIX } from '../../../model/data-names.ts';
+import { KEY_PREFIX, nameOfFamily } from '../../../model/data-names.ts';
+import { patternOfKey } from '../../../model/key-pattern.ts';
 import { sum } from '../../../model/sum.ts';
 import type { KeyChange, StoredKey, TableChanges, TableRow } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -79,8 +80,14 @@ const membersOf = ({ value }: StoredKey): unknown[] | undefined => {
   }
 };
 
+/** A key without a colon, such as `celery-task-meta-ID`, would be named like all others. */
+const nameOfKey = (key: string): string => {
+  const family = keyFamilyOf({ keys: [key] });
+  return family === '*' ? nameOfFamily(patternOfKey(key)) : KEY_PREFIX + family;
+};
+
 const partsOfKey = ({ key, before, after }: KeyChange, now: number): Part[] => {
-  const name = KEY_PREFIX + keyFamilyOf({ keys: [key] });
+  const name = nameOfKey(key);
   const partsOfVersion = (stored: StoredKey | undefined, sign: number): Part[] => {
     if (!stored || (stored.ttl ?? SHORT_LIFE) < SHORT_LIFE) return [];
     const members = membersOf(stored);
