@@ -3,7 +3,6 @@
  * of either request has its walk. The races that can name no cause come after the walks.
  */
 
-import { missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import type { Pair, Side } from '../../../model/app-request.ts';
 import { type CallProfile, profilesOfTrial } from '../../../model/data.ts';
 import { grouped } from '../../../model/grouped.ts';
@@ -18,11 +17,10 @@ import {
   racesOutsideTransaction,
 } from '../plan/plan-races.ts';
 import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
-import { dataWritesIn } from '../trials/barrier.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
+import { withoutFalseRefusal } from './false-refusals.ts';
 import { mistakesIn, type RaceMistake } from './mistakes.ts';
 import { jobStartsIn, placesToWalk } from './stops.ts';
-import type { RaceTrace } from './trace.ts';
 import { Walk } from './walk.ts';
 import { narrowingRaceOf } from './windows.ts';
 
@@ -40,27 +38,6 @@ export interface PairRacesOptions {
  * matters.
  */
 const holdsEveryQuery = (): boolean => process.env['REDLOCK_CHAOS_HOLD'] === 'every-query';
-
-/**
- * A rival that lacks one of the usual writes looks refused. But it may be another user, who never
- * makes that write. So the refusal is dropped if the rival has made the same writes as when it came
- * before the first query.
- */
-const withoutFalseRefusal = (
-  outcome: TrialOutcome,
-  walk: Walk,
-  rival: CallProfile,
-): TrialOutcome => {
-  const { race, trace } = outcome;
-  const unhindered = walk.outcomeAt(0)?.trace;
-  if (race?.keptOut !== 'refused' || race.home || !trace || !unhindered) return outcome;
-  const writesIn = ({ meanwhile }: RaceTrace): string[] =>
-    dataWritesIn(meanwhile, rival).map(signatureOf);
-  const usual = writesIn(unhindered);
-  if (usual.length === 0 || missingFrom(writesIn(trace), usual).length > 0) return outcome;
-  const { keptOut: _keptOut, barrier: _barrier, foundDone: _foundDone, ...rest } = race;
-  return { ...outcome, race: rest };
-};
 
 interface Conclusions extends Pick<PairRaces, 'cases' | 'leftOut' | 'headway'> {
   readonly covered: ReadonlyMap<Side, Walk['covered']>;
@@ -222,7 +199,7 @@ export class PairRaces {
       .flatMap(({ walk }) =>
         walk.covered.map((covered) => ({
           ...covered,
-          outcome: withoutFalseRefusal(covered.outcome, walk, this.#profilesOf(heldSide).rival),
+          outcome: withoutFalseRefusal(covered, walk, this.#profilesOf(heldSide).rival),
         })),
       );
   }
