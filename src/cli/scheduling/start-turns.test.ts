@@ -39,8 +39,11 @@ it.each([
 });
 
 it('begins with the runs that will wait longest, whichever has asked first', async () => {
-  const { order } = await start(['rest', 'races', 'trial', 'risky-failover'], COSTLY);
-  expect(order).toEqual(['risky-failover', 'trial', 'races', 'rest']);
+  const { order } = await start(
+    ['rest', 'races', 'risky-failover', 'long-outage', 'trial'],
+    COSTLY,
+  );
+  expect(order).toEqual(['trial', 'long-outage', 'risky-failover', 'races', 'rest']);
 });
 
 it('goes by the first start, since later ones share the machine', () => {

@@ -8,7 +8,7 @@ import type { Millis } from '../../model/time.ts';
 import { idleProcessorsDuring } from './machine-load.ts';
 
 /** The earlier ones have longer waits before them, or other runs wait for them. */
-const PURPOSES = ['risky-failover', 'trial', 'races', 'rest'] as const;
+const PURPOSES = ['trial', 'long-outage', 'risky-failover', 'races', 'rest'] as const;
 export type Purpose = (typeof PURPOSES)[number];
 
 /** Each run of such an application is worth keeping for as long as it works. */

@@ -23,7 +23,7 @@ export interface LiveSituation {
 }
 
 const FAULT_AT_EACH_QUERY = 'a fault hits each query';
-const RECOVERY = 'each failover is played';
+const RECOVERY = 'each instance must recover from a failover';
 const NOT_PLANNED: LiveSituation = { name: 'further situations', state: 'waiting', done: 0 };
 
 /**

@@ -73,6 +73,11 @@ export interface Director {
   readonly learns?: number | undefined;
   /** Gets the number of requests that the run is about to learn. */
   readonly onLearning?: ((requestCount: number) => void) | undefined;
+  /**
+   * Called if each request has worked, and the rest of the learning will mostly wait for the work that
+   * calls leave behind. Other runs can start meanwhile without distorting what is learned.
+   */
+  readonly onSlowLearning?: (() => void) | undefined;
   /** Another run is learning the calls, so this one only starts its instances. */
   readonly isSpare?: true | undefined;
 }
@@ -169,17 +174,17 @@ class Instances implements AsyncDisposable {
   async #learnRequests(step: string, index: number | undefined) {
     const bed = this.#bed;
     const caller = await this.start();
+    const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
+    const migration = migrationIn(sent.sort((one, other) => one.line - other.line));
+    if (migration) await bed.testbed.keepMigratedDatabase(bed.stores, migration);
     const deafRoleTraits = await learnDeafRoles(bed, { mayEnd: true });
     const restarted = bed.instances.filter((instance) => bed.lifeOf(instance) > 0);
     await Promise.all(restarted.map((instance) => caller.ready(instance)));
     const { recordings, director } = this.#shared;
     if (!recordings) director?.onLearning?.(appRequestsOf(bed.options).length);
-    const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
-    const migration = migrationIn(sent.sort((one, other) => one.line - other.line));
-    if (migration) await bed.testbed.keepMigratedDatabase(bed.stores, migration);
     const learned = await (recordings
       ? learnRecording(bed, caller, step, { recordings, onLearning: director?.onLearning })
-      : learnCalls(bed, caller, step, index));
+      : learnCalls(bed, caller, { step, index, onSlowLearning: director?.onSlowLearning }));
 
     return { learned, deaf: deafRoleTraits };
   }

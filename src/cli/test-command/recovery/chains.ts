@@ -137,8 +137,7 @@ export class Chains<Failover> {
     const { isLong, mostChains, hasTimeToSpare } = this.#options;
     const long = this.#waiting.find(isLong);
     const usual = this.#waiting.filter((next) => !isLong(next));
-    const mayBeEarly =
-      this.#startTime !== undefined && (!mayBeSlow(this.#startTime) || hasTimeToSpare());
+    const mayBeEarly = !mayBeSlow(this.#startTime) || hasTimeToSpare();
     if (long !== undefined && (usual.length === 0 || mayBeEarly)) return long;
     const withoutChain = usual.find((next) => this.#lacksChain(next));
     if (withoutChain !== undefined || this.#startTime === undefined) return withoutChain;

@@ -20,6 +20,7 @@ import {
   streamWorkload,
 } from '../../../workloads/data/stream/stream-workload.ts';
 import { retriesOf } from '../../run-flags.ts';
+import type { Purpose } from '../../scheduling/start-turns.ts';
 import type { TestContext } from '../test-context.ts';
 import type { FailoverChain } from './chains.ts';
 import { FalseInvariants } from './false-invariants.ts';
@@ -63,6 +64,11 @@ const whyInapplicable = (result: RunResult, hasFaultBegun: boolean): string | un
   if (hasFaultBegun && isUnfit(result)) return failure;
   if (!recovery?.isUnused) return undefined;
   return isInterruption(recovery.failover) || recovery.server ? recovery.text : undefined;
+};
+
+const purposeOf = ({ isLong, isRisky }: PlannedFailover): Purpose => {
+  if (isLong) return 'long-outage';
+  return isRisky ? 'risky-failover' : 'rest';
 };
 
 const removeFolder = ({ folder }: RunResult): void =>
@@ -254,9 +260,7 @@ export class FailoverPlayer implements AsyncDisposable {
     const { test, execution, signal, service } = this.#options;
     const { context, scheduler, startTurns } = test;
     using place = await scheduler.admit();
-    using turn = await startTurns.take(
-      chain?.planned.isRisky === false ? 'rest' : 'risky-failover',
-    );
+    using turn = await startTurns.take(chain ? purposeOf(chain.planned) : 'risky-failover');
     using slot = await context.pool.testbedStarts.take(true);
     const planned = take();
     if (!planned) return undefined;

@@ -93,8 +93,13 @@ export class RecoveryTest implements AsyncDisposable {
 
   /** Like `begin`, for a web service. It gets a stream of its requests. */
   beginStream(service: DataService, start: Start, recordings?: Recordings): void {
+    if (this.#runs) return;
     const client = recordings && this.#clientOf(recordings, start);
-    this.#service = { ...service, client };
+    const { context, startTurns } = this.#test;
+    // Each dead connection of a pool costs a request, so a slower pace could miss the user's limit.
+    const isGentle = startTurns.areCostly === true && context.flags.recoverWithin === undefined;
+    const hasWorkedBefore = start.startTime !== undefined;
+    this.#service = { ...service, client, isGentle, hasWorkedBefore };
     this.begin(streamWorkload(this.#service), service.on, start);
   }
 
@@ -212,7 +217,7 @@ export class RecoveryTest implements AsyncDisposable {
     // The further replicas make each start slower, and a quick application gets no chains.
     const failovers =
       this.#service && startTurns.areCostly !== false
-        ? planned.map((one) => (one.isLong ? one : { ...one, plan: readyForAll(one.plan, plans) }))
+        ? planned.map((one) => ({ ...one, plan: readyForAll(one.plan, plans) }))
         : planned;
     if (failovers.length === 0) return;
     await after;

@@ -28,6 +28,10 @@ export interface StreamControl {
 export interface StreamedService extends DataService {
   /** Undefined unless the requests come from a recorded client. */
   readonly client?: StreamedClient | undefined;
+  /** An earlier run has prepared and sent the same requests. */
+  readonly hasWorkedBefore?: boolean;
+  /** Its requests come at a slower pace. A control must have the pace of the run that it explains. */
+  readonly isGentle?: boolean;
 }
 
 export interface StreamOptions extends RefusalOptions {
@@ -81,7 +85,14 @@ const stageOf = (
 });
 
 const openStreamStage = (
-  { source, on, client, profile }: StreamedService,
+  {
+    source,
+    on,
+    client,
+    profile,
+    hasWorkedBefore = profile !== undefined,
+    isGentle,
+  }: StreamedService,
   context: WorkloadContext,
   { control, onReady, onDoubt, refusalTrial, onRefusal }: StreamOptions,
 ): Promise<Stage & AsyncDisposable> =>
@@ -91,7 +102,7 @@ const openStreamStage = (
         ...context,
         source,
         on,
-        hasWorkedBefore: profile !== undefined,
+        hasWorkedBefore,
         onWarning: client?.onWarning,
       }),
     );
@@ -103,7 +114,7 @@ const openStreamStage = (
     };
     const caller = open(await requestCaller(bed));
     await startInstances(bed, caller, onReady);
-    const stream = open(new RequestStream(bed, (line) => bed.write(line)));
+    const stream = open(new RequestStream(bed, (line) => bed.write(line), { isGentle }));
     const counter = new WorkCounter(bed, stream);
     // A recorded client also sends requests that the stream does not count.
     if (!client) await counter.watch();
