@@ -74,6 +74,9 @@ export const DATA_FAULT_NAMES = Object.keys(DATA_FAULTS) as DataFault[];
 export const isServerFault = (fault: string): boolean =>
   fault === 'restart' || fault === 'clock-jump' || fault === 'failover';
 
+export const replacesPrimary = (fault: string): boolean =>
+  fault === 'failover' || fault === 'lost-write';
+
 /** These faults end a call or a job early, and need no second call at the same time. */
 export const interruptsCall = (fault: string): boolean =>
   fault === 'kill' || fault === 'lost-reply' || fault === 'deploy';

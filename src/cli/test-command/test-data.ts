@@ -113,23 +113,14 @@ const trialsFindRepeatedWork = (learnedProfile: CallProfile): boolean =>
 
 /**
  * For a failover, the races only serve to find a lock of the application, and those of a large one
- * take half an hour. So without a sign of such a lock they get a minute, and no time at all if each
- * would need fresh servers. The lock of a queue on its job is no such sign.
+ * take half an hour. So without a sign of a lock that a failover could take away, they get a minute,
+ * and no time at all if each would need fresh servers.
  */
-const race = (
-  sweep: DataSweep,
-  learnedProfile: CallProfile,
-  { only }: RunFlags,
-  now: () => Millis,
-): Promise<void> => {
-  const profiles = profilesIn(learnedProfile);
-  const hasOwnLock = profiles.some(({ requests: places }) =>
-    places.some(({ role, isQueue }) => role === 'lock' && !isQueue),
-  );
-  if (hasOwnLock || !only?.every((id) => FAILOVER_SITUATIONS.includes(id))) return sweep.race();
-  const limit = profiles.some(({ restores }) => restores) ? RACES_BESIDE_FAILOVER : 0;
-  const end = now() + limit;
-  return sweep.raceUntil(() => now() >= end, RACES_ARE_SLOW);
+const race = (sweep: DataSweep, learnedProfile: CallProfile, { only }: RunFlags): Promise<void> => {
+  const isAboutFailover = only?.every((id) => FAILOVER_SITUATIONS.includes(id));
+  if (!isAboutFailover || sweep.mayLoseLockInFailover) return sweep.race();
+  const canRestore = profilesIn(learnedProfile).some(({ restores }) => restores);
+  return sweep.raceFor(canRestore ? RACES_BESIDE_FAILOVER : 0, RACES_ARE_SLOW);
 };
 
 /** A user who has asked about the failover should not wait for the races of a large application. */
@@ -141,7 +132,7 @@ const loseWritesAndRace = async (
 ): Promise<void> => {
   const playRaces = (): Promise<void> => {
     phases.begin('races');
-    return race(sweep, learnedProfile, flags, phases.now);
+    return race(sweep, learnedProfile, flags);
   };
   if (!flags.only?.includes('failover') || !sweep.planEarlyLostWrites()) return playRaces();
   phases.begin('lostWrites');

@@ -217,7 +217,11 @@ export class LostWriteTrial {
     const why =
       whyUntested(forgotten, aftermath) ??
       whyLossIsHidden(round, failover, forgotten, aftermath, this.#trial);
-    return { round, ...conclusion, whyUntested: why };
+    const marks = {
+      ...conclusion.marks,
+      ...(forgotten.writes.length === 0 && { hadNothingToForget: true as const }),
+    };
+    return { round, serial: conclusion.serial, marks, whyUntested: why };
   }
 
   /** Either follow-up is judged by what both usually do. */

@@ -1,5 +1,6 @@
 /** Tells the search how to play and confirm the trials of the data. */
 
+import { addAbortListener } from 'node:events';
 import type { CallProfile } from '../../../model/data.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import type { Occurrence } from '../../../model/occurrence.ts';
@@ -22,6 +23,7 @@ import type { SerialChecks } from '../serial/serial-checks.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { Confirmation } from './confirmation.ts';
 import { countsAfterFailover } from './failover-series.ts';
+import type { LiveRun, PlayedTrial } from './live-run.ts';
 import type { LiveRuns } from './live-runs.ts';
 import { type DataSuspicion, type Failure, PlayedBatch } from './played-batch.ts';
 import { Prover, type ProverOptions } from './prover.ts';
@@ -40,8 +42,8 @@ export interface DataSearchOptions extends Omit<ProverOptions, 'racesOf' | 'reco
 /** What the search needs of the sweep's pairs. */
 interface SweptPairs {
   readonly racesOf: (dataCase: DataCase) => PairRaces;
-  /** The time for the races is up, so that none may begin. */
-  readonly areRacesOver: () => boolean;
+  /** Aborts when the time for the races is up. */
+  readonly endOfRaces: AbortSignal;
   /** Takes a profile with further pairs, and returns the trials that are to be queued for them. */
   readonly extend: (profile: CallProfile) => DataCase[];
   /** Frees the memory of this trial's pair, if all its races have their answers. */
@@ -126,7 +128,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   #withItsNeeds(dataCase: DataCase): DataCase {
-    if (this.#refusedTrials.has(dataCase.name)) return { ...dataCase, isCold: true };
+    if (this.#refusedTrials.has(dataCase.name)) return { ...alone(dataCase), isCold: true };
     return this.#troubledTrials.has(dataCase.name) ? alone(dataCase) : dataCase;
   }
 
@@ -134,9 +136,25 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   #trialAfter(dataCase: DataCase): DataCase | undefined {
     const { fault, at } = dataCase.trial.data;
     if (fault !== 'race') return rivalHoldsAfter(dataCase, this.outcomes.get(dataCase.name))[0];
-    return at?.isFirstOnly || this.#pairs.areRacesOver()
+    return at?.isFirstOnly || this.#pairs.endOfRaces.aborted
       ? undefined
       : this.#pairs.racesOf(dataCase).next;
+  }
+
+  #isLateRace({ trial }: DataCase): boolean {
+    return trial.data.fault === 'race' && this.#pairs.endOfRaces.aborted;
+  }
+
+  /**
+   * The first race of a pair includes its serial orders, which take minutes if each request leaves
+   * slow work behind. So a race that is under way ends with the time for the races too.
+   * @returns undefined if it has ended in that way
+   */
+  async #playInTime(run: LiveRun, dataCase: DataCase): Promise<PlayedTrial | undefined> {
+    if (dataCase.trial.data.fault !== 'race') return run.play(dataCase);
+    using _ = addAbortListener(this.#pairs.endOfRaces, () => run.abandon());
+    const outcome = await run.play(dataCase);
+    return this.#isLateRace(dataCase) ? undefined : outcome;
   }
 
   /**
@@ -152,7 +170,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       if (!dataCase) return true;
       onStep?.(dataCase.name);
       const isLater = run.hasFailedOver;
-      const outcome = await run.play(dataCase);
+      const outcome = await this.#playInTime(run, dataCase);
+      if (!outcome) return false;
       if (isLater && !countsAfterFailover(outcome, this.outcomes.values())) {
         this.#troubledTrials.add(dataCase.name);
         batch.troubledTrial = dataCase;
@@ -166,12 +185,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       return goesOn && playFrom(this.#trialAfter(dataCase));
     };
     for (const dataCase of cases) {
-      if (
-        dataCase !== cases[0] &&
-        dataCase.trial.data.fault === 'race' &&
-        this.#pairs.areRacesOver()
-      )
-        break;
+      if (this.#isLateRace(dataCase)) break;
       if (dataCase !== cases[0] && !run.canPlay(this.#withItsNeeds(dataCase))) break;
       // Another run may have taken the trial meanwhile.
       if ((await isWanted?.(dataCase.name, '')) === false) continue;
@@ -183,6 +197,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       if (!(await playFrom(dataCase))) break;
       this.#pairs.retire(dataCase);
     }
+    // No other kind of trial can use this run, and its instances would only take the processor.
+    if (cases[0]?.trial.data.fault === LOST_WRITE) await run.close();
     return batch;
   }
 

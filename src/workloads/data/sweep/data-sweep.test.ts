@@ -16,6 +16,7 @@ import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { DataSweep, type DataSweepOptions } from './data-sweep.ts';
 import {
   breaking,
+  ENDLESS,
   FakeRuns,
   HOLDS,
   KEPT_OUT,
@@ -117,17 +118,24 @@ it('takes equal values for chance, unless every repeat has them', async () => {
 });
 
 describe('races with a time limit', () => {
-  const race = (isOver: boolean) => (sweep: DataSweep) => sweep.raceUntil(() => isOver, 'too slow');
+  const race = (limit: number) => (sweep: DataSweep) => sweep.raceFor(limit, 'too slow');
 
   it('are left out, and not unfinished, once that has passed', async () => {
-    const { facts, trialsOf } = await sweepWith(racy, { only: ['failover'] }, race(true));
+    const { facts, trialsOf } = await sweepWith(racy, { only: ['failover'] }, race(0));
     expect(trialsOf('race')).toEqual([]);
     expect(facts.faults['race']).toMatchObject({ held: 0, skipped: 'too slow' });
     expect(verdictOf(facts).objections).not.toContain('Not finished');
   });
 
+  it('give up a race that is under way then', async () => {
+    const { facts, trialsOf } = await sweepWith(() => ENDLESS, { only: ['failover'] }, race(50));
+    expect(trialsOf('race')).toHaveLength(1);
+    expect(facts.faults['race']).toMatchObject({ held: 0, skipped: 'too slow' });
+    expect(facts.doubt).toBeUndefined();
+  });
+
   it('find a race before it', async () => {
-    const { finds } = await sweepWith(racy, { only: ['failover'] }, race(false));
+    const { finds } = await sweepWith(racy, { only: ['failover'] }, race(60_000));
     expect(finds).toEqual([SUSPECT]);
   });
 });
@@ -852,5 +860,34 @@ describe('the lost locks of an application whose start is costly', () => {
     const { played } = await sweepWith(() => HOLDS, { ...COSTLY, profile });
     const patiences = played.flatMap(({ trial }) => trial.patience ?? []);
     expect(patiences).toEqual([1_500, 1_500, 1_500]);
+  });
+});
+
+describe('the lost writes of an application whose start is costly', () => {
+  const enqueue = place('command', { node: 'redis-1', touches: ['jobs'], isQueue: true });
+  const result = place('command', { node: 'redis-1', touches: ['done'], worker: 'worker' });
+  const COSTLY = {
+    service: serviceOn('managed', 'postgresql'),
+    profile: profileOf([enqueue, result], { isAsync: true, identity: 'job' }),
+    only: ['failover'],
+    areStartsCostly: true,
+  };
+  const LATER = 'lost-write-plain-after-its-job';
+  const runsOf = async (play: Play, options: Partial<DataSweepOptions> = {}) => {
+    const { played } = await sweepWith(play, { ...COSTLY, ...options });
+    const runs = played.filter(({ trial }) => trial.fault === 'lost-write').map(({ run }) => run);
+    return runs.map((run) => run - (runs[0] ?? 0));
+  };
+
+  it('share a run, which no other trial has used', async () => {
+    expect(await runsOf(() => HOLDS)).toEqual([0, 0, 0]);
+    expect(await runsOf(() => HOLDS, { areStartsCostly: false })).toEqual([0, 1, 2]);
+  });
+
+  it.each([
+    ['has failed', breaking('data:lost-write')],
+    ['has stored nothing on Redis', { ...HOLDS, hadNothingToForget: true } as TrialOutcome],
+  ])('are played again on fresh servers if a later one %s', async (_, outcome) => {
+    expect(new Set(await runsOf(withOutcomes(LATER, outcome))).size).toBe(3);
   });
 });

@@ -18,6 +18,7 @@ import {
 } from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
 import { LOST_WRITE, NO_LOCK_TO_BLAME } from '../../../model/lost-writes.ts';
+import type { PlannedWork } from '../../../model/planned-work.ts';
 import { isChosen, type QuestionId } from '../../../model/question.ts';
 import { isRechecked, type Recheck } from '../../../model/recheck.ts';
 import { sum } from '../../../model/sum.ts';
@@ -27,8 +28,9 @@ import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
 import { withProfile } from '../data-service.ts';
 import { serversThatMayLag } from '../lost-writes/plan-lost-writes.ts';
+import { mayLoseLockInFailover } from '../plan/fault-specs.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
-import { type DataCase, isPairSearch, PAIR_SEARCH } from '../plan/plan-data.ts';
+import { type DataCase, isPairSearch, PAIR_SEARCH, topologyOfCases } from '../plan/plan-data.ts';
 import {
   type FaultPlan,
   hasTrials,
@@ -64,7 +66,7 @@ export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentProfil
   readonly only?: readonly string[] | undefined;
   /** The user has asked for a standby of PostgreSQL or MySQL that lags. */
   readonly mayStandbyLag?: boolean | undefined;
-  /** The trials that lose a lock in a failover then share their runs, where they can. */
+  /** The trials that lose a lock or a write in a failover then share their runs, where they can. */
   readonly areStartsCostly?: boolean | undefined;
   readonly onInternalError: OnInternalError;
 }
@@ -90,7 +92,8 @@ export class DataSweep {
   #hasMoreTrials = true;
   #areDeploysPlanned = false;
   #areRacesCutShort = false;
-  #areRacesOver = (): boolean => false;
+  #timedRaces: PlannedWork | undefined;
+  readonly #endOfRaces = new AbortController();
 
   constructor(options: DataSweepOptions) {
     const { service, profile, runs, signal, ignored, shard, onInternalError } = options;
@@ -99,7 +102,7 @@ export class DataSweep {
       { ...options, currentProfile: () => this.#options.profile },
       {
         racesOf: (dataCase) => this.#pairOf(dataCase).races,
-        areRacesOver: () => this.#areRacesOver(),
+        endOfRaces: this.#endOfRaces.signal,
         extend: (extended) => this.#extend(extended),
         retire: (dataCase) => this.#retire(this.#pairOf(dataCase)),
       },
@@ -182,6 +185,7 @@ export class DataSweep {
       search: this.#search,
       outcomes: this.#rules.outcomes,
       areDeploysPlanned: this.#areDeploysPlanned,
+      timedRaces: this.#timedRaces,
       timeOf: this.#timeOf,
     });
   }
@@ -210,6 +214,15 @@ export class DataSweep {
       this.#selfPairs.some(
         (pair) => pair.showsLease || (hasJobs && pair.safePlaces().some(isKeptOut)),
       )
+    );
+  }
+
+  /** It is known before the races. */
+  get mayLoseLockInFailover(): boolean {
+    const { profile, service } = this.#options;
+    const fewestServers = topologyOfCases([], service);
+    return profilesIn(profile).some((ofRequest) =>
+      mayLoseLockInFailover({ service, fewestServers, profile: ofRequest }),
     );
   }
 
@@ -250,13 +263,16 @@ export class DataSweep {
   }
 
   /**
-   * Like `race`, for a test that can do without the races. None begins once `isOver`, and the pairs
-   * that are unfinished then count as left out, for this reason.
+   * Like `race`, for a test that can do without the races. They end after `limit`, and the pairs that
+   * are unfinished then count as left out, for this reason.
    */
-  async raceUntil(isOver: () => boolean, reason: string): Promise<void> {
-    this.#areRacesOver = isOver;
-    await this.race();
-    if (!this.#areRacesOver() || this.#options.signal.aborted) return;
+  async raceFor(limit: Millis, reason: string): Promise<void> {
+    const timer = setTimeout(() => this.#endOfRaces.abort(), limit);
+    if (limit === 0) this.#endOfRaces.abort();
+    this.#timedRaces = { usual: limit, state: 'running' };
+    await this.race().finally(() => clearTimeout(timer));
+    this.#timedRaces = { usual: limit, state: 'done' };
+    if (!this.#endOfRaces.signal.aborted || this.#options.signal.aborted) return;
     for (const { tally } of this.#pairs.filter(({ isRaced }) => !isRaced)) {
       tally.setPlan('race', { cases: [], skipped: reason });
       this.#areRacesCutShort = true;
@@ -311,7 +327,7 @@ export class DataSweep {
     const isSticky = profilesIn(this.#options.profile).some(({ recorded }) => recorded?.isSticky);
     return this.#tryAll(races, {
       mostRuns: isSticky ? 1 : mostRunsFor('races'),
-      isOver: () => this.#areRacesOver(),
+      isOver: () => this.#endOfRaces.signal.aborted,
       timeOf: (race) => {
         const ofPairs = isPairSearch(race) ? this.timeOfLaterPairs : this.#pairTimes.get(race);
         // The serial orders and the repeats of a pair take about as long again as its races.
@@ -495,10 +511,12 @@ export class DataSweep {
     const cases = faults
       .flatMap((fault) => this.#casesOf(fault))
       .map((dataCase) => (areStartsCostly ? inFailoverSeries(dataCase, service) : dataCase));
+    // A request has only three such trials, of which usually one waits for long.
+    const mostRuns = faults.includes(LOST_WRITE) ? 1 : mostRunsFor('faults');
     const onProgress = (progress: { readonly waiting: number }): void => {
       this.#hasMoreTrials = progress.waiting > 0 || !isLast;
     };
-    await this.#tryAll(cases, { onProgress, mostRuns: mostRunsFor('faults') });
+    await this.#tryAll(cases, { onProgress, mostRuns });
   }
 
   readonly #timeOf = ({ trial }: DataCase): Millis => {

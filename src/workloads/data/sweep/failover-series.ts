@@ -1,31 +1,40 @@
 /**
- * Lets the trials that lose a lock in a failover share their runs, since a costly start for each of
- * them would take longer than the rest of the test. Between two of them, server-repair.ts gives the
- * new primary a replica again.
+ * Lets the trials that lose a lock or a write in a failover share their runs, since a costly start
+ * for each of them would take longer than the rest of the test. Between two of them, server-repair.ts
+ * gives the new primary a replica again.
  */
 
+import { replacesPrimary } from '../../../model/data.ts';
+import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { isReplicaSet } from '../../../testbed/stores-servers.ts';
 import type { DataService } from '../data-service.ts';
+import { pairNameOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
 export const inFailoverSeries = (dataCase: DataCase, { on }: DataService): DataCase => {
   const { isAlone: _, ...shared } = dataCase;
   const { isCold, failing, trial } = dataCase;
+  const { fault, pair, laggingReplica } = trial.data;
   // The preference of the sentinels for a lagging replica holds for one failover only.
   const canShare =
-    trial.data.fault === 'failover' &&
+    replacesPrimary(fault) &&
     !isCold &&
-    trial.data.laggingReplica === undefined &&
+    laggingReplica === undefined &&
     isReplicaSet(failing?.failingTopology ?? on);
-  return canShare ? { ...shared, series: `failover of ${failing?.server ?? on}` } : dataCase;
+  // The first trial `lost-write` of a request takes the samples for all others, and other runs use
+  // those too. So it needs instances that no failover can have harmed.
+  const subject = fault === LOST_WRITE ? ` in ${pairNameOf(pair)}` : '';
+  const series = `${fault} of ${failing?.server ?? on}${subject}`;
+  return canShare ? { ...shared, series } : dataCase;
 };
 
 const warningIdsOf = (outcome: TrialOutcome): string[] =>
   outcome.result === 'holds' ? (outcome.warnings ?? []).map(({ id }) => id) : [];
 
 /**
- * A failure or a new warning may be the doing of an earlier failover in the same run. Such a trial is
+ * A failure or a new warning may be the doing of an earlier failover in the same run. So may a
+ * request that writes nothing to Redis, as when a circuit breaker is still open. Such a trial is
  * played again on fresh servers.
  * @param counted the outcomes that count so far
  */
@@ -36,6 +45,8 @@ export const countsAfterFailover = (
   if (outcome.result !== 'holds') return outcome.result === 'absent';
   const known = [...counted].flatMap(warningIdsOf);
   return (
-    !outcome.serial?.unjudged.length && warningIdsOf(outcome).every((id) => known.includes(id))
+    !outcome.hadNothingToForget &&
+    !outcome.serial?.unjudged.length &&
+    warningIdsOf(outcome).every((id) => known.includes(id))
   );
 };

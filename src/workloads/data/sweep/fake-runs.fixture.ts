@@ -4,12 +4,18 @@
  * were up at once.
  */
 
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import type { CallProfile, DataTrial, RaceLine } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  type DataTrial,
+  type RaceLine,
+  replacesPrimary,
+} from '../../../model/data.ts';
 import { result } from '../../../report/result.fixture.ts';
 import type { ExcerptSubject } from '../../../run/conductor/run-excerpt.ts';
 import type { DataCase } from '../plan/plan-data.ts';
@@ -32,6 +38,9 @@ export const RUN_FAILS: TrialOutcome = {
   why: 'redis-1 did not start',
   spoilsRun: true,
 };
+
+/** A trial with this outcome goes on until its run is abandoned. */
+export const ENDLESS: TrialOutcome = { ...RUN_FAILS };
 
 export const breaking = (bug: string | undefined): TrialOutcome => ({
   result: 'broken',
@@ -87,6 +96,7 @@ export class FakeRuns {
       });
       return ended;
     };
+    const abandoned = new AbortController();
     let hasFailedOver = false;
     const isReusable = (): boolean => !ended && !first?.isAlone;
     return {
@@ -101,11 +111,12 @@ export class FakeRuns {
       },
       play: async ({ name, trial: { data } }) => {
         if (ended) throw new Error(`${name} is played on a run that has ended`);
-        hasFailedOver ||= data.fault === 'failover';
+        hasFailedOver ||= replacesPrimary(data.fault);
         this.played.push({ run: number, name, trial: data });
         const tries = this.played.filter((one) => one.run === number && one.name === name).length;
         await this.#delay();
         const outcome = this.#play(data, name);
+        if (outcome === ENDLESS) await once(abandoned.signal, 'abort');
         if ('spoilsRun' in outcome) await close();
         return { ...outcome, step: tries === 1 ? name : `${name}-try${tries}` };
       },
@@ -113,6 +124,7 @@ export class FakeRuns {
       adopt: (profile) => void this.adopted.set(number, profile),
       findPairs: (isAwaited) => this.findPairs(isAwaited),
       failQuery: async () => undefined,
+      abandon: () => abandoned.abort(),
       close,
       discard: close,
     };

@@ -9,8 +9,8 @@
 
 import { askedBy } from '../../../model/asked-by.ts';
 import { MOST_PROXY_BYTES_OF_DATA } from '../../../model/conversation.ts';
-import { CALLS_IN_TURN, type CallProfile } from '../../../model/data.ts';
-import { BlindProxyError } from '../../../model/errors.ts';
+import { CALLS_IN_TURN, type CallProfile, replacesPrimary } from '../../../model/data.ts';
+import { BlindProxyError, TooLateError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { RunHandle } from '../../../run/conductor/execute.ts';
@@ -68,6 +68,7 @@ export class LiveRun {
   /** The size of the history when the latest trial began. */
   #bytesBeforeTrial = 0;
   #hasFailedOver = false;
+  readonly #abandoned = new AbortController();
 
   private constructor(runner: StoryRunner, service: DataService, options: LiveRunOptions) {
     this.#runner = runner;
@@ -122,7 +123,7 @@ export class LiveRun {
       }),
       topology: topologyOfCases(dataCase ? [dataCase] : [], this.#service),
       seed,
-      signal,
+      signal: AbortSignal.any([signal, this.#abandoned.signal]),
       onDoing,
       mayBePartial: true,
       onBegin: (handle) => {
@@ -184,7 +185,7 @@ export class LiveRun {
 
   /** A trial that spoils the run ends it. */
   async play(dataCase: DataCase): Promise<PlayedTrial> {
-    this.#hasFailedOver ||= dataCase.trial.data.fault === 'failover';
+    this.#hasFailedOver ||= replacesPrimary(dataCase.trial.data.fault);
     const played = await this.#playOnce(dataCase);
     // Data may age at any moment, and an experiment on a cause gets no further try from the search.
     return 'hasAged' in played ? this.#playOnce(dataCase) : played;
@@ -270,6 +271,11 @@ export class LiveRun {
   close(): Promise<RunResult | undefined> {
     this.#end?.();
     return this.#ended;
+  }
+
+  /** Ends the run in the middle of its trial, whose outcome then means nothing. */
+  abandon(): void {
+    this.#abandoned.abort(new TooLateError('the test has given up its trial'));
   }
 
   /** Ends the run, and lets its folder outlive the test. */

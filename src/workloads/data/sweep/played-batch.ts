@@ -1,5 +1,6 @@
 /** What a batch of trials leaves behind, with the runs on which its failures can be repeated. */
 
+import { replacesPrimary } from '../../../model/data.ts';
 import type { Suspicion } from '../../../search/search.ts';
 import { alone, type DataCase } from '../plan/plan-data.ts';
 import type { LiveRun, PlayedTrial } from './live-run.ts';
@@ -44,7 +45,7 @@ export class PlayedBatch {
   async runFor(dataCase: DataCase): Promise<LiveRun> {
     const latest = this.runs.at(-1) as LiveRun;
     // An earlier failover must have no part in the repeat or the control of another.
-    const wanted = dataCase.trial.data.fault === 'failover' ? alone(dataCase) : dataCase;
+    const wanted = replacesPrimary(dataCase.trial.data.fault) ? alone(dataCase) : dataCase;
     if (latest.canPlay(wanted)) return latest;
     await latest.close();
     const run = await this.#takeRun(wanted);

@@ -17,6 +17,8 @@ export interface FailoverMarks {
   /** One of them is about confirmed work that was not done after this time. */
   readonly lateAfter?: Millis;
   readonly forgottenKeys?: ForgottenKeys;
+  /** The request has stored nothing on the server whose replica lagged. */
+  readonly hadNothingToForget?: true;
 }
 
 export type TrialOutcome = {

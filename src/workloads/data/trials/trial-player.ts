@@ -17,6 +17,7 @@ import {
   followUpOf,
   profilesOfTrial,
   type RaceLine,
+  replacesPrimary,
   SERIAL_CHECK,
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
@@ -102,8 +103,6 @@ const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
   const why = `the request sent no ${at?.followedBy ?? at?.shape}`;
   return { result: mayBeMissing ? 'absent' : 'open', why };
 };
-
-const replacesPrimary = (fault: string): boolean => fault === LOST_WRITE || fault === 'failover';
 
 const whyUntestedIn = ({ round, whyUntested }: EndedRound): string | undefined => {
   if (round.hasCaughtBackground) return 'the test held back a request of background work';
