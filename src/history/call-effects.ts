@@ -6,6 +6,7 @@
 
 import { sessionOf } from '../model/conversation.ts';
 import { coversKey } from '../model/data-names.ts';
+import { grouped } from '../model/grouped.ts';
 import type { Nanos } from '../model/time.ts';
 import { WORK_NODE } from '../model/work-route.ts';
 import { type CallLock, deletesKeys, hasSucceeded, locksIn, useOf } from './call-queries.ts';
@@ -139,15 +140,18 @@ export const hasTakenEffect = (write: Exchange): boolean =>
  * @param unanswered a query whose reply the test has dropped after the server had carried it out
  */
 export const lastingWrites = (queries: readonly Exchange[], unanswered?: Exchange): Exchange[] => {
-  const lockQueries = lockQueriesIn(queries);
+  const lockQueries = new Set(lockQueriesIn(queries));
+  const commitsBySegment = grouped(
+    queries.filter(({ commits }) => commits),
+    ({ segment }) => segment,
+  );
   // PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK, and not with an error.
   const hasWorked = (query: Exchange): boolean =>
     query === unanswered || (hasTakenEffect(query) && query.reply?.text !== 'ROLLBACK');
   return queries.filter((query) => {
     const onlyWaits = query.traits.verb === 'WAIT';
-    if (!mayWrite(query) || onlyWaits || !hasWorked(query) || lockQueries.includes(query))
-      return false;
-    const commit = commitAfter(query, queries);
+    if (!mayWrite(query) || onlyWaits || !hasWorked(query) || lockQueries.has(query)) return false;
+    const commit = commitAfter(query, commitsBySegment.get(query.segment) ?? []);
     return commit ? hasWorked(commit) : !query.reply?.deferred;
   });
 };

@@ -126,6 +126,9 @@ const passesJobOn = (script: Exchange, later: readonly Exchange[]): boolean => {
   );
 };
 
+const createdByScript = (query: Exchange): Change | undefined =>
+  useOf(query) === 'unknown' ? query.changes.find(({ what }) => what === 'created') : undefined;
+
 /** The lock that this query takes, as a list of one. Empty if the query takes none. */
 const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   const { traits, changes, keys } = acquire;
@@ -137,15 +140,11 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
     return [{ acquire, release, key: undefined, lease: undefined }];
   }
   // In Redis, a lock is a key that SET NX or a script has created.
-  const createdByScript =
-    useOf(acquire) === 'unknown' ? changes.find(({ what }) => what === 'created') : undefined;
-  const key = lockKind === 'key' ? keys?.[0] : createdByScript?.key;
+  const key = lockKind === 'key' ? keys?.[0] : createdByScript(acquire)?.key;
+  if (key === undefined) return [];
   const lastWrite = later.findLast(
     (query) =>
-      serverOf(query) === serverOf(acquire) &&
-      key !== undefined &&
-      namesKey(query, key) &&
-      useOf(query) !== 'read',
+      namesKey(query, key) && serverOf(query) === serverOf(acquire) && useOf(query) !== 'read',
   );
   const lease = changes.findLast((change) => change.key === key && change.ttl !== undefined)?.ttl;
   // The key is a lock only if the call releases it, and otherwise it is a marker or data. So the
@@ -162,12 +161,15 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   return isJob ? [] : [{ acquire, release: lastWrite, key, lease }];
 };
 
+/** A call may last for a minute, with thousands of writes, so the others must cost no search. */
+const mayLock = (query: Exchange): boolean =>
+  query.traits.takesLock !== undefined || createdByScript(query) !== undefined;
+
 /** @param queries the queries of one instance, in order */
 export const locksIn = (queries: readonly Exchange[]): CallLock[] =>
-  queries.flatMap((query, index) => {
-    const mayLock = query.traits.takesLock !== undefined || query.changes.length > 0;
-    return mayLock ? lockAt(query, queries.slice(index + 1)) : [];
-  });
+  queries.flatMap((query, index) =>
+    mayLock(query) ? lockAt(query, queries.slice(index + 1)) : [],
+  );
 
 export const isUnderLock = ({ line }: Exchange, { acquire, release }: CallLock): boolean =>
   acquire.line < line && line < (release?.line ?? Number.POSITIVE_INFINITY);

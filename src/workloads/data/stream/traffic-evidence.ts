@@ -8,11 +8,17 @@ import type { QueryTraits } from '../../../model/query-traits.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import type { ShortfallEvidence } from './shortfall.ts';
 
-/** The queries of these instances that have written to a table. */
-export const tableWritesOf = (bed: DataBed, instances: readonly string[]): QueryTraits[] =>
-  instances
-    .flatMap((instance) => bed.sentBy(instance, 0))
-    .flatMap(({ traits }) => (traits.writes?.length ? traits : []));
+/** One query of each shape with which these instances have written to a table. */
+export const tableWritesOf = (bed: DataBed, instances: readonly string[]): QueryTraits[] => {
+  // Each look at the data asks for this, and a stream sends a hundred thousand queries.
+  const byShape = new Map<string, QueryTraits>();
+  for (const instance of instances) {
+    for (const { shape, traits } of bed.sentBy(instance, 0)) {
+      if (traits.writes?.length) byShape.set(`${shape} ${traits.sets}`, traits);
+    }
+  }
+  return [...byShape.values()];
+};
 
 export const trafficEvidenceOf = (
   bed: DataBed,

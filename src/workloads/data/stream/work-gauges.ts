@@ -38,7 +38,8 @@ const isIgnored = (gauge: Gauge, ignored: readonly string[]): boolean => {
  * work was done, such as whether a price came from the cache.
  */
 const isFixedAtInsert = ({ table = '', column = '' }: Gauge, { writes }: WorkEvidence): boolean => {
-  const onTable = writes.filter((write) => write.writes?.includes(plainName(table)));
+  const name = plainName(table);
+  const onTable = writes.filter((write) => write.writes?.includes(name));
   const mayChangeColumn = ({ verb, sets, updatesOnConflict }: QueryTraits): boolean =>
     (verb !== 'INSERT' || updatesOnConflict === true) &&
     verb !== 'DELETE' &&
