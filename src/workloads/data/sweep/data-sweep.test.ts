@@ -134,6 +134,12 @@ describe('races with a time limit', () => {
     expect(facts.doubt).toBeUndefined();
   });
 
+  it('still name a lock that the queries show', async () => {
+    const profile = profileOf(['lock', 'command'], { locks: true });
+    const { facts } = await sweepWith(racy, { only: ['failover'], profile }, race(0));
+    expect(facts.showsNoLock).toBeUndefined();
+  });
+
   it('find a race before it', async () => {
     const { finds } = await sweepWith(racy, { only: ['failover'] }, race(60_000));
     expect(finds).toEqual([SUSPECT]);

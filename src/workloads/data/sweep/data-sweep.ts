@@ -71,6 +71,10 @@ export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentProfil
   readonly onInternalError: OnInternalError;
 }
 
+/** The lock of a queue on its job does not count. */
+const takesOwnLock = ({ locks, requests: places }: CallProfile): boolean =>
+  locks === true && places.some(({ role, isQueue }) => role === 'lock' && !isQueue);
+
 export class DataSweep {
   #options: DataSweepOptions;
   readonly #rules: DataSearchRules;
@@ -172,8 +176,7 @@ export class DataSweep {
       rules: this.#rules,
       takeovers: [...this.#takeovers.values()],
       doubt: this.#latestDoubt,
-      // The races are cut short only if the application has no lock but that of its queue.
-      showsLock: this.showsLock && !this.#areRacesCutShort,
+      showsLock: this.#areRacesCutShort ? profilesIn(profile).some(takesOwnLock) : this.showsLock,
       hasBaseline: acceptance !== undefined,
     });
   }
