@@ -18,6 +18,7 @@ interface Application {
   readonly kinds?: readonly string[];
   /** A stuck instance cannot be made to work again. */
   readonly isIncurable?: boolean;
+  readonly isCureWorthwhile?: boolean;
   readonly stuckIn?: readonly string[];
   /** These fail only after another failover. */
   readonly failsLater?: readonly string[];
@@ -36,7 +37,7 @@ const played = async (application: Application) => {
   const playLaps = async (chain: FailoverChain<string>, first: string, laps: string[]) => {
     for (let kind: string | undefined = first; kind !== undefined; kind = chain.next()) {
       await sleep(USUAL_LAP);
-      if (laps.push(kind) > 1 && failsLater.includes(kind)) return chains.playAlone(kind);
+      if (laps.push(kind) > 1 && failsLater.includes(kind)) return chains.repeatAlone(kind);
       if (!stuckIn.includes(kind)) continue;
       chain.onHeldUp();
       await sleep(90_000);
@@ -49,6 +50,7 @@ const played = async (application: Application) => {
     isRisky,
     serverOf,
     mostChains: 3,
+    isCureWorthwhile: application.isCureWorthwhile ?? true,
     canFollow: () => canFollow,
     isUntried: !application.hasFirstRun,
     hasTimeToSpare: () => application.hasTimeToSpare ?? false,
@@ -107,9 +109,12 @@ it.each([
   expect(firstOfEachServer.sort()).toEqual(OF_TWO_SERVERS.filter(isRisky).sort());
 });
 
-it('replaces a chain whose stuck instances cannot be cured', async () => {
+it.each([
+  ['cannot be cured', { isIncurable: true }],
+  ['are not worth a cure', { isCureWorthwhile: false }],
+])('replaces a chain whose stuck instances %s', async (_, cure) => {
   const stuckIn = ['demoted', 'frozen', 'silent'];
-  const application = { start: 30_000, kinds: OF_TWO_SERVERS, stuckIn, isIncurable: true };
+  const application = { start: 30_000, kinds: OF_TWO_SERVERS, stuckIn, ...cure };
   const { starts } = await played(application);
   expect(starts.slice(0, 3)).toEqual(stuckIn.map((kind) => [kind]));
   expect(starts.flat().sort()).toEqual(OF_TWO_SERVERS.toSorted());
@@ -119,6 +124,14 @@ it('plays a failover on fresh processes if it has failed after another', async (
   const { starts } = await played({ start: 60_000, failsLater: ['twice'] });
   expect(starts.filter(([first]) => first === 'twice')).toHaveLength(1);
   expect(starts.flat().sort()).toEqual([...KINDS, 'twice'].sort());
+});
+
+it('puts no further kind of that server into a chain then', async () => {
+  const failsLater = ['slow', 'twice', 'killed', 'planned'];
+  const { starts } = await played({ start: 60_000, failsLater });
+  expect(starts.filter((laps) => laps.length > 1).length).toBeLessThanOrEqual(2);
+  expect(starts.map(([first]) => first).sort()).toEqual(KINDS.toSorted());
+  expect(starts.flat().length).toBeLessThanOrEqual(KINDS.length + 2);
 });
 
 it('starts a program that does not work only once', async () => {

@@ -24,6 +24,11 @@ export interface ChainsOptions<Failover> {
   readonly serverOf: (failover: Failover) => string | undefined;
   /** More chains than this go on side by side only for failovers that no other chain can play. */
   readonly mostChains: number;
+  /**
+   * Whether a chain goes on after an instance has been stuck. A cure takes half a minute or more, which
+   * only a slow start is worth.
+   */
+  readonly isCureWorthwhile: boolean;
   /** It waits for minutes, so it gets a start of its own. Those come last in `failovers`. */
   readonly isLong: (failover: Failover) => boolean;
   /** Whether it may be played on the processes that have been through these. */
@@ -101,11 +106,23 @@ export class Chains<Failover> {
     return this.#isUntried;
   }
 
-  /** Plays it once more, on fresh processes. */
+  /** Plays it on fresh processes. */
   playAlone(failover: Failover): void {
     this.#onlyFirst.add(failover);
     this.#waiting.unshift(failover);
     this.#startChains();
+  }
+
+  /**
+   * Call it for a later lap whose result does not count. The kinds that still wait for its server would
+   * probably have to be repeated too, one after the other. So they get fresh processes at once.
+   */
+  repeatAlone(failover: Failover): void {
+    const { serverOf } = this.#options;
+    for (const other of this.#waiting) {
+      if (serverOf(other) === serverOf(failover)) this.#onlyFirst.add(other);
+    }
+    this.playAlone(failover);
   }
 
   #canFollow(played: readonly Failover[], next: Failover): boolean {
@@ -162,8 +179,9 @@ export class Chains<Failover> {
   }
 
   /** A chain may wait for its place or its turn while one that runs could play its failover. */
-  #listWithNext({ played }: ChainState<Failover>): Failover[] | undefined {
-    const queued = [...this.#chains].filter(({ state }) => state === 'queued');
+  #listWithNext({ played, state }: ChainState<Failover>): Failover[] | undefined {
+    if (state === 'held-up' && !this.#options.isCureWorthwhile) return undefined;
+    const queued = [...this.#chains].filter((other) => other.state === 'queued');
     return [this.#waiting, ...queued.map((other) => other.played)].find((list) =>
       list.some((next) => this.#canFollow(played, next)),
     );

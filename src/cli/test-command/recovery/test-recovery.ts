@@ -232,13 +232,15 @@ export class RecoveryTest implements AsyncDisposable {
       execution,
       service: this.#service,
       failoverCount: failovers.length,
-      playAlone: (failover) => chains.playAlone(failover),
+      playAlone: (failover) => chains.repeatAlone(failover),
       signal: this.#signal,
     });
     this.#player = player;
     const mayPostpone = keepsPlaceWhileWaiting(flags) && !failovers[0]?.isOptional;
     const postponed = failovers.filter(({ isOptional }) => isOptional && mayPostpone);
-    const mostChains = this.#mostChainsAfter(startTime);
+    const isSlow = mayBeSlow(startTime && context.pool.setupDump.laterStartAfter(startTime));
+    const slowChains = MOST_SLOW_STARTS - (startTime === undefined ? 0 : 1);
+    const mostChains = isSlow ? slowChains : MOST_CHAINS;
     if (startTime !== undefined) {
       const runCount = Math.min(failovers.length, startTurns.areCostly ? mostChains : Infinity);
       this.#forecast({ took: startTime, runCount, isOfFirstRun: true }, failovers);
@@ -249,6 +251,7 @@ export class RecoveryTest implements AsyncDisposable {
       isRisky: ({ isRisky }) => isRisky,
       serverOf: ({ server }) => server,
       mostChains,
+      isCureWorthwhile: isSlow,
       // Only a stream of requests can begin anew after a failover.
       canFollow: ([first], next) =>
         this.#service !== undefined && first !== undefined && canFollow(first.plan, next.plan),
@@ -270,13 +273,6 @@ export class RecoveryTest implements AsyncDisposable {
       for (const failover of postponed) chains.playAlone(failover);
       return chains.playAll();
     };
-  }
-
-  /** @param firstStart undefined if the test has made no first run */
-  #mostChainsAfter(firstStart: Millis | undefined): number {
-    if (firstStart === undefined) return MOST_SLOW_STARTS;
-    const isSlow = mayBeSlow(this.#test.context.pool.setupDump.laterStartAfter(firstStart));
-    return isSlow ? MOST_SLOW_STARTS - 1 : MOST_CHAINS;
   }
 
   #forecast(
