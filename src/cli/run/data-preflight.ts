@@ -46,25 +46,9 @@ import { recordingTerminalOf } from './recording-terminal.ts';
 import { withReplicaObstacles } from './replica-obstacles.ts';
 import type { CommandContext } from './run-context.ts';
 
-/** What is known of a service once its requests have worked, even before it has a profile. */
-export interface WorkingService {
-  readonly service: DataService;
-  readonly deployment: Deployment;
-  /** How long the first run took to start, with its setup. */
-  readonly startTime: Millis;
-  readonly startCost: StartCost;
-  readonly recordings?: Recordings | undefined;
-}
-
-interface FirstRunHooks {
-  /** Pauses the time limit while the user records requests by hand. */
-  readonly stopClock?: () => Disposable;
-  /** Called before the end of a first run that has only long waits left. */
-  readonly onSlowLearning?: (working: WorkingService) => void;
-}
-
 /** Disposing of it ends the first run, and removes the folders of all runs of `runner`. */
-export interface LearnedData extends WorkingService, AsyncDisposable {
+export interface LearnedData extends AsyncDisposable {
+  readonly service: DataService;
   readonly profile: CallProfile;
   /** The calls that were made one after the other, as a run with a folder of its own. */
   readonly result: RunResult;
@@ -73,6 +57,7 @@ export interface LearnedData extends WorkingService, AsyncDisposable {
   readonly spareRuns: SpareRuns;
   /** When its instances were ready, on the clock of the command. */
   readonly readyAt: Millis;
+  readonly startCost: StartCost;
   /** Makes further runs of the data. */
   readonly runner: StoryRunner;
   /**
@@ -80,6 +65,8 @@ export interface LearnedData extends WorkingService, AsyncDisposable {
    * results.
    */
   readonly serialChecks: SerialChecks | undefined;
+  readonly recordings?: Recordings | undefined;
+  readonly deployment: Deployment;
   /** Remarks for the user, which fail nothing. Later runs add theirs. */
   readonly warnings: Set<string>;
 }
@@ -111,6 +98,7 @@ export const executionOf = async (
 
 /**
  * Makes the first run, and leaves its servers up. Undefined if the command checks no data.
+ * @param stopClock pauses the time limit while the user records requests by hand
  * @throws UsageError, InfrastructureError, and StoppedWorkError if calls in turn break the
  * invariant
  */
@@ -118,7 +106,7 @@ export const preflightOfData = async (
   source: Source,
   context: CommandContext,
   signal: AbortSignal,
-  hooks: FirstRunHooks = {},
+  stopClock?: () => Disposable,
 ): Promise<LearnedData | undefined> => {
   if (!checksData(serviceOptionsOf(source)) || source.kind !== 'program') return undefined;
   const {
@@ -126,7 +114,7 @@ export const preflightOfData = async (
     say,
   } = context;
   return makeFirstRun({ commandSupport, signal, say }, (settings) =>
-    learnData(source, context, settings, hooks),
+    learnData(source, context, settings, stopClock),
   );
 };
 
@@ -144,7 +132,7 @@ const learnData = async (
   source: DataService['source'],
   context: CommandContext,
   settings: FirstRunSettings,
-  hooks: FirstRunHooks,
+  stopClock?: () => Disposable,
   // A person cannot be asked to click again if a spare run spoils the recording.
   mostSpareRuns = source.service?.record ? 0 : mostRunsFor('races') - 1,
 ): Promise<LearnedData> => {
@@ -190,7 +178,7 @@ const learnData = async (
   }));
   const recordings = recordingsFor(
     source.service,
-    recordingTerminalOf(context, hooks.stopClock),
+    recordingTerminalOf(context, stopClock),
     flags.rechecked ? scopeOfRecheck(flags.rechecked) : scopeOfShard(flags.shard),
   );
   const common = {
@@ -207,13 +195,7 @@ const learnData = async (
     });
   const freeJobs = concurrencyOf(flags)(deployment.mode).least - 1;
   const spareRuns = new SpareRuns(startSpareRun, Math.min(mostSpareRuns, freeJobs));
-  const began = nanosToMillis(context.clock.now());
-  let firstStart: StartCost | undefined;
-  const working = (): WorkingService => {
-    const { time: startTime = 0, processorTime = 0 } = firstStart ?? {};
-    const startCost = { time: context.pool.setupDump.laterStartAfter(startTime), processorTime };
-    return { service, deployment, startTime, startCost, recordings };
-  };
+  let processorTime: Millis = 0;
   const startRun = (requestIndex: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,
@@ -221,10 +203,9 @@ const learnData = async (
       learns: requestIndex,
       ...common,
       onDoing: statusLine.doing,
-      onReady(processorTime) {
-        firstStart ??= { time: nanosToMillis(context.clock.now()) - began, processorTime };
+      onReady(used) {
+        processorTime ||= used;
       },
-      onSlowLearning: () => hooks.onSlowLearning?.(working()),
       onLearning: (requestCount) =>
         flags.rechecked
           ? spareRuns.startUpTo(flags.rechecked.occurrences.length - 1)
@@ -234,6 +215,7 @@ const learnData = async (
     signal.throwIfAborted();
     return run.profile ?? throwFailureOf(await run.keep(), context);
   };
+  const began = nanosToMillis(context.clock.now());
   const firstRun = await startRun(0).catch(async (error: unknown) => {
     await spareRuns[Symbol.asyncDispose]();
     throw error;
@@ -246,7 +228,7 @@ const learnData = async (
   if (spareRuns.count > 0 && mayBeSpoiled(recordings)) {
     await close();
     context.say(RECORDS_AGAIN);
-    return await learnData(source, context, settings, hooks, 0);
+    return await learnData(source, context, settings, stopClock, 0);
   }
   try {
     const profiles = profilesIn(await profileOf(firstRun));
@@ -268,12 +250,17 @@ const learnData = async (
     if (recordings?.facts) context.say(recordingInWords(recordings.facts));
     const result = await firstRun.saveExcerptOfLearning();
     const learned = {
-      ...working(),
       service: withProfile(service, profile),
+      recordings,
       profile,
       result,
+      deployment,
       warnings,
       spareRuns,
+      startCost: {
+        time: context.pool.setupDump.laterStartAfter(firstRun.startTime),
+        processorTime,
+      },
     };
     const readyAt = began + firstRun.startTime;
     return { ...learned, firstRun, readyAt, runner, serialChecks, [Symbol.asyncDispose]: close };

@@ -22,7 +22,7 @@ import type { Configuration } from '../configuration/read-configuration.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
 import type { RunOutput } from '../output/run-output.ts';
-import { preflightOfData, type WorkingService } from '../run/data-preflight.ts';
+import { preflightOfData } from '../run/data-preflight.ts';
 import { learnReplicaObstacles } from '../run/replica-obstacles.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
 import { CommandContext } from '../run/run-context.ts';
@@ -39,7 +39,6 @@ import type { DataTestCoverage } from './choose-test-runs.ts';
 import { checkKindsEarly, checkOnly, checkRecoverWithin } from './only.ts';
 import { withRecheckedRequests } from './recheck.ts';
 import { beginRecoveryAlone, beginRecoveryOfService } from './recovery/begin-recovery.ts';
-import { keepsPlaceWhileWaiting } from './recovery/long-outages.ts';
 import { RecoveryTest } from './recovery/test-recovery.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
@@ -195,25 +194,18 @@ const testDataAndLock = async (
   const { source, recovery } = settings;
   const testTheLock = (lockSignal: AbortSignal, data: DataTestCoverage = {}): Promise<void> =>
     testLock({ ...settings, data, signal: lockSignal }, test);
-  let endRestOfTest = (): void => {};
-  const restOfTest = new Promise<void>((resolve) => {
-    endRestOfTest = resolve;
-  });
-  const beginRecovery = (working: WorkingService): void => {
-    test.startTurns.measured(working.startCost);
-    beginRecoveryOfService(working, recovery, test.context.flags, restOfTest);
-  };
   // Nothing else has begun, so the preflight bypasses the scheduler.
-  await using data = await preflightOfData(source, test.context, signal, {
-    stopClock: stop,
-    // With `--jobs`, the first run may need the only place.
-    ...(!keepsPlaceWhileWaiting(test.context.flags) && { onSlowLearning: beginRecovery }),
-  });
+  await using data = await preflightOfData(source, test.context, signal, stop);
   if (!data) {
     test.display.leaveOut('races', 'faults');
     return await testTheLock(signal);
   }
-  beginRecovery(data);
+  test.startTurns.measured(data.startCost);
+  let endRestOfTest = (): void => {};
+  const restOfTest = new Promise<void>((resolve) => {
+    endRestOfTest = resolve;
+  });
+  beginRecoveryOfService(data, recovery, test.context.flags, restOfTest);
   // `testData` decides whether the lock is worth testing too.
   await testData(data, { testLock: testTheLock, signal }, test).finally(endRestOfTest);
   if (!signal.aborted) recovery.leaveOut(data.service.on, NO_VISIBLE_WORK);

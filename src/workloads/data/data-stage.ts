@@ -73,11 +73,6 @@ export interface Director {
   readonly learns?: number | undefined;
   /** Gets the number of requests that the run is about to learn. */
   readonly onLearning?: ((requestCount: number) => void) | undefined;
-  /**
-   * Called if each request has worked, and the rest of the learning will mostly wait for the work that
-   * calls leave behind. Other runs can start meanwhile without distorting what is learned.
-   */
-  readonly onSlowLearning?: (() => void) | undefined;
   /** Another run is learning the calls, so this one only starts its instances. */
   readonly isSpare?: true | undefined;
 }
@@ -184,7 +179,7 @@ class Instances implements AsyncDisposable {
     if (!recordings) director?.onLearning?.(appRequestsOf(bed.options).length);
     const learned = await (recordings
       ? learnRecording(bed, caller, step, { recordings, onLearning: director?.onLearning })
-      : learnCalls(bed, caller, { step, index, onSlowLearning: director?.onSlowLearning }));
+      : learnCalls(bed, caller, step, index));
 
     return { learned, deaf: deafRoleTraits };
   }

@@ -13,7 +13,7 @@ import { customLockDefinition } from '../../../workloads/lock/planning/custom-lo
 import { checkProgram, serversFor } from '../../custom-lock/load-lock.ts';
 import { usersServersIn } from '../../external-servers/external-servers.ts';
 import { preflightOf } from '../../run/choose-runs.ts';
-import type { WorkingService } from '../../run/data-preflight.ts';
+import type { LearnedData } from '../../run/data-preflight.ts';
 import { recordingTerminalOf } from '../../run/recording-terminal.ts';
 import type { RunFlags } from '../../run-flags.ts';
 import { partWithoutRuns } from '../../selection/part-of-cells.ts';
@@ -31,7 +31,7 @@ const namesRecovery = ({ only = [], require: required = [], recoverWithin }: Run
  * @param restOfTest resolves when the test's other parts have ended
  */
 export const beginRecoveryOfService = (
-  { service, deployment, recordings, startTime }: WorkingService,
+  { service, deployment, recordings, firstRun: { startTime } }: LearnedData,
   recovery: RecoveryTest,
   flags: RunFlags,
   restOfTest: Promise<void>,

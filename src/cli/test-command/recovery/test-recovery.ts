@@ -93,13 +93,11 @@ export class RecoveryTest implements AsyncDisposable {
 
   /** Like `begin`, for a web service. It gets a stream of its requests. */
   beginStream(service: DataService, start: Start, recordings?: Recordings): void {
-    if (this.#runs) return;
     const client = recordings && this.#clientOf(recordings, start);
     const { context, startTurns } = this.#test;
     // Each dead connection of a pool costs a request, so a slower pace could miss the user's limit.
     const isGentle = startTurns.areCostly === true && context.flags.recoverWithin === undefined;
-    const hasWorkedBefore = start.startTime !== undefined;
-    this.#service = { ...service, client, isGentle, hasWorkedBefore };
+    this.#service = { ...service, client, isGentle };
     this.begin(streamWorkload(this.#service), service.on, start);
   }
 
@@ -238,9 +236,7 @@ export class RecoveryTest implements AsyncDisposable {
     this.#player = player;
     const mayPostpone = keepsPlaceWhileWaiting(flags) && !failovers[0]?.isOptional;
     const postponed = failovers.filter(({ isOptional }) => isOptional && mayPostpone);
-    const isSlow = mayBeSlow(startTime && context.pool.setupDump.laterStartAfter(startTime));
-    const slowChains = MOST_SLOW_STARTS - (startTime === undefined ? 0 : 1);
-    const mostChains = isSlow ? slowChains : MOST_CHAINS;
+    const { mostChains, isCureWorthwhile } = this.#chainRulesAfter(startTime);
     if (startTime !== undefined) {
       const runCount = Math.min(failovers.length, startTurns.areCostly ? mostChains : Infinity);
       this.#forecast({ took: startTime, runCount, isOfFirstRun: true }, failovers);
@@ -251,7 +247,7 @@ export class RecoveryTest implements AsyncDisposable {
       isRisky: ({ isRisky }) => isRisky,
       serverOf: ({ server }) => server,
       mostChains,
-      isCureWorthwhile: isSlow,
+      isCureWorthwhile,
       // Only a stream of requests can begin anew after a failover.
       canFollow: ([first], next) =>
         this.#service !== undefined && first !== undefined && canFollow(first.plan, next.plan),
@@ -273,6 +269,13 @@ export class RecoveryTest implements AsyncDisposable {
       for (const failover of postponed) chains.playAlone(failover);
       return chains.playAll();
     };
+  }
+
+  /** @param firstStart undefined if the test has made no first run */
+  #chainRulesAfter(firstStart: Millis | undefined) {
+    if (firstStart === undefined) return { mostChains: MOST_SLOW_STARTS, isCureWorthwhile: true };
+    const isSlow = mayBeSlow(this.#test.context.pool.setupDump.laterStartAfter(firstStart));
+    return { mostChains: isSlow ? MOST_SLOW_STARTS - 1 : MOST_CHAINS, isCureWorthwhile: isSlow };
   }
 
   #forecast(

@@ -8,8 +8,7 @@
 import { isPollWithWork, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { signatureOf } from '../../../history/call-queries.ts';
-import { appRequestsOf, hasInvariant } from '../../../model/service.ts';
-import { type Millis, nanosToMillis } from '../../../model/time.ts';
+import { nanosToMillis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { RoleNames } from '../../../model/workers.ts';
 import { workerOf } from '../../../model/workers.ts';
@@ -29,9 +28,6 @@ import { checkDatabaseIsUsed } from './unused-database.ts';
 
 /** The instances that make the first calls on fresh data. The invariants are checked after each. */
 export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
-
-/** A busy machine adds little to pauses of this length in the work of a call. */
-const LONG_GAP: Millis = 1_000;
 
 /** The first call of a request, which has returned. */
 interface FirstCall {
@@ -111,17 +107,6 @@ const whyNoRestoreIn = (error: unknown): string => {
   throw error;
 };
 
-/** An invariant may still fail after a further call, and the test would end with that. */
-const isOnlyWaitingLeft = (
-  { bed: { options } }: Learning,
-  index: number,
-  rhythm: Rhythm,
-): boolean =>
-  index === appRequestsOf(options).length - 1 &&
-  !hasInvariant(options) &&
-  rhythm.isAsync &&
-  rhythm.gap >= LONG_GAP;
-
 /**
  * Makes the calls that follow the first, and derives the profile.
  * @returns undefined if an invariant fails although the calls were made one after the other
@@ -141,7 +126,6 @@ const learnFromFirstCall = async (
   refuseIfOnlyRequest(bed, { index, first, hasChangedData });
   await checkDatabaseIsUsed(bed);
   if (await invariants.verify(step, 'turns')) return undefined;
-  if (isOnlyWaitingLeft(learning, index, rhythm)) learning.onSlowLearning?.();
 
   const hasSecondCallChangedData = await changes.watch();
   const second = await calls.observe(step, RIVAL);
