@@ -134,6 +134,18 @@ describe('races with a time limit', () => {
     expect(facts.doubt).toBeUndefined();
   });
 
+  it('aim no failover by the races that have ended before the others were given up', async () => {
+    const options = { service: serviceOn('managed', 'postgresql'), only: ['failover'] };
+    const secondNeverEnds = (): Play => {
+      const outcomes = [HOLDS, ENDLESS];
+      return () => outcomes.shift() ?? HOLDS;
+    };
+    const whole = await sweepWith(() => HOLDS, options, race(60_000));
+    const cutShort = await sweepWith(secondNeverEnds(), options, race(200));
+    expect(whole.trialsOf('failover')).not.toEqual([]);
+    expect(cutShort.trialsOf('failover')).toEqual([]);
+  });
+
   it('still name a lock that the queries show', async () => {
     const profile = profileOf(['lock', 'command'], { locks: true });
     const { facts } = await sweepWith(racy, { only: ['failover'], profile }, race(0));

@@ -276,8 +276,8 @@ export class DataSweep {
     await this.race().finally(() => clearTimeout(timer));
     this.#timedRaces = { usual: limit, state: 'done' };
     if (!this.#endOfRaces.signal.aborted || this.#options.signal.aborted) return;
-    for (const { tally } of this.#pairs.filter(({ isRaced }) => !isRaced)) {
-      tally.setPlan('race', { cases: [], skipped: reason });
+    for (const pair of this.#pairs.filter(({ isRaced }) => !isRaced)) {
+      pair.giveUpRaces(reason);
       this.#areRacesCutShort = true;
     }
   }
