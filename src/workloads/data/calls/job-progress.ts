@@ -12,7 +12,7 @@ import type { Exchange } from '../../../history/traffic.ts';
 import type { CallQuery } from '../../../model/data.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 
-const isByWeb = ({ by }: Exchange): boolean => WEB_INSTANCES.includes(by);
+export const isByWeb = ({ by }: Exchange): boolean => WEB_INSTANCES.includes(by);
 
 /** The writes that this worker, or web, makes in every call. Commits do not count. */
 export const usualWritesOf = (
@@ -24,13 +24,19 @@ export const usualWritesOf = (
       place.worker === worker && place.writes && place.role !== 'commit' && !place.isFirstOnly,
   );
 
+/** The shapes of those writes, as their queries have them. */
+export const usualWriteShapesOf = (
+  places: readonly CallQuery[],
+  worker: string | undefined,
+): string[] => usualWritesOf(places, worker).map(({ shape, followedBy = shape }) => followedBy);
+
 /** The last of a role's usual writes, once for each time that the role has got that far. */
 const finalWritesOf = (
   worker: string | undefined,
   sent: readonly Exchange[],
   places: readonly CallQuery[],
 ): Exchange[] => {
-  const shapes = usualWritesOf(places, worker).map(({ shape, followedBy = shape }) => followedBy);
+  const shapes = usualWriteShapesOf(places, worker);
   const lastShape = shapes.at(-1);
   const perCall = shapes.filter((shape) => shape === lastShape).length;
   return lastingWrites(sent)

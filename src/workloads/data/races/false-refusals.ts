@@ -6,8 +6,7 @@
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
-import { WEB_INSTANCES } from '../../../model/workers.ts';
-import { usualWritesOf } from '../calls/job-progress.ts';
+import { isByWeb, usualWriteShapesOf } from '../calls/job-progress.ts';
 import { dataWritesIn } from '../trials/barrier.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { RaceTrace } from './trace.ts';
@@ -36,8 +35,8 @@ const lacksOnlyItsJob = (
 ): boolean => {
   const { requests: places, locks } = rival;
   if (place.worker || place.isLocked || locks || !places.some(({ worker }) => worker)) return false;
-  const usual = usualWritesOf(places, undefined).map(({ shape, followedBy = shape }) => followedBy);
-  const made = lastingWrites(meanwhile.filter(({ by }) => WEB_INSTANCES.includes(by)));
+  const usual = usualWriteShapesOf(places, undefined);
+  const made = lastingWrites(meanwhile.filter(isByWeb));
   const shapes = made.map(({ shape }) => shape);
   return usual.length > 0 && missingFrom(shapes, usual).length === 0;
 };
