@@ -96,7 +96,7 @@ export interface SetupCost {
   readonly isRepeated: boolean;
 }
 
-const START_MIGRATION = 'the migration at its start';
+const START_MIGRATION = "the migration at your application's start";
 
 export class SetupDump {
   readonly #say: (line: string) => void;
