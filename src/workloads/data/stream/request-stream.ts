@@ -21,16 +21,8 @@ import { endOfLoadingAll } from '../calls/readiness.ts';
 import { HOMES } from '../clients/clients.ts';
 import { type CallReply, noReply } from '../clients/reply.ts';
 import type { Tally } from './measures.ts';
+import { pauseAfterRequest, USUAL_PAUSE } from './pace.ts';
 
-/** The time after each request. While the test waits for a stuck instance, other runs need the processor more. */
-const PAUSES = { usual: 100, longWait: 400 } as const;
-/**
- * The least sum of those times in a round, in which each instance gets each request, if the stream is
- * gentle. One request of a large application sends hundreds of queries, so a few streams at the usual
- * pace fill the machine. A round must stay well below `PART_PERIOD`, so this does not grow with the
- * number of requests.
- */
-const GENTLE_ROUNDS = { usual: 700, longWait: 2_000 } as const;
 /** A request hangs if it takes this long, and three times as long as it did without a fault. */
 const SHORTEST_HANG: Millis = 1_000;
 /** A request is given up after so many such times, so no more than these are open at once. */
@@ -236,7 +228,7 @@ export class RequestStream implements AsyncDisposable {
   /** While our own process stands still, an instance gets no request and cannot show its recovery. */
   #recordStalls(): Disposable {
     let from = this.#bed.now;
-    return every(PAUSES.usual, () => {
+    return every(USUAL_PAUSE, () => {
       const to = this.#bed.now;
       if (this.#bed.since(from) > SHORTEST_HANG) this.#record({ type: 'gap', from, to, cpu: 0 });
       from = to;
@@ -251,11 +243,6 @@ export class RequestStream implements AsyncDisposable {
     return rollCall.isExperimenting && !rollCall.step('overdue') && !rollCall.step('end');
   }
 
-  #pauseAmong(turnCount: number): Millis {
-    const pace = this.#isInLongWait ? 'longWait' : 'usual';
-    return Math.max(PAUSES[pace], this.#isGentle ? GENTLE_ROUNDS[pace] / turnCount : 0);
-  }
-
   async #sendUntilStopped(): Promise<void> {
     using _ = this.#recordStalls();
     const { signal } = this.#stop;
@@ -264,7 +251,8 @@ export class RequestStream implements AsyncDisposable {
       for (const { request, side } of turns) {
         const isAsked = !this.#isPaused && !this.#unaskedInstances.has(HOMES[side]);
         if (isAsked && !signal.aborted) await this.#sendUnlessItHangs(request, side);
-        await pause(this.#pauseAmong(turns.length), signal).catch(() => {});
+        const pace = { isGentle: this.#isGentle, isInLongWait: this.#isInLongWait };
+        await pause(pauseAfterRequest(turns.length, pace), signal).catch(() => {});
       }
     }
   }
