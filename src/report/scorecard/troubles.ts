@@ -120,7 +120,7 @@ const DEFINITIONS = {
     shows: ({ falseInvariant }, { label }) => label === UNCONFIRMED && !falseInvariant,
   },
   'so-far': {
-    word: 'so far',
+    word: 'works so far',
     news: (subject) => `${subject} was not seen to recover fully`,
     shows: ({ usesFormerPrimary, isProvisional }) => usesFormerPrimary ?? isProvisional,
   },
