@@ -9,6 +9,7 @@ import { firstLineOf } from '../model/errors.ts';
 import { asSentence, duration } from '../model/phrases.ts';
 import { sum } from '../model/sum.ts';
 import { type Clock, clockFrom, type Millis, nanosToMillis } from '../model/time.ts';
+import type { Runtime } from '../servers/runtime/runtime.ts';
 import { STATEMENT_LIMIT, UnrestorableData } from '../servers/store.ts';
 import { fallsDueSoon } from './due-times.ts';
 import { loadRedis, type RedisCopies, watchRedis } from './redis-copies.ts';
@@ -106,6 +107,7 @@ export class SetupDump {
   #costs: SetupCost[] = [];
   #isFirstRun = true;
   #isMigrationKnown = false;
+  #isStackKnown = false;
 
   constructor(say: (line: string) => void = () => {}, clock = clockFrom('0')) {
     this.#say = say;
@@ -146,6 +148,15 @@ export class SetupDump {
       this.#giveUpDump(`its result could not be loaded (${firstLineOf(error)})`);
       return setup.run();
     });
+  }
+
+  /** Names the slow setups of a compose file that run before a dump could. Only one call counts. */
+  async explainRepeatedSetups(runtime: Runtime): Promise<void> {
+    if (this.#isStackKnown) return;
+    this.#isStackKnown = true;
+    for (const { service, took, reason } of (await runtime.repeatedSetups?.()) ?? []) {
+      this.#sayWhyRepeated({ name: `the setup by ${service}`, took }, reason);
+    }
   }
 
   /** Call it when the instances are ready, and before their first request. Only one call counts. */

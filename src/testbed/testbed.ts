@@ -124,6 +124,7 @@ const runUserSetup = async (
   if (!resources || !program || !dockerGuard || !databaseGuard) return;
   const { source } = program;
   const dump = dumpFor(options);
+  await dump?.explainRepeatedSetups(runtime);
   // For work that is due once in each period, the history notes when the servers were still empty,
   // since the application cannot have stored its schedule before. A dump may bring a schedule of
   // any age, so with one there is no such note.

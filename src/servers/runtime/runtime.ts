@@ -53,6 +53,14 @@ export interface StackMigrations {
   run(signal: AbortSignal): Promise<void>;
 }
 
+/** A setup of a stack that is no migration, so that no dump can stand for it. */
+export interface RepeatedSetup {
+  readonly service: string;
+  readonly took: Millis;
+  /** A clause that follows "because". */
+  readonly reason: string;
+}
+
 export interface Runtime extends AsyncDisposable {
   readonly mode: 'docker' | 'local';
   readonly project: string;
@@ -120,6 +128,8 @@ export interface Runtime extends AsyncDisposable {
   readonly stackSetup?: Setup | undefined;
   /** Undefined unless a stack has started without its migrations. */
   readonly stackMigrations?: StackMigrations | undefined;
+  /** Call it once the stack has started. Absent if the runtime cannot run a stack. */
+  repeatedSetups?(): Promise<RepeatedSetup[]>;
   /** The services of the stack, once it has started. */
   readonly stackServices?: StackServices | undefined;
   /** The user's application, once a stack that has it in containers has started. */

@@ -11,7 +11,10 @@ import { COMPOSE_ENVIRONMENT, openImages, withStandIns } from './projects.fixtur
 
 const LIMIT = { timeout: 420_000 };
 
-const projectWith = (volumes: string) =>
+const SCHEDULER =
+  'timer: { <<: *notes, command: sleep infinity, labels: { redlock-chaos.role: support } }';
+
+const projectWith = ({ volumes = '', service = '' }) =>
   withStandIns({
     'notes.mjs': readFileSync(NOTES, 'utf8'),
     'package.json': '{ "dependencies": { "pg": "^8" } }',
@@ -33,12 +36,13 @@ services:
     image: postgres:15
     environment: { POSTGRES_USER: notes, POSTGRES_PASSWORD: notes }
     healthcheck: { test: pg_isready --host 127.0.0.1, interval: 1s, retries: 60 }
+  ${service}
 volumes: { uploads: }`,
   });
 
-const answerOf = async (volumes = '') => {
+const answerOf = async (additions = {}) => {
   const words = [...ONE_MORE_RUN, '--stack', 'compose.yaml'];
-  using command = new RunningCommand(words, COMPOSE_ENVIRONMENT, projectWith(volumes));
+  using command = new RunningCommand(words, COMPOSE_ENVIRONMENT, projectWith(additions));
   const { code, stderr } = await command.finished;
   expect(code, stderr).toBe(0);
   expect(await leftBehind()).toEqual([]);
@@ -59,9 +63,14 @@ describe.skipIf(!lookForCompose() || !(await engineAnswers()))(
       expect(migrations, stderr).toEqual({ runs: 2, different: 1 });
     });
 
-    it('is repeated if it can write to a volume', LIMIT, async () => {
-      const { stderr, migrations } = await answerOf("'uploads:/uploads'");
-      expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/by migrate took .* must repeat it, because/);
+    it.each([
+      ['it may fill a volume', { volumes: "'uploads:/uploads'" }],
+      ['timer may need its result', { service: SCHEDULER }],
+    ])('is repeated because %s', LIMIT, async (reason, additions) => {
+      const { stderr, migrations } = await answerOf(additions);
+      expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(
+        new RegExp(`by migrate took [^,]*, and each run must repeat it, because ${reason}`),
+      );
       expect(migrations).toEqual({ runs: 2, different: 2 });
     });
   },

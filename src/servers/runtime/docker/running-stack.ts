@@ -12,6 +12,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import { showWait } from '../../../model/long-wait.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { RepeatedSetup } from '../runtime.ts';
 import { hasOpenNetwork, NETWORK_LABEL } from '../stack/check-isolable.ts';
 import { lastLineOf, runCompose } from '../stack/compose-program.ts';
 import { diskOf } from '../stack/disk.ts';
@@ -24,7 +25,7 @@ import {
   namespaceOwnerOf,
   volumeName,
 } from '../stack/isolate.ts';
-import { migrationsOf } from '../stack/migrations.ts';
+import { migrationsOf, whyRunsAtStart } from '../stack/migrations.ts';
 import { inlineFilesOf, type PathCopy } from '../stack/mounts.ts';
 import { dependenciesOf, isAwaitedToBeHealthy } from '../stack/project.ts';
 import { runsOwnCode } from '../stack/purposes.ts';
@@ -119,6 +120,17 @@ export class RunningStack implements AsyncDisposable {
   /** @throws InfrastructureError that names a migration that has failed */
   migrate(signal: AbortSignal): Promise<void> {
     return this.#enqueue(() => this.#bringUp(this.migrations, signal));
+  }
+
+  async repeatedSetups(): Promise<RepeatedSetup[]> {
+    const repeated: RepeatedSetup[] = [];
+    for (const service of this.#stack.setups) {
+      const reason = whyRunsAtStart(this.#stack, service);
+      if (reason === undefined) continue;
+      const { StartedAt, FinishedAt } = (await this.#inspect(service)).State;
+      repeated.push({ service, reason, took: Date.parse(FinishedAt) - Date.parse(StartedAt) });
+    }
+    return repeated;
   }
 
   /** The paths of the files that are written into a service's container, and not mounted. */

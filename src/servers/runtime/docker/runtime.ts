@@ -17,6 +17,7 @@ import {
   KEPT_FILE,
   type PauseKind,
   type ProcessState,
+  type RepeatedSetup,
   type Runtime,
   type Setup,
   type StackMigrations,
@@ -232,6 +233,10 @@ export class DockerRuntime implements Runtime {
     const stack = this.#stack;
     if (!stack?.migrations.length) return undefined;
     return { services: stack.migrations, run: (signal) => stack.migrate(signal) };
+  }
+
+  async repeatedSetups(): Promise<RepeatedSetup[]> {
+    return (await this.#stack?.repeatedSetups()) ?? [];
   }
 
   /** Undefined unless the node is a service of the user's stack. */

@@ -9,19 +9,27 @@ import type { Stack } from './stack.ts';
 
 const COPIED_PRODUCTS: readonly unknown[] = ['postgresql', 'mysql', 'redis'];
 
-export const migrationsOf = (stack: Stack): string[] => {
+/**
+ * Why this setup must run while the stack starts, as a clause that follows "because".
+ * @returns undefined if it is a migration
+ */
+export const whyRunsAtStart = (stack: Stack, setup: string): string | undefined => {
   const { project, servers, setups, support } = stack;
+  const uncopied = servers.find(({ product }) => !COPIED_PRODUCTS.includes(product));
+  if (uncopied) return `the test cannot copy the data of ${uncopied.name}`;
   // A scheduler may need the tables without saying so in `depends_on`.
-  const mustRunAtStart =
-    servers.some(({ product }) => !COPIED_PRODUCTS.includes(product)) ||
-    support.some((name) => runsOwnCode(stack, name));
-  if (mustRunAtStart) return [];
-  // A setup with the tools of a server may create the account with which the test connects.
+  const scheduler = support.find((name) => runsOwnCode(stack, name));
+  if (scheduler) return `${scheduler} may need its result, and starts with the servers`;
   const serverImages = servers.map(({ name }) => imageOf(project, name));
-  const atStart = [
-    ...servers.map(({ name }) => name),
-    ...support,
-    ...setups.filter((name) => serverImages.includes(imageOf(project, name))),
-  ].flatMap((name) => [name, ...dependenciesOf(project, name)]);
-  return setups.filter((name) => !atStart.includes(name));
+  const withServerImage = setups.filter((name) => serverImages.includes(imageOf(project, name)));
+  if (withServerImage.includes(setup)) {
+    return 'it has the image of a server, and may create the account with which the test connects';
+  }
+  const dependent = [...servers.map(({ name }) => name), ...support, ...withServerImage].find(
+    (name) => dependenciesOf(project, name).includes(setup),
+  );
+  return dependent && `${dependent} depends on it`;
 };
+
+export const migrationsOf = (stack: Stack): string[] =>
+  stack.setups.filter((setup) => whyRunsAtStart(stack, setup) === undefined);
