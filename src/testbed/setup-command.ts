@@ -14,6 +14,7 @@ import type { LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { setupFailure, setupTimeout } from '../servers/kinds/other/setup.ts';
 import type { TlsSign } from '../servers/links/tls-watch.ts';
+import type { StateOutsideServers } from '../servers/runtime/application.ts';
 import type { Setup, StackMigrations } from '../servers/runtime/runtime.ts';
 import { withTlsCause } from '../servers/tls-trouble.ts';
 import { noteWhileEmpty } from './empty-servers.ts';
@@ -44,8 +45,8 @@ interface SetupContext {
   readonly dump: SetupDump | undefined;
   /** The one-off services of a compose file, which run before the command. */
   readonly migrations: StackMigrations | undefined;
-  /** Rules a dump out, as a clause that follows "because". */
-  readonly whyNoDump: string | undefined;
+  /** Undefined without a compose file. */
+  readonly otherState: StateOutsideServers | undefined;
   /** The history in which to note until when the database stays empty. */
   readonly emptinessTo: LiveHistory | undefined;
 }
@@ -99,7 +100,7 @@ export const setupOf = (
 ): Setup => ({
   limit: context.limit,
   async run() {
-    const { cluster, servers, resources, dump, whyNoDump, emptinessTo, migrations } = context;
+    const { cluster, servers, resources, dump, otherState, emptinessTo, migrations } = context;
     const shellWith = (tlsSigns?: Map<string, ReadonlySet<TlsSign>>): Promise<Shell> =>
       openShell(program, resources, '--setup', (open) =>
         withoutLinks(cluster, servers, open, tlsSigns),
@@ -121,7 +122,7 @@ export const setupOf = (
     const watching =
       emptinessTo && stores.sql && noteWhileEmpty(emptinessTo, stores.sql, end.signal);
     try {
-      const work = { name: nameOf(script, migrations), obstacle: whyNoDump, run };
+      const work = { name: nameOf(script, migrations), otherState, run };
       await (dump ? dump.fill(stores, work) : run());
     } finally {
       end.abort();

@@ -1,7 +1,7 @@
 /**
  * Saves time on slow migrations. They may take longer than the test of their application, and every
  * run has fresh servers. So a slow setup runs only once, and later runs load a dump of what it has
- * left in the SQL database and in Redis. The same holds for a migration that the application runs at
+ * left in the SQL database, in Redis and in the volumes of a compose file. The same holds for a migration that the application runs at
  * its start.
  */
 
@@ -9,6 +9,7 @@ import { firstLineOf } from '../model/errors.ts';
 import { asSentence, duration } from '../model/phrases.ts';
 import { sum } from '../model/sum.ts';
 import { type Clock, clockFrom, type Millis, nanosToMillis } from '../model/time.ts';
+import type { StateOutsideServers, VolumeArchives } from '../servers/runtime/application.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
 import { STATEMENT_LIMIT, UnrestorableData } from '../servers/store.ts';
 import { fallsDueSoon } from './due-times.ts';
@@ -20,10 +21,14 @@ const SLOW_SETUP: Millis = 2_000;
 /** Repeating a quicker setup costs so little time that a message about it would only be noise. */
 const NOTICEABLE_SETUP: Millis = 5_000;
 
+/** The copy of the volumes stays in memory. */
+const MOST_VOLUME_MEBIBYTES = 64;
+
 interface Dump {
   /** Undefined if there is no SQL database. */
   readonly statements: readonly string[] | undefined;
   readonly redis: RedisCopies;
+  readonly volumes: VolumeArchives;
 }
 
 /** Its message follows the word "because". */
@@ -45,9 +50,29 @@ const valuesInRedis = async ({ redis }: Stores): Promise<string[]> => {
   );
 };
 
+const volumesOf = async (state: StateOutsideServers | undefined): Promise<VolumeArchives> => {
+  if (!state) return new Map();
+  if (state.obstacle) throw new NoDump(state.obstacle);
+  const volumes = await state.readVolumes(MOST_VOLUME_MEBIBYTES * 2 ** 20);
+  if (volumes) return volumes;
+  throw new NoDump(
+    `it may write to volumes or mounted folders, which hold more than the ${MOST_VOLUME_MEBIBYTES} MiB that the test copies`,
+  );
+};
+
+/** A copy only adds files to a volume, so it cannot stand for a setup that removes one. */
+const checkNothingIsRemoved = (before: VolumeArchives, after: VolumeArchives): void => {
+  for (const [volume, { paths }] of before) {
+    if ([...paths].some((path) => !after.get(volume)?.paths.has(path))) {
+      throw new NoDump('it has removed a file from a volume or a mounted folder');
+    }
+  }
+};
+
 /** Looks at the servers before the setup. Its `dump` throws unless a dump can stand for the setup. */
-const watchServers = async (stores: Stores, clock: Clock) => {
+const watchServers = async (stores: Stores, { otherState }: SetupWork, clock: Clock) => {
   const { sql } = stores;
+  const volumesBefore = await volumesOf(otherState);
   // It will have data before the setup in later runs too, and a dump needs an empty database.
   if (sql && !(await sql.isEmpty())) throw new NoDump('the database had tables before it');
   const copied = [...(sql ? [sql] : []), ...stores.redis.map(({ store }) => store)];
@@ -69,7 +94,9 @@ const watchServers = async (stores: Stores, clock: Clock) => {
       const statements = await sql?.dump();
       const values = hasKeys ? await valuesInRedis(stores) : [];
       if (fallsDueSoon({ statements: statements ?? [], values }, now)) throw new NoDump(DUE_SOON);
-      return { statements, redis };
+      const volumes = await volumesOf(otherState);
+      checkNothingIsRemoved(volumesBefore, volumes);
+      return { statements, redis, volumes };
     },
     [Symbol.dispose]: () => watch[Symbol.dispose](),
   };
@@ -79,14 +106,15 @@ const watchServers = async (stores: Stores, clock: Clock) => {
 export interface SetupWork {
   /** Such as `--setup`, or `the setup by migrate`. */
   readonly name: string;
-  /** Rules out a dump, as a clause that follows "because". */
-  readonly obstacle?: string | undefined;
+  readonly otherState?: StateOutsideServers | undefined;
   run(): Promise<void>;
 }
 
 /** A migration that an instance has run while it started. */
-export interface StartMigration extends Pick<SetupWork, 'obstacle'> {
+export interface StartMigration {
   readonly took: Millis;
+  /** Rules out a dump, as a clause that follows "because". */
+  readonly obstacle?: string | undefined;
 }
 
 export interface SetupCost {
@@ -137,17 +165,20 @@ export class SetupDump {
     this.#isFirstRun = false;
     if (isFirst) return await this.#setUpFirst(stores, setup);
     if (!this.#dump) return await setup.run();
-    const { statements, redis } = this.#dump;
+    const { statements, redis, volumes } = this.#dump;
     const loadDatabase = async (): Promise<void> => {
       if (!statements || !stores.sql) return;
       // A load that fails empties the database, which must not cost it the tables of its own start.
       if (!(await stores.sql.isEmpty())) throw new Error('the database has tables from its start');
       await stores.sql.load(statements);
     };
-    await loadRedis(stores.redis, redis, loadDatabase).catch((error: unknown) => {
-      this.#giveUpDump(`its result could not be loaded (${firstLineOf(error)})`);
-      return setup.run();
-    });
+    await loadRedis(stores.redis, redis, loadDatabase).then(
+      () => setup.otherState?.writeVolumes(volumes),
+      (error: unknown) => {
+        this.#giveUpDump(`its result could not be loaded (${firstLineOf(error)})`);
+        return setup.run();
+      },
+    );
   }
 
   /** Names the slow setups of a compose file that run before a dump could. Only one call counts. */
@@ -160,26 +191,32 @@ export class SetupDump {
   }
 
   /** Call it when the instances are ready, and before their first request. Only one call counts. */
-  async keepMigrated(stores: Stores, { took, obstacle }: StartMigration): Promise<void> {
+  async keepMigrated(
+    stores: Stores,
+    { took, obstacle }: StartMigration,
+    otherState?: StateOutsideServers,
+  ): Promise<void> {
     if (this.#isMigrationKnown || took < SLOW_SETUP) return;
     this.#isMigrationKnown = true;
-    const dump = obstacle ?? (await this.#dumpMigrated(stores).catch(reasonOf));
+    const dump = obstacle ?? (await this.#dumpMigrated(stores, otherState).catch(reasonOf));
     this.#add({ name: START_MIGRATION, took }, dump);
   }
 
-  async #dumpMigrated({ sql }: Stores): Promise<Dump> {
+  async #dumpMigrated({ sql }: Stores, otherState: StateOutsideServers | undefined): Promise<Dump> {
     const repeated = this.#costs.find(({ isRepeated }) => isRepeated);
     if (repeated) throw new NoDump(`it follows ${repeated.name}, which each run repeats`);
     if (!sql) throw new NoDump('the test cannot read its database');
+    const volumes = await volumesOf(otherState);
     const now = this.#clock.wall();
     const statements = await sql.dump();
     if (fallsDueSoon({ statements, values: [] }, now)) throw new NoDump(DUE_SOON);
     // Redis now also has what the running instances keep there, so it stays as the setup has left it.
-    return { statements, redis: this.#dump?.redis ?? new Map() };
+    return { statements, redis: this.#dump?.redis ?? new Map(), volumes };
   }
 
-  async #setUpFirst(stores: Stores, { name, obstacle, run }: SetupWork): Promise<void> {
-    const watch = obstacle ?? (await watchServers(stores, this.#clock).catch(reasonOf));
+  async #setUpFirst(stores: Stores, setup: SetupWork): Promise<void> {
+    const { name, run } = setup;
+    const watch = await watchServers(stores, setup, this.#clock).catch(reasonOf);
     using _ = typeof watch === 'string' ? undefined : watch;
     const began = this.#clock.now();
     await run();

@@ -97,12 +97,6 @@ interface Parts {
   readonly databaseGuard: DatabaseGuard | undefined;
 }
 
-const STATE_OUTSIDE_SERVERS =
-  'it may fill a volume or a support service, and the test copies only the servers';
-
-const whyNoDumpIn = ({ stackServices }: Runtime): string | undefined =>
-  stackServices?.hasStateOutsideServers ? STATE_OUTSIDE_SERVERS : undefined;
-
 /**
  * With an invariant or the serial check, the test needs only the data that the setup leaves. A dump
  * from an earlier run may then replace it.
@@ -148,7 +142,7 @@ const runUserSetup = async (
     signal,
     dump,
     migrations,
-    whyNoDump: whyNoDumpIn(runtime),
+    otherState: runtime.stackServices?.otherState,
   };
   const setupWith = (emptinessTo: LiveHistory | undefined) =>
     setupOf(script, program, { ...context, emptinessTo });
@@ -205,8 +199,8 @@ export class Testbed implements AsyncDisposable {
 
   /** Lets later runs begin with the database as the start of the instances has left it. */
   async keepMigratedDatabase(stores: Stores, migration: StartMigration): Promise<void> {
-    const obstacle = whyNoDumpIn(this.#options.runtime) ?? migration.obstacle;
-    await dumpFor(this.#options)?.keepMigrated(stores, { ...migration, obstacle });
+    const otherState = this.#options.runtime.stackServices?.otherState;
+    await dumpFor(this.#options)?.keepMigrated(stores, migration, otherState);
   }
 
   /** Names TLS as the cause of this failure of the run, if the proxy has seen that. */

@@ -94,12 +94,33 @@ export interface Application {
   openInstance(options: InstanceOptions, signal: AbortSignal): Promise<InstanceContainer>;
 }
 
+/** What one volume holds. */
+export interface VolumeArchive {
+  readonly tar: Buffer;
+  readonly paths: ReadonlySet<string>;
+}
+
+/** By the name of the volume in the compose file. */
+export type VolumeArchives = ReadonlyMap<string, VolumeArchive>;
+
+export interface StateOutsideServers {
+  /** Why no copy can have all of it, as a clause that follows "because". */
+  readonly obstacle: string | undefined;
+  /**
+   * Reads the volumes to which the application can write.
+   * @returns undefined if together they hold more than `mostBytes`
+   */
+  readVolumes(mostBytes: number): Promise<VolumeArchives | undefined>;
+  /** Adds these files to the volumes, in place of any with the same path. */
+  writeVolumes(archives: VolumeArchives): Promise<void>;
+}
+
 /** The run's copy of the services in the user's compose file. */
 export interface StackServices {
   /** The Compose projects of the user's own containers, and of the copy. */
   readonly projects: { readonly user: string; readonly copy: string };
-  /** Whether a setup can leave something that is on no server, such as a file or a queue. */
-  readonly hasStateOutsideServers: boolean;
+  /** Where a setup can leave something that is on no server. */
+  readonly otherState: StateOutsideServers;
   /** The service whose container has this name, in the user's own project or in the copy. */
   serviceNamed(container: string): string | undefined;
   /**

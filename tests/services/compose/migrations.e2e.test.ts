@@ -1,6 +1,6 @@
 // @module-tag nightly
 // @sample runs once, and later runs get a copy
-/** A slow migration that is a one-off service of a compose file. */
+/** A slow migration that is a one-off service of a compose file, and leaves a file in a volume. */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
@@ -14,15 +14,15 @@ const LIMIT = { timeout: 420_000 };
 const SCHEDULER =
   'timer: { <<: *notes, command: sleep infinity, labels: { redlock-chaos.role: support } }';
 
-const projectWith = ({ volumes = '', service = '' }) =>
+const projectWith = (service: string) =>
   withStandIns({
     'notes.mjs': readFileSync(NOTES, 'utf8'),
     'package.json': '{ "dependencies": { "pg": "^8" } }',
     Dockerfile: 'FROM node:20-slim\nWORKDIR /app\nCOPY . .\nRUN npm install',
     'compose.yaml': `x-notes: &notes
   build: .
-  environment: { DATABASE_URL: 'postgres://notes:notes@db/notes', HOST: 0.0.0.0, PORT: 8080 }
-  volumes: [${volumes}]
+  environment: { DATABASE_URL: 'postgres://notes:notes@db/notes', HOST: 0.0.0.0, PORT: 8080, KEY_FILE: /keys/key }
+  volumes: ['keys:/keys']
 services:
   web:
     <<: *notes
@@ -37,12 +37,12 @@ services:
     environment: { POSTGRES_USER: notes, POSTGRES_PASSWORD: notes }
     healthcheck: { test: pg_isready --host 127.0.0.1, interval: 1s, retries: 60 }
   ${service}
-volumes: { uploads: }`,
+volumes: { keys: }`,
   });
 
-const answerOf = async (additions = {}) => {
+const answerOf = async (service = '') => {
   const words = [...ONE_MORE_RUN, '--stack', 'compose.yaml'];
-  using command = new RunningCommand(words, COMPOSE_ENVIRONMENT, projectWith(additions));
+  using command = new RunningCommand(words, COMPOSE_ENVIRONMENT, projectWith(service));
   const { code, stderr } = await command.finished;
   expect(code, stderr).toBe(0);
   expect(await leftBehind()).toEqual([]);
@@ -63,13 +63,10 @@ describe.skipIf(!lookForCompose() || !(await engineAnswers()))(
       expect(migrations, stderr).toEqual({ runs: 2, different: 1 });
     });
 
-    it.each([
-      ['it may fill a volume', { volumes: "'uploads:/uploads'" }],
-      ['timer may need its result', { service: SCHEDULER }],
-    ])('is repeated because %s', LIMIT, async (reason, additions) => {
-      const { stderr, migrations } = await answerOf(additions);
+    it('is repeated if a scheduler starts with the servers', LIMIT, async () => {
+      const { stderr, migrations } = await answerOf(SCHEDULER);
       expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(
-        new RegExp(`by migrate took [^,]*, and each run must repeat it, because ${reason}`),
+        /by migrate took [^,]*, and each run must repeat it, because timer may need its result/,
       );
       expect(migrations).toEqual({ runs: 2, different: 2 });
     });

@@ -71,7 +71,7 @@ export class RunningStack implements AsyncDisposable {
   readonly #awaitingData: Set<string>;
   /** The setups that only `migrate` starts. */
   readonly migrations: readonly string[];
-  readonly #copier: StackCopier;
+  readonly copier: StackCopier;
   /** The containers and volumes that have their copies of the user's files. */
   readonly #filled = { services: new Set<string>(), volumes: new Set<string>() };
   /** Compose does not lock a project against concurrent commands, so changes run one at a time. */
@@ -93,7 +93,7 @@ export class RunningStack implements AsyncDisposable {
       replicatedDatabasesIn(stack).map(({ name }) => replicaNameOf(stack, name)),
     );
     this.migrations = setupWait?.defersMigrations ? migrationsOf(stack) : [];
-    this.#copier = new StackCopier(docker, options);
+    this.copier = new StackCopier(docker, options);
   }
 
   get services(): string[] {
@@ -273,12 +273,12 @@ export class RunningStack implements AsyncDisposable {
       // own code. A server may refuse settings and keys that others can write.
       const isForOwnCode = runsOwnCode(this.#stack, service);
       const volume = volumeName(this.#file.name, copy.volume);
-      await this.#copier.copyFolder({ source: copy.source, volume, isForOwnCode }, signal);
+      await this.copier.copyFolder({ source: copy.source, volume, isForOwnCode }, signal);
       this.#filled.volumes.add(copy.volume);
     }
     for (const copy of copies) {
       if ('target' in copy) {
-        await this.#copier.copyFile(copy, this.container(service));
+        await this.copier.copyFile(copy, this.container(service));
       }
     }
     const files = replicationFilesOf(this.#stack, service);

@@ -121,6 +121,41 @@ export class StackCopier {
   }
 
   /**
+   * @returns its files as a tar archive, or undefined if that has more than `mostBytes`
+   * @throws InfrastructureError
+   */
+  async readVolume(volume: string, mostBytes: number): Promise<Buffer | undefined> {
+    await using from = await this.#mount({ Type: 'volume', Source: volume, ReadOnly: true });
+    const read = async (abortSignal: AbortSignal): Promise<Buffer | undefined> => {
+      const chunks: Buffer[] = [];
+      let size = 0;
+      for await (const chunk of await from.container.getArchive({
+        path: MOUNTED_AT,
+        abortSignal,
+      })) {
+        size += chunk.length;
+        if (size > mostBytes) return undefined;
+        chunks.push(chunk as Buffer);
+      }
+      return Buffer.concat(chunks);
+    };
+    return await call(`reading the volume ${volume}`, read, COPY_LIMIT);
+  }
+
+  /**
+   * @param tar a result of `readVolume`
+   * @throws InfrastructureError
+   */
+  async writeVolume(volume: string, tar: Buffer): Promise<void> {
+    await using to = await this.#mount({ Type: 'volume', Source: volume });
+    await call(
+      `filling the volume ${volume}`,
+      (abortSignal) => to.container.putArchive(tar, { path: '/', abortSignal }),
+      COPY_LIMIT,
+    );
+  }
+
+  /**
    * Creates a helper container with this mount at `MOUNTED_AT`. Disposing of the result removes it.
    */
   async #mount(

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { chooseApplicationStack } from './application-stack.ts';
 import { diskOf } from './disk.ts';
 import { isolateStack } from './isolate.ts';
-import { hasStateOutsideServers } from './mounts.ts';
+import { writableVolumesOf } from './mounts.ts';
 import { after, built, projectOf } from './stack.fixture.ts';
 import { chooseStack } from './stack.ts';
 
@@ -168,14 +168,13 @@ it('empties only the volumes that are written by one server', () => {
 });
 
 it.each([
-  ['only servers and roles', {}, {}, false],
-  ['a read-only volume', { volumes: [volume('files', true)] }, {}, false],
-  ['a writable volume', { volumes: [volume('files')] }, {}, true],
-  ['a writable folder', { volumes: [bind(dirname, '/app')] }, {}, true],
-  ['a support service', after('queue'), { queue: { image: 'rabbitmq' } }, true],
-])('knows whether a dump has all that a setup leaves, with %s', (_, web, others, expected) => {
+  ['no volume', [], []],
+  ['a read-only volume', [volume('files', true)], []],
+  ['a writable volume', [volume('files')], ['files']],
+  ['a writable folder', [bind(dirname, '/app')], [expect.stringMatching(/^folder-/)]],
+])('knows where an application with %s can leave files', (_, volumes, expected) => {
   const db = { image: 'postgres', volumes: [volume('data')] };
-  expect(hasStateOutsideServers(applicationStack({ web, db, ...others }))).toBe(expected);
+  expect(writableVolumesOf(applicationStack({ web: { volumes }, db }), ['web'])).toEqual(expected);
 });
 
 it.each(['/bookstore', '/app/store', '/var/www/html/storage', '/var/lib/shop', '/data'])(

@@ -146,18 +146,10 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
 export const namedVolumesIn = (mounts: readonly Mount[]): string[] =>
   mounts.flatMap(({ type, source }) => (type === 'volume' && source ? [source] : []));
 
-/**
- * Whether a command, such as the setup, can leave state that a dump of the servers would miss: in a
- * support service, such as a queue or a bucket, or as a file in a volume.
- */
-export const hasStateOutsideServers = (stack: Stack): boolean => {
-  const writableVolumesOf = (name: string): string[] =>
-    namedVolumesIn(isolateMounts(stack, name).volumes.filter(({ read_only }) => !read_only));
-  const roles = stack.application.map(({ name }) => name);
-  return (
-    stack.support.length > 0 ||
-    [...roles, ...stack.setups].some((name) => writableVolumesOf(name).length > 0)
-  );
+/** The volumes in which these services can leave files. That of a mounted folder counts too. */
+export const writableVolumesOf = (stack: Stack, services: readonly string[]): string[] => {
+  const mounts = services.flatMap((name) => isolateMounts(stack, name).volumes);
+  return [...new Set(namedVolumesIn(mounts.filter(({ read_only }) => !read_only)))];
 };
 
 /**

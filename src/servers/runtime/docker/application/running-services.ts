@@ -8,13 +8,13 @@ import { UsageError } from '../../../../model/errors.ts';
 import { list } from '../../../../model/phrases.ts';
 import type { CommandContext, ServiceCommand, StackServices } from '../../application.ts';
 import { closedNetworkOf, containerName } from '../../stack/isolate.ts';
-import { hasStateOutsideServers } from '../../stack/mounts.ts';
 import { serviceOfContainer } from '../../stack/project.ts';
 import type { Stack } from '../../stack/stack.ts';
 import type { RunningStack } from '../running-stack.ts';
 import type { EngineAccess } from './engine-access.ts';
 import { Instance } from './instance.ts';
 import { runInside, runToEnd } from './one-off.ts';
+import { otherStateOf } from './other-state.ts';
 import { ServiceTemplate } from './service-template.ts';
 
 /** How a one-off container differs from its service. */
@@ -36,7 +36,7 @@ const oneOffSettingsOf = (command: ServiceCommand): ContainerCreateOptions => {
 
 export class RunningServices implements StackServices {
   readonly projects: StackServices['projects'];
-  readonly hasStateOutsideServers: boolean;
+  readonly otherState: StackServices['otherState'];
   readonly #engine: EngineAccess;
   readonly #stack: Stack;
   readonly #runningStack: RunningStack;
@@ -44,7 +44,7 @@ export class RunningServices implements StackServices {
 
   constructor(engine: EngineAccess, stack: Stack, services: RunningStack) {
     this.projects = { user: stack.project.name, copy: engine.run };
-    this.hasStateOutsideServers = hasStateOutsideServers(stack);
+    this.otherState = otherStateOf(stack, engine.run, services.copier);
     this.#engine = engine;
     this.#stack = stack;
     this.#runningStack = services;
