@@ -128,7 +128,8 @@ export class TestDisplay {
   ): (plan: RunPlan, usual: Millis) => CountedRun {
     const { progress } = this.#context;
     const work: (TestWork & { state: PlannedWork['state'] })[] = [];
-    this.follow(part, () => ({ work, isPlanned: isPlanned() }));
+    let partBegan: Millis | undefined;
+    this.follow(part, () => ({ work, isPlanned: isPlanned(), began: partBegan }));
     return (plan, usual) => {
       const { scenario, story, topology, workload } = plan;
       this.#plannedSubject = subjectOfHistory(runSubjectOf(workload.traitsIn(plan)), undefined);
@@ -141,6 +142,7 @@ export class TestDisplay {
         start: (title) => {
           scenarioWork.state = 'running';
           began ??= this.#elapsed;
+          partBegan ??= began;
           return progress.ofRun(title);
         },
         finish: (result) => {
@@ -163,8 +165,8 @@ export class TestDisplay {
 
   get state(): TestState {
     const parts = [...this.#readers].map(([name, read]): TestPart => {
-      const { work, isPlanned } = read();
-      return { name, isPlanned, work: work.filter(({ state }) => state !== 'dropped') };
+      const { work, ...part } = read();
+      return { ...part, name, work: work.filter(({ state }) => state !== 'dropped') };
     });
     return { parts, phase: this.#settings.phases.current, elapsed: this.#elapsed };
   }

@@ -51,6 +51,15 @@ it('estimates the remaining time from the pace of the current phase', () => {
   expect(at(10, 110_000).left).toEqual({ time: 30_000, isBound: false });
 });
 
+it.each(['races', 'faults'] as const)(
+  'gives the recovery its own pace, while the phase of the %s is over',
+  (name) => {
+    const parts = [part(name, 5, 5), { ...part('recovery', 4, 14), began: 40_000 }];
+    const { left } = progressAt(parts, 200_000, 900_000, undefined, { name, began: 199_000 });
+    expect(left).toEqual({ time: 400_000, isBound: false });
+  },
+);
+
 it('knows from a small share of many races that the time limit is too short', () => {
   const parts = [part('races', 50, 1_000), unplanned('faults')];
   expect(

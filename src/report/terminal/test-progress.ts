@@ -35,6 +35,8 @@ export interface TestPart {
   readonly work: readonly TestWork[];
   /** Whether `work` is all that this part will do. */
   readonly isPlanned: boolean;
+  /** When its first piece of work began. Only the recovery needs it, which runs beside all phases. */
+  readonly began?: Millis | undefined;
 }
 
 export interface CurrentPhase {
@@ -104,26 +106,40 @@ const longestOf = (work: readonly PlannedWork[]): Millis =>
   work.reduce((longest, piece) => Math.max(longest, timeToDo(piece)), 0);
 
 /**
- * Adds the remaining work to the time so far, at the pace of the current phase. That pace reflects
- * the speed of the machine, the number of runs at once, and the time for confirming bugs. Races say
- * nothing about the pace of faults, which mostly wait. Undefined while the pace is unknown.
+ * The time that the rest of this work needs at its pace so far. That pace reflects the speed of the
+ * machine, the number of runs at once, and the time for confirming bugs. Undefined while it is unknown.
  */
-export const timeNeededIn = ({ parts, phase, elapsed }: TestState): TimeNeeded | undefined => {
-  const work = parts
-    .filter(({ name }) => phaseOf(name) === phase.name)
-    .flatMap((part) => part.work);
+const timeLeftOf = (work: readonly PlannedWork[], spent: Millis): Millis | undefined => {
   const done = timeDone(work);
   const toDo = sum(work.map(timeToDo));
   const hasSample =
     done >= SAMPLE_SHARE * (done + toDo) ||
     work.filter(({ state }) => state === 'done').length >= SAMPLE_SIZE;
-  if (done <= 0 || !hasSample) return undefined;
-  const atThisPace = (toDo * (elapsed - phase.began)) / done;
+  return done > 0 && hasSample ? (toDo * spent) / done : undefined;
+};
+
+/**
+ * Adds the remaining work to the time so far. Races say nothing about the pace of faults, which mostly
+ * wait, so only the current phase counts. The recovery goes on beside it, at a pace of its own.
+ * Undefined while neither pace is known.
+ */
+export const timeNeededIn = ({ parts, phase, elapsed }: TestState): TimeNeeded | undefined => {
+  const recovery = parts.find(({ name }) => name === 'recovery');
+  const ofPhase = parts.filter((part) => part !== recovery && phaseOf(part.name) === phase.name);
+  const estimates = [
+    { work: ofPhase.flatMap(({ work }) => work), began: phase.began },
+    { work: recovery?.work ?? [], began: recovery?.began ?? elapsed },
+  ]
+    .filter(({ work }) => work.length > 0)
+    .map(({ work, began }) => timeLeftOf(work, elapsed - began));
+  const known = estimates.filter((estimate) => estimate !== undefined);
+  if (known.length === 0) return undefined;
   // However many runs there are at once, the test cannot end before its longest piece of work.
-  const left = Math.max(atThisPace, longestOf(work), SHORTEST_ESTIMATE);
+  const longest = longestOf(parts.flatMap(({ work }) => work));
+  const isAtLeast = known.length < estimates.length || parts.some(({ isPlanned }) => !isPlanned);
   return {
-    millis: Math.round(elapsed + left),
-    ...(parts.some(({ isPlanned }) => !isPlanned) && { isAtLeast: true }),
+    millis: Math.round(elapsed + Math.max(...known, longest, SHORTEST_ESTIMATE)),
+    ...(isAtLeast && { isAtLeast }),
   };
 };
 
