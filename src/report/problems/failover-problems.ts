@@ -110,7 +110,10 @@ const wordsOf = (alike: readonly [Trouble, ...Trouble[]], server: string): Words
     case 'seen-once':
       return { title: `A problem was seen once ${when}`, effects: [asEffect(row.effect)] };
     case 'so-far':
-      return { title: `An instance works only so far ${when}`, effects: remarks.map(asEffect) };
+      return {
+        title: `An instance works only so far ${when}`,
+        effects: remarks.flatMap(clausesOf),
+      };
     default:
       return { title: `The test could not tell what happens ${when}`, effects: clausesOf(text) };
   }
