@@ -59,6 +59,9 @@ export const isChosen = (
 /** A failover may lose a lock or data, and it may leave an instance stuck. */
 export const FAILOVER_SITUATIONS: readonly string[] = ['failover', 'recovery'];
 
+export const isOnlyFailovers = (only: readonly string[] | undefined): boolean =>
+  only?.every((id) => FAILOVER_SITUATIONS.includes(id)) === true;
+
 export const isOnlyRecovery = (only: readonly string[] | undefined): boolean =>
   only?.every((id) => id === 'recovery') === true;
 

@@ -11,6 +11,7 @@ import { CALLS_IN_TURN, type CallProfile, profilesIn } from '../../model/data.ts
 import { CrashError, EXIT, UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
+import { isChosen } from '../../model/question.ts';
 import { appRequestsOf, checksData } from '../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -46,9 +47,25 @@ import { recordingTerminalOf } from './recording-terminal.ts';
 import { withReplicaObstacles } from './replica-obstacles.ts';
 import type { CommandContext } from './run-context.ts';
 
-/** Disposing of it ends the first run, and removes the folders of all runs of `runner`. */
-export interface LearnedData extends AsyncDisposable {
+/** What is known of a service once its requests have worked, even before it has a profile. */
+export interface WorkingService {
   readonly service: DataService;
+  readonly deployment: Deployment;
+  /** How long the first run took to start, with its setup. */
+  readonly startTime: Millis;
+  readonly startCost: StartCost;
+  readonly recordings?: Recordings | undefined;
+}
+
+interface FirstRunHooks {
+  /** Pauses the time limit while the user records requests by hand. */
+  readonly stopClock?: () => Disposable;
+  /** Called before the end of a first run that has only long waits left. */
+  readonly onSlowLearning?: (working: WorkingService) => void;
+}
+
+/** Disposing of it ends the first run, and removes the folders of all runs of `runner`. */
+export interface LearnedData extends WorkingService, AsyncDisposable {
   readonly profile: CallProfile;
   /** The calls that were made one after the other, as a run with a folder of its own. */
   readonly result: RunResult;
@@ -57,7 +74,6 @@ export interface LearnedData extends AsyncDisposable {
   readonly spareRuns: SpareRuns;
   /** When its instances were ready, on the clock of the command. */
   readonly readyAt: Millis;
-  readonly startCost: StartCost;
   /** Makes further runs of the data. */
   readonly runner: StoryRunner;
   /**
@@ -65,8 +81,6 @@ export interface LearnedData extends AsyncDisposable {
    * results.
    */
   readonly serialChecks: SerialChecks | undefined;
-  readonly recordings?: Recordings | undefined;
-  readonly deployment: Deployment;
   /** Remarks for the user, which fail nothing. Later runs add theirs. */
   readonly warnings: Set<string>;
 }
@@ -98,7 +112,6 @@ export const executionOf = async (
 
 /**
  * Makes the first run, and leaves its servers up. Undefined if the command checks no data.
- * @param stopClock pauses the time limit while the user records requests by hand
  * @throws UsageError, InfrastructureError, and StoppedWorkError if calls in turn break the
  * invariant
  */
@@ -106,7 +119,7 @@ export const preflightOfData = async (
   source: Source,
   context: CommandContext,
   signal: AbortSignal,
-  stopClock?: () => Disposable,
+  hooks: FirstRunHooks = {},
 ): Promise<LearnedData | undefined> => {
   if (!checksData(serviceOptionsOf(source)) || source.kind !== 'program') return undefined;
   const {
@@ -114,7 +127,7 @@ export const preflightOfData = async (
     say,
   } = context;
   return makeFirstRun({ commandSupport, signal, say }, (settings) =>
-    learnData(source, context, settings, stopClock),
+    learnData(source, context, settings, hooks),
   );
 };
 
@@ -132,7 +145,7 @@ const learnData = async (
   source: DataService['source'],
   context: CommandContext,
   settings: FirstRunSettings,
-  stopClock?: () => Disposable,
+  hooks: FirstRunHooks,
   // A person cannot be asked to click again if a spare run spoils the recording.
   mostSpareRuns = source.service?.record ? 0 : mostRunsFor('races') - 1,
 ): Promise<LearnedData> => {
@@ -164,6 +177,7 @@ const learnData = async (
     ttl: ttl ?? DEFAULT_TTL,
     waitsForDisk,
     isRacesOnly: flags.racesOnly,
+    isDeployLeftOut: !isChosen('deploy', flags.only),
   };
   // Without faults to inject (the empty list), the smallest arrangement of these servers will do.
   const subject = { workload: dataWorkload(service), topology: topologyOfCases([], service) };
@@ -178,7 +192,7 @@ const learnData = async (
   }));
   const recordings = recordingsFor(
     source.service,
-    recordingTerminalOf(context, stopClock),
+    recordingTerminalOf(context, hooks.stopClock),
     flags.rechecked ? scopeOfRecheck(flags.rechecked) : scopeOfShard(flags.shard),
   );
   const common = {
@@ -195,7 +209,13 @@ const learnData = async (
     });
   const freeJobs = concurrencyOf(flags)(deployment.mode).least - 1;
   const spareRuns = new SpareRuns(startSpareRun, Math.min(mostSpareRuns, freeJobs));
-  let processorTime: Millis = 0;
+  const began = nanosToMillis(context.clock.now());
+  let firstStart: StartCost | undefined;
+  const working = (): WorkingService => {
+    const { time: startTime = 0, processorTime = 0 } = firstStart ?? {};
+    const startCost = { time: context.pool.setupDump.laterStartAfter(startTime), processorTime };
+    return { service, deployment, startTime, startCost, recordings };
+  };
   const startRun = (requestIndex: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,
@@ -203,9 +223,10 @@ const learnData = async (
       learns: requestIndex,
       ...common,
       onDoing: statusLine.doing,
-      onReady(used) {
-        processorTime ||= used;
+      onReady(processorTime) {
+        firstStart ??= { time: nanosToMillis(context.clock.now()) - began, processorTime };
       },
+      onSlowLearning: () => hooks.onSlowLearning?.(working()),
       onLearning: (requestCount) =>
         flags.rechecked
           ? spareRuns.startUpTo(flags.rechecked.occurrences.length - 1)
@@ -215,7 +236,6 @@ const learnData = async (
     signal.throwIfAborted();
     return run.profile ?? throwFailureOf(await run.keep(), context);
   };
-  const began = nanosToMillis(context.clock.now());
   const firstRun = await startRun(0).catch(async (error: unknown) => {
     await spareRuns[Symbol.asyncDispose]();
     throw error;
@@ -228,7 +248,7 @@ const learnData = async (
   if (spareRuns.count > 0 && mayBeSpoiled(recordings)) {
     await close();
     context.say(RECORDS_AGAIN);
-    return await learnData(source, context, settings, stopClock, 0);
+    return await learnData(source, context, settings, hooks, 0);
   }
   try {
     const profiles = profilesIn(await profileOf(firstRun));
@@ -250,17 +270,12 @@ const learnData = async (
     if (recordings?.facts) context.say(recordingInWords(recordings.facts));
     const result = await firstRun.saveExcerptOfLearning();
     const learned = {
+      ...working(),
       service: withProfile(service, profile),
-      recordings,
       profile,
       result,
-      deployment,
       warnings,
       spareRuns,
-      startCost: {
-        time: context.pool.setupDump.laterStartAfter(firstRun.startTime),
-        processorTime,
-      },
     };
     const readyAt = began + firstRun.startTime;
     return { ...learned, firstRun, readyAt, runner, serialChecks, [Symbol.asyncDispose]: close };

@@ -8,7 +8,7 @@ import { applicationOf, type CustomLock } from '../../model/custom-lock.ts';
 import type { CallProfile } from '../../model/data.ts';
 import { RedlockChaosError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { FAILOVER_SITUATIONS, type QuestionId } from '../../model/question.ts';
+import { isOnlyFailovers, type QuestionId } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import type { Millis } from '../../model/time.ts';
@@ -56,7 +56,7 @@ const withOneRedis = async (
   const faultlessStory = findByName('scenario', 'baseline', catalogue).stories.single;
   const isOnRedisWithFailover = hasAbility(on, 'redis') && hasAbility(on, 'succession');
   if (!faultlessStory || !isOnRedisWithFailover) return lock;
-  if (flags.only?.every((id) => FAILOVER_SITUATIONS.includes(id))) return lock;
+  if (isOnlyFailovers(flags.only)) return lock;
   // One Redis has no replicas to wait for.
   if (traits?.waitsForReplicas) return lock;
   const isApplication = applicationOf(traits) !== undefined;

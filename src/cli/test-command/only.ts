@@ -2,7 +2,7 @@
 
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
-import { FAILOVER_SITUATIONS, isChosen } from '../../model/question.ts';
+import { isChosen, isOnlyFailovers } from '../../model/question.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import { hasAbility, topologyInWords } from '../../model/topology.ts';
 import { appServersOf } from '../../testbed/app-servers.ts';
@@ -26,8 +26,7 @@ export const checkOnly = (flags: RunFlags): void => {
       hint: `Use --only ${[...only, ...leftOut].join()}, or require less.`,
     });
   }
-  const needsReplica =
-    only.includes('failover') && only.every((id) => FAILOVER_SITUATIONS.includes(id));
+  const needsReplica = only.includes('failover') && isOnlyFailovers(only);
   const isLoneRedis = on !== undefined && hasAbility(on, 'redis') && hasAbility(on, 'sole-server');
   if (!needsReplica || !isLoneRedis) return;
   if (appServersOf(on, data, undefined).every(({ failingTopology }) => !failingTopology)) {

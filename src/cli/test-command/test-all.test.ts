@@ -62,6 +62,7 @@ const testWith = async (fakes: FakeRuns, flags: Flags = {}, calls = PROFILE) => 
     spareRuns: new SpareRuns(() => expect.unreachable(), 0),
     firstRun,
     readyAt: 0,
+    startTime: 0,
     startCost: { time: 0, processorTime: 0 },
     runner: {} as StoryRunner,
     deployment: { mode: 'local' },

@@ -8,7 +8,7 @@
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
-import { isOnlyRecovery } from '../../model/question.ts';
+import { isChosen, isOnlyRecovery } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
@@ -16,13 +16,14 @@ import { nanosToMillis } from '../../model/time.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { timeNeededIn } from '../../report/terminal/test-progress.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
+import { startsForLostWrites } from '../../workloads/data/lost-writes/plan-lost-writes.ts';
 import { readTestBaseline, withUpdatedBaseline } from '../baseline/test-baseline.ts';
 import { checkClient } from '../client-check/check-client.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
 import type { RunOutput } from '../output/run-output.ts';
-import { preflightOfData } from '../run/data-preflight.ts';
+import { preflightOfData, type WorkingService } from '../run/data-preflight.ts';
 import { learnReplicaObstacles } from '../run/replica-obstacles.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
 import { CommandContext } from '../run/run-context.ts';
@@ -39,6 +40,7 @@ import type { DataTestCoverage } from './choose-test-runs.ts';
 import { checkKindsEarly, checkOnly, checkRecoverWithin } from './only.ts';
 import { withRecheckedRequests } from './recheck.ts';
 import { beginRecoveryAlone, beginRecoveryOfService } from './recovery/begin-recovery.ts';
+import { keepsPlaceWhileWaiting } from './recovery/long-outages.ts';
 import { RecoveryTest } from './recovery/test-recovery.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
@@ -194,18 +196,31 @@ const testDataAndLock = async (
   const { source, recovery } = settings;
   const testTheLock = (lockSignal: AbortSignal, data: DataTestCoverage = {}): Promise<void> =>
     testLock({ ...settings, data, signal: lockSignal }, test);
-  // Nothing else has begun, so the preflight bypasses the scheduler.
-  await using data = await preflightOfData(source, test.context, signal, stop);
-  if (!data) {
-    test.display.leaveOut('races', 'faults');
-    return await testTheLock(signal);
-  }
-  test.startTurns.measured(data.startCost);
   let endRestOfTest = (): void => {};
   const restOfTest = new Promise<void>((resolve) => {
     endRestOfTest = resolve;
   });
-  beginRecoveryOfService(data, recovery, test.context.flags, restOfTest);
+  let setTrialStarts = (_count: number): void => {};
+  const trialStarts = new Promise<number>((resolve) => {
+    setTrialStarts = resolve;
+  });
+  const beginRecovery = (working: WorkingService): void => {
+    test.startTurns.measured(working.startCost);
+    beginRecoveryOfService(working, recovery, test.context.flags, { restOfTest, trialStarts });
+  };
+  // Nothing else has begun, so the preflight bypasses the scheduler.
+  await using data = await preflightOfData(source, test.context, signal, {
+    stopClock: stop,
+    // With `--jobs`, the first run may need the only place.
+    ...(!keepsPlaceWhileWaiting(test.context.flags) && { onSlowLearning: beginRecovery }),
+  });
+  if (!data) {
+    test.display.leaveOut('races', 'faults');
+    return await testTheLock(signal);
+  }
+  beginRecovery(data);
+  const losesWrites = isChosen('failover', test.context.flags.only);
+  setTrialStarts(losesWrites ? startsForLostWrites(data.profile, data.service) : 0);
   // `testData` decides whether the lock is worth testing too.
   await testData(data, { testLock: testTheLock, signal }, test).finally(endRestOfTest);
   if (!signal.aborted) recovery.leaveOut(data.service.on, NO_VISIBLE_WORK);

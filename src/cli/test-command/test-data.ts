@@ -16,7 +16,7 @@ import {
 } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
-import { FAILOVER_SITUATIONS } from '../../model/question.ts';
+import { isOnlyFailovers } from '../../model/question.ts';
 import { entriesForOthers } from '../../model/recheck.ts';
 import { rolesOf } from '../../model/roles.ts';
 import { recordsClient, type ServiceOptions } from '../../model/service.ts';
@@ -117,8 +117,7 @@ const trialsFindRepeatedWork = (learnedProfile: CallProfile): boolean =>
  * and no time at all if each would need fresh servers.
  */
 const race = (sweep: DataSweep, learnedProfile: CallProfile, { only }: RunFlags): Promise<void> => {
-  const isAboutFailover = only?.every((id) => FAILOVER_SITUATIONS.includes(id));
-  if (!isAboutFailover || sweep.mayLoseLockInFailover) return sweep.race();
+  if (!isOnlyFailovers(only) || sweep.mayLoseLockInFailover) return sweep.race();
   const canRestore = profilesIn(learnedProfile).some(({ restores }) => restores);
   return sweep.raceFor(canRestore ? RACES_BESIDE_FAILOVER : 0, RACES_ARE_SLOW);
 };

@@ -1,7 +1,7 @@
 import { DATA_NODE } from '../../model/data.ts';
 import type { FailoverCase } from '../../model/failovers.ts';
 import { anyOf } from '../../model/phrases.ts';
-import { FAILOVER_SITUATIONS } from '../../model/question.ts';
+import { isOnlyFailovers } from '../../model/question.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { PRODUCT_NAMES, productOfOn } from '../../model/topology.ts';
@@ -11,8 +11,7 @@ import type { Answer } from './answer.ts';
 export const MOST_NAMED = 3;
 
 /** Whether the test asks about nothing but failovers. */
-export const asksOnlyAboutFailovers = ({ only }: TestFacts): boolean =>
-  only?.every((id) => FAILOVER_SITUATIONS.includes(id)) === true;
+export const asksOnlyAboutFailovers = ({ only }: TestFacts): boolean => isOnlyFailovers(only);
 
 /** Whether it also plays kinds of failover, so that its whole answer is the table of those. */
 export const isFailoverTest = (facts: TestFacts): boolean =>

@@ -24,6 +24,8 @@ export interface DataService {
   readonly waitsForDisk?: true | undefined;
   /** The test plays races and no faults, as with `--races-only`. */
   readonly isRacesOnly?: boolean | undefined;
+  /** `--only` leaves out the situation `deploy`. */
+  readonly isDeployLeftOut?: boolean | undefined;
   /** Undefined until the first run has learned the profile. */
   readonly profile?: CallProfile | undefined;
 }

@@ -73,6 +73,11 @@ export interface Director {
   readonly learns?: number | undefined;
   /** Gets the number of requests that the run is about to learn. */
   readonly onLearning?: ((requestCount: number) => void) | undefined;
+  /**
+   * Called if each request has worked, and the rest of the learning will mostly wait for the work that
+   * calls leave behind. Other runs can start meanwhile without distorting what is learned.
+   */
+  readonly onSlowLearning?: (() => void) | undefined;
   /** Another run is learning the calls, so this one only starts its instances. */
   readonly isSpare?: true | undefined;
 }
@@ -101,13 +106,15 @@ const milestoneOf = (outcome: TrialOutcome): ['settled' | 'missed' | 'stuck', st
 class Instances implements AsyncDisposable {
   readonly #bed: DataBed;
   readonly #shared: RunCompany;
+  readonly #isDeployLeftOut: boolean;
   #caller: Caller | undefined;
   #calls: Calls | undefined;
   /** How long the run took until all instances were ready. */
   startTime: Millis = 0;
 
-  constructor(bed: DataBed, shared: RunCompany) {
+  constructor(bed: DataBed, shared: RunCompany, isDeployLeftOut = false) {
     this.#shared = shared;
+    this.#isDeployLeftOut = isDeployLeftOut;
     this.#bed = bed;
   }
 
@@ -164,7 +171,7 @@ class Instances implements AsyncDisposable {
 
   /**
    * The check for roles that ignore SIGTERM restarts instances. It comes first, so that they stay
-   * warm after the calls.
+   * warm after the calls. A test without deploys spares itself those further starts.
    */
   async #learnRequests(step: string, index: number | undefined) {
     const bed = this.#bed;
@@ -172,14 +179,14 @@ class Instances implements AsyncDisposable {
     const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
     const migration = migrationIn(sent.sort((one, other) => one.line - other.line));
     if (migration) await bed.testbed.keepMigratedDatabase(bed.stores, migration);
-    const deafRoleTraits = await learnDeafRoles(bed, { mayEnd: true });
+    const deafRoleTraits = await learnDeafRoles(bed, { mayEnd: !this.#isDeployLeftOut });
     const restarted = bed.instances.filter((instance) => bed.lifeOf(instance) > 0);
     await Promise.all(restarted.map((instance) => caller.ready(instance)));
     const { recordings, director } = this.#shared;
     if (!recordings) director?.onLearning?.(appRequestsOf(bed.options).length);
     const learned = await (recordings
       ? learnRecording(bed, caller, step, { recordings, onLearning: director?.onLearning })
-      : learnCalls(bed, caller, step, index));
+      : learnCalls(bed, caller, { step, index, onSlowLearning: director?.onSlowLearning }));
 
     return { learned, deaf: deafRoleTraits };
   }
@@ -272,7 +279,7 @@ const runnerOf = (
 
 /** Call this once the supervising processes know which command to start. */
 export const openDataStage = (
-  { source, on, profile: knownProfile }: DataService,
+  { source, on, profile: knownProfile, isDeployLeftOut }: DataService,
   context: WorkloadContext,
   company: RunCompany,
 ): Promise<Stage & AsyncDisposable> =>
@@ -286,7 +293,7 @@ export const openDataStage = (
         onWarning: company.director?.onWarning,
       }),
     );
-    const instances = open(new Instances(bed, company));
+    const instances = open(new Instances(bed, company, isDeployLeftOut));
     // Calls to the work address are answered at once.
     context.bed.work.onCall = (call) => {
       bed.workCalls.add(call.instance, call, bed.now);

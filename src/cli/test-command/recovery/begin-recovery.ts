@@ -13,7 +13,7 @@ import { customLockDefinition } from '../../../workloads/lock/planning/custom-lo
 import { checkProgram, serversFor } from '../../custom-lock/load-lock.ts';
 import { usersServersIn } from '../../external-servers/external-servers.ts';
 import { preflightOf } from '../../run/choose-runs.ts';
-import type { LearnedData } from '../../run/data-preflight.ts';
+import type { WorkingService } from '../../run/data-preflight.ts';
 import { recordingTerminalOf } from '../../run/recording-terminal.ts';
 import type { RunFlags } from '../../run-flags.ts';
 import { partWithoutRuns } from '../../selection/part-of-cells.ts';
@@ -28,24 +28,26 @@ const namesRecovery = ({ only = [], require: required = [], recoverWithin }: Run
  * A service that works by itself gets no requests, and its recovery begins with its lock's test. A
  * recording may have more races than the time allows, so its failovers come last unless the user
  * has asked for them.
- * @param restOfTest resolves when the test's other parts have ended
+ * @param later `restOfTest` resolves when the test's other parts have ended
  */
 export const beginRecoveryOfService = (
-  { service, deployment, recordings, firstRun: { startTime } }: LearnedData,
+  { service, deployment, recordings, startTime }: WorkingService,
   recovery: RecoveryTest,
   flags: RunFlags,
-  restOfTest: Promise<void>,
+  later: { readonly restOfTest: Promise<void>; readonly trialStarts: Promise<number> },
 ): void => {
+  const { restOfTest, trialStarts } = later;
   if (recordings) {
     const start = {
       deployment,
       startTime,
+      trialStarts,
       isUntried: true,
       ...(!namesRecovery(flags) && { after: restOfTest }),
     };
     recovery.beginStream(service, start, recordings);
   } else if (!isSelfDriven(serviceOptionsOf(service.source))) {
-    recovery.beginStream(service, { deployment, startTime });
+    recovery.beginStream(service, { deployment, startTime, trialStarts });
   }
 };
 

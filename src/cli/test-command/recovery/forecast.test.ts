@@ -1,33 +1,43 @@
 import { expect, it } from 'vitest';
 import { forecastInWords } from './forecast.ts';
 
-const START = { took: 40_000, elapsed: 45_000, failoverCount: 8, runCount: 3, limit: 600_000 };
+const START = {
+  ...{ took: 40_000, laterStart: 40_000, began: 45_000, elapsed: 45_000 },
+  ...{ failoverCount: 8, runCount: 3, limit: 600_000 },
+};
+const QUICK = { ...START, took: 2_000, laterStart: 2_000 };
 
 it.each([
   [600_000, /is enough\.$/],
   [200_000, /enough only if each instance recovers\. For a full answer on them, use --for 7m/],
   [90_000, /too short.*use --for 7m/],
 ])('says whether %i ms will be enough', (limit, words) => {
-  expect(forecastInWords({ ...START, limit })).toMatch(words);
+  expect(forecastInWords({ ...START, limit }, 'none')).toMatch(words);
 });
 
-it('promises nothing if the test has other parts, and is silent about a quick application', () => {
-  expect(forecastInWords({ ...START, isCostly: true }, true)).toMatch(
-    /3 min more, or 4 min if an instance stays stuck\.$/,
-  );
-  expect(forecastInWords({ ...START, took: 2_000 }, true)).toBeUndefined();
+it('promises nothing if the test has other parts', () => {
+  const estimate = /more, or \d min if an instance stays stuck\.$/;
+  expect(forecastInWords({ ...START, isCostly: true }, 'other-situations')).toMatch(estimate);
+  expect(forecastInWords(QUICK, 'failover-trials')).toMatch(estimate);
+  expect(forecastInWords(QUICK, 'other-situations')).toBeUndefined();
+});
+
+it('counts the costly starts that come before those of the failovers', () => {
+  const costly = { ...START, isCostly: true, outages: { count: 2, time: 120_000 } };
+  const withTrials = (trialStarts: number) =>
+    forecastInWords({ ...costly, trialStarts }, 'failover-trials');
+  expect(withTrials(1)).toMatch(/about 6 min more/);
+  expect(withTrials(8)).toMatch(/about 10 min more.* too short/);
+});
+
+it('leaves out the time for which the failovers have already gone on beside the first run', () => {
+  expect(forecastInWords({ ...START, elapsed: 115_000 }, 'none')).toMatch(/about 60 s more/);
 });
 
 it.each([
-  [true, /--setup took 200 s and runs again for each start\..*too short/],
-  [false, /--setup took 200 s and is not repeated\..*is enough\.$/],
-])('names a slow setup, and counts it only if it is repeated (%s)', (isRepeated, words) => {
-  const first = { took: 220_000, elapsed: 230_000, isOfFirstRun: true };
-  expect(
-    forecastInWords({
-      ...START,
-      ...first,
-      setups: [{ name: '--setup', took: 200_000, isRepeated }],
-    }),
-  ).toMatch(words);
+  [true, /--setup took 200 s and runs again for each start\./],
+  [false, /--setup took 200 s and is not repeated\./],
+])('names a slow setup, and whether it is repeated (%s)', (isRepeated, words) => {
+  const setups = [{ name: '--setup', took: 200_000, isRepeated }];
+  expect(forecastInWords({ ...START, took: 220_000, setups }, 'none')).toMatch(words);
 });

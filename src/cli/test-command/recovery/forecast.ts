@@ -1,7 +1,7 @@
 /** Says after the first start of the application whether the time of `--for` will be enough. */
 
 import { duration } from '../../../model/phrases.ts';
-import { sum } from '../../../model/sum.ts';
+import { isOnlyFailovers, isOnlyRecovery } from '../../../model/question.ts';
 import type { Millis } from '../../../model/time.ts';
 import { stuckAfterOutage } from '../../../model/tolerances.ts';
 import { roughly } from '../../../report/terminal/time-left.ts';
@@ -11,6 +11,7 @@ import { USUAL_LAP } from './chains.ts';
 const MINUTE: Millis = 60_000;
 /** The advised time has this much room for a busy machine. */
 const MARGIN = 1.5;
+const NO_OUTAGES = { count: 0, time: 0 };
 
 export interface FirstStart {
   /** With the setup. */
@@ -20,14 +21,19 @@ export interface FirstStart {
   readonly setups?: readonly SetupCost[];
   /** It was that of the test's first run, so each run of the failovers has yet to start. */
   readonly isOfFirstRun?: boolean;
-  /** How much of the time of `--for` has passed. */
+  /** How long a further start takes, which is less if it gets a dump. */
+  readonly laterStart: Millis;
+  /** When the failovers have begun to start. Like `elapsed`, it counts from the start of `--for`. */
+  readonly began: Millis;
   readonly elapsed: Millis;
   readonly limit: Millis;
   readonly failoverCount: number;
   /** How many runs will go on side by side. */
   readonly runCount: number;
-  /** The time that the long outages add. */
-  readonly outages?: Millis;
+  /** How many of the failovers are long outages, and how long one of those lasts. */
+  readonly outages?: { readonly count: number; readonly time: Millis };
+  /** How often the trials of lost writes start the application. */
+  readonly trialStarts?: number;
 }
 
 const startInWords = ({ took, setups = [] }: FirstStart): string => {
@@ -41,24 +47,44 @@ const startInWords = ({ took, setups = [] }: FirstStart): string => {
 
 /** How much longer the failovers take if each instance recovers. */
 const usualTimeAfter = (start: FirstStart): Millis => {
-  const { took, setups = [], failoverCount, runCount, outages = 0 } = start;
-  const laterStart = took - sum(setups.map((setup) => (setup.isRepeated ? 0 : setup.took)));
+  const { laterStart, failoverCount, runCount, outages = NO_OUTAGES, trialStarts = 0 } = start;
+  // Costly starts take turns, and those of the trials and the long outages come first.
+  const earlierStarts = start.isCostly ? (trialStarts + outages.count) * laterStart : 0;
   // The runs start one after the other, and the early ones take more of the failovers.
-  const starts = (start.isOfFirstRun ? laterStart : 0) + ((runCount - 1) * laterStart) / 2;
-  return starts + Math.ceil(failoverCount / runCount) * USUAL_LAP + outages;
+  const ownStarts = (start.isOfFirstRun ? laterStart : 0) + ((runCount - 1) * laterStart) / 2;
+  const laps = ownStarts + Math.ceil(failoverCount / runCount) * USUAL_LAP;
+  const longWaits = Math.ceil(outages.count / runCount) * outages.time;
+  const whole = earlierStarts + Math.max(laps, longWaits + laterStart + USUAL_LAP);
+  return Math.max(USUAL_LAP, start.began + whole - start.elapsed);
 };
 
 export const hasTimeToSpare = (start: FirstStart): boolean =>
   start.elapsed + usualTimeAfter(start) <= start.limit;
 
-/** @param hasOtherParts the test has more to do, so it cannot promise that the time is enough */
-export const forecastInWords = (start: FirstStart, hasOtherParts = false): string | undefined => {
-  const { elapsed, limit, failoverCount, outages = 0 } = start;
+/**
+ * What a test does beside the failovers: nothing, the trials that lose a write or a lock in a
+ * failover, or also the races and faults of other situations.
+ */
+type OtherParts = 'none' | 'failover-trials' | 'other-situations';
+
+export const otherPartsOf = (only: readonly string[] | undefined): OtherParts => {
+  if (isOnlyRecovery(only)) return 'none';
+  return isOnlyFailovers(only) ? 'failover-trials' : 'other-situations';
+};
+
+export const forecastInWords = (start: FirstStart, otherParts: OtherParts): string | undefined => {
+  const { elapsed, limit, failoverCount, outages = NO_OUTAGES } = start;
   const usual = usualTimeAfter(start);
-  const longest = usual + stuckAfterOutage(outages);
+  const longest = usual + stuckAfterOutage(outages.count > 0 ? outages.time : 0);
   const need = `${startInWords(start)} ${failoverCount > 1 ? `The ${failoverCount} failovers` : 'The failover'} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
-  if (hasOtherParts && hasTimeToSpare(start)) return start.isCostly ? need : undefined;
-  if (elapsed + longest <= limit) return `${need} The time of --for is enough.`;
+  // The failovers of a quick application say little about how long such a test takes.
+  if (otherParts === 'other-situations' && !start.isCostly && hasTimeToSpare(start)) {
+    return undefined;
+  }
+  // Only the races show how many trials a lock needs, so no other test can promise enough time.
+  if (elapsed + longest <= limit) {
+    return otherParts === 'none' ? `${need} The time of --for is enough.` : need;
+  }
   const advised = Math.ceil((MARGIN * (elapsed + longest)) / MINUTE);
   const shortfall = hasTimeToSpare(start)
     ? 'The time of --for is enough only if each instance recovers'

@@ -8,7 +8,6 @@ import { isUnfit } from '../../../judge/verdict/exit-code.ts';
 import type { Source } from '../../../model/custom-lock.ts';
 import { CrashError, UsageError } from '../../../model/errors.ts';
 import { failoverNameOf } from '../../../model/failovers.ts';
-import { isOnlyRecovery } from '../../../model/question.ts';
 import type { RecoveryFacts, StreamedRoutes, UntriedFailover } from '../../../model/recovery.ts';
 import { whyLeftOut } from '../../../model/situation-names.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -38,7 +37,7 @@ import type { TestContext } from '../test-context.ts';
 import { Chains, mayBeSlow, USUAL_LAP } from './chains.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { FailoverPlayer } from './failover-player.ts';
-import { type FirstStart, forecastInWords, hasTimeToSpare } from './forecast.ts';
+import { type FirstStart, forecastInWords, hasTimeToSpare, otherPartsOf } from './forecast.ts';
 import { keepsPlaceWhileWaiting, NO_TIME, outageIn } from './long-outages.ts';
 import { type PlannedFailover, planFailovers } from './plan-failovers.ts';
 import { vanishingKindsOf } from './vanishing-hosts.ts';
@@ -50,9 +49,13 @@ interface Start {
   readonly deployment?: Deployment;
   /** How long the first of those took to start. */
   readonly startTime?: Millis;
+  /** Resolves when the first run is over, with the starts that the trials of lost writes need. */
+  readonly trialStarts?: Promise<number>;
   /** The runs are planned at once, but start only when this has resolved. */
   readonly after?: Promise<void>;
 }
+
+type SeenStart = Pick<FirstStart, 'took' | 'runCount' | 'began' | 'isOfFirstRun' | 'trialStarts'>;
 
 /** The first run of the test is one of them, if there was any. */
 const MOST_SLOW_STARTS = 4;
@@ -93,11 +96,13 @@ export class RecoveryTest implements AsyncDisposable {
 
   /** Like `begin`, for a web service. It gets a stream of its requests. */
   beginStream(service: DataService, start: Start, recordings?: Recordings): void {
+    if (this.#runs) return;
     const client = recordings && this.#clientOf(recordings, start);
     const { context, startTurns } = this.#test;
     // Each dead connection of a pool costs a request, so a slower pace could miss the user's limit.
     const isGentle = startTurns.areCostly === true && context.flags.recoverWithin === undefined;
-    this.#service = { ...service, client, isGentle };
+    const hasWorkedBefore = start.startTime !== undefined;
+    this.#service = { ...service, client, isGentle, hasWorkedBefore };
     this.begin(streamWorkload(this.#service), service.on, start);
   }
 
@@ -203,7 +208,7 @@ export class RecoveryTest implements AsyncDisposable {
   async #runAll(
     workload: Workload,
     on: TopologyKind,
-    { isUntried = false, deployment, startTime, after }: Start,
+    { isUntried = false, deployment, startTime, trialStarts, after }: Start,
   ): Promise<void> {
     const { context, scheduler, startTurns, phases } = this.#test;
     const { flags, record } = context;
@@ -239,7 +244,11 @@ export class RecoveryTest implements AsyncDisposable {
     const { mostChains, isCureWorthwhile } = this.#chainRulesAfter(startTime);
     if (startTime !== undefined) {
       const runCount = Math.min(failovers.length, startTurns.areCostly ? mostChains : Infinity);
-      this.#forecast({ took: startTime, runCount, isOfFirstRun: true }, failovers);
+      const first = { took: startTime, runCount, isOfFirstRun: true, began: phases.now() };
+      this.#hasTimeToSpare = hasTimeToSpare(this.#estimate(first, failovers));
+      void trialStarts?.then((count) =>
+        this.#forecast({ ...first, trialStarts: count }, failovers),
+      );
     }
     const chains = new Chains<PlannedFailover>({
       failovers: failovers.filter((one) => !postponed.includes(one)),
@@ -257,7 +266,8 @@ export class RecoveryTest implements AsyncDisposable {
       onFirstStart: (took, runCount) => {
         // A program without a stream of requests has not been measured yet.
         startTurns.measured({ time: took, processorTime: 0 });
-        if (startTime === undefined) this.#forecast({ took, runCount }, failovers);
+        if (startTime === undefined)
+          this.#forecast({ took, runCount, began: phases.now() }, failovers);
       },
       now: phases.now,
     });
@@ -278,24 +288,27 @@ export class RecoveryTest implements AsyncDisposable {
     return { mostChains: isSlow ? MOST_SLOW_STARTS - 1 : MOST_CHAINS, isCureWorthwhile: isSlow };
   }
 
-  #forecast(
-    first: Pick<FirstStart, 'took' | 'runCount' | 'isOfFirstRun'>,
-    failovers: readonly PlannedFailover[],
-  ): void {
+  #estimate(first: SeenStart, failovers: readonly PlannedFailover[]): FirstStart {
     const { context, startTurns, phases } = this.#test;
     const { flags, pool } = context;
-    const runCount = Math.min(Number(flags.jobs) || first.runCount, first.runCount);
-    const times = {
+    return {
+      ...first,
+      isCostly: startTurns.areCostly,
       setups: pool.setupDump.costs,
+      laterStart: pool.setupDump.laterStartAfter(first.took),
       elapsed: phases.now(),
       limit: timeLimitOf(flags),
+      failoverCount: failovers.length,
+      runCount: Math.min(Number(flags.jobs) || first.runCount, first.runCount),
+      outages: { count: failovers.filter(({ isLong }) => isLong).length, time: outageIn(flags) },
     };
-    const outageCount = failovers.filter(({ isLong }) => isLong).length;
-    const outages = Math.ceil(outageCount / runCount) * outageIn(flags);
-    const start = { ...first, ...times, failoverCount: failovers.length, runCount, outages };
+  }
+
+  #forecast(first: SeenStart, failovers: readonly PlannedFailover[]): void {
+    const { context } = this.#test;
+    const start = this.#estimate(first, failovers);
     this.#hasTimeToSpare = hasTimeToSpare(start);
-    const isCostly = startTurns.areCostly;
-    const forecast = forecastInWords({ ...start, isCostly }, !isOnlyRecovery(flags.only));
+    const forecast = forecastInWords(start, otherPartsOf(context.flags.only));
     if (forecast !== undefined) context.say(forecast);
   }
 

@@ -31,7 +31,7 @@ export const CALL_LIMIT: Millis = WORK_LIMIT;
  * Work after the reply is over when no query has come for this long, on top of the usual gap
  * between queries.
  */
-const QUIET: Millis = 250;
+export const QUIET: Millis = 250;
 /** Replaces `QUIET` if earlier calls have ended after exactly the same queries. */
 const QUIET_AT_KNOWN_END: Millis = 30;
 /** This much silence is enough if the workers have visibly done every job that was enqueued. */

@@ -188,6 +188,10 @@ export const endLearning = async (bed: DataBed, step: string): Promise<void> => 
   bed.invariants.record(step, 'turns', [answer]);
 };
 
+interface LearningOptions extends Pick<Learning, 'step' | 'onSlowLearning'> {
+  readonly index?: number | undefined;
+}
+
 /**
  * Call this when all instances are ready. If the data cannot be restored, it learns only the
  * request at `index`, and each of the others needs a run of its own.
@@ -197,11 +201,11 @@ export const endLearning = async (bed: DataBed, step: string): Promise<void> => 
 export const learnCalls = async (
   bed: DataBed,
   caller: Caller,
-  step: string,
-  index = 0,
+  { index = 0, ...options }: LearningOptions,
 ): Promise<Learned | undefined> => {
   using calls = new Calls(bed, caller, [{ background: [], gap: 0, isAsync: false }]);
-  const learning = { bed, calls, step, changes: new DataChanges(bed), states: new Map() };
+  const { step } = options;
+  const learning = { ...options, bed, calls, changes: new DataChanges(bed), states: new Map() };
   const { first, saved } = await learnFirstRequest(learning, index, () => checkData(bed, step));
   if (!first) return undefined;
   const hasSeveral = appRequestsOf(bed.options).length > 1;

@@ -8,7 +8,8 @@
 import { isPollWithWork, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { signatureOf } from '../../../history/call-queries.ts';
-import { nanosToMillis } from '../../../model/time.ts';
+import { appRequestsOf, hasInvariant } from '../../../model/service.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { RoleNames } from '../../../model/workers.ts';
 import { workerOf } from '../../../model/workers.ts';
@@ -20,6 +21,7 @@ import { endOfLoadingAll } from '../calls/readiness.ts';
 import { restoreData } from '../calls/restore-data.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import { refuseIfOnlyRequest } from './check-effects.ts';
+import { DelayedWrites } from './delayed-writes.ts';
 import { learnRestore, NoRestoreError, type WarmCalls } from './learn-restore.ts';
 import { learnRhythm, longestGap } from './learn-rhythm.ts';
 import type { LearnedRequest, Learning } from './learning.ts';
@@ -28,6 +30,9 @@ import { checkDatabaseIsUsed } from './unused-database.ts';
 
 /** The instances that make the first calls on fresh data. The invariants are checked after each. */
 export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
+
+/** A busy machine adds little to pauses of this length in the work of a call. */
+const LONG_DELAY: Millis = 1_000;
 
 /** The first call of a request, which has returned. */
 interface FirstCall {
@@ -107,6 +112,14 @@ const whyNoRestoreIn = (error: unknown): string => {
   throw error;
 };
 
+/** An invariant may still fail after a further call, and the test would end with that. */
+const isOnlyWaitingLeft = (
+  { bed: { options } }: Learning,
+  index: number,
+  { delay }: DelayedWrites,
+): boolean =>
+  index === appRequestsOf(options).length - 1 && !hasInvariant(options) && delay >= LONG_DELAY;
+
 /**
  * Makes the calls that follow the first, and derives the profile.
  * @returns undefined if an invariant fails although the calls were made one after the other
@@ -117,22 +130,24 @@ const learnFromFirstCall = async (
 ): Promise<LearnedRequest | undefined> => {
   const { bed, calls, changes, step } = learning;
   const { invariants } = bed;
-  const rhythm = awaitsLateWork
+  calls.rhythms[index] = awaitsLateWork
     ? await learnRhythm(bed, calls, call)
     : (calls.rhythms[0] as Rhythm);
-  calls.rhythms[index] = rhythm;
   const first = await calls.summaryOf(call);
   const hasChangedData = await firstCall.hasChangedData();
   refuseIfOnlyRequest(bed, { index, first, hasChangedData });
   await checkDatabaseIsUsed(bed);
   if (await invariants.verify(step, 'turns')) return undefined;
+  const delayedWrites = new DelayedWrites(learning, index, first);
+  if (isOnlyWaitingLeft(learning, index, delayedWrites)) learning.onSlowLearning?.();
 
   const hasSecondCallChangedData = await changes.watch();
-  const second = await calls.observe(step, RIVAL);
+  const second = await delayedWrites.observeSecondCall(RIVAL);
   // Some work can be done only once, such as redeeming a voucher.
   const repeats = (await hasSecondCallChangedData()) === true;
   if (await invariants.verify(step, 'turns')) return undefined;
-  const third = await calls.observe(step, VICTIM);
+  const third = await delayedWrites.observeThirdCall(VICTIM);
+  const rhythm = calls.rhythms[index] as Rhythm;
   if (await invariants.verify(step, 'turns')) return undefined;
 
   const fresh = [first, second, third] as const;

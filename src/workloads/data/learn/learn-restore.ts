@@ -27,6 +27,15 @@ import type { Learning } from './learning.ts';
 /** The instances do not work on restored data. The message says why, as a clause. */
 export class NoRestoreError extends Error {}
 
+class FailedQueryError extends NoRestoreError {
+  readonly call: FinishedCall;
+
+  constructor(message: string, call: FinishedCall) {
+    super(message);
+    this.call = call;
+  }
+}
+
 interface RestoreTest extends Learning {
   /** The state from which each call begins. Without one, the clients prepare for each. */
   readonly state?: PreparedState;
@@ -48,14 +57,14 @@ export interface WarmCalls {
   readonly second: FinishedCall;
   /** The writes that only the very first call of an instance makes. */
   readonly firstOnly: readonly Exchange[];
-  /** The tables and keys that only those writes change. A restore must leave them alone. */
+  /** The tables and keys of which the instances keep something in memory. A restore leaves them alone. */
   readonly remembered: readonly string[];
   /** The request does not repeat its work on the state of an earlier preparation. */
   readonly needsPreparing?: true;
 }
 
-const errorsOf = ({ queries }: Pick<FinishedCall, 'queries'>): string[] =>
-  queries.filter(({ reply }) => reply?.error).map(signatureOf);
+const failuresOf = ({ queries }: FinishedCall): Exchange[] =>
+  queries.filter(({ reply }) => reply?.error);
 
 /** @throws NoRestoreError if the call goes wrong in a way that no call on fresh data did */
 const checkedCall = async (
@@ -69,9 +78,11 @@ const checkedCall = async (
       `an invariant failed after a request on restored data (${failure.output})`,
     );
   }
-  const usualErrors = test.fresh.flatMap(errorsOf);
-  if (errorsOf(call).some((error) => !usualErrors.includes(error))) {
-    throw new NoRestoreError(`a query of ${instance} failed on restored data`);
+  const usualFailures = test.fresh.flatMap(failuresOf).map(signatureOf);
+  const failed = failuresOf(call).find((query) => !usualFailures.includes(signatureOf(query)));
+  if (failed) {
+    const message = `a query of ${test.bed.nameOf(failed.by)} failed on restored data (${failed.reply?.text})`;
+    throw new FailedQueryError(message, call);
   }
   return call;
 };
@@ -91,14 +102,14 @@ const callOnRestoredData = async (
   const hasWritten = lastingWrites(call.sent).length > 0;
   if (test.writes && (!hasWritten || before === (await bed.stores.fingerprint()))) {
     throw new NoRestoreError(
-      `${instance} did not repeat its writes on restored data, perhaps because it has a cache`,
+      `${bed.nameOf(instance)} did not repeat its writes on restored data, perhaps because it has a cache`,
     );
   }
   return call;
 };
 
 /** @throws NoRestoreError, StoreError */
-const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<WarmCalls> => {
+const makeWarmCalls = async (test: RestoreTest, afterWarmUp: SavedData): Promise<WarmCalls> => {
   const { fresh } = test;
   const earlier = await callOnRestoredData(test, VICTIM, []);
 
@@ -123,6 +134,37 @@ const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<W
   // Both instances call on the same data, as in a trial.
   const second = await checkedCall(test, RIVAL);
   return { first: [earlier, latest], second, firstOnly, remembered };
+};
+
+/** The tables that only some calls on fresh data have written, and this one has not tried to. */
+const rarelyWrittenTables = (fresh: readonly FinishedCall[], call: FinishedCall): string[] => {
+  const tablesOf = (writes: readonly Exchange[]): string[] =>
+    writes.filter(usesRows).flatMap((write) => targetOf(write) ?? []);
+  const ofFresh = fresh.map(({ sent }) => tablesOf(lastingWrites(sent)));
+  const ofCall = tablesOf([...lastingWrites(call.sent), ...failuresOf(call)]);
+  return [...new Set(ofFresh.flat())].filter(
+    (table) => !ofCall.includes(table) && !ofFresh.every((tables) => tables.includes(table)),
+  );
+};
+
+/**
+ * An instance may add a row once, at any time, and keep its id in memory. A write that refers to that
+ * row fails after a restore has removed it. So if a query fails, the calls are tried once more, and
+ * the tables that are rarely written stay as they were after the warm-up.
+ * @throws NoRestoreError, StoreError
+ */
+const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<WarmCalls> => {
+  try {
+    return await makeWarmCalls(test, afterWarmUp);
+  } catch (error) {
+    const tables =
+      error instanceof FailedQueryError ? rarelyWrittenTables(test.fresh, error.call) : [];
+    if (tables.length === 0) throw error;
+    await test.bed.stores.restore(afterWarmUp, (name) => tables.includes(name));
+    const remembered = [...test.remembered, ...tables];
+    const calls = await makeWarmCalls({ ...test, remembered }, afterWarmUp);
+    return { ...calls, remembered: [...new Set([...calls.remembered, ...tables])] };
+  }
 };
 
 /** Whether the calls on a prepared state have gone as the call after a real preparation did. */

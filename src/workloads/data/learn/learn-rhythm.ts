@@ -25,12 +25,12 @@ import type { DataBed } from '../calls/data-bed.ts';
  * Queries after the reply may be the call's work or a poll. The idle instances are watched for up
  * to this long to see whether they come again, which is enough for a poll every five seconds.
  */
-const IDLE_WATCH: Millis = 5_500;
+export const IDLE_WATCH: Millis = 5_500;
 /**
  * A query that comes this soon after the reply is taken for the call's work, without a watch for
  * its repetition. If that is wrong, later calls wait only a little longer.
  */
-const PROMPT_WORK_LIMIT: Millis = 500;
+export const PROMPT_WORK_LIMIT: Millis = 500;
 /** A frequent poll shows within this time, even if `--settle` is shorter. */
 const SHORTEST_WATCH: Millis = 1_200;
 

@@ -14,6 +14,8 @@ export interface Learning {
   /** The first prepared state of each preparation, by its commands. */
   readonly states: Map<string | undefined, PreparedState>;
   readonly step: string;
+  /** See `Director`. */
+  readonly onSlowLearning?: (() => void) | undefined;
 }
 
 export interface LearnedRequest {

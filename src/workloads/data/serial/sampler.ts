@@ -16,7 +16,7 @@ import {
 } from './orders.ts';
 import type { Samples } from './samples.ts';
 
-const SAMPLES_OF_ORDER = 2;
+export const SAMPLES_OF_ORDER = 2;
 /** Two tokens from the same second may be equal, so some repeats lie this far apart. */
 const ANOTHER_SECOND: Millis = 1_100;
 /** This many samples show whether only one differs, or the order keeps giving other results. */

@@ -28,6 +28,8 @@ export interface StreamControl {
 export interface StreamedService extends DataService {
   /** Undefined unless the requests come from a recorded client. */
   readonly client?: StreamedClient | undefined;
+  /** An earlier run has prepared and sent the same requests. */
+  readonly hasWorkedBefore?: boolean;
   /** Its requests come at a slower pace. A control must have the pace of the run that it explains. */
   readonly isGentle?: boolean;
 }
@@ -83,7 +85,14 @@ const stageOf = (
 });
 
 const openStreamStage = (
-  { source, on, client, profile, isGentle }: StreamedService,
+  {
+    source,
+    on,
+    client,
+    profile,
+    hasWorkedBefore = profile !== undefined,
+    isGentle,
+  }: StreamedService,
   context: WorkloadContext,
   { control, onReady, onDoubt, refusalTrial, onRefusal }: StreamOptions,
 ): Promise<Stage & AsyncDisposable> =>
@@ -93,7 +102,7 @@ const openStreamStage = (
         ...context,
         source,
         on,
-        hasWorkedBefore: profile !== undefined,
+        hasWorkedBefore,
         onWarning: client?.onWarning,
       }),
     );
