@@ -16,7 +16,11 @@ import { nanosToMillis } from '../../model/time.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { timeNeededIn } from '../../report/terminal/test-progress.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
-import { startsForLostWrites } from '../../workloads/data/lost-writes/plan-lost-writes.ts';
+import {
+  costOfLostWrites,
+  NO_TRIALS,
+  type TrialCost,
+} from '../../workloads/data/lost-writes/cost.ts';
 import { readTestBaseline, withUpdatedBaseline } from '../baseline/test-baseline.ts';
 import { checkClient } from '../client-check/check-client.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
@@ -200,13 +204,13 @@ const testDataAndLock = async (
   const restOfTest = new Promise<void>((resolve) => {
     endRestOfTest = resolve;
   });
-  let setTrialStarts = (_count: number): void => {};
-  const trialStarts = new Promise<number>((resolve) => {
-    setTrialStarts = resolve;
+  let setTrialCost = (_cost: TrialCost): void => {};
+  const trialCost = new Promise<TrialCost>((resolve) => {
+    setTrialCost = resolve;
   });
   const beginRecovery = (working: WorkingService): void => {
     test.startTurns.measured(working.startCost);
-    beginRecoveryOfService(working, recovery, test.context.flags, { restOfTest, trialStarts });
+    beginRecoveryOfService(working, recovery, test.context.flags, { restOfTest, trialCost });
   };
   // Nothing else has begun, so the preflight bypasses the scheduler.
   await using data = await preflightOfData(source, test.context, signal, {
@@ -220,7 +224,7 @@ const testDataAndLock = async (
   }
   beginRecovery(data);
   const losesWrites = isChosen('failover', test.context.flags.only);
-  setTrialStarts(losesWrites ? startsForLostWrites(data.profile, data.service) : 0);
+  setTrialCost(losesWrites ? costOfLostWrites(data.profile, data.service) : NO_TRIALS);
   // `testData` decides whether the lock is worth testing too.
   await testData(data, { testLock: testTheLock, signal }, test).finally(endRestOfTest);
   if (!signal.aborted) recovery.leaveOut(data.service.on, NO_VISIBLE_WORK);

@@ -8,6 +8,7 @@ import { stackInWords } from '../../../servers/runtime/stack/stack.ts';
 import { appServersOf } from '../../../testbed/app-servers.ts';
 import { workloadOf } from '../../../workloads/catalogue.ts';
 import { DEFAULT_TTL } from '../../../workloads/data/data-service.ts';
+import type { TrialCost } from '../../../workloads/data/lost-writes/cost.ts';
 import { recordingsFor } from '../../../workloads/data/recording/recordings.ts';
 import { customLockDefinition } from '../../../workloads/lock/planning/custom-lock-definition.ts';
 import { checkProgram, serversFor } from '../../custom-lock/load-lock.ts';
@@ -34,20 +35,20 @@ export const beginRecoveryOfService = (
   { service, deployment, recordings, startTime }: WorkingService,
   recovery: RecoveryTest,
   flags: RunFlags,
-  later: { readonly restOfTest: Promise<void>; readonly trialStarts: Promise<number> },
+  later: { readonly restOfTest: Promise<void>; readonly trialCost: Promise<TrialCost> },
 ): void => {
-  const { restOfTest, trialStarts } = later;
+  const { restOfTest, trialCost } = later;
   if (recordings) {
     const start = {
       deployment,
       startTime,
-      trialStarts,
+      trialCost,
       isUntried: true,
       ...(!namesRecovery(flags) && { after: restOfTest }),
     };
     recovery.beginStream(service, start, recordings);
   } else if (!isSelfDriven(serviceOptionsOf(service.source))) {
-    recovery.beginStream(service, { deployment, startTime, trialStarts });
+    recovery.beginStream(service, { deployment, startTime, trialCost });
   }
 };
 

@@ -3,14 +3,14 @@ import { forecastInWords } from './forecast.ts';
 
 const START = {
   ...{ took: 40_000, laterStart: 40_000, began: 45_000, elapsed: 45_000 },
-  ...{ failoverCount: 8, runCount: 3, limit: 600_000 },
+  ...{ failoverCount: 8, riskyCount: 3, runCount: 3, limit: 600_000 },
 };
 const QUICK = { ...START, took: 2_000, laterStart: 2_000 };
 
 it.each([
   [600_000, /is enough\.$/],
-  [200_000, /enough only if each instance recovers\. For a full answer on them, use --for 7m/],
-  [90_000, /too short.*use --for 7m/],
+  [200_000, /enough only if each instance recovers\. For a full answer on them, use --for 8m/],
+  [90_000, /too short.*use --for 8m/],
 ])('says whether %i ms will be enough', (limit, words) => {
   expect(forecastInWords({ ...START, limit }, 'none')).toMatch(words);
 });
@@ -24,10 +24,15 @@ it('promises nothing if the test has other parts', () => {
 
 it('counts the costly starts that come before those of the failovers', () => {
   const costly = { ...START, isCostly: true, outages: { count: 2, time: 120_000 } };
-  const withTrials = (trialStarts: number) =>
-    forecastInWords({ ...costly, trialStarts }, 'failover-trials');
+  const withTrials = (starts: number, time = 0) =>
+    forecastInWords({ ...costly, trials: { starts, time } }, 'failover-trials');
   expect(withTrials(1)).toMatch(/about 6 min more/);
   expect(withTrials(8)).toMatch(/about 10 min more.* too short/);
+  expect(withTrials(1, 420_000)).toMatch(/about 8 min more/);
+});
+
+it('adds a wait and a restart for each risky failover of a run', () => {
+  expect(forecastInWords({ ...START, riskyCount: 6 }, 'none')).toMatch(/3 min more, or 7 min if/);
 });
 
 it('leaves out the time for which the failovers have already gone on beside the first run', () => {

@@ -3,9 +3,10 @@
 import { duration } from '../../../model/phrases.ts';
 import { isOnlyFailovers, isOnlyRecovery } from '../../../model/question.ts';
 import type { Millis } from '../../../model/time.ts';
-import { stuckAfterOutage } from '../../../model/tolerances.ts';
+import { STUCK_AFTER, stuckAfterOutage } from '../../../model/tolerances.ts';
 import { roughly } from '../../../report/terminal/time-left.ts';
 import type { SetupCost } from '../../../testbed/setup-dump.ts';
+import { NO_TRIALS, type TrialCost } from '../../../workloads/data/lost-writes/cost.ts';
 import { USUAL_LAP } from './chains.ts';
 
 const MINUTE: Millis = 60_000;
@@ -28,12 +29,14 @@ export interface FirstStart {
   readonly elapsed: Millis;
   readonly limit: Millis;
   readonly failoverCount: number;
+  /** In how many of them instances often get stuck. */
+  readonly riskyCount: number;
   /** How many runs will go on side by side. */
   readonly runCount: number;
   /** How many of the failovers are long outages, and how long one of those lasts. */
   readonly outages?: { readonly count: number; readonly time: Millis };
-  /** How often the trials of lost writes start the application. */
-  readonly trialStarts?: number;
+  /** The trials of lost writes, which begin now. */
+  readonly trials?: TrialCost;
 }
 
 const startInWords = ({ took, setups = [] }: FirstStart): string => {
@@ -47,15 +50,23 @@ const startInWords = ({ took, setups = [] }: FirstStart): string => {
 
 /** How much longer the failovers take if each instance recovers. */
 const usualTimeAfter = (start: FirstStart): Millis => {
-  const { laterStart, failoverCount, runCount, outages = NO_OUTAGES, trialStarts = 0 } = start;
+  const { laterStart, failoverCount, runCount, outages = NO_OUTAGES, trials = NO_TRIALS } = start;
   // Costly starts take turns, and those of the trials and the long outages come first.
-  const earlierStarts = start.isCostly ? (trialStarts + outages.count) * laterStart : 0;
+  const earlierStarts = start.isCostly ? (trials.starts + outages.count) * laterStart : 0;
   // The runs start one after the other, and the early ones take more of the failovers.
   const ownStarts = (start.isOfFirstRun ? laterStart : 0) + ((runCount - 1) * laterStart) / 2;
   const laps = ownStarts + Math.ceil(failoverCount / runCount) * USUAL_LAP;
   const longWaits = Math.ceil(outages.count / runCount) * outages.time;
   const whole = earlierStarts + Math.max(laps, longWaits + laterStart + USUAL_LAP);
-  return Math.max(USUAL_LAP, start.began + whole - start.elapsed);
+  const ofTrials = trials.starts * laterStart + trials.time;
+  return Math.max(USUAL_LAP, start.began + whole - start.elapsed, ofTrials);
+};
+
+/** What stuck instances add. Each run waits for them in its risky failovers, and restarts them. */
+const timeOfStuck = ({ riskyCount, runCount, laterStart, outages }: FirstStart): Millis => {
+  const afterOutage = outages?.count ? stuckAfterOutage(outages.time) : 0;
+  const waits = Math.max(1, Math.ceil(riskyCount / runCount));
+  return Math.max(afterOutage, waits * (STUCK_AFTER + laterStart));
 };
 
 export const hasTimeToSpare = (start: FirstStart): boolean =>
@@ -73,9 +84,9 @@ export const otherPartsOf = (only: readonly string[] | undefined): OtherParts =>
 };
 
 export const forecastInWords = (start: FirstStart, otherParts: OtherParts): string | undefined => {
-  const { elapsed, limit, failoverCount, outages = NO_OUTAGES } = start;
+  const { elapsed, limit, failoverCount } = start;
   const usual = usualTimeAfter(start);
-  const longest = usual + stuckAfterOutage(outages.count > 0 ? outages.time : 0);
+  const longest = usual + timeOfStuck(start);
   const need = `${startInWords(start)} ${failoverCount > 1 ? `The ${failoverCount} failovers` : 'The failover'} should take about ${roughly(usual)} more, or ${roughly(longest)} if an instance stays stuck.`;
   // The failovers of a quick application say little about how long such a test takes.
   if (otherParts === 'other-situations' && !start.isCostly && hasTimeToSpare(start)) {

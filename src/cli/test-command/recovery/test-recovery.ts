@@ -20,6 +20,7 @@ import { appServersOf } from '../../../testbed/app-servers.ts';
 import type { Deployment } from '../../../testbed/deployment.ts';
 import type { UsersServers } from '../../../testbed/users-servers.ts';
 import type { DataService } from '../../../workloads/data/data-service.ts';
+import type { TrialCost } from '../../../workloads/data/lost-writes/cost.ts';
 import type { Recordings } from '../../../workloads/data/recording/recordings.ts';
 import { StreamedClient } from '../../../workloads/data/stream/recorded/streamed-client.ts';
 import {
@@ -49,13 +50,13 @@ interface Start {
   readonly deployment?: Deployment;
   /** How long the first of those took to start. */
   readonly startTime?: Millis;
-  /** Resolves when the first run is over, with the starts that the trials of lost writes need. */
-  readonly trialStarts?: Promise<number>;
+  /** Resolves when the first run is over, with what the trials of lost writes will cost. */
+  readonly trialCost?: Promise<TrialCost>;
   /** The runs are planned at once, but start only when this has resolved. */
   readonly after?: Promise<void>;
 }
 
-type SeenStart = Pick<FirstStart, 'took' | 'runCount' | 'began' | 'isOfFirstRun' | 'trialStarts'>;
+type SeenStart = Pick<FirstStart, 'took' | 'runCount' | 'began' | 'isOfFirstRun' | 'trials'>;
 
 /** The first run of the test is one of them, if there was any. */
 const MOST_SLOW_STARTS = 4;
@@ -208,7 +209,7 @@ export class RecoveryTest implements AsyncDisposable {
   async #runAll(
     workload: Workload,
     on: TopologyKind,
-    { isUntried = false, deployment, startTime, trialStarts, after }: Start,
+    { isUntried = false, deployment, startTime, trialCost, after }: Start,
   ): Promise<void> {
     const { context, scheduler, startTurns, phases } = this.#test;
     const { flags, record } = context;
@@ -246,9 +247,7 @@ export class RecoveryTest implements AsyncDisposable {
       const runCount = Math.min(failovers.length, startTurns.areCostly ? mostChains : Infinity);
       const first = { took: startTime, runCount, isOfFirstRun: true, began: phases.now() };
       this.#hasTimeToSpare = hasTimeToSpare(this.#estimate(first, failovers));
-      void trialStarts?.then((count) =>
-        this.#forecast({ ...first, trialStarts: count }, failovers),
-      );
+      void trialCost?.then((trials) => this.#forecast({ ...first, trials }, failovers));
     }
     const chains = new Chains<PlannedFailover>({
       failovers: failovers.filter((one) => !postponed.includes(one)),
@@ -299,6 +298,7 @@ export class RecoveryTest implements AsyncDisposable {
       elapsed: phases.now(),
       limit: timeLimitOf(flags),
       failoverCount: failovers.length,
+      riskyCount: failovers.filter(({ isRisky }) => isRisky).length,
       runCount: Math.min(Number(flags.jobs) || first.runCount, first.runCount),
       outages: { count: failovers.filter(({ isLong }) => isLong).length, time: outageIn(flags) },
     };

@@ -8,7 +8,7 @@
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { missingFrom } from '../../../history/call-queries.ts';
+import { missingFrom, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
@@ -27,18 +27,19 @@ const shapesOf = (queries: readonly Exchange[]): string[] => [
   ...new Set(queries.map(({ shape }) => shape)),
 ];
 
-const momentsAfter = (returnedAt: Nanos, queries: readonly Exchange[]): Nanos[] => [
-  returnedAt,
-  ...queries.map(({ at }) => at).filter((at) => at > returnedAt),
-];
-
-/** The writes that have followed the last long silence after the reply. */
-const writesAfterSilence = ({ returnedAt, queries }: FinishedCall): Exchange[] => {
-  const endOfSilence = momentsAfter(returnedAt, queries).findLast(
-    (at, index, all) => nanosToMillis(at - (all[index - 1] ?? at)) > PROMPT_WORK_LIMIT,
-  );
-  return lastingWrites(queries).filter(({ at }) => at >= (endOfSilence ?? Infinity));
+/** The other queries do not count, since those of a rare background job would hide a wait. */
+const longestWaitIn = (queries: readonly Exchange[], returnedAt: Nanos): Millis => {
+  const moments = lastingWrites(queries)
+    .filter((write) => usesRows(write) && write.at > returnedAt)
+    .map(({ at }) => at);
+  return longestGap([returnedAt, ...moments]);
 };
+
+/** Only rows count, since the keys that change so late mostly belong to a queue's own timers. */
+const delayedWritesOf = ({ returnedAt, queries }: FinishedCall): Exchange[] =>
+  lastingWrites(queries).filter(
+    (write) => usesRows(write) && nanosToMillis(write.at - returnedAt) > PROMPT_WORK_LIMIT,
+  );
 
 export class DelayedWrites {
   /** The longest pause that the work of a call is known to make, before the second call. */
@@ -58,9 +59,8 @@ export class DelayedWrites {
     this.#rhythm = learning.calls.rhythms[index] as Rhythm;
     const { gap, isAsync } = this.#rhythm;
     this.#longestGap = gap;
-    this.#shapes = isAsync ? shapesOf(writesAfterSilence(first)) : [];
-    const seen = this.#shapes.length > 0 ? momentsAfter(first.returnedAt, first.queries) : [];
-    this.delay = Math.max(isAsync ? gap : 0, longestGap(seen));
+    this.#shapes = isAsync ? shapesOf(delayedWritesOf(first)) : [];
+    this.delay = isAsync ? Math.max(gap, longestWaitIn(first.queries, first.returnedAt)) : 0;
   }
 
   /** @returns whether the call has made the delayed writes */
@@ -77,8 +77,7 @@ export class DelayedWrites {
       this.#shapes = [];
       return false;
     }
-    const gap = longestGap(momentsAfter(returnedAt, call.queries()));
-    this.#longestGap = Math.max(this.#longestGap, gap);
+    this.#longestGap = Math.max(this.#longestGap, longestWaitIn(call.queries(), returnedAt));
     return true;
   }
 

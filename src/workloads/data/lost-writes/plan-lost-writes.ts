@@ -1,21 +1,14 @@
 /** Plans the trials `lost-write` of one request. */
 
 import { KILL_PRIMARY } from '../../../faults/server-failures/steps.ts';
-import {
-  type CallProfile,
-  type CallQuery,
-  type DataTrial,
-  profilesIn,
-} from '../../../model/data.ts';
+import type { CallProfile, CallQuery, DataTrial } from '../../../model/data.ts';
 import { LOST_WRITE, NOTHING_REPLICATED, STANDBY_ON_REQUEST } from '../../../model/lost-writes.ts';
-import { sum } from '../../../model/sum.ts';
 import { ARRANGEMENTS } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { failingTopologyIn, serverAt } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
 import { caseOf, touchesAny } from '../plan/plan-data.ts';
 import type { FaultPlan } from '../plan/plan-faults.ts';
-import { SAMPLES_OF_ORDER } from '../serial/sampler.ts';
 import type { IsReplicated } from './forgotten.ts';
 
 type Trial = DataTrial & { readonly fault: typeof LOST_WRITE };
@@ -97,15 +90,3 @@ export const planLostWrites = (
   if (cases.length === 0) return skip(untried ?? NOTHING_REPLICATED);
   return { cases, ...(untried && { untried }) };
 };
-
-/**
- * How often these trials start a costly application, for an estimate of their time. Those of one request
- * share a run. But if the data cannot be restored, each trial and each of its samples needs a start.
- */
-export const startsForLostWrites = (profile: CallProfile, service: DataService): number =>
-  sum(
-    profilesIn(profile).map((request) => {
-      const { length } = planLostWrites(request, service, false).cases;
-      return request.restores || length === 0 ? Math.min(1, length) : length + SAMPLES_OF_ORDER;
-    }),
-  );
