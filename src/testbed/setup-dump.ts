@@ -1,8 +1,8 @@
 /**
  * Saves time on slow migrations. They may take longer than the test of their application, and every
  * run has fresh servers. So a slow setup runs only once, and later runs load a dump of what it has
- * left in the SQL database, in Redis and in the volumes of a compose file. The same holds for a migration that the application runs at
- * its start.
+ * left in the SQL database, in Redis and in the volumes of a compose file. The same holds for a
+ * migration that the application runs at its start.
  */
 
 import { firstLineOf } from '../model/errors.ts';
