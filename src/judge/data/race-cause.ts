@@ -18,6 +18,7 @@ import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { RaceCause } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
+import { workerOf } from '../../model/workers.ts';
 import type { CallMistake, Remark } from './call-mistake.ts';
 import { remedyOf, remedyOnWatch, remedyOnWriteBack, type StaleRead } from './choose-remedy.ts';
 import { dataOf } from './finding-id.ts';
@@ -36,6 +37,8 @@ const MOST_READS_SHOWN = 3;
 
 /** A race whose cause is unknown gets no remedy. */
 const NO_REMEDY = '';
+
+const THE_RIVAL = 'the other request';
 
 const adviceOnSnapshot = (read: Exchange): string =>
   remedyInWords(remedyFor(read, { name: 'oldSnapshot' }));
@@ -117,9 +120,9 @@ interface CauseQueries {
   readonly write: Exchange | undefined;
 }
 
-const remarksOnEnd = ({ closing, write }: CauseQueries): Remark[] => {
+const remarksOnEnd = ({ closing, write }: CauseQueries, culprit = THE_RIVAL): Remark[] => {
   if (write) return [...shownWithoutComment([closing]), [write, 'the conflicting write', 'write']];
-  return closing ? [[closing, 'the other request does harm until here']] : [];
+  return closing ? [[closing, `${culprit} does harm until here`]] : [];
 };
 
 const remarksOnMissed = (missed: readonly Exchange[], calls: Interleaving): Remark[] => {
@@ -207,10 +210,17 @@ const ofExposure = (queries: CauseQueries, _: Race, calls: Interleaving): CallMi
     // In a transaction, an upsert hides its new document from the rival's until the commit.
     (opening.traits.isOnDocuments ? checkInOneStatement(calls, opening) : undefined);
   if (!pattern) {
-    const start: Remark = [opening, 'the other request does harm from here on'];
+    // A job of the held call also runs during the delay, and no experiment tells it from the rival.
+    const hasJobs = bothCalls(calls).some(({ by }) => workerOf(calls.roles ?? [], by));
+    const culprit = hasJobs ? 'a job or the other request' : THE_RIVAL;
+    const start: Remark = [opening, `${culprit} does harm from here on`];
     return {
       advice: NO_REMEDY,
-      remarks: [...shownWithoutComment(readsOfRival(calls)), start, ...remarksOnEnd(queries)],
+      remarks: [
+        ...shownWithoutComment(readsOfRival(calls)),
+        start,
+        ...remarksOnEnd(queries, culprit),
+      ],
     };
   }
   const isSingledOut = (query: Exchange): boolean =>
