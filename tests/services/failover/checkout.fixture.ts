@@ -9,7 +9,7 @@ const commandOf = (role: string): string => shellWords(['node', CHECKOUT, role])
 export const checkoutOptions = (route: string, on: string, remedy = 'none'): string[] => [
   ...['--on', on, '--data', 'postgresql', '--setup', commandOf('migrate')],
   ...['--env', `REMEDY=${remedy}`, '--request', `POST ${route}`],
-  ...(['/invoices', '/parcels', '/events'].includes(route)
+  ...(['/invoices', '/parcels', '/events', '/welcomes'].includes(route)
     ? ['--process', `web=${commandOf('web')}`, '--process', `worker=${commandOf('worker')}`]
     : ['--', 'node', CHECKOUT]),
 ];

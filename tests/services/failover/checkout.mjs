@@ -96,6 +96,14 @@ const routes = {
     return isReplicated ? 202 : 503;
   },
 
+  // Its job only sends an email, so the data is the same whether or not that job is done.
+  async '/welcomes'() {
+    await sql('INSERT INTO reminders DEFAULT VALUES');
+    await redis.lpush('{shop}:jobs', 'welcome');
+    if (REMEDY === 'enqueue-again') redis.once('ready', () => redis.lpush('{shop}:jobs', 'welcome'));
+    return 202;
+  },
+
   // At most one reminder in ten minutes. A second one after a failover does no harm.
   async '/reminders'() {
     await visit();
@@ -132,6 +140,7 @@ const jobs = {
       'WITH done AS (DELETE FROM outbox WHERE job = $1) INSERT INTO invoices VALUES ($1) ON CONFLICT DO NOTHING',
       job,
     ),
+  welcome: () => redis.publish('mail', 'welcome'),
   label: (id) => sql('UPDATE parcels SET labelled = true WHERE id = $1', id),
 };
 

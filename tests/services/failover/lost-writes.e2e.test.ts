@@ -81,7 +81,16 @@ it('does not call the job of a stored row lost, but fails --require failover', L
   expect(code).toBe(1);
 });
 
+it('sees that a job is not done, although that job changes no data', LIMIT, async () => {
+  const options = ['--job-deadline', '3s', ...checkoutOptions('/welcomes', 'managed')];
+  const { code, findings, trials } = await answerOf(...REQUIRED, ...options);
+  expect(findings).toMatchObject([{ notes: [expect.stringContaining('No worker has taken')] }]);
+  expect(trials).toMatchObject({ late: { trials: 1, after: 3_000 } });
+  expect(code).toBe(1);
+});
+
 it.for([
+  ['/welcomes', 'enqueue-again'],
   ['/invoices', 'database'],
   ['/payments', 'wait-1'],
   ['/quotes', 'none'],

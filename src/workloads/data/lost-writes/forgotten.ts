@@ -29,8 +29,11 @@ export interface Forgotten extends Blame {
   readonly isRefusedAnyway: boolean;
   /** The request was refused because the replica that was not cut off has lagged too. */
   readonly hasOtherReplicaLagged: boolean;
-  /** The request's job was done by then, although it should have waited. */
-  readonly hasJobEscaped: boolean;
+  /**
+   * Undefined unless the request has enqueued a job that was to wait for the failover. It has `escaped`
+   * if it was done by then.
+   */
+  readonly job: 'forgotten' | 'escaped' | undefined;
   /** The request was confirmed, but the relay that usually enqueues its job has not done so. */
   readonly isRelayStalled: boolean;
 }

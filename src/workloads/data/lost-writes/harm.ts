@@ -36,6 +36,8 @@ export interface Shortfall {
 export interface Harm {
   readonly shortfall: Shortfall | undefined;
   readonly surplus: Surplus | undefined;
+  /** For how long no worker has taken a job that leaves nothing in the data, such as an email. */
+  readonly jobMissingFor?: Millis | undefined;
 }
 
 /** Whether the failover cannot have set a table back. Calls have a check of their own. */

@@ -114,6 +114,14 @@ const warningOnKey = (text: WarningText, what: string, inTurn: string, atOnce: s
     hasFault: true,
   });
 
+const missingJobIn = ({ harm, afterFailover }: LostWriteFacts): Warning[] => {
+  if (harm.jobMissingFor === undefined) return [];
+  const waited = duration(harm.jobMissingFor);
+  const title = `A confirmed job is not done ${waited} after a failover`;
+  const text = `A failover has forgotten the job of ${nameOf(afterFailover.evidence)}, although the client was told that the request had succeeded. No worker has taken that job within ${waited}. It changes none of the data that the test compares, so it may send an email or refresh a cache. A periodic task may still enqueue it again, so it fails the test only with --require failover.`;
+  return [warningOnKey({ kind: 'lost-work', title, text }, 'the job', 'done', 'not done')];
+};
+
 /** The forgotten keys that the comparison does not judge, since the data is in a database. */
 const unjudgedKeysIn = ({ afterFailover: { evidence }, forgotten, ignored }: LostWriteFacts) =>
   forgotten
@@ -212,6 +220,7 @@ export const answerOnLostWrites = (facts: LostWriteFacts): SerialAnswer => {
 
   return withWarnings([
     ...(shortfall ? warningOn(afterFailover, shortfallInWords(shortfall)) : []),
+    ...missingJobIn(facts),
     ...(surplus ? warningOn(last, surplusInWords(surplus)) : []),
     ...(differsInWork && !shortfall && !surplus ? warningOn(last, otherResult) : []),
     ...staleKeysIn(facts),

@@ -60,7 +60,7 @@ import {
 } from './lost-write-answer.ts';
 import { Rehearsal } from './rehearsal.ts';
 import { isBug, type Surplus } from './surplus.ts';
-import { enqueuesJob, haveWorkersReturned, pollersAmong } from './workers.ts';
+import { enqueuesJob, hasWorkerTakenJob, haveWorkersReturned, pollersAmong } from './workers.ts';
 
 const JOB_WAS_DONE = 'the test could not keep the job waiting until the primary had died';
 const RELAY_IS_STALLED =
@@ -116,12 +116,12 @@ interface RepeatedCall {
 }
 
 const whyUntested = (forgotten: Forgotten, aftermath: Aftermath): string | undefined => {
-  if (aftermath.harm.shortfall) return undefined;
+  if (aftermath.harm.shortfall || aftermath.harm.jobMissingFor !== undefined) return undefined;
   if (forgotten.isRelayStalled) return RELAY_IS_STALLED;
   if (forgotten.isRefusedAnyway) return REFUSED_ANYWAY;
   if (forgotten.hasOtherReplicaLagged) return BOTH_REPLICAS_LAGGED;
   if (aftermath.hasFollowUpFailed) return RETRY_FAILED;
-  return forgotten.hasJobEscaped ? JOB_WAS_DONE : undefined;
+  return forgotten.job === 'escaped' ? JOB_WAS_DONE : undefined;
 };
 
 /** Why a follow-up that has done no harm may only have been lucky. */
@@ -167,12 +167,13 @@ const mainHarmOf = (
 };
 
 const marksOf = (facts: LostWriteFacts): FailoverMarks => {
-  const { shortfall } = facts.harm;
+  const { shortfall, jobMissingFor } = facts.harm;
   const forgottenKeys = facts.isConfirmed && forgottenKeysIn(facts);
   const lacksWork = shortfall !== undefined && shortfall.tables.length > 0;
   return {
     ...(lacksWork &&
       (shortfall.kind === 'late' ? { lateAfter: shortfall.waited } : { losesWork: true })),
+    ...(jobMissingFor !== undefined && { lateAfter: jobMissingFor }),
     ...(forgottenKeys && { forgottenKeys }),
   };
 };
@@ -300,6 +301,7 @@ export class LostWriteTrial {
     // The rehearsal's own keys may have had other values and lifetimes.
     const deciding = families.filter(({ name }) => blamed.some((family) => family.name === name));
     const isConfirmed = call.returned()?.reply.outcome === 'accepted';
+    const job = doesWorkOf(request.first, call.signatures()) ? 'escaped' : 'forgotten';
     return {
       writes,
       families,
@@ -311,31 +313,46 @@ export class LostWriteTrial {
       hasOtherReplicaLagged:
         !isConfirmed && laggingReplica !== undefined && hasMissedOtherReplica(call.queries()),
       isRelayStalled: holdsJob && isConfirmed && writes.length === 0,
-      hasJobEscaped:
-        holdsJob &&
-        enqueuesJob(bed, writes, request) &&
-        doesWorkOf(request.first, call.signatures()),
+      job: holdsJob && enqueuesJob(bed, writes, request) ? job : undefined,
     };
   }
 
-  /**
-   * Gives missing work the time to be done late. Undefined if nothing is missing in the end.
-   * @param isSettled whether waiting can no longer change the verdict
-   */
-  #awaitMissingWork(
+  /** @param isSettled whether waiting can no longer change the verdict */
+  async #isDataComplete(
     round: Round,
     loss: Loss,
     isSettled?: (comparison: Comparison) => boolean,
-  ): Promise<Millis | undefined> {
-    const isDone = async (): Promise<boolean> => {
-      const comparison = await this.#comparer?.compare(round);
-      const lacksWork =
-        comparison?.mismatch &&
-        tablesLackingWork(comparison.mismatch, loss).length > 0 &&
-        !isSettled?.(comparison);
-      return !lacksWork && !(await this.#hasFalseInvariant());
-    };
+  ): Promise<boolean> {
+    const comparison = await this.#comparer?.compare(round);
+    const lacksWork =
+      comparison?.mismatch &&
+      tablesLackingWork(comparison.mismatch, loss).length > 0 &&
+      !isSettled?.(comparison);
+    return !lacksWork && !(await this.#hasFalseInvariant());
+  }
+
+  /** Gives missing work the time to be done late. Undefined if nothing is missing in the end. */
+  #awaitWork(isDone: () => Promise<boolean>): Promise<Millis | undefined> {
     return awaitLateWork(this.#context.bed, { isAsync: this.#request.isAsync, isDone });
+  }
+
+  /**
+   * Waits for the work of a confirmed request. If the data is complete although the job was forgotten,
+   * then the data says nothing about that job, and only the workers can show that it has come back.
+   * @returns undefined if nothing is missing in the end
+   */
+  async #awaitOwedWork(round: Round, { job, writes }: Forgotten, loss: Loss) {
+    const { bed } = this.#context;
+    const call = round.made[0] as AppCall;
+    const isComplete = (): Promise<boolean> => this.#isDataComplete(round, loss);
+    const mayLackOnlyJob = job === 'forgotten' && bed.workers.length > 0 && this.#comparer;
+    const lacks = mayLackOnlyJob && (await isComplete()) ? 'job' : 'data';
+    const waited = await this.#awaitWork(
+      lacks === 'job'
+        ? async () => hasWorkerTakenJob(bed, call, this.#request, writes)
+        : isComplete,
+    );
+    return waited === undefined ? undefined : { lacks, waited };
   }
 
   #shortfallOf(
@@ -368,12 +385,16 @@ export class LostWriteTrial {
 
     await awaitOrGiveUp(bed, call);
     // A request that has failed is the client's to repeat, so none of its work is owed yet.
-    const waited = isConfirmed ? await this.#awaitMissingWork(round, loss) : undefined;
-    if (waited !== undefined && !haveWorkersReturned(bed, request, promotedAt)) return undefined;
+    const missing = isConfirmed ? await this.#awaitOwedWork(round, forgotten, loss) : undefined;
+    if (missing && !haveWorkersReturned(bed, request, promotedAt)) return undefined;
     const afterFailover = await this.#comparer?.compare(round);
     const shortfall =
-      waited === undefined ? undefined : this.#shortfallOf(waited, call, afterFailover, loss);
-    const seen = { promotedAt, afterFailover, harm: { shortfall, surplus: undefined } };
+      missing?.lacks === 'data'
+        ? this.#shortfallOf(missing.waited, call, afterFailover, loss)
+        : undefined;
+    const jobMissingFor = missing?.lacks === 'job' ? missing.waited : undefined;
+    const harm = { shortfall, jobMissingFor, surplus: undefined };
+    const seen = { promotedAt, afterFailover, harm };
 
     // A client that has its confirmation need not try again, so a retry must not mend an invariant.
     const hasBrokenInvariant = shortfall !== undefined && (await this.#hasFalseInvariant());
@@ -381,15 +402,10 @@ export class LostWriteTrial {
       this.#requests.followUp === 'retry' && hasChangedData(call, this.#isReplicated);
     if (hasBrokenInvariant || !(isConfirmed || needsRetry)) return seen;
     if (sendsWait(request)) await failover.restartFormerPrimaries();
-    return { ...seen, ...(await this.#followUp(round, forgotten, loss, shortfall)) };
+    return { ...seen, ...(await this.#followUp(round, forgotten, loss, harm)) };
   }
 
-  async #followUp(
-    round: Round,
-    forgotten: Forgotten,
-    loss: Loss,
-    shortfall: Shortfall | undefined,
-  ) {
+  async #followUp(round: Round, forgotten: Forgotten, loss: Loss, earlierHarm: Harm) {
     const comparer = this.#comparer;
     let before: Comparison | undefined;
     const hasArrived = await sendFollowUp(this.#context.bed, round, {
@@ -406,10 +422,12 @@ export class LostWriteTrial {
       return surplus && hasExpired ? { ...surplus, doubt: 'expired' } : surplus;
     };
     // If work is missing already, the data will not become complete.
-    if (!shortfall)
-      await this.#awaitMissingWork(round, loss, (after) => surplusIn(after) !== undefined);
+    if (!earlierHarm.shortfall) {
+      const isSettled = (after: Comparison): boolean => surplusIn(after) !== undefined;
+      await this.#awaitWork(() => this.#isDataComplete(round, loss, isSettled));
+    }
     const afterFollowUp = await comparer?.compare(round);
-    const harm = { shortfall, surplus: surplusIn(afterFollowUp) };
+    const harm = { ...earlierHarm, surplus: surplusIn(afterFollowUp) };
     return { afterFollowUp, harm, hasFollowUpFailed: !hasArrived };
   }
 

@@ -1,11 +1,15 @@
 /** Tells who fetches a request's job from a server with a replica, in the trial `lost-write`. */
 
+import { isPollWithWork } from '../../../history/background.ts';
+import { hasSucceeded } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { isBlockingRead } from '../../../model/conversation.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Poller } from '../../../model/trap.ts';
+import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { usualWritesOf } from '../calls/job-progress.ts';
 import { namesIn } from '../learn/data-access.ts';
 import { replicatedIn } from './forgotten.ts';
 
@@ -55,3 +59,27 @@ export const haveWorkersReturned = (
     ({ worker }) => !worker || !usesServer(worker, 0) || usesServer(worker, promotedAt),
   );
 };
+
+/**
+ * Whether a worker shows any sign of this call's job: it has fetched something from the job's queue,
+ * or has made a write of a usual job. The keys must match too, since a worker that connects again
+ * reads and writes keys of its own with the same commands.
+ * @param enqueuing the writes of the call that the failover has forgotten
+ */
+export const hasWorkerTakenJob = (
+  bed: DataBed,
+  call: AppCall,
+  request: CallProfile,
+  enqueuing: readonly Exchange[],
+): boolean =>
+  call.queries().some((query) => {
+    const worker = bed.workerOf(query.by);
+    if (worker === undefined) return false;
+    const namesAny = (names: readonly string[] = []): boolean =>
+      namesIn(query).some((name) => names.includes(name));
+    const hasFetched = isBlockingRead(query) ? hasSucceeded(query) : isPollWithWork(query, request);
+    if (hasFetched && namesAny(enqueuing.flatMap(namesIn))) return true;
+    return usualWritesOf(request.requests, worker).some(
+      ({ shape, followedBy = shape, touches }) => followedBy === query.shape && namesAny(touches),
+    );
+  });
