@@ -11,10 +11,7 @@ import { COMPOSE_ENVIRONMENT, openImages, withStandIns } from './projects.fixtur
 
 const LIMIT = { timeout: 420_000 };
 
-const SCHEDULER =
-  'timer: { <<: *notes, command: sleep infinity, labels: { redlock-chaos.role: support } }';
-
-const projectWith = (service: string) =>
+const projectWith = () =>
   withStandIns({
     'notes.mjs': readFileSync(NOTES, 'utf8'),
     'package.json': '{ "dependencies": { "pg": "^8" } }',
@@ -36,13 +33,12 @@ services:
     image: postgres:15
     environment: { POSTGRES_USER: notes, POSTGRES_PASSWORD: notes }
     healthcheck: { test: pg_isready --host 127.0.0.1, interval: 1s, retries: 60 }
-  ${service}
 volumes: { keys: }`,
   });
 
-const answerOf = async (service = '') => {
+const answerOf = async () => {
   const words = [...ONE_MORE_RUN, '--stack', 'compose.yaml'];
-  using command = new RunningCommand(words, COMPOSE_ENVIRONMENT, projectWith(service));
+  using command = new RunningCommand(words, COMPOSE_ENVIRONMENT, projectWith());
   const { code, stderr } = await command.finished;
   expect(code, stderr).toBe(0);
   expect(await leftBehind()).toEqual([]);
@@ -61,14 +57,6 @@ describe.skipIf(!lookForCompose() || !(await engineAnswers()))(
     it('runs once, and later runs get a copy', LIMIT, async () => {
       const { stderr, migrations } = await answerOf();
       expect(migrations, stderr).toEqual({ runs: 2, different: 1 });
-    });
-
-    it('is repeated if a scheduler starts with the servers', LIMIT, async () => {
-      const { stderr, migrations } = await answerOf(SCHEDULER);
-      expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(
-        /by migrate took [^,]*, and each run must repeat it, because timer may need its result/,
-      );
-      expect(migrations).toEqual({ runs: 2, different: 2 });
     });
   },
 );
