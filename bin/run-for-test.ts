@@ -7,7 +7,7 @@ import type { LockTestOrder } from '../src/cli/api/lock-test.ts';
 import { maskOutput, say } from '../src/cli/output/output.ts';
 import { runForTest } from '../src/cli/test-command/run-for-test.ts';
 import { answerCalls } from '../src/servers/runtime/answer-calls.ts';
-import { withStartOver } from '../src/testbed/database-guard/start-over.ts';
+import { withStartOver } from '../src/testbed/guard/start-over.ts';
 import { commandMask, withMaskedFolders } from '../src/testbed/privacy/command-mask.ts';
 
 maskOutput();

@@ -6,7 +6,7 @@
 
    The kernel stops each `connect` of the program and its descendants, and reports it here (see
    seccomp_unotify(2)). So this also holds for static programs, and after `env -i`. This file decides
-   nothing: it passes each question to the Unix socket SOCKET, where src/testbed/database-guard/ answers.
+   nothing: it passes each question to the Unix socket SOCKET, where src/testbed/guard/ answers.
    With --sqlite, it also asks before a SQLite file is changed, replaced or removed.
 
    It protects against mistakes. A program that wants to get around it can. */
@@ -55,7 +55,7 @@
 /* SECCOMP_FILTER_FLAG_RESTART_BEFORE_RECV of Linux 7.4, which the compiler's headers lack. */
 #define RESTART_BEFORE_RECV (1UL << 6)
 
-/* src/testbed/database-guard/messages.ts has the same layout, and explains each kind. */
+/* src/testbed/guard/messages.ts has the same layout, and explains each kind. */
 enum kind { HELLO, CONNECT, JOURNAL, DESTROY, PRIVILEGED, UNREADABLE, WITHDRAWN, ALLOW, TRUST, FAIL, REDIRECT };
 struct message {
   uint64_t id;

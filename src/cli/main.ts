@@ -6,7 +6,7 @@ import { CommanderError } from 'commander';
 import { EXIT, RedlockChaosError } from '../model/errors.ts';
 import type { Scenario } from '../model/scenario.ts';
 import { escapeText } from '../report/text/escape.ts';
-import { withStartOver } from '../testbed/database-guard/start-over.ts';
+import { withStartOver } from '../testbed/guard/start-over.ts';
 import { withMaskedFolders } from '../testbed/privacy/command-mask.ts';
 import { addConfiguredCommand } from './commands/configured-command.ts';
 import { splitProgram } from './commands/run-command.ts';

@@ -293,7 +293,7 @@ export interface InstanceAssignment extends Templates {
   /**
    * The command of the database guard (native/guard.c). Absent if it cannot run on this machine.
    */
-  readonly databaseGuard?: readonly [program: string, ...words: string[]];
+  readonly guard?: readonly [program: string, ...words: string[]];
 }
 
 export interface CustomLockAssignment {

@@ -29,7 +29,7 @@ import {
 } from '../servers/runtime/preload.ts';
 import { makeTempFolder } from '../servers/runtime/temp-folder.ts';
 import type { Assignment } from './contender/protocol.ts';
-import { isGuard } from './database-guard/guard-program.ts';
+import { isGuard } from './guard/guard-program.ts';
 
 /** A process that has just started loads the library within this time. */
 const LOADING_LIMIT: Millis = 1_000;

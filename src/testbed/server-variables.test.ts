@@ -6,7 +6,7 @@ import { readComposeFile } from '../servers/runtime/compose/file.ts';
 import { planCluster } from '../servers/runtime/compose/plan-cluster.ts';
 import { composePath } from '../servers/runtime/package-root.ts';
 import type { ClusterPlan, NodePlan } from '../servers/runtime/plan.ts';
-import { allowancesOf } from './database-guard/allowances.ts';
+import { allowancesOf } from './guard/allowances.ts';
 import { withServerVariables } from './server-variables.ts';
 
 const SOURCE = { kind: 'program', command: ['shop'] } as const;

@@ -72,7 +72,7 @@ export interface Shell extends AsyncDisposable {
 
 interface ScriptContext {
   readonly variables: NodeJS.ProcessEnv;
-  readonly guard: InstanceAssignment['databaseGuard'];
+  readonly guard: InstanceAssignment['guard'];
   readonly name: string;
 }
 
@@ -199,7 +199,7 @@ export const openShell = (
           fill(script),
           {
             variables: { ...variables, ...options?.variables },
-            guard: instance.databaseGuard,
+            guard: instance.guard,
             name: options?.name ?? name,
           },
           signal,

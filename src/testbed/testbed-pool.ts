@@ -5,7 +5,7 @@
  */
 
 import { CommandSupport } from '../servers/kinds/redis/command-support.ts';
-import { OtherDatabases } from './database-guard/other-databases.ts';
+import { CommandGuard } from './guard/command-guard.ts';
 import { NodeProcesses } from './node-processes.ts';
 import { SetupDump } from './setup-dump.ts';
 import { Slots } from './slots.ts';
@@ -25,15 +25,15 @@ export class TestbedPool implements AsyncDisposable {
   readonly programStarts: Slots;
   readonly commandSupport = new CommandSupport();
   readonly setupDump: SetupDump;
-  readonly otherDatabases: OtherDatabases;
+  readonly commandGuard: CommandGuard;
 
   constructor(
     processors: number,
-    otherDatabases = new OtherDatabases(),
+    commandGuard = new CommandGuard(),
     setupDump = new SetupDump(),
   ) {
     this.setupDump = setupDump;
-    this.otherDatabases = otherDatabases;
+    this.commandGuard = commandGuard;
     this.testbedStarts = new Slots(processors + 1);
     this.programStarts = new Slots(processors + 1);
   }

@@ -25,8 +25,8 @@ import { withTlsCause } from '../servers/tls-trouble.ts';
 import { Containers, setupInService } from './containers/containers.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
-import { DatabaseGuard } from './database-guard/database-guard.ts';
-import { OtherDatabases } from './database-guard/other-databases.ts';
+import { RunGuard } from './guard/run-guard.ts';
+import { CommandGuard } from './guard/command-guard.ts';
 import { DockerGuard } from './docker-guard/docker-guard.ts';
 import { showStart } from './drivers/slow-start.ts';
 import { noteEmptyServers, shouldNoteEmptyServers } from './empty-servers.ts';
@@ -60,7 +60,7 @@ export interface TestbedOptions
   /** Absent for a built-in lock. */
   readonly program?: UsersProgram | undefined;
   /** Shared by all runs of a command. It ends them if one reaches for the user's own data. */
-  readonly otherDatabases?: OtherDatabases | undefined;
+  readonly commandGuard?: CommandGuard | undefined;
   readonly history: LiveHistory;
   /** Gets the commands that Redis refuses. Default: that of the pool. */
   readonly commandSupport?: CommandSupport | undefined;
@@ -94,7 +94,7 @@ interface Parts {
   readonly resources: InstanceResources | undefined;
   readonly containers: Containers | undefined;
   readonly dockerGuard: DockerGuard | undefined;
-  readonly databaseGuard: DatabaseGuard | undefined;
+  readonly guard: RunGuard | undefined;
 }
 
 /**
@@ -111,11 +111,11 @@ const runUserSetup = async (
     resources,
     containers,
     dockerGuard,
-    databaseGuard,
+    guard,
   }: Omit<Parts, 'contenders' | 'proxy'>,
 ): Promise<void> => {
   const { runtime, program, logs, contenders, doing, signal, history } = options;
-  if (!resources || !program || !dockerGuard || !databaseGuard) return;
+  if (!resources || !program || !dockerGuard || !guard) return;
   const { source } = program;
   const dump = dumpFor(options);
   await dump?.explainRepeatedSetups(runtime);
@@ -134,7 +134,7 @@ const runUserSetup = async (
   const context = {
     cluster,
     servers: cluster.serversFor(contenders[0] ?? ''),
-    resources: databaseGuard.guarded(dockerGuard.guarded(await resources.create('setup'))),
+    resources: guard.guarded(dockerGuard.guarded(await resources.create('setup'))),
     log: join(logs, 'setup.log'),
     limit: setupLimitOf(source),
     hint,
@@ -166,7 +166,7 @@ export class Testbed implements AsyncDisposable {
   readonly #resources: InstanceResources | undefined;
   readonly #dockerGuard: DockerGuard | undefined;
   /** Undefined for a built-in lock. */
-  readonly databaseGuard: DatabaseGuard | undefined;
+  readonly guard: RunGuard | undefined;
   /** Undefined unless the user's application runs in the containers of its compose file. */
   readonly containers: Containers | undefined;
 
@@ -175,7 +175,7 @@ export class Testbed implements AsyncDisposable {
     this.#resources = parts.resources;
     this.containers = parts.containers;
     this.#dockerGuard = parts.dockerGuard;
-    this.databaseGuard = parts.databaseGuard;
+    this.guard = parts.guard;
     this.proxy = proxy;
     this.#options = options;
     this.contenders = contenders;
@@ -222,30 +222,30 @@ export class Testbed implements AsyncDisposable {
    * @throws InfrastructureError naming a server that did not start
    */
   static async open(options: TestbedOptions): Promise<Testbed> {
-    const { servers, program, otherDatabases = new OtherDatabases() } = options;
+    const { servers, program, commandGuard = new CommandGuard() } = options;
     const plan = withDataServer(servers, program?.source.data);
-    if (!program) return await Testbed.#start(options, plan, otherDatabases);
+    if (!program) return await Testbed.#start(options, plan, commandGuard);
     const { environment, warnings } = withServerVariables(program, plan);
-    for (const warning of warnings) otherDatabases.warn(warning);
+    for (const warning of warnings) commandGuard.warn(warning);
     const withVariables = { ...options, program: { ...program, environment } };
-    return await Testbed.#start(withVariables, plan, otherDatabases);
+    return await Testbed.#start(withVariables, plan, commandGuard);
   }
 
   /** @param plan the servers, with that of `--data` */
   static async #start(
     options: TestbedOptions,
     plan: ClusterPlan,
-    others: OtherDatabases,
+    others: CommandGuard,
   ): Promise<Testbed> {
     const { runtime, servers, history, origin, signal, doing, program } = options;
     const { writer, clock, watch } = history;
     const resources = program && new InstanceResources(program, runtime.project);
     let containers: Containers | undefined;
-    let databaseGuard: DatabaseGuard | undefined;
+    let guard: RunGuard | undefined;
     const contenders = new Contenders({
       ...options,
       containerOf: (name) => containers?.of(name),
-      destinationOf: (peer) => databaseGuard?.destinationOf(peer) ?? peer,
+      destinationOf: (peer) => guard?.destinationOf(peer) ?? peer,
       customLock: program?.source.kind,
       restartsWithoutLimit: options.proxy.keys.mode === 'recovery',
       project: runtime.project,
@@ -263,9 +263,9 @@ export class Testbed implements AsyncDisposable {
       // The contenders and the proxy's thread load their code while the servers start.
       for (const name of options.contenders) contenders.launch(name);
       startProxyThread();
-      databaseGuard =
+      guard =
         program &&
-        (await DatabaseGuard.open({
+        (await RunGuard.open({
           program,
           plan,
           project: runtime.project,
@@ -274,7 +274,7 @@ export class Testbed implements AsyncDisposable {
         }));
       cluster = await startCluster({
         runtime,
-        plan: databaseGuard?.plan ?? plan,
+        plan: guard?.plan ?? plan,
         keys: options.proxy.keys,
         setupLimit: setupLimitOf(program?.source),
         defersMigrations: dumpFor(options) !== undefined,
@@ -291,8 +291,8 @@ export class Testbed implements AsyncDisposable {
           onRefusal,
         });
       }
-      databaseGuard?.addServersOf(cluster);
-      const parts = { cluster, resources, containers, dockerGuard, databaseGuard };
+      guard?.addServersOf(cluster);
+      const parts = { cluster, resources, containers, dockerGuard, guard };
       await runUserSetup(options, parts);
       const commandSupport = options.commandSupport ?? options.pool?.commandSupport;
       const redis = refusingServerOf(cluster, servers);
@@ -313,7 +313,7 @@ export class Testbed implements AsyncDisposable {
       await contenders[Symbol.asyncDispose]();
       await cluster?.[Symbol.asyncDispose]();
       dockerGuard?.[Symbol.dispose]();
-      databaseGuard?.[Symbol.dispose]();
+      guard?.[Symbol.dispose]();
       resources?.[Symbol.dispose]();
       throw cause;
     }
@@ -338,7 +338,7 @@ export class Testbed implements AsyncDisposable {
     for (const name of this.#options.proxy.contenders) {
       const instance = await this.#resources?.create(name);
       instances.set(name, instance);
-      if (instance) this.databaseGuard?.addInstance(instance, serversFor(name));
+      if (instance) this.guard?.addInstance(instance, serversFor(name));
     }
     if (customLock?.source.kind === 'program') await this.work.open(this.#options.proxy.contenders);
     await this.#addContainers(serversFor);
@@ -387,7 +387,7 @@ export class Testbed implements AsyncDisposable {
   #guardedInstance(name: string, beside: string | undefined): InstanceAssignment | undefined {
     const instance = this.#instances.get(name);
     const withDockerGuard = instance && this.#dockerGuard?.guarded(instance, beside);
-    return withDockerGuard && this.databaseGuard?.guarded(withDockerGuard);
+    return withDockerGuard && this.guard?.guarded(withDockerGuard);
   }
 
   async #addContainers(serversFor: (name: string) => LockServers): Promise<void> {
@@ -431,7 +431,7 @@ export class Testbed implements AsyncDisposable {
     await this.contenders[Symbol.asyncDispose]();
     await this.containers?.[Symbol.asyncDispose]();
     this.#dockerGuard?.[Symbol.dispose]();
-    this.databaseGuard?.[Symbol.dispose]();
+    this.guard?.[Symbol.dispose]();
     this.work[Symbol.dispose]();
     await this.proxy[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();

@@ -49,7 +49,7 @@ export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
   'src/servers/runtime/docker/': COMPOSE,
   'src/servers/runtime/stack/': [...COMPOSE, 'src/cli/external-servers/'],
   'src/testbed/containers/': COMPOSE,
-  'src/testbed/database-guard/': ['tests/services/own-database/'],
+  'src/testbed/guard/': ['tests/services/own-database/'],
   'src/workloads/application/': WORKERS,
   'src/workloads/data/lost-writes/': FAILOVERS,
   'src/workloads/data/recording/': ['tests/services/recording/', 'tests/services/browser/'],

@@ -5,8 +5,8 @@
  */
 import { UsageError } from '../../model/errors.ts';
 import { LISTEN } from '../../model/service.ts';
-import { destinationsOf } from '../../testbed/database-guard/database-address.ts';
-import { mayExist } from '../../testbed/database-guard/listeners.ts';
+import { destinationsOf } from '../../testbed/guard/database-address.ts';
+import { mayExist } from '../../testbed/guard/listeners.ts';
 import { VARIABLES_SET_BY_TEST } from '../init/clients/browser-suite.ts';
 import { firstFew } from '../init/clients/client.ts';
 import { isLocal, originOf } from '../init/clients/url-parts.ts';

@@ -63,13 +63,13 @@ import { withStoredOptions } from '../stored-runs/replay-options.ts';
 /** The one lock to hunt: the user's own program or module, or else a built-in lock. */
 const lockFor = async (
   command: readonly string[],
-  { flags, progress, say, signal, otherDatabases }: CommandContext,
+  { flags, progress, say, signal, commandGuard }: CommandContext,
 ): Promise<LockDefinition> => {
   const [customSource, ...otherSources] = sourcesOf(flags, command);
   if (customSource && otherSources.length === 0) {
     using statusLine = progress.ofRun(sourceInWords(customSource));
     return await loadCustomLock(customSource, flags, {
-      otherDatabases,
+      commandGuard,
       say,
       signal,
       doing: statusLine.doing,

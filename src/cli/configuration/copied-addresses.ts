@@ -5,9 +5,9 @@
 import { posix } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
 import { shellWords } from '../../model/shell-words.ts';
-import { serverAddressesIn } from '../../testbed/database-guard/command-addresses.ts';
-import { addressInWords, isNameOf } from '../../testbed/database-guard/database-address.ts';
-import { allowedDatabasesIn } from '../../testbed/database-guard/passed-databases.ts';
+import { serverAddressesIn } from '../../testbed/guard/command-addresses.ts';
+import { addressInWords, isNameOf } from '../../testbed/guard/database-address.ts';
+import { allowedDatabasesIn } from '../../testbed/guard/passed-databases.ts';
 import { filesInFolder, packageSectionIn } from '../../testbed/project-files.ts';
 import { procfileLinesIn } from '../init/procfile.ts';
 import type { Configuration } from './read-configuration.ts';

@@ -27,7 +27,7 @@ import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import { lookForProgram } from '../../servers/runtime/programs.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
 import { soleRedisOf } from '../../servers/use-stack.ts';
-import type { OtherDatabases } from '../../testbed/database-guard/other-databases.ts';
+import type { CommandGuard } from '../../testbed/guard/command-guard.ts';
 import { modeFor } from '../../testbed/deployment.ts';
 import { environmentOfPrograms } from '../../testbed/environment.ts';
 import { nearMisses } from '../../testbed/placeholder-checks.ts';
@@ -171,7 +171,7 @@ interface LoadContext {
   readonly scenarios?: readonly Scenario[];
   /** Processes that were started in advance, for the preflight to use. */
   readonly pool?: TestbedPool | undefined;
-  readonly otherDatabases: OtherDatabases;
+  readonly commandGuard: CommandGuard;
   /**
    * Is called with the likely result before a long wait in the preflight, so that runs can start
    * early. It is not called if they would share their servers with the preflight.
@@ -194,7 +194,7 @@ export const observeCustomLock = async (
   flags: RunFlags,
   context: LoadContext,
 ): Promise<CustomLock> => {
-  const { pool, otherDatabases, onForecast, say, doing, signal } = context;
+  const { pool, commandGuard, onForecast, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   checkProgram(source);
   // The notice says that only the last of several `--load` commands is used. That is untrue if
@@ -236,7 +236,7 @@ export const observeCustomLock = async (
     isForRecovery: isOnlyRecovery(flags.only),
     stories: context.scenarios?.flatMap(({ stories }) => Object.values(stories)),
     pool,
-    otherDatabases,
+    commandGuard,
     say,
     doing,
     signal,
@@ -277,7 +277,7 @@ const preflightOnUsersServers = async (
   source: Source,
   flags: RunFlags,
   usersServers: UsersServers | undefined,
-  { scenarios, pool, otherDatabases, onForecast, say, doing, signal }: LoadContext,
+  { scenarios, pool, commandGuard, onForecast, say, doing, signal }: LoadContext,
 ): Promise<CustomLock> => {
   const { env: environment = {}, publishAddress, ttl, infra } = flags;
   // Warn about text that looks like a placeholder, but will not be filled in.
@@ -304,7 +304,7 @@ const preflightOnUsersServers = async (
     environment,
     contract: contractIn(flags),
     pool,
-    otherDatabases,
+    commandGuard,
     say,
     doing,
     signal,

@@ -6,7 +6,7 @@ import { list } from '../../model/phrases.ts';
 import {
   projectDatabaseInWords,
   projectDatabases,
-} from '../../testbed/database-guard/project-databases.ts';
+} from '../../testbed/guard/project-databases.ts';
 import { isOnMongo, type Servers } from './dependencies.ts';
 import type { Framework } from './frameworks.ts';
 import type { Proposal } from './proposal.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { after, built, projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
-import { passedDatabases } from '../../testbed/database-guard/passed-databases.ts';
+import { passedDatabases } from '../../testbed/guard/passed-databases.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { type Files, packageJson, writeProject } from './folder.fixture.ts';

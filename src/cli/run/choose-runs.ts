@@ -36,12 +36,12 @@ const firstRunCountOf = (chosen: readonly Scenario[], flags: RunFlags): number =
 export const preflightOf = async (
   source: Source,
   chosen: readonly Scenario[],
-  { flags, progress, say, pool, otherDatabases }: CommandContext,
+  { flags, progress, say, pool, commandGuard }: CommandContext,
   signal: AbortSignal,
   onForecast?: (lock: CustomLock) => void,
 ): Promise<CustomLock> => {
   using statusLine = progress.ofRun(sourceInWords(source));
-  const loadContext = { scenarios: chosen, otherDatabases, say, signal, doing: statusLine.doing };
+  const loadContext = { scenarios: chosen, commandGuard, say, signal, doing: statusLine.doing };
   // On the user's running servers, the lock's processes need other environment variables than spare
   // processes have, so none are started.
   if (flags.infra === 'external') return await observeCustomLock(source, flags, loadContext);

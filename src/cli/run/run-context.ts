@@ -9,7 +9,7 @@ import { clockFrom, newOrigin } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Runs, SkippedRun } from '../../report/report.ts';
 import { Progress, type ProgressOptions } from '../../report/terminal/progress.ts';
-import { OtherDatabases } from '../../testbed/database-guard/other-databases.ts';
+import { CommandGuard } from '../../testbed/guard/command-guard.ts';
 import { SetupDump } from '../../testbed/setup-dump.ts';
 import { TestbedPool } from '../../testbed/testbed-pool.ts';
 import { askYesOrNo, canAsk } from '../ask-yes-or-no.ts';
@@ -26,7 +26,7 @@ export class CommandContext implements AsyncDisposable {
   readonly progress: Progress;
   readonly say = (line: string): void => this.progress.say(line);
   readonly #interrupt = listenForInterrupt(this.say, { catchesErrors: true });
-  readonly otherDatabases: OtherDatabases;
+  readonly commandGuard: CommandGuard;
   /** Aborts when the command must end. */
   readonly signal: AbortSignal;
   readonly record: RunRecord;
@@ -36,7 +36,7 @@ export class CommandContext implements AsyncDisposable {
     this.progress = new Progress(this.clock, display);
     this.flags = flags;
     this.record = new RunRecord(flags.lastFailed !== undefined);
-    this.otherDatabases = new OtherDatabases({
+    this.commandGuard = new CommandGuard({
       say: this.say,
       ask: (question) => this.progress.suspendedFor(() => askYesOrNo(question, this.signal)),
       ...(canAsk() &&
@@ -44,10 +44,10 @@ export class CommandContext implements AsyncDisposable {
           askAfterwards: (question) => askYesOrNo(question, this.#interrupt.signal),
         }),
     });
-    this.signal = AbortSignal.any([this.#interrupt.signal, this.otherDatabases.signal]);
+    this.signal = AbortSignal.any([this.#interrupt.signal, this.commandGuard.signal]);
     this.pool = new TestbedPool(
       availableParallelism(),
-      this.otherDatabases,
+      this.commandGuard,
       new SetupDump(this.say),
     );
   }
@@ -70,7 +70,7 @@ export class CommandContext implements AsyncDisposable {
     // This signal aborts if the application uses a database that is not the test's. Some steps
     // swallow the errors of their runs, so its error is thrown here, where the user is sure to see
     // it.
-    this.otherDatabases.signal.throwIfAborted();
+    this.commandGuard.signal.throwIfAborted();
   }
 }
 

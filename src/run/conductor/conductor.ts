@@ -481,7 +481,7 @@ export class Conductor implements Disposable {
       doing: progress.doing,
       logs: folder.logs,
       pool,
-      otherDatabases: pool?.otherDatabases,
+      commandGuard: pool?.commandGuard,
     });
   }
 

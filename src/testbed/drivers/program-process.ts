@@ -24,7 +24,7 @@ export interface ProgramStart {
    * stays open, since some programs exit when their input ends.
    */
   readonly output: 'pipe' | number;
-  readonly guard?: InstanceAssignment['databaseGuard'];
+  readonly guard?: InstanceAssignment['guard'];
 }
 
 export interface ProgramEnd {

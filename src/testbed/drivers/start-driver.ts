@@ -65,7 +65,7 @@ export const startDriver = async (
       ...variablesOf(contender, lock, context),
       ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }),
     },
-    guard: lock.resources.databaseGuard,
+    guard: lock.resources.guard,
     output: 'pipe',
   });
   return new ProgramDriver(program, {

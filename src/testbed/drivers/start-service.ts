@@ -46,7 +46,7 @@ export const startService = (
         port: resources.values['listen'],
         startLimit: startLimitOf(source.service ?? {}),
         environment: { ...environment, ...variables },
-        guard: resources.databaseGuard,
+        guard: resources.guard,
         output: join(logs, serviceOutputOf(name)),
       }),
     );

@@ -6,7 +6,7 @@ import type { InstanceAssignment } from '../../model/custom-lock.ts';
  * @param name what a message calls the command, such as `--setup`
  */
 export const shellUnderGuard = (
-  guard: InstanceAssignment['databaseGuard'],
+  guard: InstanceAssignment['guard'],
   name: string,
   shellArguments: readonly string[],
 ): [file: string, words: string[]] => {

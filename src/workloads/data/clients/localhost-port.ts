@@ -6,8 +6,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { InfrastructureError } from '../../../model/errors.ts';
-import { addressInWords } from '../../../testbed/database-guard/database-address.ts';
-import { mayExist } from '../../../testbed/database-guard/listeners.ts';
+import { addressInWords } from '../../../testbed/guard/database-address.ts';
+import { mayExist } from '../../../testbed/guard/listeners.ts';
 
 const IPV4 = '127.0.0.1';
 const IPV6 = '::1';

@@ -26,20 +26,20 @@ const hasHadNoQuery = (bed: DataBed): boolean =>
  */
 const remarksOnRedis = (bed: DataBed, request?: string): string[] => {
   const { redisServers } = bed.stores;
-  const { containers, databaseGuard } = bed.testbed;
+  const { containers, guard } = bed.testbed;
   if (redisServers.length === 0 || hasReached(bed, (node) => redisServers.includes(node)))
     return [];
   const scope = request === undefined ? '' : ` for "${request}"`;
   const fact = `The test's Redis got no command from your application${scope}, so nothing in Redis was tested.`;
   // A container can reach no other Redis.
-  if (containers || !databaseGuard) return [fact];
+  if (containers || !guard) return [fact];
   return [
-    `${fact} If the application uses another Redis, check that one for changes. ${databaseGuard.advice.redis}`,
+    `${fact} If the application uses another Redis, check that one for changes. ${guard.advice.redis}`,
   ];
 };
 
 const remarksOnClient = ({ testbed }: DataBed): string[] =>
-  testbed.databaseGuard?.otherServers.warnings ?? [];
+  testbed.guard?.otherServers.warnings ?? [];
 
 /**
  * A setup may bypass the proxy, as with `docker compose exec`. So the database counts as untouched
@@ -55,7 +55,7 @@ const isUntouched = async (bed: DataBed): Promise<boolean> =>
  */
 const mayBeIntended = ({ testbed, options }: DataBed): boolean =>
   (options.verify ?? options.state) !== undefined &&
-  (testbed.databaseGuard?.hasAllowances === true ||
+  (testbed.guard?.hasAllowances === true ||
     testbed.cluster.runtime.stackServices !== undefined);
 
 const databaseIn = ({ stores }: DataBed): string => (stores.sql ? 'SQL database' : 'database');
@@ -63,7 +63,7 @@ const databaseIn = ({ stores }: DataBed): string => (stores.sql ? 'SQL database'
 const adviceIn = ({ testbed, stores }: DataBed): string =>
   testbed.containers
     ? `Let its service in the compose file use the ${stores.sql ? 'SQL server' : 'database'} of that file.`
-    : (testbed.databaseGuard?.advice[stores.sql ? 'sql' : 'documents'] ?? '');
+    : (testbed.guard?.advice[stores.sql ? 'sql' : 'documents'] ?? '');
 
 /**
  * Call this after the first request, so that no second one goes to the wrong database.
@@ -92,7 +92,7 @@ export const warnOfOtherDatabases = (bed: DataBed, request?: string): void => {
       `Of the documents on ${list(inState)}, the test compares only what --state prints. Without that option, it compares them all.`,
     );
   }
-  const used = bed.testbed.databaseGuard?.usedDatabases ?? [];
+  const used = bed.testbed.guard?.usedDatabases ?? [];
   if (used.length > 0) {
     bed.warn(
       `Your application or a command also uses ${list(used)}. The test neither compares nor restores the data there, so only a check of your own can find a race in it.`,

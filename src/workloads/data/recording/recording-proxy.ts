@@ -90,7 +90,7 @@ export class RecordingProxy implements AsyncDisposable {
       onRequest,
       onUnread,
     });
-    bed.testbed.databaseGuard?.leadClientThrough(proxy.port, instancePort);
+    bed.testbed.guard?.leadClientThrough(proxy.port, instancePort);
     return proxy;
   }
 
@@ -157,7 +157,7 @@ export class RecordingProxy implements AsyncDisposable {
             isPortFixed: bed.options.recordPort !== undefined,
             instancePort,
             allowsRedirect: async (target) =>
-              (await bed.testbed.databaseGuard?.allowsRedirect(target)) ?? true,
+              (await bed.testbed.guard?.allowsRedirect(target)) ?? true,
           });
         },
       })

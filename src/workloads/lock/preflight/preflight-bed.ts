@@ -33,7 +33,7 @@ import type { Runtime } from '../../../servers/runtime/runtime.ts';
 import { makeTempFolder } from '../../../servers/runtime/temp-folder.ts';
 import { newProject, openRuntime } from '../../../testbed/choose-mode.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
-import type { OtherDatabases } from '../../../testbed/database-guard/other-databases.ts';
+import type { CommandGuard } from '../../../testbed/guard/command-guard.ts';
 import {
   contenderEnvironment,
   type Deployment,
@@ -72,7 +72,7 @@ export interface PreflightOptions {
    */
   readonly onForecast?: ((lock: CustomLock) => void) | undefined;
   readonly pool?: TestbedPool | undefined;
-  readonly otherDatabases?: OtherDatabases;
+  readonly commandGuard?: CommandGuard;
   readonly commandSupport?: CommandSupport;
   /** The program sends WAITAOF. */
   readonly waitsForDisk?: true;
@@ -295,7 +295,7 @@ export class PreflightBed implements AsyncDisposable {
       signal,
       environment: contenderEnvironment(deployment),
       pool,
-      otherDatabases: this.#options.otherDatabases,
+      commandGuard: this.#options.commandGuard,
       commandSupport: this.#options.commandSupport,
       doing: (text) => this.doing(text),
       logs: this.#folder,

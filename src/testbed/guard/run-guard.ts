@@ -31,7 +31,7 @@ import { hostAddressIn } from './database-urls.ts';
 import { guardProgramIn, whyNoGuard } from './guard-program.ts';
 import { GuardServer, type Trespass } from './guard-server.ts';
 import { ownerOf } from './listeners.ts';
-import type { OtherDatabases, UnguardedStart } from './other-databases.ts';
+import type { CommandGuard, UnguardedStart } from './command-guard.ts';
 import { isClient, OtherServers } from './other-servers.ts';
 import {
   mongoAdviceFor,
@@ -46,21 +46,21 @@ import { isAddressOfRedis } from './project-databases.ts';
 import { isUsersFile, mayUseSqlite, namesSqlite } from './sqlite-files.ts';
 import { trespassError } from './trespass-error.ts';
 
-export interface DatabaseGuardOptions {
+export interface RunGuardOptions {
   readonly program: UsersProgram;
   readonly plan: ClusterPlan;
   /** The name of the run. */
   readonly project: string;
-  readonly others: OtherDatabases;
+  readonly others: CommandGuard;
   readonly onRefusal: (error: BypassError) => void;
 }
 
 /** All runs of this process share one search of the project. */
 let projectMayUseSqlite: boolean | undefined;
 
-export class DatabaseGuard implements Disposable {
+export class RunGuard implements Disposable {
   readonly otherServers: OtherServers;
-  readonly #options: DatabaseGuardOptions;
+  readonly #options: RunGuardOptions;
   readonly #folder: string;
   readonly #ownSqlServer: OwnServer | undefined;
   readonly #ownRedis: OwnServer | undefined;
@@ -70,11 +70,11 @@ export class DatabaseGuard implements Disposable {
   readonly #usedDatabases = new Set<string>();
   readonly #runAddresses: DatabaseAddress[] = [];
   /** This and `#server` are undefined if no guard runs. */
-  #guardCommand: InstanceAssignment['databaseGuard'];
+  #guardCommand: InstanceAssignment['guard'];
   #server: GuardServer | undefined;
   #failure: BypassError | undefined;
 
-  private constructor(options: DatabaseGuardOptions) {
+  private constructor(options: RunGuardOptions) {
     const { program, plan, project } = options;
     this.#options = options;
     this.#ownSqlServer = ownSqlServerOf(program, plan);
@@ -93,8 +93,8 @@ export class DatabaseGuard implements Disposable {
    * Call this before any command of the user runs.
    * @throws BypassError if no guard can run here, and the user does not agree to go on without one
    */
-  static async open(options: DatabaseGuardOptions): Promise<DatabaseGuard> {
-    const guard = new DatabaseGuard(options);
+  static async open(options: RunGuardOptions): Promise<RunGuard> {
+    const guard = new RunGuard(options);
     try {
       await guard.#start();
       return guard;
@@ -230,7 +230,7 @@ export class DatabaseGuard implements Disposable {
 
   /** Makes the commands of this instance run under a guard. */
   guarded(resources: InstanceAssignment): InstanceAssignment {
-    return this.#guardCommand ? { ...resources, databaseGuard: this.#guardCommand } : resources;
+    return this.#guardCommand ? { ...resources, guard: this.#guardCommand } : resources;
   }
 
   /** The plan, in which the setup of the servers of `--server` runs under a guard. */

@@ -1,5 +1,5 @@
 /**
- * What the database guard costs a command: `npx tsx bench/database-guard.ts`. Each workload runs
+ * What the database guard costs a command: `npx tsx bench/guard.ts`. Each workload runs
  * with and without the guard, in turn. The server is a Redis, which counts once as the test's own
  * and once as somebody else's.
  */
@@ -10,8 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { median } from '../src/model/median.ts';
-import { guardProgramIn } from '../src/testbed/database-guard/guard-program.ts';
-import { GuardServer } from '../src/testbed/database-guard/guard-server.ts';
+import { guardProgramIn } from '../src/testbed/guard/guard-program.ts';
+import { GuardServer } from '../src/testbed/guard/guard-server.ts';
 
 const ROUNDS = 7;
 const PORT = '26991';

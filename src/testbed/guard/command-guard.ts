@@ -37,7 +37,7 @@ const UNUSED_DATABASES_FILE = join(RUNS, 'unused-databases.txt');
 /** The user has let the application use these Redis servers. The list outlasts a new start. */
 const agreedRedis: Destination[] = [];
 
-export interface OtherDatabasesOptions {
+export interface CommandGuardOptions {
   /** Resolves to undefined if there is no terminal to ask in. */
   readonly ask?: (question: string) => Promise<boolean | undefined>;
   /**
@@ -109,15 +109,15 @@ const databasesNamedFor = ({
 const redisNamedFor = ({ runsProject, variables }: UnguardedStart): ProjectDatabase[] =>
   runsProject ? firstMentionsOf(mentionsOfRedis(variables)) : [];
 
-export class OtherDatabases {
-  readonly #options: OtherDatabasesOptions;
+export class CommandGuard {
+  readonly #options: CommandGuardOptions;
   readonly #stop = new AbortController();
   /** Aborts when a connection or a Docker command has been refused. No run may go on then. */
   readonly signal = this.#stop.signal;
   readonly #warnings = new Set<string>();
   #agreement: Promise<void> | undefined;
 
-  constructor(options: OtherDatabasesOptions = {}) {
+  constructor(options: CommandGuardOptions = {}) {
     this.#options = options;
   }
 
