@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { median } from '../src/model/median.ts';
-import { guardProgramIn } from '../src/testbed/guard/guard-program.ts';
+import { nativeProgramIn } from '../src/testbed/guard/guard-program.ts';
 import { GuardServer } from '../src/testbed/guard/guard-server.ts';
 
 const ROUNDS = 7;
@@ -53,8 +53,8 @@ try {
       project: 'redlock-chaos-bench',
       folder,
       isAllowed: async () => isOwn,
-      isUsersFile: () => false,
-      onTrespass: async () => true,
+      onAttempt: async () => true,
+      onFile: async () => true,
       onUnguardable: async () => {},
     });
     const plain: number[] = [];
@@ -62,7 +62,14 @@ try {
     for (let round = 0; round < ROUNDS; round += 1) {
       plain.push(await timeOf(['sh', '-c', script]));
       guarded.push(
-        await timeOf([guardProgramIn(folder), server.socketPath, name, 'sh', '-c', script]),
+        await timeOf([
+          nativeProgramIn(folder, 'guard'),
+          server.socketPath,
+          name,
+          'sh',
+          '-c',
+          script,
+        ]),
       );
     }
     const without = median(plain) ?? 0;

@@ -9,7 +9,7 @@ for pair in amd64=x86_64 arm64=aarch64; do
   compile="python3 -m ziglang cc -target ${pair#*=}-linux-musl -Wall -Wextra -Werror"
   $compile -O2 -fPIC -c -o preload.o preload.c
   python3 -m ziglang ld.lld -shared --strip-all --build-id="0x$(id_of preload.c)" -o "preload-${pair%=*}.so" preload.o
-  for name in guard drop-packets; do
+  for name in guard overlay drop-packets; do
     $compile -Os -static -s -Wl,--build-id="0x$(id_of $name.c)" -o "$name-${pair%=*}" $name.c
   done
 done

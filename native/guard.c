@@ -1,10 +1,10 @@
 /* Runs a command of the user so that the test is asked before any of its processes opens a
-   connection. That is how the test keeps it away from the user's own databases.
+   connection or sends a datagram. That is how the test keeps it away from other servers.
 
        guard [--sqlite] SOCKET NAME PROGRAM ARGUMENT...    runs the program, and ends as that ends
        guard --check                                       exits with 0 if this machine allows that
 
-   The kernel stops each `connect` of the program and its descendants, and reports it here (see
+   The kernel stops those calls of the program and its descendants, and reports them here (see
    seccomp_unotify(2)). So this also holds for static programs, and after `env -i`. This file decides
    nothing: it passes each question to the Unix socket SOCKET, where src/testbed/guard/ answers.
    With --sqlite, it also asks before a SQLite file is changed, replaced or removed.
@@ -56,12 +56,15 @@
 #define RESTART_BEFORE_RECV (1UL << 6)
 
 /* src/testbed/guard/messages.ts has the same layout, and explains each kind. */
-enum kind { HELLO, CONNECT, JOURNAL, DESTROY, PRIVILEGED, UNREADABLE, WITHDRAWN, ALLOW, TRUST, FAIL, REDIRECT };
+enum kind {
+  HELLO, CONNECT, CONNECT_DATAGRAMS, SEND, JOURNAL, DESTROY, PRIVILEGED, UNREADABLE, WITHDRAWN,
+  ALLOW, TRUST, FAIL, REDIRECT, DROP
+};
 struct message {
   uint64_t id;
   uint32_t kind;
   uint32_t pid;
-  int32_t number; /* the descriptor of the socket; for FAIL, an errno */
+  int32_t number; /* the descriptor of the socket; for SEND and DROP, the result; for FAIL, an errno */
   uint32_t size;
   char data[1000];
 };
@@ -73,7 +76,7 @@ static uint32_t on_file = SECCOMP_RET_ALLOW;
 
 static void die(const char *what) {
   int error = errno;
-  fprintf(stderr, "redlock-chaos: the database guard cannot %s: %s\n", what, strerror(error));
+  fprintf(stderr, "redlock-chaos: the guard cannot %s: %s\n", what, strerror(error));
   _exit(error == EBUSY ? OCCUPIED : FAILED);
 }
 
@@ -102,6 +105,12 @@ static int install_filter(uint32_t on_exec) {
       ON(SYS_rename, on_file),
       ON(SYS_renameat, on_file),
       ON(SYS_renameat2, on_file),
+      /* The filter cannot see whether a `msghdr` has an address. */
+      ON(SYS_sendmsg, SECCOMP_RET_USER_NOTIF),
+      ON(SYS_sendmmsg, SECCOMP_RET_USER_NOTIF),
+      /* `send` is a `sendto` whose address has the size 0. */
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_sendto, 0, 4), LOAD(args[5]),
+      ON(0, SECCOMP_RET_ALLOW), RETURN(SECCOMP_RET_USER_NOTIF),
       ON_OPEN(SYS_openat, args[2]),
       ON_OPEN(SYS_open, args[1]),
       RETURN(SECCOMP_RET_ALLOW),
@@ -176,16 +185,22 @@ static const char *as_seen_by(pid_t pid, int folder, const char *path) {
 /* This fails if a signal has interrupted the call meanwhile. If the signal's handler has SA_RESTART,
    the call is reported again. Otherwise the program gets EINTR, even from a call that never fails
    that way without the guard. So the filter stops as few calls as it can. */
-static void respond(uint64_t id, int error, uint32_t flags) {
-  struct seccomp_notif_resp response = {.id = id, .error = -error, .flags = flags};
+static void respond(struct seccomp_notif_resp response) {
   syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_SEND, &response);
 }
 
-static void let_continue(uint64_t id) { respond(id, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE); }
+static void let_continue(uint64_t id) {
+  respond((struct seccomp_notif_resp){.id = id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE});
+}
+
+/* Ends the call without making it. An error of 0 is a success. */
+static void finish(uint64_t id, int error) {
+  respond((struct seccomp_notif_resp){.id = id, .error = -error});
+}
 
 static void tell(struct message *message, enum kind kind) {
   message->kind = kind;
-  if (send(test, message, sizeof *message, MSG_NOSIGNAL) < 0) respond(message->id, ENETDOWN, 0);
+  if (send(test, message, sizeof *message, MSG_NOSIGNAL) < 0) finish(message->id, ENETDOWN);
 }
 
 /* After a failed look into the process. A bad argument is left for the kernel to refuse. */
@@ -224,32 +239,68 @@ static int may_be_a_server(const struct message *question) {
          errno != ENOENT;
 }
 
-/* Some programs call `connect` a second time, to learn how the first has ended. */
-static int is_unconnected_stream(int socket) {
+static int is_stream(int socket) {
   int type = 0;
-  socklen_t size = sizeof type;
-  if (getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &size) != 0 || type != SOCK_STREAM) return 0;
+  return getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type}) == 0 && type == SOCK_STREAM;
+}
+
+static int is_connected(int socket) {
   struct sockaddr_storage peer;
-  size = sizeof peer;
-  return getpeername(socket, (struct sockaddr *)&peer, &size) != 0;
+  return getpeername(socket, (struct sockaddr *)&peer, &(socklen_t){sizeof peer}) == 0;
+}
+
+/* Puts the address of a call into the question, and borrows its socket. Returns -1 if the call needs
+   no answer from the test, and has been dealt with. */
+static int inspect(struct message *question, int descriptor, uint64_t address_at, uint32_t size) {
+  question->size = size;
+  if (!address_at || size < sizeof(sa_family_t) || size > sizeof(struct sockaddr_storage)) {
+    let_continue(question->id);
+    return -1;
+  }
+  int is_read = read_memory(question->pid, address_at, question->data, size) >= 0;
+  if (is_read && (is_trusted(question) || !may_be_a_server(question))) {
+    let_continue(question->id);
+    return -1;
+  }
+  int socket = is_read ? borrow(question->pid, descriptor) : -1;
+  if (socket < 0) give_up_on(question);
+  return socket;
 }
 
 static void on_connect(struct message *question, const __u64 *arguments) {
   question->number = arguments[0];
-  question->size = arguments[2];
-  if (question->size < sizeof(sa_family_t) || question->size > sizeof(struct sockaddr_storage)) {
-    return let_continue(question->id);
-  }
-  if (read_memory(question->pid, arguments[1], question->data, question->size) < 0) {
-    return give_up_on(question);
-  }
-  if (is_trusted(question) || !may_be_a_server(question)) return let_continue(question->id);
-  int socket = borrow(question->pid, question->number);
-  if (socket < 0) return give_up_on(question);
-  int needs_answer = is_unconnected_stream(socket);
+  int socket = inspect(question, arguments[0], arguments[1], arguments[2]);
+  if (socket < 0) return;
+  if (!is_stream(socket)) tell(question, CONNECT_DATAGRAMS);
+  /* Some programs call `connect` a second time, to learn how the first has ended. */
+  else if (is_connected(socket)) let_continue(question->id);
+  else tell(question, CONNECT);
   close(socket);
-  if (needs_answer) tell(question, CONNECT);
+}
+
+static void on_send(struct message *question, int descriptor, uint64_t address_at, uint32_t size, int flags) {
+  int socket = inspect(question, descriptor, address_at, size);
+  if (socket < 0) return;
+  if (!is_stream(socket)) tell(question, SEND);
+  /* TCP Fast Open connects without `connect`. This is the error of a system that has it turned off. */
+  else if (flags & MSG_FASTOPEN) finish(question->id, EOPNOTSUPP);
   else let_continue(question->id);
+  close(socket);
+}
+
+/* Of a batch, the first message stands for all. If it is dropped, the call reports that it has sent
+   only that one, and the program sends the rest again. */
+static void on_send_message(struct message *question, const __u64 *arguments, int is_batch) {
+  struct msghdr header;
+  /* A browser's sandbox cannot be inspected, and sends only on sockets that are connected. */
+  if (read_memory(question->pid, arguments[1], &header, sizeof header) < 0) return let_continue(question->id);
+  question->number = is_batch;
+  for (int index = 0; !is_batch && header.msg_name && index < header.msg_iovlen; index++) {
+    struct iovec part;
+    if (read_memory(question->pid, (uint64_t)(header.msg_iov + index), &part, sizeof part) < 0) break;
+    question->number += part.iov_len;
+  }
+  on_send(question, arguments[0], (uint64_t)header.msg_name, header.msg_namelen, arguments[2 + is_batch]);
 }
 
 static int ends_with(const char *text, const char *end) {
@@ -316,6 +367,9 @@ static void on_call(void) {
   const __u64 *at = call.data.args;
   switch (call.data.nr) {
     case SYS_connect: return on_connect(&question, at);
+    case SYS_sendto: question.number = at[2]; return on_send(&question, at[0], at[4], at[5], at[3]);
+    case SYS_sendmsg: return on_send_message(&question, at, 0);
+    case SYS_sendmmsg: return on_send_message(&question, at, 1);
     case SYS_execve: return on_exec(&question, at[0]);
     case SYS_open: return on_open(&question, AT_FDCWD, at[0], at[1]);
     case SYS_openat: return on_open(&question, at[0], at[1], at[2]);
@@ -332,7 +386,7 @@ static void redirect(struct message *answer) {
   int socket = is_waiting ? borrow(answer->pid, answer->number) : -1;
   int error = connect(socket, (struct sockaddr *)answer->data, answer->size) == 0 ? 0 : errno;
   close(socket);
-  respond(answer->id, error, 0);
+  finish(answer->id, error);
   if (error != 0 && error != EINPROGRESS) tell(answer, WITHDRAWN);
 }
 
@@ -346,7 +400,8 @@ static int on_answer(void) {
   }
   if (answer.kind == TRUST) trust(&answer);
   if (answer.kind == REDIRECT) redirect(&answer);
-  else if (answer.kind == FAIL) respond(answer.id, answer.number, 0);
+  else if (answer.kind == FAIL) finish(answer.id, answer.number);
+  else if (answer.kind == DROP) respond((struct seccomp_notif_resp){.id = answer.id, .val = answer.number});
   else let_continue(answer.id);
   return 1;
 }
@@ -427,6 +482,8 @@ static pid_t fork_restricted(void) {
   listener = borrow(child, number);
   if (listener < 0 || write(pair[0], "", 1) != 1) die("watch the program");
   close(pair[0]);
+  /* Since Linux 6.6, this runs the guard at once on the processor of the call that waits for it. */
+  syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_SET_FLAGS, SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP);
   return child;
 }
 

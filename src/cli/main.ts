@@ -24,8 +24,7 @@ export const main = async (
   const runCommand = () =>
     addConfiguredCommand(createProgram(scenarios, command), scenarios).parseAsync([...argv]);
   try {
-    // The guard keeps the user's program away from databases that are not the test's. If it cannot
-    // be used with this program, or if it must ask the user first, the command runs again.
+    // If the guard turns out not to work with the user's program, the command runs again without it.
     await withMaskedFolders(() => withStartOver(runCommand), say);
   } catch (error) {
     if (error instanceof CommanderError) {

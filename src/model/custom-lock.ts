@@ -47,8 +47,10 @@ export interface SourceOptions {
   readonly data?: string;
   /** The addresses of databases that it may use, although the test has not started them. */
   readonly allowDatabase?: readonly string[];
-  /** The addresses of other web servers that its client may use. */
+  /** The addresses of other servers that it and its commands may use. */
   readonly allowServer?: readonly string[];
+  /** It may start although the test cannot keep it away from other servers and files. */
+  readonly allowUnguarded?: true;
 }
 
 /** How long a setup may take. Without `--setup-timeout`, that is ten minutes. */
@@ -291,7 +293,7 @@ export interface InstanceAssignment extends Templates {
   /** Where its filled-in files go. */
   readonly fileFolder: string;
   /**
-   * The command of the database guard (native/guard.c). Absent if it cannot run on this machine.
+   * The words that put a command under the guard (native/guard.c). Absent if it cannot run on this machine.
    */
   readonly guard?: readonly [program: string, ...words: string[]];
 }

@@ -477,3 +477,13 @@ export const faultsOf = ({ random, steps }: Story): FaultSpec[] => [
 export const restartsFromDisk = (topology: TopologyKind, story: Story): boolean =>
   (topology === 'single' || topology === 'independent') &&
   faultsOf(story).some(({ kind }) => effectsOf(kind).losesKeys);
+
+/**
+ * A story can provoke failures although none of its steps is a fault: its work may outlast the
+ * lease, or it may have trials.
+ */
+export const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrials(story);
+
+/** `story.random` would add faults that are chosen during the run. */
+export const isFaultless = (story: Story): boolean =>
+  !provokesFailure(story) && !story.random && faultsOf(story).length === 0;

@@ -13,6 +13,7 @@ import { list } from './phrases.ts';
 import type { NamesByPair, Recheck } from './recheck.ts';
 import type { RecordingFacts } from './recording.ts';
 import type { RecoveryFacts } from './recovery.ts';
+import type { RefusedAddress } from './refused-addresses.ts';
 import type { Millis } from './time.ts';
 
 /**
@@ -59,6 +60,7 @@ export interface TestFacts {
   readonly endedBy?: string;
   /** Says which commands of the program Redis has kept refusing, and how to get them. */
   readonly refusedCommands?: string;
+  readonly refusedAddresses?: readonly RefusedAddress[];
   /** Present if the command has an invariant or the serial check. */
   readonly data?: DataFacts;
   readonly sweep: {

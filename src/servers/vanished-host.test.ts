@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Address } from '../model/topology.ts';
 import { Forwarder } from './forwarder.ts';
 import { Listener } from './links/proxy/listener.ts';
-import { dropPacketsPath } from './runtime/package-root.ts';
+import { nativeProgramPath } from './runtime/package-root.ts';
 import { whyNoDropper } from './runtime/vanish/dropper.ts';
 import { reportVanished } from './runtime/vanish/vanished-addresses.ts';
 
@@ -17,7 +17,7 @@ it.each(['amd64', 'arm64'])(
     for (const name of ['drop-packets.c', 'build.sh']) {
       digest.update(readFileSync(new URL(`../../native/${name}`, import.meta.url)));
     }
-    const program = readFileSync(dropPacketsPath(architecture));
+    const program = readFileSync(nativeProgramPath('drop-packets', architecture));
     expect(program.includes(digest.digest().subarray(0, 20))).toBe(true);
   },
 );

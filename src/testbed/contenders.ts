@@ -87,8 +87,6 @@ export interface ContendersOptions {
   readonly customLock?: Source['kind'] | undefined;
   /** Gives the container of an instance, if the user's application runs in containers. */
   readonly containerOf?: (name: string) => InstanceContainer | undefined;
-  /** Gives the real server behind a connection that the database guard has redirected. */
-  readonly destinationOf?: (peer: string) => string;
   /** Keeps Node.js processes from earlier runs for reuse. */
   readonly pool?: TestbedPool | undefined;
 }
@@ -382,9 +380,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (!this.#options.customLock) return new Map();
     const living = [...this.groups];
     const connected = await connectionsOfGroups(living.map(([, group]) => group));
-    const { destinationOf = (peer) => peer } = this.#options;
-    const serversOf = (group: number) => [...(connected?.get(group) ?? [])].map(destinationOf);
-    return connected && new Map(living.map(([name, group]) => [name, new Set(serversOf(group))]));
+    return (
+      connected && new Map(living.map(([name, group]) => [name, new Set(connected.get(group))]))
+    );
   }
 
   stop(name: string): void {

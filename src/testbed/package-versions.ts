@@ -61,7 +61,7 @@ export const nodePackagesIn = (files: ProjectFiles): FindPackage => {
 };
 
 const installedIn = (files: ProjectFiles, environment: string): [string, Package][] => {
-  const libraries = files.locate(join(environment, 'lib'));
+  const libraries = files.readablePathOf(join(environment, 'lib'));
   return namesIn(libraries)
     .flatMap((python) => namesIn(join(libraries, python, 'site-packages')))
     .flatMap((entry): [string, Package][] => {
@@ -118,7 +118,7 @@ const jarsIn = (files: ProjectFiles, words: readonly string[]): [string, Package
     // The command of a role is a text for the shell, and still has its quotes.
     .flatMap((path) => path.replace(/['"]/g, '').split(delimiter))
     .flatMap((entry) =>
-      entry.endsWith('*') ? namesIn(files.locate(dirname(entry))) : basename(entry),
+      entry.endsWith('*') ? namesIn(files.readablePathOf(dirname(entry))) : basename(entry),
     )
     .flatMap((jar): [string, Package][] => {
       const [, name, version] = /^(.+?)-(\d.*)\.jar$/.exec(jar) ?? [];

@@ -23,6 +23,8 @@ export interface ProjectFiles {
    * The path of this file on this machine. For a container, it is empty if the file is not found.
    */
   locate(path: string): string;
+  /** Where this process can open the file, which may be in the copy of the project. */
+  readablePathOf(path: string): string;
   /** Empty if there is no such file. */
   read(path: string): string;
   /** The paths of the project's own files, down to this many folders deep, the nearest first. */
@@ -73,19 +75,25 @@ const depthOf = (path: string): number => path.split('/').length;
 const pathFrom = (folder: string, path: string): string =>
   posix.isAbsolute(path) ? path : posix.join(folder, path);
 
+type PathMap = (path: string) => string;
+
 /**
- * `locate` turns a path of the application into one on this machine. Relative paths start at the
- * folder `here`.
+ * `locate` turns a path of the application into one on this machine, and `inCopy` turns that into
+ * one in the copy of the project. Relative paths start at the folder `here`.
  */
-const filesAt = (locate: (path: string) => string, here = '.'): ProjectFiles => ({
-  has: (path) => statsOf(locate(pathFrom(here, path))) !== undefined,
-  locate: (path) => locate(pathFrom(here, path)),
-  read: (path) => textAt(locate(pathFrom(here, path))),
-  list: (depth) =>
-    filesBelow(locate(here), depth).sort((one, other) => depthOf(one) - depthOf(other)),
-  within: (folder) => filesAt(locate, posix.join(here, folder)),
-  outerFolders: here === '.' ? [] : here.split('/').map((_, up) => `${'../'.repeat(up)}..`),
-});
+const filesAt = (locate: PathMap, inCopy: PathMap = (path) => path, here = '.'): ProjectFiles => {
+  const readablePathOf: PathMap = (path) => inCopy(locate(pathFrom(here, path)));
+  return {
+    has: (path) => statsOf(readablePathOf(path)) !== undefined,
+    locate: (path) => locate(pathFrom(here, path)),
+    readablePathOf,
+    read: (path) => textAt(readablePathOf(path)),
+    list: (depth) =>
+      filesBelow(readablePathOf('.'), depth).sort((one, other) => depthOf(one) - depthOf(other)),
+    within: (folder) => filesAt(locate, inCopy, posix.join(here, folder)),
+    outerFolders: here === '.' ? [] : here.split('/').map((_, up) => `${'../'.repeat(up)}..`),
+  };
+};
 
 /** The path of the first of these files, in this folder or else in the nearest that encloses it. */
 export const nearestOf = (files: ProjectFiles, names: readonly string[]): string | undefined =>
@@ -93,8 +101,8 @@ export const nearestOf = (files: ProjectFiles, names: readonly string[]): string
     .flatMap((folder) => names.map((name) => posix.join(folder, name)))
     .find(files.has);
 
-export const filesInFolder = (folder: string): ProjectFiles =>
-  filesAt((path) => resolve(folder, path));
+export const filesInFolder = (folder: string, inCopy?: PathMap): ProjectFiles =>
+  filesAt((path) => resolve(folder, path), inCopy);
 
 /** The files of a service's container, as far as its Dockerfile and its mounts tell. */
 export const filesInContainer = (project: Project, name: string): ProjectFiles => {

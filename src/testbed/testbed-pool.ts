@@ -27,11 +27,7 @@ export class TestbedPool implements AsyncDisposable {
   readonly setupDump: SetupDump;
   readonly commandGuard: CommandGuard;
 
-  constructor(
-    processors: number,
-    commandGuard = new CommandGuard(),
-    setupDump = new SetupDump(),
-  ) {
+  constructor(processors: number, commandGuard = new CommandGuard(), setupDump = new SetupDump()) {
     this.setupDump = setupDump;
     this.commandGuard = commandGuard;
     this.testbedStarts = new Slots(processors + 1);

@@ -25,12 +25,12 @@ import { withTlsCause } from '../servers/tls-trouble.ts';
 import { Containers, setupInService } from './containers/containers.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
-import { RunGuard } from './guard/run-guard.ts';
-import { CommandGuard } from './guard/command-guard.ts';
 import { DockerGuard } from './docker-guard/docker-guard.ts';
 import { showStart } from './drivers/slow-start.ts';
 import { noteEmptyServers, shouldNoteEmptyServers } from './empty-servers.ts';
 import { environmentOfPrograms, type SharedAssignment } from './environment.ts';
+import { CommandGuard } from './guard/command-guard.ts';
+import { RunGuard } from './guard/run-guard.ts';
 import { InstanceResources, type UsersProgram } from './instance-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 import { withServerVariables } from './server-variables.ts';
@@ -106,13 +106,7 @@ const dumpFor = ({ program, pool }: TestbedOptions): SetupDump | undefined =>
 
 const runUserSetup = async (
   options: TestbedOptions,
-  {
-    cluster,
-    resources,
-    containers,
-    dockerGuard,
-    guard,
-  }: Omit<Parts, 'contenders' | 'proxy'>,
+  { cluster, resources, containers, dockerGuard, guard }: Omit<Parts, 'contenders' | 'proxy'>,
 ): Promise<void> => {
   const { runtime, program, logs, contenders, doing, signal, history } = options;
   if (!resources || !program || !dockerGuard || !guard) return;
@@ -235,7 +229,7 @@ export class Testbed implements AsyncDisposable {
   static async #start(
     options: TestbedOptions,
     plan: ClusterPlan,
-    others: CommandGuard,
+    commandGuard: CommandGuard,
   ): Promise<Testbed> {
     const { runtime, servers, history, origin, signal, doing, program } = options;
     const { writer, clock, watch } = history;
@@ -245,7 +239,6 @@ export class Testbed implements AsyncDisposable {
     const contenders = new Contenders({
       ...options,
       containerOf: (name) => containers?.of(name),
-      destinationOf: (peer) => guard?.destinationOf(peer) ?? peer,
       customLock: program?.source.kind,
       restartsWithoutLimit: options.proxy.keys.mode === 'recovery',
       project: runtime.project,
@@ -255,7 +248,7 @@ export class Testbed implements AsyncDisposable {
     });
     const onRefusal = (error: BypassError): void => {
       options.onFailure(error);
-      others.endCommand(error);
+      commandGuard.endCommand(error);
     };
     let cluster: Cluster | undefined;
     let dockerGuard: DockerGuard | undefined;
@@ -269,7 +262,7 @@ export class Testbed implements AsyncDisposable {
           program,
           plan,
           project: runtime.project,
-          others,
+          commandGuard,
           onRefusal,
         }));
       cluster = await startCluster({
@@ -281,12 +274,16 @@ export class Testbed implements AsyncDisposable {
         signal,
         doing,
       });
-      containers = program && runtime.application && new Containers(runtime.application, program);
+      containers =
+        program &&
+        runtime.application &&
+        new Containers(runtime.application, program, commandGuard.refusals);
       if (program) {
         dockerGuard = await DockerGuard.open({
           project: runtime.project,
           environment: program.environment,
           services: runtime.stackServices,
+          mayStartContainers: program.source.allowUnguarded === true,
           instanceNamed: (name) => containers?.of(name),
           onRefusal,
         });
@@ -313,7 +310,7 @@ export class Testbed implements AsyncDisposable {
       await contenders[Symbol.asyncDispose]();
       await cluster?.[Symbol.asyncDispose]();
       dockerGuard?.[Symbol.dispose]();
-      guard?.[Symbol.dispose]();
+      await guard?.[Symbol.asyncDispose]();
       resources?.[Symbol.dispose]();
       throw cause;
     }
@@ -431,7 +428,7 @@ export class Testbed implements AsyncDisposable {
     await this.contenders[Symbol.asyncDispose]();
     await this.containers?.[Symbol.asyncDispose]();
     this.#dockerGuard?.[Symbol.dispose]();
-    this.guard?.[Symbol.dispose]();
+    await this.guard?.[Symbol.asyncDispose]();
     this.work[Symbol.dispose]();
     await this.proxy[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();

@@ -51,8 +51,13 @@ interface LockOptions
    * Each is a host with its port, or the path of a Unix socket or a SQLite file.
    */
   readonly allowDatabase?: readonly string[];
-  /** Other web servers that your client may use, such as a login provider at `localhost:8080`. */
+  /** Other servers that your application and your commands may use, such as `localhost:1025`. */
   readonly allowServer?: readonly string[];
+  /**
+   * Starts your application even where the test cannot keep it away from other servers and from
+   * your files, as on macOS.
+   */
+  readonly allowUnguarded?: boolean;
   /**
    * Where its servers run. Default: in Docker if an engine answers, else as processes of this
    * machine.

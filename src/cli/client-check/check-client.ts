@@ -5,7 +5,7 @@
  */
 import { UsageError } from '../../model/errors.ts';
 import { LISTEN } from '../../model/service.ts';
-import { destinationsOf } from '../../testbed/guard/database-address.ts';
+import { destinationsOf } from '../../testbed/guard/address.ts';
 import { mayExist } from '../../testbed/guard/listeners.ts';
 import { VARIABLES_SET_BY_TEST } from '../init/clients/browser-suite.ts';
 import { firstFew } from '../init/clients/client.ts';

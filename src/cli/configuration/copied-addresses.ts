@@ -1,33 +1,19 @@
 /**
- * Finds the addresses that `init` once copied from a project into its configuration. The database
+ * Finds the addresses that `init` once copied from a project into its configuration. The
  * guard would take them for servers that the user has passed to the test on purpose.
  */
-import { posix } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
 import { shellWords } from '../../model/shell-words.ts';
-import { serverAddressesIn } from '../../testbed/guard/command-addresses.ts';
-import { addressInWords, isNameOf } from '../../testbed/guard/database-address.ts';
+import { addressInWords, isNameOf } from '../../testbed/guard/address.ts';
+import { commandsInProject, serverAddressesIn } from '../../testbed/guard/command-addresses.ts';
 import { allowedDatabasesIn } from '../../testbed/guard/passed-databases.ts';
-import { filesInFolder, packageSectionIn } from '../../testbed/project-files.ts';
-import { procfileLinesIn } from '../init/procfile.ts';
 import type { Configuration } from './read-configuration.ts';
 
 type Flags = Configuration['flags'];
 
-/** As deep as `init` looks for the application. */
-const DEEPEST_FOLDER = 2;
-const FILES_WITH_COMMANDS = ['Procfile', 'package.json'];
-
 /** Without a port, `localhost` may be completed by a placeholder under `env`. */
 const addressesIn = (command: string) =>
   serverAddressesIn(command, { hasDatabase: true, hasRedis: true });
-
-const commandsIn = (path: string): string[] => {
-  const files = filesInFolder(posix.dirname(path));
-  return posix.basename(path) === 'Procfile'
-    ? procfileLinesIn(files.read('Procfile')).map(({ command }) => command)
-    : [...packageSectionIn(files, 'scripts').values()];
-};
 
 /** The first address of the command that also stands in one of these files, and is not allowed. */
 const copiedAddressIn = (command: string, { allowDatabase = [] }: Flags) => {
@@ -35,15 +21,9 @@ const copiedAddressIn = (command: string, { allowDatabase = [] }: Flags) => {
   return addressesIn(command)
     .filter((address) => !allowed.some((name) => isNameOf(name, address)))
     .flatMap((address) =>
-      filesInFolder('.')
-        .list(DEEPEST_FOLDER)
-        .filter((path) => FILES_WITH_COMMANDS.includes(posix.basename(path)))
-        .filter((path) =>
-          commandsIn(path)
-            .flatMap(addressesIn)
-            .some((one) => isNameOf(one, address)),
-        )
-        .map((file) => ({ address: addressInWords(address), file })),
+      commandsInProject()
+        .filter((other) => addressesIn(other.command).some((one) => isNameOf(one, address)))
+        .map(({ file }) => ({ address: addressInWords(address), file })),
     )[0];
 };
 

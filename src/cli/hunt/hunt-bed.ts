@@ -11,6 +11,7 @@ import type { Admit } from '../../search/run-batches.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import type { HelpGroup } from '../help/help-page.ts';
 import { optionsIn } from '../help/options-of-table.ts';
+import { withRefusals } from '../run/after-refusals.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { CommandContext } from '../run/run-context.ts';
 import { concurrencyOf, type RunFlags } from '../run-flags.ts';
@@ -69,7 +70,10 @@ export const onHuntBed = async (
   const jobsIn = concurrencyOf(flags);
   await using context = new CommandContext(flags);
   const { clock, progress, signal, pool, record, onInternalError } = context;
-  const { cells, compose, deployment } = await prepareRuns(await select(context), context);
+  const prepare = async () => prepareRuns(await select(context), context);
+  const { cells, compose, deployment } = await prepare().catch((error: unknown) => {
+    throw withRefusals(error, context.commandGuard);
+  });
   // `select` has planned exactly one run, and `prepareRuns` throws if that cannot be made here.
   const [cell] = cells as [Cell];
   using runner = new StoryRunner(cell.plan, {

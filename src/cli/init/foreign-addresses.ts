@@ -3,8 +3,8 @@
  * a command use every address in it, and only the user may allow that.
  */
 import { list } from '../../model/phrases.ts';
+import { addressInWords, isOutsideOf } from '../../testbed/guard/address.ts';
 import { serverAddressesIn } from '../../testbed/guard/command-addresses.ts';
-import { addressInWords, isOutsideOf } from '../../testbed/guard/database-address.ts';
 
 const PASSWORD =
   /(?<=:\/\/[^\s/:@]*:)[^\s/]+(?=@)|(?<=\w:)[^\s/:@]+(?=@tcp)|(?<=(?:pass(?:word)?|pwd)[= ]["']?|-cli\b.* -a ["']?|\b(?:mysql|mariadb)\b.* -p)[^\s"'&;$-][^\s"'&;]*/gi;

@@ -5,9 +5,9 @@
  */
 import { posix } from 'node:path';
 import { shellWords } from '../../model/shell-words.ts';
+import { procfileLinesIn } from '../../testbed/procfile.ts';
 import { filesInFolder, packageSectionIn } from '../../testbed/project-files.ts';
 import { DEEPEST_SCRIPT, optionValues, pathFrom, TOKEN, unquoted } from './invocations.ts';
-import { procfileLinesIn } from './procfile.ts';
 
 export interface Part {
   /** What the project calls it, such as the name of its script. May be empty. */

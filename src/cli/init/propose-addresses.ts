@@ -3,10 +3,7 @@
  * the code mentions DATABASE_URL, since a project often reads that only in production.
  */
 import { list } from '../../model/phrases.ts';
-import {
-  projectDatabaseInWords,
-  projectDatabases,
-} from '../../testbed/guard/project-databases.ts';
+import { projectDatabaseInWords, projectDatabases } from '../../testbed/guard/project-databases.ts';
 import { isOnMongo, type Servers } from './dependencies.ts';
 import type { Framework } from './frameworks.ts';
 import type { Proposal } from './proposal.ts';

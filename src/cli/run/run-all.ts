@@ -7,6 +7,7 @@ import { rmSync } from 'node:fs';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { serviceOptionsOf } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError } from '../../model/errors.ts';
+import { refusalsInAnswer } from '../../model/refused-addresses.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -21,6 +22,7 @@ import { concurrencyOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.
 import { fatalError, pairOf } from '../selection/unfit-pairs.ts';
 import { earlierRuns } from '../selection/within-budget.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
+import { withRefusals } from './after-refusals.ts';
 import { chooseRuns } from './choose-runs.ts';
 import { makeRuns } from './make-runs.ts';
 import { prepareRuns } from './prepare-runs.ts';
@@ -75,7 +77,8 @@ export const runAll = async (
     unfitError = fatalError(selection.maySkip, prepared.cells.map(pairOf), unfit);
     // If other runs were made, their results are reported first.
     if (unfitError && record.runs.runs.length === 0 && !signal.aborted) throw unfitError;
-  } catch (error) {
+  } catch (thrown) {
+    const error = withRefusals(thrown, context.commandGuard);
     // A StoppedWorkError means that the application has failed in its first run, without any fault.
     // That run is reported as the command's only run.
     if (!(error instanceof StoppedWorkError)) {
@@ -140,6 +143,7 @@ const conclude = async (
   });
   const { warning } = pool.commandSupport;
   if (warning !== undefined) say(warning);
+  for (const line of refusalsInAnswer(pool.commandGuard.refusals.all)) say(line);
   if (unfitError) say(unfitError.sentence);
   if (commandRuns.failure !== undefined) say(`Failed: ${commandRuns.failure}`);
   if (flags.folders === 'failed') removeFolders(runs);

@@ -12,10 +12,11 @@ import { Progress, type ProgressOptions } from '../../report/terminal/progress.t
 import { CommandGuard } from '../../testbed/guard/command-guard.ts';
 import { SetupDump } from '../../testbed/setup-dump.ts';
 import { TestbedPool } from '../../testbed/testbed-pool.ts';
-import { askYesOrNo, canAsk } from '../ask-yes-or-no.ts';
+import { askYesOrNo } from '../ask-yes-or-no.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { skippedRunOf, type UnfitPair } from '../selection/unfit-pairs.ts';
 import { listenForInterrupt } from './interrupt.ts';
+import { isUnchangedExample } from './unchanged-example.ts';
 
 export class CommandContext implements AsyncDisposable {
   /** Why a database of the compose file can have no replica, by the name of its service. */
@@ -27,6 +28,7 @@ export class CommandContext implements AsyncDisposable {
   readonly say = (line: string): void => this.progress.say(line);
   readonly #interrupt = listenForInterrupt(this.say, { catchesErrors: true });
   readonly commandGuard: CommandGuard;
+  readonly #holdOnCopy: AsyncDisposable;
   /** Aborts when the command must end. */
   readonly signal: AbortSignal;
   readonly record: RunRecord;
@@ -39,17 +41,11 @@ export class CommandContext implements AsyncDisposable {
     this.commandGuard = new CommandGuard({
       say: this.say,
       ask: (question) => this.progress.suspendedFor(() => askYesOrNo(question, this.signal)),
-      ...(canAsk() &&
-        !flags.yes && {
-          askAfterwards: (question) => askYesOrNo(question, this.#interrupt.signal),
-        }),
+      isExample: isUnchangedExample,
     });
+    this.#holdOnCopy = this.commandGuard.holdCopy();
     this.signal = AbortSignal.any([this.#interrupt.signal, this.commandGuard.signal]);
-    this.pool = new TestbedPool(
-      availableParallelism(),
-      this.commandGuard,
-      new SetupDump(this.say),
-    );
+    this.pool = new TestbedPool(availableParallelism(), this.commandGuard, new SetupDump(this.say));
   }
 
   /** Prints an error in redlock-chaos itself, once. It spoils one run, and the command goes on. */
@@ -63,9 +59,10 @@ export class CommandContext implements AsyncDisposable {
   };
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // These two end after the pool, even if that throws.
+    // These three end after the pool, even if that throws.
     using _progress = this.progress;
     using _interrupt = this.#interrupt;
+    await using _copy = this.#holdOnCopy;
     await this.pool[Symbol.asyncDispose]();
     // This signal aborts if the application uses a database that is not the test's. Some steps
     // swallow the errors of their runs, so its error is thrown here, where the user is sure to see

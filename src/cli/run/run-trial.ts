@@ -20,6 +20,7 @@ import type { Task } from '../scheduling/scheduler.ts';
 import { runsAlone } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
 import { type Cell, seedOf } from '../selection/selection.ts';
+import { endsAfterRefusals } from './after-refusals.ts';
 import { excusedUnlessProvedBug, failsOnlyForBugs } from './only-proved-bugs.ts';
 import { repeatUntilAnswered } from './run-again.ts';
 
@@ -80,6 +81,10 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
   };
   const taskProgress = addToProgress(schedulingNeeds, cell);
 
+  const isToBeReported = async (result: RunResult): Promise<boolean> =>
+    (await forecastConfirmed) &&
+    !endsAfterRefusals(result, firstPlan.story, execution.pool.commandGuard);
+
   const work: Task['work'] = async (goOnAlone) => {
     // Starting servers needs the processors, so only a few runs may do that at once. The first try
     // gives this slot back once its servers are up, and a retry waits for a slot of its own.
@@ -126,7 +131,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
         onRepeat: say,
       },
     ).catch(reportingTo(execution.onInternalError));
-    if (!answered || !(await forecastConfirmed)) return finishWithoutResult();
+    if (!answered || !(await isToBeReported(answered))) return finishWithoutResult();
     // After retries, the stored result is replaced by a result that combines all tries.
     if (answered.tries) writeResult(answered);
     const result = failsOnlyForBugs(cell) ? excusedUnlessProvedBug(answered) : answered;

@@ -5,20 +5,10 @@
  */
 
 import { checkOf } from '../../model/failures.ts';
-import { faultsOf, hasTrials, isLongWork, type Story } from '../../model/scenario.ts';
+import { isFaultless, provokesFailure, type Story } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { scoredRun } from '../../report/scorecard/scored-run.ts';
 import { huntCauseOf, isReported } from '../../workloads/lock/hunt/cause.ts';
-
-/**
- * A story can provoke failures although none of its steps is a fault: its work may outlast the
- * lease, or it may have trials.
- */
-const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrials(story);
-
-/** `story.random` would add faults that are chosen during the run. */
-const isFaultless = (story: Story): boolean =>
-  !provokesFailure(story) && !story.random && faultsOf(story).length === 0;
 
 /**
  * The second argument of `scoredRun` is the run's position in the report, which does not matter

@@ -27,6 +27,7 @@ import type { Configuration } from '../configuration/read-configuration.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
 import type { RunOutput } from '../output/run-output.ts';
+import { withRefusals } from '../run/after-refusals.ts';
 import { preflightOfData, type WorkingService } from '../run/data-preflight.ts';
 import { learnReplicaObstacles } from '../run/replica-obstacles.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
@@ -163,7 +164,8 @@ export const testAll = async (
     else await testDataAndLock({ source, scenarios, retries, recovery }, deadline, test);
     await recovery.finished();
     checkLockIsSupported(test);
-  } catch (error) {
+  } catch (thrown) {
+    const error = withRefusals(thrown, context.commandGuard);
     const isOutOfTime = deadline.signal.aborted && !signal.aborted;
     if (error instanceof StoppedWorkError) {
       // A preflight has already found a failure. That is the test's result, and no error.

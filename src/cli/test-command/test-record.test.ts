@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { breachedRun, FOREIGN_DELETE } from '../../report/breach.fixture.ts';
 import { result } from '../../report/result.fixture.ts';
 import { FIRST_ACQUIRE } from '../../testbed/drivers/connect.ts';
+import { CommandGuard } from '../../testbed/guard/command-guard.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { TestRecord } from './test-record.ts';
@@ -12,6 +13,7 @@ it('puts a find under the question of its trial, even if it showed only in the n
   const context = {
     record: { runs: { runs: [], skipped: [] } },
     clock: { now: () => 0 },
+    commandGuard: new CommandGuard(),
     say: () => {},
   };
   const record = new TestRecord(

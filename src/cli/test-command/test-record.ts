@@ -76,7 +76,7 @@ export class TestRecord {
     | 'baseline'
     | 'recheck'
   >;
-  readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
+  readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say' | 'commandGuard'>;
   readonly #timeLimit: Millis;
   refusedCommands: TestFacts['refusedCommands'];
   /** The planned scenarios. Undefined until the preflight is over. */
@@ -124,7 +124,7 @@ export class TestRecord {
       failOnWarnings,
       rechecked,
     }: RunFlags,
-    context: Pick<CommandContext, 'record' | 'clock' | 'say'>,
+    context: Pick<CommandContext, 'record' | 'clock' | 'say' | 'commandGuard'>,
     timeLimit: Millis,
     baseline?: TestFacts['baseline'],
   ) {
@@ -365,6 +365,7 @@ export class TestRecord {
       .map((cell) => skippedRunOf({ ...pairOf(cell), error: new UsageError(ENDED_EARLY) }));
     const isUnfinished = (cell: Cell): boolean =>
       !this.#finished.has(cell) && !(isOutOfTime && isCutOff(cell));
+    const refusedAddresses = this.#context.commandGuard.refusals.all;
     const test = {
       ...this.rules,
       // The scenarios that even a correct lock of this kind fails in some runs.
@@ -374,6 +375,7 @@ export class TestRecord {
       isOutOfTime,
       ...(this.#seenAtEnd.length > 0 && { seenAtEnd: this.#seenAtEnd }),
       ...(this.refusedCommands !== undefined && { refusedCommands: this.refusedCommands }),
+      ...(refusedAddresses.length > 0 && { refusedAddresses }),
       ...(this.#data && { data: { ...this.#data, ...this.#readTrials?.() } }),
       ...(this.#recovery && { recovery: this.#recovery }),
       ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),

@@ -26,6 +26,7 @@ import {
   variable,
 } from './parsers.ts';
 import {
+  BOOLEAN,
   COMMAND,
   DATABASE_ADDRESSES,
   INFRA_RULE,
@@ -215,7 +216,7 @@ export const SERVERS_OPTIONS = {
   yes: {
     flags: '--yes',
     description:
-      'Go on without asking, even if a running server of yours has other data or is on another machine, or if your application uses your own Redis in a test that starts none.',
+      'Go on without asking, even if a running server of yours has other data or is on another machine. It does not let your application reach anything.',
     groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
     stored: 'never',
     changesVerdict: false,
@@ -234,10 +235,20 @@ export const SERVERS_OPTIONS = {
   allowServer: {
     flags: '--allow-server <address>',
     description:
-      'Let your client use this web server, such as a login provider at `localhost:8080`, although the test has not started it. Requests to it are not tested. A host without a port allows all of its ports. You can repeat this option.',
+      'Let your application and your commands use this server, such as a mail catcher at `localhost:1025`, although the test has not started it. What they do there is neither tested nor undone. A host without a port allows all of its ports. You can repeat this option.',
     parse: serverAddresses,
     groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
     api: SERVER_ADDRESSES,
+    isReplacedInReplay: true,
+    stored: 'source',
+    changesVerdict: false,
+  },
+  allowUnguarded: {
+    flags: '--allow-unguarded',
+    description:
+      'Start your application even where the test cannot keep it away from other servers or from your files, as on macOS. Where the test can do that, it still does.',
+    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+    api: BOOLEAN,
     isReplacedInReplay: true,
     stored: 'source',
     changesVerdict: false,

@@ -399,6 +399,17 @@ export const testFactsSchema = z.object({
   refusedCommands: z.exactOptional(
     z.string().describe('a warning, if Redis has kept refusing commands of the program'),
   ),
+  refusedAddresses: z.exactOptional(
+    z
+      .array(
+        z.object({
+          address: z.string().describe('a host with or without its port, or a Unix socket'),
+          by: z.string().describe('the command that tried it first, such as `--setup`'),
+          variables: z.array(z.string()).describe("the project's variables that hold it"),
+        }),
+      )
+      .describe('the first 20 addresses outside the test that were refused'),
+  ),
   endedBy: z.exactOptional(z.string().describe('the first run, if its failure has ended the test')),
   data: z.exactOptional(
     z

@@ -235,6 +235,14 @@ const joinTests = (first: TestFacts, second: TestFacts): TestFacts => {
     ...((first.seenAtEnd ?? second.seenAtEnd) && {
       seenAtEnd: [...(first.seenAtEnd ?? []), ...(second.seenAtEnd ?? [])],
     }),
+    ...((first.refusedAddresses ?? second.refusedAddresses) && {
+      refusedAddresses: [
+        ...(first.refusedAddresses ?? []),
+        ...(second.refusedAddresses ?? []),
+      ].filter(
+        ({ address }, index, all) => all.findIndex((other) => other.address === address) === index,
+      ),
+    }),
     ...(first.data && second.data && { data: joinData(first.data, second.data) }),
     ...(first.recovery &&
       second.recovery && { recovery: joinRecoveries(first.recovery, second.recovery) }),

@@ -6,6 +6,7 @@
 import { obsoleteFindings } from '../../judge/baseline/accepted-findings.ts';
 import { isUnprovedOverlap } from '../../judge/verdict/failure-class.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
+import { refusalsInAnswer } from '../../model/refused-addresses.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { limitInWords } from '../outcome/limits.ts';
@@ -57,10 +58,11 @@ const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string[
   ];
 };
 
-const warningsOf = ({ data, refusedCommands }: TestFacts): string[] => {
+const warningsOf = ({ data, refusedCommands, refusedAddresses }: TestFacts): string[] => {
   const isShownWithFinding = (warning: string): boolean =>
     data?.occurrences?.some(({ notes }) => notes.includes(warning)) === true;
   return [
+    ...refusalsInAnswer(refusedAddresses),
     ...(refusedCommands === undefined ? [] : [refusedCommands]),
     ...(data?.warnings ?? []).filter((warning) => !isShownWithFinding(warning)),
   ].map((warning) => `Warning: ${warning}`);

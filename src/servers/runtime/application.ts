@@ -21,6 +21,10 @@ export interface InstanceOptions {
    * instance reaches any other service directly.
    */
   readonly servers: ReadonlyMap<string, Address>;
+  /** The host names outside the stack that the user has allowed, each with the ports to lead on. */
+  readonly allowedHosts: ReadonlyMap<string, readonly number[]>;
+  /** Gets each other name outside the stack that the instance looks up, in vain. */
+  readonly onRefusedHost: (name: string) => void;
   /** Ports on this machine's 127.0.0.1, which the instance finds at the same address. */
   readonly sharedPorts: readonly number[];
   /**

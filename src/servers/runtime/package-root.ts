@@ -64,13 +64,11 @@ export const packageVersion = (): string =>
 export const preloadPath = (architecture: string): string =>
   join(packageRoot(), 'native', `preload-${architecture}.so`);
 
-/** The path of the program of native/guard.c, which may not exist for this architecture. */
-export const guardPath = (architecture: string): string =>
-  join(packageRoot(), 'native', `guard-${architecture}`);
-
-/** The path of the program of native/drop-packets.c, for `amd64` or `arm64`. */
-export const dropPacketsPath = (architecture: string): string =>
-  join(packageRoot(), 'native', `drop-packets-${architecture}`);
+/** The path of a program in native/, which may not exist for this architecture. */
+export const nativeProgramPath = (
+  name: 'guard' | 'overlay' | 'drop-packets',
+  architecture: string,
+): string => join(packageRoot(), 'native', `${name}-${architecture}`);
 
 /** A template of `redlock-chaos init`. */
 export const starterFile = (language: string, file: string): string =>

@@ -39,7 +39,7 @@ export interface ProcessTable {
   commands(): ReadonlyMap<number, string>;
 }
 
-const commandOf = (pid: number): string => {
+export const commandOf = (pid: number): string => {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
   } catch {

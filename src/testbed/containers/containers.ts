@@ -20,9 +20,13 @@ import type {
   InstanceContainer,
   Variables,
 } from '../../servers/runtime/application.ts';
+import type { Service } from '../../servers/runtime/stack/project.ts';
+import { variablesOf as variablesOfService } from '../../servers/runtime/stack/service-program.ts';
 import { fillPlaceholders } from '../drivers/placeholders.ts';
+import type { Refusals } from '../guard/refusals.ts';
 import type { UsersProgram } from '../instance-resources.ts';
 import { filesInContainer, type ProjectFiles } from '../project-files.ts';
+import { outsideHostsOf } from './outside-hosts.ts';
 
 /**
  * Matches a command that calls Docker or Podman itself, and so chooses its own container. A mere
@@ -97,11 +101,13 @@ const variablesOf = (
 export class Containers implements AsyncDisposable {
   readonly #application: Application;
   readonly #program: UsersProgram;
+  readonly #refusals: Refusals;
   readonly #instances = new Map<string, InstanceContainer>();
   /** The forwarders by which a host name follows the primary. */
   readonly #opened: AsyncDisposable[] = [];
 
-  constructor(application: Application, program: UsersProgram) {
+  constructor(application: Application, program: UsersProgram, refusals: Refusals) {
+    this.#refusals = refusals;
     this.#application = application;
     this.#program = program;
   }
@@ -143,6 +149,11 @@ export class Containers implements AsyncDisposable {
     // `--env` can change the port in the container, as with `PORT=9000` or `HTTP_PORT={listen}`.
     const usesListen = Object.values(environment).some((value) => hasPlaceholder(value, LISTEN));
     const inside = (usesListen ? port : Number(variables['PORT'])) || undefined;
+    const { project } = this.#application;
+    const allVariables = {
+      ...variablesOfService(project.services[role.name] as Service),
+      ...variables,
+    };
     const container = await this.#application.openInstance(
       {
         role: role.name,
@@ -154,6 +165,7 @@ export class Containers implements AsyncDisposable {
         servers: new Map(
           servers.announced?.map(({ hostNames: [name = ''], link }) => [name, link]),
         ),
+        ...outsideHostsOf(source, { project, variables: allVariables }, this.#refusals),
         sharedPorts: work[WORK_URL] ? [Number(new URL(work[WORK_URL]).port)] : [],
         // Only the first role gets requests.
         entrance: roleIndex === 0 && port ? { port, inside } : undefined,

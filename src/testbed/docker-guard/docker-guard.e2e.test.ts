@@ -27,6 +27,7 @@ const guarded = async (script: string) => {
     project: newProject(),
     environment: {},
     services: undefined,
+    mayStartContainers: true,
     instanceNamed: () => undefined,
     onRefusal: ({ message }) => refusals.push(message),
   });

@@ -25,6 +25,7 @@ it('refuses before the real program starts, and hands all else on with its input
     project: newProject(),
     environment: {},
     services: undefined,
+    mayStartContainers: true,
     instanceNamed: () => undefined,
     onRefusal: ({ message }) => refusals.push(message),
   });

@@ -53,6 +53,7 @@ export interface DockerGuardOptions {
   readonly environment: Variables;
   /** Undefined without `--stack`. */
   readonly services: StackServices | undefined;
+  readonly mayStartContainers: boolean;
   readonly instanceNamed: (name: string) => InstanceContainer | undefined;
   /** Is called before the refused command ends, so that its exit code is never judged. */
   readonly onRefusal: (error: BypassError) => void;

@@ -19,6 +19,7 @@ const clientOf = async (serve: (socket: Socket) => void): Promise<Socket> => {
   const proxy = new EngineProxy({
     endpoint: () => ({ kind: 'socket', name: path, path }),
     services: undefined,
+    mayStartContainers: true,
     onRefusal: () => {},
   });
   onTestFinished(() => {

@@ -28,6 +28,8 @@ export interface EngineProxyOptions {
   /** It is called only when a command uses Docker, since most machines need no engine. */
   readonly endpoint: () => EngineEndpoint;
   readonly services: StackServices | undefined;
+  /** The user accepts containers that are no part of the stack's copy, and so are not guarded. */
+  readonly mayStartContainers: boolean;
   readonly onRefusal: (error: BypassError) => void;
 }
 
@@ -74,7 +76,11 @@ export class EngineProxy implements Disposable {
 
   constructor(options: EngineProxyOptions) {
     this.#options = options;
-    this.#rules = new RequestRules(this.#sendOwnRequest, options.services);
+    this.#rules = new RequestRules(
+      this.#sendOwnRequest,
+      options.services,
+      options.mayStartContainers,
+    );
   }
 
   #dial(): Duplex {

@@ -5,7 +5,9 @@
  * engine is the user's own, and can only be listed and inspected.
  */
 
+import { BypassError } from '../../model/errors.ts';
 import type { StackServices } from '../../servers/runtime/application.ts';
+import { CONSENT_HINT } from '../guard/consent.ts';
 import { ALLOWED_LABEL, HOW_TO_ALLOW, refusal } from './refusal.ts';
 
 export interface EngineRequest {
@@ -118,8 +120,10 @@ const sharedBy = ({ HostConfig, NetworkingConfig }: RequestBody) => {
 export class RequestRules {
   readonly #engine: Engine;
   readonly #services: StackServices | undefined;
+  readonly #mayStartContainers: boolean;
 
-  constructor(engine: Engine, services: StackServices | undefined) {
+  constructor(engine: Engine, services: StackServices | undefined, mayStartContainers: boolean) {
+    this.#mayStartContainers = mayStartContainers;
     this.#engine = engine;
     this.#services = services;
   }
@@ -231,6 +235,12 @@ export class RequestRules {
       throw this.#refusal(`would start a container of your own project ${project}`);
     }
     await this.#checkShared(options);
+    if (!this.#mayStartContainers) {
+      throw new BypassError(
+        'the test has refused a Docker command that would start a container, since it cannot keep that from reaching other servers and changing your files',
+        { hint: CONSENT_HINT },
+      );
+    }
     return { ...options, Labels: withAllowedLabel(Labels) };
   }
 

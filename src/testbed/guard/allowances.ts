@@ -1,6 +1,6 @@
 /** Works out which servers the user has allowed, with an option or by passing their addresses. */
 
-import { serviceOptionsOf } from '../../model/custom-lock.ts';
+import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import { appRequestsOf } from '../../model/service.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
@@ -8,17 +8,21 @@ import { inStack } from '../../servers/stack-addresses.ts';
 import { scriptsOf, templatesOf, templateTextsOf } from '../drivers/placeholders.ts';
 import type { UsersProgram } from '../instance-resources.ts';
 import { serverVariableNames } from '../server-variables.ts';
-import { type DatabaseAddress, isOutsideOf } from './database-address.ts';
-import { databaseUrlsIn, redisUrlsIn } from './database-urls.ts';
+import { type DatabaseAddress, isNameOf, isOutsideOf } from './address.ts';
+import { commandsInProject, serverAddressesIn } from './command-addresses.ts';
+import { databaseUrlsIn, hostAddressIn, redisUrlsIn } from './database-urls.ts';
 import { ownMongoOf, ownRedisOf, ownSqlServerOf } from './own-servers.ts';
 import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
+import { addressesInVariables, urlsIn } from './variable-addresses.ts';
 
 export interface Allowances {
   /** The databases that the user has named as such, by a URL or with `--allow-database`. */
   readonly declared: readonly DatabaseAddress[];
-  /** The declared databases, and every other address in a command or a variable. */
+  /** The values of `--allow-server`. */
+  readonly servers: readonly DatabaseAddress[];
+  /** All of those, and every other address in a command or a variable. */
   readonly passed: readonly DatabaseAddress[];
-  /** The web servers to which a client may write, because its command names them. */
+  /** The web servers to which a client may write, because they are allowed or its command names them. */
   readonly forClients: readonly DatabaseAddress[];
 }
 
@@ -52,6 +56,14 @@ export const commandsOf = ({ source }: UsersProgram, { setupCommand }: ClusterPl
   ...(setupCommand?.service.command ?? []),
 ];
 
+/** A host without a port stands for all its ports. */
+export const allowedServersIn = ({ allowServer = [] }: Source): DatabaseAddress[] =>
+  allowServer
+    .flatMap((text) => hostAddressIn(text) ?? [])
+    .map((address) =>
+      'host' in address && !address.port ? { ...address, isAnyPort: true } : address,
+    );
+
 export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowances => {
   const { source, on, environment } = program;
   // No value of these variables can stand for a second server.
@@ -59,13 +71,12 @@ export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowanc
   const variables = Object.fromEntries(
     Object.entries(environment).filter(([name]) => !ofTest.includes(name)),
   );
-  const texts = [
-    ...commandsOf(program, plan),
+  const commands = commandsOf(program, plan);
+  const values = [
     ...Object.values(variables),
     ...Object.values(templatesOf(variables, false).files).map(({ text }) => text),
   ];
-  const settings = {
-    variables,
+  const test = {
     hasDatabase: Boolean(ownSqlServerOf(program, plan) ?? ownMongoOf(plan)),
     hasRedis: Boolean(ownRedisOf(program, plan)),
   };
@@ -75,18 +86,30 @@ export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowanc
     : [];
   const isOutsideStack = isOutsideOf(serviceNames);
   const declared = [
-    ...texts
+    ...[...commands, ...values]
       .flatMap((text) => [...databaseUrlsIn(text), ...redisUrlsIn(text)])
       .filter(isOutsideStack),
     ...(source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
   ];
+  const servers = allowedServersIn(source);
+  const addressesIn = (texts: readonly string[], itsVariables = {}): DatabaseAddress[] => [
+    ...passedDatabases({ ...test, texts, variables: itsVariables }),
+    ...[...texts.flatMap(urlsIn), ...addressesInVariables(itsVariables)].map(
+      ({ address }) => address,
+    ),
+  ];
+  // `init` copies commands from the project, and the addresses in those are not the user's choice.
+  // For that of a database, the command line has already refused the configuration.
+  const copied = addressesIn(commandsInProject().map(({ command }) => command));
+  const databases = commands.flatMap((command) => serverAddressesIn(command, test));
+  const isChosen = (address: DatabaseAddress): boolean =>
+    !copied.some((one) => isNameOf(one, address)) ||
+    databases.some((one) => isNameOf(one, address));
+  const written = [...addressesIn(commands).filter(isChosen), ...addressesIn(values, variables)];
   return {
     declared,
-    passed: [...passedDatabases({ ...settings, texts }).filter(isOutsideStack), ...declared],
-    forClients: passedDatabases({
-      ...settings,
-      variables: {},
-      texts: commandsWithSecondServer(program),
-    }),
+    servers,
+    passed: [...written.filter(isOutsideStack), ...declared, ...servers],
+    forClients: [...addressesIn(commandsWithSecondServer(program)), ...declared, ...servers],
   };
 };

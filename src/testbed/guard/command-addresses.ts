@@ -3,38 +3,25 @@
  * whatever address a command has, so `init` must not copy one of these into the configuration.
  */
 
+import { posix } from 'node:path';
+import { procfileLinesIn } from '../procfile.ts';
+import { filesInFolder, packageSectionIn } from '../project-files.ts';
 import {
   addressInWords,
   type DatabaseAddress,
   isLocalhost,
   REDIS_PORT,
   USUAL_PORTS,
-} from './database-address.ts';
-import { databaseUrlsIn, hostAddressIn, redisUrlsIn } from './database-urls.ts';
+} from './address.ts';
+import { databaseUrlsIn, redisUrlsIn } from './database-urls.ts';
 import { type PassedSettings, passedDatabases } from './passed-databases.ts';
 import { hasSqliteHeader } from './project-databases.ts';
+import { urlsIn } from './variable-addresses.ts';
 
 const WEB_URL = /\b(https?|wss?):\/\/[^\s"'`;&|]*/g;
-/**
- * The usual port of each scheme. The guard does not know these servers, so it could not stop a
- * worker that takes the user's jobs from one of them.
- */
-const BROKER_PORTS: Readonly<Record<string, number>> = {
-  amqp: 5672,
-  pyamqp: 5672,
-  amqps: 5671,
-  beanstalk: 11_300,
-  kafka: 9092,
-  mqtt: 1883,
-  nats: 4222,
-  sentinel: 26_379,
-};
-const SCHEME_AND_HOST = /\b([a-z]+):\/\/(?:[^\s/"'`]*@)?([\w.:[\]-]+)/g;
-
-const brokersIn = (command: string): DatabaseAddress[] =>
-  [...command.matchAll(SCHEME_AND_HOST)]
-    .filter(([, scheme = '']) => Object.hasOwn(BROKER_PORTS, scheme))
-    .flatMap(([, scheme = '', host = '']) => hostAddressIn(host, BROKER_PORTS[scheme]) ?? []);
+const BROKER = /^((py)?amqps?|beanstalk|kafka|mqtt|nats|sentinel)$/;
+/** As deep as `init` looks for the application. */
+const DEEPEST_FOLDER = 2;
 
 /**
  * Such an address is the program's own, or that of a service which keeps none of its data. The whole
@@ -78,8 +65,21 @@ export const serverAddressesIn = (
   const addresses = [
     ...databaseUrlsIn(command),
     ...redisUrlsIn(command),
-    ...brokersIn(command),
+    ...urlsIn(command).flatMap(({ scheme, address }) => (BROKER.test(scheme) ? address : [])),
     ...passedDatabases({ ...test, texts, variables: {} }).filter(isPlausible),
   ];
   return [...new Map(addresses.map((address) => [addressInWords(address), address])).values()];
 };
+
+const commandsIn = (file: string): string[] => {
+  const files = filesInFolder(posix.dirname(file));
+  const name = posix.basename(file);
+  if (name === 'Procfile') return procfileLinesIn(files.read(name)).map(({ command }) => command);
+  return name === 'package.json' ? [...packageSectionIn(files, 'scripts').values()] : [];
+};
+
+/** The commands that `init` may have copied: those of a Procfile, and the scripts of package.json. */
+export const commandsInProject = (): { readonly command: string; readonly file: string }[] =>
+  filesInFolder('.')
+    .list(DEEPEST_FOLDER)
+    .flatMap((file) => commandsIn(file).map((command) => ({ command, file })));

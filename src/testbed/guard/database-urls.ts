@@ -1,7 +1,7 @@
 /** Finds the URLs of databases in a text, in the forms that drivers and frameworks take. */
 
 import { unescape as unescapeText } from 'node:querystring';
-import { type DatabaseAddress, REDIS_PORT, USUAL_PORTS } from './database-address.ts';
+import { type DatabaseAddress, REDIS_PORT, USUAL_PORTS } from './address.ts';
 
 const PORTS_BY_SCHEME: readonly (readonly [RegExp, number])[] = [
   [/^(postg|pgsql|psql|pg$|ecto$|cockroach|timescale)/, USUAL_PORTS.postgresql],

@@ -1,6 +1,6 @@
 /**
- * Finds the guard's executable, which is built from native/guard.c, and checks whether it can run
- * on this machine.
+ * Finds the executables that are built from native/guard.c and native/overlay.c, and checks whether
+ * the guard can run on this machine.
  */
 
 import { type ExecFileException, execFile } from 'node:child_process';
@@ -14,7 +14,7 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { guardPath } from '../../servers/runtime/package-root.ts';
+import { nativeProgramPath } from '../../servers/runtime/package-root.ts';
 import { OWN_ARCHITECTURE } from '../../servers/runtime/preload.ts';
 import { StartOverError } from './start-over.ts';
 
@@ -25,16 +25,16 @@ const OCCUPIED = 124;
 let reasonForNoGuard: Promise<string | undefined> | undefined;
 
 /**
- * The path of the guard's executable. Some package managers drop the permission to execute a file,
+ * The path of the executable. Some package managers drop the permission to execute a file,
  * and then an executable copy is made in `folder`.
  */
-export const guardProgramIn = (folder: string): string => {
-  const program = guardPath(OWN_ARCHITECTURE);
+export const nativeProgramIn = (folder: string, name: 'guard' | 'overlay'): string => {
+  const program = nativeProgramPath(name, OWN_ARCHITECTURE);
   try {
     accessSync(program, constants.X_OK);
     return program;
   } catch {
-    const copy = join(folder, 'guard');
+    const copy = join(folder, name);
     copyFileSync(program, copy);
     chmodSync(copy, 0o700);
     return copy;
@@ -44,7 +44,7 @@ export const guardProgramIn = (folder: string): string => {
 /** Whether the process runs the guard's executable, or a copy of it. */
 export const isGuard = (pid: number): boolean => {
   const executable = `/proc/${pid}/exe`;
-  const program = guardPath(OWN_ARCHITECTURE);
+  const program = nativeProgramPath('guard', OWN_ARCHITECTURE);
   try {
     const hasSameSize = statSync(executable).size === statSync(program).size;
     return hasSameSize && readFileSync(executable).equals(readFileSync(program));
@@ -56,9 +56,10 @@ export const isGuard = (pid: number): boolean => {
 const findObstacle = async (folder: string): Promise<string | undefined> => {
   if (process.env['REDLOCK_CHAOS_GUARD'] === 'off') return 'REDLOCK_CHAOS_GUARD is off';
   if (process.platform !== 'linux') return 'this is not Linux';
-  if (!existsSync(guardPath(OWN_ARCHITECTURE))) return `the processor is ${OWN_ARCHITECTURE}`;
+  if (!existsSync(nativeProgramPath('guard', OWN_ARCHITECTURE)))
+    return `the processor is ${OWN_ARCHITECTURE}`;
   const failure = await new Promise<ExecFileException | null>((resolve) => {
-    execFile(guardProgramIn(folder), ['--check'], resolve);
+    execFile(nativeProgramIn(folder, 'guard'), ['--check'], resolve);
   });
   if (!failure) return undefined;
   return failure.code === OCCUPIED

@@ -5,41 +5,44 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { guardPath } from '../../servers/runtime/package-root.ts';
-import { guardProgramIn, whyNoGuard } from './guard-program.ts';
-import { GuardServer, type Trespass } from './guard-server.ts';
+import { nativeProgramPath } from '../../servers/runtime/package-root.ts';
+import { nativeProgramIn, whyNoGuard } from './guard-program.ts';
+import { type Attempt, GuardServer } from './guard-server.ts';
 import { Outsider } from './outsider.fixture.ts';
 
-it.each(['amd64', 'arm64'])(
-  'the guard for %s is compiled from its source: if not, run `npm run build:native`',
-  (architecture) => {
-    const digest = createHash('sha256');
-    for (const name of ['guard.c', 'build.sh']) {
-      digest.update(readFileSync(new URL(`../../../native/${name}`, import.meta.url)));
-    }
-    expect(readFileSync(guardPath(architecture)).includes(digest.digest().subarray(0, 20))).toBe(
-      true,
-    );
-  },
-);
+describe.each(['guard', 'overlay'] as const)('the program %s', (program) => {
+  it.each(['amd64', 'arm64'])(
+    'is compiled for %s from its source: if not, run `npm run build:native`',
+    (architecture) => {
+      const digest = createHash('sha256');
+      for (const name of [`${program}.c`, 'build.sh']) {
+        digest.update(readFileSync(new URL(`../../../native/${name}`, import.meta.url)));
+      }
+      const built = readFileSync(nativeProgramPath(program, architecture));
+      expect(built.includes(digest.digest().subarray(0, 20))).toBe(true);
+    },
+  );
+});
 
 describe.skipIf(await whyNoGuard(tmpdir()))('a command under the guard', () => {
   let folder = '';
   let server: GuardServer;
-  let trespasses: Trespass[] = [];
+  let attempts: Attempt[] = [];
+  let files: string[] = [];
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
-    trespasses = [];
+    attempts = [];
+    files = [];
     server = await GuardServer.open({
       project: 'redlock-chaos-unused',
       folder,
       isAllowed: async () => false,
-      isUsersFile: (path) => path.endsWith('own.db'),
-      onTrespass: async (trespass) => {
-        trespasses.push(trespass);
-        return trespass.protocol === 'HTTP read';
+      onAttempt: async (attempt) => {
+        attempts.push(attempt);
+        return attempt.protocol === 'HTTP read';
       },
+      onFile: async (path) => !path.endsWith('own.db') || !files.push(path),
       onUnguardable: async () => {},
     });
   });
@@ -52,7 +55,7 @@ describe.skipIf(await whyNoGuard(tmpdir()))('a command under the guard', () => {
   const run = async (...command: string[]) => {
     let output = '';
     const child = execFile(
-      guardProgramIn(folder),
+      nativeProgramIn(folder, 'guard'),
       ['--sqlite', server.socketPath, '--setup', ...command],
       {
         cwd: folder,
@@ -70,6 +73,8 @@ describe.skipIf(await whyNoGuard(tmpdir()))('a command under the guard', () => {
   const python = (script: string) => run('python3', '-c', `import socket\n${script}`);
   /** The first bytes of every client of PostgreSQL that prefers TLS. */
   const ASKS_FOR_TLS = "bytes.fromhex('0000000804d2162f')";
+  const GET = 'GET / HTTP/1.1\r\n\r\n';
+  const literal = (text: string): string => `b${JSON.stringify(text)}`;
 
   it('ends as it would without the guard', async () => {
     expect(await run('sh', '-c', 'echo out; exit 7')).toEqual({ end: 7, output: 'out' });
@@ -80,16 +85,18 @@ describe.skipIf(await whyNoGuard(tmpdir()))('a command under the guard', () => {
     ['AF_INET', '127.0.0.1', '127.0.0.1'],
     ['AF_INET6', '::ffff:127.0.0.1', '127.0.0.1'],
     ['AF_INET6', '::1', '::1'],
-  ])('exchanges data with another server over %s at %s', async (family, dialled, host) => {
-    await using echo = await Outsider.start({ host });
-    const { output } = await python(`
+  ])(
+    'exchanges data with a server that its first bytes may reach, over %s at %s',
+    async (family, dialled, host) => {
+      await using echo = await Outsider.start({ host });
+      const { output } = await python(`
 s = socket.socket(socket.${family}); s.connect(('${dialled}', ${echo.port}))
-s.sendall(b'x' * 3_000_000); s.shutdown(socket.SHUT_WR)
+s.sendall(${literal(GET)}.ljust(3_000_000)); s.shutdown(socket.SHUT_WR)
 print(len(s.makefile('rb').read()))`);
-    expect(output).toBe('3000000');
-    expect(await echo.received()).toEqual([3_000_000]);
-    expect(trespasses).toEqual([]);
-  });
+      expect(output).toBe('3000000');
+      expect(await echo.received()).toEqual([3_000_000]);
+    },
+  );
 
   it('learns that a port is closed', async () => {
     const closed = await Outsider.start({ host: '127.0.0.1' });
@@ -104,11 +111,11 @@ print(len(s.makefile('rb').read()))`);
 import select
 s = socket.socket(); s.setblocking(False); s.connect_ex(('127.0.0.1', ${echo.port}))
 select.select([], [s], []); s.connect_ex(('127.0.0.1', ${echo.port}))
-s.setblocking(True); s.sendall(b'hello'); s.shutdown(socket.SHUT_WR); s.recv(9)`);
-    expect(await echo.received()).toEqual([5]);
+s.setblocking(True); s.sendall(${literal(GET)}); s.shutdown(socket.SHUT_WR); s.recv(9)`);
+    expect(await echo.received()).toEqual([GET.length]);
   });
 
-  it('gets no byte of a login through, even without any variables', async () => {
+  it('does not reach a database, even without any variables', async () => {
     await using database = await Outsider.start({ host: '127.0.0.1' });
     const script = `
 import socket
@@ -116,21 +123,75 @@ s = socket.create_connection(('127.0.0.1', ${database.port}))
 s.sendall(${ASKS_FOR_TLS}); s.recv(1)`;
     await run('env', '-i', `PATH=${process.env['PATH']}`, 'python3', '-c', script);
     const destination = { host: '127.0.0.1', port: database.port };
-    expect(trespasses).toEqual([{ by: '--setup', protocol: 'PostgreSQL', destination }]);
-    expect(await database.received()).toEqual([0]);
+    expect(attempts).toEqual([
+      { by: '--setup', protocol: 'PostgreSQL', destination, transport: 'tcp' },
+    ]);
+    expect(await database.received()).toEqual([]);
   });
 
-  it.each(['*1\r\n$7\r\nFLUSHDB\r\n', 'flushall\n'])(
-    'gets no byte of %j to a Redis',
-    async (command) => {
-      await using redis = await Outsider.start({ host: '127.0.0.1' });
-      await python(`
-s = socket.create_connection(('127.0.0.1', ${redis.port}))
-s.sendall(b${JSON.stringify(command)}); s.shutdown(socket.SHUT_WR); s.recv(1)`);
-      expect(trespasses).toMatchObject([{ protocol: 'Redis' }]);
-      expect(await redis.received()).toEqual([0]);
+  it.each(['AMQP\n', 'flushall\n', ''])(
+    'does not reach a server to which it says %j, and is refused at once the next time',
+    async (greeting) => {
+      await using other = await Outsider.start({ host: '127.0.0.1' });
+      const { output } = await python(`
+for _ in range(2):
+  try: s = socket.create_connection(('127.0.0.1', ${other.port})); s.sendall(${literal(greeting)}); s.recv(1)
+  except OSError as error: print(type(error).__name__)`);
+      expect(output).toBe('ConnectionResetError\nConnectionRefusedError');
+      expect(attempts).toMatchObject([{ destination: { port: other.port } }]);
+      expect(await other.received()).toEqual([]);
     },
   );
+
+  it('cannot go from reading to writing on one connection', async () => {
+    await using web = await Outsider.start({ host: '127.0.0.1', echoesAtOnce: true });
+    await python(`
+s = socket.create_connection(('127.0.0.1', ${web.port}))
+s.sendall(${literal(GET)}); s.recv(99); s.sendall(b'POST / HTTP/1.1'); s.recv(99)`);
+    expect(attempts).toMatchObject([{ protocol: 'HTTP read' }, { protocol: 'HTTP write' }]);
+    expect(await web.received()).toEqual([GET.length]);
+  });
+
+  it.each([
+    ['sendto', "print(s.sendto(b'hello', to))"],
+    ['sendmsg', "print(s.sendmsg([b'hel', b'lo'], [], 0, to))"],
+    ['send', "s.connect(to); print(s.send(b'hello'))"],
+  ])('loses its datagram of %s to another server, without an error', async (_, statement) => {
+    await using other = await Outsider.start({ host: '127.0.0.1', takesDatagrams: true });
+    const { output } = await python(`
+s = socket.socket(type=socket.SOCK_DGRAM); to = ('127.0.0.1', ${other.port})
+${statement}`);
+    expect(output).toBe('5');
+    await expect.poll(() => attempts).toMatchObject([{ transport: 'udp' }]);
+    expect(await other.received()).toEqual([]);
+  });
+
+  it('sends datagrams to itself, and may connect a socket that sends none', async () => {
+    await using other = await Outsider.start({ host: '127.0.0.1', takesDatagrams: true });
+    const { output } = await python(`
+own, s = [socket.socket(type=socket.SOCK_DGRAM) for _ in range(2)]
+own.bind(('127.0.0.1', 0)); s.sendto(b'hello', own.getsockname()); print(own.recv(9).decode())
+s.connect(('127.0.0.1', ${other.port}))`);
+    expect(output).toBe('hello');
+    expect(attempts).toEqual([]);
+  });
+
+  it('learns that nobody listens at the socket that it has left behind', async () => {
+    const { output } = await python(`
+old = socket.socket(socket.AF_UNIX); old.bind('stale'); old.listen(); old.close()
+socket.socket(socket.AF_UNIX).connect('stale')`);
+    expect(output).toMatch(/ConnectionRefusedError/);
+  });
+
+  it('downloads through a package manager what the program that it starts cannot reach', async () => {
+    await using registry = await Outsider.start({ host: '127.0.0.1' });
+    const talk = `import socket; s = socket.create_connection(('127.0.0.1', ${registry.port})); s.sendall(b'hello'); s.shutdown(1); s.recv(9)`;
+    writeFileSync(join(folder, 'app.py'), talk);
+    writeFileSync(join(folder, 'pip'), `${talk}; import os; os.system('python3 app.py')`);
+    await run('python3', 'pip');
+    expect(attempts).toHaveLength(1);
+    expect(await registry.received()).toEqual([5]);
+  });
 
   it('cannot have a second guard, and learns the true reason', async () => {
     const module = new URL('guard-program.ts', import.meta.url);
@@ -144,8 +205,8 @@ s.sendall(b${JSON.stringify(command)}); s.shutdown(socket.SHUT_WR); s.recv(1)`);
     await using database = await Outsider.start({ path: join(folder, 'any-name') });
     await python(`
 s = socket.socket(socket.AF_UNIX); s.connect('./any-name'); s.sendall(${ASKS_FOR_TLS}); s.recv(1)`);
-    expect(trespasses).toMatchObject([{ destination: { path: join(folder, 'any-name') } }]);
-    expect(await database.received()).toEqual([0]);
+    expect(attempts).toMatchObject([{ destination: { path: join(folder, 'any-name') } }]);
+    expect(await database.received()).toEqual([]);
   });
 
   it('stays guarded in the background after its shell has ended', async () => {
@@ -162,11 +223,11 @@ s = socket.create_connection(('127.0.0.1', ${database.port})); s.sendall(${ASKS_
     // The process that the test has started is the guard whose parent is this process.
     const first = `$(pgrep -P ${process.pid} guard)`;
     // Under Yama, a guard may look only into its descendants.
-    expect(await run('sh', '-c', `first=${first}; python3 late.py $first &`)).toEqual({
+    expect(await run('sh', '-c', `first=${first}; python3 late.py $first 2>/dev/null &`)).toEqual({
       end: 0,
-      output: guardProgramIn(folder),
+      output: nativeProgramIn(folder, 'guard'),
     });
-    expect(trespasses).toHaveLength(1);
+    expect(attempts).toHaveLength(1);
   });
 
   it('reaches a server that it has started itself, and can pass it a descriptor', async () => {
@@ -175,7 +236,7 @@ server = socket.socket(socket.AF_UNIX); server.bind('own'); server.listen()
 s = socket.socket(socket.AF_UNIX); s.connect('own'); socket.send_fds(s, [${ASKS_FOR_TLS}], [1])
 print(len(socket.recv_fds(server.accept()[0], 8, 1)[1]))`);
     expect(output).toBe('1');
-    expect(trespasses).toEqual([]);
+    expect(attempts).toEqual([]);
   });
 
   it.each([
@@ -194,7 +255,7 @@ print(len(socket.recv_fds(server.accept()[0], 8, 1)[1]))`);
       '-c',
       `printf 'SQLite format 3\\0' >seed.db; cp seed.db copy.db; rm copy.db; ${script}`,
     );
-    expect(trespasses[0]).toMatchObject({ destination: { path: join(folder, 'data/own.db') } });
+    expect(files[0]).toBe(join(folder, 'data/own.db'));
     expect(readFileSync(join(folder, 'data/own.db'))).toEqual(bytes);
     expect(existsSync(join(folder, 'copy.db'))).toBe(false);
   });
@@ -205,9 +266,9 @@ print(len(socket.recv_fds(server.accept()[0], 8, 1)[1]))`);
     await write('other.db', `pragma journal_mode=${mode}; create table orders (note)`);
     const before = readFileSync(join(folder, 'other.db'));
     writeFileSync(join(folder, 'own.db'), before);
-    expect(trespasses).toEqual([]);
+    expect(files).toEqual([]);
     await write('own.db', 'drop table orders');
-    expect(trespasses[0]).toMatchObject({ destination: { path: join(folder, 'own.db') } });
+    expect(files[0]).toBe(join(folder, 'own.db'));
     expect(readFileSync(join(folder, 'own.db'))).toEqual(before);
   });
 });

@@ -1,40 +1,46 @@
 /**
  * Answers the questions of one run's guards. Each command of the user runs under a guard of its own
- * (native/guard.c), which stops a process at `connect` until the answer has come. It also asks
- * before a SQLite file is changed.
+ * (native/guard.c), which stops a process at `connect` or at a datagram until the answer has come.
+ * It also asks before a SQLite file is changed.
  *
  * A connection to a server of the test, or to an allowed one, goes ahead. Any other is redirected
- * to a watched connection, whose first bytes show what kind of server that is.
+ * to a watched connection, and a datagram is dropped.
  */
 
+import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { constants } from 'node:os';
 import { join, resolve } from 'node:path';
-import { addressInWords, type Destination, realPathOf } from './database-address.ts';
+import {
+  addressInWords,
+  type Destination,
+  isOfThisMachine,
+  isWebPort,
+  realPathOf,
+} from './address.ts';
 import { unguardableError } from './guard-program.ts';
-import { ownerOf } from './listeners.ts';
+import { mayExist, ownerOf, type Transport } from './listeners.ts';
 import { destinationIn, encodedLike, type Message, onMessages, send } from './messages.ts';
-import type { Protocol } from './protocol-reader.ts';
-import type { SqlProduct } from './sql-greeting.ts';
+import type { Opening } from './opening.ts';
+import { isPackageManager } from './package-downloads.ts';
 import type { StartOverError } from './start-over.ts';
+import { isSystemService } from './system-services.ts';
 import { WatchedConnection } from './watched-connection.ts';
 
 /**
  * What a process was about to do to a SQLite file. In WAL mode even opening it counts, since a
  * write looks like a read there.
  */
-type FileAction = 'change' | 'remove or replace' | 'open';
+export type FileAction = 'change' | 'remove or replace' | 'open';
 
-/** An attempt to use a server or a SQLite file that is not the test's. */
-export interface Trespass {
+/** An attempt to reach a server that is not the test's. */
+export interface Attempt extends Opening {
   /** The command, such as `--setup`. */
   readonly by: string;
-  readonly protocol: Protocol | 'SQLite';
   readonly destination: Destination;
-  /** Only for SQLite. */
-  readonly action?: FileAction;
+  readonly transport: Transport;
 }
 
 export interface GuardServerOptions {
@@ -46,16 +52,16 @@ export interface GuardServerOptions {
   readonly isAllowed: (destination: Destination, by: string) => Promise<boolean>;
   /** The port of this machine that the command `by` must reach in place of this destination. */
   readonly detourOf?: (destination: Destination, by: string) => number | undefined;
-  /** Whether this SQLite file may hold data of the user. */
-  readonly isUsersFile: (path: string) => boolean;
   /**
    * Resolves to whether the process may go on. A refused process learns of its failure only then.
-   * The same holds for `onUnguardable`, which always refuses.
+   * The same holds for `onFile`, and for `onUnguardable`, which always refuses.
    */
-  readonly onTrespass: (trespass: Trespass) => Promise<boolean>;
+  readonly onAttempt: (attempt: Attempt) => Promise<boolean>;
+  readonly onFile: (path: string, action: FileAction, by: string) => Promise<boolean>;
   readonly onUnguardable: (error: StartOverError) => Promise<void>;
 }
 
+type Owner = ReturnType<typeof ownerOf>;
 type Answer = Pick<Message, 'kind'> & Partial<Pick<Message, 'number' | 'data'>>;
 
 /** One guard, with the connections that its processes have to other servers. */
@@ -67,15 +73,8 @@ interface Guard {
 const ALLOW_ONCE: Answer = { kind: 'allow' };
 const ALLOW_ALWAYS: Answer = { kind: 'trust' };
 const DENY: Answer = { kind: 'fail', number: constants.errno.EACCES };
-
-/**
- * Guesses the product from the name of an abstract Unix socket. Its first bytes cannot be watched,
- * since Node.js 20 cannot connect to such a socket.
- */
-const productOfAbstract = (name: string): SqlProduct | undefined => {
-  if (name.includes('.s.PGSQL.')) return 'PostgreSQL';
-  return /mysql|mariadb/.test(name) ? 'MySQL' : undefined;
-};
+const REFUSE: Answer = { kind: 'fail', number: constants.errno.ECONNREFUSED };
+const DROP: Answer = { kind: 'drop' };
 
 /**
  * A sandboxed process may have its own network namespace. Addresses mean something else there, so
@@ -84,8 +83,15 @@ const productOfAbstract = (name: string): SqlProduct | undefined => {
 const sharesNetwork = (pid: number): boolean =>
   readlinkSync(`/proc/${pid}/ns/net`) === readlinkSync('/proc/self/ns/net');
 
-const pathAsSeenBy = (pid: number, path: string): string =>
-  realPathOf(resolve(path.startsWith('/') ? '/' : readlinkSync(`/proc/${pid}/cwd`), path));
+const isRelative = (destination: Destination): destination is { path: string } =>
+  'path' in destination && !/^[/@]/.test(destination.path);
+
+const asSeenBy = (pid: number, requested: Destination): Destination => {
+  if (!('path' in requested)) return requested;
+  const { path } = requested;
+  const whole = isRelative(requested) ? resolve(readlinkSync(`/proc/${pid}/cwd`), path) : path;
+  return { path: realPathOf(whole) };
+};
 
 export class GuardServer implements Disposable {
   readonly socketPath: string;
@@ -93,13 +99,10 @@ export class GuardServer implements Disposable {
   readonly #server = createServer((socket) => this.#serve(socket));
   readonly #sockets = new Set<Socket>();
   readonly #connections = new Set<WatchedConnection>();
-  /**
-   * Who listens at each address: the test, or somebody else. It is cached, since a search of /proc
-   * takes milliseconds.
-   */
-  readonly #owners = new Map<string, ReturnType<typeof ownerOf>>();
-  /** The real destination for each address to which a process has been redirected. */
-  readonly #redirects = new Map<string, string>();
+  /** The addresses that were refused whatever the client may say, so it need not be heard again. */
+  readonly #refused = new Set<string>();
+  /** For each command and address, the socket that gets the datagrams in its place. */
+  readonly #sinks = new Map<string, { socket: DatagramSocket; isBound: Promise<unknown> }>();
   #connectionCount = 0;
 
   private constructor(options: GuardServerOptions) {
@@ -111,14 +114,6 @@ export class GuardServer implements Disposable {
     const server = new GuardServer(options);
     await once(server.#server.listen(server.socketPath), 'listening');
     return server;
-  }
-
-  /**
-   * The real destination of a connection to `peer` (`host:port`), if it was redirected. Otherwise
-   * `peer` itself.
-   */
-  destinationOf(peer: string): string {
-    return this.#redirects.get(peer) ?? peer;
   }
 
   #serve(socket: Socket): void {
@@ -143,7 +138,9 @@ export class GuardServer implements Disposable {
     const { kind, id, pid, data } = question;
     switch (kind) {
       case 'connect':
-        return await this.#onConnect(question, guard);
+      case 'connect-datagrams':
+      case 'send':
+        return await this.#onAddress(question, guard);
       case 'journal': {
         // SQLite opens the journal before it changes the database beside it.
         const path = String(data).replace(/-(journal|wal)$/, '');
@@ -174,80 +171,96 @@ export class GuardServer implements Disposable {
   }
 
   async #onFile(path: string, action: FileAction, { name }: Guard): Promise<Answer> {
-    const { isUsersFile, isAllowed, onTrespass } = this.#options;
-    const destination = { path: realPathOf(path) };
-    if (!isUsersFile(destination.path) || (await isAllowed(destination, name))) return ALLOW_ONCE;
-    const mayGoOn = await onTrespass({ by: name, protocol: 'SQLite', destination, action });
-    return mayGoOn ? ALLOW_ONCE : DENY;
+    return (await this.#options.onFile(realPathOf(path), action, name)) ? ALLOW_ONCE : DENY;
   }
 
-  async #onConnect(question: Message, guard: Guard): Promise<Answer> {
-    const { pid, data } = question;
+  async #onAddress(question: Message, guard: Guard): Promise<Answer> {
+    const { kind, pid, data } = question;
+    const { isAllowed, detourOf } = this.#options;
     const requested = destinationIn(data);
     if (!requested) return ALLOW_ONCE;
-    if (!('path' in requested)) {
-      const port = this.#options.detourOf?.(requested, guard.name);
-      if (port) return { kind: 'redirect', data: encodedLike(data, { ...requested, port }) };
-      if (await this.#mayReachDirectly(requested, guard)) return ALLOW_ALWAYS;
-      return sharesNetwork(pid) ? await this.#watch(requested, question, guard) : ALLOW_ONCE;
-    }
-    if (requested.path.startsWith('@')) return await this.#onAbstractSocket(requested, guard);
-    const destination = { path: pathAsSeenBy(pid, requested.path) };
+    const destination = asSeenBy(pid, requested);
+    const transport = kind === 'connect' ? 'tcp' : 'udp';
+    const port = transport === 'tcp' && detourOf?.(destination, guard.name);
+    if (port) return { kind: 'redirect', data: encodedLike(data, { ...requested, port }) };
     // A relative path may mean another socket the next time.
-    const permission = requested.path.startsWith('/') ? ALLOW_ALWAYS : ALLOW_ONCE;
-    if (await this.#mayReachDirectly(destination, guard)) return permission;
-    return await this.#watch(destination, question, guard);
+    const permission = isRelative(requested) ? ALLOW_ONCE : ALLOW_ALWAYS;
+    if (isSystemService(destination) || (await isAllowed(destination, guard.name)))
+      return permission;
+    const owner = await this.#ownerOf(destination, transport);
+    if (owner === 'test') return permission;
+    if ('host' in destination && (isPackageManager(pid) || !sharesNetwork(pid))) return ALLOW_ONCE;
+    // The process gets the answer that it would get without the guard, and nothing is reported.
+    if (owner === 'nobody') return transport === 'tcp' ? REFUSE : ALLOW_ONCE;
+    const attempt: Attempt = { by: guard.name, destination, transport };
+    return transport === 'tcp'
+      ? await this.#watch(attempt, question, guard)
+      : await this.#dropDatagrams(attempt, question);
   }
 
-  async #onAbstractSocket(destination: { path: string }, { name }: Guard): Promise<Answer> {
-    const { isAllowed, onTrespass } = this.#options;
-    const protocol = productOfAbstract(destination.path);
-    if (!protocol || (await isAllowed(destination, name))) return ALLOW_ALWAYS;
-    return (await onTrespass({ by: name, protocol, destination })) ? ALLOW_ONCE : DENY;
+  async #ownerOf(destination: Destination, transport: Transport): Promise<Owner> {
+    if ('host' in destination && !isOfThisMachine(destination.host)) return 'other';
+    const look = (): Owner => ownerOf(destination, this.#options.project, transport);
+    const owner = look();
+    if (owner !== 'nobody' || transport === 'udp' || !(await mayExist(destination))) return owner;
+    // The kernel passes this port on to a container, or a server has only just begun to listen.
+    return look() === 'test' ? 'test' : 'other';
   }
 
-  async #mayReachDirectly(destination: Destination, { name }: Guard): Promise<boolean> {
-    const { isAllowed, project } = this.#options;
-    if (await isAllowed(destination, name)) return true;
-    const address = addressInWords(destination);
-    const owner = this.#owners.get(address) ?? ownerOf(destination, project);
-    // `nobody` is not kept, since a server may begin to listen there later.
-    if (owner !== 'nobody') this.#owners.set(address, owner);
-    return owner === 'test';
-  }
-
-  async #watch(destination: Destination, { id, data }: Message, guard: Guard): Promise<Answer> {
-    const { folder, onTrespass } = this.#options;
-    let redirect = '';
+  async #watch(attempt: Attempt, { id, data }: Message, guard: Guard): Promise<Answer> {
+    const { folder, onAttempt } = this.#options;
+    const { by, destination } = attempt;
+    const key = `${by} ${addressInWords(destination)}`;
+    if (this.#refused.has(key)) return REFUSE;
+    // Node.js 20 cannot connect to an abstract socket, so such a connection could not be passed on.
+    if ('path' in destination && destination.path.startsWith('@')) {
+      return (await onAttempt(attempt)) ? ALLOW_ONCE : REFUSE;
+    }
     this.#connectionCount += 1;
     const connection = new WatchedConnection({
       destination,
       socketPath: join(folder, String(this.#connectionCount)),
-      mayGoOn: (protocol) => onTrespass({ by: guard.name, protocol, destination }),
+      mayGoOn: async (opening) => {
+        const mayGoOn = await onAttempt({ ...attempt, ...opening });
+        const dependsOnClient = opening.host !== undefined || isWebPort(destination);
+        if (!mayGoOn && !dependsOnClient) this.#refused.add(key);
+        return mayGoOn;
+      },
       onClose: () => {
         this.#connections.delete(connection);
-        this.#redirects.delete(redirect);
         guard.connections.delete(id);
       },
     });
     this.#connections.add(connection);
     guard.connections.set(id, connection);
-    try {
-      const entrance = await connection.open();
-      redirect = addressInWords(entrance);
-      this.#redirects.set(redirect, addressInWords(destination));
-      return { kind: 'redirect', data: encodedLike(data, entrance) };
-    } catch (error) {
-      connection[Symbol.dispose]();
-      // Node.js reports an errno as a negative number, and the guard needs the positive one.
-      const { errno = -constants.errno.ECONNREFUSED } = error as NodeJS.ErrnoException;
-      return { kind: 'fail', number: -errno };
+    return { kind: 'redirect', data: encodedLike(data, await connection.open()) };
+  }
+
+  /**
+   * A sender of datagrams expects no answer, and may crash on an error. Many programs also connect
+   * such a socket only to learn their own address, so nothing is reported before a datagram.
+   */
+  async #dropDatagrams(attempt: Attempt, { kind, data }: Message): Promise<Answer> {
+    const { onAttempt } = this.#options;
+    const { by, destination } = attempt;
+    if (kind === 'send') return (await onAttempt(attempt)) ? ALLOW_ONCE : DROP;
+    if ('path' in destination) return (await onAttempt(attempt)) ? ALLOW_ONCE : REFUSE;
+    const key = `${by} ${addressInWords(destination)}`;
+    let sink = this.#sinks.get(key);
+    if (!sink) {
+      const socket = createSocket('udp4').once('message', () => void onAttempt(attempt));
+      sink = { socket, isBound: once(socket.bind(0, '127.0.0.1'), 'listening') };
+      this.#sinks.set(key, sink);
     }
+    await sink.isBound;
+    const { port } = sink.socket.address();
+    return { kind: 'redirect', data: encodedLike(data, { host: '127.0.0.1', port }) };
   }
 
   [Symbol.dispose](): void {
     this.#server.close();
     for (const socket of this.#sockets) socket.destroy();
     for (const connection of this.#connections) connection[Symbol.dispose]();
+    for (const { socket } of this.#sinks.values()) socket.close();
   }
 }

@@ -5,38 +5,50 @@
  */
 
 import { once } from 'node:events';
-import { existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { basename } from 'node:path';
 import { abortedAfter } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 import { linesOf, orEmpty } from '../../servers/runtime/connections.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
-import { type Destination, ipAddressIn, isOfThisMachine, realPathOf } from './database-address.ts';
+import { type Destination, ipAddressIn, isOfThisMachine, realPathOf } from './address.ts';
 
 /**
  * Captures the address, the port and the inode of a listening socket (state 0A) in /proc/net/tcp.
  */
 const TCP_LISTENER = /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm;
-/** Captures the inode and the path of a listening socket (flags 00010000) in /proc/net/unix. */
-const UNIX_LISTENER = /^\S+ \S+ \S+ 00010000 \S+ \S+ +(\d+) (.+)/gm;
+/** The same for /proc/net/udp, where a socket that takes datagrams from anywhere has the state 07. */
+const UDP_LISTENER = /^ *\d+: (\w+):(\w+) \S+ 07(?: +\S+){5} +(\d+)/gm;
+/**
+ * Captures the inode and the path of a socket in /proc/net/unix that listens (flags 00010000), or
+ * takes datagrams (type 0002).
+ */
+const UNIX_LISTENER = /^\S+ \S+ \S+ (?:00010000 \S+|\S+ 0002) \S+ +(\d+) (.+)/gm;
 const WILDCARD_ADDRESSES = ['0.0.0.0', '::'];
 const CONNECT_LIMIT: Millis = 2_000;
+
+/** For a Unix socket, `udp` stands for datagrams. */
+export type Transport = 'tcp' | 'udp';
 
 /**
  * Only a server on this machine is probed, and it gets no byte. One on another machine is assumed
  * to exist.
  */
 export const mayExist = async (destination: Destination): Promise<boolean> => {
-  if ('path' in destination) return existsSync(destination.path);
-  if (!isOfThisMachine(destination.host)) return true;
+  if ('path' in destination) {
+    const stats = statSync(destination.path, { throwIfNoEntry: false });
+    if (!stats?.isSocket()) return stats !== undefined;
+  } else if (!isOfThisMachine(destination.host)) {
+    return true;
+  }
   const socket = connect(destination);
   const connected = once(socket, 'connect', { signal: abortedAfter(CONNECT_LIMIT) });
   return await connected.then(Boolean, () => false).finally(() => socket.destroy());
 };
 
 /** The inodes of the sockets that would accept a connection to the destination. */
-const listenersAt = (destination: Destination): string[] => {
+const listenersAt = (destination: Destination, transport: Transport): string[] => {
   if ('path' in destination) {
     const isThere = (path: string): boolean =>
       basename(path) === basename(destination.path) &&
@@ -48,8 +60,8 @@ const listenersAt = (destination: Destination): string[] => {
   if (!isOfThisMachine(destination.host)) return [];
   const accepted = [...WILDCARD_ADDRESSES, destination.host];
   // The tables are in hexadecimal, and each four bytes of an address are in reverse order.
-  return ['tcp', 'tcp6']
-    .flatMap((table) => linesOf(table, TCP_LISTENER))
+  return [transport, `${transport}6`]
+    .flatMap((table) => linesOf(table, transport === 'tcp' ? TCP_LISTENER : UDP_LISTENER))
     .filter(([, , port = '']) => Number.parseInt(port, 16) === destination.port)
     .filter(([, host = '']) => accepted.includes(ipAddressIn(Buffer.from(host, 'hex').swap32())))
     .map(([, , , inode = '']) => inode);
@@ -66,6 +78,8 @@ const openFilesOf = (pid: number): string[] =>
  * many, and reading the open files of all processes can take a tenth of a second.
  */
 const earlierOwners = new Set<number>();
+/** Who has each listening socket. Its address may later belong to somebody else. */
+const knownSockets = new Map<string, 'test' | 'other'>();
 
 /**
  * Tells who listens at the destination.
@@ -74,12 +88,25 @@ const earlierOwners = new Set<number>();
  * @returns `nobody` also for another machine, and for a port that the kernel passes on to a
  * container
  */
-export const ownerOf = (destination: Destination, project: string): 'test' | 'other' | 'nobody' => {
-  const sockets = listenersAt(destination).map((inode) => `socket:[${inode}]`);
+export const ownerOf = (
+  destination: Destination,
+  project: string,
+  transport: Transport = 'tcp',
+): 'test' | 'other' | 'nobody' => {
+  const sockets = listenersAt(destination, transport).map((inode) => `socket:[${inode}]`);
   if (sockets.length === 0) return 'nobody';
+  const key = sockets.join();
+  const owner = knownSockets.get(key) ?? (isOfTest(sockets, project) ? 'test' : 'other');
+  // A process of the test has no files either if a fault has killed it during the search.
+  if (owner === 'other' && listenersAt(destination, transport).length === 0) return 'nobody';
+  knownSockets.set(key, owner);
+  return owner;
+};
+
+const isOfTest = (sockets: readonly string[], project: string): boolean => {
   const hasListener = (files: string[]): boolean =>
     sockets.some((socket) => files.includes(socket));
-  if (hasListener(openFilesOf(process.pid))) return 'test';
+  if (hasListener(openFilesOf(process.pid))) return true;
   const processes = new Map(processTable.relations().map((entry) => [entry.pid, entry]));
   const descendsFromUs = (pid: number | undefined): boolean =>
     pid !== undefined && (pid === process.pid || descendsFromUs(processes.get(pid)?.parent));
@@ -92,7 +119,6 @@ export const ownerOf = (destination: Destination, project: string): 'test' | 'ot
       hasListener(files) && (descendsFromUs(pid) || files.some((file) => file.includes(project)))
     );
   });
-  if (!owner) return 'other';
-  earlierOwners.add(owner.pid);
-  return 'test';
+  if (owner) earlierOwners.add(owner.pid);
+  return owner !== undefined;
 };

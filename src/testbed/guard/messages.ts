@@ -4,7 +4,7 @@
  */
 
 import type { Socket } from 'node:net';
-import { type Destination, ipAddressIn } from './database-address.ts';
+import { type Destination, ipAddressIn } from './address.ts';
 
 /** In the order of the enum in guard.c. */
 const KINDS = [
@@ -12,6 +12,10 @@ const KINDS = [
   'hello',
   // `data` is the socket address to which a process wants to connect.
   'connect',
+  // The same for a socket that sends datagrams, as with UDP.
+  'connect-datagrams',
+  // `data` is the socket address to which a process wants to send one datagram.
+  'send',
   // `data` is the path in /proc of a file that may be a journal of SQLite.
   'journal',
   // `data` is the path in /proc of a SQLite file that is about to be removed, moved or emptied.
@@ -30,6 +34,8 @@ const KINDS = [
   'fail',
   // The socket is connected to the address in `data` instead.
   'redirect',
+  // The call returns `number` as if it had sent its datagram.
+  'drop',
 ] as const;
 
 export interface Message {
@@ -38,7 +44,7 @@ export interface Message {
   readonly id: bigint;
   /** The thread that makes the call. */
   readonly pid: number;
-  /** In a question, the descriptor of the socket. In the answer `fail`, the errno. */
+  /** The descriptor of the socket. For `send`, the result of a success, and for `fail` the errno. */
   readonly number: number;
   readonly data: Buffer;
 }

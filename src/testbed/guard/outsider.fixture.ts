@@ -6,14 +6,18 @@ import type { Readable, Writable } from 'node:stream';
 
 /** It answers when a client has finished, and says at the end of its input what each has sent. */
 const SCRIPT = `
+const { echoesAtOnce, takesDatagrams, ...place } = JSON.parse(process.argv[1]);
 const sizes = [];
-const server = net.createServer({ allowHalfOpen: true }, (client) => {
+const onClient = (client) => {
   const chunks = [];
   sizes.push(new Promise((resolve) => client.on('close', () => resolve(Buffer.concat(chunks).length))));
-  client.on('data', (chunk) => chunks.push(chunk)).on('error', () => {});
-  client.on('end', () => client.end(Buffer.concat(chunks)));
-});
-server.listen({ ...JSON.parse(process.argv[1]) }, () => console.log(server.address().port ?? 0));
+  client.on('data', (chunk) => chunks.push(chunk) && echoesAtOnce && client.write(chunk)).on('error', () => {});
+  client.on('end', () => client.end(echoesAtOnce ? '' : Buffer.concat(chunks)));
+};
+const server = takesDatagrams
+  ? dgram.createSocket('udp4', (message) => sizes.push(message.length)).bind(0, place.host)
+  : net.createServer({ allowHalfOpen: true }, onClient).listen(place);
+server.on('listening', () => console.log(server.address().port ?? 0));
 process.stdin.resume().on('end', () => setImmediate(() => {
   server.close(async () => console.log(JSON.stringify(await Promise.all(sizes))));
 }));`;
@@ -36,7 +40,9 @@ export class Outsider implements AsyncDisposable {
     this.#lines = createInterface({ input: shell.stdout as Readable });
   }
 
-  static async start(place: { host: string } | { path: string }): Promise<Outsider> {
+  static async start(
+    place: { host: string; echoesAtOnce?: true; takesDatagrams?: true } | { path: string },
+  ): Promise<Outsider> {
     const outsider = new Outsider('host' in place ? { ...place, port: 0 } : place);
     const [port] = await once(outsider.#lines, 'line');
     outsider.port = Number(port);

@@ -35,7 +35,7 @@ export const ownSqlServerOf = (
 };
 
 /** How to point the application at the test's database, as sentences for a hint. */
-export const sqlAdviceFor = (server: OwnServer | undefined): string => {
+const sqlAdviceFor = (server: OwnServer | undefined): string => {
   if (!server) {
     return 'Give the application a database of the test, with --data postgresql or --data mysql, and let it read the address from DATABASE_URL.';
   }
@@ -56,7 +56,7 @@ export const ownMongoOf = (plan: ClusterPlan): OwnServer | undefined => {
 };
 
 /** How to point the application at a MongoDB of the test, as sentences for a hint. */
-export const mongoAdviceFor = (server: OwnServer | undefined): string => {
+const mongoAdviceFor = (server: OwnServer | undefined): string => {
   if (!server) {
     return 'Give the application a MongoDB of the test, with --data mongodb, and let it read the address from MONGODB_URL or MONGODB_URI.';
   }
@@ -91,7 +91,7 @@ export const ownRedisOf = (
 };
 
 /** How to point the application at a Redis of the test, as sentences for a hint. */
-export const redisAdviceFor = (server: OwnServer | undefined): string => {
+const redisAdviceFor = (server: OwnServer | undefined): string => {
   if (!server) {
     return 'Give the application a Redis of the test, as with --on single --data postgresql, and let it read the address from REDIS_URL.';
   }
@@ -101,3 +101,12 @@ export const redisAdviceFor = (server: OwnServer | undefined): string => {
     ? `Let the application read its Redis from REDIS_URL, or set the variables that it does read, ${example}.`
     : `Give the application the address of the test's Redis in the variables that it reads, ${example}.`;
 };
+
+/** How to lead the application to each server of the test, as sentences. */
+export type Advice = Readonly<Record<'sql' | 'documents' | 'redis', string>>;
+
+export const adviceFor = (program: UsersProgram, plan: ClusterPlan): Advice => ({
+  sql: sqlAdviceFor(ownSqlServerOf(program, plan)),
+  documents: mongoAdviceFor(ownMongoOf(plan)),
+  redis: redisAdviceFor(ownRedisOf(program, plan)),
+});

@@ -2,7 +2,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { anyLeadsTo, type Destination } from './database-address.ts';
+import { anyLeadsTo, type Destination } from './address.ts';
 import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
 
 const local = (port: number): Destination => ({ host: '127.0.0.1', port });

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { type DatabaseAddress, isLocalhost, REDIS_PORT } from './database-address.ts';
+import { type DatabaseAddress, isLocalhost, REDIS_PORT } from './address.ts';
 import { addressAt, databaseUrlsIn, hostAddressIn, redisUrlsIn } from './database-urls.ts';
 
 export interface PassedSettings {

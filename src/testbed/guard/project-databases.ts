@@ -5,15 +5,10 @@
  */
 
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
+import { foldersUpToRoot } from '../env-files.ts';
 import { filesInFolder } from '../project-files.ts';
-import {
-  addressInWords,
-  anyLeadsTo,
-  type DatabaseAddress,
-  type Destination,
-  REDIS_PORT,
-} from './database-address.ts';
+import { addressInWords, type DatabaseAddress } from './address.ts';
 import { databasesInSettings, redisInSettings } from './settings-patterns.ts';
 
 export interface ProjectDatabase {
@@ -24,6 +19,7 @@ export interface ProjectDatabase {
 }
 
 const FOLDER_DEPTH = 5;
+const OUTER_DEPTH = 2;
 const MOST_FILES = 3_000;
 export const SETTINGS_FILE =
   /^(\.env.*|Makefile|Procfile.*|Rakefile)$|\.(env|py|[cm]?[jt]s|rb|go|java|kt|cs|php|exs?|rs|sh|prisma|ya?ml|toml|json|ini|cfg|conf|xml|properties)$/;
@@ -47,10 +43,16 @@ export const hasSqliteHeader = (path: string): boolean => {
   return head.toString('latin1') === 'SQLite format 3';
 };
 
-const pathsIn = (folder: string): string[] =>
-  filesInFolder(folder)
-    .list(FOLDER_DEPTH)
-    .filter((path) => !IGNORED_FILE.test(basename(path)));
+/** In a monorepo, the settings may lie above the application, or in a package beside it. */
+const pathsIn = (folder: string): string[] => {
+  const start = resolve(folder);
+  const paths = foldersUpToRoot(start).flatMap((one) =>
+    filesInFolder(one)
+      .list(one === start ? FOLDER_DEPTH : OUTER_DEPTH)
+      .map((path) => relative(start, join(one, path))),
+  );
+  return [...new Set(paths)].filter((path) => !IGNORED_FILE.test(basename(path)));
+};
 
 const mentionsIn = (
   folder: string,
@@ -96,21 +98,10 @@ export const mentionsOfRedis = (
   );
 };
 
-/** Hosted services offer Redis with TLS on these ports. */
-const REDIS_TLS_PORTS = [6378, REDIS_PORT, 6380, 26379];
-const HTTPS_PORT = 443;
-let redisOfProject: DatabaseAddress[] | undefined;
-
-/** Redis does not name itself in a TLS hello, so only its port or the project's settings tell. */
-export const isAddressOfRedis = async (destination: Destination): Promise<boolean> => {
-  if ('path' in destination || destination.port === HTTPS_PORT) return false;
-  if (REDIS_TLS_PORTS.includes(destination.port)) return true;
-  redisOfProject ??= mentionsOfRedis().map(({ address }) => address);
-  return await anyLeadsTo(redisOfProject, destination);
-};
-
 /** Each address once, with the first file that names it. */
-export const firstMentionsOf = (mentions: readonly ProjectDatabase[]): ProjectDatabase[] => {
+export const firstMentionsOf = <Mention extends ProjectDatabase>(
+  mentions: readonly Mention[],
+): Mention[] => {
   const addresses = mentions.map(({ address }) => addressInWords(address));
   return mentions.filter((_, index) => addresses.indexOf(addresses[index] ?? '') === index);
 };

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { addressInWords } from './database-address.ts';
+import { addressInWords } from './address.ts';
 import { mentionsOfRedis } from './project-databases.ts';
 import { mayUseSqlite } from './sqlite-files.ts';
 

@@ -1,14 +1,14 @@
 /**
- * Keeps the commands of one run away from servers that the test did not start. An application that
- * ignores DATABASE_URL or REDIS_URL would otherwise change its developer's own data.
+ * Closes the test bed of one run. The user's commands reach only the test's servers, their own
+ * processes and what the user has allowed, and they change only a copy of the project.
  *
  * Each command runs under a *guard* (native/guard.c), which asks our `GuardServer` about each
  * connection. This class tells that server what is allowed.
  */
 
 import { rmSync } from 'node:fs';
-import { type InstanceAssignment, serviceOptionsOf } from '../../model/custom-lock.ts';
-import type { BypassError } from '../../model/errors.ts';
+import type { InstanceAssignment } from '../../model/custom-lock.ts';
+import { BypassError } from '../../model/errors.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
@@ -17,76 +17,101 @@ import { makeShortPath, removeShortPath } from '../../servers/runtime/short-path
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { isFreePort } from '../drivers/placeholders.ts';
 import type { UsersProgram } from '../instance-resources.ts';
+import { filesInFolder, type ProjectFiles } from '../project-files.ts';
 import { serverVariableNames } from '../server-variables.ts';
-import { type Allowances, allowancesOf, commandsOf } from './allowances.ts';
 import {
   addressInWords,
   anyLeadsTo,
   type DatabaseAddress,
   type Destination,
-  hasMongoPort,
   isLocalhost,
-} from './database-address.ts';
+  isOfThisMachine,
+  isWebPort,
+} from './address.ts';
+import { type Allowances, allowancesOf, commandsOf } from './allowances.ts';
+import { ClientRedirects, howToAllow, REDIRECT_ADVICE } from './client-redirects.ts';
+import type { CommandGuard } from './command-guard.ts';
+import type { UnguardedStart } from './consent.ts';
+import { databaseErrorOf, sqliteError } from './database-error.ts';
 import { hostAddressIn } from './database-urls.ts';
-import { guardProgramIn, whyNoGuard } from './guard-program.ts';
-import { GuardServer, type Trespass } from './guard-server.ts';
+import { nativeProgramIn, whyNoGuard } from './guard-program.ts';
+import { type Attempt, type FileAction, GuardServer } from './guard-server.ts';
 import { ownerOf } from './listeners.ts';
-import type { CommandGuard, UnguardedStart } from './command-guard.ts';
-import { isClient, OtherServers } from './other-servers.ts';
-import {
-  mongoAdviceFor,
-  type OwnServer,
-  ownMongoOf,
-  ownRedisOf,
-  ownSqlServerOf,
-  redisAdviceFor,
-  sqlAdviceFor,
-} from './own-servers.ts';
-import { isAddressOfRedis } from './project-databases.ts';
+import { type Advice, adviceFor, ownSqlServerOf } from './own-servers.ts';
+import { isDownload } from './package-downloads.ts';
+import { ProjectCopy } from './project-copy.ts';
 import { isUsersFile, mayUseSqlite, namesSqlite } from './sqlite-files.ts';
-import { trespassError } from './trespass-error.ts';
+
+const USE_LISTEN = 'Let the command use 127.0.0.1:{listen}, which is the address of an instance.';
+/** The commands whose requests are meant for the application, and how each gets its address. */
+const ADVICE_BY_CLIENT: Readonly<Record<string, string>> = {
+  '--client':
+    'Let the client use the address in BASE_URL, or write {url} in its command. If it or your front end has a fixed address, stop your own server, and add --record-port with its port.',
+  '--load': USE_LISTEN,
+  '--prepare': USE_LISTEN,
+};
+
+/** Such a request would change the data of the developer's own instance, and would not be tested. */
+const isStrayWrite = ({ by, protocol, destination }: Attempt): boolean =>
+  by in ADVICE_BY_CLIENT &&
+  (protocol === 'HTTP write' || protocol === 'TLS') &&
+  'host' in destination &&
+  isOfThisMachine(destination.host);
+
+const strayWriteError = ({ by, destination }: Attempt): BypassError => {
+  const address = addressInWords(destination);
+  return new BypassError(
+    `${by} tried to send a request that may change data to ${address}, a server that the test did not start. The test stopped that request`,
+    { hint: `${ADVICE_BY_CLIENT[by]} ${REDIRECT_ADVICE} ${howToAllow(address)}` },
+  );
+};
+
+/** With the name that the client has used, where the IP address alone does not identify a server. */
+const namedDestinationOf = ({ destination, host }: Attempt): Destination =>
+  host !== undefined && isWebPort(destination) ? { ...destination, host } : destination;
 
 export interface RunGuardOptions {
   readonly program: UsersProgram;
   readonly plan: ClusterPlan;
   /** The name of the run. */
   readonly project: string;
-  readonly others: CommandGuard;
+  readonly commandGuard: CommandGuard;
   readonly onRefusal: (error: BypassError) => void;
 }
 
 /** All runs of this process share one search of the project. */
 let projectMayUseSqlite: boolean | undefined;
 
-export class RunGuard implements Disposable {
-  readonly otherServers: OtherServers;
+export class RunGuard implements AsyncDisposable {
+  readonly redirects: ClientRedirects;
+  /** Hints that tell the user how to point the application at the test's servers. */
+  readonly advice: Advice;
   readonly #options: RunGuardOptions;
   readonly #folder: string;
-  readonly #ownSqlServer: OwnServer | undefined;
-  readonly #ownRedis: OwnServer | undefined;
+  readonly #hasSqlServer: boolean;
   readonly #allowances: Allowances;
+  readonly #holdOnCopy: AsyncDisposable;
   /** Maps the port of an instance to the port of its recording proxy. */
   readonly #recordingPorts = new Map<number, number>();
   readonly #usedDatabases = new Set<string>();
   readonly #runAddresses: DatabaseAddress[] = [];
-  /** This and `#server` are undefined if no guard runs. */
+  /** This, `#server` and `#copy` are undefined if no guard runs. */
   #guardCommand: InstanceAssignment['guard'];
   #server: GuardServer | undefined;
+  #copy: ProjectCopy | undefined;
   #failure: BypassError | undefined;
 
   private constructor(options: RunGuardOptions) {
-    const { program, plan, project } = options;
+    const { program, plan, project, commandGuard } = options;
     this.#options = options;
-    this.#ownSqlServer = ownSqlServerOf(program, plan);
-    this.#ownRedis = ownRedisOf(program, plan);
+    this.#hasSqlServer = Boolean(ownSqlServerOf(program, plan));
+    this.advice = adviceFor(program, plan);
     this.#allowances = allowancesOf(program, plan);
-    this.otherServers = new OtherServers({
-      allowed: program.source.allowServer ?? [],
-      mayHaveFrontEnd: serviceOptionsOf(program.source).recordPort !== undefined,
-      passed: this.#allowances.forClients,
-      isOfTest: (destination) => this.#isOfTest(destination),
-    });
+    this.redirects = new ClientRedirects(this.#allowances.servers, (destination) =>
+      this.#isOfTest(destination),
+    );
     this.#folder = makeTempFolder(project);
+    this.#holdOnCopy = commandGuard.holdCopy();
   }
 
   /**
@@ -99,30 +124,22 @@ export class RunGuard implements Disposable {
       await guard.#start();
       return guard;
     } catch (error) {
-      guard[Symbol.dispose]();
+      await guard[Symbol.asyncDispose]();
       throw error;
     }
   }
 
   async #start(): Promise<void> {
-    const { program, plan, project, others } = this.#options;
+    const { program, plan, project, commandGuard } = this.#options;
     // A module without a setup has no commands to guard. It runs inside a process of ours, where it
     // only takes and releases its lock.
     const commands = commandsOf(program, plan);
     if (commands.length === 0) return;
     const reason = await whyNoGuard(this.#folder);
-    if (reason !== undefined) {
-      return await others.agreeOn({
-        reason,
-        commands,
-        runsProject: !runsInContainers(program.source),
-        allowed: this.#allowances.passed,
-        hasSqlServer: Boolean(this.#ownSqlServer),
-        hasRedis: Boolean(this.#ownRedis),
-        variables: [...Object.keys(program.environment), ...serverVariableNames(program.on, plan)],
-        advice: this.advice,
-      });
-    }
+    if (reason !== undefined) return await this.#agreeOn({ lacks: 'guard', reason, commands });
+    const copy = await commandGuard.copyOfProject(this.#allowances.passed);
+    if (copy instanceof ProjectCopy) this.#copy = copy;
+    else await this.#agreeOn({ lacks: 'copy', reason: copy.obstacle, commands });
     this.#server = await GuardServer.open({
       project,
       folder: makeShortPath(this.#folder),
@@ -131,33 +148,48 @@ export class RunGuard implements Disposable {
         by === '--client' && 'host' in destination && isLocalhost(destination.host)
           ? this.#recordingPorts.get(destination.port)
           : undefined,
-      isUsersFile,
-      onTrespass: async (trespass) => {
-        const refusal = this.#failure ?? (await this.#refusalOf(trespass));
-        if (refusal) this.#fail(refusal);
-        return !refusal;
-      },
+      onAttempt: (attempt) => this.#decideOn(attempt),
+      onFile: (path, action, by) => this.#decideOnFile(path, action, by),
       onUnguardable: async (error) => this.#fail(error),
     });
     const options = this.#guardsSqlite(commands) ? ['--sqlite'] : [];
-    this.#guardCommand = [guardProgramIn(this.#folder), ...options, this.#server.socketPath];
+    const guard = [
+      nativeProgramIn(this.#folder, 'guard'),
+      ...options,
+      this.#server.socketPath,
+    ] as const;
+    this.#guardCommand = this.#copy ? [...this.#copy.command, ...guard] : guard;
+  }
+
+  #agreeOn(start: Pick<UnguardedStart, 'lacks' | 'reason' | 'commands'>): Promise<void> {
+    const { program, plan, commandGuard } = this.#options;
+    return commandGuard.agreeOn({
+      ...start,
+      runsProject: !runsInContainers(program.source),
+      hasConsent: program.source.allowUnguarded === true,
+      allowed: this.#allowances.passed,
+      hasSqlServer: this.#hasSqlServer,
+      variables: [...Object.keys(program.environment), ...serverVariableNames(program.on, plan)],
+      advice: this.advice,
+    });
   }
 
   #guardsSqlite(commands: readonly string[]): boolean {
     // Without an SQL server in the test, a SQLite file is how the application keeps its data.
-    if (!this.#ownSqlServer) return false;
+    if (!this.#hasSqlServer) return false;
     projectMayUseSqlite ??= mayUseSqlite('.');
     return projectMayUseSqlite || commands.some(namesSqlite);
   }
 
+  /** Whether the command may do anything there, whatever its first bytes are. */
   async #isAllowed(destination: Destination, by: string): Promise<boolean> {
-    const { declared, passed } = this.#allowances;
+    const { declared, servers, passed } = this.#allowances;
     if (await anyLeadsTo(this.#runAddresses, destination)) return true;
+    if (isWebPort(destination)) return false;
     const address = addressInWords(destination);
     if (await anyLeadsTo(declared, destination)) this.#usedDatabases.add(address);
     if (this.#usedDatabases.has(address)) return true;
-    // What a client may do at a passed address depends on the protocol.
-    return !isClient(by) && (await anyLeadsTo(passed, destination));
+    return await anyLeadsTo(by in ADVICE_BY_CLIENT ? servers : passed, destination);
   }
 
   async #isOfTest(destination: Destination): Promise<boolean> {
@@ -165,27 +197,31 @@ export class RunGuard implements Disposable {
     return ownerOf(destination, this.#options.project) === 'test';
   }
 
-  /** Undefined if the command may go on. */
-  async #refusalOf(trespass: Trespass): Promise<BypassError | undefined> {
-    const { protocol, destination } = trespass;
-    if (protocol === 'TLS' && (await isAddressOfRedis(destination))) {
-      return await this.#refusalOf({ ...trespass, protocol: 'Redis' });
-    }
-    if (protocol === 'TLS' && hasMongoPort(destination)) {
-      return await this.#refusalOf({ ...trespass, protocol: 'MongoDB' });
-    }
-    if (protocol === 'TLS' || protocol === 'HTTP read' || protocol === 'HTTP write') {
-      return await this.otherServers.refusalOfRequest(trespass);
-    }
-    if (await anyLeadsTo(this.#allowances.passed, destination)) return undefined;
+  async #decideOn(attempt: Attempt): Promise<boolean> {
+    const { passed, forClients } = this.#allowances;
+    const destination = namedDestinationOf(attempt);
+    const isStray = isStrayWrite(attempt);
+    if (await anyLeadsTo(isStray ? forClients : passed, destination)) return true;
+    if (await isDownload(attempt, destination)) return true;
     // A server of the test may have begun to listen since the guard's first look.
-    if (await this.#isOfTest(destination)) return undefined;
-    if (protocol === 'MongoDB') return await trespassError(trespass, this.advice.documents);
-    if (protocol !== 'Redis') return await trespassError(trespass, this.advice.sql);
-    if (this.#ownRedis) return await trespassError(trespass, this.advice.redis);
-    const refusal = await this.#options.others.refusalOfRedis(trespass, this.advice.redis);
-    if (!refusal) this.#usedDatabases.add(addressInWords(destination));
-    return refusal;
+    if (await this.#isOfTest(attempt.destination)) return true;
+    const error = await databaseErrorOf(attempt, this.advice);
+    if (error || isStray) this.#fail(error ?? strayWriteError(attempt));
+    else await this.#options.commandGuard.refusals.addAttempt(attempt, destination);
+    return false;
+  }
+
+  /** The copy takes care of a SQLite file in the project. */
+  async #decideOnFile(path: string, action: FileAction, by: string): Promise<boolean> {
+    if (this.#copy?.covers(path) || !isUsersFile(path)) return true;
+    if (await this.#isAllowed({ path }, by)) return true;
+    this.#fail(sqliteError({ by, action, path }, this.advice));
+    return false;
+  }
+
+  /** The project's files as the user's commands see them, with what those have built. */
+  get projectFiles(): ProjectFiles {
+    return filesInFolder('.', (path) => this.#copy?.locate(path) ?? path);
   }
 
   /** A link in a page may have the instance's own port, and would lead past the recording. */
@@ -195,7 +231,7 @@ export class RunGuard implements Disposable {
 
   /** Ends the test, and resolves to false, if a client must not follow this redirect. */
   async allowsRedirect(target: URL): Promise<boolean> {
-    const refusal = await this.otherServers.refusalOfRedirect(target);
+    const refusal = await this.redirects.refusalOf(target);
     if (refusal) this.#fail(refusal);
     return !refusal;
   }
@@ -207,15 +243,6 @@ export class RunGuard implements Disposable {
   #fail(error: BypassError): void {
     this.#failure ??= error;
     this.#options.onRefusal(this.#failure);
-  }
-
-  /** Hints that tell the user how to point the application at the test's servers. */
-  get advice(): UnguardedStart['advice'] {
-    return {
-      sql: sqlAdviceFor(this.#ownSqlServer),
-      documents: mongoAdviceFor(ownMongoOf(this.#options.plan)),
-      redis: redisAdviceFor(this.#ownRedis),
-    };
   }
 
   /** Whether the user has said that the application uses another database. */
@@ -285,15 +312,8 @@ export class RunGuard implements Disposable {
     );
   }
 
-  /**
-   * The real destination of a connection to `peer` (`host:port`), if the guard has redirected it.
-   * Otherwise `peer` itself.
-   */
-  destinationOf(peer: string): string {
-    return this.#server?.destinationOf(peer) ?? peer;
-  }
-
-  [Symbol.dispose](): void {
+  async [Symbol.asyncDispose](): Promise<void> {
+    await using _ = this.#holdOnCopy;
     this.#server?.[Symbol.dispose]();
     removeShortPath(this.#folder);
     rmSync(this.#folder, { recursive: true, force: true });

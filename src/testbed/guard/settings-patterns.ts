@@ -4,7 +4,7 @@
  * address.
  */
 
-import { type DatabaseAddress, REDIS_PORT } from './database-address.ts';
+import { type DatabaseAddress, REDIS_PORT } from './address.ts';
 import { addressAt, databaseUrlsIn, redisUrlsIn, usualPortOf } from './database-urls.ts';
 
 /** As in `adapter: postgresql`, `'ENGINE': 'django.db.backends.mysql'` or `DB_CONNECTION=pgsql`. */

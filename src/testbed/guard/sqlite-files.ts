@@ -4,7 +4,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { orEmpty } from '../../servers/runtime/connections.ts';
 import { filesInFolder } from '../project-files.ts';
-import { realPathOf } from './database-address.ts';
+import { realPathOf } from './address.ts';
 import { hasSqliteHeader, SETTINGS_FILE } from './project-databases.ts';
 
 /** Tools keep caches of their own in such folders, and many of those are SQLite files. */

@@ -1,69 +1,77 @@
 /**
- * Carries one connection from a process of the user to a server that is not the test's, and reads
- * its first bytes on the way. It sends nothing of its own, since that server may be anything.
+ * Takes one connection that a process meant for a server outside the test, and reads its first
+ * bytes. Only then is it decided whether that server is contacted at all.
  */
 
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { Transform } from 'node:stream';
-import { within } from '../../model/deadline.ts';
-import { InfrastructureError } from '../../model/errors.ts';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { pipeline } from 'node:stream/promises';
 import type { Millis } from '../../model/time.ts';
-import type { Destination } from './database-address.ts';
-import { type Protocol, ProtocolReader } from './protocol-reader.ts';
+import { type Destination, isWebPort } from './address.ts';
+import { HTTP_WRITE, isWholeOpening, type Opening, openingOf } from './opening.ts';
 
 /**
- * The guard keeps the process waiting until we know whether the server accepts it, even in a
- * `connect` that should not block. After this time its `connect` succeeds anyway, and a later
- * failure reaches it as a reset of the connection.
+ * After this time, a client is taken to wait for the server's greeting. That only makes a refusal
+ * less informative. A client of the web always speaks first, and may need its name to be allowed.
  */
-const LONGEST_WAIT: Millis = 500;
+const LONGEST_SILENCE: Millis = 500;
+/** These many characters of a chunk are kept, since it may end inside a match of HTTP_WRITE. */
+const OVERLAP = 16;
 
 export interface WatchOptions {
   readonly destination: Destination;
   /** Where to listen if the destination is a Unix socket. */
   readonly socketPath: string;
-  /**
-   * Decides whether the connection may go on. The bytes that have shown its protocol are held back
-   * meanwhile, and the server never gets them if the answer is no.
-   */
-  readonly mayGoOn: (protocol: Protocol) => Promise<boolean>;
+  /** Is asked again if a client of HTTP goes from reading to writing. */
+  readonly mayGoOn: (opening: Opening) => Promise<boolean>;
   readonly onClose: () => void;
 }
 
 /** Resets the connection, so that its peer can tell this failure from an orderly end. */
-const abort = (socket: Socket | undefined): void => {
+const abort = (socket: Socket): void => {
   // Node.js can reset neither a Unix socket, nor one whose side is closed already.
-  if (socket?.remotePort !== undefined && socket.writable) socket.resetAndDestroy();
-  else socket?.destroy();
+  if (socket.remotePort !== undefined && socket.writable) socket.resetAndDestroy();
+  else socket.destroy();
 };
+
+/** Undefined if the client has left without a byte, as a script does that waits for a port. */
+const firstBytesOf = (client: Socket, mayBeSilent: boolean): Promise<Buffer | undefined> =>
+  new Promise((resolve) => {
+    let bytes = Buffer.alloc(0);
+    const finish = (result: Buffer | undefined): void => {
+      clearTimeout(timer);
+      client.off('data', onData).pause();
+      resolve(result);
+    };
+    const onData = (chunk: Buffer): void => {
+      bytes = Buffer.concat([bytes, chunk]);
+      if (isWholeOpening(bytes)) finish(bytes);
+    };
+    const onEnd = (): void => resolve(bytes.length > 0 ? bytes : undefined);
+    const timer = mayBeSilent
+      ? setTimeout(() => finish(bytes), LONGEST_SILENCE).unref()
+      : undefined;
+    client.on('data', onData).once('end', onEnd).once('close', onEnd);
+  });
 
 export class WatchedConnection implements Disposable {
   readonly #options: WatchOptions;
-  readonly #serverSocket: Socket;
-  readonly #listener: Server;
-  #clientSocket: Socket | undefined;
+  readonly #listener = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+    this.#listener.close();
+    this.#client = client.on('error', () => {});
+    this.#carry(client)
+      .catch(() => abort(client))
+      .finally(this.#options.onClose);
+  });
+  #client: Socket | undefined;
 
   constructor(options: WatchOptions) {
     this.#options = options;
-    this.#serverSocket = connect({ ...options.destination, allowHalfOpen: true, noDelay: true });
-    this.#serverSocket.on('error', () => abort(this.#clientSocket));
-    this.#listener = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
-      this.#listener.close();
-      this.#carry(client);
-    });
   }
 
-  /**
-   * @returns the address to which the process must connect instead
-   * @throws the error of the connection, such as ECONNREFUSED, so that the process can get it too
-   */
+  /** @returns the address to which the process must connect instead */
   async open(): Promise<Destination> {
     const { destination, socketPath } = this.#options;
-    await within(LONGEST_WAIT, 'the server', once(this.#serverSocket, 'connect')).catch((error) => {
-      const isTimeout = error instanceof InfrastructureError;
-      if (!isTimeout) throw error;
-    });
     if ('path' in destination) {
       await once(this.#listener.listen(socketPath), 'listening');
       return { path: socketPath };
@@ -74,37 +82,47 @@ export class WatchedConnection implements Disposable {
     return { host, port: (this.#listener.address() as AddressInfo).port };
   }
 
-  #carry(client: Socket): void {
-    const server = this.#serverSocket;
-    this.#clientSocket = client;
-    client.on('error', () => abort(server));
-    const reader = new ProtocolReader();
-    const gate = new Transform({
-      transform: async (chunk: Buffer, _, pass) => {
-        const protocol = reader.readClient(chunk);
-        if (!protocol || (await this.#options.mayGoOn(protocol))) pass(null, chunk);
-        else this[Symbol.dispose]();
-      },
-    });
-    server.on('data', (chunk: Buffer) => reader.readServer(chunk));
-    client.pipe(gate).pipe(server).pipe(client);
-    const closed = [client, server].map(
-      (socket) => socket.destroyed || new Promise((resolve) => socket.once('close', resolve)),
-    );
-    void Promise.all(closed).then(this.#options.onClose);
-    if (server.destroyed) abort(client);
+  async #carry(client: Socket): Promise<void> {
+    const { destination, mayGoOn } = this.#options;
+    const isWeb = isWebPort(destination);
+    const bytes = await firstBytesOf(client, !isWeb);
+    if (!bytes) return void client.destroy();
+    const opening = openingOf(bytes);
+    if (!(await mayGoOn(opening))) return abort(client);
+    // The client's `connect` has succeeded, so it can no longer fall back from IPv6 to IPv4 itself.
+    const byName = isWeb && opening.host !== undefined && { host: opening.host };
+    const server = connect({ ...destination, ...byName, allowHalfOpen: true, noDelay: true });
+    client.once('close', () => client.readableEnded || server.destroy());
+    await Promise.all([
+      pipeline(this.#requestsOf(client, bytes, opening), server),
+      pipeline(server, client),
+    ]);
+  }
+
+  async *#requestsOf(client: Socket, first: Buffer, opening: Opening): AsyncGenerator<Buffer> {
+    yield first;
+    let isOnlyReading = opening.protocol === 'HTTP read';
+    let tail = first.subarray(-OVERLAP);
+    for await (const chunk of client.iterator({ destroyOnReturn: false })) {
+      const recent = isOnlyReading ? Buffer.concat([tail, chunk]) : tail;
+      tail = recent.subarray(-OVERLAP);
+      if (isOnlyReading && HTTP_WRITE.test(recent.toString('latin1'))) {
+        isOnlyReading = false;
+        const mayWrite = await this.#options.mayGoOn({ ...opening, protocol: 'HTTP write' });
+        if (!mayWrite) throw new Error('the request is refused');
+      }
+      yield chunk;
+    }
   }
 
   /** Whether the process has connected to the address from `open`. */
   get isInUse(): boolean {
-    return this.#clientSocket !== undefined;
+    return this.#client !== undefined;
   }
 
   [Symbol.dispose](): void {
     this.#listener.close();
-    this.#serverSocket.destroy();
-    this.#clientSocket?.destroy();
-    // With a client, `#carry` calls this when both sockets have closed.
-    if (!this.#clientSocket) this.#options.onClose();
+    this.#client?.destroy();
+    this.#options.onClose();
   }
 }

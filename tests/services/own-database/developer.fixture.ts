@@ -2,6 +2,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer as createWebServer } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -145,4 +146,15 @@ export const ownMongo = async (): Promise<Omit<OwnDatabase, 'socket' | 'socketUr
   const options = ['--port', String(port), '--dbpath', folder, '--nounixsocket'];
   const end = await serve(folder, [findProgram('mongod'), ...options], dump);
   return { port, url: `mongodb://127.0.0.1:${port}/app`, dump, [Symbol.asyncDispose]: end };
+};
+
+export const ownWebServer = async () => {
+  const methods: unknown[] = [];
+  const server = createWebServer(({ method }, response) => {
+    methods.push(method);
+    response.end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { address, methods, [Symbol.dispose]: () => void server.close() };
 };

@@ -4,10 +4,10 @@
 // @sample through a Unix socket
 // @sample static Go program
 // @sample if that is a MySQL
-// @sample a SQLite file of the project
+// @sample a SQLite file outside the project
 // @sample keeps the test from starting
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { BIN, leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
@@ -45,7 +45,7 @@ afterAll(() => own[Symbol.asyncDispose]());
 const stopped = (by: string, address: string, product = 'PostgreSQL') => ({
   code: 64,
   said: expect.stringContaining(
-    `${by} tried to log in to ${product} at ${address}, which the test did not start`,
+    `${by} tried to use ${product} at ${address}, which the test did not start`,
   ),
 });
 
@@ -110,10 +110,10 @@ describe('a connection to the database in the settings', () => {
     const dump = await mysql.dump();
     const options = ['--on', 'mysql', '--setup', MIGRATE, ...ORDER];
     expect(await testShop({ development: mysql.url }, options)).toEqual(
-      stopped('--setup', `127.0.0.1:${mysql.port}`, 'MySQL'),
+      stopped('--setup', `127.0.0.1:${mysql.port}`, 'a database'),
     );
     expect(await testShop({ development: mysql.socketUrl }, options)).toEqual(
-      stopped('--setup', mysql.socket, 'MySQL'),
+      stopped('--setup', mysql.socket, 'a database'),
     );
     expect(await mysql.dump()).toBe(dump);
   });
@@ -172,18 +172,17 @@ class Shop(http.server.BaseHTTPRequestHandler):
         self.send_response(201); self.end_headers()
 http.server.HTTPServer(('127.0.0.1', int(os.environ['PORT'])), Shop).serve_forever()`;
 
-  it('of the project is not changed', async () => {
-    using project = temporaryFolder();
-    execFileSync('sh', ['-c', insert('db.sqlite3')], { cwd: project.path });
-    writeFileSync(join(project.path, 'migrate.sh'), insert('db.sqlite3'));
-    const bytes = readFileSync(join(project.path, 'db.sqlite3'));
-    const words = wordsOf([...SERVERS, '--setup', 'sh migrate.sh', ...ORDER]);
-    using command = new RunningCommand(words, {}, {}, ['env', '-C', project.path]);
-    expect(await command.finished).toMatchObject({
+  it('outside the project is not changed', async () => {
+    using folder = temporaryFolder();
+    const file = join(folder.path, 'db.sqlite3');
+    execFileSync('sh', ['-c', insert(file)]);
+    const bytes = readFileSync(file);
+    const options = [...SERVERS, '--setup', 'sh migrate.sh', ...ORDER];
+    expect(await testShop({}, options, {}, { 'migrate.sh': insert(file) })).toEqual({
       code: 64,
-      stderr: expect.stringContaining('--setup tried to change the SQLite file db.sqlite3'),
+      said: expect.stringMatching(/--setup tried to change the SQLite file \S+db\.sqlite3/),
     });
-    expect(readFileSync(join(project.path, 'db.sqlite3'))).toEqual(bytes);
+    expect(readFileSync(file)).toEqual(bytes);
   });
 
   it('in a hidden folder is noticed after one request', async () => {
@@ -227,6 +226,34 @@ describe('where no guard can run', () => {
     });
   });
 
+  it('an application starts only with the option that the refusal prints', async () => {
+    const failing = [...SERVERS, '--setup', 'exit 9', ...ORDER];
+    expect(await testShop({}, failing, NO_GUARD)).toEqual({
+      code: 64,
+      said: expect.stringMatching(
+        /because REDLOCK_CHAOS_GUARD is off\. .* add: --allow-unguarded $/,
+      ),
+    });
+    const { said } = await testShop({}, [...failing, '--allow-unguarded'], NO_GUARD);
+    expect(said).toContain('--setup failed with code 9');
+  });
+
+  it("that option does not answer for an address at the repository's root", async () => {
+    using root = temporaryFolder();
+    const project = join(root.path, 'apps/api');
+    for (const folder of [project, join(root.path, '.git')]) mkdirSync(folder, { recursive: true });
+    const variables = `DATABASE_URL=${own.url}\nMAIL_URL=http://localhost:${own.port}`;
+    writeFileSync(join(root.path, '.env'), variables);
+    const words = wordsOf([...options, '--allow-unguarded']);
+    using command = new RunningCommand(words, NO_GUARD, {}, ['env', '-C', project]);
+    expect(await command.finished).toMatchObject({
+      code: 64,
+      stderr: expect.stringContaining(
+        `names 127.0.0.1:${own.port} (../../.env) and localhost:${own.port} (MAIL_URL in ../../.env)`,
+      ),
+    });
+  });
+
   it.skipIf(!HAS_TERMINALS)('a terminal asks once, and remembers a yes', async () => {
     using project = temporaryFolder();
     writeFileSync(join(project.path, 'settings.json'), JSON.stringify({ development: own.url }));
@@ -243,6 +270,10 @@ describe('where no guard can run', () => {
         await terminal.shows(/\[y\/N\]/);
         terminal.type(`${answer}\n`);
       }
+      if (answer === 'y') {
+        await terminal.shows(/Start it all the same\?[^[]*\[y\/N\]/);
+        terminal.type('y\n');
+      }
       await terminal.shows(end);
       expect(await terminal.ended).toBe(answer === 'n' ? 64 : 4);
     }
@@ -255,10 +286,31 @@ describe('where no guard can run', () => {
     copyFileSync('/usr/bin/id', program);
     execFileSync('chown', ['1', program]);
     chmodSync(program, 0o4755);
-    const words = wordsOf([...SERVERS, '--setup', `exit 1$(${program} -u)`, ...ORDER]);
-    using command = new RunningCommand(words, {}, {}, ['setpriv', '--bounding-set=-sys_admin']);
-    const { stderr } = await command.finished;
-    expect(stderr).toContain(`because --setup runs ${program}, which needs privileges`);
-    expect(stderr).toContain('--setup failed with code 11');
+    const options = [
+      ...SERVERS,
+      '--setup',
+      `exit 1$(${program} -u)`,
+      ...ORDER,
+      '--allow-unguarded',
+    ];
+    using command = new RunningCommand(wordsOf(options), {}, {}, [
+      'setpriv',
+      '--bounding-set=-sys_admin',
+    ]);
+    expect((await command.finished).stderr).toContain('--setup failed with code 11');
   });
+
+  it.skipIf(process.getuid?.() !== 0)(
+    'a system that allows no copy needs consent too',
+    async () => {
+      using command = new RunningCommand(wordsOf(options), {}, {}, [
+        'setpriv',
+        '--bounding-set=-sys_admin',
+      ]);
+      expect(await command.finished).toMatchObject({
+        code: 64,
+        stderr: expect.stringMatching(/from changing your project's files.*add: --allow-unguarded/),
+      });
+    },
+  );
 });

@@ -3,26 +3,10 @@
 // @module-tag nightly
 // @sample gets no command if the test has a Redis
 // @sample gets no write from a client
-import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { BIN, leftBehind } from '../../../src/cli/command.fixture.ts';
-import { HAS_TERMINALS, Terminal } from '../../../src/cli/terminal.fixture.ts';
-import { shellWords } from '../../../src/model/shell-words.ts';
-import { ownRedis } from './developer.fixture.ts';
-import {
-  MIGRATE,
-  NO_GUARD,
-  ORDER,
-  PRODUCTION,
-  SERVERS,
-  temporaryFolder,
-  testShop,
-  wordsOf,
-} from './shop.fixture.ts';
+import { leftBehind } from '../../../src/cli/command.fixture.ts';
+import { ownRedis, ownWebServer } from './developer.fixture.ts';
+import { MIGRATE, NO_GUARD, ORDER, PRODUCTION, SERVERS, testShop } from './shop.fixture.ts';
 
 const RACES = [...PRODUCTION, '--setup', MIGRATE, '--races-only'];
 const WITH_REDIS = [...SERVERS, ...RACES, ...ORDER];
@@ -76,63 +60,30 @@ describe("the developer's Redis", () => {
     const load = ['--env', 'PORT={listen}', '--load', 'curl -s 127.0.0.1:{listen}', '--for', '15s'];
     const result = await testShop(
       { redis: own.socketUrl },
-      [...SERVERS, ...PRODUCTION, ...load],
+      [...SERVERS, ...PRODUCTION, ...load, '--allow-unguarded'],
       NO_GUARD,
     );
     expect(result).toEqual(answer(3, "The test's Redis has got no command"));
   });
 
-  it('is used with a warning if the test has none', async () => {
+  it('gets no command either if the test has none, whatever --yes says', async () => {
     await using own = await ownRedis();
     const result = await testShop({ redis: own.url }, [...WITHOUT_REDIS, ...ORDER]);
-    expect(result).toEqual(answer(0, `uses the Redis at 127.0.0.1:${own.port}`));
-    expect(await own.dump()).toContain('last-order');
-  });
-
-  it.skipIf(!HAS_TERMINALS).each([
-    ['n', 64],
-    ['y', 0],
-  ])('is asked about first at a terminal, where %s leads to exit code %i', async (key, code) => {
-    await using own = await ownRedis();
-    using project = temporaryFolder();
-    writeFileSync(join(project.path, 'settings.json'), JSON.stringify({ redis: own.url }));
-    const words = wordsOf([...WITHOUT_REDIS, ...ORDER]).filter((word) => word !== '--yes');
-    const line = shellWords([
-      'env',
-      `HOME=${process.env['HOME']}`,
-      process.execPath,
-      BIN,
-      ...words,
-    ]);
-    using terminal = new Terminal(line, project.path);
-    await terminal.shows(/May it use that Redis\? \[y\/N\]/);
+    expect(result).toEqual(answer(64, `tried to use Redis at 127.0.0.1:${own.port}`));
     expect(await own.dump()).toBe(UNTOUCHED);
-    terminal.type(`${key}\n`);
-    expect(await terminal.ended).toBe(code);
-    expect((await own.dump()).includes('last-order')).toBe(key === 'y');
   });
 });
 
 describe("the developer's web server", () => {
-  const ownServer = async () => {
-    const methods: unknown[] = [];
-    const server = createServer(({ method }, response) => {
-      methods.push(method);
-      response.end();
-    });
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    return { address, methods, [Symbol.dispose]: () => void server.close() };
-  };
   const BUY = 'curl -s -d x $BASE_URL/orders';
   const LOG_IN = [...WITHOUT_REDIS, '--client', `curl -sL -d x $BASE_URL/login; ${BUY}`];
   const testScript = (script: string, settings = {}, variables = {}) =>
     testShop(settings, [...WITHOUT_REDIS, '--client', 'sh client'], variables, { client: script });
 
   it('is not reached through a redirect, even without a guard, unless it is allowed', async () => {
-    using own = await ownServer();
+    using own = await ownWebServer();
     const settings = { appUrl: `http://${own.address}/home` };
-    expect(await testShop(settings, LOG_IN, NO_GUARD)).toEqual(
+    expect(await testShop(settings, [...LOG_IN, '--allow-unguarded'], NO_GUARD)).toEqual(
       answer(64, `redirects its client to ${own.address}`),
     );
     expect(own.methods).toEqual([]);
@@ -143,14 +94,14 @@ describe("the developer's web server", () => {
   });
 
   it('gets no write from a client with a fixed address', async () => {
-    using own = await ownServer();
-    const result = await testScript(`${BUY}; curl -s ${own.address} --next -d x ${own.address}`);
+    using own = await ownWebServer();
+    const result = await testScript(`${BUY}; curl -s -d x ${own.address}`);
     expect(result).toEqual(answer(64, `may change data to ${own.address}`));
-    expect(own.methods).toEqual(['GET']);
+    expect(own.methods).toEqual([]);
   });
 
   it('gets no write from --prepare, even if a variable has its address', async () => {
-    using own = await ownServer();
+    using own = await ownWebServer();
     const appUrl = `http://${own.address}`;
     const prepare = [
       '--prepare',
@@ -172,10 +123,10 @@ describe("the developer's web server", () => {
     );
   });
 
-  it('is named if a client has only read from it', async () => {
-    using own = await ownServer();
+  it('is named if a client has only tried to read from it', async () => {
+    using own = await ownWebServer();
     expect(await testScript(`curl -s ${own.address}`)).toEqual(
-      answer(64, `Your client sent requests to ${own.address}`),
+      answer(64, `refused to let --client reach ${own.address}`),
     );
   });
 

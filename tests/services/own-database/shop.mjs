@@ -1,6 +1,6 @@
 // A shop whose settings are those of many projects: it reads DATABASE_URL only in production.
 // `migrate` drops a column if the table exists, as a pending migration would.
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { Redis } from 'ioredis';
 
@@ -35,6 +35,10 @@ createServer(async (request, response) => {
     if (request.method === 'POST') {
       requests += 1;
       await database.query('INSERT INTO orders (id) VALUES (DEFAULT)');
+      const payments = process.env.PAYMENTS_URL ?? settings.payments;
+      if (payments) await fetch(payments, { method: 'POST' });
+      if (settings.telemetry) fetch(settings.telemetry, { method: 'POST' }).catch(() => {});
+      if (settings.invoice) writeFileSync(settings.invoice, 'of the test');
       if (redis) await redis.set('last-order', 'new');
       if (reports && requests > (settings.reportsAfter ?? 0)) await reports.query('SELECT 1');
     }

@@ -17,6 +17,7 @@ import { readTcpTables } from '../vanish/client-sockets.ts';
 import { VanishingPort } from '../vanish/vanishing-port.ts';
 import { listeningPortsIn } from './listening-ports.ts';
 import type { FromRelay, ToRelay } from './messages.ts';
+import { refuseNames } from './name-server.ts';
 import { Tunnel } from './tunnel.ts';
 
 /** We poll, since no event tells that another process has begun to listen. */
@@ -118,4 +119,5 @@ const tunnel = new Tunnel<ToRelay, FromRelay>(
   },
 );
 
+refuseNames((name) => tunnel.tell({ type: 'looked-up', name }));
 process.stdin.on('data', (chunk: Buffer) => tunnel.receive(chunk)).on('end', () => process.exit());

@@ -31,5 +31,7 @@ export type FromRelay =
   | { readonly type: 'switched'; readonly failure?: string }
   /** The instance has connected to the address with this index. */
   | { readonly type: 'accepted'; readonly connection: number; readonly index: number }
+  /** The instance has asked for a name that no service of the stack has. */
+  | { readonly type: 'looked-up'; readonly name: string }
   /** The instance has begun to accept connections, or has refused one. */
   | { readonly type: 'open' | 'closed' };

@@ -15,7 +15,7 @@ import { programOf, variablesOf } from './service-program.ts';
 import type { Stack } from './stack.ts';
 
 const THIS_CONTAINER = /^(localhost|127\.[\d.]+|0\.0\.0\.0|0)$|\.localhost$/;
-const THIS_MACHINE = /^(host|gateway)\.(docker|containers)\.internal$|^172\.17\.0\.1$/;
+export const THIS_MACHINE = /^(host|gateway)\.(docker|containers)\.internal$|^172\.17\.0\.1$/;
 const SERVER_SCHEME = /^(postgres|mysql|mariadb|redis|valkey|mongodb|amqp)/i;
 const SERVER_VARIABLE = /(^|_)(DB|DATABASE|POSTGRES(QL)?|MYSQL|REDIS|MONGO(DB)?)_?HOST|^PGHOST$/i;
 /**

@@ -1,7 +1,7 @@
 /** Finds the program of native/drop-packets.c, for this machine and for a relay's container. */
 
 import { readFileSync } from 'node:fs';
-import { dropPacketsPath } from '../package-root.ts';
+import { nativeProgramPath } from '../package-root.ts';
 
 /** By the values of `process.arch`. */
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'arm64' };
@@ -16,13 +16,13 @@ export const whyNoDropper = ({
     : 'the test can drop packets only if it runs on Linux, on x86-64 or arm64';
 
 export const ownDropper = (): string =>
-  dropPacketsPath(ARCHITECTURES[process.arch] ?? process.arch);
+  nativeProgramPath('drop-packets', ARCHITECTURES[process.arch] ?? process.arch);
 
 /** Each in Base64, since an engine may have another processor than this machine. */
 export const allDroppers = (): Record<string, string> =>
   Object.fromEntries(
     Object.entries(ARCHITECTURES).map(([arch, name]) => [
       arch,
-      readFileSync(dropPacketsPath(name), 'base64'),
+      readFileSync(nativeProgramPath('drop-packets', name), 'base64'),
     ]),
   );

@@ -252,7 +252,8 @@ export class DataBed implements AsyncDisposable {
   }
 
   filesOf(instance: string): ProjectFiles {
-    return this.testbed.containers?.filesOf(instance) ?? filesInFolder(process.cwd());
+    const { containers, guard } = this.testbed;
+    return containers?.filesOf(instance) ?? guard?.projectFiles ?? filesInFolder('.');
   }
 
   /** Tells the user that the test waits for this instance, until the result is disposed of. */

@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { InfrastructureError } from '../../../model/errors.ts';
-import { addressInWords } from '../../../testbed/guard/database-address.ts';
+import { addressInWords } from '../../../testbed/guard/address.ts';
 import { mayExist } from '../../../testbed/guard/listeners.ts';
 
 const IPV4 = '127.0.0.1';

@@ -32,7 +32,7 @@ export class SourceMaps {
 
   /** Bundles and their maps are often too large for `ProjectFiles.read`. */
   #read(path: string): string {
-    return readFileSync(this.#files.locate(path), 'utf8');
+    return readFileSync(this.#files.readablePathOf(path), 'utf8');
   }
 
   /** The map at `url`, as the comment in the file `path` has it. Undefined if it is unusable. */

@@ -1,6 +1,6 @@
 /**
  * Notices that the application does not use the test's database or Redis, and so may be using
- * another. The database guard stops most such applications earlier, but it does not run everywhere,
+ * another. The guard stops most such applications earlier, but it does not run everywhere,
  * and it cannot know every SQLite file.
  */
 
@@ -38,8 +38,7 @@ const remarksOnRedis = (bed: DataBed, request?: string): string[] => {
   ];
 };
 
-const remarksOnClient = ({ testbed }: DataBed): string[] =>
-  testbed.guard?.otherServers.warnings ?? [];
+const remarksOnClient = ({ testbed }: DataBed): string[] => testbed.guard?.redirects.warnings ?? [];
 
 /**
  * A setup may bypass the proxy, as with `docker compose exec`. So the database counts as untouched
@@ -55,8 +54,7 @@ const isUntouched = async (bed: DataBed): Promise<boolean> =>
  */
 const mayBeIntended = ({ testbed, options }: DataBed): boolean =>
   (options.verify ?? options.state) !== undefined &&
-  (testbed.guard?.hasAllowances === true ||
-    testbed.cluster.runtime.stackServices !== undefined);
+  (testbed.guard?.hasAllowances === true || testbed.cluster.runtime.stackServices !== undefined);
 
 const databaseIn = ({ stores }: DataBed): string => (stores.sql ? 'SQL database' : 'database');
 

@@ -2,7 +2,7 @@
 
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { fieldsOf } from '../../../servers/http-passing.ts';
-import { isLocalhost } from '../../../testbed/guard/database-address.ts';
+import { isLocalhost } from '../../../testbed/guard/address.ts';
 
 /** htmx and Inertia have headers of their own, which their scripts follow whatever the status. */
 const SCRIPT_REDIRECT = /^(?:hx-redirect|x-inertia-location)$/i;

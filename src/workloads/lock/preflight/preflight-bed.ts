@@ -33,7 +33,6 @@ import type { Runtime } from '../../../servers/runtime/runtime.ts';
 import { makeTempFolder } from '../../../servers/runtime/temp-folder.ts';
 import { newProject, openRuntime } from '../../../testbed/choose-mode.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
-import type { CommandGuard } from '../../../testbed/guard/command-guard.ts';
 import {
   contenderEnvironment,
   type Deployment,
@@ -42,6 +41,7 @@ import {
 } from '../../../testbed/deployment.ts';
 import { assignCustomLock } from '../../../testbed/environment.ts';
 import { withEvidentCause } from '../../../testbed/failure-causes.ts';
+import type { CommandGuard } from '../../../testbed/guard/command-guard.ts';
 import { LiveHistory } from '../../../testbed/live-history.ts';
 import { Testbed } from '../../../testbed/testbed.ts';
 import type { TestbedPool } from '../../../testbed/testbed-pool.ts';

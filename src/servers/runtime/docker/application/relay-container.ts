@@ -8,7 +8,8 @@
  * relay owns the network namespace, a killed instance keeps its IP address, and restarts quickly.
  *
  * The instance cannot listen on a port that its relay uses. So a server whose port the instance may
- * need, such as DynamoDB on 8000, gets a second relay with a network namespace of its own.
+ * need, such as DynamoDB on 8000, gets a second relay with a network namespace of its own. So does
+ * each host outside the stack that the user has allowed.
  */
 
 import { readFileSync } from 'node:fs';
@@ -23,6 +24,7 @@ import type { InstanceOptions } from '../../application.ts';
 import { relayScriptPath } from '../../package-root.ts';
 import type { FromRelay, ToRelay } from '../../relay/messages.ts';
 import { Tunnel } from '../../relay/tunnel.ts';
+import { THIS_MACHINE } from '../../stack/caveats.ts';
 import { hasOpenNetwork } from '../../stack/check-isolable.ts';
 import { lastLineOf } from '../../stack/compose-program.ts';
 import { closedNetworkOf } from '../../stack/isolate.ts';
@@ -93,11 +95,17 @@ const namespaceOptionsOf = (
   const serverHosts = hosts.flatMap(({ host, hostNames }) =>
     hostNames.map((name) => `${name}:${host}`),
   );
+  const isOpen = hasOpenNetwork(service);
+  // On the closed network these lead nowhere, and they would hide the lookup from the relay.
+  const ownHosts = listOf(service, 'extra_hosts').filter(
+    (entry) => isOpen || !entry.endsWith(':host-gateway'),
+  );
   return {
     ...containerOptionsOf(engine, `${role}-${number}`, {
-      ExtraHosts: [...serverHosts, ...listOf(service, 'extra_hosts')],
-      Dns: listOf(service, 'dns'),
-      DnsSearch: listOf(service, 'dns_search'),
+      ExtraHosts: [...serverHosts, ...ownHosts],
+      Dns: isOpen ? listOf(service, 'dns') : [LOCALHOST],
+      // With this machine's search domains, each name would be looked up in several forms.
+      DnsSearch: isOpen ? listOf(service, 'dns_search') : ['.'],
     }),
     // Workers tell each other apart by their host names, so each instance needs its own.
     Hostname: `${role}-${number}`.replaceAll('_', '-'),
@@ -119,6 +127,7 @@ export class RelayContainer implements Disposable {
   /** Undefined while the instance does not run, and if it gets no requests. */
   #entrancePorts: InstanceOptions['entrance'];
   #lastConnectionId = 0;
+  #onLookup: (name: string) => void = () => {};
   readonly #hops: readonly Hop[];
   /** Each awaits a message `switched`, and the relay sends those in order. */
   readonly #switches: ((failure?: string) => void)[] = [];
@@ -188,6 +197,24 @@ export class RelayContainer implements Disposable {
       inside: { host: LOCALHOST, port },
       outside: { host: LOCALHOST, port },
     }));
+    /** Resolves to the IP address of a further relay. */
+    const startApart = async (label: string, its: readonly Forward[]): Promise<string> => {
+      const settings = containerOptionsOf(engine, `${role}-${number}-${label}`);
+      const container = await engine.create(`${role}-relay`, settings);
+      await start(container, its);
+      const { NetworkSettings } = await call(`looking at ${name}`, (abortSignal) =>
+        container.inspect({ abortSignal }),
+      );
+      return NetworkSettings.Networks[closedNetworkOf(engine.run)]?.IPAddress ?? '';
+    };
+    const forwardAllowed = async ([hostName, ports]: [string, readonly number[]]) => {
+      const host = THIS_MACHINE.test(hostName) ? 'localhost' : hostName;
+      const its = ports.map((port) => ({
+        inside: { host: '0.0.0.0', port },
+        outside: { host, port },
+      }));
+      return { hostNames: [hostName], host: await startApart(hostName, its) };
+    };
     const forwardServer = async (server: StackServer, index: number): Promise<HostEntry> => {
       const { hostNames } = server;
       const forwardFrom = (host: string): Forward => ({
@@ -200,17 +227,13 @@ export class RelayContainer implements Disposable {
         forwards.push(forwardFrom(host));
         return { hostNames, host };
       }
-      const settings = containerOptionsOf(engine, `${role}-${number}-${server.name}`);
-      const container = await engine.create(`${role}-relay`, settings);
-      await start(container, [forwardFrom('0.0.0.0')]);
-      const { NetworkSettings } = await call(`looking at ${name}`, (abortSignal) =>
-        container.inspect({ abortSignal }),
-      );
-      const host = NetworkSettings.Networks[closedNetworkOf(engine.run)]?.IPAddress ?? '';
-      return { hostNames, host };
+      return { hostNames, host: await startApart(server.name, [forwardFrom('0.0.0.0')]) };
     };
     const proxiedServers = stack.servers.filter((server) => servers.has(server.name));
-    const hosts = await Promise.all(proxiedServers.map(forwardServer));
+    const hosts = await Promise.all([
+      ...proxiedServers.map(forwardServer),
+      ...[...options.allowedHosts].map(forwardAllowed),
+    ]);
     const container = await engine.create(
       `${role}-relay`,
       namespaceOptionsOf(engine, stack, options, hosts),
@@ -221,7 +244,9 @@ export class RelayContainer implements Disposable {
         engine.docker.getNetwork(engine.run).connect({ Container: container.id }),
       );
     }
-    return start(container, forwards);
+    const relay = await start(container, forwards);
+    relay.#onLookup = options.onRefusedHost;
+    return relay;
   }
 
   async #switchPort(message: ToRelay): Promise<void> {
@@ -236,6 +261,9 @@ export class RelayContainer implements Disposable {
     switch (message.type) {
       case 'switched':
         this.#switches.shift()?.(message.failure);
+        break;
+      case 'looked-up':
+        this.#onLookup(message.name);
         break;
       case 'ready':
         this.#settleReady();

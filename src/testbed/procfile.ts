@@ -2,7 +2,7 @@
  * Reads a Procfile, in which each line names a process and its command, such as
  * `worker: bundle exec sidekiq`.
  */
-import { UsageError } from '../../model/errors.ts';
+import { UsageError } from '../model/errors.ts';
 
 export interface Procfile {
   /** The processes that keep running. */

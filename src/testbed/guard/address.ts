@@ -1,4 +1,4 @@
-/** The address of a database, as a user writes it and as the kernel reports it. */
+/** The address of a server, as a user writes it and as the kernel reports it. */
 
 import { lookup } from 'node:dns/promises';
 import { realpathSync } from 'node:fs';
@@ -10,12 +10,14 @@ import { basename, dirname, resolve } from 'node:path';
 export interface HostAddress {
   readonly host: string;
   readonly port?: number | undefined;
+  /** It stands for every port of that host instead. */
+  readonly isAnyPort?: true;
 }
 
 /** `path` is a Unix socket, the folder of one, or a SQLite file. */
 export type DatabaseAddress = HostAddress | { readonly path: string };
 
-/** What a process really connects to. `host` is an IP address. */
+/** What a process really connects to. `host` is an IP address, unless the client has named it. */
 export type Destination =
   | { readonly host: string; readonly port: number }
   | { readonly path: string };
@@ -29,9 +31,14 @@ export const USUAL_PORTS = {
   mongodb: 27_017,
 };
 
-/** MongoDB does not name itself in a TLS hello, but hosted ones such as Atlas have its usual port. */
 export const hasMongoPort = (address: DatabaseAddress): boolean =>
   'port' in address && address.port === USUAL_PORTS.mongodb;
+
+export const WEB_PORTS = [80, 443];
+
+/** On these ports many hosts share one IP address, so only the client can say which it means. */
+export const isWebPort = (destination: Destination): boolean =>
+  'port' in destination && WEB_PORTS.includes(destination.port);
 
 const LOCAL_NAMES = ['localhost', '127.0.0.1', '::1', '0.0.0.0', '::'];
 
@@ -46,7 +53,7 @@ export const isOfThisMachine = (host: string): boolean =>
     addresses?.some(({ address }) => address === host),
   );
 
-/** The form that `--allow-database` takes. */
+/** The form that `--allow-database` and `--allow-server` take. */
 export const addressInWords = (address: DatabaseAddress): string => {
   if ('path' in address) return address.path;
   const host = address.host.includes(':') ? `[${address.host}]` : address.host;
@@ -77,17 +84,17 @@ const ipAddressesOf = async (host: string): Promise<string[]> => {
  * The TCP port of the server behind this Unix socket, or undefined if the socket's name is not that
  * of a database. A client that is told `localhost` may use either the port or the socket.
  */
-const portOfSocket = (socket: string): number | undefined => {
+export const portOfSocket = (socket: string): number | undefined => {
   const [, port] = /^\.s\.PGSQL\.(\d+)$/.exec(basename(socket)) ?? [];
   if (port !== undefined) return Number(port);
   const isUsualMysql = /^(\/run|\/var|\/tmp)\/([^/]+\/){0,2}mysqld?\.sock$/.test(socket);
   return isUsualMysql ? USUAL_PORTS.mysql : undefined;
 };
 
-const hasPort = ({ port }: HostAddress, wanted: number | undefined): boolean =>
-  port === undefined
-    ? Object.values(USUAL_PORTS).some((usual) => usual === wanted)
-    : port === wanted;
+const hasPort = ({ port, isAnyPort }: HostAddress, wanted: number | undefined): boolean => {
+  if (isAnyPort) return wanted !== undefined;
+  return (port === undefined ? Object.values(USUAL_PORTS) : [port]).some((one) => one === wanted);
+};
 
 /** Whether `name` stands for `address`. Unlike `leadsTo`, this asks no name server. */
 export const isNameOf = (name: DatabaseAddress, address: DatabaseAddress): boolean => {
@@ -118,6 +125,7 @@ export const leadsTo = async (
   }
   if ('path' in address || !hasPort(address, destination.port)) return false;
   if (isLocalhost(address.host)) return isLocalhost(destination.host);
+  if (!isIP(destination.host)) return isNameOf(address, destination);
   return (await ipAddressesOf(address.host)).includes(destination.host);
 };
 

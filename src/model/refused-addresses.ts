@@ -1,0 +1,32 @@
+/** The addresses outside the test that the user's commands have tried in vain to reach. */
+
+import { list } from './phrases.ts';
+
+export interface RefusedAddress {
+  /** A host, with its port if that is known, or the path of a Unix socket. */
+  readonly address: string;
+  /** The command that tried it first, such as `your application` or `--setup`. */
+  readonly by: string;
+  /** The names of the project's variables that hold it. */
+  readonly variables: readonly string[];
+}
+
+/** Follows "has refused", as in `to let --setup reach localhost:9000 (S3_ENDPOINT)`. */
+export const refusedInWords = (refused: readonly RefusedAddress[]): string =>
+  list(
+    [...new Set(refused.map(({ by }) => by))].map((command) => {
+      const addresses = refused
+        .filter(({ by }) => by === command)
+        .map(({ address, variables }) =>
+          variables.length > 0 ? `${address} (${variables.join(', ')})` : address,
+        );
+      return `to let ${command} reach ${list(addresses)}`;
+    }),
+  );
+
+export const refusalsInAnswer = (refused: readonly RefusedAddress[] = []): string[] =>
+  refused.length === 0
+    ? []
+    : [
+        `The test refused ${refusedInWords(refused)}. Work that needs such an address was not tested.`,
+      ];

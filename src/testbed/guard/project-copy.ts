@@ -1,0 +1,162 @@
+/**
+ * Sends the changes that the user's commands make to the project into a copy, through the overlay
+ * of native/overlay.c. All runs of a command share one copy, because the dump of one run's setup
+ * replaces the setup of later runs, which then need its files too.
+ */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { RUNS } from '../../model/runs-folder.ts';
+import { orEmpty } from '../../servers/runtime/connections.ts';
+import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
+import { startWatchdog } from '../../servers/runtime/watchdog.ts';
+import { newProject } from '../choose-mode.ts';
+import { envFilesOfProject, foldersUpToRoot, variablesInFile } from '../env-files.ts';
+import { type DatabaseAddress, realPathOf } from './address.ts';
+import { nativeProgramIn } from './guard-program.ts';
+
+/** As in `/srv/uploads`, `../data`, `~/shop.db` and `sqlite:////srv/shop.db`. */
+const PATH_IN_VALUE = /^(?:(?:file|sqlite[\w+]*):(?:\/\/)?)?((?:~|\.\.?)?\/[^?]*)/;
+const SYSTEM_FOLDER = /^\/(?:$|(?:dev|proc|sys|run|etc|usr|bin|lib)\b|(?:var|home)$)/;
+
+const isWithin = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
+
+/** The test's own sockets and folders are there, so they must stay as they are. */
+const temporaryFolders = (): string[] => [tmpdir(), '/tmp'].map(realPathOf);
+
+/** The folders, such as one for uploads, that an env file names, itself or by a file in them. */
+const foldersNamedIn = (file: string): string[] =>
+  Object.values(variablesInFile(file))
+    .flatMap((value) => PATH_IN_VALUE.exec(value)?.[1] ?? [])
+    .map((path) => realPathOf(resolve(dirname(file), path.replace(/^~/, homedir()))))
+    .flatMap((path) =>
+      orEmpty(() => {
+        accessSync(path, constants.W_OK);
+        const stats = statSync(path);
+        if (stats.isDirectory()) return [path];
+        return stats.isFile() ? [dirname(path)] : [];
+      }),
+    )
+    .filter((path) => !SYSTEM_FOLDER.test(path))
+    .filter((path) => ![homedir(), ...temporaryFolders()].includes(path));
+
+/** The fifth field of a line is the mount point, in which `\040` stands for a space. */
+const mountPoints = (): string[] =>
+  readFileSync('/proc/self/mountinfo', 'utf8')
+    .split('\n')
+    .flatMap((line) => line.split(' ')[4] ?? [])
+    .map((path) =>
+      path.replace(/\\(\d{3})/g, (_, code) => String.fromCharCode(Number(`0o${code}`))),
+    );
+
+interface Layout {
+  /** Each gets an overlay, the outer ones first. */
+  readonly copied: readonly string[];
+  /** The paths within them that stay as they are. */
+  readonly shared: readonly string[];
+}
+
+const layoutOf = (root: string, sockets: readonly string[]): Layout => {
+  const named = [root, ...envFilesOfProject(process.cwd()).flatMap(foldersNamedIn)];
+  const outermost = named.filter((path) => !named.some((one) => isWithin(one, dirname(path))));
+  const isInside = (path: string): boolean => outermost.some((one) => isWithin(one, path));
+  const ours = [realPathOf(RUNS), ...temporaryFolders(), ...sockets].filter(isInside);
+  // An overlay hides what is mounted below it, such as a volume for `node_modules`.
+  const mounts = mountPoints().filter(
+    (path) => isInside(path) && !ours.some((one) => isWithin(one, path)),
+  );
+  const isFolder = (path: string): boolean => statSync(path).isDirectory();
+  return {
+    copied: [...new Set([...outermost, ...mounts.filter(isFolder)])].sort(),
+    shared: [...new Set([...ours, ...mounts.filter((path) => !isFolder(path))])],
+  };
+};
+
+export class ProjectCopy implements Disposable {
+  readonly #watchdog = startWatchdog();
+  readonly #folder = makeTempFolder(newProject());
+  readonly #program = nativeProgramIn(this.#folder, 'overlay');
+  /** These keep the namespaces alive, so the copy needs no process, and ends with this one. */
+  readonly #descriptors = new Map<'ns/user' | 'ns/mnt' | 'root', number>();
+  #layout: Layout = { copied: [], shared: [] };
+
+  /**
+   * @param allowed what the commands may use. A Unix socket does not work through an overlay.
+   * @returns the reason, as a clause, if this machine allows no copy
+   */
+  static async open(
+    allowed: readonly DatabaseAddress[],
+  ): Promise<ProjectCopy | { obstacle: string }> {
+    const root = foldersUpToRoot(process.cwd()).at(-1) as string;
+    if (['/', ...temporaryFolders()].includes(root)) {
+      return { obstacle: `the project is the folder ${root} itself` };
+    }
+    const sockets = allowed
+      .flatMap((address) => ('path' in address ? realPathOf(address.path) : []))
+      .flatMap((path) => orEmpty(() => (statSync(path).isSocket() ? [path] : [])));
+    const copy = new ProjectCopy();
+    const complaint = await copy.#mount(root, sockets).catch((error: unknown) => {
+      copy[Symbol.dispose]();
+      throw error;
+    });
+    if (complaint === undefined) return copy;
+    copy[Symbol.dispose]();
+    return { obstacle: `this system allows no private copy of them (${complaint})` };
+  }
+
+  async #mount(root: string, sockets: readonly string[]): Promise<string | undefined> {
+    mkdirSync(RUNS, { recursive: true });
+    this.#layout = layoutOf(root, sockets);
+    const { copied, shared } = this.#layout;
+    const store = join(this.#folder, 'layers');
+    mkdirSync(store);
+    const maker = spawn(this.#program, ['--make', store, ...copied, '--', ...shared]);
+    maker.stdout.once('data', () => {
+      for (const name of ['ns/user', 'ns/mnt', 'root'] as const) {
+        this.#descriptors.set(name, openSync(`/proc/${maker.pid}/${name}`, 'r'));
+      }
+      maker.stdin.end();
+    });
+    const [complaint, [code]] = await Promise.all([text(maker.stderr), once(maker, 'close')]);
+    return code === 0 ? undefined : complaint.trim();
+  }
+
+  #pathOf(name: 'ns/user' | 'ns/mnt' | 'root'): string {
+    return `/proc/${process.pid}/fd/${this.#descriptors.get(name)}`;
+  }
+
+  /** The words in front of a command that is to see the copy. */
+  get command(): [program: string, ...words: string[]] {
+    return [this.#program, this.#pathOf('ns/user'), this.#pathOf('ns/mnt')];
+  }
+
+  covers(path: string): boolean {
+    const { copied, shared } = this.#layout;
+    const isAround = (folder: string): boolean => isWithin(folder, path);
+    return copied.some(isAround) && !shared.some(isAround);
+  }
+
+  /** Where this process finds what the commands see at an absolute path, such as their build. */
+  locate(path: string): string {
+    return this.covers(path) ? `${this.#pathOf('root')}${path}` : path;
+  }
+
+  [Symbol.dispose](): void {
+    using _ = this.#watchdog;
+    for (const descriptor of this.#descriptors.values()) closeSync(descriptor);
+    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+}

@@ -1,0 +1,63 @@
+/** A test must leave the developer's other services and files alone, and still get its answer. */
+// @module-tag prepared
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
+import { ownWebServer } from './developer.fixture.ts';
+import { MIGRATE, ORDER, PRODUCTION, testShop, wordsOf } from './shop.fixture.ts';
+
+const RACES = [
+  '--on',
+  'postgresql-single',
+  ...PRODUCTION,
+  '--setup',
+  MIGRATE,
+  '--races-only',
+  ...ORDER,
+];
+
+afterAll(async () => {
+  expect(await leftBehind()).toEqual([]);
+});
+
+it('refuses an API that the work needs, and each line that it prints lets the test go on', async () => {
+  using api = await ownWebServer();
+  const payments = `http://${api.address}`;
+  const testWith = (...options: string[]) =>
+    testShop({ payments }, [...RACES, ...options], {}, { '.env': `PAYMENTS_URL=${payments}` });
+  const { code, said } = await testWith();
+  expect(code).toBe(64);
+  expect(said).toContain(`stand in for ${api.address}, add: --env 'PAYMENTS_URL={work}'`);
+  expect(said).toContain(`add: --allow-server ${api.address}`);
+  expect(await testWith('--env', 'PAYMENTS_URL={work}')).toMatchObject({ code: 0 });
+  expect(api.methods).toEqual([]);
+  expect(await testWith('--allow-server', api.address)).toMatchObject({ code: 0 });
+  expect(api.methods).toContain('POST');
+});
+
+it('lists refused telemetry in its answer, and changes no file', { tags: ['quick'] }, async () => {
+  using collector = await ownWebServer();
+  const settings = { telemetry: `http://${collector.address}`, invoice: 'invoice.pdf' };
+  const files = { 'settings.json': JSON.stringify(settings), 'invoice.pdf': 'mine' };
+  using command = new RunningCommand(wordsOf([...RACES, '--report', 'json']), {}, files);
+  const { code, stdout } = await command.finished;
+  expect(code).toBe(0);
+  expect(JSON.parse(stdout).test.refusedAddresses).toEqual([
+    { address: collector.address, by: 'your application', variables: [] },
+  ]);
+  expect(collector.methods).toEqual([]);
+  expect(readFileSync(join(command.folder, 'invoice.pdf'), 'utf8')).toBe('mine');
+});
+
+it('takes no address for allowed that the configuration has copied from package.json', async () => {
+  using api = await ownWebServer();
+  const seed = `curl -sf -d x http://${api.address}`;
+  const files = { 'package.json': JSON.stringify({ scripts: { seed } }) };
+  const options = ['--on', 'postgresql-single', '--setup', seed, ...ORDER];
+  expect(await testShop({}, options, {}, files)).toEqual({
+    code: 64,
+    said: expect.stringContaining(`refused to let --setup reach ${api.address}`),
+  });
+  expect(api.methods).toEqual([]);
+});
