@@ -11,7 +11,6 @@ import { readBuiltInServers } from '../servers/runtime/compose/built-in-servers.
 import { interpolate, userValue } from '../servers/runtime/compose/interpolate.ts';
 import { findEndpoint } from '../servers/runtime/docker/endpoint.ts';
 import { connectEngine } from '../servers/runtime/docker/engine.ts';
-import { openPortsWarning } from '../servers/runtime/docker/engine-kind.ts';
 import { chooseImage } from '../servers/runtime/docker/images.ts';
 import { portAccessTo } from '../servers/runtime/docker/port-access.ts';
 import { DockerRuntime } from '../servers/runtime/docker/runtime.ts';
@@ -133,10 +132,6 @@ export const chooseMode = async (
       });
     }
   }
-  // Old versions of Docker expose loopback ports to the local network. With `publishAddress`, the
-  // user has chosen the exposure.
-  const warning = publishAddress === undefined ? await openPortsWarning(docker) : undefined;
-  if (warning !== undefined) say(warning);
   return 'docker';
 };
 

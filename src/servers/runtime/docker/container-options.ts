@@ -35,11 +35,25 @@ const limitOptions = (service: ServicePlan): ContainerCreateOptions['HostConfig'
   ...(service.memLimit && { Memory: service.memLimit }),
 });
 
+/**
+ * With a time to live of 1, a packet reaches the engine's machine and the other containers of its
+ * networks, but no router passes it on. So the engine's machine drops each reply to a neighbour, who
+ * therefore cannot open a connection. An internal network would also keep neighbours out, but it
+ * publishes no ports, and those are the only way to an engine in a virtual machine.
+ */
+const UNROUTABLE_REPLIES = { 'net.ipv4.ip_default_ttl': '1' };
+
+export interface Publishing {
+  readonly address: string;
+  /** Set if the engine would let other machines reach ports that are not meant for them. */
+  readonly mustBlockNeighbours: boolean;
+}
+
 export const namespaceOptions = (
   namespace: NamespacePlan,
   image: string,
   labels: LabelOptions,
-  publishOn: string,
+  { address, mustBlockNeighbours }: Publishing,
 ): ContainerCreateOptions => {
   const ports = namespace.ports.map((port) => `${port}/tcp`);
   return {
@@ -48,12 +62,13 @@ export const namespaceOptions = (
     HostConfig: {
       ...limitOptions(namespace.owner),
       NetworkMode: labels.project, // the run's network has the name of the run
+      ...(mustBlockNeighbours && { Sysctls: UNROUTABLE_REPLIES }),
       ExtraHosts: Object.entries(namespace.hosts).map(
         ([name, to]) => `${name}:${withVariables(to)}`,
       ),
       // The engine chooses free ports. Docker Desktop does so only for an empty text, not for 0.
       PortBindings: Object.fromEntries(
-        ports.map((port) => [port, [{ HostIp: publishOn, HostPort: '' }]]),
+        ports.map((port) => [port, [{ HostIp: address, HostPort: '' }]]),
       ),
     },
     NetworkingConfig: {

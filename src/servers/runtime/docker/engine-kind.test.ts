@@ -1,13 +1,18 @@
 /** What is said of an engine, by what it says of itself. */
 import type Docker from 'dockerode';
 import { expect, it } from 'vitest';
-import { checkThrottleCounters, leakyNetworkWarning, openPortsWarning } from './engine-kind.ts';
+import {
+  checkThrottleCounters,
+  leakyNetworkWarning,
+  routesNeighboursToPorts,
+} from './engine-kind.ts';
 
 /** An engine with these parts beside its own. */
-const engine = (Version: string, parts: readonly string[] = [], platform = ''): Docker => {
+const engine = (Version: string, parts: readonly string[] = [], system = 'Debian'): Docker => {
   const Components = ['Engine', ...parts].map((Name) => ({ Name }));
   return {
-    version: async () => ({ Version, Platform: { Name: platform }, Components }),
+    version: async () => ({ Version, Components }),
+    info: async () => ({ OperatingSystem: system }),
   } as unknown as Docker;
 };
 
@@ -22,19 +27,18 @@ it('refuses to throttle on Podman, which does not count how often it does', asyn
   await checkThrottleCounters(engine('20.10.24', ['containerd']));
 });
 
-it('warns of ports that the local network can reach: with Docker before 28, where containers are in a network of this machine', async () => {
+it('knows that the local network reaches published ports only with a plain Docker before 28', async () => {
   for (const version of ['20.10.24', '27.5.1']) {
-    expect(await openPortsWarning(engine(version))).toMatch(
-      `Docker ${version} lets machines of its local network reach the ports`,
-    );
+    expect(await routesNeighboursToPorts(engine(version))).toBe(true);
   }
   for (const closed of [
     engine('28.0.0'),
     engine('27.5.1', ['rootlesskit']),
-    engine('27.5.1', [], 'Docker Desktop 4.38.0 (181591)'),
+    engine('27.5.1', [], 'Docker Desktop'),
+    engine('27.5.1', [], 'OrbStack'),
     podman,
   ]) {
-    expect(await openPortsWarning(closed)).toBeUndefined();
+    expect(await routesNeighboursToPorts(closed)).toBe(false);
   }
 });
 

@@ -63,17 +63,19 @@ export const checkThrottleCounters = async (docker: Docker): Promise<void> => {
  */
 const FIRST_SAFE_VERSION = 28;
 
+/** These run in a virtual machine of their own, and may route the ports out of it. */
+const DESKTOP_SYSTEM = /Desktop|OrbStack/;
+
 /**
- * Returns a warning if machines of the local network can reach the ports that we publish, and
- * otherwise undefined. Rootless engines and Docker Desktop are not affected.
+ * Whether the engine routes packets from its local network to a port that is published on
+ * 127.0.0.1. A rootless engine has its containers in a network namespace that no route leads to.
  */
-export const openPortsWarning = async (docker: Docker): Promise<string | undefined> => {
+export const routesNeighboursToPorts = async (docker: Docker): Promise<boolean> => {
   const version = await askVersion(docker);
-  const { Version } = version;
-  const blocksNeighbours =
-    Number.parseInt(Version, 10) >= FIRST_SAFE_VERSION || namesDesktop(version);
+  const blocksNeighbours = Number.parseInt(version.Version, 10) >= FIRST_SAFE_VERSION;
   if (blocksNeighbours || hasComponent(version, 'rootlesskit') || hasComponent(version, 'Podman')) {
-    return undefined;
+    return false;
   }
-  return `Docker ${Version} lets machines of its local network reach the ports of containers on 127.0.0.1, and these servers ask for no password. Docker ${FIRST_SAFE_VERSION} does not.`;
+  const { OperatingSystem } = await call('asking what it runs on', () => docker.info());
+  return !DESKTOP_SYSTEM.test(OperatingSystem);
 };

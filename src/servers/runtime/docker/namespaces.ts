@@ -3,17 +3,19 @@
  * ports.
  */
 
+import type Docker from 'dockerode';
 import type { Container } from 'dockerode';
 import { until } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { NamespacePlan, ServicePlan } from '../plan.ts';
 import { call } from './call.ts';
-import { memberOptions, namespaceOptions } from './container-options.ts';
+import { memberOptions, namespaceOptions, type Publishing } from './container-options.ts';
+import { routesNeighboursToPorts } from './engine-kind.ts';
 import { networkLabels } from './labels.ts';
 import { readLog } from './logs.ts';
 import type { Members } from './members.ts';
-import { type PortAccess, publishedPorts } from './port-access.ts';
+import { isLoopbackHost, type PortAccess, publishedPorts } from './port-access.ts';
 import { type RunResources, START_LIMIT } from './run-resources.ts';
 
 interface RunningNamespace {
@@ -28,12 +30,14 @@ const earlyExitMessage = async (name: string, container: Container): Promise<str
 };
 
 export class Namespaces {
+  readonly #docker: Docker;
   readonly #resources: RunResources;
   readonly #members: Members;
   readonly #portAccess: PortAccess;
   readonly #namespaces = new Map<string, RunningNamespace>();
 
-  constructor(resources: RunResources, members: Members, portAccess: PortAccess) {
+  constructor(docker: Docker, resources: RunResources, members: Members, portAccess: PortAccess) {
+    this.#docker = docker;
     this.#resources = resources;
     this.#members = members;
     this.#portAccess = portAccess;
@@ -48,21 +52,32 @@ export class Namespaces {
     const { labels } = this.#resources;
     const network = { Name: labels.project, Labels: networkLabels(labels) };
     await this.#resources.createNetwork('making the network', network, signal);
-    await Promise.all(namespaces.map((namespace) => this.#startNamespace(namespace, signal)));
+    const address = this.#portAccess.publishOn;
+    const publishing = {
+      address,
+      mustBlockNeighbours: isLoopbackHost(address) && (await routesNeighboursToPorts(this.#docker)),
+    };
+    await Promise.all(
+      namespaces.map((namespace) => this.#startNamespace(namespace, publishing, signal)),
+    );
   }
 
   /**
    * Toxiproxy's container needs only the id of the idle container, so it is created while that
    * starts.
    */
-  async #startNamespace(namespace: NamespacePlan, signal: AbortSignal): Promise<void> {
+  async #startNamespace(
+    namespace: NamespacePlan,
+    publishing: Publishing,
+    signal: AbortSignal,
+  ): Promise<void> {
     const container = await this.#resources.createContainer(
       namespace.owner.name,
       namespaceOptions(
         namespace,
         await this.#resources.image(namespace.owner, signal),
         this.#resources.labels,
-        this.#portAccess.publishOn,
+        publishing,
       ),
       signal,
     );

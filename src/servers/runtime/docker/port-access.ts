@@ -113,7 +113,7 @@ class TunnelAccess implements PortAccess {
   }
 }
 
-const isLoopbackHost = (host: string): boolean => /^(localhost|127\..*|::1)$/.test(host);
+export const isLoopbackHost = (host: string): boolean => /^(localhost|127\..*|::1)$/.test(host);
 
 /**
  * Chooses the way to this engine's ports.

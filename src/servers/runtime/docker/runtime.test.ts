@@ -1,9 +1,10 @@
-/** What only Docker Desktop does, and so no engine of our end-to-end tests. */
+/** What the engine of our end-to-end tests cannot show. */
 import type Docker from 'dockerode';
 import { expect, it } from 'vitest';
 import { readComposeFile } from '../compose/file.ts';
 import { planCluster } from '../compose/plan-cluster.ts';
 import { composePath } from '../package-root.ts';
+import { portAccessTo } from './port-access.ts';
 import { DockerRuntime } from './runtime.ts';
 
 const TOXIPROXY_PORT = 18_474;
@@ -25,16 +26,41 @@ const lateContainer = ({ HostConfig }: Docker.ContainerCreateOptions) => {
   };
 };
 
-it('waits for ports that the engine publishes late', async ({ signal }) => {
+/** Starts the namespaces of one Redis on Docker 27. */
+const start = async (signal: AbortSignal, publishAddress?: string) => {
+  const created: Docker.ContainerCreateOptions[] = [];
   const docker = {
+    version: async () => ({ Version: '27.5.1' }),
+    info: async () => ({ OperatingSystem: 'Debian' }),
     getImage: () => ({ inspect: async () => ({ Id: 'image' }) }),
     createNetwork: async () => ({}),
-    createContainer: async (options: Docker.ContainerCreateOptions) => lateContainer(options),
+    async createContainer(options: Docker.ContainerCreateOptions) {
+      created.push(options);
+      return lateContainer(options);
+    },
   } as unknown as Docker;
   const plan = planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [] });
-  const runtime = new DockerRuntime({ docker, project: 'test', kept: false, file: '', say() {} });
-
+  const portAccess = portAccessTo({ kind: 'socket', name: 'test', path: '' }, publishAddress);
+  const runtime = new DockerRuntime({
+    docker,
+    portAccess,
+    project: 'test',
+    kept: false,
+    file: '',
+    say() {},
+  });
   await runtime.startNamespaces(plan.namespaces, signal);
+  return { runtime, sysctls: created[0]?.HostConfig?.Sysctls };
+};
 
+it('waits for ports that the engine publishes late', async ({ signal }) => {
+  const { runtime } = await start(signal);
   expect(runtime.address('nodes', TOXIPROXY_PORT).port).toBe(PORT_OFFSET + TOXIPROXY_PORT);
+});
+
+it('lets no reply leave the machine, unless the ports are published for others', async ({
+  signal,
+}) => {
+  expect((await start(signal)).sysctls).toEqual({ 'net.ipv4.ip_default_ttl': '1' });
+  expect((await start(signal, '10.0.0.5')).sysctls).toBeUndefined();
 });

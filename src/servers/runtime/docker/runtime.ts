@@ -102,7 +102,7 @@ export class DockerRuntime implements Runtime {
     this.#docker = docker;
     this.#portAccess = portAccess;
     this.#resources = new RunResources(docker, { project, kept, file, owner: thisOwner() }, say);
-    this.#namespaces = new Namespaces(this.#resources, this.#members, portAccess);
+    this.#namespaces = new Namespaces(docker, this.#resources, this.#members, portAccess);
     this.#processes = new ServerProcesses(docker, this.#members);
   }
 
