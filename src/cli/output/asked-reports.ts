@@ -2,18 +2,12 @@
  * Handles `--report name[=file]` for all commands. It resolves the names of built-in formats and of
  * users' modules, checks the target files before the runs start, and writes the reports afterwards.
  */
-import {
-  appendFileSync,
-  createReadStream,
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  rmSync,
-} from 'node:fs';
+import { appendFileSync, createReadStream, existsSync, lstatSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { EXIT, messageOf, UsageError, unwritable } from '../../model/errors.ts';
 import { isModule } from '../../model/options/parsers.ts';
+import { makeOutputFolder } from '../../model/runs-folder.ts';
 import { checkReadable } from '../../model/user-file.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { REPORTS } from '../../report/catalogue.ts';
@@ -95,7 +89,7 @@ export const clearReportFiles = (reports: readonly RequestedReport[]): void => {
   for (const { name, file } of reports) {
     if (file === undefined) continue;
     try {
-      mkdirSync(dirname(file), { recursive: true });
+      makeOutputFolder(dirname(file));
       appendFileSync(file, '');
       if (lstatSync(file).isFile()) rmSync(file);
     } catch (cause) {

@@ -3,11 +3,11 @@
  * numbers of its problems so keep their meaning after a replay, and after its folders are removed.
  */
 
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf, UsageError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
-import { RUNS } from '../../model/runs-folder.ts';
+import { makeOutputFolder, RUNS } from '../../model/runs-folder.ts';
 import { readJson } from '../../model/user-file.ts';
 import { renderJson } from '../../report/formats/json.ts';
 import type { Problem } from '../../report/problems/problem.ts';
@@ -28,7 +28,7 @@ export const writeLastTest = (results: Results, say: (line: string) => void): vo
   if (!results.test || results.test.recheck || results.runs.length === 0) return;
   try {
     // `merge` may be the first command in this folder.
-    mkdirSync(RUNS, { recursive: true });
+    makeOutputFolder(RUNS);
     writeIn(RUNS, FILE, renderJson({ ...commandMask.data(results), version: packageVersion() }));
   } catch (error) {
     say(messageOf(error));

@@ -6,7 +6,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InfrastructureError } from '../../model/errors.ts';
-import { RUNS } from '../../model/runs-folder.ts';
+import { makeOutputFolder, RUNS } from '../../model/runs-folder.ts';
 import type { Clock } from '../../model/time.ts';
 import { maskAtEnd } from '../../testbed/privacy/command-mask.ts';
 
@@ -37,7 +37,7 @@ export const createRunFolder = (
   words: readonly string[],
 ): RunFolder => {
   try {
-    mkdirSync(join(base, RUNS), { recursive: true });
+    makeOutputFolder(join(base, RUNS));
   } catch (cause) {
     throw writeFailed(join(base, RUNS), cause);
   }
