@@ -24,12 +24,12 @@ import { startWatchdog } from '../../servers/runtime/watchdog.ts';
 import { chooseMode, newProject, openRuntime } from '../../testbed/choose-mode.ts';
 import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../../testbed/deployment.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
+import { copyLogs, shortenLogs } from '../../testbed/privacy/stored-logs.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import type { Chain } from './chain/chain.ts';
 import type { FinishedLap } from './chain/laps.ts';
 import { Conductor } from './conductor.ts';
-import { copyLogs } from './copy-logs.ts';
 import { createRunFolder, type RunFolder, writeIn } from './folder.ts';
 import type { HistoryIndex } from './history-index.ts';
 import { writeRecipe } from './recipe.ts';
@@ -263,6 +263,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const summary = keepsServers ? 'kept' : removalInWords(isRemoved);
   const removalPhase = phase('removal', isRemoved, summary, removalBegan, clock);
 
+  shortenLogs(folder.logs);
   // If steps were skipped, a replay must skip them too.
   if (wantedSteps.size > 0) writeRecipe(folder, withOnlySteps(wantedSteps, plan), recipe);
   writeSchedule(run.folder, conductor.schedule);

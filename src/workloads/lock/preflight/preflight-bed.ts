@@ -5,7 +5,7 @@
  * Call `open`, then `prepare`, then `contenders.go()`. Disposing of the bed removes everything.
  */
 
-import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Contract } from '../../../model/contract.ts';
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
@@ -19,7 +19,7 @@ import {
 } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
-import { RUNS } from '../../../model/runs-folder.ts';
+import { makeOutputFolder, RUNS } from '../../../model/runs-folder.ts';
 import type { ContenderSettings, Story } from '../../../model/scenario.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../../model/time.ts';
@@ -43,6 +43,7 @@ import {
 import { assignCustomLock } from '../../../testbed/environment.ts';
 import { withEvidentCause } from '../../../testbed/failure-causes.ts';
 import { LiveHistory } from '../../../testbed/live-history.ts';
+import { copyLogs, isLog } from '../../../testbed/privacy/stored-logs.ts';
 import { Testbed } from '../../../testbed/testbed.ts';
 import type { TestbedPool } from '../../../testbed/testbed-pool.ts';
 import type { WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
@@ -208,10 +209,8 @@ export class PreflightBed implements AsyncDisposable {
   keepLogs(destination = join(RUNS, 'preflight')): string {
     this.#hasKeptLogs = true;
     rmSync(destination, { recursive: true, force: true });
-    cpSync(this.#folder, destination, {
-      recursive: true,
-      filter: (path) => path === this.#folder || /\.(?:log|out)$/.test(path),
-    });
+    makeOutputFolder(destination);
+    copyLogs(this.#folder, destination, isLog);
     return destination;
   }
 
