@@ -43,6 +43,7 @@ import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { clientDependenciesOf } from '../../testbed/client-dependencies.ts';
 import { contenderEnvironment, type Deployment } from '../../testbed/deployment.ts';
 import { withEvidentCause } from '../../testbed/failure-causes.ts';
+import { withoutRows } from '../../testbed/privacy/server-logs.ts';
 import { type LockTask, Testbed } from '../../testbed/testbed.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import { planServers } from '../planning/cluster-requirements.ts';
@@ -516,7 +517,7 @@ export class Conductor implements Disposable {
   async keepLogs(runtime: Runtime): Promise<void> {
     const { folder } = this.#options;
     for (const [name, log] of await runtime.logs()) {
-      writeFileSync(join(folder.logs, `${name}.log`), log);
+      writeFileSync(join(folder.logs, `${name}.log`), withoutRows(log));
     }
   }
 }
