@@ -1,16 +1,11 @@
-/** Tells the command's mask what the options make private. */
+/** Tells the command's mask what the options and the project's files make private. */
 
 import { join } from 'node:path';
 import { RUNS } from '../model/runs-folder.ts';
 import { commandMask, maskAtEnd } from '../testbed/privacy/command-mask.ts';
-import { tokensIn } from '../testbed/privacy/key-tokens.ts';
+import { projectSettings, secretsAmong } from './project-secrets.ts';
 import type { RunFlags } from './run-flags.ts';
-import {
-  isNameOfSecret,
-  isPlainVariable,
-  namesFiles,
-  seemsToHoldSecret,
-} from './stored-runs/secrets.ts';
+import { isPlainVariable, looksLikeSecret, namesFiles } from './stored-runs/secrets.ts';
 
 /**
  * A value that is passed by its name is secret even if it looks plain, unless the user has also
@@ -18,12 +13,8 @@ import {
  * labels in place of ordinary settings would make the reports unreadable.
  */
 export const isSecret = (name: string, value: string, written: string): boolean => {
-  const isPlain = isPlainVariable(name, value);
-  if (process.env[name] === value)
-    return !isPlain || !(namesFiles(value) || written.includes(value));
-  return (
-    !isPlain && (isNameOfSecret(name) || seemsToHoldSecret(value) || tokensIn(value).length > 0)
-  );
+  if (process.env[name] !== value) return looksLikeSecret(name, value);
+  return !isPlainVariable(name, value) || !(namesFiles(value) || written.includes(value));
 };
 
 /** @returns the flags with a secret in place of each label, as in an `--ignore` from a report */
@@ -36,6 +27,9 @@ export const withSecretsKnown = <Flags extends RunFlags>(
   for (const [name, value] of Object.entries(env)) {
     // `testLock` also takes numbers and booleans.
     if (isSecret(name, String(value), written)) commandMask.addSecret(name, String(value));
+  }
+  for (const [name, value] of secretsAmong(projectSettings(process.cwd(), flags), written)) {
+    commandMask.addFoundSecret(name, value);
   }
   if (!flags.showValues) commandMask.hideTokens(written);
   maskAtEnd(join(RUNS, 'preflight'));

@@ -60,6 +60,15 @@ it('repeats the last run, unless a folder is called last', () => {
   expect(seedsOf('last')).toEqual(['one']);
 });
 
+it('asks for a --topology-file whose copy has lost a secret', () => {
+  made('a');
+  const recipe = { ...recipeOf('a'), composeFile: 'docker-compose.yml' };
+  writeFileSync('.redlock-chaos/a/run.json', JSON.stringify(recipe));
+  writeFileSync('.redlock-chaos/a/docker-compose.yml', 'LICENSE_KEY: [secret-LICENSE_KEY-1]');
+  expect(() => selectReplay('last', DEFAULTS)).toThrow('a copy of your file without its secrets');
+  expect(selectReplay('last', { ...DEFAULTS, composeFile: 'own.yml' }).composeFile).toBe('own.yml');
+});
+
 it('lists the last runs where there are several', () => {
   made('one', 'two');
   expect(() => seedsOf('last')).toThrow(

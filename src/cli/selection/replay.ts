@@ -6,8 +6,10 @@
 
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
+import { SECRET_LABEL } from '../../model/hidden-labels.ts';
 import { flagOf, OPTIONS, optionsStoredIn, valuesOf } from '../../model/options/table.ts';
 import { runsInContainers } from '../../model/roles.ts';
+import { readUserText } from '../../model/user-file.ts';
 import type { ExecuteOptions } from '../../run/conductor/execute.ts';
 import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
@@ -111,6 +113,14 @@ const maskAsBefore = (source: Source | undefined): void => {
   else commandMask.hideTokens(JSON.stringify(source ?? {}));
 };
 
+/** @throws UsageError if the run's copy of `--topology-file` has lost a secret to the mask */
+const usableCopy = (file: string | undefined): string | undefined => {
+  if (file === undefined || !readUserText(file).match(SECRET_LABEL)) return file;
+  throw new UsageError(`${file} is a copy of your file without its secrets`, {
+    hint: 'Name your own file again, as for that run: --topology-file FILE.',
+  });
+};
+
 type ExecutionOf = (selection: Selection) => Promise<Omit<ExecuteOptions, 'signal'>>;
 
 const refuseFurtherRuns: ExecutionOf = () => {
@@ -168,7 +178,7 @@ export const selectReplay = (
     lockOptions: { ...lockOptions, ...requestedOverrides.lockOptions },
   };
   const plan = planRun(scenario, workload, overrides, seedOf(seed, 1, trialsOf(flags)));
-  const composeFile = flags.composeFile ?? recorded.composeFile;
+  const composeFile = flags.composeFile ?? usableCopy(recorded.composeFile);
   const cells = [{ plan, overrides, seed }];
   const selection: Selection = {
     cells,

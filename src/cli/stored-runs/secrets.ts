@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { delimiter } from 'node:path';
+import { tokensIn } from '../../testbed/privacy/key-tokens.ts';
 
 const SECRET_WORDS =
   'secret|token|pass|pwd|key|auth|credential|cookie|bearer|private|salt|licen[cs]e';
@@ -42,7 +43,7 @@ export const isPlainVariable = (name: string, value: string): boolean => {
 
 /** These names have a word such as `key`, and still stand for a setting. */
 const SETTING_NAME =
-  /_(?:PREFIX|SUFFIX|TTL|TIMEOUT|MODEL|HEADER|NAME)$|(?:LOCK|CACHE|ROUTING)_KEY$/i;
+  /_(?:PREFIX|SUFFIX|TTL|TIMEOUT|MODEL|HEADER|NAME|USER(?:NAME)?|UR[LI]|HOST|DOMAIN|FILE|PATH|METHOD|PROVIDER)$|(?:LOCK|CACHE|ROUTING)_KEY$/i;
 
 export const isNameOfSecret = (name: string): boolean =>
   HAS_SECRET_WORD.test(name) && !SETTING_NAME.test(name);
@@ -62,3 +63,22 @@ const RANDOM_TEXT = /(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{20,}/i;
  */
 export const seemsToHoldSecret = (command: string): boolean =>
   [LOGIN, NAMED_SECRET, PASSWORD_FLAG, RANDOM_TEXT].some((pattern) => pattern.test(command));
+
+/** The rule for a value that the user has not marked as secret, such as a line of `.env`. */
+export const looksLikeSecret = (name: string, value: string): boolean =>
+  !isPlainVariable(name, value) &&
+  (isNameOfSecret(name) || seemsToHoldSecret(value) || tokensIn(value).length > 0);
+
+/** What precedes a password in a command or a configuration file. */
+const BEFORE_PASSWORD = [
+  /(?:pass(?:word|wd)?|pwd|secret|token|key|auth)["']?(?:\s*[=:]\s*|(?<=(?:^|\s-)[\w-]+) +)/,
+  /\b(?:redis|valkey)-cli\b.*? -a /,
+  /\b(?:mysql|mariadb|mongo)\w*\b.*? -p ?/,
+];
+const PASSWORD_VALUE = /"([^"$][^"]*)"|'([^']+)'|([^\s"'$-][^\s"']*)/;
+
+/** The passwords that are written into a command, such as the value of `--requirepass`. */
+export const passwordsIn = (command: string): string[] =>
+  BEFORE_PASSWORD.flatMap(({ source }) => [
+    ...command.matchAll(new RegExp(`${source}(?:${PASSWORD_VALUE.source})`, 'gim')),
+  ]).map(([, ...groups]) => groups.join(''));

@@ -33,11 +33,13 @@ function* blocksOfLines(descriptor: number): Generator<Buffer> {
 }
 
 const maskedLines = (name: string, lines: Buffer, mask: Mask): Buffer => {
-  const hidden = name === 'run.json' ? 'secrets' : 'secrets and tokens';
+  // A replay works from these two.
+  const hidden =
+    name === 'run.json' || name === 'docker-compose.yml' ? 'secrets' : 'secrets and tokens';
   // A log need not be in UTF-8, and Latin-1 keeps any bytes as they are.
   return /\.jsonl?$/.test(name)
     ? Buffer.from(mask.json(lines.toString(), hidden))
-    : Buffer.from(mask.text(lines.toString('latin1')), 'latin1');
+    : Buffer.from(mask.text(lines.toString('latin1'), hidden), 'latin1');
 };
 
 /** The file is replaced, so that a process that still has it open can add nothing to it. */
@@ -65,8 +67,7 @@ export const maskFolder = (folder: string, mask: Mask): string[] => {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) return maskFolder(path, mask);
-    // A replay starts its servers from the copy of the user's compose file.
-    if (!entry.isFile() || entry.name === 'docker-compose.yml') return [];
+    if (!entry.isFile()) return [];
     try {
       maskFile(path, mask);
       return [];

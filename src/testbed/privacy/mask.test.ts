@@ -120,8 +120,18 @@ it('rewrites a folder, but keeps binary output and the keys for a replay', () =>
   const noise = '\xff'.repeat(1_024 * 1_024 - 5);
   writeFileSync(join(folder, 'c1.out'), `${noise}${KEY} ${UUID}`, 'latin1');
   writeFileSync(join(folder, 'run.json'), JSON.stringify([KEY, UUID]));
+  writeFileSync(join(folder, 'docker-compose.yml'), `${KEY} ${UUID}`);
   expect(maskFolder(folder, maskOf(KEY, UUID))).toEqual([]);
   const read = (name: string): string => readFileSync(join(folder, name), 'latin1');
   expect(read('c1.out').replace(noise, '')).toBe('[secret-KEY-1] [token-1]');
+  expect(read('docker-compose.yml')).toBe(`[secret-KEY-1] ${UUID}`);
   expect(read('run.json')).toBe(`["[secret-KEY-1]","${UUID}"]`);
+});
+
+it('tells apart the values that a variable has in several files', () => {
+  const mask = new Mask();
+  for (const value of [KEY, 'swordfish', KEY]) mask.addFoundSecret('KEY', value);
+  const masked = mask.text(`${KEY} swordfish`);
+  expect(masked).toBe('[secret-KEY-1] [secret-KEY_2-1]');
+  expect(mask.revealed(masked)).toBe(`${KEY} swordfish`);
 });

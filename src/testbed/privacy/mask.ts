@@ -55,6 +55,21 @@ export class Mask {
     if (this.#secrets.add(name, value)) this.#onSecret(name, value);
   }
 
+  /**
+   * Adds a secret from a file. Its label has the variable's name, so that it also fits where the
+   * variable is set in the environment, as in CI. If that name stands for another value, as
+   * `API_KEY` may in `.env` and `.env.local`, it gets a number.
+   */
+  addFoundSecret(variable: string, value: string): void {
+    for (let number = 1; ; number += 1) {
+      const name = number === 1 ? variable : `${variable}_${number}`;
+      const known = this.#secrets.get(name) ?? process.env[name] ?? value;
+      if (known !== value) continue;
+      this.addSecret(name, value);
+      return;
+    }
+  }
+
   /** @param publicText what the user has written. An id in it names a request or a file. */
   hideTokens(publicText: string): void {
     this.#publicText = `${this.#publicText ?? ''} ${publicText}`;
@@ -124,7 +139,8 @@ export class Mask {
       // The variable of a request is not known before that request is sent.
       for (const [, name = ''] of text.matchAll(SECRET_LABEL)) {
         const value = process.env[name];
-        if (value !== undefined && !this.#secrets.has(name)) this.addSecret(name, value);
+        if (value !== undefined && this.#secrets.get(name) === undefined)
+          this.addSecret(name, value);
       }
       return this.#secrets.reveal(text);
     });

@@ -15,7 +15,7 @@ const PARTS = [
   /^(?:Bearer|Basic|Token) (\S+)/gi,
 ];
 
-const partsOf = (value: string): string[] => [
+export const partsOf = (value: string): string[] => [
   value.trim(),
   ...PARTS.flatMap((pattern) => [...value.matchAll(pattern)]).flatMap(([, part = '']) => [
     part,

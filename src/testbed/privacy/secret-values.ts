@@ -79,6 +79,8 @@ const isAtCut = (text: string, { secret, from, to, offset }: Match): boolean => 
   return (offset === 0 || isCutBefore) && (reachesEnd || isCutAfter || isInPattern);
 };
 
+const nameInLabel = (variable: string): string => variable.replaceAll(/\W/g, '_');
+
 const labelOf = (match: Match): string => {
   const { secret, offset, from, to } = match;
   const range = isWhole(match) ? [] : [offset, offset + to - from];
@@ -95,13 +97,13 @@ export class SecretValues {
     return this.#texts.size === 0;
   }
 
-  has(name: string): boolean {
-    return this.#values.has(name);
+  get(variable: string): string | undefined {
+    return this.#values.get(nameInLabel(variable));
   }
 
   /** @returns whether the value is new */
   add(variable: string, value: string): boolean {
-    const name = variable.replaceAll(/\W/g, '_');
+    const name = nameInLabel(variable);
     if (this.#values.get(name) === value) return false;
     this.#values.set(name, value);
     for (const [index, { part, text }] of spellingsOf(value).entries()) {

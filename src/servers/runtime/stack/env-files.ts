@@ -10,7 +10,7 @@ import { damageInYaml } from '../../../model/text-damage.ts';
 import { readUserText } from '../../../model/user-file.ts';
 import { statOf } from './host-paths.ts';
 
-const EXAMPLE_WORD = /[-_.]?(example|sample|template|dist|tmpl|tpl|defaults?)/i;
+export const EXAMPLE_WORD = /[-_.]?(example|sample|template|dist|tmpl|tpl|defaults?)/i;
 
 const stemOf = (path: string): string =>
   basename(path).replace(EXAMPLE_WORD, '').replace(/^\./, '');

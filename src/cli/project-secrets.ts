@@ -1,0 +1,159 @@
+/**
+ * Finds the secrets in the project's env files and compose files. The test was never given them,
+ * but the application reads them, and may print them.
+ */
+
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { parseEnv } from 'node:util';
+import { readComposeFile } from '../servers/runtime/compose/file.ts';
+import { composePath } from '../servers/runtime/package-root.ts';
+import { EXAMPLE_WORD } from '../servers/runtime/stack/env-files.ts';
+import { unescaped } from '../servers/runtime/stack/host-paths.ts';
+import { type Project, readProject } from '../servers/runtime/stack/project.ts';
+import { partsOf } from '../testbed/privacy/secret-spellings.ts';
+import type { RunFlags } from './run-flags.ts';
+import {
+  isNameOfSecret,
+  isPlainVariable,
+  looksLikeSecret,
+  passwordsIn,
+} from './stored-runs/secrets.ts';
+
+type Setting = readonly [name: string, value: string];
+
+/** Such as `.env`, `.env.local`, `.envrc` and `web.env`. */
+const ENV_FILE = /^\.env|\.env$/;
+/** This reaches `apps/api/.env` from the root of a monorepo. */
+const SEARCH_DEPTH = 2;
+const FOREIGN_FOLDER = /^(?:\.|node_modules$|vendor$)/;
+/** A larger file holds data, and masking it would take long. */
+const MOST_BYTES = 256 * 1_024;
+
+/** What cannot be read is either of no use to the application, or reported when a run needs it. */
+const orNone = <Item>(read: () => Item[]): Item[] => {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+};
+
+/** `.env` may also be the folder of a Python environment, or a pipe of a password manager. */
+const textsOf = (file: string): string[] =>
+  orNone(() => {
+    const stats = statSync(file);
+    return stats.isFile() && stats.size <= MOST_BYTES ? [readFileSync(file, 'utf8')] : [];
+  });
+
+const envFilesIn = (folder: string, depth = 0): string[] => {
+  const entries = orNone(() => readdirSync(folder, { withFileTypes: true }));
+  const files = entries.filter(({ name }) => ENV_FILE.test(name) && !EXAMPLE_WORD.test(name));
+  const subfolders = entries.filter(
+    (entry) => depth > 0 && entry.isDirectory() && !FOREIGN_FOLDER.test(entry.name),
+  );
+  return [
+    ...files.map(({ name }) => join(folder, name)),
+    ...subfolders.flatMap(({ name }) => envFilesIn(join(folder, name), depth - 1)),
+  ];
+};
+
+/** Without a repository this goes up to `/`, as python-dotenv does. */
+const envFilesAbove = (folder: string): string[] => {
+  const parent = dirname(folder);
+  if (parent === folder || existsSync(join(folder, '.git'))) return [];
+  return [...envFilesIn(parent), ...envFilesAbove(parent)];
+};
+
+const settingsOf = (variables: object = {}): Setting[] =>
+  Object.entries(variables).map(([name, value]) => [name, String(value ?? '')]);
+
+const settingsInEnvFiles = (files: readonly string[]): Setting[] =>
+  files.flatMap(textsOf).flatMap((text) => settingsOf(parseEnv(text)));
+
+/** The parts of a command are judged one by one, so that the rest of it stays readable. */
+const settingsInCommand = (name: string, command: unknown): Setting[] => {
+  const line = [command ?? []].flat().join(' ');
+  const words = line.split(/[\s"']+/).filter((word) => passwordsIn(word).length === 0);
+  return [
+    ...passwordsIn(line).map((password): Setting => [`${name}_password`, password]),
+    ...words.map((word): Setting => ['command', word]),
+  ];
+};
+
+const settingsInServices = (services: Readonly<Record<string, object>>): Setting[] =>
+  Object.entries(services).flatMap(([name, service]) => {
+    const { environment, build, entrypoint, command, healthcheck } = service as {
+      readonly environment?: object;
+      readonly build?: { readonly args?: object };
+      readonly entrypoint?: unknown;
+      readonly command?: unknown;
+      readonly healthcheck?: { readonly test?: unknown };
+    };
+    const settings: Setting[] = [
+      ['service', name],
+      ...[environment, build?.args].flatMap(settingsOf),
+      ...[entrypoint, command, healthcheck?.test].flatMap((line) => settingsInCommand(name, line)),
+    ];
+    return settings.map(([key, value]): Setting => [key, unescaped(value)]);
+  });
+
+/** The variables that a compose file takes from the environment, wherever it puts them. */
+const interpolatedIn = (file: string): Setting[] =>
+  textsOf(file)
+    .flatMap((text) => [...text.matchAll(/\$\{?(\w+)/g)])
+    .map(([, name = '']) => [name, process.env[name] ?? '']);
+
+/** Compose has already merged each `env_file` into its service's variables. */
+export const settingsInProject = (project: Project): Setting[] => [
+  ...settingsInEnvFiles(envFilesIn(project.folder)),
+  ...project.files.flatMap(interpolatedIn),
+  ...settingsInServices(project.services),
+  ...Object.entries(project.configs ?? {}).flatMap(([name, { content }]) =>
+    settingsInCommand(name, unescaped(content ?? '')),
+  ),
+  ...Object.entries(project.secrets ?? {}).flatMap(([name, { file, environment = '' }]) =>
+    (file === undefined ? [process.env[environment] ?? ''] : textsOf(unescaped(file))).map(
+      (text): Setting => [`${name}_secret`, text.trim()],
+    ),
+  ),
+];
+
+/** A variable such as `JAVA_OPTS` or `REDIS_ARGS` holds a part of a command. */
+const dividedIfCommand = ([name, value]: Setting): Setting[] =>
+  /\s/.test(value) && !isNameOfSecret(name) ? settingsInCommand(name, value) : [[name, value]];
+
+/** Only the user's edits count, since our own file is public. */
+const settingsInTopologyFile = (file: string): Setting[] => {
+  const ourText = unescaped(readFileSync(composePath(), 'utf8'));
+  return [...interpolatedIn(file), ...settingsInServices(readComposeFile(file).services)]
+    .flatMap(dividedIfCommand)
+    .filter(([, value]) => !ourText.includes(value));
+};
+
+/** The settings of the project in `folder`, with those of the nearest env file first. */
+export const projectSettings = (
+  folder: string,
+  { servers, composeFile }: Pick<RunFlags, 'servers' | 'composeFile'>,
+): Setting[] => [
+  ...settingsInEnvFiles([...envFilesIn(folder, SEARCH_DEPTH), ...envFilesAbove(folder)]),
+  ...orNone(() => (servers ? settingsInProject(readProject(servers)) : [])),
+  ...orNone(() => (composeFile === undefined ? [] : settingsInTopologyFile(composeFile))),
+];
+
+/**
+ * A password for development is often also the name of a service, a user or a database. A label in
+ * all those places would give it away, and would make the reports unreadable. So it is no secret.
+ * @param written the user's command and options
+ */
+export const secretsAmong = (settings: readonly Setting[], written: string): Setting[] => {
+  const divided = settings.flatMap(dividedIfCommand);
+  const secrets = divided.filter(([name, value]) => looksLikeSecret(name, value));
+  const names = divided.filter(([name]) => /^service$|(?:USER|NAME|DB|DATABASE)$/.test(name));
+  const publicWords = new Set([...written.split(/[^\w-]+/), ...names.map(([, value]) => value)]);
+  const isPublic = (part: string): boolean => publicWords.has(part) && isPlainVariable('', part);
+  return secrets.filter(([, value]) => {
+    const innerSecrets = partsOf(value).filter((part) => part !== value);
+    return !(innerSecrets.length > 0 ? innerSecrets : [value]).every(isPublic);
+  });
+};
