@@ -41,7 +41,11 @@ const limitOptions = (service: ServicePlan): ContainerCreateOptions['HostConfig'
  * therefore cannot open a connection. An internal network would also keep neighbours out, but it
  * publishes no ports, and those are the only way to an engine in a virtual machine.
  */
-const UNROUTABLE_REPLIES = { 'net.ipv4.ip_default_ttl': '1' };
+const UNROUTABLE = {
+  Sysctls: { 'net.ipv4.ip_default_ttl': '1' },
+  // No name server outside answers either, so trying a search domain would stall each lookup.
+  DnsSearch: ['.'],
+};
 
 export interface Publishing {
   readonly address: string;
@@ -62,7 +66,7 @@ export const namespaceOptions = (
     HostConfig: {
       ...limitOptions(namespace.owner),
       NetworkMode: labels.project, // the run's network has the name of the run
-      ...(mustBlockNeighbours && { Sysctls: UNROUTABLE_REPLIES }),
+      ...(mustBlockNeighbours && UNROUTABLE),
       ExtraHosts: Object.entries(namespace.hosts).map(
         ([name, to]) => `${name}:${withVariables(to)}`,
       ),

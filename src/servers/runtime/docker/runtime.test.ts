@@ -50,7 +50,7 @@ const start = async (signal: AbortSignal, publishAddress?: string) => {
     say() {},
   });
   await runtime.startNamespaces(plan.namespaces, signal);
-  return { runtime, sysctls: created[0]?.HostConfig?.Sysctls };
+  return { runtime, settings: created[0]?.HostConfig };
 };
 
 it('waits for ports that the engine publishes late', async ({ signal }) => {
@@ -61,6 +61,9 @@ it('waits for ports that the engine publishes late', async ({ signal }) => {
 it('lets no reply leave the machine, unless the ports are published for others', async ({
   signal,
 }) => {
-  expect((await start(signal)).sysctls).toEqual({ 'net.ipv4.ip_default_ttl': '1' });
-  expect((await start(signal, '10.0.0.5')).sysctls).toBeUndefined();
+  expect((await start(signal)).settings).toMatchObject({
+    Sysctls: { 'net.ipv4.ip_default_ttl': '1' },
+    DnsSearch: ['.'],
+  });
+  expect((await start(signal, '10.0.0.5')).settings).not.toHaveProperty('Sysctls');
 });
