@@ -3,10 +3,10 @@ import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { splitProgram } from './commands/run-command.ts';
-import { STARTERS } from './commands/starters.ts';
 import { completedCommands } from './completion/completed-command.ts';
 import { wholeHelpOf } from './help/help.fixture.ts';
 import { createProgram } from './program.ts';
+import { STARTERS } from './starters.ts';
 
 const withSubcommands = (command: Command): Command[] => [
   command,

@@ -3,14 +3,13 @@
  * but the application reads them, and may print them.
  */
 
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { parseEnv } from 'node:util';
+import { readFileSync } from 'node:fs';
 import { readComposeFile } from '../servers/runtime/compose/file.ts';
+import { orEmpty } from '../servers/runtime/connections.ts';
 import { composePath } from '../servers/runtime/package-root.ts';
-import { EXAMPLE_WORD } from '../servers/runtime/stack/env-files.ts';
 import { unescaped } from '../servers/runtime/stack/host-paths.ts';
 import { type Project, readProject } from '../servers/runtime/stack/project.ts';
+import { envFilesIn, envFilesOfProject, textsOf, variablesInFile } from '../testbed/env-files.ts';
 import { partsOf } from '../testbed/privacy/secret-spellings.ts';
 import type { RunFlags } from './run-flags.ts';
 import {
@@ -22,54 +21,11 @@ import {
 
 type Setting = readonly [name: string, value: string];
 
-/** Such as `.env`, `.env.local`, `.envrc` and `web.env`. */
-const ENV_FILE = /^\.env|\.env$/;
-/** This reaches `apps/api/.env` from the root of a monorepo. */
-const SEARCH_DEPTH = 2;
-const FOREIGN_FOLDER = /^(?:\.|node_modules$|vendor$)/;
-/** A larger file holds data, and masking it would take long. */
-const MOST_BYTES = 256 * 1_024;
-
-/** What cannot be read is either of no use to the application, or reported when a run needs it. */
-const orNone = <Item>(read: () => Item[]): Item[] => {
-  try {
-    return read();
-  } catch {
-    return [];
-  }
-};
-
-/** `.env` may also be the folder of a Python environment, or a pipe of a password manager. */
-const textsOf = (file: string): string[] =>
-  orNone(() => {
-    const stats = statSync(file);
-    return stats.isFile() && stats.size <= MOST_BYTES ? [readFileSync(file, 'utf8')] : [];
-  });
-
-const envFilesIn = (folder: string, depth = 0): string[] => {
-  const entries = orNone(() => readdirSync(folder, { withFileTypes: true }));
-  const files = entries.filter(({ name }) => ENV_FILE.test(name) && !EXAMPLE_WORD.test(name));
-  const subfolders = entries.filter(
-    (entry) => depth > 0 && entry.isDirectory() && !FOREIGN_FOLDER.test(entry.name),
-  );
-  return [
-    ...files.map(({ name }) => join(folder, name)),
-    ...subfolders.flatMap(({ name }) => envFilesIn(join(folder, name), depth - 1)),
-  ];
-};
-
-/** Without a repository this goes up to `/`, as python-dotenv does. */
-const envFilesAbove = (folder: string): string[] => {
-  const parent = dirname(folder);
-  if (parent === folder || existsSync(join(folder, '.git'))) return [];
-  return [...envFilesIn(parent), ...envFilesAbove(parent)];
-};
-
 const settingsOf = (variables: object = {}): Setting[] =>
   Object.entries(variables).map(([name, value]) => [name, String(value ?? '')]);
 
 const settingsInEnvFiles = (files: readonly string[]): Setting[] =>
-  files.flatMap(textsOf).flatMap((text) => settingsOf(parseEnv(text)));
+  files.map(variablesInFile).flatMap(settingsOf);
 
 /** The parts of a command are judged one by one, so that the rest of it stays readable. */
 const settingsInCommand = (name: string, command: unknown): Setting[] => {
@@ -136,9 +92,9 @@ export const projectSettings = (
   folder: string,
   { servers, composeFile }: Pick<RunFlags, 'servers' | 'composeFile'>,
 ): Setting[] => [
-  ...settingsInEnvFiles([...envFilesIn(folder, SEARCH_DEPTH), ...envFilesAbove(folder)]),
-  ...orNone(() => (servers ? settingsInProject(readProject(servers)) : [])),
-  ...orNone(() => (composeFile === undefined ? [] : settingsInTopologyFile(composeFile))),
+  ...settingsInEnvFiles(envFilesOfProject(folder)),
+  ...orEmpty(() => (servers ? settingsInProject(readProject(servers)) : [])),
+  ...orEmpty(() => (composeFile === undefined ? [] : settingsInTopologyFile(composeFile))),
 ];
 
 /**

@@ -4,8 +4,8 @@
  */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { STARTERS } from '../../src/cli/commands/starters.ts';
 import { ownLocks } from '../../src/cli/own-locks.fixture.ts';
+import { STARTERS } from '../../src/cli/starters.ts';
 import { forEach } from './for-each.ts';
 import type { FileJob } from './jobs.ts';
 import { say } from './output.ts';

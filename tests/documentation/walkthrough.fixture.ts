@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { STARTERS } from '../../src/cli/commands/starters.ts';
+import { STARTERS } from '../../src/cli/starters.ts';
 import { type CodeBlock, codeBlocksOf, ROOT, textOf } from './pages.fixture.ts';
 
 export const WALKTHROUGHS = {

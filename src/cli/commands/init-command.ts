@@ -13,7 +13,7 @@ import { starterFile } from '../../servers/runtime/package-root.ts';
 import type { Choice, HelpPage } from '../help/help-page.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { initProject } from '../init/init-project.ts';
-import { STARTER_GROUPS, STARTERS, type Starter } from './starters.ts';
+import { STARTER_GROUPS, STARTERS, type Starter } from '../starters.ts';
 
 const copyStarterFile = (folder: string, file: string): void => {
   try {

@@ -2,7 +2,7 @@
 
 import { starterFile } from '../../servers/runtime/package-root.ts';
 import { textsOf } from '../../testbed/env-files.ts';
-import { STARTERS } from '../commands/starters.ts';
+import { STARTERS } from '../starters.ts';
 
 const CONFIGURATION = 'redlock-chaos.yaml';
 

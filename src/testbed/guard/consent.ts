@@ -3,11 +3,11 @@
  * project. Each address that a search of the project finds needs an answer of its own.
  */
 
-import { appendFileSync, mkdirSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BypassError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
-import { RUNS } from '../../model/runs-folder.ts';
+import { makeOutputFolder, RUNS } from '../../model/runs-folder.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { textsOf } from '../env-files.ts';
 import {
@@ -123,7 +123,7 @@ export const obtainConsent = async (start: UnguardedStart, ask: Ask | undefined)
   const agreeOn = async (question: string, refusal: BypassError, lines: string[]) => {
     const notice = `If you answer yes, the test notes that in ${ANSWERS_FILE}, and does not ask again.`;
     if (!(await ask?.(`Take care: ${refusal.message}.\n${question} ${notice}`))) throw refusal;
-    mkdirSync(RUNS, { recursive: true });
+    makeOutputFolder(RUNS);
     appendFileSync(ANSWERS_FILE, `${lines.join('\n')}\n`);
   };
   const consent = `without a ${start.lacks}`;

@@ -19,7 +19,7 @@ import {
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { RUNS } from '../../model/runs-folder.ts';
+import { makeOutputFolder, RUNS } from '../../model/runs-folder.ts';
 import { orEmpty } from '../../servers/runtime/connections.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
@@ -118,7 +118,7 @@ export class ProjectCopy implements Disposable {
   }
 
   async #mount(root: string, sockets: readonly string[]): Promise<string | undefined> {
-    mkdirSync(RUNS, { recursive: true });
+    makeOutputFolder(RUNS);
     this.#layout = layoutOf(root, sockets);
     const { copied, shared } = this.#layout;
     const store = join(this.#folder, 'layers');
