@@ -302,7 +302,7 @@ it('what a contender says last is heard, though nobody has listened for long', (
     const finished = contenders.finish(10_000);
     hearNothing(1);
     await finished;
-    expect(contenders.failures).toEqual([]);
+    expect(contenders.failure).toBeUndefined();
   }));
 
 it('a pause or a kill does not count if the traffic of the contender goes on', async () => {

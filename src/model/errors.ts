@@ -87,16 +87,25 @@ export class UsageError extends RedlockChaosError {
  */
 export class BypassError extends UsageError {}
 
-/** A server, container engine, port, disk or program failed. Exit 4. */
+/** A server, container engine, port or disk failed. Exit 4. */
 export class InfrastructureError extends RedlockChaosError {
-  readonly exitCode = EXIT.infrastructure;
+  readonly exitCode: number = EXIT.infrastructure;
 }
 
 /**
- * A contender or its program has ended unexpectedly. `choices` has the program's last lines of
- * output, unless the message has them all.
+ * The user's program or setup does not work. Exit 64, since trying again does not help. It is no
+ * UsageError, because those let a scenario be skipped, while this one breaks its run as a failed
+ * server does.
  */
-export class CrashError extends InfrastructureError {
+export class ProgramError extends InfrastructureError {
+  override readonly exitCode = EXIT.usage;
+}
+
+/**
+ * The user's program has ended unexpectedly, or hangs. `choices` has its last lines of output,
+ * unless the message has them all.
+ */
+export class CrashError extends ProgramError {
   constructor(message: string, lastLines: readonly string[], hint?: string) {
     super(message, {
       choices: lastLines.length > 1 ? lastLines : [],
@@ -131,6 +140,26 @@ export const reportingTo =
 /** Something did not happen in time. The caller may handle this; otherwise exit 4. */
 export class TooLateError extends InfrastructureError {}
 
+/** The user's program is not ready within `--start-timeout`. Exit 64, unless the caller handles it. */
+export class NotReadyError extends TooLateError {
+  override readonly exitCode = EXIT.usage;
+}
+
+export const blamesProgram = (error: unknown): error is ProgramError | NotReadyError =>
+  error instanceof ProgramError || error instanceof NotReadyError;
+
+/** The same error as a failure of the test, for a caller that knows of another possible cause. */
+export const withoutBlame = (error: unknown, otherCause?: string): unknown => {
+  if (!blamesProgram(error)) return error;
+  const { message, hint, choices } = error;
+  const explained = otherCause ? `${otherCause}. The result was: ${message}` : message;
+  return new InfrastructureError(explained, {
+    choices,
+    cause: error,
+    ...(hint !== undefined && !otherCause && { hint }),
+  });
+};
+
 /**
  * The proxy has stopped recording queries, so the run cannot prove anything. Those queries show
  * when a service holds its lock, or what a trial of the data does. Exit 3.
@@ -142,6 +171,9 @@ export class BlindProxyError extends RedlockChaosError {
 /** As in a shell: 128 plus the signal's number. */
 const EXIT_OF_SIGNAL = { SIGHUP: EXIT.sighup, SIGINT: EXIT.sigint, SIGTERM: EXIT.sigterm } as const;
 
+export const isSignalCode = (exitCode: number | undefined): boolean =>
+  Object.values(EXIT_OF_SIGNAL).some((code) => code === exitCode);
+
 /** The run was asked to stop. Exit 129, 130 or 143. */
 export class InterruptedError extends RedlockChaosError {
   readonly exitCode: number;
@@ -151,6 +183,19 @@ export class InterruptedError extends RedlockChaosError {
     this.exitCode = EXIT_OF_SIGNAL[signal];
   }
 }
+
+export const exitCodeOf = (thrown: unknown): number =>
+  thrown instanceof RedlockChaosError ? thrown.exitCode : EXIT.infrastructure;
+
+/** What happened, with the hint if it has one. */
+export const sentenceOf = (thrown: unknown): string =>
+  thrown instanceof RedlockChaosError ? thrown.sentence : messageOf(thrown);
+
+/** The fields of a report that say why its command has ended early. */
+export const failureOf = (thrown: unknown): { failure: string; failureCode: number } => ({
+  failure: messageOf(thrown),
+  failureCode: exitCodeOf(thrown),
+});
 
 export const messageOf = (thrown: unknown): string =>
   thrown instanceof Error ? thrown.message : String(thrown);

@@ -294,6 +294,8 @@ export interface RunResult {
    * the lock is in `verdict` instead.
    */
   readonly failure?: string;
+  /** That failure is one of the user's program or setup, before any fault. */
+  readonly programFailed?: true;
   /** The last output of the program whose crash is that failure. */
   readonly lastLines?: readonly string[];
 }

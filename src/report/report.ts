@@ -30,6 +30,8 @@ export interface Runs {
   readonly skipped: readonly SkippedRun[];
   /** Why the command could not make all runs. */
   readonly failure?: string;
+  /** The exit code of that failure, such as 130 after Ctrl-C. Default: 4. */
+  readonly failureCode?: number;
   /** Present if this is one part of a sharded command. */
   readonly shard?: Shard;
   /** `--last-failed`: only the failures of an earlier command were run. */

@@ -31,6 +31,21 @@ type ContenderReply = Extract<FromContender, { readonly id: number }>;
  */
 let lastMessageId = 0;
 
+export interface ContenderFailure {
+  readonly name: string;
+  readonly message: string;
+  /** False if our own process has failed, or was killed from outside. */
+  readonly isOfProgram: boolean;
+  /** The last output of a program that has ended by itself. */
+  readonly lastLines: readonly string[];
+}
+
+export const errorOfFailure = (
+  { name, message, isOfProgram, lastLines }: ContenderFailure,
+  text = `instance ${name}: ${message}`,
+): InfrastructureError =>
+  isOfProgram ? new CrashError(text, lastLines) : new InfrastructureError(text);
+
 export class Contender {
   readonly name: string;
   readonly incarnation: number;
@@ -50,7 +65,7 @@ export class Contender {
    * The number of lines that it has written into the history, from its `done` or `failed` message.
    */
   #lineCount: number | undefined;
-  #failure: string | undefined;
+  #failure: ContenderFailure | undefined;
   /** The report that the user's program has ended by itself, if it has. */
   #programEnd: Extract<FromContender, { readonly type: 'ended' }> | undefined;
 
@@ -98,13 +113,12 @@ export class Contender {
     return this.#lineCount;
   }
 
-  get failure(): string | undefined {
+  get failure(): ContenderFailure | undefined {
     return this.#failure;
   }
 
-  /** The last output of a program that has ended by itself. */
-  get lastLines(): readonly string[] {
-    return this.#programEnd?.lastLines ?? [];
+  #failureWith(message: string, isOfProgram = false): ContenderFailure {
+    return { name: this.name, message, isOfProgram, lastLines: this.#programEnd?.lastLines ?? [] };
   }
 
   #receive(message: FromContender): void {
@@ -140,8 +154,8 @@ export class Contender {
         break;
       case 'failed':
         this.#lineCount = message.count;
-        this.#failure = message.message;
-        this.#rejectReady(new InfrastructureError(`instance ${this.name}: ${message.message}`));
+        this.#failure = this.#failureWith(message.message, message.isOfProgram);
+        this.#rejectReady(errorOfFailure(this.#failure));
         break;
     }
   }
@@ -167,10 +181,10 @@ export class Contender {
     // ended.
     const programEnd = this.#wasKilledByUs ? undefined : this.#programEnd;
     const isUnexplained = !this.#wasKilledByUs && !programEnd;
-    if (isUnexplained) this.#failure ??= deathInWords(code, signal);
+    if (isUnexplained) this.#failure ??= this.#failureWith(deathInWords(code, signal));
     this.#options.onDeath(code, signal);
     if (programEnd && !this.#options.onProgramEnd(programEnd.wasAcquiring)) {
-      this.#failure = programEnd.message;
+      this.#failure = this.#failureWith(programEnd.message, true);
     }
   }
 

@@ -28,7 +28,7 @@ import { connectionsOfGroups } from '../servers/runtime/connections.ts';
 import { processTable } from '../servers/runtime/process-table.ts';
 import { reportVanished } from '../servers/runtime/vanish/vanished-addresses.ts';
 import type { Assignment } from './contender/protocol.ts';
-import { Contender } from './contender.ts';
+import { Contender, type ContenderFailure, errorOfFailure } from './contender.ts';
 import { ContenderClocks } from './contender-clocks.ts';
 import type { ContenderControl, GateState, Supervision } from './contender-control.ts';
 import type { ContenderHost, HostListener } from './contender-host.ts';
@@ -278,15 +278,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return askersOf(this.#workload, contender);
   }
 
-  get failures(): readonly string[] {
-    return this.#incarnations.flatMap(({ name, failure }) =>
-      failure === undefined ? [] : [`${name}: ${failure}`],
-    );
-  }
-
-  /** The last output of the program behind the first of the `failures`. */
-  get lastLines(): readonly string[] {
-    return this.#incarnations.find(({ failure }) => failure !== undefined)?.lastLines ?? [];
+  /** The failure of the first contender that has one. */
+  get failure(): ContenderFailure | undefined {
+    return this.#incarnations.find(({ failure }) => failure)?.failure;
   }
 
   async gate(name: string, gate: GateName, state: GateState, atMost?: Millis): Promise<void> {
@@ -489,10 +483,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const reply = answer && (await within(REPLY_LIMIT, `the traits of ${name}`, answer));
     const failure = this.#incarnations.find((member) => member.name === name)?.failure;
     if (reply?.type !== 'traits') {
-      throw new CrashError(
-        failure === undefined ? `${name} has ended` : `${name}: ${failure}`,
-        this.lastLines,
-      );
+      throw failure
+        ? errorOfFailure(failure, `${name}: ${failure.message}`)
+        : new CrashError(`${name} has ended`, []);
     }
     return reply.traits;
   }

@@ -90,7 +90,7 @@ const nameOf = (
 
 /**
  * Wraps the script so that it can be run again when the servers have lost their data. `run` throws
- * an InfrastructureError with the last line of a command that fails.
+ * a ProgramError with the last line of a command that fails.
  * @param script undefined if only migrations or a dump fill the servers
  */
 export const setupOf = (

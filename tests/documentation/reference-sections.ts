@@ -235,7 +235,8 @@ const EXIT_MEANINGS: Record<keyof typeof EXIT, string> = {
   inconclusive:
     'There is no full answer. For example, the time ran out, a fault missed its moment, or a difference in the data did not show again.',
   infrastructure: 'A server, the machine or redlock-chaos itself failed.',
-  usage: 'Your command, your configuration or your program has a mistake that prevents the test.',
+  usage:
+    'Your command, your configuration or your program has a mistake that prevents the test. For example, the setup fails, or the program crashes or never listens before any fault.',
   sighup: 'The command was stopped by SIGHUP.',
   sigint: 'The command was stopped by SIGINT, as with Ctrl-C.',
   sigterm: 'The command was stopped by SIGTERM.',
@@ -250,5 +251,5 @@ export const EXIT_CODES = [
       EXIT_MEANINGS[name as keyof typeof EXIT],
     ]),
   ),
-  'If several codes apply, that of a signal comes first. After that, `test` prefers them in the order 4, 1, 2, 3, and `run` in the order 1, 4, 3, 2.',
+  'If several codes apply, that of a signal comes first. After that, `test` prefers them in the order 64, 4, 1, 2, 3, and `run` in the order 1, 64, 4, 3, 2.',
 ];

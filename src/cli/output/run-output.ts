@@ -6,7 +6,7 @@
 
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
-import { InfrastructureError } from '../../model/errors.ts';
+import { failureOf, InfrastructureError } from '../../model/errors.ts';
 import { failsOccasionally, type Reference } from '../../model/expectation.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { teachingRuns } from '../../report/outcome/teaching-runs.ts';
@@ -141,11 +141,12 @@ export const outputOf = async (flags: RunFlags, options: OutputOptions): Promise
       return failures;
     },
     async failed(commandRuns, error) {
-      // Reports are still written if the machine or a server failed, but after no other kind of
-      // error.
+      // Reports are still written if the machine, a server or the program failed, but after no
+      // other kind of error.
       if (!(error instanceof InfrastructureError)) return;
-      await writeJobSummary({ ...commandRuns, failure: error.message });
-      await writeReports(deferredReports, { ...commandRuns, failure: error.message });
+      const report = { ...commandRuns, ...failureOf(error) };
+      await writeJobSummary(report);
+      await writeReports(deferredReports, report);
     },
   };
 };

@@ -3,7 +3,7 @@
  * requests, and only if it checks the data.
  */
 
-import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import { RedlockChaosError } from '../../model/errors.ts';
 import { checksData, type ServiceOptions } from '../../model/service.ts';
 
 /** The notice for a command that races nothing. Undefined unless `--load` is repeated. */
@@ -21,12 +21,8 @@ export const unusedLoadsNotice = (options: ServiceOptions): string | undefined =
  * requests. Other errors are returned unchanged.
  */
 export const withUnsentRequests = (error: unknown): unknown => {
-  const isForUser = error instanceof UsageError || error instanceof InfrastructureError;
-  if (!isForUser || error.suggests !== '--load') return error;
-  const SameError = error instanceof UsageError ? UsageError : InfrastructureError;
-  return new SameError(error.message, {
-    hint: `${error.hint} The requests of the configuration file are sent only by \`redlock-chaos test\`, which also sets PORT.`,
-    choices: error.choices,
-    cause: error,
-  });
+  if (!(error instanceof RedlockChaosError) || error.suggests !== '--load') return error;
+  return error.withHint(
+    `${error.hint} The requests of the configuration file are sent only by \`redlock-chaos test\`, which also sets PORT.`,
+  );
 };

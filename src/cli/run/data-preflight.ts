@@ -8,7 +8,7 @@
 import { join, relative } from 'node:path';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { CALLS_IN_TURN, type CallProfile, profilesIn } from '../../model/data.ts';
-import { CrashError, EXIT, UsageError } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { isChosen } from '../../model/question.ts';
@@ -17,6 +17,7 @@ import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { recordingInWords } from '../../report/scorecard/recording-in-words.ts';
 import { type ExecuteOptions, writeResult } from '../../run/conductor/execute.ts';
+import { errorOfRun } from '../../run/conductor/outcome.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { stackInWords } from '../../servers/runtime/stack/stack.ts';
@@ -294,11 +295,7 @@ const throwFailureOf = (run: RunResult, { say }: CommandContext): never => {
   writeResult(result);
   if (result.failure === undefined) throw new StoppedWorkError(result);
   say(`Your program's output is in ${relative('.', join(result.folder, 'logs'))}.`);
-  const error =
-    result.exitCode === EXIT.usage
-      ? new UsageError(result.failure)
-      : new CrashError(result.failure, result.lastLines ?? []);
-  throw error.unshortened();
+  throw errorOfRun(result);
 };
 
 /**

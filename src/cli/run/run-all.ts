@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { serviceOptionsOf } from '../../model/custom-lock.ts';
-import { EXIT, RedlockChaosError } from '../../model/errors.ts';
+import { EXIT, failureOf, RedlockChaosError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -136,7 +136,7 @@ const conclude = async (
   if (commandRuns.failure !== undefined) codes.push(EXIT.infrastructure);
   const reportExitCodes = await output.finish({
     ...commandRuns,
-    ...(endingError && { failure: endingError.message }),
+    ...(endingError && failureOf(endingError)),
   });
   const { warning } = pool.commandSupport;
   if (warning !== undefined) say(warning);

@@ -4,7 +4,7 @@
  * user's test should fail.
  */
 
-import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
+import { EXIT, InfrastructureError, ProgramError, UsageError } from '../../model/errors.ts';
 import { bugNamed } from '../../model/options/run-options.ts';
 import { dataServerIn } from '../../model/options/server-options.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -18,6 +18,7 @@ import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import { renderWholeProblem } from '../../report/terminal/draw-problems.ts';
 import { styleOf } from '../../report/text/style.ts';
+import { errorOfRun } from '../../run/conductor/outcome.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { LockTestAnswer, LockTestOrder } from '../api/lock-test.ts';
 import type { CommandRuns } from '../output/run-output.ts';
@@ -105,7 +106,9 @@ const answerOfTest = (exitCode: number, report: CommandRuns): LockTestAnswer => 
     return { runs, failure: { kind: 'lock failed', message } };
   }
   if (exitCode === EXIT.inconclusive) return { runs, failure: { kind: 'proved nothing', message } };
-  throw new InfrastructureError(report.failure ?? message);
+  throw new (exitCode === EXIT.usage ? ProgramError : InfrastructureError)(
+    report.failure ?? message,
+  );
 };
 
 /** Whether a run that did not pass speaks against the lock. */
@@ -136,8 +139,8 @@ const answerOfScenarios = ({ runs, skipped, failure }: CommandRuns): LockTestAns
   const failed = runs.filter((run) => testStatusOf(run) !== 'passed');
   const message = failed.map(failureInWords).join('\n\n');
   if (failed.some(isFinding)) return { runs, failure: { kind: 'lock failed', message } };
-  const breakdownMessage = failed.find((run) => run.failure !== undefined)?.failure;
-  if (breakdownMessage !== undefined) throw new InfrastructureError(breakdownMessage);
+  const brokenRun = failed.find((run) => run.failure !== undefined);
+  if (brokenRun) throw errorOfRun(brokenRun);
   const [unfit] = skipped;
   if (unfit) throw new UsageError(`${unfit.scenario}: ${unfit.reason}`);
   if (failure !== undefined) throw new InfrastructureError(failure);

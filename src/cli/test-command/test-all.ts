@@ -6,7 +6,7 @@
  */
 
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
-import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
+import { EXIT, failureOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import { isChosen, isOnlyRecovery } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -248,7 +248,7 @@ const conclude = async (
   record.refusedCommands = context.pool.commandSupport.warning;
   const concluded = record.conclude(hasDeadlinePassed && !stopError);
   const report = stopError
-    ? { ...concluded, failure: stopError.message }
+    ? { ...concluded, ...failureOf(stopError) }
     : { ...concluded, test: withUpdatedBaseline(concluded.test, flags, context) };
   if (options.isRemembered) {
     writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });

@@ -3,8 +3,10 @@
  * is a child process. A change or a key interrupts the current round: Enter runs everything again,
  * and `q` quits.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { relative } from 'node:path';
+import { isBreakdown } from '../../judge/verdict/exit-code.ts';
 import { EXIT, InterruptedError, messageOf, UsageError } from '../../model/errors.ts';
 import { programOf } from '../../servers/runtime/package-root.ts';
 import { say } from '../output/output.ts';
@@ -81,16 +83,13 @@ const startRound = (scope: RerunScope, { typed, unstored }: WatchedCommand): Rou
   return { process: child, exitCode };
 };
 
-const hasRuns = (exitCode: number): boolean =>
-  exitCode !== EXIT.usage && exitCode !== EXIT.infrastructure;
-
 /**
  * Chooses the next round. After failures, only the failed runs are repeated, and once they pass,
  * everything is run without waiting. The child has stored its runs as the last command, so they are
  * read from there.
  */
 const afterRound = (scope: RerunScope, exitCode: number): NextRound =>
-  nextScope({ scope, exitCode, runs: hasRuns(exitCode) ? readLastCommand().runs : [] });
+  nextScope({ scope, exitCode, runs: isBreakdown(exitCode) ? [] : readLastCommand().runs });
 
 /** Holds the pending order with the highest priority until it is taken. */
 class Orders {
@@ -203,7 +202,7 @@ const runRounds = async (watched: WatchedCommand, orders: Orders): Promise<numbe
   let mustOpenPage = watched.flags.open === true;
   for (;;) {
     const { exitCode, isInterrupted } = await runRound(scope, watched, orders);
-    if (mustOpenPage && !isInterrupted && hasRuns(exitCode)) {
+    if (mustOpenPage && !isInterrupted && !isBreakdown(exitCode)) {
       // `--open` implies an HTML report, even if `--report` names none.
       const reportsWithHtml = withPage(watched.flags.report ?? [], mustOpenPage);
       await openPage(reportsWithHtml, say);

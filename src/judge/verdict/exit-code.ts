@@ -2,7 +2,9 @@
  * Combines the exit codes of several runs into the exit code of the command that made them, and
  * recognises the exit code of a run that is to be skipped.
  */
+
 import { EXIT } from '../../model/errors.ts';
+import type { RunResult } from '../../model/verdict.ts';
 
 /** By priority: the command gets the first of these codes that any run has. */
 const CODES_BY_PRIORITY: readonly number[] = [
@@ -25,5 +27,12 @@ export const combineExitCodes = (codes: readonly number[]): number =>
  * had no target. The code that injects the faults then throws a UsageError, whose exit code the run
  * keeps.
  */
-export const isUnfit = ({ exitCode }: { readonly exitCode: number }): boolean =>
-  exitCode === EXIT.usage;
+export const isUnfit = ({
+  exitCode,
+  programFailed,
+}: Pick<RunResult, 'exitCode' | 'programFailed'>): boolean =>
+  exitCode === EXIT.usage && !programFailed;
+
+/** Whether the exit code is that of an error, and so is neither a verdict nor an interruption. */
+export const isBreakdown = (exitCode: number): boolean =>
+  exitCode === EXIT.infrastructure || exitCode === EXIT.usage;

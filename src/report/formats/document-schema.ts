@@ -725,6 +725,9 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
       .describe('all runs of it, if it was repeated because one proved nothing'),
   ),
   failure: z.exactOptional(z.string().describe('an error of the run itself')),
+  programFailed: z.exactOptional(
+    z.literal(true).describe('that error is one of the program or its setup, before any fault'),
+  ),
   lastLines: z.exactOptional(
     z.array(z.string()).readonly().describe('the last output of a program that has crashed'),
   ),
@@ -869,6 +872,7 @@ export const documentSchema: z.ZodType<JsonDocument> = z
     ),
     trials: z.array(trials).describe('all runs of one scenario and lock as one'),
     failure: z.exactOptional(z.string().describe('why the command could not make all runs')),
+    failureCode: z.exactOptional(count.describe('the exit code of that failure; 4 if absent')),
     shard: z.exactOptional(
       shard.describe('of `run --shard`: which part this is, and what the whole command runs'),
     ),

@@ -225,7 +225,7 @@ const escapeUnits = (text: string): string =>
   text.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 export const renderJson = (commandRuns: Runs): string => {
-  const { version, runs, skipped, failure, shard, test } = commandRuns;
+  const { version, runs, skipped, failure, failureCode, shard, test } = commandRuns;
   const card = scorecardOf(commandRuns);
   const rows = rowsByLock(commandRuns);
   const document: JsonDocument = {
@@ -239,6 +239,7 @@ export const renderJson = (commandRuns: Runs): string => {
     ...faultlessFailuresOf(rows),
     trials: asTrials(runs),
     ...(failure !== undefined && { failure }),
+    ...(failureCode !== undefined && { failureCode }),
     ...(shard && { shard }),
     ...(test && { test }),
     ...testAnswerOf(card, test),

@@ -44,6 +44,7 @@ const CODES_BY_SEVERITY: readonly number[] = [
   EXIT.unavailable,
   EXIT.inconclusive,
   EXIT.infrastructure,
+  EXIT.usage,
   EXIT.violated,
 ];
 

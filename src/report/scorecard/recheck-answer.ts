@@ -1,6 +1,7 @@
 /** Turns the outcome of a recheck into the headline, the objections and the exit code of `test`. */
 
-import { EXIT } from '../../model/errors.ts';
+import { isBreakdown } from '../../judge/verdict/exit-code.ts';
+import { EXIT, isSignalCode } from '../../model/errors.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { list } from '../../model/phrases.ts';
 import type { Recheck, RecheckOutcome } from '../../model/recheck.ts';
@@ -58,7 +59,7 @@ export const recheckAnswerOf = (facts: TestFacts, usual: Judgement): RecheckAnsw
   const { recheck, data, endedBy, isOutOfTime } = facts;
   if (!recheck || endedBy !== undefined) return undefined;
   const gaps = usual.objections.filter(({ exitCode }) => exitCode === EXIT.inconclusive);
-  const hasBrokenDown = usual.exitCode === EXIT.infrastructure;
+  const hasBrokenDown = isBreakdown(usual.exitCode) || isSignalCode(usual.exitCode);
   const hasAnswer = usual.exitCode !== EXIT.inconclusive && !hasBrokenDown && !isOutOfTime;
   const result = recheckResultOf(recheck, data, hasAnswer && gaps.length === 0);
   const { outcome, remaining, added, known, doubts } = result;

@@ -228,6 +228,7 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
       situations,
       subject,
       isIncomplete,
+      failureCode: commandRuns.failureCode,
       isPart: shard !== undefined,
     });
   const groupsOf = (isShown: (run: ScoredRun) => boolean): Group[] =>

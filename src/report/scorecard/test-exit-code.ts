@@ -1,5 +1,6 @@
 /** Computes the exit code of `test` from its runs and its objections. */
 
+import { isBreakdown, isUnfit } from '../../judge/verdict/exit-code.ts';
 import { EXIT } from '../../model/errors.ts';
 import { checkOf, isSafetyCheck } from '../../model/failures.ts';
 import type { ScoredRun } from './scored-run.ts';
@@ -7,6 +8,7 @@ import type { TestResults } from './test-results.ts';
 
 /** If several exit codes apply, the first of these wins. */
 const EXIT_CODE_PRIORITY = [
+  EXIT.usage,
   EXIT.infrastructure,
   EXIT.violated,
   EXIT.unavailable,
@@ -31,17 +33,15 @@ export const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
 const exitCodeOfRun = (run: ScoredRun): number => {
   if (run.status === 'passed') return EXIT.asExpected;
   if (run.failureClass) return exitCodeOfFailures([run]);
-  return run.result.exitCode === EXIT.infrastructure ? EXIT.infrastructure : EXIT.inconclusive;
+  const { exitCode } = run.result;
+  return isBreakdown(exitCode) && !isUnfit(run.result) ? exitCode : EXIT.inconclusive;
 };
 
 export const exitCodeOfTest = (
-  { runs, isIncomplete }: TestResults,
+  { runs, isIncomplete, failureCode = EXIT.infrastructure }: TestResults,
   objections: readonly { readonly exitCode: number }[],
 ): number => {
-  const codes = [
-    ...runs.map(exitCodeOfRun),
-    ...objections.map(({ exitCode }) => exitCode),
-    ...(isIncomplete ? [EXIT.infrastructure] : []),
-  ];
+  if (isIncomplete) return failureCode;
+  const codes = [...runs.map(exitCodeOfRun), ...objections.map(({ exitCode }) => exitCode)];
   return EXIT_CODE_PRIORITY.find((code) => codes.includes(code)) ?? EXIT.asExpected;
 };

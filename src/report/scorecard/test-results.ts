@@ -17,6 +17,8 @@ export interface TestResults {
   readonly subject: SubjectWords;
   /** An error or a signal has ended the command. */
   readonly isIncomplete: boolean;
+  /** The exit code of that error or signal. */
+  readonly failureCode?: number | undefined;
   /** Whether this is one part of `--shard`, so that other machines make the other runs. */
   readonly isPart: boolean;
 }

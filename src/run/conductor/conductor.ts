@@ -12,7 +12,13 @@ import { join } from 'node:path';
 import { eventsBetween } from '../../history/tail.ts';
 import { hidesHolds, isBlindness, MOST_PROXY_BYTES_OF_DATA } from '../../model/conversation.ts';
 import { DATA_NODE } from '../../model/data.ts';
-import { BlindProxyError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
+import {
+  BlindProxyError,
+  BypassError,
+  blamesProgram,
+  UsageError,
+  withoutBlame,
+} from '../../model/errors.ts';
 import type { Begin } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
@@ -41,6 +47,7 @@ import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { clientDependenciesOf } from '../../testbed/client-dependencies.ts';
+import { errorOfFailure } from '../../testbed/contender.ts';
 import { contenderEnvironment, type Deployment } from '../../testbed/deployment.ts';
 import { withEvidentCause } from '../../testbed/failure-causes.ts';
 import { type LockTask, Testbed } from '../../testbed/testbed.ts';
@@ -197,13 +204,14 @@ export class Conductor implements Disposable {
         );
       }
     });
-    await this.#conduct(runtime).catch((error: unknown) => {
+    await this.#conduct(runtime).catch(async (error: unknown) => {
       const { reason } = this.#earlyEnd.signal;
       // A bypass and a repeated stall are usage errors. They take precedence over `error`, which
       // may only come from a wait that the abort has interrupted.
       if (reason instanceof UsageError) throw reason;
       if (!(reason instanceof BlindProxyError)) {
-        throw withEvidentCause(this.#bed?.withTlsCause(error) ?? error);
+        const explained = withEvidentCause(this.#bed?.withTlsCause(error) ?? error);
+        throw await this.#withFairBlame(explained, runtime);
       }
       // The history itself says why the run has ended, so it gets its `end` line. The empty map and
       // the 0 mean that neither the contenders nor the proxy have reported how many lines they
@@ -211,6 +219,18 @@ export class Conductor implements Disposable {
       this.#history.end(new Map(), 0);
       throw reason;
     });
+  }
+
+  /** A program is not to blame for its end once the test has injected a fault, or a server is gone. */
+  async #withFairBlame(error: unknown, runtime: Runtime): Promise<unknown> {
+    if (!blamesProgram(error)) return error;
+    this.#history.watch.look();
+    if (Number.isFinite(this.#history.watch.run.provokedLine)) return withoutBlame(error);
+    for (const server of serversOf(this.#servers)) {
+      const state = await runtime.state(server).catch(() => undefined);
+      if (state === 'exited') return withoutBlame(error, `${server} has ended`);
+    }
+    return error;
   }
 
   async #conduct(runtime: Runtime): Promise<void> {
@@ -302,7 +322,7 @@ export class Conductor implements Disposable {
 
   /**
    * Writes the `end` line, unless a server or the harness has failed during the run.
-   * @throws CrashError if a contender has failed
+   * @throws InfrastructureError if a contender has failed
    */
   async #endHistory(bed: Testbed, runtime: Runtime, start: Nanos): Promise<void> {
     const { cluster, contenders } = bed;
@@ -317,7 +337,7 @@ export class Conductor implements Disposable {
     );
     this.#history.end(contenders.counts, proxyLines);
 
-    const [crash] = contenders.failures;
+    const { failure } = contenders;
     const { contenders: count, ttl } = this.#options.plan.story.workload;
     // A run that only tests the data does not follow a lock, and may have none.
     const lockSummary =
@@ -325,9 +345,9 @@ export class Conductor implements Disposable {
         ? ''
         : `, ${plural(tally.grants, 'grant')}, ttl ${ttl / 1_000} s`;
     const summary = `${count} instances${lockSummary}`;
-    this.#recordPhase('workload', crash === undefined, summary, start);
+    this.#recordPhase('workload', failure === undefined, summary, start);
     if (tally.faultPhase) this.#phases.push(tally.faultPhase);
-    if (crash !== undefined) throw new CrashError(`instance ${crash}`, contenders.lastLines);
+    if (failure) throw errorOfFailure(failure);
   }
 
   #observeKeys(cluster: Cluster): Observer {

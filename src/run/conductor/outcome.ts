@@ -5,8 +5,19 @@
  */
 
 import type { Judged } from '../../judge/check-history.ts';
-import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
-import { CrashError, EXIT, messageOf, RedlockChaosError } from '../../model/errors.ts';
+import { combineExitCodes, isUnfit } from '../../judge/verdict/exit-code.ts';
+import {
+  blamesProgram,
+  CrashError,
+  EXIT,
+  exitCodeOf,
+  InfrastructureError,
+  ProgramError,
+  type RedlockChaosError,
+  sentenceOf,
+  UsageError,
+  withoutBlame,
+} from '../../model/errors.ts';
 import { type RunSubject, runSubjectOf, witnessOfWork } from '../../model/run-subject.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { machineLimitsIn, withLimitInWords } from './machine-limits.ts';
@@ -28,15 +39,26 @@ export const outcomeOf = (
   // doing.
   const codeOfViolation = judged.verdict === 'violated' ? judged.exitCode : EXIT.asExpected;
   // A CrashError carries the last output of the crashed program in `choices`.
-  const lastLines = errors.find((error) => error instanceof CrashError)?.choices ?? [];
+  const causes = errors.flatMap((error) => [error, error instanceof Error && error.cause]);
+  const lastLines = causes.find((error) => error instanceof CrashError)?.choices ?? [];
+  const machineLimits = machineLimitsIn(logFolder);
+  const firstError = machineLimits.length > 0 ? withoutBlame(errors[0]) : errors[0];
   return {
     ...outcome,
     ...(lastLines.length > 0 && { lastLines }),
-    exitCode: combineExitCodes([codeOfViolation, exitCodeOf(errors[0])]),
-    failure: [...errors.map(inWords).map(withLimitInWords), ...machineLimitsIn(logFolder)].join(
-      '. ',
-    ),
+    exitCode: combineExitCodes([codeOfViolation, exitCodeOf(firstError)]),
+    ...(blamesProgram(firstError) && { programFailed: true as const }),
+    failure: [...errors.map(sentenceOf).map(withLimitInWords), ...machineLimits].join('. '),
   };
+};
+
+/** The error of a run that was cut short, for a command that cannot go on without that run. */
+export const errorOfRun = (result: RunResult): RedlockChaosError => {
+  const { failure = '', lastLines: choices = [], programFailed } = result;
+  if (isUnfit(result)) return new UsageError(failure).unshortened();
+  return new (programFailed ? ProgramError : InfrastructureError)(failure, {
+    choices,
+  }).unshortened();
 };
 
 const evidenceFieldsOf = (subject: RunSubject): Pick<RunResult, 'witness' | 'lockNotFound'> => {
@@ -78,9 +100,3 @@ const cutShort = ({ accepted: _, ...outcome }: Outcome): Outcome => ({
   verdict: outcome.verdict === 'holds' ? 'inconclusive' : outcome.verdict,
   asExpected: false,
 });
-
-const exitCodeOf = (error: unknown): number =>
-  error instanceof RedlockChaosError ? error.exitCode : EXIT.infrastructure;
-
-const inWords = (error: unknown): string =>
-  error instanceof RedlockChaosError ? error.sentence : messageOf(error);

@@ -2,7 +2,7 @@
  * The child's side of `ChildProgram`. The parent sends numbered orders over Node's IPC channel, and
  * the child answers each with a result or an error.
  */
-import { messageOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
+import { EXIT, exitCodeOf, messageOf, RedlockChaosError } from '../../model/errors.ts';
 import type { ChildCall, FromChild } from './child-program.ts';
 
 const send = (message: FromChild): void => {
@@ -36,7 +36,10 @@ export const answerCalls = (
     } catch (error) {
       send({
         id,
-        error: { isUsage: error instanceof UsageError, message: masked(completeMessage(error)) },
+        error: {
+          isUsage: exitCodeOf(error) === EXIT.usage,
+          message: masked(completeMessage(error)),
+        },
       });
     }
   });

@@ -6,7 +6,7 @@
  * run in it, it stays for another run.
  */
 
-import { messageOf, RedlockChaosError } from '../../model/errors.ts';
+import { InfrastructureError, messageOf, RedlockChaosError } from '../../model/errors.ts';
 import { clockFrom } from '../../model/time.ts';
 import { endFamily, markOwnProcess } from '../../servers/runtime/process-family.ts';
 import { EndedError } from '../drivers/driver.ts';
@@ -43,9 +43,9 @@ const killGroup = (): void => {
   process.kill(-process.pid, 'SIGKILL');
 };
 
-const fail = (error: unknown): void => {
+const fail = (error: unknown, isOfProgram = false): void => {
   process.exitCode = 1;
-  void reportFailure(error, run).then(() => process.exit());
+  void reportFailure(error, run, isOfProgram).then(() => process.exit());
 };
 
 /**
@@ -89,9 +89,11 @@ process.on('disconnect', () => {
 process.on('message', (message: ToContender) => {
   switch (message.type) {
     case 'assignment':
-      return void serve(message).catch((error: unknown) =>
-        error instanceof EndedError ? reportEnd(error, run).then(killGroup) : fail(error),
-      );
+      return void serve(message).catch((error: unknown) => {
+        if (error instanceof EndedError) return reportEnd(error, run).then(killGroup);
+        // A module runs in this process, and may throw anything.
+        return fail(error, Boolean(message.customLock) && !(error instanceof InfrastructureError));
+      });
     case 'log':
       // `log` is the first message of the next run. The state is reset only now, since a late
       // `stop` for the previous run may arrive after we have said `idle`.

@@ -136,7 +136,13 @@ export type FromContender =
       readonly count: number;
     }
   /** The contender has failed; `message` is the reason, in one line. */
-  | { readonly type: 'failed'; readonly message: string; readonly count: number };
+  | {
+      readonly type: 'failed';
+      readonly message: string;
+      readonly count: number;
+      /** The error is a mistake in the user's module or program. */
+      readonly isOfProgram?: boolean;
+    };
 
 export type Signal = 'SIGSTOP' | 'SIGCONT' | 'SIGKILL';
 

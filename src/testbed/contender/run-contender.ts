@@ -8,7 +8,7 @@
 
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
-import { messageOf } from '../../model/errors.ts';
+import { messageOf, UsageError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
 import { randomFrom } from '../../model/random.ts';
@@ -273,8 +273,12 @@ export const reportEnd = (
   return run.tell({ type: 'ended', message, wasAcquiring, lastLines, count });
 };
 
-/** Reports an error of the contender itself, even if the history cannot be written. */
-export const reportFailure = (error: unknown, run: Run): Promise<void> => {
+/** Reports an error that ends the contender, even if the history cannot be written. */
+export const reportFailure = (
+  error: unknown,
+  run: Run,
+  isOfProgram = error instanceof UsageError,
+): Promise<void> => {
   const message = messageOf(error);
   let count = 0;
   try {
@@ -282,5 +286,5 @@ export const reportFailure = (error: unknown, run: Run): Promise<void> => {
   } catch {
     // The disk may be full. The message below still carries the error.
   }
-  return run.tell({ type: 'failed', message, count });
+  return run.tell({ type: 'failed', message, count, isOfProgram });
 };

@@ -1,8 +1,7 @@
 /** Plays the failovers of one chain, confirms what they have found, and records their results. */
 
 import { rmSync } from 'node:fs';
-import { isUnfit } from '../../../judge/verdict/exit-code.ts';
-import { EXIT } from '../../../model/errors.ts';
+import { isBreakdown, isUnfit } from '../../../judge/verdict/exit-code.ts';
 import { isInterruption } from '../../../model/failovers.ts';
 import type { ControlResult } from '../../../model/recovery.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -101,9 +100,9 @@ export class FailoverPlayer implements AsyncDisposable {
       const { result, planned, hasFaultBegun, isLaterLap, isConcluded } = attempt ?? {};
       if (!result || isLaterLap || isConcluded || isUnfit(result) || signal.aborted) break;
       const hasNoRollCall = hasFaultBegun && result.recovery?.instances.length === 0;
-      // The servers of a later run may have failed to start only because the machine is busy.
-      const hasNoServers = !isFirstChain && result.exitCode === EXIT.infrastructure;
-      if (!hasNoRollCall && !hasNoServers) break;
+      // A later run may have failed to start only because the machine is busy.
+      const hasNotStarted = !isFirstChain && isBreakdown(result.exitCode);
+      if (!hasNoRollCall && !hasNotStarted) break;
       test.context.progress.detail(
         `${result.scenario} is played again: ${result.failure ?? result.recovery?.text}.`,
       );

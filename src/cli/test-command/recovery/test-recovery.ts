@@ -4,9 +4,8 @@
  */
 
 import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
-import { isUnfit } from '../../../judge/verdict/exit-code.ts';
 import type { Source } from '../../../model/custom-lock.ts';
-import { CrashError, UsageError } from '../../../model/errors.ts';
+import { UsageError } from '../../../model/errors.ts';
 import { failoverNameOf } from '../../../model/failovers.ts';
 import type { RecoveryFacts, StreamedRoutes, UntriedFailover } from '../../../model/recovery.ts';
 import { whyLeftOut } from '../../../model/situation-names.ts';
@@ -15,6 +14,7 @@ import type { TopologyKind } from '../../../model/topology.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { streamInWords } from '../../../report/scorecard/recording-in-words.ts';
 import { canFollow, readyForAll } from '../../../run/conductor/chain/chain.ts';
+import { errorOfRun } from '../../../run/conductor/outcome.ts';
 import type { Workload } from '../../../run/workload.ts';
 import { appServersOf } from '../../../testbed/app-servers.ts';
 import type { Deployment } from '../../../testbed/deployment.ts';
@@ -322,11 +322,8 @@ export class RecoveryTest implements AsyncDisposable {
       this.#test.record.leaveOutFailover(id, NO_TIME);
     }
     if (!result || this.#signal.aborted) return;
-    const { failure, lastLines = [], recovery } = result;
-    if (failure !== undefined && isWholeTest) {
-      const error = isUnfit(result) ? new UsageError(failure) : new CrashError(failure, lastLines);
-      throw error.unshortened();
-    }
+    const { failure, recovery } = result;
+    if (failure !== undefined && isWholeTest) throw errorOfRun(result);
     const why = failure ?? recovery?.text ?? '';
     for (const { id } of others) this.#test.record.leaveOutFailover(id, why);
   }

@@ -5,7 +5,7 @@
  */
 
 import { abortedAfter, pause, until } from '../../../model/deadline.ts';
-import { CrashError, InfrastructureError, TooLateError } from '../../../model/errors.ts';
+import { CrashError, ProgramError, TooLateError } from '../../../model/errors.ts';
 import { lastLineInWords, lastLinesIn, showWait } from '../../../model/long-wait.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -35,20 +35,20 @@ export const setupFailure = (
   exit: string | number | undefined,
   output: string,
   hint = 'It must end with code 0 once the servers are prepared.',
-): InfrastructureError => {
+): ProgramError => {
   const lines = output.trimEnd().split('\n');
   const line = (lines.findLast((candidate) => !TRACE_LINE.test(candidate)) ?? lines.at(-1))
     ?.trim()
     .slice(0, 300);
   const exitInWords = exit ? ` with ${String(exit).startsWith('SIG') ? '' : 'code '}${exit}` : '';
-  return new InfrastructureError(
+  return new ProgramError(
     `--setup failed${exitInWords}; ${line ? `its last line: ${line}` : 'it printed nothing'}`,
     { hint },
   );
 };
 
 /** The error for a setup that still runs when its time is over. It carries the last lines. */
-export const setupTimeout = (limit: Millis, output: string): InfrastructureError =>
+export const setupTimeout = (limit: Millis, output: string): ProgramError =>
   new CrashError(
     `--setup did not finish within ${duration(limit)}; ${lastLineInWords(output)}`,
     lastLinesIn(output),
@@ -58,7 +58,7 @@ export const setupTimeout = (limit: Millis, output: string): InfrastructureError
 /**
  * Runs the setup until it succeeds. A failure is retried for a while, since the servers may not be
  * ready for it yet.
- * @throws InfrastructureError with the last line of its output
+ * @throws ProgramError with the last line of its output
  */
 export const runSetup = async (
   runtime: Runtime,

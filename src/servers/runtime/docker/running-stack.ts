@@ -8,7 +8,7 @@ import type Docker from 'dockerode';
 import type { Container, ContainerInspectInfo } from 'dockerode';
 import pLimit from 'p-limit';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
-import { InfrastructureError } from '../../../model/errors.ts';
+import { InfrastructureError, ProgramError } from '../../../model/errors.ts';
 import { showWait } from '../../../model/long-wait.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -117,7 +117,7 @@ export class RunningStack implements AsyncDisposable {
     return this.#enqueue(() => this.#bringUp(services, signal, this.migrations));
   }
 
-  /** @throws InfrastructureError that names a migration that has failed */
+  /** @throws ProgramError that names a migration that has failed */
   migrate(signal: AbortSignal): Promise<void> {
     return this.#enqueue(() => this.#bringUp(this.migrations, signal));
   }
@@ -343,10 +343,11 @@ export class RunningStack implements AsyncDisposable {
         `It can reach only the services of the run. If it must download, give it the label ${NETWORK_LABEL}: open.`,
       !isFinal && this.#stack.setups.length > 0 && 'If it needs longer, raise --setup-timeout.',
     ].filter(Boolean);
-    return new InfrastructureError(
-      `${file}: ${service} ${reason}${when}; the last line of its log: ${log}`,
-      { ...(hints.length > 0 && { hint: hints.join(' ') }), cause },
-    );
+    const Failure = this.#stack.setups.includes(service) ? ProgramError : InfrastructureError;
+    return new Failure(`${file}: ${service} ${reason}${when}; the last line of its log: ${log}`, {
+      ...(hints.length > 0 && { hint: hints.join(' ') }),
+      cause,
+    });
   }
 
   /**

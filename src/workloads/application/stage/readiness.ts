@@ -10,13 +10,14 @@
 
 import { join } from 'node:path';
 import { pause, until } from '../../../model/deadline.ts';
-import { CrashError, TooLateError } from '../../../model/errors.ts';
+import { NotReadyError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { lastLineInWords } from '../../../model/long-wait.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { errorOfFailure } from '../../../testbed/contender.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
 import { endOfOutput, showStart } from '../../../testbed/drivers/slow-start.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
@@ -43,7 +44,7 @@ const LEAST_TIME_FOR_TURNS = 4_000;
 export const BACKLOG_TIME: Millis = 1_000;
 
 export interface ReadinessOptions {
-  readonly contenders: Pick<Contenders, 'cpu' | 'failures' | 'isRunnable' | 'lastLines'>;
+  readonly contenders: Pick<Contenders, 'cpu' | 'failure' | 'isRunnable'>;
   readonly clock: Clock;
   readonly startLimit: Millis;
   /** The folder of the instances' output. */
@@ -106,8 +107,8 @@ export class Readiness {
     while (starting.length > 0) {
       const cpuBefore = starting.map((instance) => contenders.cpu(instance));
       await pause(LOOK_INTERVAL, signal);
-      const [failure] = contenders.failures;
-      if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);
+      const { failure } = contenders;
+      if (failure) throw errorOfFailure(failure);
       // Normally an idle instance counts as ready only after some instance has worked. With
       // `--load`, there is no work to wait for yet.
       const mayBeReady = hasLoad || this.#cpuTimeOfStart !== undefined;
@@ -119,7 +120,7 @@ export class Readiness {
       if (starting.length > 0 && nanosToMillis(clock.now() - began) > limit) {
         const output = serviceOutputOf(starting[0] ?? '');
         const lastLine = lastLineInWords(endOfOutput(join(logs, output)));
-        throw new TooLateError(
+        throw new NotReadyError(
           `${list(starting)} did not begin to work within ${duration(limit)}; ${lastLine}`,
           {
             hint: `See the output in ${output} among the logs. If it needs longer, raise --start-timeout.`,

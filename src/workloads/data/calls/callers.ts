@@ -5,7 +5,7 @@
 
 import type { Pair, RequestIdentity } from '../../../model/app-request.ts';
 import type { CallQuery } from '../../../model/data.ts';
-import { TooLateError } from '../../../model/errors.ts';
+import { NotReadyError, TooLateError } from '../../../model/errors.ts';
 import { openTogether } from '../../../model/open-together.ts';
 import { duration } from '../../../model/phrases.ts';
 import { startLimitOf } from '../../../model/service.ts';
@@ -83,7 +83,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
       if (readyLives.get(worker) === bed.lifeOf(worker)) return;
       using _ = bed.showStart(worker);
       if (!(await bed.started(worker, endOfWorkerStart(bed, worker), limit))) {
-        throw new TooLateError(
+        throw new NotReadyError(
           `${bed.nameOf(worker)} was still busy with its start after ${duration(limit)}. If it needs longer, raise --start-timeout`,
         );
       }

@@ -6,7 +6,7 @@
 
 import { type Contract, isMutex } from '../../../model/contract.ts';
 import type { ReportedTraits, Source } from '../../../model/custom-lock.ts';
-import { InfrastructureError, UsageError } from '../../../model/errors.ts';
+import { InfrastructureError, ProgramError, UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { list } from '../../../model/phrases.ts';
@@ -90,7 +90,7 @@ export interface FirstGrant {
 
 /**
  * Waits until the first instance has the lock, or shows that it takes no orders.
- * @throws UsageError or InfrastructureError that says why it did not get the lock
+ * @throws UsageError or ProgramError that says why it did not get the lock
  */
 export const firstEnter = async (
   bed: PreflightBed,
@@ -133,7 +133,7 @@ const noGrantError = (
 ): InfrastructureError => {
   const refusal = bed.events.findLast(isRefusedAcquire);
   if (refusal?.type === 'fail') {
-    return new InfrastructureError(
+    return new ProgramError(
       `${name} never got the lock, though nobody else had it. The reason of the last refusal: ${refusal.reason}`,
       {
         hint: 'Try it by itself first, on a server of its own.',
@@ -155,15 +155,12 @@ const noGrantError = (
   const lastLineInWords =
     lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`;
   if (hasAskedForLock || !mayBeApplication) {
-    return new InfrastructureError(
-      `${name} did not report that it has the lock. ${lastLineInWords}`,
-      {
-        hint: `Print \`enter KEY\` after each grant, and flush the output.${outputHint}`,
-      },
-    );
+    return new ProgramError(`${name} did not report that it has the lock. ${lastLineInWords}`, {
+      hint: `Print \`enter KEY\` after each grant, and flush the output.${outputHint}`,
+    });
   }
   // Nothing has shown a lock, so this is most likely a service or a worker that waits for work.
-  return new InfrastructureError(
+  return new ProgramError(
     `${name} started, but showed no work that the test could follow, so nothing was tested`,
     {
       hint: `${lastLineInWords}.${outputHint} What the test needs depends on your program:`,

@@ -12,7 +12,7 @@ import {
   type Source,
   sourceInWords,
 } from '../../../model/custom-lock.ts';
-import { InfrastructureError } from '../../../model/errors.ts';
+import { blamesProgram, InfrastructureError, ProgramError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { encodeLease, fixedAt } from '../../../model/lease.ts';
 import type { ContenderSettings } from '../../../model/scenario.ts';
@@ -117,7 +117,8 @@ const observeOn = async (
 /** Makes sure that the message of an infrastructure error says which lock it is about. */
 const withLockName = (cause: unknown, name: string): unknown => {
   if (!(cause instanceof InfrastructureError) || cause.message.startsWith(name)) return cause;
-  return new InfrastructureError(`${name}: ${cause.message}`, {
+  const SameError = blamesProgram(cause) ? ProgramError : InfrastructureError;
+  return new SameError(`${name}: ${cause.message}`, {
     cause,
     choices: cause.choices,
     suggests: cause.suggests,

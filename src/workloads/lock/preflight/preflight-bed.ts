@@ -11,7 +11,6 @@ import type { Contract } from '../../../model/contract.ts';
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
 import {
-  CrashError,
   InfrastructureError,
   type RedlockChaosError,
   TooLateError,
@@ -32,6 +31,7 @@ import { planCluster } from '../../../servers/runtime/compose/plan-cluster.ts';
 import type { Runtime } from '../../../servers/runtime/runtime.ts';
 import { makeTempFolder } from '../../../servers/runtime/temp-folder.ts';
 import { newProject, openRuntime } from '../../../testbed/choose-mode.ts';
+import { errorOfFailure } from '../../../testbed/contender.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
 import type { OtherDatabases } from '../../../testbed/database-guard/other-databases.ts';
 import {
@@ -490,14 +490,10 @@ export class PreflightBed implements AsyncDisposable {
   async #rejectOnFailure(signal: AbortSignal): Promise<never> {
     for (;;) {
       if (this.#testbedFailure) throw this.#testbedFailure;
-      const [failure] = this.contenders.failures;
-      if (failure !== undefined) {
-        throw new CrashError(
-          failure
-            .replace(`${FIRST_INSTANCE}: `, '')
-            .replace(`${SECOND_INSTANCE}: `, 'second instance: '),
-          this.contenders.lastLines,
-        );
+      const { failure } = this.contenders;
+      if (failure) {
+        const which = failure.name === FIRST_INSTANCE ? '' : 'second instance: ';
+        throw errorOfFailure(failure, `${which}${failure.message}`);
       }
       await pause(FAILURE_POLL_INTERVAL, signal);
     }
@@ -545,7 +541,7 @@ export class PreflightBed implements AsyncDisposable {
     // A command that has called its work address and ended has not crashed: it gets the preflight
     // of an application.
     const hasCrashed =
-      this.#testbed?.contenders.failures.length && !this.hasCalls && !this.#options.signal.aborted;
+      this.#testbed?.contenders.failure && !this.hasCalls && !this.#options.signal.aborted;
     try {
       if (hasCrashed && !this.#hasKeptLogs) {
         this.#options.say(`Your program's output is in ${this.keepLogs()}.`);

@@ -7,7 +7,7 @@
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
-import { InfrastructureError, UsageError } from '../../../model/errors.ts';
+import { ProgramError, UsageError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -45,7 +45,7 @@ export const checkSecondInstanceAsks = async (
   if (
     !(await bed.nextWhileActive('its second instance to print `try`', SECOND_INSTANCE, isAtGate))
   ) {
-    throw new InfrastructureError(
+    throw new ProgramError(
       `${name}: the first instance printed \`try ${printedName}\`, but the second one did not`,
       {
         hint: `Its last line: ${bed.lastLineOf(SECOND_INSTANCE) ?? 'none'}. Can two instances run at the same time?`,
@@ -181,7 +181,7 @@ export const competeForLock = async (
   if (!handOver) return traits;
   const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, HOLD_LIMIT);
   if (secondEnteredAt === undefined) {
-    throw new InfrastructureError(
+    throw new ProgramError(
       `${name}: the second instance did not get the lock within ${HOLD_LIMIT / 1_000} s after the first released it`,
     );
   }
