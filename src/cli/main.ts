@@ -2,8 +2,9 @@
  * The entry point of the command line. It runs the command that was typed, and turns any error into
  * a message and an exit code.
  */
+
 import { CommanderError } from 'commander';
-import { EXIT, RedlockChaosError } from '../model/errors.ts';
+import { EXIT, failureOf, RedlockChaosError } from '../model/errors.ts';
 import type { Scenario } from '../model/scenario.ts';
 import { escapeText } from '../report/text/escape.ts';
 import { withStartOver } from '../testbed/database-guard/start-over.ts';
@@ -12,6 +13,7 @@ import { addConfiguredCommand } from './commands/configured-command.ts';
 import { splitProgram } from './commands/run-command.ts';
 import { maskOutput, say, sayError, surviveClosedOutput } from './output/output.ts';
 import { createProgram } from './program.ts';
+import { explainUnfinished } from './stored-runs/unfinished-command.ts';
 
 /** Runs one command, and sets `process.exitCode`. */
 export const main = async (
@@ -28,6 +30,7 @@ export const main = async (
     // be used with this program, or if it must ask the user first, the command runs again.
     await withMaskedFolders(() => withStartOver(runCommand), say);
   } catch (error) {
+    explainUnfinished(failureOf(error));
     if (error instanceof CommanderError) {
       // commander has already printed the help or its error message.
       process.exitCode = error.exitCode === 0 ? EXIT.asExpected : EXIT.usage;

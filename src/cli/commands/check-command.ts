@@ -40,7 +40,7 @@ import {
 } from '../output/asked-reports.ts';
 import { reportOf } from '../output/terminal.ts';
 import { judgedRun } from '../stored-runs/judged-run.ts';
-import { onlyLastRun } from '../stored-runs/last-command.ts';
+import { checkLastIsFinished, onlyLastRun } from '../stored-runs/last-command.ts';
 
 interface LogFlags extends AskedOptions {
   readonly clockError?: Nanos;
@@ -185,6 +185,7 @@ const lastHistory = (): string => {
       hint: 'To judge it, run `npx redlock-chaos check -`. Otherwise name the folder of a run.',
     });
   }
+  checkLastIsFinished();
   return onlyLastRun();
 };
 

@@ -9,7 +9,6 @@ import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { UsageError } from '../../model/errors.ts';
 import { withId } from '../../model/occurrence.ts';
 import { offering, RUN_FOLDERS, repeated } from '../../model/options/parsers.ts';
-import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { findingsAmong, occurrencesInRun } from '../../report/scorecard/findings.ts';
 import { renderWholeProblem } from '../../report/terminal/draw-problems.ts';
@@ -25,11 +24,12 @@ import type { CommandRuns } from '../output/run-output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import { findingIdIn, folderOfFinding } from '../stored-runs/finding-folder.ts';
 import {
+  checkLastIsFinished,
   lastOccurrencesOf,
-  lastRuns,
-  readLastCommand,
+  meansLastRun,
   storedRunFolder,
 } from '../stored-runs/last-command.ts';
+import { lastResults } from '../stored-runs/last-results.ts';
 import { problemNumberIn, problemOfLastTest } from '../stored-runs/last-test.ts';
 import { storedRun } from '../stored-runs/stored-run.ts';
 
@@ -56,34 +56,13 @@ const HELP: HelpPage = {
 };
 
 /** Without `namedFolders`, these are the runs of the last command. */
-const storedRuns = async (namedFolders: readonly string[] = []): Promise<CommandRuns> => {
-  const { folders, removed: removedCount } =
-    namedFolders.length > 0 ? { folders: namedFolders, removed: 0 } : lastRuns();
-  if (removedCount > 0) {
-    say(
-      `${plural(removedCount, 'run')} of the last command cannot be reported: the folders were removed.`,
-    );
-  }
+const storedRuns = async (namedFolders: readonly string[]): Promise<CommandRuns> => {
+  if (namedFolders.length === 0) return await lastResults(say);
   const runs: RunResult[] = [];
-  for (const folder of new Set(folders.map((path) => resolve(path)))) {
+  for (const folder of new Set(namedFolders.map((path) => resolve(path)))) {
     runs.push(await storedRun(folder));
   }
-  // Only the record of the last command has its skipped runs, whether it was `--last-failed`
-  // (`isRepeat`) or `test`, and why it ended early (`failure`). Named folders have none of
-  // this.
-  const {
-    skipped = [],
-    isRepeat,
-    test,
-    failure,
-  } = namedFolders.length > 0 ? {} : readLastCommand();
-  return {
-    runs,
-    skipped,
-    ...(isRepeat && { isRepeat }),
-    ...(test && { test }),
-    ...(failure !== undefined && { failure }),
-  };
+  return { runs, skipped: [] };
 };
 
 const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): Promise<void> => {
@@ -108,7 +87,10 @@ const printProblems = async (words: readonly string[], flags: ReportFlags): Prom
     );
   }
   for (const number of numbers) {
-    const problem = await problemOfLastTest(number, storedRuns);
+    const problem = await problemOfLastTest(number, () => {
+      checkLastIsFinished();
+      return lastResults(say);
+    });
     process.stdout.write(renderWholeProblem(problem, styleOf(terminalOptions())));
   }
 };
@@ -140,6 +122,7 @@ export const addReportCommand = (program: Command): void => {
       if (foldersOrIds.some((word) => problemNumberIn(word) !== undefined)) {
         return await printProblems(foldersOrIds, flags);
       }
+      if (foldersOrIds.some(meansLastRun)) checkLastIsFinished();
       const ids = foldersOrIds.flatMap((word) => findingIdIn(word) ?? []);
       const isOnlyFindings =
         ids.length > 0 && ids.length === foldersOrIds.length && !flags.report && !flags.open;

@@ -27,6 +27,7 @@ import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
 import { repeatFailed, serverOptionOfLast } from '../selection/last-failed.ts';
 import { serverOptionOf } from '../selection/replay.ts';
 import { withOptionsOfRun, withStoredOptions } from '../stored-runs/replay-options.ts';
+import { outdateLastResult } from '../stored-runs/unfinished-command.ts';
 import { watchRuns } from '../watch/watch-runs.ts';
 import { becomesTest, OPTIONS_OF_TEST, testFailover } from './failover-of-service.ts';
 
@@ -89,6 +90,8 @@ export const addRunCommand = (
   runCommand.action(async (positionalScenarios: readonly string[], _: unknown, run: Command) => {
     const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);
     const isRepeat = lastFailed === true || flags.replay !== undefined;
+    // A repeat may find nothing to do, and each round of `--watch` is a command of its own.
+    if (!isRepeat && !watch) outdateLastResult();
     // A repeated run takes its options from the earlier one. Servers that came from the
     // configuration file were not stored, so this finds the option that must name them again.
     const neededServerOption = () =>

@@ -21,7 +21,9 @@ import { withSecretsKnown } from '../private-flags.ts';
 import { strayWordHint } from '../requests/stray-words.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { ALL, withDefaults } from '../run-flags.ts';
+import { forgetLastTest } from '../stored-runs/last-test.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
+import { outdateLastResult } from '../stored-runs/unfinished-command.ts';
 import { withEarlierTest, withRulesOfRecheck } from '../test-command/recheck.ts';
 import { testAll } from '../test-command/test-all.ts';
 
@@ -35,6 +37,7 @@ export const addTestCommand = (
     .usage('[options] [-- program...]')
     .allowExcessArguments();
   test.action(async (typed: Partial<RunFlags>) => {
+    outdateLastResult();
     const [strayWord] = test.args;
     if (strayWord !== undefined) {
       throw new UsageError(`test: "${strayWord}" is not an option`, {
@@ -52,6 +55,7 @@ export const runTestCommand = async (
   scenarios: readonly Scenario[],
   command: readonly string[],
 ): Promise<void> => {
+  if (typed.recheck === undefined) forgetLastTest();
   const { flags, ofTest } = configuration;
   // The file may have options that only `run` knows, such as `trials`. They are ignored here.
   const {

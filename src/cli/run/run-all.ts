@@ -21,6 +21,7 @@ import { concurrencyOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.
 import { fatalError, pairOf } from '../selection/unfit-pairs.ts';
 import { earlierRuns } from '../selection/within-budget.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
+import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { chooseRuns } from './choose-runs.ts';
 import { makeRuns } from './make-runs.ts';
 import { prepareRuns } from './prepare-runs.ts';
@@ -45,6 +46,7 @@ export const runAll = async (
   const concurrencyFor = concurrencyOf(flags);
   const sources = sourcesOf(flags, command);
   const earlier = await earlierRuns(flags);
+  if (options.isRemembered) markUnfinished();
   await using context = new CommandContext(flags);
   const { clock, progress, say, signal, record } = context;
   // The notice says that only the last `--load` is used. For a service whose data is not checked,
@@ -59,6 +61,11 @@ export const runAll = async (
     isCustomLock: sources.length > 0,
     aside: (write) => progress.aside(write),
   });
+  const remember = (endingError: unknown): void => {
+    if (!options.isRemembered) return;
+    const ending = endingError === undefined ? {} : failureOf(endingError);
+    writeLastCommand(command, flags, { seed: record.seed, ...record.runs, ...ending, say });
+  };
   let unfitError: RedlockChaosError | undefined;
   try {
     const selection = await chooseRuns(scenarios, sources, context);
@@ -79,16 +86,14 @@ export const runAll = async (
     // A StoppedWorkError means that the application has failed in its first run, without any fault.
     // That run is reported as the command's only run.
     if (!(error instanceof StoppedWorkError)) {
+      remember(error);
       await output.failed(record.runs, error);
       throw error;
     }
     record.add(error.result, 0);
     await output.ran(error.result, { isOnlyCell: true });
-  } finally {
-    if (options.isRemembered) {
-      writeLastCommand(command, flags, { seed: record.seed, ...record.runs, say });
-    }
   }
+  remember(signal.reason ?? unfitError);
   process.exitCode = await conclude(baseline, output, context, unfitError);
 };
 

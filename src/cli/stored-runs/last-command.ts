@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
-import { messageOf, UsageError } from '../../model/errors.ts';
+import { failureOf, messageOf, UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { type Occurrence, withId } from '../../model/occurrence.ts';
 import { optionsWhere, valuesOf } from '../../model/options/table.ts';
@@ -21,8 +21,10 @@ import { writeIn } from '../../run/conductor/folder.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { findingIdIn, folderOfFinding } from './finding-folder.ts';
+import { explainUnfinished, markFinished, whyUnfinished } from './unfinished-command.ts';
 
 const FILE = 'last.json';
+const NO_RUN = 'the last command has finished no run';
 
 /** Most fields have defaults, so that a file that only lists runs is valid too. */
 const schema = z.object({
@@ -47,8 +49,9 @@ const schema = z.object({
   isRepeat: z.boolean().default(false),
   /** Only after the command `test`: what its report needs beside the runs. */
   test: testFactsSchema.optional(),
-  /** Why `test` could not make all runs. */
+  /** Why the command could not make all runs. */
   failure: z.string().optional(),
+  failureCode: z.number().optional(),
 });
 
 export interface LastCommand extends Omit<z.output<typeof schema>, 'options'> {
@@ -60,7 +63,7 @@ const REPEATED_OPTIONS = optionsWhere(
   ({ groups, stored }) => groups.run && stored !== 'never' && stored !== 'redacted',
 );
 
-interface CommandRecord extends Pick<Runs, 'test' | 'failure'> {
+interface CommandRecord extends Pick<Runs, 'test' | 'failure' | 'failureCode'> {
   /** The seed of all runs. */
   readonly seed: string | undefined;
   readonly runs: readonly RunResult[];
@@ -69,16 +72,19 @@ interface CommandRecord extends Pick<Runs, 'test' | 'failure'> {
 }
 
 /**
- * A command that made no run leaves the file as it is. If the file cannot be written, `say` gets a
- * warning, and the runs still count.
+ * A command that made no run leaves the file as it is, and stays unfinished. If the file cannot be
+ * written, `say` gets a warning, and the runs still count.
  */
 export const writeLastCommand = (
   command: readonly string[],
   flags: RunFlags,
-  { seed, runs, skipped = [], test, failure, say }: CommandRecord,
+  { seed, runs, skipped = [], test, failure, failureCode, say }: CommandRecord,
 ): void => {
   const [first] = runs;
-  if (!first) return;
+  if (!first) {
+    explainUnfinished({ failure: failure ?? NO_RUN, ...(failureCode && { failureCode }) });
+    return;
+  }
   const folderOf = (run: RunResult): string => basename(run.folder);
   // To repeat the command, its seed is enough. After `--replay`, store the new run's folder
   // instead: the user may have typed `--replay last`, which will mean another run next time.
@@ -97,11 +103,14 @@ export const writeLastCommand = (
     skipped,
     test,
     failure,
+    failureCode,
     ...(flags.lastFailed && { isRepeat: true }),
   };
   try {
     writeIn(RUNS, FILE, `${JSON.stringify(commandMask.data(content), null, 2)}\n`);
+    markFinished();
   } catch (error) {
+    explainUnfinished(failureOf(error));
     say(messageOf(error));
   }
 };
@@ -123,34 +132,30 @@ export const readLastCommand = (): LastCommand => {
   return data as LastCommand;
 };
 
-interface LastRuns {
-  readonly folders: readonly string[];
-  /**
-   * How many more runs there were whose folders are gone, for example because of
-   * `--folders failed`.
-   */
-  readonly removed: number;
-}
-
-/** @throws UsageError if none of the last command's run folders is left */
-export const lastRuns = (): LastRuns => {
-  const all = readLastCommand().runs.map(({ folder }) => join(RUNS, folder));
-  const folders = all.filter((folder) => existsSync(folder));
-  if (folders.length === 0) {
-    throw new UsageError('the folders of the last runs were removed', {
-      hint: '`run --folders failed` keeps only those of failed runs.',
-    });
-  }
-  return { folders, removed: all.length - folders.length };
+/** @throws UsageError if `last.json` is of a command before the last one */
+export const checkLastIsFinished = (): void => {
+  const { failure } = whyUnfinished() ?? {};
+  if (failure === undefined) return;
+  throw new UsageError(`there is no last result: ${failure}`, {
+    hint: 'Run the command again, or name the folder of a run.',
+  }).unshortened();
 };
+
+export const foldersRemovedError = (): UsageError =>
+  new UsageError('the folders of the last runs were removed', {
+    hint: '`run --folders failed` keeps only those of failed runs.',
+  });
 
 /**
  * The folder of the last command's only run.
- * @throws UsageError that lists them, if there are several
+ * @throws UsageError that lists them, if there are several, or if its folder is gone
  */
 export const onlyLastRun = (): string => {
-  const { folders } = lastRuns();
-  const [folder = '', ...otherFolders] = folders;
+  const folders = readLastCommand()
+    .runs.map(({ folder }) => join(RUNS, folder))
+    .filter((folder) => existsSync(folder));
+  const [folder, ...otherFolders] = folders;
+  if (folder === undefined) throw foldersRemovedError();
   if (otherFolders.length === 0) return folder;
   throw new UsageError(`the last command made ${folders.length} runs`, {
     hint: 'Name one of these:',
@@ -158,13 +163,13 @@ export const onlyLastRun = (): string => {
   });
 };
 
-const LAST = 'last';
+export const meansLastRun = (word: string): boolean => word === 'last' && !existsSync(word);
 
 /** Resolves `last` or the id of a finding to its folder, unless a folder has that name. */
 export const storedRunFolder = (run: string): string => {
   const id = findingIdIn(run);
   if (id !== undefined) return folderOfFinding(id);
-  return run === LAST && !existsSync(LAST) ? onlyLastRun() : run;
+  return meansLastRun(run) ? onlyLastRun() : run;
 };
 
 /** The occurrences of a finding, if the last command was a test that has it. */

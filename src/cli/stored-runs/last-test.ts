@@ -3,7 +3,7 @@
  * numbers of its problems so keep their meaning after a replay, and after its folders are removed.
  */
 
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf, UsageError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
@@ -35,6 +35,20 @@ export const writeLastTest = (results: Results, say: (line: string) => void): vo
   }
 };
 
+export const readLastTest = async (): Promise<Results | undefined> => {
+  const file = join(RUNS, FILE);
+  return existsSync(file) ? await asDocument(readJson(file), file) : undefined;
+};
+
+/** Call it when a test starts, so that no number means a problem of the test before. */
+export const forgetLastTest = (): void => {
+  try {
+    rmSync(join(RUNS, FILE), { force: true });
+  } catch {
+    // The first run cannot write its folder either, and its error says why.
+  }
+};
+
 /** The number that the user means by this word. Undefined if it is none, or names a folder. */
 export const problemNumberIn = (word: string): number | undefined =>
   /^\d{1,4}$/.test(word) && !existsSync(word) ? Number(word) : undefined;
@@ -47,8 +61,7 @@ export const problemOfLastTest = async (
   number: number,
   ofLastCommand: () => Promise<Results>,
 ): Promise<Problem> => {
-  const file = join(RUNS, FILE);
-  const results = existsSync(file) ? await asDocument(readJson(file), file) : await ofLastCommand();
+  const results = (await readLastTest()) ?? (await ofLastCommand());
   if (!results.test) {
     throw new UsageError(`report ${number}: no test has numbered its problems in this folder`, {
       hint: 'Go to the folder in which you ran the test, or name the folder of a run.',

@@ -26,7 +26,7 @@ import { checkClient } from '../client-check/check-client.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
-import type { RunOutput } from '../output/run-output.ts';
+import type { CommandRuns, RunOutput } from '../output/run-output.ts';
 import { preflightOfData, type WorkingService } from '../run/data-preflight.ts';
 import { learnReplicaObstacles } from '../run/replica-obstacles.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
@@ -39,6 +39,7 @@ import { StartTurns } from '../scheduling/start-turns.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { writeLastTest } from '../stored-runs/last-test.ts';
+import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { withChosenSituations } from './choose-situations.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
 import { checkKindsEarly, checkOnly, checkRecoverWithin } from './only.ts';
@@ -114,6 +115,7 @@ export const testAll = async (
   checkRecoverWithin(flags);
   checkKindsEarly(source, flags);
   const baseline = baselineFor(source, flags);
+  if (options.isRemembered) markUnfinished();
   const clientWarnings = await checkClient(flags, flags.allowServer ?? []);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;
@@ -169,7 +171,9 @@ export const testAll = async (
       // A preflight has already found a failure. That is the test's result, and no error.
       record.endWithPreflight(error.result);
     } else if (!isOutOfTime) {
-      await output.failed(record.conclude(isOutOfTime), error);
+      const concluded = record.conclude(isOutOfTime);
+      remember({ ...concluded, ...failureOf(error) }, test, { command, options });
+      await output.failed(concluded, error);
       throw error;
     }
   }
@@ -237,11 +241,21 @@ interface Conclusion {
   readonly hasDeadlinePassed: boolean;
 }
 
+const remember = (
+  report: CommandRuns,
+  { context: { flags, record, say } }: TestContext,
+  { command, options }: Pick<Conclusion, 'command' | 'options'>,
+): void => {
+  if (options.isRemembered) writeLastCommand(command, flags, { seed: record.seed, ...report, say });
+  writeLastTest(report, say);
+};
+
 /** Writes the reports, and removes the unwanted run folders. Resolves to the exit code. */
 const conclude = async (
-  { context, record }: TestContext,
+  test: TestContext,
   { command, output, options, hasDeadlinePassed }: Conclusion,
 ): Promise<number> => {
+  const { context, record } = test;
   const { flags, say, signal } = context;
   // Set if the command was stopped by a signal such as Ctrl-C, or by an internal error.
   const stopError = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
@@ -250,10 +264,7 @@ const conclude = async (
   const report = stopError
     ? { ...concluded, ...failureOf(stopError) }
     : { ...concluded, test: withUpdatedBaseline(concluded.test, flags, context) };
-  if (options.isRemembered) {
-    writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });
-  }
-  writeLastTest(report, say);
+  remember(report, test, { command, options });
   writeEarlierTest(report.test, options.commandLine ?? { flags, command }, say);
   const [exitCodeOfUnwrittenReport] = await output.finish(report);
   if (!stopError && report.failure !== undefined) say(`Failed: ${report.failure}`);
