@@ -129,6 +129,7 @@ export interface WorkloadContext extends ProgramContext {
   /** The folder that has the output of the user's programs. */
   readonly logs: string;
   readonly progress: RunProgress['doing'];
+  readonly say: RunProgress['say'];
   readonly signal: AbortSignal;
 }
 

@@ -68,6 +68,8 @@ export interface StoryRun extends Pick<ExecuteOptions, 'isWanted' | 'onBegin' | 
   readonly onStep?: (step: string) => void;
   /** Gets what the run is doing, in words. */
   readonly onDoing?: ((text: string) => void) | undefined;
+  /** Gets a line that the user should read at once. */
+  readonly say?: ((line: string) => void) | undefined;
   /** The result is wanted even if the signal cuts the run short. */
   readonly mayBePartial?: true;
   /** Other runs, or the command's answer, wait for this run, so it starts before them. */
@@ -110,6 +112,7 @@ export class StoryRunner implements Disposable {
       ...(slot && { slot }),
       progress: {
         ...SILENT,
+        say: run.say ?? SILENT.say,
         doing(text, step) {
           onDoing?.(text);
           if (step !== undefined) onStep?.(step);

@@ -224,6 +224,7 @@ const learnData = async (
       learns: requestIndex,
       ...common,
       onDoing: statusLine.doing,
+      say: context.say,
       onReady(processorTime) {
         firstStart ??= { time: nanosToMillis(context.clock.now()) - began, processorTime };
       },

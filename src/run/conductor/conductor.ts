@@ -259,6 +259,7 @@ export class Conductor implements Disposable {
       workLog: folder.workLog,
       logs: folder.logs,
       progress: progress.doing,
+      say: progress.say,
       signal,
     });
     await bed.assign(this.#taskOf(workload));

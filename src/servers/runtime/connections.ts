@@ -194,3 +194,12 @@ export const connectionsOfGroups = async (
   const found = await batch.found;
   return found && new Map([...found].filter(([leader]) => leaders.includes(leader)));
 };
+
+/** The TCP ports on which the processes of a group listen, in ascending order. Empty without /proc. */
+export const portsOfGroup = (leader: number): number[] => {
+  const sockets = new Set(orEmpty(() => [...membersOf([leader]).keys()]).flatMap(socketsOf));
+  const ports = TABLES.flatMap((table) => linesOf(table, SOCKET))
+    .filter(([, , , state, inode = '']) => state === LISTENING_STATE && sockets.has(inode))
+    .map(([, local = '']) => Number.parseInt(local.slice(-4), 16));
+  return [...new Set(ports)].sort((one, other) => one - other);
+};

@@ -130,6 +130,7 @@ export class ServiceProcess implements AsyncDisposable {
         const { sentence, choices } = lateStartError({
           instance: 'it',
           port,
+          group: this.#family.program?.leader.pid,
           inContainer: this.#options.containerDefaults && 'the port of its container',
           limit,
           output,

@@ -8,9 +8,10 @@ import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { CrashError } from '../../model/errors.ts';
 import { lastLineInWords, lastLinesIn, showWait } from '../../model/long-wait.ts';
-import { duration } from '../../model/phrases.ts';
+import { duration, list } from '../../model/phrases.ts';
 import { serviceOutputOf } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
+import { portsOfGroup } from '../../servers/runtime/connections.ts';
 
 const TAIL_BYTES = 65_536;
 
@@ -47,6 +48,22 @@ export const showStart = (
     () => endOfOutput(join(logs, serviceOutputOf(instance()))),
   );
 
+export const OWN_PORT_HINT =
+  'Each instance needs a port of its own. Let it listen on the port in its PORT variable, or write {listen} where your command takes the port.';
+
+/**
+ * Such as `listens on port 3000`. Undefined if the instance listens on `port` too, or on none.
+ * @param group its process group, which a container lacks
+ */
+export const wrongPortInWords = (
+  group: number | undefined,
+  port: number | string | undefined,
+): string | undefined => {
+  const ports = group === undefined || !port ? [] : portsOfGroup(group);
+  if (ports.length === 0 || ports.includes(Number(port))) return undefined;
+  return `listens on ${ports.length > 1 ? 'ports' : 'port'} ${list(ports.map(String))}`;
+};
+
 interface LateStart {
   /** Such as `c1`. */
   readonly instance: string;
@@ -54,6 +71,8 @@ interface LateStart {
   readonly port?: number | string | undefined;
   /** Where that port leads if the instance is a container, such as `port 8000 of its container`. */
   readonly inContainer?: string | undefined;
+  /** Its process group, unless it is a container. */
+  readonly group?: number | undefined;
   /** What it has failed to do. Default: `listen on port N`, or else `finish starting`. */
   readonly goal?: string;
   readonly limit: Millis;
@@ -69,9 +88,10 @@ export const lateStartError = (start: LateStart): CrashError => {
     start.goal ?? (port ? `listen on ${inContainer ?? `port ${port}`}` : 'finish starting');
   const aboutPort = inContainer
     ? 'If it has another port, name that, as in --service web:8000. '
-    : 'It must listen on that port, which it gets as {listen}. ';
+    : `${OWN_PORT_HINT} `;
+  const wrongPort = wrongPortInWords(start.group, port);
   return new CrashError(
-    `${instance} did not ${goal} within ${duration(limit)}; ${lastLineInWords(printed)}`,
+    `${instance} did not ${goal} within ${duration(limit)}${wrongPort ? `, but ${wrongPort}` : ''}; ${lastLineInWords(printed)}`,
     lastLinesIn(printed),
     `${port ? aboutPort : ''}If it needs longer, raise --start-timeout.`,
   );

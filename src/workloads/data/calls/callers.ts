@@ -26,7 +26,7 @@ import { UNPREPARED } from '../clients/preparation.ts';
 import type { CallReply } from '../clients/reply.ts';
 import { type DataBed, POLL_INTERVAL } from './data-bed.ts';
 import { untilAvailable } from './late-start.ts';
-import { endOfStart, endOfWorkerStart, ServingCheck } from './readiness.ts';
+import { endOfStart, endOfWorkerStart, ServingCheck, WrongPortWatch } from './readiness.ts';
 
 const ROUND = 'one round of its loop';
 
@@ -78,6 +78,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
     /** For each instance, how often it had ended (`lifeOf`) when it was last seen to be ready. */
     const readyLives = new Map<string, number>();
     const serving = new ServingCheck(bed);
+    const portWatch = new WrongPortWatch(bed);
     let hasPrepared = false;
     const workerReady = async (worker: string): Promise<void> => {
       if (readyLives.get(worker) === bed.lifeOf(worker)) return;
@@ -105,10 +106,16 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
           return;
         }
         using _ = bed.showStart(instance);
-        if (!(await bed.started(instance, () => serving.isServing(instance, port), limit))) {
+        const isServing = async (): Promise<boolean> => {
+          if (await serving.isServing(instance, port)) return true;
+          await portWatch.look(instance, port);
+          return false;
+        };
+        if (!(await bed.started(instance, isServing, limit))) {
           throw lateStartError({
             instance: bed.nameOf(instance),
             port,
+            group: testbed.contenders.groups.get(instance),
             inContainer: testbed.containers?.of(instance)?.portInWords,
             limit,
             output: bed.outputOf(instance),

@@ -28,7 +28,7 @@ import type { CountLine } from '../../../model/work-count.ts';
 import { instanceInWords, type RoleNames, workerOf } from '../../../model/workers.ts';
 import type { Cluster } from '../../../servers/cluster.ts';
 import { OutputTail } from '../../../testbed/drivers/output-tail.ts';
-import { showStart } from '../../../testbed/drivers/slow-start.ts';
+import { OWN_PORT_HINT, showStart } from '../../../testbed/drivers/slow-start.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
 import { filesInFolder, type ProjectFiles } from '../../../testbed/project-files.ts';
 import type { Shell } from '../../../testbed/shell.ts';
@@ -50,8 +50,6 @@ const START_INTERVAL: Millis = 40;
 const MAX_FAILED_STARTS = 3;
 const HOLDING_FAULTS = ['late-request', 'late-reply'];
 const PORT_IN_USE = /EADDRINUSE|already in use/i;
-const OWN_PORT_HINT =
-  'Each instance needs a port of its own. Let it listen on the port in its PORT variable, or write {listen} where your command takes the port.';
 
 interface DataBedOptions {
   readonly source: Source;
@@ -63,6 +61,8 @@ interface DataBedOptions {
   /** The folder that has the output of the instances. */
   readonly logs: string;
   readonly progress: (text: string) => void;
+  /** Prints a line at once. */
+  readonly say: (line: string) => void;
   /** Gets a remark that the user should read, perhaps more than once. */
   readonly onWarning?: ((warning: string) => void) | undefined;
   readonly signal: AbortSignal;
@@ -88,6 +88,7 @@ export class DataBed implements AsyncDisposable {
   readonly comparedData: ComparedData;
   /** Passes a remark on to the user. It fails nothing. */
   readonly warn: (warning: string) => void;
+  readonly say: (line: string) => void;
   readonly workCalls: CallLedger;
   readonly finishedTrials: FinishedTrials;
   readonly news: CallNews;
@@ -111,6 +112,7 @@ export class DataBed implements AsyncDisposable {
       history,
       logs,
       progress,
+      say,
       onWarning,
       signal,
     }: DataBedOptions,
@@ -118,6 +120,7 @@ export class DataBed implements AsyncDisposable {
     close: () => Promise<void>,
   ) {
     this.source = source;
+    this.say = say;
     this.options = serviceOptionsOf(source);
     this.hasSetup = source.setup !== undefined;
     this.hasWorkedBefore = hasWorkedBefore;

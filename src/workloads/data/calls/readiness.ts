@@ -10,7 +10,8 @@ import { doneAt } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import { startLimitOf } from '../../../model/service.ts';
-import type { Millis } from '../../../model/time.ts';
+import type { Millis, Nanos } from '../../../model/time.ts';
+import { OWN_PORT_HINT, wrongPortInWords } from '../../../testbed/drivers/slow-start.ts';
 import type { DataBed } from './data-bed.ts';
 
 /** An instance is idle if it has used almost no processor time for this long. */
@@ -29,6 +30,8 @@ const QUIET_AFTER_WORKER_START: Millis = 300;
  * never talk to a server.
  */
 const LONGEST_PAUSE_IN_START: Millis = 2_000;
+/** Listing the sockets of the machine takes too long for every knock. */
+const PORT_LOOK_INTERVAL: Millis = 2_000;
 const HANG_UP_LIMIT: Millis = 1_000;
 /** An instance that computes for longer than this after it has begun to answer is just busy. */
 const LONGEST_LOADING: Millis = 60_000;
@@ -115,6 +118,36 @@ export class ServingCheck {
   /** Call it when these instances have handled a request, which may have crashed them. */
   doubt(...instances: readonly string[]): void {
     for (const instance of instances) this.#upsetsWhenServing.delete(instance);
+  }
+}
+
+/**
+ * Tells the user of an instance that has come to rest on another port. The wait goes on, since that
+ * may be the port of its metrics, and its own may follow.
+ */
+export class WrongPortWatch {
+  readonly #bed: DataBed;
+  #isOver: boolean;
+  #lookedAt: Nanos;
+
+  constructor(bed: DataBed) {
+    this.#bed = bed;
+    this.#isOver = bed.hasWorkedBefore;
+    this.#lookedAt = bed.now;
+  }
+
+  /** Call it while the instance does not serve on its port. */
+  async look(instance: string, port: number): Promise<void> {
+    const bed = this.#bed;
+    if (this.#isOver || bed.since(this.#lookedAt) < PORT_LOOK_INTERVAL) return;
+    this.#lookedAt = bed.now;
+    const observe = () => wrongPortInWords(bed.testbed.contenders.groups.get(instance), port);
+    const wrongPort = observe() && (await isIdle(bed, instance)) && observe();
+    if (!wrongPort) return;
+    this.#isOver = true;
+    bed.say(
+      `${bed.nameOf(instance)} ${wrongPort}, but the test is waiting for it on port ${port}. ${OWN_PORT_HINT}`,
+    );
   }
 }
 

@@ -45,6 +45,7 @@ interface LiveRunOptions extends Omit<Director, 'direct'>, SharedByRuns {
   readonly signal: AbortSignal;
   /** Gets what the run does until it is ready for its first trial. */
   readonly onDoing?: (text: string) => void;
+  readonly say?: (line: string) => void;
 }
 
 /** The outcome of a trial, with its name in the history of the run that has played it. */
@@ -91,7 +92,7 @@ export class LiveRun {
   }
 
   #execute(onReady: () => void): Promise<RunResult | undefined> {
-    const { dataCase, seed, turn, signal, onDoing, serialChecks, recordings, ...director } =
+    const { dataCase, seed, turn, signal, onDoing, say, serialChecks, recordings, ...director } =
       this.#options;
     const direct = (directed: DirectedRun, runSignal: AbortSignal) =>
       new Promise<void>((resolve, reject) => {
@@ -125,6 +126,7 @@ export class LiveRun {
       seed,
       signal: AbortSignal.any([signal, this.#abandoned.signal]),
       onDoing,
+      say,
       mayBePartial: true,
       onBegin: (handle) => {
         this.#handle = handle;
