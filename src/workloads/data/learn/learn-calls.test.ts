@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
+import { UnrestorableData } from '../../../servers/store.ts';
+import { StoreError } from '../../../testbed/stores.ts';
+import type { DataBed } from '../calls/data-bed.ts';
 import { profileOf } from '../service.fixture.ts';
-import { withJobs } from './learn-calls.ts';
+import { checkData, withJobs } from './learn-calls.ts';
 import type { Learning } from './learning.ts';
 
 const POLL = { worker: 'worker', node: 'data', shape: 'UPDATE events 0a0a0a' };
@@ -21,4 +24,17 @@ it.for([
     { ...profileOf([]), jobPolls },
   ]);
   expect(warnings).toEqual([expect.stringContaining(reason)]);
+});
+
+it('names the way to a failover test when it refuses a large database', async () => {
+  const tooLarge = new StoreError('it has too many rows', { cause: new UnrestorableData() });
+  const bed = {
+    options: { verifySerial: true },
+    invariants: { verify: async () => undefined },
+    comparedData: { watch: () => Promise.reject(tooLarge) },
+  };
+  await expect(checkData(bed as unknown as DataBed, 'learn')).rejects.toMatchObject({
+    exitCode: 64,
+    hint: expect.stringMatching(/--only recovery.*less data/),
+  });
 });

@@ -53,11 +53,9 @@ export const checkData = async (bed: DataBed, step: string): Promise<void> => {
   await checkSetup(bed, step);
   const watch = bed.options.verifySerial && (await bed.comparedData.watch().catch(asStoreError));
   if (!(watch instanceof StoreError)) return;
+  const remedy = watch.cause instanceof UnrestorableData ? 'let --setup leave less data, or ' : '';
   throw new UsageError(`the test cannot read the rows that it must compare: ${watch.message}`, {
-    hint:
-      watch.cause instanceof UnrestorableData
-        ? 'Let --setup leave less data, or use --load with an invariant.'
-        : 'If the test cannot get at that data, use --load with an invariant.',
+    hint: `To test only whether each instance works again after a failover, which compares no rows, use --only recovery. For the rest, ${remedy}use --load with an invariant.`,
   });
 };
 
