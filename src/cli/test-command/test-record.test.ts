@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
+import { InterruptedError } from '../../model/errors.ts';
 import { breachedRun, FOREIGN_DELETE } from '../../report/breach.fixture.ts';
+import { runWith } from '../../report/failover.fixture.ts';
 import { result } from '../../report/result.fixture.ts';
 import { FIRST_ACQUIRE } from '../../testbed/drivers/connect.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
@@ -59,3 +61,22 @@ it('ignores a waiter without a notification under the name that it had before', 
   );
   expect(record.rules.ignored).toContain('liveness:no-notification');
 });
+
+it.each([
+  ['--for', undefined, 1],
+  ['Ctrl-C', new InterruptedError('SIGINT'), 0],
+])(
+  'keeps a failover that %s has cut short only if it has had its time',
+  async (_, reason, count) => {
+    const context = { record: { runs: { runs: [], skipped: [] } }, signal: { reason } };
+    const record = new TestRecord(
+      ...([{}, context] as unknown as ConstructorParameters<typeof TestRecord>),
+    );
+    const cutShort = { ...(await runWith('old', 'READONLY', true)), folder: '.' };
+    expect(JSON.stringify(cutShort)).not.toContain('--for');
+    record.addRecovery('killed', cutShort, true);
+    expect(record.conclude(false).runs).toHaveLength(count);
+    record.leaveOutFailover('frozen', 'raise --for');
+    expect(record.conclude(false).test.recovery?.untried).toHaveLength(count);
+  },
+);

@@ -7,7 +7,7 @@
 import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
-import { UsageError } from '../../model/errors.ts';
+import { InterruptedError, UsageError } from '../../model/errors.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
 import type { FailoverName } from '../../model/failovers.ts';
 import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
@@ -76,7 +76,7 @@ export class TestRecord {
     | 'baseline'
     | 'recheck'
   >;
-  readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
+  readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say' | 'signal'>;
   readonly #timeLimit: Millis;
   refusedCommands: TestFacts['refusedCommands'];
   /** The planned scenarios. Undefined until the preflight is over. */
@@ -124,7 +124,7 @@ export class TestRecord {
       failOnWarnings,
       rechecked,
     }: RunFlags,
-    context: Pick<CommandContext, 'record' | 'clock' | 'say'>,
+    context: Pick<CommandContext, 'record' | 'clock' | 'say' | 'signal'>,
     timeLimit: Millis,
     baseline?: TestFacts['baseline'],
   ) {
@@ -230,7 +230,13 @@ export class TestRecord {
     this.#recovery = facts;
   }
 
+  get #isInterrupted(): boolean {
+    return this.#context.signal.reason instanceof InterruptedError;
+  }
+
+  /** After Ctrl-C it stays planned and without a result, since more time would not have helped. */
   leaveOutFailover(failover: FailoverName, why: string): void {
+    if (this.#isInterrupted) return;
     const { planned = [], untried = [] } = this.#recovery ?? {};
     this.#recovery = {
       ...this.#recovery,
@@ -264,10 +270,14 @@ export class TestRecord {
     return this.#readTrials?.().faults['race']?.isBroken === true;
   }
 
-  /** A run that the end of the command has cut short is kept if it can say how long it waited. */
+  /**
+   * A run that `--for` has cut short is kept if it can say how long it waited. After Ctrl-C that
+   * time says nothing about the service, so the run must have reached a verdict.
+   */
   addRecovery(failover: FailoverName, result: RunResult, isStopping: boolean): void {
     const { instances = [] } = result.recovery ?? {};
     if (isStopping && instances.length === 0) return;
+    if (this.#isInterrupted && brokeOffWithoutBug(result)) return;
     this.#storeFind({ ...result, scenario: `${RECOVERY_PREFIX}${failover}` });
   }
 

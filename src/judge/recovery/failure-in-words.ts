@@ -134,8 +134,7 @@ export const unprovedInWords = (
     ...requestsInWords([laggard]),
     ...leaderlessInWords(laggard),
   ].join('; ');
-  if (!run.rollCall.step('end'))
-    return `${waited}, when the test ended (a verdict needs more time: see --for); ${seen}`;
+  if (!run.rollCall.step('end')) return `${waited}, when the test ended; ${seen}`;
   if (laggard.comeback.workedAt !== undefined) {
     return `${waited}, and the work went on only when the test stopped or started another instance`;
   }

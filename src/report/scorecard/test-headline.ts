@@ -2,7 +2,7 @@
 
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmOf } from '../../judge/verdict/mistakes.ts';
-import { EXIT } from '../../model/errors.ts';
+import { EXIT, isSignalCode } from '../../model/errors.ts';
 import { asSentence, list, plural } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { Answer } from './answer.ts';
@@ -127,13 +127,14 @@ const failuresInWords = (results: TestResults): string[] => {
 const MOST_SENTENCES = 2;
 
 /** Such as `No full answer: 2 runs proved nothing`. */
-const doubtInWords = ({ runs, facts, isIncomplete }: TestResults): string => {
+const doubtInWords = ({ runs, facts, isIncomplete, failureCode }: TestResults): string => {
+  if (isSignalCode(failureCode)) return 'No full answer: the test was interrupted';
   if (facts.data?.seenOnce) return `No full answer: ${unconfirmedInWords(facts.data.seenOnce)}`;
   const unproved = failingAmong(runs);
   const why = [
     isIncomplete && 'not all runs could be made',
     unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`,
-    facts.isOutOfTime && isFailoverTest(facts) && 'the time ran out',
+    facts.isOutOfTime && isFailoverTest(facts) && 'the time of --for ran out',
   ].find(Boolean);
   return `No full answer${why ? `: ${why}` : ''}`;
 };
@@ -180,7 +181,11 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
   if (failures.length > 0) {
     const shown = asksOnlyAboutFailovers(facts) ? failures.slice(0, 1) : failures;
     const subject = shown.at(-1)?.startsWith('Your ') ? 'It' : undefined;
-    return headlineOf('red', [...shown, ...gravestNewsOf(results, subject).slice(0, 1)]);
+    return headlineOf('red', [
+      ...shown,
+      ...gravestNewsOf(results, subject).slice(0, 1),
+      ...(isSignalCode(results.failureCode) ? ['The test was interrupted'] : []),
+    ]);
   }
   const ignored = facts.ignored.filter((name) =>
     runs.some(({ mistakes }) => mistakes.some((mistake) => mistake.name === name)),

@@ -113,14 +113,15 @@ const failuresSeenOnce = (facts: TestFacts): TestObjection[] =>
     });
 
 /** Whoever has chosen `recovery` gets no pass while one of its false invariants is undecided. */
-const undecidedInvariants = ({ only, recovery }: TestFacts): TestObjection[] => {
+const undecidedInvariants = ({ only, recovery, isOutOfTime }: TestFacts): TestObjection[] => {
   // A second long outage seldom fits into the time, and must not cost the other kinds their answer.
   const hasOtherKinds = recovery?.planned.some((name) => !isLongOutage(name));
   const isUndecided = recovery?.unconfirmed?.some(
     ({ failover, why }) => why === OUT_OF_TIME && !(hasOtherKinds && isLongOutage(failover)),
   );
   if (!isUndecided || !only?.includes('recovery')) return [];
-  const text = `An invariant was false after a failover, but ${OUT_OF_TIME}. Give the test more time with --for.`;
+  const advice = isOutOfTime ? ' Give the test more time with --for.' : '';
+  const text = `An invariant was false after a failover, but ${OUT_OF_TIME}.${advice}`;
   return [{ title: 'no invariant is false after a failover', text, exitCode: EXIT.inconclusive }];
 };
 

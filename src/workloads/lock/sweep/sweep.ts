@@ -92,7 +92,7 @@ const whyUnlearned = (
   phasesLeft: number,
   signal: AbortSignal,
 ): string => {
-  if (signal.aborted) return "the time ran out before the test had seen the lock's requests";
+  if (signal.aborted) return "the test ended before it had seen the lock's requests";
   return (
     failure ??
     doubts[0] ??
