@@ -233,7 +233,7 @@ describe('liveness', () => {
   });
 
   it('speaks of no healing where nothing was broken', () => {
-    const story = new HistoryBuilder().turn('c1');
+    const story = new HistoryBuilder().turn('c1').wait(29_000);
     const detail = '3 of 25 grants within 30000 ms after everything was healed';
     expect(
       check(story.line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail })),
@@ -242,6 +242,17 @@ describe('liveness', () => {
       findings: [
         { text: 'The lock stopped working, and no fault had hit it: 3 of 25 grants came in 30 s.' },
       ],
+    });
+  });
+
+  it('does not say that a lock has stopped if it only missed its number of grants', () => {
+    const story = new HistoryBuilder().turn('c1').wait(50).turn('c2').wait(50).turn('c1');
+    const detail = '3 of 25 grants within 1000 ms after everything was healed';
+    expect(
+      check(story.line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail })),
+    ).toMatchObject({
+      verdict: 'fail',
+      findings: [{ text: expect.stringContaining('worked to the end, but was slower') }],
     });
   });
 

@@ -43,6 +43,15 @@ const leasedTime = (holds: readonly Hold[], from: Nanos, to: Nanos): Nanos =>
     return sum + Math.max(0, until - Math.max(from, grant?.okAt ?? enterAt));
   }, 0);
 
+/** Whether holds still began at `to`: the last one is no longer ago than a usual pause before it. */
+const keptPace = (holds: readonly Hold[], from: Nanos, to: Nanos): boolean => {
+  const entries = holds.map(({ enterAt }) => enterAt).filter((at) => at >= from);
+  const last = entries.at(-1);
+  if (last === undefined) return false;
+  const usualPause = (last - from) / entries.length;
+  return to - last <= usualPause + BUSY_DELAY;
+};
+
 /**
  * Whether an application may simply have run out of jobs: every job that it began was finished
  * exactly once. After a fault, that is the likelier explanation only if it was working through a
@@ -82,6 +91,8 @@ export class Liveness implements Checker {
   /** The time of the last grant or confirmed extension. */
   #workedAt: Nanos = Number.NEGATIVE_INFINITY;
   #missedRecovery: StallFinding | undefined;
+  /** The missed recovery had too few grants, but they went on to the end. */
+  #isOnlySlow = false;
   /**
    * The missed recovery has a temporary excuse, such as a dead holder's key. The run may wait until
    * that is gone and try again, and the new result then replaces the finding.
@@ -116,6 +127,7 @@ export class Liveness implements Checker {
         },
         standstill: (event, line) => {
           this.#missedRecovery = stoppedWork(event, line);
+          this.#isOnlySlow = false;
         },
         milestone: (event, line) => {
           if (event.step === RECOVERY && this.#mayRecoverYet) this.#missedRecovery = undefined;
@@ -150,6 +162,7 @@ export class Liveness implements Checker {
     // (`BACKOFF`), and nobody has entered for longer than this lock may stay unused.
     const sinceLastEntry = at - (this.#run.holds.all.at(-1)?.enterAt ?? 0);
     const lasts = millisToNanos(within) >= BACKOFF && sinceLastEntry > this.#run.lock.longestWait;
+    this.#isOnlySlow = seen > 0 && keptPace(this.#run.holds.all, from, at);
     this.#missedRecovery = {
       check: this.name,
       text: this.#missedRecoveryText({ seen, wanted, within }, detail, why !== undefined),
@@ -168,6 +181,10 @@ export class Liveness implements Checker {
   ): string {
     const period = within > 0 ? ` in ${duration(within)}` : '';
     const { hasLock } = SUBJECT_WORDS[subjectOfHistory(this.#run.subject, undefined)];
+    if (this.#isOnlySlow) {
+      const [subject, unit] = hasLock ? ['lock worked', 'grants'] : ['work went on', 'starts'];
+      return `The ${subject} to the end, but was slower than the scenario demands: ${seen} of ${wanted} ${unit} came${period}.`;
+    }
     if (!hasLock) {
       const when = this.#hadFaults ? 'after the faults' : 'without any fault';
       return `The work ${isExcused ? 'was not seen to go on' : 'stopped'} ${when}. The test waited for it to begin ${plural(wanted, 'more time')}, and saw ${seen || 'none'}${period}.`;
@@ -262,6 +279,7 @@ export class Liveness implements Checker {
     hangingCount: number,
   ): CheckResult['measured'] | undefined {
     if (this.#missedRecovery) {
+      if (this.#isOnlySlow) return { what: 'working as fast as demanded', value: 'no' };
       return {
         what: this.#hadFaults ? 'working again after the faults' : 'working to the end',
         value: this.#missedRecovery.counts ? 'no' : 'not seen',
