@@ -477,3 +477,6 @@ export const faultsOf = ({ random, steps }: Story): FaultSpec[] => [
 export const restartsFromDisk = (topology: TopologyKind, story: Story): boolean =>
   (topology === 'single' || topology === 'independent') &&
   faultsOf(story).some(({ kind }) => effectsOf(kind).losesKeys);
+
+/** Each contender is a process with its own links, so more would only exhaust the machine. */
+export const MOST_CONTENDERS = 200;

@@ -1,5 +1,7 @@
 /** The options that describe a lock: its lease, what it promises, and how the test sees it. */
+
 import { parsePeriod } from '../period.ts';
+import { MOST_CONTENDERS } from '../scenario.ts';
 import type { OptionTable } from './option.ts';
 import { nameAndValue, repeated, wholeNumber, workTime } from './parsers.ts';
 import { BOOLEAN, isNames, text, wholeNumberFrom } from './rules.ts';
@@ -33,9 +35,9 @@ export const LOCK_OPTIONS = {
   },
   contenders: {
     flags: '--contenders <n>',
-    description: 'Let this many instances compete for the lock.',
+    description: `Let this many instances compete for the lock. You can have at most ${MOST_CONTENDERS}.`,
     byDefault: 'the number of each scenario',
-    parse: wholeNumber('--contenders'),
+    parse: wholeNumber('--contenders', MOST_CONTENDERS),
     groups: { test: 'lock', run: 'lock' },
     stored: 'recipe',
     changesVerdict: true,

@@ -14,11 +14,14 @@ import { type Millis, millisToNanos, type Nanos } from '../time.ts';
 import { isDatabaseAddress, isServerAddress } from './rules.ts';
 
 export const wholeNumber =
-  (option: string) =>
+  (option: string, most = Number.MAX_SAFE_INTEGER) =>
   (text: string): number => {
     const value = Number(text);
     if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(value)) {
       throw new UsageError(`${option} ${text}: not a whole number`);
+    }
+    if (value > most) {
+      throw new UsageError(`${option} ${text}: too many`, { hint: `Give ${most} or fewer.` });
     }
     return value;
   };

@@ -21,6 +21,9 @@ import {
 } from './parsers.ts';
 import { BOOLEAN, listOf, recordOf, TIMEOUT, text, wholeNumberFrom } from './rules.ts';
 
+/** All runs are planned in advance, and their results stay in memory for the report. */
+const MOST_TRIALS = 10_000;
+
 /** The parts of a hunt, in their order: the two stages of the sweep, and the random schedules. */
 export const HUNT_PARTS = ['single', 'further', 'drawn'] as const;
 
@@ -89,9 +92,9 @@ export const RUN_OPTIONS = {
   },
   trials: {
     flags: '--trials <n>',
-    description: 'Make each run this many times, and report how often it came out as expected.',
+    description: `Make each run this many times, and report how often it came out as expected. You can have at most ${MOST_TRIALS}.`,
     byDefault: '`1`',
-    parse: wholeNumber('--trials'),
+    parse: wholeNumber('--trials', MOST_TRIALS),
     groups: { run: 'repeat' },
     stored: 'last command',
     changesVerdict: true,

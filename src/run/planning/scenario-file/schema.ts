@@ -20,6 +20,7 @@ import {
   LOCK_FEATURES,
   LOCK_KINDS,
   MOST_ASKERS,
+  MOST_CONTENDERS,
   TRIGGER_EVENTS,
 } from '../../../model/scenario.ts';
 import {
@@ -113,6 +114,7 @@ const workload = z.strictObject({
     .number()
     .int()
     .positive()
+    .max(MOST_CONTENDERS)
     .default(3)
     .describe('How many processes compete for the lock. They are called c1, c2, …'),
   cold: z
