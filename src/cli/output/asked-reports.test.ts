@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -40,6 +40,20 @@ describe('reports that are asked for', () => {
     symlinkSync(at('log'), at('link'));
     await written(`${moduleWith('line.mjs', 'export default () => "after\\n";')}=${at('link')}`);
     expect(readFileSync(at('link'), 'utf8')).toBe('before\nafter\n');
+  });
+
+  it('leave no part of a report that breaks off', async () => {
+    const broken = moduleWith(
+      'broken.mjs',
+      'export default async function* () { yield "half"; throw new Error("ENOSPC"); }',
+    );
+    writeFileSync(at('summary'), 'before');
+    symlinkSync(at('summary'), at('appended'));
+    expect(await written(`${broken}=${at('cut.txt')}`, `${broken}=${at('appended')}`)).toEqual([
+      4, 4,
+    ]);
+    expect(existsSync(at('cut.txt'))).toBe(false);
+    expect(readFileSync(at('summary'), 'utf8')).toBe('before');
   });
 
   it('may be modules of their users, which give a text or its pieces', async () => {

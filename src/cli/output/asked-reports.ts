@@ -9,6 +9,8 @@ import {
   lstatSync,
   mkdirSync,
   rmSync,
+  statSync,
+  truncateSync,
 } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -130,6 +132,18 @@ const chunksOf = (
   throw new Error('it returned no text');
 };
 
+/** Leaves the file as it was if the text cannot be written to its end, as on a full disk. */
+const appendWhole = async (file: string, chunks: ReturnType<typeof chunksOf>): Promise<void> => {
+  const before = statSync(file, { throwIfNoEntry: false });
+  try {
+    await writeFile(file, chunks, { flag: 'a' });
+  } catch (error) {
+    if (!before) rmSync(file, { force: true });
+    else if (before.isFile()) truncateSync(file, before.size);
+    throw error;
+  }
+};
+
 /**
  * Prints each report, or appends it to its file. To replace the files, call `clearReportFiles`
  * first. If one fails, the others are still written. Resolves to the exit codes of the failures,
@@ -159,7 +173,7 @@ export const writeReports = async (
     try {
       const chunks = chunksOf(await render(reported));
       if (file !== undefined) {
-        await writeFile(file, chunks, { flag: 'a' });
+        await appendWhole(file, chunks);
       } else {
         for await (const chunk of chunks) await print(chunk);
       }

@@ -3,7 +3,7 @@
  * programs, such as `.redlock-chaos/1201-0412-failover-sentinel-a1b2`.
  */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InfrastructureError } from '../../model/errors.ts';
 import { RUNS } from '../../model/runs-folder.ts';
@@ -67,6 +67,9 @@ export const writeIn = (folder: string, file: string, content: string): void => 
   try {
     writeFileSync(join(folder, file), content);
   } catch (cause) {
+    // Readers can do without a file, but not with half of one.
+    const isCut = (cause as NodeJS.ErrnoException).syscall === 'write';
+    if (isCut) rmSync(join(folder, file), { force: true });
     throw writeFailed(join(folder, file), cause);
   }
 };
