@@ -225,9 +225,11 @@ it('the death of a supervisor is a failure, and ends its programs', () =>
     const started = await field.next((event) => event.type === 'started', 30_000);
     process.kill(started.type === 'started' ? started.pid : Number.NaN, 'SIGKILL');
     await field.next((event) => event.type === 'death', 30_000);
-    expect(contenders.failures).toEqual([
-      expect.stringMatching(/^c1: it was ended by SIGKILL, and no fault did it/),
-    ]);
+    expect(contenders.failure).toMatchObject({
+      name: 'c1',
+      isOfProgram: false,
+      message: expect.stringMatching(/^it was ended by SIGKILL, and no fault did it/),
+    });
     await expect.poll(() => processTable.startOf(program), { timeout: 30_000 }).toBeUndefined();
   }, 'exec sleep 600'));
 

@@ -4,7 +4,7 @@
  * or because the user's program ended.
  */
 
-import { CrashError, InfrastructureError } from '../model/errors.ts';
+import { CrashError, InfrastructureError, ProgramError } from '../model/errors.ts';
 import type { Assignment, FromContender, RunMessage } from './contender/protocol.ts';
 import type { ContenderHost, HostListener } from './contender-host.ts';
 
@@ -61,6 +61,8 @@ export class Contender {
   #resolveEnded = (): void => {};
   #alive = true;
   #wasKilledByUs = false;
+  /** A user's module runs in the contender's own process. */
+  #runsModule = false;
   /**
    * The number of lines that it has written into the history, from its `done` or `failed` message.
    */
@@ -165,9 +167,10 @@ export class Contender {
    * process may live on to serve another run.
    */
   #incarnationEnded(code: number | null, signal: NodeJS.Signals | null): void {
+    const hasModuleExited = this.#runsModule && signal === null;
     // This has no effect if `ready` has settled already.
     this.#rejectReady(
-      new InfrastructureError(
+      new (hasModuleExited ? ProgramError : InfrastructureError)(
         `instance ${this.name} ended before it was ready (${signal ?? `code ${code}`})`,
         {
           hint: `See ${this.name}.log in the run's logs.`,
@@ -181,7 +184,8 @@ export class Contender {
     // ended.
     const programEnd = this.#wasKilledByUs ? undefined : this.#programEnd;
     const isUnexplained = !this.#wasKilledByUs && !programEnd;
-    if (isUnexplained) this.#failure ??= this.#failureWith(deathInWords(code, signal));
+    if (isUnexplained)
+      this.#failure ??= this.#failureWith(deathInWords(code, signal), hasModuleExited);
     this.#options.onDeath(code, signal);
     if (programEnd && !this.#options.onProgramEnd(programEnd.wasAcquiring)) {
       this.#failure = this.#failureWith(programEnd.message, true);
@@ -193,6 +197,8 @@ export class Contender {
    * and its process may be serving another run.
    */
   tell(message: Assignment | RunMessage): void {
+    if (message.type === 'assignment')
+      this.#runsModule = message.customLock?.source.kind === 'module';
     if (this.#alive) this.host.send(message);
   }
 

@@ -27,7 +27,7 @@ import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
 import { repeatFailed, serverOptionOfLast } from '../selection/last-failed.ts';
 import { serverOptionOf } from '../selection/replay.ts';
 import { withOptionsOfRun, withStoredOptions } from '../stored-runs/replay-options.ts';
-import { outdateLastResult } from '../stored-runs/unfinished-command.ts';
+import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { watchRuns } from '../watch/watch-runs.ts';
 import { becomesTest, OPTIONS_OF_TEST, testFailover } from './failover-of-service.ts';
 
@@ -69,6 +69,16 @@ export const splitProgram = (
   return { argv: argv.slice(0, separatorIndex), command: trailingWords };
 };
 
+/**
+ * A repeated run takes its options from the earlier one. Servers that came from the configuration
+ * file were not stored, so this finds the option that must name them again.
+ */
+const neededServerOption = ({ replay, infra }: Partial<RunFlags>) =>
+  replay === undefined ? serverOptionOfLast(infra) : serverOptionOf(replay, infra);
+
+const withReplayedOptions = (typed: Partial<RunFlags>, configured: Partial<RunFlags>) =>
+  typed.replay === undefined ? typed : withOptionsOfRun(typed.replay, typed, configured);
+
 /** @param command the user's program, from `splitProgram` */
 export const addRunCommand = (
   program: Command,
@@ -91,27 +101,19 @@ export const addRunCommand = (
     const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);
     const isRepeat = lastFailed === true || flags.replay !== undefined;
     // A repeat may find nothing to do, and each round of `--watch` is a command of its own.
-    if (!isRepeat && !watch) outdateLastResult();
-    // A repeated run takes its options from the earlier one. Servers that came from the
-    // configuration file were not stored, so this finds the option that must name them again.
-    const neededServerOption = () =>
-      flags.replay === undefined
-        ? serverOptionOfLast(flags.infra)
-        : serverOptionOf(flags.replay, flags.infra);
+    const isNewRun = !isRepeat && !watch;
+    if (isNewRun) markUnfinished();
     const configuration = readConfiguration(scenarios);
-    if (becomesTest({ flags, command }, configuration, !isRepeat && !watch)) {
+    if (becomesTest({ flags, command }, configuration, isNewRun)) {
       return testFailover({ flags, command }, configuration, scenarios);
     }
     const configured = withConfiguration(
       {
-        flags:
-          flags.replay === undefined
-            ? flags
-            : withOptionsOfRun(flags.replay, flags, configuration.flags),
+        flags: withReplayedOptions(flags, configuration.flags),
         command,
       },
       configuration,
-      isRepeat ? neededServerOption : undefined,
+      isRepeat ? () => neededServerOption(flags) : undefined,
     );
     if (watch) {
       process.exitCode = await watchRuns({

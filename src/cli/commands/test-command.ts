@@ -23,7 +23,7 @@ import type { RunFlags } from '../run-flags.ts';
 import { ALL, withDefaults } from '../run-flags.ts';
 import { forgetLastTest } from '../stored-runs/last-test.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
-import { outdateLastResult } from '../stored-runs/unfinished-command.ts';
+import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { withEarlierTest, withRulesOfRecheck } from '../test-command/recheck.ts';
 import { testAll } from '../test-command/test-all.ts';
 
@@ -37,7 +37,7 @@ export const addTestCommand = (
     .usage('[options] [-- program...]')
     .allowExcessArguments();
   test.action(async (typed: Partial<RunFlags>) => {
-    outdateLastResult();
+    markUnfinished();
     const [strayWord] = test.args;
     if (strayWord !== undefined) {
       throw new UsageError(`test: "${strayWord}" is not an option`, {

@@ -46,6 +46,7 @@ export const runAll = async (
   const concurrencyFor = concurrencyOf(flags);
   const sources = sourcesOf(flags, command);
   const earlier = await earlierRuns(flags);
+  // A repeat gets this far only if it has something to run.
   if (options.isRemembered) markUnfinished();
   await using context = new CommandContext(flags);
   const { clock, progress, say, signal, record } = context;

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { result } from '../../report/result.fixture.ts';
 import { DEFAULTS } from '../run-flags.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
-import { lastRuns, onlyLastRun, readLastCommand, writeLastCommand } from './last-command.ts';
+import { onlyLastRun, readLastCommand, writeLastCommand } from './last-command.ts';
 
 useWorkingFolder();
 
@@ -25,7 +25,6 @@ it('knows the runs of the last command that made some', () => {
   made('old');
   made('one', 'two');
   writeLastCommand([], DEFAULTS, { seed: 'x', runs: [], say });
-  expect(lastRuns()).toEqual({ folders: ['.redlock-chaos/one', '.redlock-chaos/two'], removed: 0 });
   expect(onlyLastRun).toThrow(
     expect.objectContaining({
       exitCode: 64,
@@ -34,19 +33,18 @@ it('knows the runs of the last command that made some', () => {
     }),
   );
   rmSync(join('.redlock-chaos', 'one'), { recursive: true });
-  expect(lastRuns()).toEqual({ folders: ['.redlock-chaos/two'], removed: 1 });
   expect(onlyLastRun()).toBe('.redlock-chaos/two');
   rmSync(join('.redlock-chaos', 'two'), { recursive: true });
-  expect(lastRuns).toThrow(/the folders of the last runs were removed/);
+  expect(onlyLastRun).toThrow(/the folders of the last runs were removed/);
 });
 
 it('says so where there is none, or the file is damaged', () => {
-  expect(lastRuns).toThrow(
+  expect(onlyLastRun).toThrow(
     expect.objectContaining({ exitCode: 64, message: 'no run was made in this folder yet' }),
   );
   made('one');
   writeFileSync(join('.redlock-chaos', 'last.json'), '{"runs":[{}]}');
-  expect(lastRuns).toThrow(/^\.redlock-chaos\/last\.json: runs\.0\.folder: /);
+  expect(onlyLastRun).toThrow(/^\.redlock-chaos\/last\.json: runs\.0\.folder: /);
 });
 
 it('loses no result where the file cannot be written', () => {

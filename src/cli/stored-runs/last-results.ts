@@ -5,49 +5,55 @@ import { basename, resolve } from 'node:path';
 import { plural } from '../../model/phrases.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import type { CommandRuns } from '../output/run-output.ts';
-import { foldersRemovedError, readLastCommand } from './last-command.ts';
+import type { Runs } from '../../report/report.ts';
+import { foldersRemovedError, type LastCommand, readLastCommand } from './last-command.ts';
 import { readLastTest } from './last-test.ts';
 import { storedRun } from './stored-run.ts';
 import { whyUnfinished } from './unfinished-command.ts';
 
-/** @throws UsageError if there was no command, or if only its passes are known, and are removed */
-export const lastResults = async (say: (line: string) => void): Promise<CommandRuns> => {
-  const unfinished = whyUnfinished();
-  if (unfinished) return { runs: [], skipped: [], ...unfinished };
-  const { runs: listed, skipped, isRepeat, test, failure, failureCode } = readLastCommand();
+/** A test keeps a copy of its results, so only their histories and logs go with their folders. */
+const readRuns = async ({ runs: listed, test }: LastCommand, say: (line: string) => void) => {
   const removed = listed.filter(({ folder }) => !existsSync(resolve(RUNS, folder)));
-  // A test keeps a copy of its results, so only their histories and logs are gone.
-  const copies = (test && removed.length > 0 && (await readLastTest())?.runs) || [];
+  const copies = test && removed.length > 0 ? await readLastTest() : undefined;
   const runs: RunResult[] = [];
-  const lost: typeof listed = [];
+  let lostFailures = 0;
   for (const entry of listed) {
     const run = removed.includes(entry)
-      ? copies.find(({ folder }) => basename(folder) === entry.folder)
+      ? copies?.runs.find(({ folder }) => basename(folder) === entry.folder)
       : await storedRun(resolve(RUNS, entry.folder));
     if (run) runs.push(run);
-    else lost.push(entry);
+    else if (!entry.passed) lostFailures += 1;
   }
   if (removed.length > 0) {
-    const missing =
-      lost.length > 0 ? 'cannot be reported' : 'can be reported only without a timeline';
+    const loss = runs.length < listed.length ? 'reported' : 'shown in detail';
     say(
-      `${plural(lost.length || removed.length, 'run')} of the last command ${missing}: the folders were removed.`,
+      `${plural(removed.length, 'run')} of the last command cannot be ${loss}: the folders were removed.`,
     );
   }
-  const lostFailures = lost.filter(({ passed }) => !passed).length;
-  const whyIncomplete =
-    failure ??
-    (lostFailures > 0
-      ? `${plural(lostFailures, 'run')} did not pass, and the folders were removed`
-      : undefined);
-  if (runs.length === 0 && whyIncomplete === undefined) throw foldersRemovedError();
+  return { runs, lostFailures };
+};
+
+/** @throws UsageError if there was no command, or if it has passed and nothing of it is left */
+export const lastResults = async (say: (line: string) => void): Promise<Omit<Runs, 'version'>> => {
+  const unfinished = whyUnfinished();
+  if (unfinished) return { runs: [], skipped: [], ...unfinished };
+  const last = readLastCommand();
+  const { runs, lostFailures } = await readRuns(last, say);
+  const loss = `${plural(lostFailures, 'run')} did not pass, and the folders were removed`;
+  const {
+    skipped,
+    isRepeat,
+    test,
+    failureCode,
+    failure = lostFailures > 0 ? loss : undefined,
+  } = last;
+  if (runs.length === 0 && failure === undefined) throw foldersRemovedError();
   return {
     runs,
     skipped,
     ...(isRepeat && { isRepeat }),
     ...(test && { test }),
-    ...(whyIncomplete !== undefined && { failure: whyIncomplete }),
+    ...(failure !== undefined && { failure }),
     ...(failureCode !== undefined && { failureCode }),
   };
 };

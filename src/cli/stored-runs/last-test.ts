@@ -71,7 +71,7 @@ export const problemOfLastTest = async (
   const problem = problems[number - 1];
   if (problem) return problem;
   throw new UsageError(
-    `report ${number}: the last test has ${problems.length > 0 ? plural(problems.length, 'problem') : 'no problem'}`,
+    `report ${number}: the last test has ${problems.length > 0 ? plural(problems.length, 'problem') : 'no problem'}${results.failure === undefined ? '' : ', and did not finish'}`,
     { hint: '`report` without a number shows its answer.' },
   );
 };

@@ -5,9 +5,10 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { EXIT } from '../../model/errors.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import { readJson } from '../../model/user-file.ts';
 import type { Runs } from '../../report/report.ts';
@@ -38,9 +39,11 @@ const read = (): Unfinished | undefined => {
   }
 };
 
+let hasCreatedFolder = false;
+
 const write = (content: Partial<Unfinished>): void => {
   try {
-    mkdirSync(RUNS, { recursive: true });
+    if (mkdirSync(RUNS, { recursive: true }) !== undefined) hasCreatedFolder = true;
     writeFileSync(PATH, JSON.stringify({ ...commandMask.data(content), id: OWN_ID }));
   } catch {
     // The first run cannot write its folder either, and its error says why.
@@ -49,14 +52,12 @@ const write = (content: Partial<Unfinished>): void => {
 
 export const markUnfinished = (): void => write({});
 
-/** For a command that may yet turn out to be mistyped, and then must not create the folder. */
-export const outdateLastResult = (): void => {
-  if (existsSync(RUNS)) markUnfinished();
-};
-
-/** Notes what ends this command, unless it has stored a result. */
+/** Notes what ends this command, unless it has stored a result. A mistyped one leaves no folder. */
 export const explainUnfinished = (ending: Pick<Runs, 'failure' | 'failureCode'>): void => {
-  if (read()?.id === OWN_ID) write(ending);
+  if (read()?.id !== OWN_ID) return;
+  const hasOnlyMark = hasCreatedFolder && readdirSync(RUNS).length === 1;
+  if (hasOnlyMark && ending.failureCode === EXIT.usage) rmSync(RUNS, { recursive: true });
+  else write(ending);
 };
 
 /** The mark of a command that has started later stays. */

@@ -39,7 +39,6 @@ import { StartTurns } from '../scheduling/start-turns.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { writeLastTest } from '../stored-runs/last-test.ts';
-import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { withChosenSituations } from './choose-situations.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
 import { checkKindsEarly, checkOnly, checkRecoverWithin } from './only.ts';
@@ -115,7 +114,6 @@ export const testAll = async (
   checkRecoverWithin(flags);
   checkKindsEarly(source, flags);
   const baseline = baselineFor(source, flags);
-  if (options.isRemembered) markUnfinished();
   const clientWarnings = await checkClient(flags, flags.allowServer ?? []);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;

@@ -264,7 +264,11 @@ const singleRunHeadline = ({ result, word, colour, status }: ScoredRun): Headlin
 const chooseHeadline = (facts: HeadlineFacts, isSingleRun: boolean): Headline => {
   const { runs } = facts;
   const [first] = runs;
-  if (!first) return { colour: 'red', parts: ['No run was made'] };
+  if (!first)
+    return {
+      colour: 'red',
+      parts: [facts.isIncomplete ? 'No result: the command did not finish' : 'No run was made'],
+    };
   if (isSingleRun && !facts.isIncomplete) return singleRunHeadline(first);
   return runs.every(({ result }) => isCustomLock(result) && result.lock === first.result.lock)
     ? customLockHeadline(facts)

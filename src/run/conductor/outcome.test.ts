@@ -2,17 +2,21 @@
  * What an error during a run, or during the removal of its servers, does to a recorded run that was
  * known to be unsafe.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { checkHistory } from '../../judge/check-history.ts';
-import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import { isUnfit } from '../../judge/verdict/exit-code.ts';
+import { CrashError, InfrastructureError, UsageError, withoutBlame } from '../../model/errors.ts';
+import { testWith } from '../../report/failover.fixture.ts';
 import { asTrials } from '../../report/outcome/trials.ts';
 import { verdictInWords } from '../../report/outcome/verdict-in-words.ts';
 import { result } from '../../report/result.fixture.ts';
+import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { scoredRun } from '../../report/scorecard/scored-run.ts';
-import { outcomeOf } from './outcome.ts';
+import { errorOfRun, outcomeOf } from './outcome.ts';
 
 const logs = mkdtempSync(join(tmpdir(), 'outcome-'));
 afterAll(() => rmSync(logs, { recursive: true }));
@@ -70,5 +74,31 @@ describe('an error in the run', () => {
       failure: expect.stringMatching(/no target.*the engine hangs/),
     });
     expect(outcome).not.toHaveProperty('accepted');
+  });
+});
+
+describe("a crash of the user's program", () => {
+  const crash = new CrashError('c1 ended', ['at start', 'no such module']);
+  const unjudged = { ...knownUnsafe, verdict: 'unknown' } as const;
+
+  it('exits with 64, and does not let the run be skipped', () => {
+    const run = result(outcomeOf(unjudged, [crash], [], logs));
+    expect(run.exitCode).toBe(64);
+    expect(isUnfit(run)).toBe(false);
+    expect(errorOfRun(run)).toMatchObject({ exitCode: 64, choices: crash.choices });
+    expect(scorecardOf(testWith([run])).test?.exitCode).toBe(64);
+  });
+
+  it('exits with 4 and keeps its output if a fault may have caused it', () => {
+    const run = result(outcomeOf(unjudged, [withoutBlame(crash)], [], logs));
+    expect(run).toMatchObject({ exitCode: 4, failure: 'c1 ended', lastLines: crash.choices });
+    expect(errorOfRun(run).exitCode).toBe(4);
+  });
+
+  it('exits with 4 at a limit of the machine', () => {
+    const log = join(logs, 'c1.log');
+    writeFileSync(log, 'write: no space left on device');
+    onTestFinished(() => rmSync(log));
+    expect(outcomeOf(unjudged, [crash], [], logs).exitCode).toBe(4);
   });
 });

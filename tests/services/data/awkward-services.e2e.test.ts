@@ -51,7 +51,7 @@ it.concurrent('names the port, the output and the option if an instance never li
   const more = ['--start-timeout', '15s'];
   using command = new RunningCommand(testOf('never-listens', { more }));
   const { code, stderr } = await command.finished;
-  expect(code, stderr).toBe(4);
+  expect(code, stderr).toBe(64);
   expect(stderr).toMatch(/c\d did not listen on port \d+ within 15 s/);
   expect(stderr).toContain('waiting for the licence server');
   expect(stderr).toContain('raise --start-timeout');

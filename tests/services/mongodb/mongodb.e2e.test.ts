@@ -107,7 +107,7 @@ it('says how to pass a URL to which the application appends its database', async
   const setup = `OWN_URL="$MONGODB_URL/shop" node ${WALLET} seed`;
   const options = ['--on', 'mongodb', '--infra', 'local', '--setup', setup];
   const { code, said } = await test([...options, '--', 'node', WALLET]);
-  expect(code, said).toBe(4);
+  expect(code, said).toBe(64);
   expect(said).toMatch(/MongoParseError.*--env 'MONGODB_URI=mongodb:\/\/\{server\}'/);
 });
 

@@ -51,5 +51,5 @@ it('does not blame TLS if a client has gone on without it', async () => {
   );
   expect(stderr).toContain('--setup failed');
   expect(stderr).not.toContain('TLS');
-  expect(code).toBe(4);
+  expect(code).toBe(64);
 });
