@@ -487,3 +487,6 @@ export const provokesFailure = (story: Story): boolean => isLongWork(story) || h
 /** `story.random` would add faults that are chosen during the run. */
 export const isFaultless = (story: Story): boolean =>
   !provokesFailure(story) && !story.random && faultsOf(story).length === 0;
+
+/** Each contender is a process with its own links, so more would only exhaust the machine. */
+export const MOST_CONTENDERS = 200;

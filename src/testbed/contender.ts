@@ -4,7 +4,7 @@
  * or because the user's program ended.
  */
 
-import { CrashError, InfrastructureError } from '../model/errors.ts';
+import { CrashError, InfrastructureError, ProgramError } from '../model/errors.ts';
 import type { Assignment, FromContender, RunMessage } from './contender/protocol.ts';
 import type { ContenderHost, HostListener } from './contender-host.ts';
 
@@ -31,6 +31,21 @@ type ContenderReply = Extract<FromContender, { readonly id: number }>;
  */
 let lastMessageId = 0;
 
+export interface ContenderFailure {
+  readonly name: string;
+  readonly message: string;
+  /** False if our own process has failed, or was killed from outside. */
+  readonly isOfProgram: boolean;
+  /** The last output of a program that has ended by itself. */
+  readonly lastLines: readonly string[];
+}
+
+export const errorOfFailure = (
+  { name, message, isOfProgram, lastLines }: ContenderFailure,
+  text = `instance ${name}: ${message}`,
+): InfrastructureError =>
+  isOfProgram ? new CrashError(text, lastLines) : new InfrastructureError(text);
+
 export class Contender {
   readonly name: string;
   readonly incarnation: number;
@@ -46,11 +61,13 @@ export class Contender {
   #resolveEnded = (): void => {};
   #alive = true;
   #wasKilledByUs = false;
+  /** A user's module runs in the contender's own process. */
+  #runsModule = false;
   /**
    * The number of lines that it has written into the history, from its `done` or `failed` message.
    */
   #lineCount: number | undefined;
-  #failure: string | undefined;
+  #failure: ContenderFailure | undefined;
   /** The report that the user's program has ended by itself, if it has. */
   #programEnd: Extract<FromContender, { readonly type: 'ended' }> | undefined;
 
@@ -98,13 +115,12 @@ export class Contender {
     return this.#lineCount;
   }
 
-  get failure(): string | undefined {
+  get failure(): ContenderFailure | undefined {
     return this.#failure;
   }
 
-  /** The last output of a program that has ended by itself. */
-  get lastLines(): readonly string[] {
-    return this.#programEnd?.lastLines ?? [];
+  #failureWith(message: string, isOfProgram = false): ContenderFailure {
+    return { name: this.name, message, isOfProgram, lastLines: this.#programEnd?.lastLines ?? [] };
   }
 
   #receive(message: FromContender): void {
@@ -140,8 +156,8 @@ export class Contender {
         break;
       case 'failed':
         this.#lineCount = message.count;
-        this.#failure = message.message;
-        this.#rejectReady(new InfrastructureError(`instance ${this.name}: ${message.message}`));
+        this.#failure = this.#failureWith(message.message, message.isOfProgram);
+        this.#rejectReady(errorOfFailure(this.#failure));
         break;
     }
   }
@@ -151,9 +167,10 @@ export class Contender {
    * process may live on to serve another run.
    */
   #incarnationEnded(code: number | null, signal: NodeJS.Signals | null): void {
+    const hasModuleExited = this.#runsModule && signal === null;
     // This has no effect if `ready` has settled already.
     this.#rejectReady(
-      new InfrastructureError(
+      new (hasModuleExited ? ProgramError : InfrastructureError)(
         `instance ${this.name} ended before it was ready (${signal ?? `code ${code}`})`,
         {
           hint: `See ${this.name}.log in the run's logs.`,
@@ -167,10 +184,11 @@ export class Contender {
     // ended.
     const programEnd = this.#wasKilledByUs ? undefined : this.#programEnd;
     const isUnexplained = !this.#wasKilledByUs && !programEnd;
-    if (isUnexplained) this.#failure ??= deathInWords(code, signal);
+    if (isUnexplained)
+      this.#failure ??= this.#failureWith(deathInWords(code, signal), hasModuleExited);
     this.#options.onDeath(code, signal);
     if (programEnd && !this.#options.onProgramEnd(programEnd.wasAcquiring)) {
-      this.#failure = programEnd.message;
+      this.#failure = this.#failureWith(programEnd.message, true);
     }
   }
 
@@ -179,6 +197,8 @@ export class Contender {
    * and its process may be serving another run.
    */
   tell(message: Assignment | RunMessage): void {
+    if (message.type === 'assignment')
+      this.#runsModule = message.customLock?.source.kind === 'module';
     if (this.#alive) this.host.send(message);
   }
 

@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { serviceOptionsOf } from '../../model/custom-lock.ts';
-import { EXIT, RedlockChaosError } from '../../model/errors.ts';
+import { EXIT, failureOf, RedlockChaosError } from '../../model/errors.ts';
 import { refusalsInAnswer } from '../../model/refused-addresses.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
@@ -22,6 +22,7 @@ import { concurrencyOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.
 import { fatalError, pairOf } from '../selection/unfit-pairs.ts';
 import { earlierRuns } from '../selection/within-budget.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
+import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { withRefusals } from './after-refusals.ts';
 import { chooseRuns } from './choose-runs.ts';
 import { makeRuns } from './make-runs.ts';
@@ -47,6 +48,8 @@ export const runAll = async (
   const concurrencyFor = concurrencyOf(flags);
   const sources = sourcesOf(flags, command);
   const earlier = await earlierRuns(flags);
+  // A repeat gets this far only if it has something to run.
+  if (options.isRemembered) markUnfinished();
   await using context = new CommandContext(flags);
   const { clock, progress, say, signal, record } = context;
   // The notice says that only the last `--load` is used. For a service whose data is not checked,
@@ -61,6 +64,11 @@ export const runAll = async (
     isCustomLock: sources.length > 0,
     aside: (write) => progress.aside(write),
   });
+  const remember = (endingError: unknown): void => {
+    if (!options.isRemembered) return;
+    const ending = endingError === undefined ? {} : failureOf(endingError);
+    writeLastCommand(command, flags, { seed: record.seed, ...record.runs, ...ending, say });
+  };
   let unfitError: RedlockChaosError | undefined;
   try {
     const selection = await chooseRuns(scenarios, sources, context);
@@ -82,16 +90,14 @@ export const runAll = async (
     // A StoppedWorkError means that the application has failed in its first run, without any fault.
     // That run is reported as the command's only run.
     if (!(error instanceof StoppedWorkError)) {
+      remember(error);
       await output.failed(record.runs, error);
       throw error;
     }
     record.add(error.result, 0);
     await output.ran(error.result, { isOnlyCell: true });
-  } finally {
-    if (options.isRemembered) {
-      writeLastCommand(command, flags, { seed: record.seed, ...record.runs, say });
-    }
   }
+  remember(signal.reason ?? unfitError);
   process.exitCode = await conclude(baseline, output, context, unfitError);
 };
 
@@ -139,7 +145,7 @@ const conclude = async (
   if (commandRuns.failure !== undefined) codes.push(EXIT.infrastructure);
   const reportExitCodes = await output.finish({
     ...commandRuns,
-    ...(endingError && { failure: endingError.message }),
+    ...(endingError && failureOf(endingError)),
   });
   const { warning } = pool.commandSupport;
   if (warning !== undefined) say(warning);

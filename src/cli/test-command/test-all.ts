@@ -6,7 +6,7 @@
  */
 
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
-import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
+import { EXIT, failureOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import { isChosen, isOnlyRecovery } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -26,7 +26,7 @@ import { checkClient } from '../client-check/check-client.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
-import type { RunOutput } from '../output/run-output.ts';
+import type { CommandRuns, RunOutput } from '../output/run-output.ts';
 import { withRefusals } from '../run/after-refusals.ts';
 import { preflightOfData, type WorkingService } from '../run/data-preflight.ts';
 import { learnReplicaObstacles } from '../run/replica-obstacles.ts';
@@ -171,7 +171,9 @@ export const testAll = async (
       // A preflight has already found a failure. That is the test's result, and no error.
       record.endWithPreflight(error.result);
     } else if (!isOutOfTime) {
-      await output.failed(record.conclude(isOutOfTime), error);
+      const concluded = record.conclude(isOutOfTime);
+      remember({ ...concluded, ...failureOf(error) }, test, { command, options });
+      await output.failed(concluded, error);
       throw error;
     }
   }
@@ -239,23 +241,30 @@ interface Conclusion {
   readonly hasDeadlinePassed: boolean;
 }
 
+const remember = (
+  report: CommandRuns,
+  { context: { flags, record, say } }: TestContext,
+  { command, options }: Pick<Conclusion, 'command' | 'options'>,
+): void => {
+  if (options.isRemembered) writeLastCommand(command, flags, { seed: record.seed, ...report, say });
+  writeLastTest(report, say);
+};
+
 /** Writes the reports, and removes the unwanted run folders. Resolves to the exit code. */
 const conclude = async (
-  { context, record }: TestContext,
+  test: TestContext,
   { command, output, options, hasDeadlinePassed }: Conclusion,
 ): Promise<number> => {
+  const { context, record } = test;
   const { flags, say, signal } = context;
   // Set if the command was stopped by a signal such as Ctrl-C, or by an internal error.
   const stopError = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
   record.refusedCommands = context.pool.commandSupport.warning;
   const concluded = record.conclude(hasDeadlinePassed && !stopError);
   const report = stopError
-    ? { ...concluded, failure: stopError.message }
+    ? { ...concluded, ...failureOf(stopError) }
     : { ...concluded, test: withUpdatedBaseline(concluded.test, flags, context) };
-  if (options.isRemembered) {
-    writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });
-  }
-  writeLastTest(report, say);
+  remember(report, test, { command, options });
   writeEarlierTest(report.test, options.commandLine ?? { flags, command }, say);
   const [exitCodeOfUnwrittenReport] = await output.finish(report);
   if (!stopError && report.failure !== undefined) say(`Failed: ${report.failure}`);
