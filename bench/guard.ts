@@ -1,5 +1,5 @@
 /**
- * What the database guard costs a command: `npx tsx bench/guard.ts`. Each workload runs
+ * What the guard costs a command: `npx tsx bench/guard.ts`. Each workload runs
  * with and without the guard, in turn. The server is a Redis, which counts once as the test's own
  * and once as somebody else's.
  */

@@ -185,7 +185,7 @@ export const VARIABLES = [
     REDLOCK_CHAOS_NODES:
       'The addresses for `--infra external`, in place of `--own-redis`. This keeps a password off the command line.',
     REDLOCK_CHAOS_GUARD:
-      'Set it to `off` to run your commands without [the database guard](../concepts/your-data.md#where-no-guard-can-run).',
+      'Set it to `off` to run your commands without [the guard](../concepts/your-data.md#where-no-guard-can-run).',
     REDLOCK_CHAOS_PROGRESS: 'Set it to `steps` to log every step of each run.',
     DOCKER_HOST: 'The Docker engine to use, as for `docker` itself.',
     GITHUB_STEP_SUMMARY: 'If GitHub Actions sets it, the result is added to the job summary.',

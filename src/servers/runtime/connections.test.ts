@@ -41,7 +41,7 @@ it.each(SOURCES.filter(([, , isThere]) => isThere))(
   },
 );
 
-// The database guard holds each `connect` back for a moment, so a look often comes just before it.
+// The guard holds each `connect` back for a moment, so a look often comes just before it.
 it.runIf(process.platform === 'linux')(
   'sees a connection whose socket was not yet connected at the previous look',
   async ({ onTestFinished }) => {

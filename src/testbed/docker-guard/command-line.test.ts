@@ -6,10 +6,14 @@ import { commandInCopyFor } from './command-line.ts';
 const project = projectOf({ db: { container_name: 'shop-db' }, 'web-2': {}, web: {} });
 const STACK = { serviceNamed: (name: string) => serviceOfContainer(project, name, ['shop']) };
 
-const read = (line: string, hasStack = true) =>
+const read = (line: string, hasStack = true, mayStartContainers = true) =>
   commandInCopyFor(
     { words: line.split(' '), environment: { SIDE: '2' } },
-    { services: hasStack ? STACK : undefined, usesProxy: (name) => name.startsWith('docker') },
+    {
+      mayStartContainers,
+      services: hasStack ? STACK : undefined,
+      usesProxy: (name) => name.startsWith('docker'),
+    },
   );
 
 it('skips what chooses a project or a terminal, and leaves the options of the command alone', () => {
@@ -81,4 +85,9 @@ it.each([
   'sudo docker run --mount type=bind,source=/sql,target=/sql tool',
 ])('leaves `%s` to the real program', (line) => {
   expect(read(line, false)).toBeUndefined();
+});
+
+it('starts a container past the proxy only with the consent of the user', () => {
+  expect(read('podman run --rm tool', false)).toBeUndefined();
+  expect(() => read('podman run --rm tool', false, false)).toThrow('would start a container');
 });

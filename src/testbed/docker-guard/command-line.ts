@@ -7,10 +7,11 @@ import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { UsageError } from '../../model/errors.ts';
 import type { ServiceCommand, StackServices } from '../../servers/runtime/application.ts';
-import { refusal } from './refusal.ts';
+import { refusal, unguardedContainer } from './refusal.ts';
 import type { StandInCall } from './stand-in-protocol.ts';
 
 export interface GuardContext {
+  readonly mayStartContainers: boolean;
   /** Undefined without `--stack`. */
   readonly services: Pick<StackServices, 'serviceNamed'> | undefined;
   /**
@@ -197,8 +198,10 @@ export const commandInCopyFor = (
     refusal(`could reach your own containers or volumes (\`${program} ${verb}\`)`, hasStack);
   if (!program.endsWith('compose')) {
     const command = verb === 'exec' ? execCommand(rest, call, context) : undefined;
-    if (command || isProxied || isHarmless(line)) return command;
-    throw refused();
+    if (command || isProxied) return command;
+    if (!isHarmless(line)) throw refused();
+    if (verb === 'run' && !context.mayStartContainers) throw unguardedContainer();
+    return undefined;
   }
   if (hasStack && (verb === 'run' || verb === 'exec')) return composeCommand(verb, rest, call);
   // Without a stack, `compose run` is left to the engine proxy, which sees whether the new

@@ -197,7 +197,7 @@ export class DockerGuard implements Disposable {
     const { PATH = '', DOCKER_HOST, [BESIDE_VARIABLE]: beside = '' } = call.environment;
     const usesProxy = (program: string): boolean =>
       DOCKER_HOST === this.#dockerHost && DOCKER.includes(program) && !isPodman(program);
-    const command = commandInCopyFor(call, { services, usesProxy });
+    const command = commandInCopyFor(call, { ...this.#options, usesProxy });
     if (!command || !services) {
       // The stand-in runs the real program, from a PATH without our folder, or it would call itself
       // for ever. Only the folder's name is compared, since a script may have respelled its path.

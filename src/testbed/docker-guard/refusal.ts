@@ -1,6 +1,7 @@
 /** Words the refusal of a Docker command. It never quotes arguments, which may have passwords. */
 
 import { BypassError } from '../../model/errors.ts';
+import { CONSENT_HINT } from '../guard/consent.ts';
 
 /** Marks a container, a volume or a network that the user's commands may use. */
 export const ALLOWED_LABEL = { name: 'redlock-chaos.commands', value: 'allow' } as const;
@@ -17,3 +18,9 @@ export const refusal = (reason: string, hasStack: boolean, ...advice: string[]):
   new BypassError(`the test has refused a Docker command that ${reason}`, {
     hint: [hasStack ? WITH_STACK : WITHOUT_STACK, ...advice].join(' '),
   });
+
+export const unguardedContainer = (): BypassError =>
+  new BypassError(
+    'the test has refused a Docker command that would start a container, since it cannot keep that from reaching other servers and changing your files',
+    { hint: CONSENT_HINT },
+  );

@@ -5,10 +5,8 @@
  * engine is the user's own, and can only be listed and inspected.
  */
 
-import { BypassError } from '../../model/errors.ts';
 import type { StackServices } from '../../servers/runtime/application.ts';
-import { CONSENT_HINT } from '../guard/consent.ts';
-import { ALLOWED_LABEL, HOW_TO_ALLOW, refusal } from './refusal.ts';
+import { ALLOWED_LABEL, HOW_TO_ALLOW, refusal, unguardedContainer } from './refusal.ts';
 
 export interface EngineRequest {
   readonly method: string;
@@ -235,12 +233,7 @@ export class RequestRules {
       throw this.#refusal(`would start a container of your own project ${project}`);
     }
     await this.#checkShared(options);
-    if (!this.#mayStartContainers) {
-      throw new BypassError(
-        'the test has refused a Docker command that would start a container, since it cannot keep that from reaching other servers and changing your files',
-        { hint: CONSENT_HINT },
-      );
-    }
+    if (!this.#mayStartContainers) throw unguardedContainer();
     return { ...options, Labels: withAllowedLabel(Labels) };
   }
 

@@ -2,7 +2,7 @@
  * Starts the user's command once, in a process group of its own, and reports how it ends.
  *
  * The program is not the leader of that group, because a leader may not call setsid(2), which some
- * programs do. A shell leads the group instead, or the database guard that starts this shell. The
+ * programs do. A shell leads the group instead, or the guard that starts this shell. The
  * shell starts a second one, which reports its process id and then replaces itself with the
  * program.
  */

@@ -1,7 +1,7 @@
 import type { InstanceAssignment } from '../../model/custom-lock.ts';
 
 /**
- * The file and the arguments with which `spawn` runs a shell under the database guard. The guard
+ * The file and the arguments with which `spawn` runs a shell under the guard. The guard
  * leads the process group, and ends as the shell does.
  * @param name what a message calls the command, such as `--setup`
  */

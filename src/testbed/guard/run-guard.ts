@@ -12,7 +12,7 @@ import { BypassError } from '../../model/errors.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import type { ClusterPlan } from '../../servers/runtime/plan.ts';
+import type { ClusterPlan, NodePlan } from '../../servers/runtime/plan.ts';
 import { makeShortPath, removeShortPath } from '../../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { isFreePort } from '../drivers/placeholders.ts';
@@ -69,6 +69,18 @@ const strayWriteError = ({ by, destination }: Attempt): BypassError => {
 /** With the name that the client has used, where the IP address alone does not identify a server. */
 const namedDestinationOf = ({ destination, host }: Attempt): Destination =>
   host !== undefined && isWebPort(destination) ? { ...destination, host } : destination;
+
+/**
+ * A plan must name its first program without a path, so `sh` starts the command. The words of a plan
+ * are templates, in which a dollar sign is written `$$`.
+ */
+const startedBy = (command: readonly string[], node: NodePlan): NodePlan => {
+  const words = ['sh', '-c', 'exec "$0" "$@"', ...command].map((word) =>
+    word.split('$').join('$$'),
+  );
+  const entrypoint = [...words, ...(node.service.entrypoint ?? [])];
+  return { ...node, service: { ...node.service, entrypoint } };
+};
 
 export interface RunGuardOptions {
   readonly program: UsersProgram;
@@ -260,19 +272,21 @@ export class RunGuard implements AsyncDisposable {
     return this.#guardCommand ? { ...resources, guard: this.#guardCommand } : resources;
   }
 
-  /** The plan, in which the setup of the servers of `--server` runs under a guard. */
+  /** The plan, in which the servers of `--server` see the copy, and their setup is guarded too. */
   get plan(): ClusterPlan {
     const { plan } = this.#options;
-    const { setupCommand } = plan;
-    if (!this.#guardCommand || !setupCommand) return plan;
-    const { service } = setupCommand;
-    // A plan must name its first program without a path, so `sh` starts the guard. The words of a
-    // plan are templates, in which a dollar sign is written `$$`.
-    const guard = ['sh', '-c', 'exec "$0" "$@"', ...this.#guardCommand, '--setup'].map((word) =>
-      word.split('$').join('$$'),
-    );
-    const entrypoint = [...guard, ...(service.entrypoint ?? [])];
-    return { ...plan, setupCommand: { ...setupCommand, service: { ...service, entrypoint } } };
+    const { nodes, dataNode, setupCommand } = plan;
+    if (!this.#guardCommand) return plan;
+    const inCopy = (node: NodePlan): NodePlan =>
+      this.#copy && node.service.userCommand ? startedBy(this.#copy.command, node) : node;
+    return {
+      ...plan,
+      nodes: nodes.map(inCopy),
+      ...(dataNode && { dataNode: inCopy(dataNode) }),
+      ...(setupCommand && {
+        setupCommand: startedBy([...this.#guardCommand, '--setup'], setupCommand),
+      }),
+    };
   }
 
   /**
