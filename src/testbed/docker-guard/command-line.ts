@@ -179,9 +179,15 @@ const commandLineOf = (typed: readonly string[], { usesProxy }: GuardContext): C
   };
 };
 
-/** Judges a command by its words alone, for when the engine proxy will not see its requests. */
-const isHarmless = ({ verb, rest }: CommandLine): boolean =>
-  HARMLESS_VERB.test(verb) || (verb === 'run' && !SHARING_OPTION.test(` ${rest.join(' ')} `));
+/**
+ * Judges a command by its words alone, for when the engine proxy will not see its requests.
+ * @throws BypassError if it only lacks the user's consent
+ */
+const isHarmless = ({ verb, rest }: CommandLine, { mayStartContainers }: GuardContext): boolean => {
+  const sharesNothing = verb === 'run' && !SHARING_OPTION.test(` ${rest.join(' ')} `);
+  if (sharesNothing && !mayStartContainers) throw unguardedContainer();
+  return sharesNothing || HARMLESS_VERB.test(verb);
+};
 
 /**
  * @returns the command for the test's copy, or undefined if the real program may run
@@ -198,10 +204,8 @@ export const commandInCopyFor = (
     refusal(`could reach your own containers or volumes (\`${program} ${verb}\`)`, hasStack);
   if (!program.endsWith('compose')) {
     const command = verb === 'exec' ? execCommand(rest, call, context) : undefined;
-    if (command || isProxied) return command;
-    if (!isHarmless(line)) throw refused();
-    if (verb === 'run' && !context.mayStartContainers) throw unguardedContainer();
-    return undefined;
+    if (command || isProxied || isHarmless(line, context)) return command;
+    throw refused();
   }
   if (hasStack && (verb === 'run' || verb === 'exec')) return composeCommand(verb, rest, call);
   // Without a stack, `compose run` is left to the engine proxy, which sees whether the new
