@@ -65,8 +65,6 @@ static void mount_overlay(const char *folder, int original, int number) {
   snprintf(options, sizeof options, "lowerdir=/proc/self/fd/%d,upperdir=%s,workdir=%s,%s", original,
            changes, work, geteuid() == 0 ? "redirect_dir=on" : "userxattr");
   must(mount("overlay", folder, "overlay", 0, options), "mount an overlay on ", folder);
-  /* The kernel makes this folder without any permission, and it could then not be removed. */
-  chmod(strcat(work, "/work"), 0700);
 }
 
 static int make(const char *store, int count, char **paths) {

@@ -51,7 +51,7 @@ export class CommandGuard {
         const opening = this.#copy;
         this.#copy = undefined;
         const copy = await opening?.catch(() => undefined);
-        if (copy instanceof ProjectCopy) copy[Symbol.dispose]();
+        if (copy instanceof ProjectCopy) await copy[Symbol.asyncDispose]();
       },
     };
   }

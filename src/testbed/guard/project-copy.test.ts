@@ -52,7 +52,7 @@ const run = ({ command: [program, ...words] }: ProjectCopy, script: string): str
   execFileSync(program, [...words, 'sh', '-ec', script], { encoding: 'utf8' });
 
 it('keeps all changes to the repository, and to a folder that .env names, in the copy', async (test) => {
-  using copy = await openCopy(test);
+  await using copy = await openCopy(test);
   run(
     copy,
     `echo 1 >storage/1.pdf; echo 2 >storage/2.pdf; rm -r dist; mkdir dist; mv ../lib ../old
@@ -70,8 +70,8 @@ it('shares the run folders and a temporary folder in the project, and leaves not
   mkdirSync('tmp');
   vi.stubEnv('TMPDIR', pathOf('repo/api/tmp'));
   {
-    using copy = await openCopy(test);
-    run(copy, 'touch .redlock-chaos/events tmp/socket');
+    await using copy = await openCopy(test);
+    run(copy, 'touch .redlock-chaos/events tmp/socket; mkdir -p read/only; chmod 555 read');
   }
   expect(existsSync('.redlock-chaos/events')).toBe(true);
   expect(readdirSync('tmp')).toEqual(['socket']);

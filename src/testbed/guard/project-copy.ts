@@ -13,7 +13,6 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
-  rmSync,
   statSync,
 } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
@@ -21,6 +20,7 @@ import { dirname, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { makeOutputFolder, RUNS } from '../../model/runs-folder.ts';
 import { orEmpty } from '../../servers/runtime/connections.ts';
+import { removeFolder } from '../../servers/runtime/local/leftovers.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
 import { newProject } from '../choose-mode.ts';
@@ -85,7 +85,7 @@ const layoutOf = (root: string, sockets: readonly string[]): Layout => {
   };
 };
 
-export class ProjectCopy implements Disposable {
+export class ProjectCopy implements AsyncDisposable {
   readonly #watchdog = startWatchdog();
   readonly #folder = makeTempFolder(newProject());
   readonly #program = nativeProgramIn(this.#folder, 'overlay');
@@ -108,12 +108,12 @@ export class ProjectCopy implements Disposable {
       .flatMap((address) => ('path' in address ? realPathOf(address.path) : []))
       .flatMap((path) => orEmpty(() => (statSync(path).isSocket() ? [path] : [])));
     const copy = new ProjectCopy();
-    const complaint = await copy.#mount(root, sockets).catch((error: unknown) => {
-      copy[Symbol.dispose]();
+    const complaint = await copy.#mount(root, sockets).catch(async (error: unknown) => {
+      await copy[Symbol.asyncDispose]();
       throw error;
     });
     if (complaint === undefined) return copy;
-    copy[Symbol.dispose]();
+    await copy[Symbol.asyncDispose]();
     return { obstacle: `this system allows no private copy of them (${complaint})` };
   }
 
@@ -154,9 +154,9 @@ export class ProjectCopy implements Disposable {
     return this.covers(path) ? `${this.#pathOf('root')}${path}` : path;
   }
 
-  [Symbol.dispose](): void {
+  async [Symbol.asyncDispose](): Promise<void> {
     using _ = this.#watchdog;
     for (const descriptor of this.#descriptors.values()) closeSync(descriptor);
-    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+    await removeFolder(this.#folder);
   }
 }

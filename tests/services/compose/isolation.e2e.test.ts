@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
 import { connectEngine, engineAnswers } from '../../../src/servers/runtime/docker/engine.ts';
 import { lookForCompose } from '../../../src/servers/runtime/stack/compose-program.ts';
+import { ownWebServer } from '../own-database/developer.fixture.ts';
 import {
   COMPOSE_ENVIRONMENT,
   type Files,
@@ -132,6 +133,25 @@ db.connect().then(async () => {
     );
     const { code, stdout, stderr } = await command.finished;
     expect(code, stderr + stdout).toBe(0);
+  });
+
+  it('lists a host that it refuses, and leads to it with the line that it prints', async () => {
+    using api = await ownWebServer();
+    const address = api.address.replace('127.0.0.1', 'host.docker.internal');
+    const files = {
+      'compose.yaml': `${webWith("extra_hosts: ['host.docker.internal:host-gateway']")}${DATABASE}`,
+      'web.cjs': serverWith(
+        '',
+        "await fetch(process.env.PAY_URL).then(() => 'paid', () => 'refused')",
+      ),
+    };
+    const variable = ['--env', `PAY_URL=http://${address}`];
+    const refused = await outputOf(files, ...variable);
+    expect(refused).toContain('<refused>');
+    expect(refused).toContain("add: --env 'PAY_URL={work}'");
+    expect(refused).toContain(`add: --allow-server ${address}`);
+    expect(api.methods).toEqual([]);
+    expect(await outputOf(files, ...variable, '--allow-server', address)).toContain('<paid>');
   });
 
   it('reaches no database on this machine or in another container, unless it is let out', async () => {

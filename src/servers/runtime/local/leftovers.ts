@@ -3,9 +3,11 @@
  * log for each server. No list of process ids is kept, since the run may have been killed. Its
  * servers are found in /proc instead, by the folder that they work in or log to.
  */
+import { execFile } from 'node:child_process';
 import { readlinkSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, sep } from 'node:path';
+import { promisify } from 'node:util';
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import { everyPid } from '../group-members.ts';
@@ -77,5 +79,9 @@ export const removeFolder = async (folder: string): Promise<void> => {
   await endServersIn(renamedFolder);
   // The removal is asynchronous: a database has thousands of files, and other runs need this thread
   // meanwhile.
-  await rm(renamedFolder, { recursive: true, force: true });
+  const remove = () => rm(renamedFolder, { recursive: true, force: true });
+  // Only root can empty a folder without the permission to write, such as Go makes for its modules.
+  await remove().catch(() =>
+    promisify(execFile)('chmod', ['-R', 'u+rwX', renamedFolder]).then(remove),
+  );
 };
