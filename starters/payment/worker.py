@@ -1,5 +1,5 @@
 # Pays each order once, unless two workers get the lock at once. The same payments are made without and with an idempotency key.
-# They are appended to without-key.txt and with-key.txt. Delete both files to start again.
+# They are appended to without-key.txt and with-key.txt. Delete both files before the next run.
 import fcntl
 import os
 

@@ -3,7 +3,8 @@
  * and the addresses that were refused. If one run must end the command, this ends all others.
  */
 
-import type { BypassError } from '../../model/errors.ts';
+import { type BypassError, firstLineOf } from '../../model/errors.ts';
+import { list } from '../../model/phrases.ts';
 import type { DatabaseAddress } from './address.ts';
 import { type Ask, obtainConsent, type UnguardedStart } from './consent.ts';
 import { ProjectCopy } from './project-copy.ts';
@@ -51,9 +52,19 @@ export class CommandGuard {
         const opening = this.#copy;
         this.#copy = undefined;
         const copy = await opening?.catch(() => undefined);
-        if (copy instanceof ProjectCopy) await copy[Symbol.asyncDispose]();
+        if (copy instanceof ProjectCopy) await this.#close(copy);
       },
     };
+  }
+
+  async #close(copy: ProjectCopy): Promise<void> {
+    await using _ = copy;
+    const changed = await copy.keepNewFiles().catch((error: unknown) => {
+      this.warn(`The test could not keep the new files of your commands: ${firstLineOf(error)}`);
+      return [];
+    });
+    if (changed.length === 0) return;
+    this.warn(`Your commands wrote to ${list(changed)}. That changed only the test's copy.`);
   }
 
   /** The first call makes it. The caller must have a hold. */

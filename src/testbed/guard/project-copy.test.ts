@@ -6,6 +6,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -75,4 +76,31 @@ it('shares the run folders and a temporary folder in the project, and leaves not
   }
   expect(existsSync('.redlock-chaos/events')).toBe(true);
   expect(readdirSync('tmp')).toEqual(['socket']);
+});
+
+it('keeps what is new in the working folder, and restores nothing', async (test) => {
+  for (const name of ['shop.db', 'deleted.txt']) writeFileSync(name, 'mine');
+  utimesSync('shop.db', 0, 0);
+  await using copy = await openCopy(test);
+  run(
+    copy,
+    'mkdir report; for f in report/a shop.db shop.db-wal deleted.txt both.txt storage/2.pdf; do echo test >$f; done',
+  );
+  rmSync('deleted.txt');
+  writeFileSync('both.txt', 'mine');
+  expect(await copy.keepNewFiles()).toEqual(['shop.db']);
+  expect(readdirSync('.').sort()).toEqual([
+    '.redlock-chaos',
+    'both.txt',
+    'dist',
+    'report',
+    'shop.db',
+    'storage',
+  ]);
+  expect(['report/a', 'shop.db', 'both.txt'].map((file) => readFileSync(file, 'utf8'))).toEqual([
+    'test\n',
+    'mine',
+    'mine',
+  ]);
+  expect(readdirSync('storage')).toEqual(['1.pdf']);
 });

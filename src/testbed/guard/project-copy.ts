@@ -4,20 +4,23 @@
  * replaces the setup of later runs, which then need its files too.
  */
 
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   accessSync,
   closeSync,
   constants,
+  lstatSync,
   mkdirSync,
   openSync,
+  readdirSync,
   readFileSync,
   statSync,
 } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
 import { makeOutputFolder, RUNS } from '../../model/runs-folder.ts';
 import { orEmpty } from '../../servers/runtime/connections.ts';
 import { removeFolder } from '../../servers/runtime/local/leftovers.ts';
@@ -91,6 +94,7 @@ export class ProjectCopy implements AsyncDisposable {
   readonly #program = nativeProgramIn(this.#folder, 'overlay');
   /** These keep the namespaces alive, so the copy needs no process, and ends with this one. */
   readonly #descriptors = new Map<'ns/user' | 'ns/mnt' | 'root', number>();
+  readonly #namesAtStart = readdirSync('.');
   #layout: Layout = { copied: [], shared: [] };
 
   /**
@@ -152,6 +156,30 @@ export class ProjectCopy implements AsyncDisposable {
   /** Where this process finds what the commands see at an absolute path, such as their build. */
   locate(path: string): string {
     return this.covers(path) ? `${this.#pathOf('root')}${path}` : path;
+  }
+
+  /**
+   * Copies the new files and folders of the working folder into the real one, since the user may
+   * expect them there, such as a client's report. The existing folders stay as they are: a new file
+   * in one may belong with a change that is not kept, or a program of the developer's may act on it.
+   * @returns the existing files in the working folder whose changes are not kept
+   */
+  async keepNewFiles(): Promise<string[]> {
+    const inCopy = (name: string): string => this.locate(resolve(name));
+    const own = new Set([...this.#namesAtStart, ...readdirSync('.')]);
+    const names = readdirSync(inCopy('.'));
+    // SQLite would apply such a journal to the unchanged database.
+    const added = names.filter(
+      (name) => !own.has(name.replace(/-(journal|wal|shm)$/, '')) && !own.has(name),
+    );
+    if (added.length > 0) await promisify(execFile)('cp', ['-a', ...added.map(inCopy), '.']);
+    const changeOf = (path: string): number | undefined => {
+      const stats = lstatSync(path, { throwIfNoEntry: false });
+      return stats?.isFile() ? stats.mtimeMs : undefined;
+    };
+    return names.filter(
+      (name) => own.has(name) && (changeOf(inCopy(name)) ?? 0) > (changeOf(name) ?? Infinity),
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -129,7 +129,7 @@ it("stops the application before it uses the developer's own MongoDB", async () 
     { settings: `export OWN_URL=${own.url}` },
   );
   expect(code, said).toBe(64);
-  expect(said).toContain(`--setup tried to log in to MongoDB at 127.0.0.1:${own.port}`);
+  expect(said).toContain(`--setup tried to use MongoDB at 127.0.0.1:${own.port}`);
   expect(said).toContain('MONGODB_URL');
   expect(await own.dump()).toBe(before);
 });

@@ -16,8 +16,8 @@ import type { Address } from '../../../model/topology.ts';
 import { readTcpTables } from '../vanish/client-sockets.ts';
 import { VanishingPort } from '../vanish/vanishing-port.ts';
 import { listeningPortsIn } from './listening-ports.ts';
+import { watchLookups } from './lookups.ts';
 import type { FromRelay, ToRelay } from './messages.ts';
-import { refuseNames } from './name-server.ts';
 import { Tunnel } from './tunnel.ts';
 
 /** We poll, since no event tells that another process has begun to listen. */
@@ -109,15 +109,21 @@ const switchPort = (message: Extract<ToRelay, { type: 'vanish' | 'reappear' }>):
   }
 };
 
+const reportLookups = (): void => {
+  try {
+    watchLookups((name) => tunnel.tell({ type: 'looked-up', name }));
+  } catch {} // in an image that does not run as root, the lookups fail without being listed
+};
+
 const tunnel = new Tunnel<ToRelay, FromRelay>(
   (frame) => process.stdout.write(frame),
   (message) => {
     if (message.type === 'listen') void listen(message.addresses);
+    else if (message.type === 'watch-lookups') reportLookups();
     else if (message.type === 'await-port') void awaitPort(message.port);
     else if (message.type === 'connect') connectToInstance(message.connection);
     else switchPort(message);
   },
 );
 
-refuseNames((name) => tunnel.tell({ type: 'looked-up', name }));
 process.stdin.on('data', (chunk: Buffer) => tunnel.receive(chunk)).on('end', () => process.exit());

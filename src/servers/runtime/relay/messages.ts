@@ -6,6 +6,8 @@
 import type { Address } from '../../../model/topology.ts';
 
 export type ToRelay =
+  /** Reports the instance's failed lookups from now on, each with `looked-up`. */
+  | { readonly type: 'watch-lookups' }
   /** Listens at these addresses; answered by `ready` or `failed`. */
   | { readonly type: 'listen'; readonly addresses: readonly Address[] }
   /**

@@ -103,7 +103,7 @@ const namespaceOptionsOf = (
   return {
     ...containerOptionsOf(engine, `${role}-${number}`, {
       ExtraHosts: [...serverHosts, ...ownHosts],
-      Dns: isOpen ? listOf(service, 'dns') : [LOCALHOST],
+      Dns: listOf(service, 'dns'),
       // With this machine's search domains, each name would be looked up in several forms.
       DnsSearch: isOpen ? listOf(service, 'dns_search') : ['.'],
     }),
@@ -127,7 +127,7 @@ export class RelayContainer implements Disposable {
   /** Undefined while the instance does not run, and if it gets no requests. */
   #entrancePorts: InstanceOptions['entrance'];
   #lastConnectionId = 0;
-  #onLookup: (name: string) => void = () => {};
+  #onLookup: ((name: string) => void) | undefined;
   readonly #hops: readonly Hop[];
   /** Each awaits a message `switched`, and the relay sends those in order. */
   readonly #switches: ((failure?: string) => void)[] = [];
@@ -185,10 +185,16 @@ export class RelayContainer implements Disposable {
   ): Promise<RelayContainer> {
     const { role, number, servers, sharedPorts } = options;
     const name = `the relay of ${role}-${number}`;
-    const start = async (container: Container, forwards: readonly Forward[]) => {
+    const start = async (
+      container: Container,
+      forwards: readonly Forward[],
+      onLookup?: (name: string) => void,
+    ) => {
       const relay = new RelayContainer(container, await attach(container, name, true), forwards);
       onStart(relay);
       await engine.start(name, container);
+      relay.#onLookup = onLookup;
+      if (onLookup) relay.#tunnel.tell({ type: 'watch-lookups' });
       relay.#tunnel.tell({ type: 'listen', addresses: forwards.map(({ inside }) => inside) });
       await within(READY_LIMIT, name, relay.#ready, signal);
       return relay;
@@ -239,14 +245,13 @@ export class RelayContainer implements Disposable {
       namespaceOptionsOf(engine, stack, options, hosts),
     );
     // The user lets this role reach the outside, so it also joins the run's ordinary network.
-    if (hasOpenNetwork(stack.project.services[role] as Service)) {
+    const isOpen = hasOpenNetwork(stack.project.services[role] as Service);
+    if (isOpen) {
       await call(`connecting ${name}`, () =>
         engine.docker.getNetwork(engine.run).connect({ Container: container.id }),
       );
     }
-    const relay = await start(container, forwards);
-    relay.#onLookup = options.onRefusedHost;
-    return relay;
+    return start(container, forwards, isOpen ? undefined : options.onRefusedHost);
   }
 
   async #switchPort(message: ToRelay): Promise<void> {
@@ -263,7 +268,7 @@ export class RelayContainer implements Disposable {
         this.#switches.shift()?.(message.failure);
         break;
       case 'looked-up':
-        this.#onLookup(message.name);
+        this.#onLookup?.(message.name);
         break;
       case 'ready':
         this.#settleReady();
