@@ -29,14 +29,14 @@ const hasFailed = (reply: Buffer): boolean => ((reply[3] ?? 0) & 0x0f) !== 0;
 export const watchLookups = (onFailure: (name: string) => void): void => {
   const settings = readFileSync(SETTINGS, 'utf8');
   const [[, engine] = []] = settings.matchAll(NAME_SERVER);
+  writeFileSync(SETTINGS, settings.replace(NAME_SERVER, `nameserver ${HOST}`));
   const server = createSocket('udp4', (query, client) => {
     const socket = createSocket('udp4', (reply) => {
       if (hasFailed(reply)) onFailure(nameIn(query));
       server.send(reply, client.port, client.address);
       socket.close();
     });
-    socket.send(query, PORT, engine);
+    socket.send(query, PORT, engine, (error) => error && socket.close());
   });
   server.bind(PORT, HOST);
-  writeFileSync(SETTINGS, settings.replace(NAME_SERVER, `nameserver ${HOST}`));
 };
