@@ -7,15 +7,8 @@ import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts'
 import { ownWebServer } from './developer.fixture.ts';
 import { MIGRATE, ORDER, PRODUCTION, testShop, wordsOf } from './shop.fixture.ts';
 
-const RACES = [
-  '--on',
-  'postgresql-single',
-  ...PRODUCTION,
-  '--setup',
-  MIGRATE,
-  '--races-only',
-  ...ORDER,
-];
+const SERVICE = ['--on', 'postgresql-single', ...PRODUCTION, '--setup', MIGRATE, ...ORDER];
+const RACES = [...SERVICE, '--races-only'];
 
 afterAll(async () => {
   expect(await leftBehind()).toEqual([]);
@@ -34,6 +27,15 @@ it('refuses an API that the work needs, and each line that it prints lets the te
   expect(api.methods).toEqual([]);
   expect(await testWith('--allow-server', api.address)).toMatchObject({ code: 0 });
   expect(api.methods).toContain('POST');
+});
+
+it('ends with 64 too if the work fails before the first failover of --only recovery', async () => {
+  using api = await ownWebServer();
+  const options = [...SERVICE, '--only', 'recovery'];
+  expect(await testShop({ payments: `http://${api.address}` }, options)).toEqual({
+    code: 64,
+    said: expect.stringContaining(`add: --allow-server ${api.address}`),
+  });
 });
 
 it('lists refused telemetry in its answer, and changes no file', { tags: ['quick'] }, async () => {

@@ -325,6 +325,9 @@ export class RecoveryTest implements AsyncDisposable {
     const { failure, recovery } = result;
     if (failure !== undefined && isWholeTest) throw errorOfRun(result);
     const why = failure ?? recovery?.text ?? '';
+    const { refusals } = this.#test.context.commandGuard;
+    const afterRefusal = isWholeTest && refusals.explaining({ sentence: why, choices: [] });
+    if (afterRefusal) throw afterRefusal;
     for (const { id } of others) this.#test.record.leaveOutFailover(id, why);
   }
 }
