@@ -45,6 +45,13 @@ const releases = readdirSync(ARCHIVES).flatMap((file) =>
   file.endsWith(EXTENSION) ? [basename(file, EXTENSION)] : [],
 );
 
+/** The releases gave these runs a wrong verdict. Only their pins say how they must be judged. */
+const CORRECTED = [
+  // In both, an instance has quit and left its key, which then kept every other instance out.
+  '0103-0939-recovery-quorum-lost-.-singleton-old-439a',
+  '0103-0939-recovery-rolling-restart-.-singleton-old-439a',
+];
+
 describe.each(releases)('the runs of release %s', async (release) => {
   const runs = await storedRuns(release);
 
@@ -52,12 +59,13 @@ describe.each(releases)('the runs of release %s', async (release) => {
     '$name is judged as it was then, and explained as pinned',
     async ({ name, history, result }) => {
       const judged = await checkHistory(Readable.from([history]));
+      await expect(pinOf(judged)).toMatchFileSnapshot(pinPath(`released/${release}/${name}`));
+      if (CORRECTED.includes(name)) return;
       const { verdict, exitCode, asExpected } = result;
       expect(judged).toMatchObject({ verdict, exitCode, asExpected });
       expect(judged.checks.map(({ name, verdict }) => [name, verdict])).toEqual(
         result.checks.map(({ name, verdict }) => [name, verdict]),
       );
-      await expect(pinOf(judged)).toMatchFileSnapshot(pinPath(`released/${release}/${name}`));
     },
   );
 
