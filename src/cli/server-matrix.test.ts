@@ -35,7 +35,6 @@ interface Naming {
   readonly usersServers?: UsersServers;
   /** The nodes that get the queries of a usual request. The last one has the rows. */
   readonly nodes: readonly string[];
-  readonly isFailoverNamed?: boolean;
 }
 
 const COMPOSE = readComposeFile(composePath());
@@ -120,10 +119,7 @@ const NAMINGS: Readonly<Record<string, Naming>> = {
   },
 };
 
-const serviceOf = ({ on, data, usersServers, isFailoverNamed }: Naming) => ({
-  ...serviceOn(on, data, usersServers),
-  isFailoverNamed,
-});
+const serviceOf = ({ on, data, usersServers }: Naming) => serviceOn(on, data, usersServers);
 
 /** One line for the nodes, and one for each network namespace. */
 const serversInWords = (naming: Naming, topology: TopologyKind, story: Story): string => {
@@ -203,21 +199,15 @@ const matrixOf = (naming: Naming): string[] => {
     });
     return trials.join(', ') || `(${skipped})`;
   };
-  const named = { ...naming, isFailoverNamed: true };
-  const trialsOf = (name: string, planOf: (naming: Naming) => FaultPlan): string[] => {
-    const [usual, ifNamed] = [naming, named].map((one) => trialsInWords(planOf(one)));
-    const further = ifNamed === usual ? [] : [`    ${name}, if the failover is named: ${ifNamed}`];
-    return [`    ${name}: ${usual}`, ...further];
-  };
   return [
     `  kinds: ${kindsWith()}`,
     `  kinds if the recovery is named: ${kindsWith(['recovery'])}`,
     ...nodes.flatMap((node) => [
       `  ${node}`,
-      ...trialsOf('restart', (one) => lostLockOn(node, 'restart', one)),
-      ...trialsOf('lost lock', (one) => lostLockOn(node, 'failover', one)),
-      ...trialsOf('lost write', (one) => lostWriteOn(node, false, one)),
-      `    lost write if a standby may lag: ${trialsInWords(lostWriteOn(node, true, named))}`,
+      `    restart: ${trialsInWords(lostLockOn(node, 'restart', naming))}`,
+      `    lost lock: ${trialsInWords(lostLockOn(node, 'failover', naming))}`,
+      `    lost write: ${trialsInWords(lostWriteOn(node, false, naming))}`,
+      `    lost write if a standby may lag: ${trialsInWords(lostWriteOn(node, true, naming))}`,
     ]),
     ...[...runsByServers].map(([servers, runs]) => `  ${[...runs].join(' ')}\n${servers}`),
   ];

@@ -46,6 +46,9 @@ export const INTERRUPTION_IDS = [
 export const isInterruption = (id: FailoverId | undefined): boolean =>
   INTERRUPTION_IDS.some((interruption) => interruption === id);
 
+/** These wait for minutes, so a test plays them only if the user names them or `recovery`. */
+export const LONG_KINDS: readonly FailoverId[] = ['silent', 'long-outage'];
+
 /** In these kinds the primary is healthy, and is asked to hand over. */
 const HANDOVER_IDS: readonly FailoverId[] = ['planned', 'demoted'];
 

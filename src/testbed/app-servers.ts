@@ -31,8 +31,6 @@ export interface AppServer {
   readonly isDefault: boolean;
   /** Why it cannot fail over, although its product can. */
   readonly whyNoReplica?: string;
-  /** It fails over only if the user asks for failovers. */
-  readonly isOnRequest: boolean;
   /** It is never restarted, and its clock is never moved. */
   readonly getsOnlyFailovers: boolean;
   /** The options show that it has the application's data, which no trial may destroy. */
@@ -46,7 +44,6 @@ const loneServer = (name: string, product: Product | undefined, origin: Origin):
   topology: 'other',
   failingTopology: product && PAIR_OF_PRODUCT[product],
   isDefault: false,
-  isOnRequest: name === DATA_NODE || product === 'mysql' || product === 'postgresql',
   getsOnlyFailovers: name === DATA_NODE,
   storesData: false,
 });
@@ -94,24 +91,21 @@ export const appServersOf = (
     topology: on,
     failingTopology: ARRANGEMENTS[on].failover && on,
     isDefault: true,
-    isOnRequest: false,
     storesData: !isDataApart(data, on),
   };
   // If the Redis of a stack is tested as one of ours, its database takes the place of `--data`.
   const database = own.length > 1 && own.find(({ product }) => product !== 'redis');
   if (!database || data !== undefined) return [first, ...beside];
-  return [first, { ...database, name: DATA_NODE, isOnRequest: true, getsOnlyFailovers: true }];
+  return [first, { ...database, name: DATA_NODE, getsOnlyFailovers: true }];
 };
 
 /** The server that a query to this node has reached, in a run in which none has got a replica. */
 export const serverAt = (node: string, servers: readonly AppServer[]): AppServer =>
   servers.find(({ name }) => name === node) ?? (servers[0] as AppServer);
 
-/** The topology in which the server fails over in a test, if it does. */
-export const failingTopologyIn = (
-  { failingTopology, isOnRequest }: AppServer,
-  { isFailoverNamed }: { readonly isFailoverNamed?: boolean | undefined },
-): TopologyKind | undefined => (isOnRequest && !isFailoverNamed ? undefined : failingTopology);
+/** The server of `--data`, or an SQL database that has a replica only while it fails over. */
+export const isDataServer = ({ getsOnlyFailovers, topology, product }: AppServer): boolean =>
+  getsOnlyFailovers || (topology === 'other' && (product === 'mysql' || product === 'postgresql'));
 
 /** What a story says about the server that fails over in it. */
 export type FailingServer = Pick<FailoverCase, 'server' | 'failingTopology'>;

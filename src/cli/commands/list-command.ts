@@ -4,9 +4,11 @@
  */
 import type { Command } from 'commander';
 import { BROKEN_LOCKS, LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
+import { FAILOVER_IDS, FAILOVERS, type FailoverId, LONG_KINDS } from '../../model/failovers.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { anyText, offering } from '../../model/options/parsers.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { LAGGING_STANDBY } from '../../model/situation-names.ts';
 import { renderScenario } from '../../report/scenarios/scenario-text.ts';
 import { renderScenariosPage } from '../../report/scenarios/scenarios-page.ts';
 import { wrapUnderColumns } from '../../report/text/wrap.ts';
@@ -24,12 +26,23 @@ const section = (title: string, entries: readonly ListEntry[]): string[] => {
   return [title, ...entries.map(([name, sentence]) => `  ${name.padEnd(width)}  ${sentence}`), ''];
 };
 
+const onRequest = (name: string): string => `(played on request, with --only ${name})`;
+
+const failoverEntry = (id: FailoverId): ListEntry => {
+  if (LONG_KINDS.includes(id)) return [id, `${FAILOVERS[id]} ${onRequest(`${id} or recovery`)}`];
+  return [id, id === 'vanished' ? `${FAILOVERS[id]} ${onRequest(id)}` : FAILOVERS[id]];
+};
+
 const overview = (scenarios: readonly Scenario[]): string =>
   [
     ...section(
       'Scenarios',
       scenarios.map(({ name, sentence }) => [name, sentence]),
     ),
+    ...section('Kinds of failover, which `test` plays on each server that can have them', [
+      ...FAILOVER_IDS.map(failoverEntry),
+      ['lagging-standby', `a standby lacks the last commits ${onRequest(LAGGING_STANDBY)}`],
+    ]),
     ...section(
       'Locks',
       SOUND_LOCKS.map(({ name, sentence }) => [name, sentence]),
@@ -67,7 +80,7 @@ const describe = async (name: string, scenarios: readonly Scenario[]): Promise<s
 const HELP: HelpPage = {
   summary: 'List the built-in scenarios and locks, or describe one of them.',
   description: [
-    'List the built-in scenarios and locks, which `redlock-chaos run` takes. With a name, describe that scenario step by step, or that lock with its options.',
+    'List the built-in scenarios and locks, which `redlock-chaos run` takes, and the kinds of failover that `redlock-chaos test` plays. With a name, describe that scenario step by step, or that lock with its options.',
   ],
   examples: [{ purpose: 'Read what a scenario does:', lines: ['list failover'] }],
   groups: [

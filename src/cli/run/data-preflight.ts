@@ -174,7 +174,6 @@ const learnData = async (
     source,
     on,
     servers: appServersOf(on, source.data, withReplicaObstacles(usersServers, context)),
-    isFailoverNamed: [flags.only, flags.require].flat().includes('failover'),
     ttl: ttl ?? DEFAULT_TTL,
     waitsForDisk,
     isRacesOnly: flags.racesOnly,

@@ -2,6 +2,7 @@
 
 import type { Source } from '../../model/custom-lock.ts';
 import { FAILOVER_IDS, isInterruption } from '../../model/failovers.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { sqlServersIn } from '../../servers/runtime/stack/stack.ts';
 import { modeFor } from '../../testbed/deployment.ts';
@@ -15,10 +16,10 @@ import type { CommandContext } from './run-context.ts';
 const onlyInterrupts = (kind: string): boolean =>
   FAILOVER_IDS.filter(isInterruption).some((id) => kind.startsWith(`recovery/${id}`));
 
-const mayFailOver = ({ only = [], require: required = [], recoveryKinds }: RunFlags): boolean => {
-  const named = [...only, ...required];
-  const hasKinds = named.includes('recovery') && !recoveryKinds?.only?.every(onlyInterrupts);
-  return hasKinds || named.includes('failover');
+const mayFailOver = (flags: RunFlags): boolean => {
+  const hasKinds =
+    !whyLeftOut('recovery', flags) && !flags.recoveryKinds?.only?.every(onlyInterrupts);
+  return !flags.racesOnly && (hasKinds || !whyLeftOut('failover', flags));
 };
 
 export const learnReplicaObstacles = async (

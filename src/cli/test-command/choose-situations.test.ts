@@ -29,8 +29,8 @@ const failoversWith = (given: Flags) => {
   return chooseFailovers({ data: 'postgresql' }, flags.on ?? 'single', undefined, flags);
 };
 
-const ON_REQUEST =
-  'killed-data slow-election-data demoted-data frozen-data long-outage long-outage-data';
+const DATABASE_KINDS = 'killed-data slow-election-data demoted-data frozen-data';
+const LATER_KINDS = `${DATABASE_KINDS} long-outage long-outage-data`;
 
 describe('the kinds of recovery', () => {
   it.each<[Flags, string]>([
@@ -40,12 +40,12 @@ describe('the kinds of recovery', () => {
     [{ only: ['recovery/closed'], skip: ['recovery/closed-data'] }, 'closed'],
     [
       { only: ['recovery', 'recovery/closed'] },
-      `closed silent closed-data silent-data ${ON_REQUEST}`,
+      `closed silent closed-data silent-data ${LATER_KINDS}`,
     ],
-    [{ require: ['recovery'], skip: ['recovery/silent'] }, `closed closed-data ${ON_REQUEST}`],
+    [{ require: ['recovery'], skip: ['recovery/silent'] }, `closed closed-data ${LATER_KINDS}`],
     [{ on: 'managed', only: ['recovery/killed-data'] }, 'killed-data'],
     [{ on: 'sentinel', only: ['recovery/frozen'] }, 'frozen'],
-    [{ skip: ['recovery/closed'] }, ''],
+    [{ skip: ['recovery/closed'] }, DATABASE_KINDS],
   ])('with %j are "%s"', (flags, kinds) => {
     const played = failoversWith(flags).filter((listed) => !('whyNot' in listed));
     expect(played.map(failoverNameOf).join(' ')).toBe(kinds);
@@ -74,7 +74,7 @@ it.each<[Flags, string]>([
   [
     {
       only: ['recovery'],
-      skip: `closed silent ${ON_REQUEST}`.split(' ').map((id) => `recovery/${id}`),
+      skip: `closed silent ${LATER_KINDS}`.split(' ').map((id) => `recovery/${id}`),
     },
     'leaves no kind',
   ],

@@ -3,7 +3,7 @@
 import { FAILOVER_IDS, type FailoverCase } from '../../model/failovers.ts';
 import type { Millis } from '../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../model/topology.ts';
-import { type AppServer, mentionOf } from '../../testbed/app-servers.ts';
+import { type AppServer, isDataServer, mentionOf } from '../../testbed/app-servers.ts';
 import { CLUSTER_FAILOVERS } from './cluster.ts';
 import { CONSUL_FAILOVERS, consensusFailoversOf } from './consensus.ts';
 import { type Failover, type Failovers, type NotPlayed, PATIENT_SERVERS } from './failover.ts';
@@ -83,9 +83,9 @@ const unplayedAmong = (servers: readonly AppServer[]): ListedFailover[] => {
  * outlasts the loss of any member, so only an interruption is sure to end it.
  */
 const interruptionsOfServer = (server: AppServer): ListedFailover[] => {
-  const { name, topology, failingTopology, isDefault, isOnRequest } = server;
+  const { name, topology, failingTopology, isDefault } = server;
   const hasSessions = hasAbility(topology, 'sessions');
-  if (failingTopology && !isOnRequest && !hasSessions) return [];
+  if (failingTopology && !isDataServer(server) && !hasSessions) return [];
   const target = isDefault ? {} : { server: name };
   return listed(interruptionsOf({ ...target, hasSessions }), target);
 };
@@ -107,26 +107,26 @@ const longOutageOfServer = (server: AppServer, length: Millis): ListedFailover =
   };
 };
 
-/** The order decides which part of `--shard` gets a kind, so new kinds belong at the end. */
+/** Sentinel and Redis Cluster must not replace their primary in a run that is about something else. */
+const withPatientServers = (failover: ListedFailover): ListedFailover =>
+  'steps' in failover
+    ? { ...failover, servers: { ...PATIENT_SERVERS, ...failover.servers } }
+    : failover;
+
 export const failoversOf = (
   servers: readonly AppServer[],
   outage = USUAL_OUTAGE,
 ): ListedFailover[] => {
-  const [first] = servers;
+  const [first, ...others] = servers;
   if (!first) return [];
-  const usual = servers.filter(({ isOnRequest }) => !isOnRequest).flatMap(failoversOfServer);
-  const interruptions = servers.flatMap(interruptionsOfServer);
-  const isImpatient = electsByItself(first.topology);
-  const onRequest = [
-    ...servers.filter(({ isOnRequest }) => isOnRequest).flatMap(failoversOfServer),
+  const withoutElection = [
+    ...others.flatMap(failoversOfServer),
     ...servers.map((server) => longOutageOfServer(server, outage)),
-  ].map((failover) =>
-    isImpatient && 'steps' in failover
-      ? { ...failover, servers: { ...PATIENT_SERVERS, ...failover.servers } }
-      : failover,
-  );
-  const unplayed = unplayedAmong(servers);
-  return hasAbility(first.topology, 'sessions')
-    ? [...unplayed, ...interruptions, ...usual, ...onRequest]
-    : [...unplayed, ...usual, ...interruptions, ...onRequest];
+  ];
+  return [
+    ...unplayedAmong(servers),
+    ...failoversOfServer(first),
+    ...servers.flatMap(interruptionsOfServer),
+    ...(electsByItself(first.topology) ? withoutElection.map(withPatientServers) : withoutElection),
+  ];
 };

@@ -175,7 +175,7 @@ export const SERVERS_OPTIONS = {
   data: {
     flags: '--data <database>',
     description:
-      'Start a second server beside those of `--on`, and pass its address in `{data}` and in its usual variable, such as `DATABASE_URL`. Give `postgresql`, `mysql` (which starts MariaDB), `mongodb`, `redis`, or a command that starts another database on `{port}`. PostgreSQL, MySQL and Redis fail over here too, if `--only` or `--require` names `failover` or `recovery`.',
+      'Start a second server beside those of `--on`, and pass its address in `{data}` and in its usual variable, such as `DATABASE_URL`. Give `postgresql`, `mysql` (which starts MariaDB), `mongodb`, `redis`, or a command that starts another database on `{port}`. PostgreSQL, MySQL and Redis fail over here too.',
     parse: offering(PRODUCTS, dataServerIn),
     groups: { test: 'program', run: 'data', hunt: 'application' },
     api: text("'postgresql', 'mysql', 'mongodb', 'redis' or a start command"),

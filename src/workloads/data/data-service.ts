@@ -16,8 +16,6 @@ export interface DataService {
   /** The topology of its stories. */
   readonly on: TopologyKind;
   readonly servers: readonly AppServer[];
-  /** `--only` or `--require` names the situation `failover`. */
-  readonly isFailoverNamed?: boolean | undefined;
   /** The value of LOCK_TTL_MS, from which the service may take the lease of its lock. */
   readonly ttl: Millis;
   /** It sends WAITAOF. */

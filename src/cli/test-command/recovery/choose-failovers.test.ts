@@ -9,6 +9,9 @@ const played = (...parameters: Parameters<typeof chooseFailovers>): string =>
     .map(failoverNameOf)
     .join(' ');
 
+const ofDatabase = (server: string): string =>
+  ['killed', 'slow-election', 'demoted', 'frozen'].map((id) => `${id}-${server}`).join(' ');
+
 const own = (kind: string, command: string, ...names: string[]) =>
   ({ kind, servers: names.map((name) => ({ name, command })) }) as unknown as UsersServers;
 
@@ -24,7 +27,7 @@ it('waits for silence only if the user names the recovery', () => {
 
 it('gives each server runs of its own', () => {
   expect(played({ data: 'mysql' }, 'postgresql', undefined, {})).toBe(
-    'killed slow-election demoted frozen closed-data',
+    `killed slow-election demoted frozen closed-data ${ofDatabase('data')}`,
   );
   const stack = own('compose', '', 'cache', 'main-db');
   expect(played({}, 'other', stack, {})).toBe('closed-cache closed-main-db');
@@ -47,7 +50,7 @@ it('fails over each Redis of a compose file, and its database', () => {
   const stack = compose(true, { db: 'postgresql', cache: 'redis', 'job-queue': 'redis' });
   const recoveryKinds = { only: ['recovery/killed', 'recovery/closed'], skipped: [] } as const;
   expect(played({}, 'other', stack, { recoveryKinds })).toBe(
-    'killed-cache killed-job-queue closed-db killed-db',
+    'killed-db closed-db killed-cache killed-job-queue',
   );
   expect(failoverCaseOf('slow-election-job-queue')).toEqual({
     failover: 'slow-election',
@@ -58,16 +61,18 @@ it('fails over each Redis of a compose file, and its database', () => {
 
 it('names the option that gives the Redis of a compose file a replica', () => {
   const stack = compose(false, { db: 'postgresql', cache: 'redis' });
-  expect(played({}, 'other', stack, {})).toBe('closed-db closed-cache');
+  expect(played({}, 'other', stack, {})).toBe(`${ofDatabase('db')} closed-db closed-cache`);
   expect(chooseFailovers({}, 'other', stack, {})[0]).toMatchObject({
     failover: 'killed',
     whyNot: expect.stringContaining('add --on managed'),
   });
 });
 
-it('fails the server of --data over only if the user names the recovery', () => {
+it('fails the server of --data over in a plain test', () => {
   const data = 'postgresql';
-  expect(played({ data }, 'single', undefined, {})).toBe('closed closed-data');
+  expect(played({ data }, 'single', undefined, {})).toBe(
+    `closed closed-data ${ofDatabase('data')}`,
+  );
   expect(played({ data }, 'single', undefined, { require: ['recovery'] })).toBe(
     'closed silent closed-data silent-data killed-data slow-election-data demoted-data frozen-data long-outage long-outage-data',
   );

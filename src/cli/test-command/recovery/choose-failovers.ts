@@ -3,7 +3,7 @@
 import { failoversOf, type ListedFailover } from '../../../faults/server-failures/catalogue.ts';
 import type { Source } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
-import type { FailoverId } from '../../../model/failovers.ts';
+import { LONG_KINDS } from '../../../model/failovers.ts';
 import {
   covers,
   kindNameOf,
@@ -12,12 +12,11 @@ import {
   situationIn,
 } from '../../../model/situation-names.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import { appServersOf } from '../../../testbed/app-servers.ts';
+import { appServersOf, isDataServer } from '../../../testbed/app-servers.ts';
 import { sharesLinks, type UsersServers } from '../../../testbed/users-servers.ts';
 import type { RunFlags } from '../../run-flags.ts';
 import { withObstaclesToVanishing, withoutUnnamedVanishing } from './vanishing-hosts.ts';
 
-const KINDS_ON_REQUEST: readonly FailoverId[] = ['silent', 'long-outage'];
 const ON_REQUEST = 'that takes long; add --only recovery or --require recovery';
 const PAST_THE_PROXY = "with {announce}, the clients' connections do not pass the test's proxy";
 
@@ -53,8 +52,6 @@ export const chooseFailovers = (
   const all = withObstaclesToVanishing(failoversOf(servers, outage)).map((listed) =>
     isPlayed(listed) && !isOnItsOwnLinks(listed) ? { ...listed, whyNot: PAST_THE_PROXY } : listed,
   );
-  const failsOverOnRequest = (listed: ListedFailover): boolean =>
-    listed.failingTopology !== undefined && serverOf(listed)?.isOnRequest === true;
   const { only: chosen, skipped = [] } = recoveryKinds ?? {};
   for (const name of namedKinds.filter((kind) => situationIn(kind) === 'recovery')) {
     checkPossible(chosen?.includes(name) ? '--only' : '--require', name, all);
@@ -67,7 +64,7 @@ export const chooseFailovers = (
     // One reason for all that is left out gives one entry in the answer.
     if (chosen) return isAmong(chosen) && !isAmong(skipped) ? undefined : LEFT_OUT_BY_ONLY;
     if (isAmong(skipped)) return LEFT_OUT_BY_SKIP;
-    const isOnRequest = KINDS_ON_REQUEST.includes(listed.failover) || failsOverOnRequest(listed);
+    const isOnRequest = LONG_KINDS.includes(listed.failover);
     return isPlayed(listed) && isOnRequest && !isAskedFor ? ON_REQUEST : undefined;
   };
   const failovers = withoutUnnamedVanishing(all, { namedKinds }).map((listed) => {
@@ -80,7 +77,8 @@ export const chooseFailovers = (
     });
   }
   // If a second server can fail over, each run says which of them it is about.
-  return servers.length > 1 && failovers.some(failsOverOnRequest)
+  const hasFailingDataServer = servers.some((one) => isDataServer(one) && one.failingTopology);
+  return servers.length > 1 && hasFailingDataServer
     ? failovers.map((listed) => (listed.server ? listed : { failingTopology: on, ...listed }))
     : failovers;
 };

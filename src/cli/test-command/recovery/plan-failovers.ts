@@ -1,7 +1,6 @@
 /** Makes the plan of each failover that this command is to play, in the order of their urgency. */
 
 import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
-import { DATA_NODE } from '../../../model/data.ts';
 import {
   type FailoverCase,
   type FailoverId,
@@ -37,8 +36,6 @@ const SLOW_FAILOVERS: readonly FailoverId[] = [
   'twice',
   'closed',
 ];
-/** `--shard` deals these out after all others, in this order. */
-const LAST_KINDS: readonly FailoverId[] = ['long-outage', 'vanished'];
 
 interface FailoverPlan {
   readonly id: FailoverName;
@@ -59,11 +56,6 @@ export interface PlannedFailover extends FailoverPlan {
 const isRisky = ({ failover }: FailoverCase): boolean => RISKY_FAILOVERS.includes(failover);
 const isSlow = ({ failover }: FailoverCase): boolean => SLOW_FAILOVERS.includes(failover);
 const isLong = ({ failover }: FailoverCase): boolean => failover === 'long-outage';
-const isOfDataOption = ({ server, failingTopology }: FailoverCase): boolean =>
-  server === DATA_NODE && failingTopology !== undefined;
-/** That of MySQL, or of a compose file's PostgreSQL. */
-const isOfLoneDatabase = ({ server = DATA_NODE, failingTopology }: FailoverCase): boolean =>
-  failingTopology === 'mysql-pair' || (failingTopology === 'postgresql' && server !== DATA_NODE);
 
 const withFirst = <Item>(items: readonly Item[], comesFirst: (item: Item) => boolean): Item[] => [
   ...new Set([...items.filter(comesFirst), ...items]),
@@ -90,15 +82,11 @@ export const planFailovers = (
   { workload, on, overrides, seed, flags }: PlanOptions,
 ): FailoverPlan[] => {
   const { index = 1, total = 1 } = flags.shard ?? {};
-  // A kind must stay in its part of `--shard` whether or not the test has the kinds that come last.
-  const ordered = [isOfDataOption, isOfLoneDatabase].reduce(
-    (kinds, comesLast) => withFirst(kinds, (listed) => !comesLast(listed)),
-    withFirst(all, isSlow),
+  const played = all.flatMap((listed) => ('whyNot' in listed ? [] : listed));
+  // Kinds of like length stand together, so that each part of `--shard` gets its share of them.
+  const ofShard = withFirst(withFirst(played, isSlow), (listed) => !isLong(listed)).filter(
+    (_, position) => position % total === index - 1,
   );
-  const ofShard = ordered
-    .sort((one, other) => LAST_KINDS.indexOf(one.failover) - LAST_KINDS.indexOf(other.failover))
-    .flatMap((listed) => ('whyNot' in listed ? [] : listed))
-    .filter((_, position) => position % total === index - 1);
   return withFirst(ofShard, isRisky).map((failover) => {
     const work = steadyWorkOf(workload, on, overrides);
     const scenario = recoveryScenario(failover, on, work, timesIn(flags));

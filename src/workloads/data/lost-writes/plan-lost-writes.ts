@@ -5,7 +5,7 @@ import type { CallProfile, CallQuery, DataTrial } from '../../../model/data.ts';
 import { LOST_WRITE, NOTHING_REPLICATED, STANDBY_ON_REQUEST } from '../../../model/lost-writes.ts';
 import { ARRANGEMENTS } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
-import { failingTopologyIn, serverAt } from '../../../testbed/app-servers.ts';
+import { serverAt } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
 import { caseOf, touchesAny } from '../plan/plan-data.ts';
 import type { FaultPlan } from '../plan/plan-faults.ts';
@@ -58,8 +58,7 @@ const trialsOf = (
 /** The servers whose replica may lack a confirmed write, each with the way that it fails over. */
 export const serversThatMayLag = (service: DataService) =>
   service.servers.flatMap((server) => {
-    const topology = failingTopologyIn(server, service);
-    const failover = topology && ARRANGEMENTS[topology].failover;
+    const failover = server.failingTopology && ARRANGEMENTS[server.failingTopology].failover;
     return failover?.loses === 'latest-writes' ? { server, ...failover } : [];
   });
 

@@ -79,7 +79,7 @@ it('moves the clock past the end of a long lease', () => {
 });
 
 const failingServersOf = (on: TopologyKind, data: string, places: readonly CallQuery[]) => {
-  const service = { ...serviceOn(on, data), isFailoverNamed: true };
+  const service = serviceOn(on, data);
   const sqlServers = [data === 'redis' ? 'postgres-1' : 'data'];
   const profile = profileOf(places, { sqlServers });
   const barriers = places.map(({ node }) => node);
@@ -108,7 +108,7 @@ it.each([
   ['a row lock', 'managed', place('lock'), false],
   ['an advisory lock', 'managed', place('lock', { takesLock: 'session' }), true],
 ] as const)('knows before the races whether a failover can take %s away', (_, on, lock, can) => {
-  const service = { ...serviceOn(on, 'postgresql'), isFailoverNamed: true };
+  const service = serviceOn(on, 'postgresql');
   const profile = profileOf([lock, 'statement'], { sqlServers: ['data'] });
   expect(mayLoseLockInFailover({ service, profile, fewestServers: 'single' })).toBe(can);
 });

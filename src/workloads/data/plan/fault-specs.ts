@@ -16,7 +16,7 @@ import { timeIn } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { VICTIM } from '../../../model/trial.ts';
-import { type AppServer, failingTopologyIn, serverAt } from '../../../testbed/app-servers.ts';
+import { type AppServer, isDataServer, serverAt } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
 
 /** The time from SIGTERM to SIGKILL without `--grace`, as in `docker stop`. */
@@ -82,15 +82,12 @@ export const mayLoseLockInFailover = (targets: Omit<FaultTargets, 'barriers'>): 
     );
   });
 
-/** Undefined if the fault may hit this server, although it gets faults only on request. */
+/** Undefined if the fault may hit this server, although it has the data or is that of `--data`. */
 const whySpared = (server: AppServer, { needs }: LockLoss, targets: FaultTargets) => {
   const words =
     server.product === 'redis' ? 'the Redis of --data' : 'the server that stores your data';
   if (!server.failingTopology) return `the test injects no faults into ${words}`;
   if (needs !== 'replicas') return `the test only fails over ${words}`;
-  if (!failingTopologyIn(server, targets.service)) {
-    return `to fail over ${words}, add --only failover or --require failover`;
-  }
   // Nearly every request makes another wait for a row, and each such trial needs fresh servers.
   const hasOnlyRowLocks = server.product !== 'redis' && !takesLockOn(server, targets);
   return hasOnlyRowLocks ? `${NO_LOCK}, since requests only wait for each other's rows` : undefined;
@@ -100,9 +97,9 @@ const lockLossesOf = (lockLoss: LockLoss, targets: FaultTargets): Injection[] | 
   const { barriers, service } = targets;
   const serverOf = (node: string): AppServer => serverAt(node, service.servers);
   const mayBeSpared = (node: string): boolean => {
-    const { getsOnlyFailovers, isOnRequest, failingTopology } = serverOf(node);
-    const failsOver = lockLoss.needs === 'replicas' && failingTopology !== undefined;
-    return getsOnlyFailovers || (failsOver && isOnRequest);
+    const server = serverOf(node);
+    const failsOver = lockLoss.needs === 'replicas' && server.failingTopology !== undefined;
+    return server.getsOnlyFailovers || (failsOver && isDataServer(server));
   };
   const usual = barriers.find((node) => !mayBeSpared(node));
   const results = [
@@ -137,7 +134,7 @@ const lockLossOn = (
   // The layout knows nothing of the user's own servers, but one that speaks SQL keeps its rows.
   const keepsRows = topology === 'other' && targets.profile.sqlServers?.includes(barrier);
   // Such a database must keep its rows, even if a request writes to a cache too.
-  const isDatabase = server.isOnRequest && server.product !== 'redis' && failsOver;
+  const isDatabase = isDataServer(server) && server.product !== 'redis' && failsOver;
   const harmsData =
     !keepsRows &&
     needsDataElsewhere(failure) &&
