@@ -34,8 +34,9 @@ const LEVELS = {
   ],
   'src/testbed': [['drivers'], ['contender']],
   'src/run': [['nemesis'], ['planning'], ['conductor']],
-  // An application is a lock that takes no orders, so it builds on the lock's workload.
-  'src/workloads': [['lock', 'data'], ['application']],
+  // An application is a lock that takes no orders, so it builds on the lock's workload. The recovery
+  // plays its failovers on any of the three.
+  'src/workloads': [['lock', 'data'], ['application'], ['recovery']],
   'src/workloads/lock': [['planning', 'trials'], ['preflight', 'hunt'], ['sweep']],
   'src/workloads/application': [['stories', 'witness', 'trials'], ['stage'], ['preflight']],
   'src/logs': [

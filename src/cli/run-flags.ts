@@ -9,6 +9,7 @@ import { standaloneDatabaseIn } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
 import type { Recheck } from '../model/recheck.ts';
+import type { SituationChoice } from '../model/situation-names.ts';
 import type { StoredOptions } from '../model/stored-options.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { Keep } from '../run/conductor/execute.ts';
@@ -30,11 +31,7 @@ interface AdjustedFlags extends ServiceFlags, ContractFlags {
   /** `withChosenSituations` derives this and the next three from `only`, `require` and `skip`. */
   readonly namedKinds?: readonly string[];
   readonly skippedSituations?: readonly string[];
-  /** Without `only`, no kind of `recovery` is left out but the skipped ones. */
-  readonly recoveryKinds?: {
-    readonly only?: readonly string[];
-    readonly skipped: readonly string[];
-  };
+  readonly recoveryKinds?: NonNullable<SituationChoice['recoveryKinds']>;
   /** The three options with their kinds, on which all parts of `--shard` must agree. */
   readonly typedNames?: Pick<ParsedOptions, 'only' | 'require' | 'skip'>;
   readonly infra: Infra;

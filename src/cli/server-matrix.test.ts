@@ -27,7 +27,7 @@ import {
 import { storyOfCases, topologyOfCases } from '../workloads/data/plan/plan-data.ts';
 import { type FaultPlan, planFault } from '../workloads/data/plan/plan-faults.ts';
 import { place, profileOf, serviceOn } from '../workloads/data/service.fixture.ts';
-import { chooseFailovers } from './test-command/recovery/choose-failovers.ts';
+import { chooseFailovers } from '../workloads/recovery/choose-failovers.ts';
 
 interface Naming {
   readonly on: TopologyKind;

@@ -133,6 +133,11 @@ export interface SituationChoice {
   readonly namedKinds?: readonly string[] | undefined;
   /** The whole situations in `--skip`. */
   readonly skippedSituations?: readonly string[] | undefined;
+  /** Without `only`, no kind of `recovery` is left out but the skipped ones. */
+  readonly recoveryKinds?: {
+    readonly only?: readonly string[];
+    readonly skipped: readonly string[];
+  };
 }
 
 /** Whether `--only` or `--require` names this very kind. Naming its situation is not enough. */

@@ -29,7 +29,7 @@ export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
   'starters/': [...CUSTOM_LOCKS, 'tests/services/wallet/'],
   'src/cli/api/': ['tests/test-suite/'],
   'src/cli/init/': ['tests/services/compose/small-project.'],
-  'src/cli/test-command/recovery/': FAILOVERS,
+  'src/workloads/recovery/': FAILOVERS,
   'src/cli/test-command/': [...CUSTOM_LOCKS, ...DATA],
   'src/faults/server-failures/': FAILOVERS,
   'src/faults/': SCENARIOS,

@@ -5,14 +5,13 @@
  */
 
 import type { Millis } from '../../model/time.ts';
+import { SLOW_START } from '../../workloads/recovery/chains.ts';
 import { idleProcessorsDuring } from './machine-load.ts';
 
 /** The earlier ones have longer waits before them, or other runs wait for them. */
 const PURPOSES = ['trial', 'long-outage', 'risky-failover', 'races', 'rest'] as const;
 export type Purpose = (typeof PURPOSES)[number];
 
-/** Each run of such an application is worth keeping for as long as it works. */
-export const SLOW_START: Millis = 15_000;
 /** The processor time of all instances. A small service needs about a tenth of this. */
 const COSTLY_START: Millis = 4_000;
 /** The runs that are planned at the same moment have all asked for their turns after this time. */

@@ -11,12 +11,12 @@ import {
   situationNamed,
 } from '../../model/situation-names.ts';
 import { recoveryAnswerOf } from '../../report/scorecard/recovery-answer.ts';
+import { chooseFailovers } from '../../workloads/recovery/choose-failovers.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { type RunFlags, withDefaults } from '../run-flags.ts';
 import { shardOptionsOf } from '../selection/shard-options.ts';
 import { withChosenSituations } from './choose-situations.ts';
 import { checkOnly, checkRecoverWithin } from './only.ts';
-import { chooseFailovers } from './recovery/choose-failovers.ts';
 
 type Flags = Partial<RunFlags>;
 

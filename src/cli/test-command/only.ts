@@ -6,8 +6,8 @@ import { isChosen, isOnlyFailovers } from '../../model/question.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import { hasAbility, topologyInWords } from '../../model/topology.ts';
 import { appServersOf } from '../../testbed/app-servers.ts';
+import { chooseFailovers } from '../../workloads/recovery/choose-failovers.ts';
 import { type RunFlags, SERVER_OPTIONS } from '../run-flags.ts';
-import { chooseFailovers } from './recovery/choose-failovers.ts';
 
 /** @throws UsageError if another option asks for something that `--only` leaves out */
 export const checkOnly = (flags: RunFlags): void => {

@@ -21,6 +21,7 @@ import {
   NO_TRIALS,
   type TrialCost,
 } from '../../workloads/data/lost-writes/cost.ts';
+import { keepsPlaceWhileWaiting } from '../../workloads/recovery/long-outages.ts';
 import { readTestBaseline, withUpdatedBaseline } from '../baseline/test-baseline.ts';
 import { checkClient } from '../client-check/check-client.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
@@ -40,13 +41,11 @@ import { StartTurns } from '../scheduling/start-turns.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { writeLastTest } from '../stored-runs/last-test.ts';
+import { beginRecoveryAlone, beginRecoveryOfService, recoveryOf } from './begin-recovery.ts';
 import { withChosenSituations } from './choose-situations.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
 import { checkKindsEarly, checkOnly, checkRecoverWithin } from './only.ts';
 import { withRecheckedRequests } from './recheck.ts';
-import { beginRecoveryAlone, beginRecoveryOfService } from './recovery/begin-recovery.ts';
-import { keepsPlaceWhileWaiting } from './recovery/long-outages.ts';
-import { RecoveryTest } from './recovery/test-recovery.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
 import { TestDisplay } from './test-display.ts';
@@ -159,7 +158,7 @@ export const testAll = async (
   try {
     using _ = display.show();
     await learnReplicaObstacles(source, context, deadline.signal);
-    await using recovery = new RecoveryTest(source, test, deadline.signal);
+    await using recovery = recoveryOf(source, test, deadline.signal);
     if (isOnlyRecovery(flags.only)) await beginRecoveryAlone(source, recovery, test, deadline);
     else await testDataAndLock({ source, scenarios, retries, recovery }, deadline, test);
     await recovery.finished();

@@ -30,11 +30,11 @@ import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
 import { LiveRuns } from '../../workloads/data/sweep/live-runs.ts';
 import { withLateWritesJoined } from '../../workloads/data/trials/late-writes.ts';
+import { keepsPlaceWhileWaiting } from '../../workloads/recovery/long-outages.ts';
 import type { LearnedData } from '../run/data-preflight.ts';
 import { concurrencyOf, type RunFlags } from '../run-flags.ts';
 import { partWithoutRuns } from '../selection/part-of-cells.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
-import { keepsPlaceWhileWaiting } from './recovery/long-outages.ts';
 import type { TestContext } from './test-context.ts';
 
 const MOST_WARNINGS = 8;

@@ -8,6 +8,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { waitsForLongLease } from '../../workloads/lock/planning/lease-time.ts';
+import type { RecoveryTest } from '../../workloads/recovery/test-recovery.ts';
 import { preflightOf } from '../run/choose-runs.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { concurrencyOf } from '../run-flags.ts';
@@ -15,7 +16,6 @@ import { chooseScenarios } from '../selection/choose-scenarios.ts';
 import { chooseTestRuns, type DataTestCoverage } from './choose-test-runs.ts';
 import { type Start, withHeadStart } from './head-start.ts';
 import { makeTestRuns } from './make-test-runs.ts';
-import type { RecoveryTest } from './recovery/test-recovery.ts';
 import type { TestContext } from './test-context.ts';
 
 export interface LockTestSettings {

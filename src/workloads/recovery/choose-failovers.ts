@@ -1,26 +1,24 @@
 /** Chooses the failovers that a test plays on the program's servers, and says why it omits others. */
 
-import { failoversOf, type ListedFailover } from '../../../faults/server-failures/catalogue.ts';
-import type { Source } from '../../../model/custom-lock.ts';
-import { UsageError } from '../../../model/errors.ts';
-import { LONG_KINDS } from '../../../model/failovers.ts';
+import { failoversOf, type ListedFailover } from '../../faults/server-failures/catalogue.ts';
+import type { Source } from '../../model/custom-lock.ts';
+import { UsageError } from '../../model/errors.ts';
+import { LONG_KINDS } from '../../model/failovers.ts';
 import {
   covers,
   kindNameOf,
   LEFT_OUT_BY_ONLY,
   LEFT_OUT_BY_SKIP,
   situationIn,
-} from '../../../model/situation-names.ts';
-import type { TopologyKind } from '../../../model/topology.ts';
-import { appServersOf, isDataServer } from '../../../testbed/app-servers.ts';
-import { sharesLinks, type UsersServers } from '../../../testbed/users-servers.ts';
-import type { RunFlags } from '../../run-flags.ts';
+} from '../../model/situation-names.ts';
+import type { TopologyKind } from '../../model/topology.ts';
+import { appServersOf, isDataServer } from '../../testbed/app-servers.ts';
+import { sharesLinks, type UsersServers } from '../../testbed/users-servers.ts';
+import type { RecoveryOptions } from './recovery-host.ts';
 import { withObstaclesToVanishing, withoutUnnamedVanishing } from './vanishing-hosts.ts';
 
 const ON_REQUEST = 'that takes long; add --only recovery or --require recovery';
 const PAST_THE_PROXY = "with {announce}, the clients' connections do not pass the test's proxy";
-
-type Choice = Pick<RunFlags, 'only' | 'require' | 'namedKinds' | 'recoveryKinds' | 'outage'>;
 
 const isPlayed = (listed: ListedFailover): boolean => !('whyNot' in listed);
 
@@ -41,7 +39,7 @@ export const chooseFailovers = (
   source: Pick<Source, 'data'>,
   on: TopologyKind,
   usersServers: UsersServers | undefined,
-  { only = [], require: required = [], namedKinds = [], recoveryKinds, outage }: Choice,
+  { only = [], require: required = [], namedKinds = [], recoveryKinds, outage }: RecoveryOptions,
 ): ListedFailover[] => {
   const servers = appServersOf(on, source.data, usersServers);
   const serverOf = ({ server }: ListedFailover) =>

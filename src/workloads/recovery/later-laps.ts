@@ -1,11 +1,11 @@
 /** Says what the result of a failover is worth if other failovers came before it in its chain. */
 
 import { relative } from 'node:path';
-import type { TroubleInChain } from '../../../model/recovery.ts';
-import { nanosToMillis } from '../../../model/time.ts';
-import { TIME_TO_FOLLOW } from '../../../model/tolerances.ts';
-import type { RunResult } from '../../../model/verdict.ts';
-import { countInWords, miscountOf } from '../../../model/work-count.ts';
+import type { TroubleInChain } from '../../model/recovery.ts';
+import { nanosToMillis } from '../../model/time.ts';
+import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { countInWords, miscountOf } from '../../model/work-count.ts';
 
 const hasRightData = ({ recovery, failure }: RunResult): boolean =>
   failure === undefined && !recovery?.falseInvariant && !miscountOf(recovery?.work);

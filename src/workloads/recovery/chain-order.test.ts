@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
-import type { TopologyKind } from '../../../model/topology.ts';
-import { canFollow, readyForAll } from '../../../run/conductor/chain/chain.ts';
-import { serviceOn } from '../../../workloads/data/service.fixture.ts';
-import { streamWorkload } from '../../../workloads/data/stream/stream-workload.ts';
-import { withDefaults } from '../../run-flags.ts';
+import type { TopologyKind } from '../../model/topology.ts';
+import { canFollow, readyForAll } from '../../run/conductor/chain/chain.ts';
+import { serviceOn } from '../data/service.fixture.ts';
+import { streamWorkload } from '../data/stream/stream-workload.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { planFailovers } from './plan-failovers.ts';
 
@@ -14,7 +13,7 @@ const unableToFollow = (first: string, on: TopologyKind, data: string): string[]
     on,
     overrides: { lockOptions: {} },
     seed: 'seed',
-    flags: withDefaults({}),
+    options: {},
   });
   const plans = all.map(({ plan }) => plan);
   return all

@@ -1,6 +1,6 @@
 /** The line of progress of a run, which has the title of its present lap. */
 
-import type { RunProgress } from '../../../model/run-progress.ts';
+import type { RunProgress } from '../../model/run-progress.ts';
 import type { PlannedFailover } from './plan-failovers.ts';
 
 export class LapProgress implements RunProgress {

@@ -4,8 +4,10 @@
  * run/conductor/chain) play the failovers one after the other.
  */
 
-import type { Millis } from '../../../model/time.ts';
-import { SLOW_START } from '../../scheduling/start-turns.ts';
+import type { Millis } from '../../model/time.ts';
+
+/** Each run of an application that starts this slowly is worth keeping for as long as it works. */
+export const SLOW_START: Millis = 15_000;
 
 /** How long a failover takes on a running application that recovers, with its calm before it. */
 export const USUAL_LAP: Millis = 30_000;

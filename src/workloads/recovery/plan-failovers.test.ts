@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
-import { LOCKS } from '../../../locks/built-in/catalogue.ts';
-import { findByName } from '../../../run/planning/find-by-name.ts';
-import { workloadOf } from '../../../workloads/catalogue.ts';
-import { withDefaults } from '../../run-flags.ts';
+import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { findByName } from '../../run/planning/find-by-name.ts';
+import { workloadOf } from '../catalogue.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { planFailovers } from './plan-failovers.ts';
 
@@ -19,7 +18,7 @@ it.each([
     on,
     overrides: { lockOptions: {} },
     seed: 'seed',
-    flags: withDefaults({ shard: { index, total } }),
+    options: { shard: { index, total } },
   });
   expect(plans.map(({ id }) => id)).toEqual(kinds);
 });

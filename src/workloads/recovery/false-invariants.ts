@@ -3,8 +3,8 @@
  * same stream of requests without a fault, and must be false after a second failover too.
  */
 
-import type { RecoveryResult } from '../../../model/recovery.ts';
-import { type CountLine, OUT_OF_TIME } from '../../../model/work-count.ts';
+import type { RecoveryResult } from '../../model/recovery.ts';
+import { type CountLine, OUT_OF_TIME } from '../../model/work-count.ts';
 
 /** The control sends more requests than the first failing run, so that it serves later ones too. */
 const MARGIN = 1.3;

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { failoversOf } from '../../../faults/server-failures/catalogue.ts';
-import { failoverNameOf } from '../../../model/failovers.ts';
-import type { TopologyKind } from '../../../model/topology.ts';
-import { whyNoDropper } from '../../../servers/runtime/vanish/dropper.ts';
-import { appServersOf } from '../../../testbed/app-servers.ts';
+import { failoversOf } from '../../faults/server-failures/catalogue.ts';
+import { failoverNameOf } from '../../model/failovers.ts';
+import type { TopologyKind } from '../../model/topology.ts';
+import { whyNoDropper } from '../../servers/runtime/vanish/dropper.ts';
+import { appServersOf } from '../../testbed/app-servers.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { vanishingKindsOf, withObstaclesToVanishing } from './vanishing-hosts.ts';
 

@@ -1,20 +1,19 @@
 /** Keeps the long outages from taking the time that the rest of the test needs for its answer. */
 
-import { USUAL_OUTAGE } from '../../../faults/server-failures/interruptions.ts';
-import type { Millis } from '../../../model/time.ts';
-import type { RunResult } from '../../../model/verdict.ts';
-import { timeLimitOf } from '../../hunt/hunt-bed.ts';
-import type { RunFlags } from '../../run-flags.ts';
+import { USUAL_OUTAGE } from '../../faults/server-failures/interruptions.ts';
+import type { Millis } from '../../model/time.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import type { RecoveryOptions } from './recovery-host.ts';
 
 export const NO_TIME = 'the time was too short for it; raise --for';
 
-export const outageIn = ({ outage = USUAL_OUTAGE }: RunFlags): Millis => outage;
+export const outageIn = ({ outage = USUAL_OUTAGE }: RecoveryOptions): Millis => outage;
 
-export const hasTimeForOutage = (flags: RunFlags, elapsed: Millis): boolean =>
-  elapsed + outageIn(flags) < timeLimitOf(flags);
+export const hasTimeForOutage = (options: RecoveryOptions, timeLeft: Millis): boolean =>
+  outageIn(options) < timeLeft;
 
 /** A run that only waits gives up its place, except under `--jobs` and on servers that all share. */
-export const keepsPlaceWhileWaiting = ({ jobs, infra }: RunFlags): boolean =>
+export const keepsPlaceWhileWaiting = ({ jobs, infra }: RecoveryOptions): boolean =>
   jobs !== undefined || infra === 'external';
 
 /**

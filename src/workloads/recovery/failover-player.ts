@@ -1,36 +1,34 @@
 /** Plays the failovers of one chain, confirms what they have found, and records their results. */
 
 import { rmSync } from 'node:fs';
-import { isBreakdown, isUnfit } from '../../../judge/verdict/exit-code.ts';
-import { isInterruption } from '../../../model/failovers.ts';
-import type { ControlResult } from '../../../model/recovery.ts';
-import type { Millis } from '../../../model/time.ts';
-import type { RunResult } from '../../../model/verdict.ts';
-import type { CountLine } from '../../../model/work-count.ts';
-import { failoverInProgress } from '../../../report/problems/failover-table.ts';
-import type { Chain } from '../../../run/conductor/chain/chain.ts';
-import { type ExecuteOptions, execute, type RunHandle } from '../../../run/conductor/execute.ts';
-import type { RunPlan } from '../../../run/planning/plan-run.ts';
-import type { RefusalQuestion } from '../../../workloads/data/stream/refusal-control.ts';
+import { isBreakdown, isUnfit } from '../../judge/verdict/exit-code.ts';
+import { isInterruption } from '../../model/failovers.ts';
+import type { ControlResult } from '../../model/recovery.ts';
+import type { Millis } from '../../model/time.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import type { CountLine } from '../../model/work-count.ts';
+import { failoverInProgress } from '../../report/problems/failover-table.ts';
+import type { Chain } from '../../run/conductor/chain/chain.ts';
+import { type ExecuteOptions, execute, type RunHandle } from '../../run/conductor/execute.ts';
+import type { RunPlan } from '../../run/planning/plan-run.ts';
+import type { RefusalQuestion } from '../data/stream/refusal-control.ts';
 import {
   type StreamControl,
   type StreamedService,
   type StreamOptions,
   streamWorkload,
-} from '../../../workloads/data/stream/stream-workload.ts';
-import { retriesOf } from '../../run-flags.ts';
-import type { Purpose } from '../../scheduling/start-turns.ts';
-import type { TestContext } from '../test-context.ts';
+} from '../data/stream/stream-workload.ts';
 import type { FailoverChain } from './chains.ts';
 import { FalseInvariants } from './false-invariants.ts';
 import { LapProgress } from './lap-progress.ts';
 import { countsInChain, troubleInChain } from './later-laps.ts';
 import { hasTimeForOutage, keepsPlaceWhileWaiting, whyOutOfTime } from './long-outages.ts';
 import type { PlannedFailover } from './plan-failovers.ts';
+import type { RecoveryHost, StartPurpose } from './recovery-host.ts';
 import { RefusalControls } from './refusal-controls.ts';
 
 export interface PlayerOptions {
-  readonly test: TestContext;
+  readonly host: RecoveryHost;
   readonly execution: Omit<ExecuteOptions, 'signal'>;
   /** Undefined unless the program is a web service. */
   readonly service: StreamedService | undefined;
@@ -65,7 +63,7 @@ const whyInapplicable = (result: RunResult, hasFaultBegun: boolean): string | un
   return isInterruption(recovery.failover) || recovery.server ? recovery.text : undefined;
 };
 
-const purposeOf = ({ isLong, isRisky }: PlannedFailover): Purpose => {
+const purposeOf = ({ isLong, isRisky }: PlannedFailover): StartPurpose => {
   if (isLong) return 'long-outage';
   return isRisky ? 'risky-failover' : 'rest';
 };
@@ -92,18 +90,18 @@ export class FailoverPlayer implements AsyncDisposable {
 
   /** A run is repeated if its servers have not done their part. */
   async play(chain: FailoverChain<PlannedFailover>): Promise<void> {
-    const { test, signal } = this.#options;
+    const { host, signal } = this.#options;
     this.#chainCount += 1;
     const isFirstChain = this.#chainCount === 1;
     let attempt = await this.#start(() => chain.begin(), { chain });
-    for (let retries = retriesOf(test.context.flags); retries > 0; retries -= 1) {
+    for (let retries = host.retries; retries > 0; retries -= 1) {
       const { result, planned, hasFaultBegun, isLaterLap, isConcluded } = attempt ?? {};
       if (!result || isLaterLap || isConcluded || isUnfit(result) || signal.aborted) break;
       const hasNoRollCall = hasFaultBegun && result.recovery?.instances.length === 0;
       // A later run may have failed to start only because the machine is busy.
       const hasNotStarted = !isFirstChain && isBreakdown(result.exitCode);
       if (!hasNoRollCall && !hasNotStarted) break;
-      test.context.progress.detail(
+      host.sayDetail(
         `${result.scenario} is played again: ${result.failure ?? result.recovery?.text}.`,
       );
       attempt = await this.#start(() => planned, { chain });
@@ -122,14 +120,14 @@ export class FailoverPlayer implements AsyncDisposable {
   /** A later lap that may suffer from an earlier failover is played again, on fresh processes. */
   async #conclude(attempt: Attempt): Promise<void> {
     const { planned, result, isLaterLap, isCured = false, hasFaultBegun, handle } = attempt;
-    const { test, signal, playAlone } = this.#options;
+    const { host, signal, playAlone } = this.#options;
     // After Ctrl-C, the time of `--for` is not to blame.
-    const mayLackTime = planned.isOptional && !test.context.signal.aborted;
+    const mayLackTime = planned.isOptional && !host.interrupt.aborted;
     const whyNot =
       (result && whyInapplicable(result, hasFaultBegun)) ??
       (mayLackTime ? whyOutOfTime(result, signal.aborted) : undefined);
     if (whyNot !== undefined) {
-      test.record.leaveOutFailover(planned.id, whyNot);
+      host.record.leaveOutFailover(planned.id, whyNot);
       if (result) removeFolder(result);
     }
     if (!result || whyNot !== undefined) return planned.counted.finish(undefined);
@@ -139,18 +137,18 @@ export class FailoverPlayer implements AsyncDisposable {
     }
     const judged = handle ? await this.#confirmed(result, handle, planned) : result;
     this.#compareWithLap(planned, judged);
-    test.record.addRecovery(planned.id, judged, signal.aborted);
+    host.record.addRecovery(planned.id, judged, signal.aborted);
     planned.counted.finish(judged);
     const line = signal.aborted
       ? undefined
-      : failoverInProgress(judged, test.record.failoverCounts);
-    if (line !== undefined) test.context.say(line);
+      : failoverInProgress(judged, host.record.failoverCounts);
+    if (line !== undefined) host.say(line);
   }
 
   #compareWithLap(planned: PlannedFailover, alone: RunResult): void {
     const lap = this.#troubledLaps.get(planned);
     const trouble = lap && troubleInChain(lap, alone);
-    if (trouble) this.#options.test.record.noteTroubleInChain({ failover: planned.id, ...trouble });
+    if (trouble) this.#options.host.record.noteTroubleInChain({ failover: planned.id, ...trouble });
     else if (lap) removeFolder(lap);
   }
 
@@ -183,7 +181,7 @@ export class FailoverPlayer implements AsyncDisposable {
     handle: RunHandle,
     planned: PlannedFailover,
   ): Promise<RunResult> {
-    const { record } = this.#options.test;
+    const { record } = this.#options.host;
     const { falseInvariant, work } = result.recovery ?? {};
     if (!falseInvariant) return result;
     const playControl = (requests: number) => this.#playControl(requests, planned);
@@ -212,12 +210,12 @@ export class FailoverPlayer implements AsyncDisposable {
     question: RefusalQuestion,
     { plan }: PlannedFailover,
   ): Promise<ControlResult | undefined> {
-    const { test, execution, signal } = this.#options;
+    const { host, execution, signal } = this.#options;
     // The fault of the waiting run lasts on servers that all runs share.
-    if (test.context.flags.infra === 'external' || signal.aborted) return undefined;
+    if (host.options.infra === 'external' || signal.aborted) return undefined;
     const results: ControlResult[] = [];
     const refusalTrial = { question, onResult: (result: ControlResult) => results.push(result) };
-    using turn = await test.startTurns.take('risky-failover');
+    using turn = await host.startTurns.take('risky-failover');
     const control = this.#withStream(plan, { refusalTrial, onReady: () => turn[Symbol.dispose]() });
     removeFolder(await execute(control, { ...execution, signal }));
     return results[0];
@@ -256,23 +254,23 @@ export class FailoverPlayer implements AsyncDisposable {
       control,
     }: { chain?: FailoverChain<PlannedFailover>; control?: StreamControl | undefined },
   ): Promise<Attempt | undefined> {
-    const { test, execution, signal, service } = this.#options;
-    const { context, scheduler, startTurns } = test;
-    using place = await scheduler.admit();
+    const { host, execution, signal, service } = this.#options;
+    const { options, pool, startTurns } = host;
+    using place = await host.admit();
     using turn = await startTurns.take(chain ? purposeOf(chain.planned) : 'risky-failover');
-    using slot = await context.pool.testbedStarts.take(true);
+    using slot = await pool.testbedStarts.take(true);
     const planned = take();
     if (!planned) return undefined;
     const attempt: Attempt = { planned, isLaterLap: false, hasFaultBegun: false };
     const lacksTime =
-      chain && planned.isOptional && !hasTimeForOutage(context.flags, test.phases.now());
+      chain && planned.isOptional && !hasTimeForOutage(options, host.timeLimit - host.now());
     if (signal.aborted || lacksTime) return attempt;
     using progress = new LapProgress(planned, () => {
       attempt.hasFaultBegun = true;
       // A program without a stream of requests gives no earlier sign that it has started.
       turn[Symbol.dispose]();
       // From its first step on, the run mostly waits.
-      if (!keepsPlaceWhileWaiting(context.flags)) place[Symbol.dispose]();
+      if (!keepsPlaceWhileWaiting(options)) place[Symbol.dispose]();
     });
     const onDoubt = (sent: number): void => this.#startControlFor(attempt, sent);
     const onRefusal = (question: RefusalQuestion) =>
@@ -282,9 +280,9 @@ export class FailoverPlayer implements AsyncDisposable {
     const onBegin = (handle: RunHandle): void => {
       attempt.handle = handle;
     };
-    const began = test.phases.now();
+    const began = host.now();
     const onReady = (processorTime: Millis): void => {
-      const time = context.pool.setupDump.laterStartAfter(test.phases.now() - began);
+      const time = pool.setupDump.laterStartAfter(host.now() - began);
       startTurns.measured({ time, processorTime });
       turn[Symbol.dispose]();
     };

@@ -1,10 +1,10 @@
 /** Decides on which servers the test lets the primary vanish. It does so only on request. */
 
-import { failoversOf, type ListedFailover } from '../../../faults/server-failures/catalogue.ts';
-import { type FailoverName, failoverNameOf } from '../../../model/failovers.ts';
-import { isKindNamed, kindNameOf, type SituationChoice } from '../../../model/situation-names.ts';
-import { whyNoDropper } from '../../../servers/runtime/vanish/dropper.ts';
-import type { AppServer } from '../../../testbed/app-servers.ts';
+import { failoversOf, type ListedFailover } from '../../faults/server-failures/catalogue.ts';
+import { type FailoverName, failoverNameOf } from '../../model/failovers.ts';
+import { isKindNamed, kindNameOf, type SituationChoice } from '../../model/situation-names.ts';
+import { whyNoDropper } from '../../servers/runtime/vanish/dropper.ts';
+import type { AppServer } from '../../testbed/app-servers.ts';
 
 const NO_REPLICA = 'only the primary of a Redis, PostgreSQL or MySQL that has a replica can vanish';
 

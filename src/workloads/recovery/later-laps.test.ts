@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RunResult } from '../../../model/verdict.ts';
+import type { RunResult } from '../../model/verdict.ts';
 import { countsInChain, troubleInChain } from './later-laps.ts';
 
 const runWith = (recovery: object): RunResult => ({ folder: 'lap', recovery }) as RunResult;

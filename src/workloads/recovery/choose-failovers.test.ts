@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { failoverCaseOf, failoverInWords, failoverNameOf } from '../../../model/failovers.ts';
-import type { UsersServers } from '../../../testbed/users-servers.ts';
+import { failoverCaseOf, failoverInWords, failoverNameOf } from '../../model/failovers.ts';
+import type { UsersServers } from '../../testbed/users-servers.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 
 const played = (...parameters: Parameters<typeof chooseFailovers>): string =>

@@ -1,23 +1,22 @@
 /** Makes the plan of each failover that this command is to play, in the order of their urgency. */
 
-import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
+import type { ListedFailover } from '../../faults/server-failures/catalogue.ts';
 import {
   type FailoverCase,
   type FailoverId,
   type FailoverName,
   failoverNameOf,
-} from '../../../model/failovers.ts';
-import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
-import type { Recovery } from '../../../model/scenario.ts';
-import { isKindNamed, kindNameOf } from '../../../model/situation-names.ts';
-import type { TopologyKind } from '../../../model/topology.ts';
-import type { CountedRun } from '../../../report/terminal/batch-progress.ts';
-import type { Overrides } from '../../../run/planning/overrides.ts';
-import { planRun, type RunPlan } from '../../../run/planning/plan-run.ts';
-import { recoveryScenario, steadyWorkOf } from '../../../run/planning/recovery-scenario.ts';
-import type { Workload } from '../../../run/workload.ts';
-import { contractIn } from '../../contract-options.ts';
-import type { RunFlags } from '../../run-flags.ts';
+} from '../../model/failovers.ts';
+import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
+import type { Recovery } from '../../model/scenario.ts';
+import { isKindNamed, kindNameOf } from '../../model/situation-names.ts';
+import type { TopologyKind } from '../../model/topology.ts';
+import type { CountedRun } from '../../report/terminal/batch-progress.ts';
+import type { Overrides } from '../../run/planning/overrides.ts';
+import { planRun, type RunPlan } from '../../run/planning/plan-run.ts';
+import { recoveryScenario, steadyWorkOf } from '../../run/planning/recovery-scenario.ts';
+import type { Workload } from '../../run/workload.ts';
+import type { RecoveryOptions } from './recovery-host.ts';
 
 /** Most clients get stuck in these, and the test must then wait for long. Each gets fresh processes. */
 const RISKY_FAILOVERS: readonly FailoverId[] = [
@@ -61,9 +60,8 @@ const withFirst = <Item>(items: readonly Item[], comesFirst: (item: Item) => boo
   ...new Set([...items.filter(comesFirst), ...items]),
 ];
 
-const timesIn = (flags: RunFlags): Pick<Recovery, 'limit' | 'period'> => {
-  const { recoverWithin: limit } = flags;
-  const { length: period = 0 } = contractIn(flags)?.oncePer ?? {};
+const timesIn = (options: RecoveryOptions): Pick<Recovery, 'limit' | 'period'> => {
+  const { recoverWithin: limit, period = 0 } = options;
   const isAwaited = period > 0 && period <= LONGEST_AWAITED_PERIOD;
   return { ...(limit && { limit }), ...(isAwaited && { period }) };
 };
@@ -73,15 +71,15 @@ interface PlanOptions {
   readonly on: TopologyKind;
   readonly overrides: Overrides;
   readonly seed: string;
-  readonly flags: RunFlags;
+  readonly options: RecoveryOptions;
 }
 
 /** @throws UsageError if the workload cannot simply keep working */
 export const planFailovers = (
   all: readonly ListedFailover[],
-  { workload, on, overrides, seed, flags }: PlanOptions,
+  { workload, on, overrides, seed, options }: PlanOptions,
 ): FailoverPlan[] => {
-  const { index = 1, total = 1 } = flags.shard ?? {};
+  const { index = 1, total = 1 } = options.shard ?? {};
   const played = all.flatMap((listed) => ('whyNot' in listed ? [] : listed));
   // Kinds of like length stand together, so that each part of `--shard` gets its share of them.
   const ofShard = withFirst(withFirst(played, isSlow), (listed) => !isLong(listed)).filter(
@@ -89,14 +87,14 @@ export const planFailovers = (
   );
   return withFirst(ofShard, isRisky).map((failover) => {
     const work = steadyWorkOf(workload, on, overrides);
-    const scenario = recoveryScenario(failover, on, work, timesIn(flags));
+    const scenario = recoveryScenario(failover, on, work, timesIn(options));
     const plan = planRun(scenario, workload, overrides, seed);
     return {
       id: failoverNameOf(failover),
       plan,
       isRisky: isRisky(failover),
       isLong: isLong(failover),
-      isOptional: isLong(failover) && !isKindNamed(kindNameOf(failover), flags),
+      isOptional: isLong(failover) && !isKindNamed(kindNameOf(failover), options),
     };
   });
 };

@@ -3,44 +3,33 @@
  * wait, so they begin as soon as the program is known to work, and go on beside the rest of the test.
  */
 
-import type { ListedFailover } from '../../../faults/server-failures/catalogue.ts';
-import type { Source } from '../../../model/custom-lock.ts';
-import { UsageError } from '../../../model/errors.ts';
-import { failoverNameOf } from '../../../model/failovers.ts';
-import type { RecoveryFacts, StreamedRoutes, UntriedFailover } from '../../../model/recovery.ts';
-import { whyLeftOut } from '../../../model/situation-names.ts';
-import type { Millis } from '../../../model/time.ts';
-import type { TopologyKind } from '../../../model/topology.ts';
-import type { RunResult } from '../../../model/verdict.ts';
-import { streamInWords } from '../../../report/scorecard/recording-in-words.ts';
-import { canFollow, readyForAll } from '../../../run/conductor/chain/chain.ts';
-import { errorOfRun } from '../../../run/conductor/outcome.ts';
-import type { Workload } from '../../../run/workload.ts';
-import { appServersOf } from '../../../testbed/app-servers.ts';
-import type { Deployment } from '../../../testbed/deployment.ts';
-import type { UsersServers } from '../../../testbed/users-servers.ts';
-import type { DataService } from '../../../workloads/data/data-service.ts';
-import type { TrialCost } from '../../../workloads/data/lost-writes/cost.ts';
-import type { Recordings } from '../../../workloads/data/recording/recordings.ts';
-import { StreamedClient } from '../../../workloads/data/stream/recorded/streamed-client.ts';
-import {
-  type StreamedService,
-  streamWorkload,
-} from '../../../workloads/data/stream/stream-workload.ts';
-import { usersServersIn } from '../../external-servers/external-servers.ts';
-import { timeLimitOf } from '../../hunt/hunt-bed.ts';
-import { executionOf } from '../../run/data-preflight.ts';
-import { withReplicaObstacles } from '../../run/replica-obstacles.ts';
-import { concurrencyOf } from '../../run-flags.ts';
-import { seedIn } from '../../selection/cells.ts';
-import { overridesOf } from '../../selection/selection.ts';
-import type { TestContext } from '../test-context.ts';
+import type { ListedFailover } from '../../faults/server-failures/catalogue.ts';
+import type { Source } from '../../model/custom-lock.ts';
+import { UsageError } from '../../model/errors.ts';
+import { failoverNameOf } from '../../model/failovers.ts';
+import type { RecoveryFacts, StreamedRoutes, UntriedFailover } from '../../model/recovery.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
+import type { Millis } from '../../model/time.ts';
+import type { TopologyKind } from '../../model/topology.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { streamInWords } from '../../report/scorecard/recording-in-words.ts';
+import { canFollow, readyForAll } from '../../run/conductor/chain/chain.ts';
+import { errorOfRun } from '../../run/conductor/outcome.ts';
+import type { Workload } from '../../run/workload.ts';
+import { appServersOf } from '../../testbed/app-servers.ts';
+import type { Deployment } from '../../testbed/deployment.ts';
+import type { DataService } from '../data/data-service.ts';
+import type { TrialCost } from '../data/lost-writes/cost.ts';
+import type { Recordings } from '../data/recording/recordings.ts';
+import { StreamedClient } from '../data/stream/recorded/streamed-client.ts';
+import { type StreamedService, streamWorkload } from '../data/stream/stream-workload.ts';
 import { Chains, mayBeSlow, USUAL_LAP } from './chains.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { FailoverPlayer } from './failover-player.ts';
 import { type FirstStart, forecastInWords, hasTimeToSpare, otherPartsOf } from './forecast.ts';
 import { keepsPlaceWhileWaiting, NO_TIME, outageIn } from './long-outages.ts';
 import { type PlannedFailover, planFailovers } from './plan-failovers.ts';
+import type { RecoveryHost } from './recovery-host.ts';
 import { vanishingKindsOf } from './vanishing-hosts.ts';
 
 interface Start {
@@ -65,7 +54,7 @@ const MOST_CHAINS = 5;
 
 export class RecoveryTest implements AsyncDisposable {
   readonly #source: Source;
-  readonly #test: TestContext;
+  readonly #host: RecoveryHost;
   readonly #end = new AbortController();
   readonly #signal: AbortSignal;
   #player: FailoverPlayer | undefined;
@@ -77,12 +66,12 @@ export class RecoveryTest implements AsyncDisposable {
   #playPostponed: (() => Promise<unknown>) | undefined;
 
   /** @param signal also aborts at the time limit */
-  constructor(source: Source, test: TestContext, signal: AbortSignal) {
+  constructor(source: Source, host: RecoveryHost, signal: AbortSignal) {
     this.#source = source;
-    this.#test = test;
-    this.#signal = AbortSignal.any([signal, this.#end.signal, test.record.signal]);
-    const { flags } = test.context;
-    if (whyLeftOut('recovery', flags) || flags.racesOnly) this.#runs = Promise.resolve();
+    this.#host = host;
+    this.#signal = AbortSignal.any([signal, this.#end.signal, host.record.signal]);
+    const { options } = host;
+    if (whyLeftOut('recovery', options) || options.racesOnly) this.#runs = Promise.resolve();
   }
 
   /** Starts the runs. Only the first call of `begin` or `leaveOut` counts. */
@@ -92,16 +81,16 @@ export class RecoveryTest implements AsyncDisposable {
     // `finished` throws the error.
     this.#runs.catch(() => {});
     // A kind that these servers cannot have must end the test now, and not after its other parts.
-    this.#failoversOn(on, start.deployment ? start.deployment.usersServers : this.#usersServers());
+    this.#failoversOn(on, start.deployment);
   }
 
   /** Like `begin`, for a web service. It gets a stream of its requests. */
   beginStream(service: DataService, start: Start, recordings?: Recordings): void {
     if (this.#runs) return;
     const client = recordings && this.#clientOf(recordings, start);
-    const { context, startTurns } = this.#test;
+    const { options, startTurns } = this.#host;
     // Each dead connection of a pool costs a request, so a slower pace could miss the user's limit.
-    const isGentle = startTurns.areCostly === true && context.flags.recoverWithin === undefined;
+    const isGentle = startTurns.areCostly === true && options.recoverWithin === undefined;
     const hasWorkedBefore = start.startTime !== undefined;
     this.#service = { ...service, client, isGentle, hasWorkedBefore };
     this.begin(streamWorkload(this.#service), service.on, start);
@@ -109,8 +98,7 @@ export class RecoveryTest implements AsyncDisposable {
 
   /** Records why the failovers that these servers allow are not played. */
   leaveOut(on: TopologyKind, why: string): void {
-    if (!this.#runs)
-      this.#recordPlan(this.#failoversOn(on, this.#usersServers()), { planned: [] }, why);
+    if (!this.#runs) this.#recordPlan(this.#failoversOn(on), { planned: [] }, why);
     this.#runs ??= Promise.resolve();
   }
 
@@ -127,32 +115,23 @@ export class RecoveryTest implements AsyncDisposable {
   }
 
   #clientOf(recordings: Recordings, { deployment }: Start): StreamedClient {
-    const { record, context } = this.#test;
+    const { record, say } = this.#host;
     const onChoice = (routes: StreamedRoutes): void => {
       record.noteStreamedRoutes(routes);
-      for (const sentence of streamInWords(routes)) context.say(sentence);
+      for (const sentence of streamInWords(routes)) say(sentence);
     };
     const warnings = new Set<string>();
     const onWarning = (warning: string): void => {
-      if (!warnings.has(warning)) context.say(`Warning: ${warning}`);
+      if (!warnings.has(warning)) say(`Warning: ${warning}`);
       warnings.add(warning);
     };
     // If the test has other runs, the first of them has given the warnings.
     return new StreamedClient(recordings, deployment ? { onChoice } : { onChoice, onWarning });
   }
 
-  #usersServers(): UsersServers | undefined {
-    return usersServersIn(this.#test.context.flags, this.#source);
-  }
-
-  #failoversOn(on: TopologyKind, usersServers: UsersServers | undefined): ListedFailover[] {
-    const { context } = this.#test;
-    return chooseFailovers(
-      this.#source,
-      on,
-      withReplicaObstacles(usersServers, context),
-      context.flags,
-    );
+  #failoversOn(on: TopologyKind, deployment?: Deployment): ListedFailover[] {
+    const { usersServers, options } = this.#host;
+    return chooseFailovers(this.#source, on, usersServers(deployment), options);
   }
 
   #recordPlan(
@@ -160,41 +139,36 @@ export class RecoveryTest implements AsyncDisposable {
     plan: Pick<RecoveryFacts, 'planned' | 'vanishing'>,
     whyNone?: string,
   ): void {
-    const { context, record, display } = this.#test;
+    const { options, record, display } = this.#host;
     const untried = all.flatMap((listed): UntriedFailover | [] => {
       const failover = failoverNameOf(listed);
       if (!('whyNot' in listed)) return whyNone === undefined ? [] : { failover, why: whyNone };
       return { failover, why: listed.whyNot, ...(listed.cannotOccur && { cannotOccur: true }) };
     });
     const ofAllParts = all.filter((listed) => !('whyNot' in listed)).map(failoverNameOf);
-    record.planRecovery({ ...plan, untried, ...(context.flags.shard && { ofAllParts }) });
+    record.planRecovery({ ...plan, untried, ...(options.shard && { ofAllParts }) });
     if (plan.planned.length === 0) display.leaveOut('recovery');
   }
 
   #plan(
     workload: Workload,
     on: TopologyKind,
-    usersServers: UsersServers | undefined,
+    deployment: Deployment | undefined,
     seed: string,
   ): PlannedFailover[] {
-    const { context, display } = this.#test;
-    const { flags } = context;
-    const overrides = overridesOf(flags, usersServers);
-    const all = this.#failoversOn(on, usersServers);
+    const { options, display, usersServers } = this.#host;
+    const overrides = this.#host.overrides(deployment);
+    const all = this.#failoversOn(on, deployment);
     try {
       const addRun = display.planRecovery();
-      const plans = planFailovers(all, { workload, on, overrides, seed, flags });
-      const servers = appServersOf(
-        on,
-        this.#source.data,
-        withReplicaObstacles(usersServers, context),
-      );
+      const plans = planFailovers(all, { workload, on, overrides, seed, options });
+      const servers = appServersOf(on, this.#source.data, usersServers(deployment));
       this.#recordPlan(all, {
         planned: plans.map(({ id }) => id),
         vanishing: vanishingKindsOf(servers),
       });
       return plans.map((planned) => {
-        const usual = USUAL_LAP + (planned.isLong ? outageIn(flags) : 0);
+        const usual = USUAL_LAP + (planned.isLong ? outageIn(options) : 0);
         const { server = servers.find(({ isDefault }) => isDefault)?.name } =
           planned.plan.story.recovery;
         return { ...planned, server, counted: addRun(planned.plan, usual) };
@@ -211,12 +185,10 @@ export class RecoveryTest implements AsyncDisposable {
     on: TopologyKind,
     { isUntried = false, deployment, startTime, trialCost, after }: Start,
   ): Promise<void> {
-    const { context, scheduler, startTurns, phases } = this.#test;
-    const { flags, record } = context;
-    const seed = record.seed ?? seedIn(flags);
-    record.seed = seed;
-    const usersServers = deployment ? deployment.usersServers : this.#usersServers();
-    const planned = this.#plan(workload, on, usersServers, seed);
+    const host = this.#host;
+    const { options, startTurns, now } = host;
+    const seed = host.seed();
+    const planned = this.#plan(workload, on, deployment, seed);
     const plans = planned.map(({ plan }) => plan);
     // The further replicas make each start slower, and a quick application gets no chains.
     const failovers =
@@ -225,14 +197,10 @@ export class RecoveryTest implements AsyncDisposable {
         : planned;
     if (failovers.length === 0) return;
     await after;
-    const servers = { infra: flags.infra, composeFile: flags.composeFile, usersServers };
-    // The first run of the test has already said where the servers run.
-    const say = isUntried && !deployment ? context.say : () => {};
-    const execution = { ...(await executionOf(servers, { ...context, say }, deployment)), seed };
-    if (flags.only) scheduler.setLimits(concurrencyOf(flags)(execution.deployment.mode));
+    const execution = { ...(await host.execution(deployment, isUntried && !deployment)), seed };
 
     const player: FailoverPlayer = new FailoverPlayer({
-      test: this.#test,
+      host,
       execution,
       service: this.#service,
       failoverCount: failovers.length,
@@ -240,12 +208,12 @@ export class RecoveryTest implements AsyncDisposable {
       signal: this.#signal,
     });
     this.#player = player;
-    const mayPostpone = keepsPlaceWhileWaiting(flags) && !failovers[0]?.isOptional;
+    const mayPostpone = keepsPlaceWhileWaiting(options) && !failovers[0]?.isOptional;
     const postponed = failovers.filter(({ isOptional }) => isOptional && mayPostpone);
     const { mostChains, isCureWorthwhile } = this.#chainRulesAfter(startTime);
     if (startTime !== undefined) {
       const runCount = Math.min(failovers.length, startTurns.areCostly ? mostChains : Infinity);
-      const first = { took: startTime, runCount, isOfFirstRun: true, began: phases.now() };
+      const first = { took: startTime, runCount, isOfFirstRun: true, began: now() };
       this.#hasTimeToSpare = hasTimeToSpare(this.#estimate(first, failovers));
       void trialCost?.then((trials) => this.#forecast({ ...first, trials }, failovers));
     }
@@ -265,10 +233,9 @@ export class RecoveryTest implements AsyncDisposable {
       onFirstStart: (took, runCount) => {
         // A program without a stream of requests has not been measured yet.
         startTurns.measured({ time: took, processorTime: 0 });
-        if (startTime === undefined)
-          this.#forecast({ took, runCount, began: phases.now() }, failovers);
+        if (startTime === undefined) this.#forecast({ took, runCount, began: now() }, failovers);
       },
-      now: phases.now,
+      now,
     });
     const unplayed = await chains.playAll();
     if (chains.isUntried) {
@@ -283,33 +250,32 @@ export class RecoveryTest implements AsyncDisposable {
   /** @param firstStart undefined if the test has made no first run */
   #chainRulesAfter(firstStart: Millis | undefined) {
     if (firstStart === undefined) return { mostChains: MOST_SLOW_STARTS, isCureWorthwhile: true };
-    const isSlow = mayBeSlow(this.#test.context.pool.setupDump.laterStartAfter(firstStart));
+    const isSlow = mayBeSlow(this.#host.pool.setupDump.laterStartAfter(firstStart));
     return { mostChains: isSlow ? MOST_SLOW_STARTS - 1 : MOST_CHAINS, isCureWorthwhile: isSlow };
   }
 
   #estimate(first: SeenStart, failovers: readonly PlannedFailover[]): FirstStart {
-    const { context, startTurns, phases } = this.#test;
-    const { flags, pool } = context;
+    const { options, pool, startTurns, now, timeLimit } = this.#host;
     return {
       ...first,
       isCostly: startTurns.areCostly,
       setups: pool.setupDump.costs,
       laterStart: pool.setupDump.laterStartAfter(first.took),
-      elapsed: phases.now(),
-      limit: timeLimitOf(flags),
+      elapsed: now(),
+      limit: timeLimit,
       failoverCount: failovers.length,
       riskyCount: failovers.filter(({ isRisky }) => isRisky).length,
-      runCount: Math.min(Number(flags.jobs) || first.runCount, first.runCount),
-      outages: { count: failovers.filter(({ isLong }) => isLong).length, time: outageIn(flags) },
+      runCount: Math.min(Number(options.jobs) || first.runCount, first.runCount),
+      outages: { count: failovers.filter(({ isLong }) => isLong).length, time: outageIn(options) },
     };
   }
 
   #forecast(first: SeenStart, failovers: readonly PlannedFailover[]): void {
-    const { context } = this.#test;
+    const { options, say } = this.#host;
     const start = this.#estimate(first, failovers);
     this.#hasTimeToSpare = hasTimeToSpare(start);
-    const forecast = forecastInWords(start, otherPartsOf(context.flags.only));
-    if (forecast !== undefined) context.say(forecast);
+    const forecast = forecastInWords(start, otherPartsOf(options.only));
+    if (forecast !== undefined) say(forecast);
   }
 
   /** The first run has not got its instances to work, and the others would not either. */
@@ -319,15 +285,15 @@ export class RecoveryTest implements AsyncDisposable {
     isWholeTest: boolean,
   ): void {
     for (const { id } of others.filter(({ isOptional }) => isOptional && !result)) {
-      this.#test.record.leaveOutFailover(id, NO_TIME);
+      this.#host.record.leaveOutFailover(id, NO_TIME);
     }
     if (!result || this.#signal.aborted) return;
     const { failure, recovery } = result;
     if (failure !== undefined && isWholeTest) throw errorOfRun(result);
     const why = failure ?? recovery?.text ?? '';
-    const { refusals } = this.#test.context.commandGuard;
+    const { refusals } = this.#host.pool.commandGuard;
     const afterRefusal = isWholeTest && refusals.explaining({ sentence: why, choices: [] });
     if (afterRefusal) throw afterRefusal;
-    for (const { id } of others) this.#test.record.leaveOutFailover(id, why);
+    for (const { id } of others) this.#host.record.leaveOutFailover(id, why);
   }
 }

@@ -1,8 +1,8 @@
 /** Lets the failovers of one test share the controls for their refusals, since each costs a start. */
 
-import { refusalIdOf } from '../../../history/failover/refusals.ts';
-import type { ControlResult } from '../../../model/recovery.ts';
-import { covers, type RefusalQuestion } from '../../../workloads/data/stream/refusal-control.ts';
+import { refusalIdOf } from '../../history/failover/refusals.ts';
+import type { ControlResult } from '../../model/recovery.ts';
+import { covers, type RefusalQuestion } from '../data/stream/refusal-control.ts';
 
 interface Control {
   readonly question: RefusalQuestion;

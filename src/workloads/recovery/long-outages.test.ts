@@ -1,21 +1,20 @@
 import { expect, it } from 'vitest';
-import { LOCKS } from '../../../locks/built-in/catalogue.ts';
-import type { RecoveryResult } from '../../../model/recovery.ts';
-import { findByName } from '../../../run/planning/find-by-name.ts';
-import { workloadOf } from '../../../workloads/catalogue.ts';
-import { type RunFlags, withDefaults } from '../../run-flags.ts';
+import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import type { RecoveryResult } from '../../model/recovery.ts';
+import { findByName } from '../../run/planning/find-by-name.ts';
+import { workloadOf } from '../catalogue.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { hasTimeForOutage, NO_TIME, whyOutOfTime } from './long-outages.ts';
 import { planFailovers } from './plan-failovers.ts';
+import type { RecoveryOptions } from './recovery-host.ts';
 
-const outagesWith = (options: Partial<RunFlags>) => {
-  const flags = withDefaults(options);
-  return planFailovers(chooseFailovers({}, 'managed', undefined, flags), {
+const outagesWith = (options: RecoveryOptions) => {
+  return planFailovers(chooseFailovers({}, 'managed', undefined, options), {
     workload: workloadOf(findByName('lock', 'managed', LOCKS)),
     on: 'managed',
     overrides: { lockOptions: {} },
     seed: 'seed',
-    flags,
+    options,
   }).filter(({ isLong }) => isLong);
 };
 
@@ -38,8 +37,7 @@ it.each([
 });
 
 it('begins no outage that would outlast --for', () => {
-  const flags = withDefaults({ for: 120_000 });
-  expect([20_000, 40_000].map((elapsed) => hasTimeForOutage(flags, elapsed))).toEqual([
+  expect([100_000, 80_000].map((timeLeft) => hasTimeForOutage({}, timeLeft))).toEqual([
     true,
     false,
   ]);

@@ -1,12 +1,12 @@
 /** Says after the first start of the application whether the time of `--for` will be enough. */
 
-import { duration } from '../../../model/phrases.ts';
-import { isOnlyFailovers, isOnlyRecovery } from '../../../model/question.ts';
-import type { Millis } from '../../../model/time.ts';
-import { STUCK_AFTER, stuckAfterOutage } from '../../../model/tolerances.ts';
-import { roughly } from '../../../report/terminal/time-left.ts';
-import type { SetupCost } from '../../../testbed/setup-dump.ts';
-import { NO_TRIALS, type TrialCost } from '../../../workloads/data/lost-writes/cost.ts';
+import { duration } from '../../model/phrases.ts';
+import { isOnlyFailovers, isOnlyRecovery } from '../../model/question.ts';
+import type { Millis } from '../../model/time.ts';
+import { STUCK_AFTER, stuckAfterOutage } from '../../model/tolerances.ts';
+import { roughly } from '../../report/terminal/time-left.ts';
+import type { SetupCost } from '../../testbed/setup-dump.ts';
+import { NO_TRIALS, type TrialCost } from '../data/lost-writes/cost.ts';
 import { USUAL_LAP } from './chains.ts';
 
 const MINUTE: Millis = 60_000;
