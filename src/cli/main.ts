@@ -9,7 +9,6 @@ import type { Scenario } from '../model/scenario.ts';
 import { escapeText } from '../report/text/escape.ts';
 import { withStartOver } from '../testbed/guard/start-over.ts';
 import { withMaskedFolders } from '../testbed/privacy/command-mask.ts';
-import { addConfiguredCommand } from './commands/configured-command.ts';
 import { splitProgram } from './commands/run-command.ts';
 import { maskOutput, say, sayError, surviveClosedOutput } from './output/output.ts';
 import { createProgram } from './program.ts';
@@ -23,8 +22,7 @@ export const main = async (
   const { argv, command } = splitProgram(processArguments, scenarios);
   surviveClosedOutput();
   maskOutput();
-  const runCommand = () =>
-    addConfiguredCommand(createProgram(scenarios, command), scenarios).parseAsync([...argv]);
+  const runCommand = () => createProgram(scenarios, command).parseAsync([...argv]);
   try {
     // If the guard turns out not to work with the user's program, the command runs again without it.
     await withMaskedFolders(() => withStartOver(runCommand), say);

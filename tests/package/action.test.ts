@@ -40,14 +40,13 @@ const OWN_WORDS = [
 
 const node = (version: string, path: string): string =>
   `case $1 in --version) echo ${version} ;; --print) echo '${path}' ;; *) RUNS_ON=${version} exec sh "$@" ;; esac`;
-const COMMAND = `[ "$1" != configured-command ] || exec echo "$CONFIGURED"
-printf '%s\\0' "$RUNS_ON" "$(node --version)" "$@" >called; exit "$EXIT_CODE"`;
+const COMMAND = `printf '%s\\0' "$RUNS_ON" "$(node --version)" "$@" >called; exit "$EXIT_CODE"`;
 const NPM = `prefix=$(dirname "$0")/..; [ "$3" != --prefix ] || prefix=$4
 mkdir -p "$prefix/bin"; cp "$GITHUB_ACTION_PATH/command" "$prefix/bin/redlock-chaos"`;
 
 const runAction = (
   input: string,
-  { jobNode = 'v22.20.0', exitCode = 0, test = '', uses = 1, configured = 'test' } = {},
+  { jobNode = 'v22.20.0', exitCode = 0, test = '', uses = 1 } = {},
 ) => {
   const folder = mkdtempSync(join(tmpdir(), 'action '));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -82,7 +81,6 @@ const runAction = (
         HOME: '/home/ci',
         GITHUB_ACTION_PATH: at('action'),
         RUNNER_TEMP: at('temp'),
-        CONFIGURED: configured,
         EXIT_CODE: String(exitCode),
         TWO: 'two words',
         TITLE: '"; touch ran; $(touch ran)',
@@ -160,12 +158,9 @@ it.each([
   });
 });
 
-it.each(['test', 'run'])(
-  'starts %s without an input, if the configuration is for it',
-  (configured) => {
-    expect(runAction('', { configured }).words).toEqual([configured, ...OWN_WORDS.slice(1)]);
-  },
-);
+it('starts `test` without an input', () => {
+  expect(runAction('').words).toEqual(['test', ...OWN_WORDS.slice(1)]);
+});
 
 it('passes the input `test` to that command, unless `run` is given too', () => {
   expect(runAction('', { test: '--on single' })).toMatchObject({
