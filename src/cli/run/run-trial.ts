@@ -21,7 +21,6 @@ import { runsAlone } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
 import { type Cell, seedOf } from '../selection/selection.ts';
 import { endsAfterRefusals } from './after-refusals.ts';
-import { excusedUnlessProvedBug, failsOnlyForBugs } from './only-proved-bugs.ts';
 import { repeatUntilAnswered } from './run-again.ts';
 
 export interface TrialOptions {
@@ -122,7 +121,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       return await run(planOf(seed), { seed });
     };
     // Undefined after an internal error, which `reportingTo` prints instead of throwing it.
-    const answered = await repeatUntilAnswered(
+    const result = await repeatUntilAnswered(
       (tryNumber) =>
         tryNumber === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(tryNumber),
       {
@@ -131,10 +130,9 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
         onRepeat: say,
       },
     ).catch(reportingTo(execution.onInternalError));
-    if (!answered || !(await isToBeReported(answered))) return finishWithoutResult();
+    if (!result || !(await isToBeReported(result))) return finishWithoutResult();
     // After retries, the stored result is replaced by a result that combines all tries.
-    if (answered.tries) writeResult(answered);
-    const result = failsOnlyForBugs(cell) ? excusedUnlessProvedBug(answered) : answered;
+    if (result.tries) writeResult(result);
     if (keptServers) say(keptInWords(keptServers));
     // The progress display shows no verdict for a run that the end of the command has cut short.
     taskProgress.finish(

@@ -56,14 +56,6 @@ it('leaves out a run that hung in its warm-up only once the lock is known to han
   expect(record.conclude(false).runs).toEqual([]);
 });
 
-it('ignores a waiter without a notification under the name that it had before', () => {
-  const flags = { ignore: ['liveness:hung-instance'] };
-  const record = new TestRecord(
-    ...([flags, {}] as unknown as ConstructorParameters<typeof TestRecord>),
-  );
-  expect(record.rules.ignored).toContain('liveness:no-notification');
-});
-
 it.each([
   ['--for', undefined, 1],
   ['Ctrl-C', new InterruptedError('SIGINT'), 0],

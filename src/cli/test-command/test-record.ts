@@ -10,7 +10,7 @@ import { askedByTrial } from '../../model/asked-by.ts';
 import { InterruptedError, UsageError } from '../../model/errors.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
 import type { FailoverName } from '../../model/failovers.ts';
-import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
+import { checkOf } from '../../model/failures.ts';
 import { isJobTrial } from '../../model/job-trials.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { duration } from '../../model/phrases.ts';
@@ -52,15 +52,6 @@ const brokeOffWithoutBug = (result: RunResult): boolean =>
 
 const FAILS_WITHOUT_FAULT = 'a bug that needs no fault hides the answer, so fix that first';
 const HANGS_AT_START = 'an instance hung in its first attempt, before any fault';
-
-/**
- * Earlier releases reported every failed roll call as `liveness:hung-instance`. A test that ignores
- * that name must keep passing, so it ignores the newer, narrower names too.
- */
-const withNarrowerNames = (ignored: readonly string[]): readonly string[] =>
-  ignored.includes('liveness:hung-instance')
-    ? [...new Set([...ignored, ...ROLL_CALL_BREACHES])]
-    : ignored;
 
 export class TestRecord {
   /** The options that decide what passes. */
@@ -131,7 +122,7 @@ export class TestRecord {
     this.#timeLimit = timeLimit;
     this.rules = {
       required,
-      ignored: withNarrowerNames(ignored),
+      ignored,
       ...(only && { only }),
       ...(namedKinds && { namedKinds }),
       ...(skippedSituations && { skippedSituations }),
