@@ -7,10 +7,10 @@ import type { CallProfile } from '../../../model/data.ts';
 import { coversKey } from '../../../model/data-names.ts';
 import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { SHORT_LIFE } from '../stream/quantities.ts';
 import type { Blame } from './comparer.ts';
 import { familiesOfWrite, familyOfKey, type KeyFamily, keysOfWrite } from './forgotten-keys.ts';
 import type { Loss } from './harm.ts';
-import { mayBeDisposable } from './undecided.ts';
 
 /** Whether a query went to the server whose replica lags, since only that can forget a write. */
 export type IsReplicated = (query: { readonly node: string }) => boolean;
@@ -50,7 +50,7 @@ export const lossOf = (
 ): Loss => {
   const caches = places.flatMap(({ role, touches = [] }) => (role === 'cache' ? touches : []));
   const work = families.filter(
-    (family) => !mayBeDisposable(family) && !caches.includes(family.name),
+    ({ name, lifetime }) => lifetime >= SHORT_LIFE && !caches.includes(name),
   );
   const keys = writes
     .flatMap(keysOfWrite)

@@ -23,7 +23,7 @@ const verdictOn = (service: Service, changes = {}): string => {
   const evidence = { ...evidenceOf(service), ...changes };
   const surplus = gravestSurplusIn(evidence);
   if (!surplus) return 'none';
-  const level = isBug(surplus, evidence.blamed) ? 'bug' : 'warning';
+  const level = isBug(surplus) ? 'bug' : 'warning';
   return [level, surplus.kind, surplus.tables, surplus.doubt].filter(Boolean).join(' ');
 };
 
@@ -97,17 +97,14 @@ describe('a write that is made again', () => {
     expect(verdictOn(service)).toBe('bug repeated wallets');
   });
 
-  it.for([
-    [DAY, 'bug'],
-    [MINUTE, 'warning'],
-  ] as const)('cannot be decided without a new request (%i ms: %s)', ([lifetime, level]) => {
+  it.for([DAY, MINUTE])('cannot be decided without a new request (%i ms)', (lifetime) => {
     const service = {
       first: pay,
       retry: [201],
       afterFailover: pay,
       key: familyOf('key', lifetime),
     } as const;
-    const verdict = `${level} repeated payments no-new-request`;
+    const verdict = 'warning repeated payments no-new-request';
     expect(verdictOn(service)).toBe(verdict);
     // The service has ignored the key that the test made up.
     expect(verdictOn({ ...service, identity: 'key', new: [201] })).toBe(verdict);

@@ -72,5 +72,5 @@ export const surplusesIn = (evidence: FollowUpEvidence): Surplus[] =>
 /** A bug comes before a warning. */
 export const gravestSurplusIn = (evidence: FollowUpEvidence): Surplus | undefined => {
   const surpluses = surplusesIn(evidence);
-  return surpluses.find((surplus) => isBug(surplus, evidence.blamed)) ?? surpluses[0];
+  return surpluses.find(isBug) ?? surpluses[0];
 };

@@ -31,8 +31,6 @@ export interface LostWriteFacts {
   readonly usual: Usual;
   readonly harm: Harm;
   readonly isConfirmed: boolean;
-  /** The keys that have done the harm, or else all forgotten ones. */
-  readonly blamed: readonly KeyFamily[];
   readonly forgotten: readonly KeyFamily[];
   /** The request has a job, so its queue may be among the forgotten keys. */
   readonly isAsync: boolean;
@@ -207,13 +205,12 @@ export const answerBesideInvariant = ({
 };
 
 export const answerOnLostWrites = (facts: LostWriteFacts): SerialAnswer => {
-  const { afterFailover, afterFollowUp, isConfirmed, usual, blamed } = facts;
+  const { afterFailover, afterFollowUp, isConfirmed, usual } = facts;
   const { shortfall, surplus } = facts.harm;
   const last = afterFollowUp ?? afterFailover;
   const differsInWork = !isOnlyBookkeeping(last, usual);
   if (!isConfirmed) return withWarnings(differsInWork ? warningOn(last, halfDone) : []);
-  if (last.mismatch && surplus && isBug(surplus, blamed))
-    return bugOf(last.evidence, last.mismatch);
+  if (last.mismatch && surplus && isBug(surplus)) return bugOf(last.evidence, last.mismatch);
   const countedHarm = countedHarmIn(facts.harm, facts.counted);
   const { evidence, mismatch } = countedHarm === 'shortfall' ? afterFailover : last;
   if (countedHarm && mismatch) return bugOf(evidence, mismatch);

@@ -152,14 +152,13 @@ const whyLossIsHidden = (
 /** The one harm that the proof is about. */
 const mainHarmOf = (
   { shortfall, surplus }: Harm,
-  { blamed }: Forgotten,
   repeated: RepeatedCall | undefined,
 ): Pick<LostWrites, 'harm' | 'tables' | 'needsJob'> => {
   if (repeated) {
     const tables = surplus?.kind === 'repeated' ? surplus.tables : [];
     return { harm: 'repeated', tables: [...tables, WORK_NODE] };
   }
-  if (surplus && (isBug(surplus, blamed) || !shortfall)) {
+  if (surplus && (isBug(surplus) || !shortfall)) {
     const needsJob = surplus.doubt === 'no-new-request';
     return { harm: surplus.kind, tables: surplus.tables, ...(needsJob && { needsJob }) };
   }
@@ -443,11 +442,11 @@ export class LostWriteTrial {
     forgotten: Forgotten,
     aftermath: Aftermath,
   ): Promise<Pick<LostWriteRound, 'serial' | 'marks'>> {
-    const { writes, families, blamed, isConfirmed } = forgotten;
+    const { writes, families, isConfirmed } = forgotten;
     const { promotedAt, harm, afterFailover, afterFollowUp } = aftermath;
     const { followUp } = this.#requests;
     const repeated = await this.#repeatedCallIn(round, forgotten);
-    const mainHarm = mainHarmOf(harm, forgotten, repeated);
+    const mainHarm = mainHarmOf(harm, repeated);
     // The rehearsal undoes keys after the job is done, so it says nothing about a lost job.
     const deciding = isShortfall(mainHarm.harm) ? undefined : decidingWriteOf(forgotten);
     round.lostWrites = {
@@ -472,7 +471,6 @@ export class LostWriteTrial {
         usual: this.#comparer.usual,
         harm,
         isConfirmed,
-        blamed,
         forgotten: families,
         isAsync: this.#request.isAsync === true,
         ignored: this.#context.bed.options.ignoredData ?? [],

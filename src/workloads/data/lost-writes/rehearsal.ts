@@ -19,7 +19,7 @@ import {
   type KeyFamily,
 } from './forgotten-keys.ts';
 import { type Loss, surplusesIn } from './harm.ts';
-import { mayBeBug, type Surplus } from './surplus.ts';
+import { isBug, type Surplus } from './surplus.ts';
 
 /** Enough requests for a flag, or a turn among a few workers, to come round again. */
 const SERIES_LENGTH = 8;
@@ -94,7 +94,7 @@ export class Rehearsal {
       );
     if (surpluses().some(({ kind }) => kind === 'number'))
       this.#series ??= await this.#playSeries(comparer);
-    if (hasFailed || surpluses().some(mayBeBug)) return GRAVITY.bug;
+    if (hasFailed || surpluses().some(isBug)) return GRAVITY.bug;
     return surpluses().length > 0 ? GRAVITY.warning : GRAVITY.none;
   }
 }

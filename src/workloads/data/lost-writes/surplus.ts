@@ -3,7 +3,6 @@
 import type { FollowUp, RequestIdentity } from '../../../model/app-request.ts';
 import type { Transition, Usual } from './effects.ts';
 import type { KeyFamily } from './forgotten-keys.ts';
-import { mayBeDisposable } from './undecided.ts';
 
 /**
  * Why a surplus proves no bug.
@@ -44,14 +43,4 @@ export interface FollowUpEvidence extends Transition {
   readonly series?: Transition['after'] | undefined;
 }
 
-const isUndecided = ({ doubt }: Surplus): boolean =>
-  doubt === 'no-new-request' || doubt === 'may-restart';
-
-/** Whether it is a bug, or that depends on the keys which turn out to be to blame. */
-export const mayBeBug = (surplus: Surplus): boolean =>
-  surplus.doubt === undefined || isUndecided(surplus);
-
-export const isBug = (surplus: Surplus, blamed: readonly KeyFamily[]): boolean => {
-  const isExcused = isUndecided(surplus) && blamed.length > 0 && blamed.every(mayBeDisposable);
-  return mayBeBug(surplus) && !isExcused;
-};
+export const isBug = ({ doubt }: Surplus): boolean => doubt === undefined;

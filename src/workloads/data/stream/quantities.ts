@@ -31,7 +31,7 @@ const NUMBER = /^-?\d+(?:\.\d+)?$/;
 /** A longer text, or one with a digit, is no state such as `paid`, but perhaps a date or a name. */
 const STATE = /^\D{1,40}$/;
 /** A key that lives for less than this may expire during the test, and so cannot be counted. */
-const SHORT_LIFE: Millis = 3_600_000;
+export const SHORT_LIFE: Millis = 3_600_000;
 const YEAR_IN_SECONDS = 365 * 86_400;
 
 /** The time of the last visit can move in even steps by chance. */
