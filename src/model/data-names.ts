@@ -68,28 +68,6 @@ const coversPatternOf = (name: string, key: string): boolean => {
 export const coversKey = (name: string, key: string): boolean =>
   matchesStars(name, key) || (name.search(PLACEHOLDERS) !== -1 && coversPatternOf(name, key));
 
-const isHash = (text: string): boolean =>
-  /^[^*]+$/.test(text) && patternOfKey(text).words.length === 0;
-
-const isSamePart = (stored: string, part: string): boolean => {
-  const text = part.toLowerCase();
-  const start = stored.toLowerCase().replace(/\*$/, '');
-  if (stored.endsWith('*') ? text.startsWith(start) : text === start) return true;
-  const byLook = patternOfKey(stored.replaceAll('*', SOME_ID));
-  return nameOfFamily(byLook) === KEY_PREFIX + part || (part === '*' && isHash(stored));
-};
-
-/**
- * Whether a name from a baseline or an earlier test stands for this column, table or family of keys.
- * Earlier releases ended each part of a key's name at its first `*`, as in `key:user_*` for
- * `key:user_*_cart`, and kept a hash that had only letters.
- */
-export const standsFor = (stored: string, name: string): boolean => {
-  if (!isKeyName(stored) || !isKeyName(name)) return stored.toLowerCase() === name.toLowerCase();
-  const storedParts = stored.split(':');
-  const parts = name.split(':');
-  return (
-    storedParts.length === parts.length &&
-    storedParts.every((part, at) => isSamePart(part, parts[at] ?? ''))
-  );
-};
+/** Whether a name from a baseline or an earlier test is that of this column, table or family of keys. */
+export const standsFor = (stored: string, name: string): boolean =>
+  stored.toLowerCase() === name.toLowerCase();

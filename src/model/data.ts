@@ -179,10 +179,7 @@ export interface RaceCause {
   readonly read?: number | undefined;
   /** The write that depends on the opening read. */
   readonly write?: number | undefined;
-  /**
-   * Among parallel branches: the queries around all stops with the harm. Earlier releases took them
-   * for the cause, so their baselines know the finding by them.
-   */
+  /** Among parallel branches: the queries around all stops with the harm. They give the alias. */
   readonly window?:
     | { readonly opensWith?: number | undefined; readonly closesWith?: number | undefined }
     | undefined;
@@ -503,8 +500,6 @@ export interface VerifyLine extends InvariantReading {
   /** The result holds, but deserves this warning, which `output` explains. */
   readonly warning?: {
     readonly id: string;
-    /** Its id in earlier releases, if that was another. */
-    readonly alias?: string;
     readonly title: string;
     /** The query that has failed, if the warning is about one. */
     readonly query?: number;

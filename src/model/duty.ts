@@ -123,7 +123,7 @@ export interface Proof {
 export interface FindingLabel {
   /** Such as `race-7f3a`. It stays the same from test to test. */
   readonly id: string;
-  /** Its id in earlier releases, which it shares with other mistakes on the same tables. */
+  /** A wider id, which a race shares with other mistakes on the same tables. */
   readonly alias?: string;
   /** What happens to the data. */
   readonly title: string;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { coversKey, ignoreValueOf, nameOfFamily, standsFor } from './data-names.ts';
+import { coversKey, ignoreValueOf, nameOfFamily } from './data-names.ts';
 import { patternOfKey } from './key-pattern.ts';
 
 const MD5 = 'be72d5ee332d80a259b64ba33ca837e6';
@@ -54,22 +54,4 @@ it('lets a star of a stored --ignore cover any text', () => {
 it('takes the label of a hidden token for an id', () => {
   expect(coversKey('key:{uuid}', '[token-1]')).toBe(true);
   expect(coversKey('key:{uuid}', 'session:[token-1]')).toBe(false);
-});
-
-it.each([
-  ['key:*', 'key:flask_cache_*', true],
-  ['key:*', 'key:{uuid}', true],
-  ['key:user_*', 'key:user_*_cart', true],
-  ['key:*:*:*', 'key:laravel_cache_:*:name', true],
-  ['key:flask_cache_Qa/*', 'key:flask_cache_*', true],
-  ['key:page:OxzxCsyUrOsGSDrl', 'key:page:*', true],
-  ['key:page:OxzxCsy/UrOsGSDrlQW', 'key:page:*', true],
-  ['key:OxzxCsyUrOsGSDrl', 'key:{id}', true],
-  ['key:user:*', 'key:user:*:cart', false],
-  ['key:user:admin', 'key:user:*', false],
-  ['key:user_*_cart', 'key:user_*_profile', false],
-  ['key:session:*', 'key:cart:*', false],
-  ['key:*', 'stock.units', false],
-])('says whether %s in a baseline stands for %s', (stored, name, expected) => {
-  expect(standsFor(stored, name)).toBe(expected);
 });

@@ -16,7 +16,7 @@ export const FINDING_ID = /^(?:race|fault)-[\da-f]{4}$/;
 
 export interface Occurrence {
   readonly id: string;
-  /** Its id in earlier releases, if that was another. */
+  /** A wider id, which a race keeps if its write changes a further column. */
   readonly alias?: string;
   readonly level: (typeof FINDING_LEVELS)[number];
   /** Such as `cancel with pay`. */

@@ -2,14 +2,11 @@
  * Checks the title, the advice and the marks in the proof that the report prints for each recorded
  * data bug. The pins hold only the verdict and the name of the bug.
  */
-import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { checkHistory } from '../../src/judge/check-history.ts';
 import { BREACHES } from '../../src/model/failures.ts';
-import { historyNames, judgeHistory, readHistory } from './histories.ts';
+import { historyNames, judgeHistory } from './histories.ts';
 
 const PREFIX = 'mended/data-';
-const RACE = 'Two requests at once break the data';
 const STALE = 'It writes after its lock has ended';
 
 interface Mistake {
@@ -21,14 +18,6 @@ interface Mistake {
 }
 
 const MISTAKES: Readonly<Record<string, Mistake>> = {
-  'lost-update': {
-    title: RACE,
-    advice: 'Read it with SELECT … FOR UPDATE',
-    marks: [
-      ['SELECT vacant FROM hotels', "too early to see c1's write"],
-      ['UPDATE hotels', 'the conflicting write'],
-    ],
-  },
   'forgotten-key': {
     title: 'POST /payments: a confirmed request takes effect again after a failover',
     advice: 'under a unique index',
@@ -42,30 +31,6 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     advice: 'from a sequence',
     marks: [['INCR {shop}:order-number', 'but the replica never got it']],
   },
-  'race-before-locked-jobs': {
-    title: 'POST /v1/orders/1/cancel races with itself',
-    advice: 'Read it with SELECT … FOR UPDATE',
-    marks: [
-      ['SELECT id, email, sku, quantity, status FROM orders', "too early to see api-1's write"],
-      ['UPDATE orders', 'the conflicting write'],
-    ],
-  },
-  'check-then-insert': {
-    title: RACE,
-    advice: 'Add a unique index',
-    marks: [
-      ['SELECT count(*) FROM upgrades', "too early to see c2's write"],
-      ['INSERT INTO upgrades', 'the conflicting write'],
-    ],
-  },
-  'check-in-redis': {
-    title: 'POST /book races with itself',
-    advice: 'an atomic command such as INCR or SET NX',
-    marks: [
-      ['GET paid:1', "too early to see c2's write"],
-      ['SET paid:1', 'the conflicting write'],
-    ],
-  },
   'old-snapshot': {
     title: 'POST /borrow-locked races with itself: it reads from an old snapshot',
     advice: 'use READ COMMITTED',
@@ -74,11 +39,6 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
       ['SELECT sum(weeks)', 'sees that snapshot'],
       ['INSERT INTO loans', 'the conflicting write'],
     ],
-  },
-  'snapshot-before-row-lock': {
-    title: 'POST /book races with itself',
-    advice: 'already lock a row with FOR UPDATE',
-    marks: [],
   },
   'check-in-statement': {
     title: 'The check inside a statement does not see the other request',
@@ -93,16 +53,6 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     marks: [
       ['BEGIN', 'begins a transaction'],
       ['BEGIN', 'on the same connection, before that has ended'],
-    ],
-  },
-  'early-job': {
-    title: 'It enqueues a job before its transaction has committed',
-    advice: 'Enqueue the job after the commit',
-    marks: [
-      ['INSERT INTO bookings', 'not committed yet'],
-      ['RPUSH confirmations', 'enqueues too early'],
-      ['SELECT id FROM bookings', 'does not find the row'],
-      ['COMMIT', 'too late'],
     ],
   },
   'missing-job': {
@@ -149,32 +99,6 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
       ['194 bytes', 'no rollback undoes this'],
       ['COMMIT', 'it never reaches the server'],
       ['194 bytes', 'the retry sends it again'],
-    ],
-  },
-  'different-keys': {
-    title: 'The instances lock different keys',
-    advice: 'Build the key only from the identity of the data',
-    marks: [
-      ['SET NX hotel:', 'one key'],
-      ['SET NX hotel:', 'another key'],
-    ],
-  },
-  'read-before-lock': {
-    title: 'It reads before it locks',
-    advice: 'Read the data after the lock is granted',
-    marks: [
-      ['SELECT units FROM stock', 'reads without the lock'],
-      ['UPDATE stock', 'changes what was read'],
-      ['SET NX stock:1', 'locks only now'],
-    ],
-  },
-  'release-before-commit': {
-    title: 'It releases its lock before it commits',
-    advice: 'release it only after the commit',
-    marks: [
-      ['SELECT pg_advisory_unlock', 'releases the lock'],
-      ['select credit from wallets', 'reads the old data'],
-      ['COMMIT', 'too late'],
     ],
   },
   'late-token': {
@@ -227,22 +151,6 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     advice: 'Make its writes in one transaction',
     marks: [['INSERT INTO tickets', 'it never reaches the server']],
   },
-  'lost-field': {
-    title: 'move races with rename',
-    advice: 'Read it with SELECT … FOR UPDATE',
-    marks: [
-      ['SELECT room FROM stays', "too early to see c2's write"],
-      ['UPDATE stays SET guest', 'the conflicting write'],
-    ],
-  },
-  'lost-update-in-state': {
-    title: 'POST /vote races with itself',
-    advice: 'an atomic command such as INCR',
-    marks: [
-      ['GET votes', "too early to see c1's write"],
-      ['SET votes', 'the conflicting write'],
-    ],
-  },
   'resent-command': {
     title: 'POST /vote: a write is repeated when its reply is lost',
     advice: "your Redis client's own retry",
@@ -257,6 +165,21 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     marks: [['checks select count(*) < 2', 'is violated (result: false, tickets = 3)']],
   },
 };
+
+/** These histories have no experiments on the cause of their race. */
+const WITHOUT_CAUSE = [
+  'check-in-redis',
+  'check-then-insert',
+  'different-keys',
+  'early-job',
+  'lost-field',
+  'lost-update',
+  'lost-update-in-state',
+  'race-before-locked-jobs',
+  'read-before-lock',
+  'release-before-commit',
+  'snapshot-before-row-lock',
+];
 
 const findingsIn = async (name: string) =>
   (await judgeHistory(PREFIX + name)).checks.find((check) => check.name === 'data')?.findings ?? [];
@@ -274,8 +197,6 @@ it.each(Object.entries(MISTAKES))('%s is named and marked', async (name, expecte
 });
 
 it.each([
-  ['lost-update', ['read SELECT vacant', 'write UPDATE hotels']],
-  ['lost-update-in-state', ['read GET votes', 'write SET votes']],
   ['stale-holder-on-mysql', ['read SELECT seats', 'write UPDATE shows']],
   ['half-done', []],
 ])('%s marks the queries that decide', async (name, expected) => {
@@ -286,16 +207,10 @@ it.each([
   expect(marked).toEqual(expected);
 });
 
-it('shows the repeat of a race first if only its queries tell which write decided', async () => {
-  // In the first failure, c2's read is now answered just after c1's commit.
-  const history = readHistory('mended/race-proved-twice')
-    .toString()
-    .replace('"at":4852989769', '"at":4858800000');
-  const { checks } = await checkHistory(Readable.from([Buffer.from(history)]));
-  const areMarked = checks
-    .flatMap(({ findings }) => findings)
-    .map(({ breach }) => breach?.proof.some(({ decides }) => decides === 'write'));
-  expect(areMarked).toEqual([true, false]);
+it.each(WITHOUT_CAUSE)('%s is a race, and no cause is guessed', async (name) => {
+  const breach = (await findingsIn(name))[0]?.breach;
+  expect(breach).toMatchObject({ name: 'data:race', advice: '' });
+  expect(breach?.proof.filter(({ decides }) => decides)).toEqual([]);
 });
 
 it('says that the test has set the lease which expires in a proof', async () => {
@@ -321,6 +236,8 @@ it('a failure that was seen once names no bug', async () => {
 });
 
 it('every recorded history of the data is checked here', () => {
-  const checked = [...Object.keys(MISTAKES), 'seen-once'].map((name) => PREFIX + name);
+  const checked = [...Object.keys(MISTAKES), ...WITHOUT_CAUSE, 'seen-once'].map(
+    (name) => PREFIX + name,
+  );
   expect(historyNames().filter((name) => name.startsWith(PREFIX))).toEqual(checked.sort());
 });

@@ -17,17 +17,6 @@ import { locksRows, useOf } from '../../history/call-queries.ts';
 import { type Exchange, serverOf } from '../../history/traffic.ts';
 import { type Interleaving, isUsual } from './interleaving.ts';
 
-export interface Conflict {
-  readonly target: string | undefined;
-  /** The write that took effect last, and all queries of its call. */
-  readonly write: Exchange;
-  readonly call: readonly Exchange[];
-  /** The reads before it that could not see `otherWrite`. */
-  readonly staleReads: readonly Exchange[];
-  readonly otherWrite: Exchange;
-  readonly otherCall: readonly Exchange[];
-}
-
 /** Keeps the items that fit, unless none does. */
 export const preferring = <Item>(
   items: readonly Item[],
@@ -45,40 +34,35 @@ const keepsRowsLocked = (read: Exchange, write: Exchange): boolean =>
   write.reply?.deferred === true &&
   shareTransaction(read, write);
 
-/** The conflicts in which `call` writes last, at most one for each of its writes. */
-export const conflictsOf = (
+/** Whether `call` writes last in a conflict whose read and write it usually sends. */
+const writesLastInConflict = (
   call: readonly Exchange[],
   otherCall: readonly Exchange[],
-): Conflict[] => {
+  calls: Interleaving,
+): boolean => {
   const otherWrites = lastingWrites(otherCall);
   const writes = lastingWrites(call).filter((write) => !writesCache(write, call));
-  return writes.flatMap((write) => {
+  return writes.some((write) => {
     const target = targetOf(write);
+    if (target === undefined || !isUsual(write, calls)) return false;
     const reads = call.filter(
       (read) =>
         useOf(read) === 'read' &&
         serverOf(read) === serverOf(write) &&
         touches(read, target) &&
         read.line < write.line &&
-        !keepsRowsLocked(read, write),
+        !keepsRowsLocked(read, write) &&
+        isUsual(read, calls),
     );
-    const conflicts = otherWrites
-      .filter((otherWrite) => target !== undefined && targetOf(otherWrite) === target)
-      .flatMap((otherWrite) => {
-        const visibleAt = doneAt(effectOf(otherWrite, otherCall));
-        const staleReads = reads.filter((read) => doneAt(read) < visibleAt);
-        const isLast = doneAt(effectOf(write, call)) >= visibleAt;
-        return isLast && staleReads.length > 0
-          ? { target, write, call, staleReads, otherWrite, otherCall }
-          : [];
-      });
-    return preferring(conflicts, ({ otherWrite }) => otherWrite.shape === write.shape).slice(0, 1);
+    return otherWrites
+      .filter((otherWrite) => targetOf(otherWrite) === target)
+      .map((otherWrite) => doneAt(effectOf(otherWrite, otherCall)))
+      .filter((visibleAt) => doneAt(effectOf(write, call)) >= visibleAt)
+      .some((visibleAt) => reads.some((read) => doneAt(read) < visibleAt));
   });
 };
 
 /** Whether the calls have a conflict in the queries that they usually send. */
 export const hasUsualConflict = (calls: Interleaving): boolean =>
-  [...conflictsOf(calls.first, calls.rival), ...conflictsOf(calls.rival, calls.first)].some(
-    ({ write, staleReads }) =>
-      isUsual(write, calls) && staleReads.some((read) => isUsual(read, calls)),
-  );
+  writesLastInConflict(calls.first, calls.rival, calls) ||
+  writesLastInConflict(calls.rival, calls.first, calls);

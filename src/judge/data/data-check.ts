@@ -30,7 +30,6 @@ import type {
   CompleteCheckResult,
   Finding,
 } from '../../model/verdict.ts';
-import { workerOf } from '../../model/workers.ts';
 import type { Checker, Handlers } from '../checkers/checker.ts';
 import {
   asNotice,
@@ -296,21 +295,7 @@ export class DataCheck implements Checker {
     const starts = this.#calls.filter(
       (call) => call.step === step && call.state === 'begins' && call.at >= from,
     );
-    return { profile: this.#profile, inTurn: this.#secondCallInTurn(), starts };
-  }
-
-  /** The queries of the last call of a control in which the invariants held. */
-  #secondCallInTurn(): Exchange[] {
-    const control = this.#answers.find(
-      ({ after, result }) => after === 'control' && result === 'holds',
-    );
-    const call = this.#calls.findLast(
-      ({ step, state }) => step === control?.step && state === 'begins',
-    );
-    if (!control || !call) return [];
-    const { begin, subject, traffic } = this.#run;
-    const workers = begin.contenders.filter((name) => workerOf(subject.roles, name));
-    return [call.copy, ...workers].flatMap((name) => traffic.sentBy(name, call.at, control.at));
+    return { profile: this.#profile, starts };
   }
 }
 

@@ -147,8 +147,6 @@ export const inTurnFinding = (answer: Answer, from: Nanos, run: RunState): Findi
 /** What a run's history says beside the trial itself. */
 export interface TrialEvidence {
   readonly profile: CallProfile | undefined;
-  /** The queries of a second call that ran after the first, in a control. Empty without one. */
-  readonly inTurn: readonly Exchange[];
   /** The starts of the trial's calls. */
   readonly starts: readonly (EventOf<'call'> & { readonly line: number })[];
 }
@@ -261,7 +259,7 @@ export const warningFinding = (
 ): Finding => {
   const calls = interleavingOf(race, run, profile);
   const { query: queryId, ...label } = answer.warning;
-  const diagnosis = diagnosisOf(race, calls, run, { invariant: '', inTurn: [] });
+  const diagnosis = diagnosisOf(race, calls, run, ['']);
   const { name, happened } = diagnosis;
   const ofFailover: Partial<Diagnosis> = race.lostWrites ? diagnosis : {};
   const failedQuery = run.traffic.exchange(queryId);
@@ -288,7 +286,7 @@ export const raceFinding = (
   answer: Answer,
   race: Race,
   run: RunState,
-  { profile, inTurn, starts }: TrialEvidence,
+  { profile, starts }: TrialEvidence,
 ): Finding | undefined => {
   const calls = { ...interleavingOf(race, run, profile), difference: answer.difference };
   const { held } = calls;
@@ -298,7 +296,7 @@ export const raceFinding = (
   const diagnosis =
     answer.repeat && !race.lostWrites
       ? repeatedCallDiagnosisOf(answer.repeat, race, calls, run)
-      : diagnosisOf(race, calls, run, { invariant: namesOfHarm, inTurn });
+      : diagnosisOf(race, calls, run, [namesOfHarm]);
   const { name, happened, expiry, remarks: diagnosisRemarks = [], advice } = diagnosis;
   const title = titleOf(race, diagnosis);
   const remarks = withRemarksOnHeld(diagnosisRemarks, race, run);

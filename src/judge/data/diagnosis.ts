@@ -13,9 +13,8 @@ import type { Diagnosis } from './call-mistake.ts';
 import { hasUsualConflict } from './conflict.ts';
 import { haveSameRequest, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { doubledJob, jobDiagnosisOf, missingJob, repeatedJob } from './job-mistakes.ts';
-import { lateWrite, mistakeOfLock } from './lock-mistakes.ts';
+import { hasMistakeOfLock, lateWrite } from './lock-mistakes.ts';
 import { lostWriteDiagnosisOf } from './lost-writes.ts';
-import { type ConflictEvidence, mistakeOfOlderRace } from './older-races.ts';
 import { queryInWords } from './proof-lines.ts';
 import { mistakeShownBy } from './race-cause.ts';
 import { sharedSession } from './shared-session.ts';
@@ -109,7 +108,7 @@ const delayedCall = (
   }
   // If the queries also fit an ordinary race, or the usual ones are unknown, the delay is not
   // blamed.
-  const isRace = calls.usual.length === 0 || mistakeOfLock(calls) || hasUsualConflict(calls);
+  const isRace = calls.usual.length === 0 || hasMistakeOfLock(calls) || hasUsualConflict(calls);
   return isRace ? undefined : slowCall;
 };
 
@@ -134,12 +133,15 @@ const raceInWords = (race: Race, calls: Interleaving): string => {
     : `${rival} got the same request while ${nameOf(held.by, calls)}'s ${query} was under way.`;
 };
 
-/** Tries the bugs of jobs, of an interrupted call and of a delayed call. Any other is a race. */
+/**
+ * Tries the bugs of jobs, of an interrupted call and of a delayed call. Any other is a race.
+ * @param harm the invariant that has failed, and the names of what the serial check found different
+ */
 export const diagnosisOf = (
   race: Race,
   calls: Interleaving,
   run: RunState,
-  evidence: ConflictEvidence,
+  harm: readonly string[],
 ): Diagnosis => {
   if (race.lostWrites) return lostWriteDiagnosisOf(race.lostWrites, calls, run);
   const { held } = calls;
@@ -148,12 +150,11 @@ export const diagnosisOf = (
   if (repeat) return repeat;
   if (held && race.job) return jobDiagnosisOf(race, calls, held);
   if (held && interruptsCall(race.fault)) return interruptedCall(race, calls, held);
-  const delayed =
-    held && !calls.isOneInstance && delayedCall(race, calls, held, run, [evidence.invariant]);
+  const delayed = held && !calls.isOneInstance && delayedCall(race, calls, held, run, harm);
   if (delayed) return delayed;
-  const shared = sharedSession(calls, run.begin.topology, [evidence.invariant]);
+  const shared = sharedSession(calls, run.begin.topology, harm);
   if (shared) return { name: 'data:race', happened: raceInWords(race, calls), ...shared };
-  const stale = race.rivalHeld && staleWriteIn(calls, [evidence.invariant]);
+  const stale = race.rivalHeld && staleWriteIn(calls, harm);
   if (stale) {
     return {
       name: 'data:race',
@@ -164,13 +165,8 @@ export const diagnosisOf = (
       staleRead: stale.read,
     };
   }
-  return {
-    name: 'data:race',
-    happened: raceInWords(race, calls),
-    ...(race.cause
-      ? mistakeShownBy(race, calls, run, [evidence.invariant])
-      : mistakeOfOlderRace(race, calls, run, evidence)),
-  };
+  const mistake = mistakeShownBy(race, calls, run, harm);
+  return { name: 'data:race', happened: raceInWords(race, calls), ...mistake };
 };
 
 const inLowerCase = (title: string): string =>

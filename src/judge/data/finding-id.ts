@@ -34,25 +34,12 @@ export const idByRoutes = (kind: string, needsFault: boolean, race: RaceLine | u
     needsFault && race?.home !== undefined,
   ]);
 
-/**
- * A stale cache shows in many pairs of requests, so its warning is identified by the family of its
- * keys. Earlier releases identified it by its routes, like any other warning.
- */
-export const idsOfWarning = (
+/** A stale cache shows in many pairs of requests, so the family of its keys identifies its warning. */
+export const idOfWarning = (
   { kind, needsFault, family }: { kind: string; needsFault: boolean; family?: string },
   race: RaceLine | undefined,
-): Pick<FindingLabel, 'id' | 'alias'> => {
-  const id = idByRoutes(kind, needsFault, race);
-  return family === undefined ? { id } : { id: idOf(needsFault, [kind, family]), alias: id };
-};
-
-/**
- * The ids of all races whose queries the proxy could not read, with and without a second query. A
- * baseline may have them from a release that did not know its store's protocol.
- */
-export const IDS_OF_UNREAD_RACES = ['burst', undefined].map((secondVerb) =>
-  idOf(false, ['data:race', ['burst', undefined], [secondVerb, undefined]]),
-);
+): string =>
+  family === undefined ? idByRoutes(kind, needsFault, race) : idOf(needsFault, [kind, family]);
 
 /** The stale read and its write, or else the queries between which the other request does harm. */
 export const causeQueriesOf = ({ cause }: RaceLine, { traffic }: RunState) => {
@@ -70,7 +57,7 @@ export const dataOf = (query: Exchange | undefined): string | undefined =>
 /**
  * A race with a known cause is identified by the verbs and tables of its two queries, and by the
  * subject of its write. Their texts would not do, because a new column changes the text of an ORM's
- * query. The runs of earlier releases have no subject, and so keep their ids.
+ * query. The alias lacks the subject, so it stays the same if the write changes a further column.
  */
 export const idsOfBug = (
   name: string,
@@ -85,9 +72,9 @@ export const idsOfBug = (
   ];
   const { subject, window } = typeof race.cause === 'object' ? race.cause : {};
   const id = idOf(false, [...partsOf([read, write]), ...(subject ? [subject] : [])]);
-  const formerQueries = window
+  const outerQueries = window
     ? [window.opensWith, window.closesWith].map((query) => run.traffic.exchange(query))
     : [read, write];
-  const alias = idOf(false, partsOf(formerQueries));
+  const alias = idOf(false, partsOf(outerQueries));
   return alias === id ? { id } : { id, alias };
 };

@@ -98,38 +98,24 @@ export const READ_BEFORE_LOCK = {
  * `own` read the data, `other` changed it, and only then did `own` get the lock. It went on to
  * write without reading the data again.
  */
-const readBeforeLock: Rule = (own, other) =>
-  locksIn(own).flatMap(({ acquire }) =>
-    dataWrites(other).flatMap((write): CallMistake[] => {
-      const read = readsOf(write, own).find(
+const readsBeforeLock = (own: readonly Exchange[], other: readonly Exchange[]): boolean =>
+  locksIn(own).some(({ acquire }) =>
+    dataWrites(other).some((write) => {
+      const hasStaleRead = readsOf(write, own).some(
         (query) => query.line < acquire.line && doneAt(query) < doneAt(effectOf(write, other)),
       );
       const nextWrite = dataWrites(own).find(({ line }) => line > acquire.line);
-      const readsAgain = readsOf(write, own).some(
-        ({ line }) => line > acquire.line && line < (nextWrite?.line ?? 0),
-      );
-      const wasChangedAfterGrant = write.at > doneAt(acquire);
-      if (!read || !nextWrite || readsAgain || wasChangedAfterGrant) return [];
-      return [
-        {
-          ...READ_BEFORE_LOCK,
-          remarks: [
-            [read, 'reads without the lock', 'read'],
-            [write, 'changes what was read'],
-            [acquire, 'locks only now'],
-            [nextWrite, 'relies on the outdated read', 'write'],
-          ],
-        },
-      ];
+      if (!hasStaleRead || !nextWrite || write.at > doneAt(acquire)) return false;
+      return !readsOf(write, own).some(({ line }) => line > acquire.line && line < nextWrite.line);
     }),
   );
 
-/** Undefined if the queries prove none of the known mistakes. */
-export const mistakeOfLock = ({ first, rival }: Interleaving): CallMistake | undefined =>
-  [differentKeys, releaseBeforeCommit, readBeforeLock].flatMap((rule) => [
-    ...rule(first, rival),
-    ...rule(rival, first),
-  ])[0];
+const misusesLock = (own: readonly Exchange[], other: readonly Exchange[]): boolean =>
+  [differentKeys, releaseBeforeCommit].some((rule) => rule(own, other).length > 0) ||
+  readsBeforeLock(own, other);
+
+export const hasMistakeOfLock = ({ first, rival }: Interleaving): boolean =>
+  misusesLock(first, rival) || misusesLock(rival, first);
 
 /**
  * Whether this write certainly changes data, and not the lock. A table in which the rival's write

@@ -50,27 +50,22 @@ export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake
 /**
  * Each call wrote with one statement that may contain its own check, such as
  * `INSERT … WHERE NOT EXISTS (…)`, and the two overlapped.
- * @param suspect the statement that an experiment has singled out. Without one, the first call must
- *   have no other write, and no earlier read of that table.
+ * @param write the statement that an experiment has singled out
  */
 export const checkInOneStatement = (
   { first, rival }: Interleaving,
-  suspect?: Exchange,
+  write: Exchange | undefined,
 ): CallMistake | undefined => {
-  const [write, ...furtherWrites] = suspect ? [suspect] : lastingWrites(first);
   const otherWrite = lastingWrites(rival).find(({ shape }) => shape === write?.shape);
-  if (!write || !otherWrite || furtherWrites.length > 0) return undefined;
+  if (!write || !otherWrite) return undefined;
   const { hasUnknownEffects, hasSubquery, isOnDocuments, updatesOnConflict } = write.traits;
   // An upsert of SQL cannot exist without a unique index, but one on documents can.
   const isUpsertOfDocument = isOnDocuments && updatesOnConflict;
   const hasOwnCheck = hasUnknownEffects || hasSubquery || isUpsertOfDocument;
-  const hasEarlierRead = first.some(
-    (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
-  );
   const overlap =
     write.at < doneAt(effectOf(otherWrite, rival)) &&
     otherWrite.at < doneAt(effectOf(write, first));
-  if (!hasOwnCheck || (hasEarlierRead && !suspect) || !overlap) return undefined;
+  if (!hasOwnCheck || !overlap) return undefined;
   const [earlier, later] =
     doneAt(write) < doneAt(otherWrite) ? [write, otherWrite] : [otherWrite, write];
   return {
@@ -93,7 +88,7 @@ export const checkInOneStatement = (
  */
 export const announcedBeforeCommit = (
   calls: Interleaving,
-  suspect?: Exchange,
+  suspect: Exchange,
 ): CallMistake | undefined => {
   const queries = bothCalls(calls);
   const writes = lastingWrites(queries);
@@ -106,7 +101,7 @@ export const announcedBeforeCommit = (
     if (!commit) continue;
     const enqueue = writes.find(
       (candidate) =>
-        (!suspect || effectOf(candidate, queries) === suspect) &&
+        effectOf(candidate, queries) === suspect &&
         candidate.by === write.by &&
         candidate.node !== write.node &&
         write.line < candidate.line &&

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { idByRoutes, idsOfWarning } from '../../../judge/data/finding-id.ts';
+import { idByRoutes, idOfWarning } from '../../../judge/data/finding-id.ts';
 import type { RaceLine } from '../../../model/data.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { Occurrences } from './occurrences.ts';
@@ -42,10 +42,10 @@ it.each([
   expect(occurrences.entryFor({ ...FAILURE, ...failure }) !== undefined).toBe(isAccepted);
 });
 
-const staleKeysIn = async (race: RaceLine, family: string, entries: (typeof ENTRY)[] = []) => {
-  const label = idsOfWarning({ kind: 'keys', needsFault: false, family }, race);
+const staleKeysIn = async (race: RaceLine, family: string) => {
+  const label = { id: idOfWarning({ kind: 'keys', needsFault: false, family }, race) };
   const proof = { folder: 'run', checks: [{ findings: [{ notice: { label } }] }] };
-  return await new Occurrences({ entries, acceptsAll: false }).addWarning(
+  return await new Occurrences().addWarning(
     { id: label.id, text: '', harm: [family] },
     race,
     async () => proof as unknown as RunResult,
@@ -56,21 +56,4 @@ it('gives a family of stale keys one id in all pairs', async () => {
   const idOf = async (race: RaceLine, family: string) => (await staleKeysIn(race, family))?.id;
   expect(await idOf(RACE, 'key:cart:*')).toBe(await idOf(raceOf('cancel', 'cancel'), 'key:cart:*'));
   expect(await idOf(RACE, 'key:cart:*')).not.toBe(await idOf(RACE, 'key:session:*'));
-});
-
-it.each([
-  ['GET /me', 'key:*', 'known'],
-  ['GET /me', 'key:flask_cache_*', 'known'],
-  ['GET /me', 'key:cart:*', undefined],
-  ['GET /scoreboard', 'key:*', undefined],
-])('reads an entry for stale keys with an id by routes: %s, %s', async (name, column, reason) => {
-  const entry = {
-    ...ENTRY,
-    finding: 'race-dd3c',
-    routes: ['GET /me with itself'],
-    columns: [column],
-    reason: 'known',
-  };
-  const found = await staleKeysIn(raceOf(name, name), 'key:flask_cache_*', [entry]);
-  expect(found?.accepted).toBe(reason);
 });

@@ -8,7 +8,7 @@ import {
   entryAbout,
   unknownColumns,
 } from '../../../judge/baseline/accepted-findings.ts';
-import { IDS_OF_UNREAD_RACES, idByRoutes } from '../../../judge/data/finding-id.ts';
+import { idByRoutes } from '../../../judge/data/finding-id.ts';
 import type { RaceLine } from '../../../model/data.ts';
 import { type AcceptedFinding, idsOf, type Occurrence, pairOf } from '../../../model/occurrence.ts';
 import { list } from '../../../model/phrases.ts';
@@ -70,8 +70,7 @@ export class Occurrences {
   #asReported(warning: Occurrence): Occurrence {
     const entry = entriesOfPair(this.#acceptance.entries, warning.pair).find(
       ({ finding, columns }) =>
-        [warning.id, warning.alias].includes(finding) &&
-        unknownColumns(columns, warning.columns).length === 0,
+        finding === warning.id && unknownColumns(columns, warning.columns).length === 0,
     );
     return this.#withAcceptance(warning, entry);
   }
@@ -106,8 +105,7 @@ export class Occurrences {
   /**
    * The entry that accepts a failure. The baseline must know all of its harm, and the ids must
    * match. But if no experiment has singled out a query, an id is made of the routes alone. If the
-   * failure or the entry has such an id, it is enough that they share a column. So it is for an
-   * entry whose queries could not be read.
+   * failure or the entry has such an id, it is enough that they share a column.
    */
   entryFor(failure: SeenHarm): AcceptedFinding | undefined {
     const { id, alias, race, harm } = failure;
@@ -115,8 +113,7 @@ export class Occurrences {
     const acceptedColumns = entries.flatMap(({ columns }) => columns);
     if (unknownColumns(acceptedColumns, harm).length > 0) return undefined;
     const idOfRoutes = idByRoutes(RACE, false, race);
-    const isVague = (finding: string): boolean =>
-      [finding, id].includes(idOfRoutes) || IDS_OF_UNREAD_RACES.includes(finding);
+    const isVague = (finding: string): boolean => [finding, id].includes(idOfRoutes);
     return (
       entryAbout(entries, { id, alias, pair: pairOf(race?.names), columns: harm }) ??
       entries.find(

@@ -45,14 +45,13 @@ export const judgementOf = (
 ): Judgement => {
   if (!race) return { bug: undefined };
   const ended = { ...race, at: endedAt };
-  const evidence = { invariant: harm.join(' '), inTurn: [] };
   const {
     name: bug,
     staleRead,
     remarks,
   } = isRepeatedCall && !race.lostWrites
     ? { name: bugOfRepeat(race.fault), staleRead: undefined, remarks: [] }
-    : diagnosisOf(ended, interleavingOf(ended, run, profile), run, evidence);
+    : diagnosisOf(ended, interleavingOf(ended, run, profile), run, [harm.join(' ')]);
   const [staleWrite] = remarks?.find(([, , mark]) => mark === 'write') ?? [];
   const [read, write] = [staleRead, staleWrite].map(
     (query) => query && placeOf(query, made, profile),

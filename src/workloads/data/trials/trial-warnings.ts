@@ -5,7 +5,7 @@
 import { isNamedIn, lastingWrites, mayWrite } from '../../../history/call-effects.ts';
 import { doesWorkOf, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import { idsOfWarning } from '../../../judge/data/finding-id.ts';
+import { idOfWarning } from '../../../judge/data/finding-id.ts';
 import { queryInWords } from '../../../judge/data/proof-lines.ts';
 import type { Side } from '../../../model/app-request.ts';
 import { type CallProfile, profilesIn, type RaceLine, SERIAL_CHECK } from '../../../model/data.ts';
@@ -183,7 +183,7 @@ export const recordWarning = (
   warning: BlamedWarning,
 ): TrialWarning => {
   const { title, text, harm, difference, query, marked, failedCall } = warning;
-  const ids = idsOfWarning(warning, race);
+  const id = idOfWarning(warning, race);
   bed.write({
     type: 'verify',
     step: race.step,
@@ -192,10 +192,10 @@ export const recordWarning = (
     result: 'holds',
     output: text,
     difference,
-    warning: { ...ids, title, ...(query && { query: query.id }) },
+    warning: { id, title, ...(query && { query: query.id }) },
   });
   return {
-    id: ids.id,
+    id: id,
     text,
     harm,
     marked,
