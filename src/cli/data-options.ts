@@ -6,10 +6,10 @@ import type { ParsedOptions } from '../model/options/table.ts';
 import { productOfOn } from '../model/topology.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
-type ServerChoice = Pick<ParsedOptions, 'on' | 'data' | 'infra' | 'server' | 'servers' | 'nodes'>;
+type ServerChoice = Pick<ParsedOptions, 'on' | 'data' | 'infra' | 'server' | 'stack' | 'ownRedis'>;
 
-const hasOwnServers = ({ server, servers, nodes }: ServerChoice): boolean =>
-  Boolean(server ?? servers ?? nodes);
+const hasOwnServers = ({ server, stack, ownRedis }: ServerChoice): boolean =>
+  Boolean(server ?? stack ?? ownRedis);
 
 /** Turns an option such as `--on mysql` into the special `--server mysql`. */
 const withDatabaseAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {
@@ -22,7 +22,7 @@ const withDatabaseAsServer = <Flags extends ServerChoice>(flags: Flags): Flags =
 /** Handles a `--data` that is a start command. Its server runs as a process of this machine. */
 const withDataCommand = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const { on, data, ...rest } = flags;
-  if (flags.infra === 'docker' || flags.servers) {
+  if (flags.infra === 'docker' || flags.stack) {
     throw new UsageError(
       '--data: a command starts its server on this machine, and the others are in Docker',
       { hint: 'Leave out --infra, or make it a service of --stack.' },

@@ -88,11 +88,6 @@ describe('test --help-all', () => {
     const isShown = ({ flags, helpGroupHeading }: (typeof visible)[number]): boolean =>
       helpGroupHeading !== undefined && help.includes(`\n  ${flags}\n`);
     expect(visible.filter((option) => !isShown(option))).toEqual([]);
-    expect(test.options.filter(({ hidden }) => hidden).map(({ long }) => long)).toEqual([
-      '--servers',
-      '--nodes',
-      '--compose-file',
-    ]);
   });
 
   it('lacks only the options of `run` that select runs or judge them one by one', () => {

@@ -83,7 +83,7 @@ it('finds the secrets in each place of a compose file', () => {
 it('finds only what the user has added to our own compose file', () => {
   const ours = readFileSync(composePath(), 'utf8');
   write({ 'servers.yml': ours.replace('GOMAXPROCS: "1"', '$&, LICENSE_KEY: swordfish') });
-  expect(valuesOf(projectSettings(resolve(), { composeFile: 'servers.yml' }))).toEqual([
+  expect(valuesOf(projectSettings(resolve(), { topologyFile: 'servers.yml' }))).toEqual([
     'swordfish',
   ]);
 });

@@ -90,11 +90,11 @@ const settingsInTopologyFile = (file: string): Setting[] => {
 /** The settings of the project in `folder`, with those of the nearest env file first. */
 export const projectSettings = (
   folder: string,
-  { servers, composeFile }: Pick<RunFlags, 'servers' | 'composeFile'>,
+  { stack, topologyFile }: Pick<RunFlags, 'stack' | 'topologyFile'>,
 ): Setting[] => [
   ...settingsInEnvFiles(envFilesOfProject(folder)),
-  ...orEmpty(() => (servers ? settingsInProject(readProject(servers)) : [])),
-  ...orEmpty(() => (composeFile === undefined ? [] : settingsInTopologyFile(composeFile))),
+  ...orEmpty(() => (stack ? settingsInProject(readProject(stack)) : [])),
+  ...orEmpty(() => (topologyFile === undefined ? [] : settingsInTopologyFile(topologyFile))),
 ];
 
 /**

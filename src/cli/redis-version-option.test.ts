@@ -52,9 +52,9 @@ it('chooses a local program by what it says, and not by its name', async () => {
 it.each<Partial<RunFlags>>([
   { on: 'etcd' },
   { data: 'mysql' },
-  { servers: ['compose.yml'] },
+  { stack: ['compose.yml'] },
   { server: ['serve {port}'] },
-  { nodes: ['redis://staging'] },
+  { ownRedis: ['redis://staging'] },
 ])('is refused with %j', (flags) => {
   expect(() => withDefaults({ ...flags, redisVersion: '8' })).toThrow('cannot apply');
 });

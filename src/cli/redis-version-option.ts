@@ -5,14 +5,14 @@ import { UsageError } from '../model/errors.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
 import { ARRANGEMENTS, hasAbility, type TopologyKind } from '../model/topology.ts';
 
-interface ServerChoice extends Pick<ParsedOptions, 'server' | 'servers' | 'infra' | 'data'> {
+interface ServerChoice extends Pick<ParsedOptions, 'server' | 'stack' | 'infra' | 'data'> {
   readonly redisVersion?: string | undefined;
   readonly on?: TopologyKind | undefined;
 }
 
-const whyNoEffect = ({ server, servers, infra, on, data }: ServerChoice): string | undefined => {
+const whyNoEffect = ({ server, stack, infra, on, data }: ServerChoice): string | undefined => {
   if (data === 'redis') return undefined;
-  if (servers) return 'the compose file of --stack names its own images';
+  if (stack) return 'the compose file of --stack names its own images';
   const database = standaloneDatabaseIn(server);
   if (database) return `this command uses ${DATABASE_NAMES[database]}, and no Redis`;
   if (server) return '--server names a server of your own';

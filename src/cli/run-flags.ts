@@ -50,9 +50,9 @@ export const DEFAULTS = { infra: 'auto', lockOption: {} } as const satisfies Run
 
 /** The options that name servers of the user. A command has one of them at most. */
 export const SERVER_OPTIONS = [
-  'nodes',
+  'ownRedis',
   'server',
-  'servers',
+  'stack',
 ] as const satisfies readonly (keyof RunFlags)[];
 export type ServerOption = (typeof SERVER_OPTIONS)[number];
 
@@ -61,7 +61,7 @@ export type ServerOption = (typeof SERVER_OPTIONS)[number];
  * server.
  */
 export const serverOrStackOption = (flags: Partial<RunFlags>): ServerOption | undefined =>
-  SERVER_OPTIONS.find((option) => option !== 'nodes' && flags[option]);
+  SERVER_OPTIONS.find((option) => option !== 'ownRedis' && flags[option]);
 
 const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
   if (infra === 'auto' || infra === 'docker') return 'docker';
@@ -92,9 +92,9 @@ const infraOfServerOption = ({ infra = DEFAULTS.infra, server = [] }: Partial<Ru
 const withInfra = (flags: Partial<RunFlags>): RunFlags => ({
   ...DEFAULTS,
   ...flags,
-  ...(flags.nodes && (flags.infra ?? DEFAULTS.infra) === 'auto' && { infra: 'external' }),
+  ...(flags.ownRedis && (flags.infra ?? DEFAULTS.infra) === 'auto' && { infra: 'external' }),
   ...(flags.server && { infra: infraOfServerOption(flags) }),
-  ...(flags.servers && { infra: infraOfStack(flags) }),
+  ...(flags.stack && { infra: infraOfStack(flags) }),
 });
 
 /** Completes the options. `--on` and `--data` are first rewritten to name the servers to start. */
@@ -198,7 +198,5 @@ export const concurrencyOf = ({
 };
 
 /** With a compose file, `--on managed` starts no Redis of ours, but gives the file's a replica. */
-export const failsStackOver = ({
-  on,
-  servers,
-}: Partial<Pick<RunFlags, 'on' | 'servers'>>): boolean => on === 'managed' && servers !== undefined;
+export const failsStackOver = ({ on, stack }: Partial<Pick<RunFlags, 'on' | 'stack'>>): boolean =>
+  on === 'managed' && stack !== undefined;

@@ -34,7 +34,7 @@ export interface ModeContext {
    * The user's replacement for our docker-compose.yml. With it, a failed pull is no reason to fall
    * back to local processes.
    */
-  readonly composeFile?: string | undefined;
+  readonly topologyFile?: string | undefined;
   /** The value of `--redis-version`. */
   readonly redisVersion?: string | undefined;
 }
@@ -95,7 +95,7 @@ export const chooseMode = async (
   choice: InfraChoice,
   context: ModeContext,
 ): Promise<Runtime['mode']> => {
-  const { say, publishAddress, composeFile } = context;
+  const { say, publishAddress, topologyFile } = context;
   const useLocalMode = async (reason?: string): Promise<'local'> => {
     const redisVersion = redisVersionIn(context.redisVersion);
     await checkLocalMode(redisVersion && REDIS_SERVER);
@@ -118,7 +118,7 @@ export const chooseMode = async (
   // This is called only for its error: it throws for a remote engine whose ports we cannot reach,
   // before anything is pulled.
   portAccessTo(findEndpoint(), publishAddress);
-  if (choice === 'auto' && composeFile === undefined) {
+  if (choice === 'auto' && topologyFile === undefined) {
     pullFailure ??= pullBasicImages(docker, context);
     const reason = await pullFailure;
     if (reason !== undefined) {

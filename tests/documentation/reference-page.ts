@@ -51,12 +51,9 @@ const optionTable = ({ options }: HelpGroup, configurable?: readonly OptionName[
   table(
     ['option', 'meaning', 'default', ...(configurable ? ['key in the file'] : [])],
     options.map((spec) => {
-      const formerName = spec.formerFlag
-        ? ` Its former name, ${code(spec.formerFlag)}, still works.`
-        : '';
       return [
         code(spec.flags),
-        spec.description + formerName,
+        spec.description,
         spec.byDefault ?? '',
         ...(configurable ? [keysInWords(spec, configurable)] : []),
       ];

@@ -96,7 +96,7 @@ const selectSample = async (
   context: CommandContext,
 ): Promise<Selection> => {
   const { flags } = context;
-  const { infra, server, ttl, lockOption, composeFile } = flags;
+  const { infra, server, ttl, lockOption, topologyFile } = flags;
   if (infra === 'external' && !server) {
     throw new UsageError('hunt kills Redis servers, and so cannot use those of --own-redis', {
       hint: 'Add --infra auto.',
@@ -121,7 +121,7 @@ const selectSample = async (
     maySkip: () => true,
     infra,
     usersServers: usersServersIn(flags, lock.customLock?.source),
-    composeFile,
+    topologyFile,
   };
 };
 

@@ -22,8 +22,8 @@ const SHORT_ID_LENGTH = 19;
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-const pull = async (flags: { composeFile?: string }): Promise<void> => {
-  const { services } = readComposeFile(flags.composeFile ?? composePath());
+const pull = async (flags: { topologyFile?: string }): Promise<void> => {
+  const { services } = readComposeFile(flags.topologyFile ?? composePath());
   const docker = await connectEngine();
   // Few runs need the images of these servers, so failing to pull one is not an error.
   const optionalKinds = KINDS.flatMap((kind) => (kind.image.optional ? kind.roles : []));
@@ -56,7 +56,7 @@ const PULL_HELP: HelpPage = {
   description: [
     'Download the images that are missing. An image that `redlock-chaos images build` has made counts as present.',
   ],
-  groups: [{ title: 'Options', options: optionsNamed('composeFile') }],
+  groups: [{ title: 'Options', options: optionsNamed('topologyFile') }],
 };
 
 const BUILD_HELP: HelpPage = {

@@ -28,7 +28,7 @@ it('writes the stack, the services and the setup of a compose project', () => {
   const proposal = proposeContainers(projectOf({ worker: app, web: app, db: { image: 'mysql' } }));
   writeProject({ 'redlock-chaos.yaml': configurationText(proposal) });
   expect(configuredFlags()).toEqual({
-    servers: ['compose.yml'],
+    stack: ['compose.yml'],
     service: ['web', 'worker'],
     setup: 'node migrate.js',
   });

@@ -18,7 +18,7 @@ import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { withChoices } from '../help/options-of-table.ts';
 import { runHelp } from '../help/run-help.ts';
-import { optionsOf, withHelpPage } from '../help/with-help-page.ts';
+import { commanderOptionOf, withHelpPage } from '../help/with-help-page.ts';
 import { say } from '../output/output.ts';
 import { withSecretsKnown } from '../private-flags.ts';
 import { withUnsentRequests } from '../requests/unused-requests.ts';
@@ -93,9 +93,7 @@ export const addRunCommand = (
       withChoices(OPTIONS.scenario, scenarios).parse as typeof names,
     );
   for (const spec of OPTIONS_OF_TEST.map((name) => OPTIONS[name])) {
-    for (const option of optionsOf({ ...spec, ...spec.variants?.test })) {
-      runCommand.addOption(option.hideHelp());
-    }
+    runCommand.addOption(commanderOptionOf({ ...spec, ...spec.variants?.test }).hideHelp());
   }
   runCommand.action(async (positionalScenarios: readonly string[], _: unknown, run: Command) => {
     const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);

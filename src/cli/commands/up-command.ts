@@ -114,7 +114,7 @@ const connectionsOf = (cluster: Cluster, plan: ClusterPlan): Connections => {
 interface UpFlags {
   readonly infra: InfraChoice;
   readonly publishAddress?: string;
-  readonly composeFile?: string;
+  readonly topologyFile?: string;
   readonly redisVersion?: string;
 }
 
@@ -234,7 +234,7 @@ const HELP: HelpPage = {
           description: 'Print the addresses and variables as JSON. This needs `--on`.',
         },
         { ...OPTIONS.infra, ...OPTIONS.infra.variants?.hunt },
-        ...optionsNamed('redisVersion', 'publishAddress', 'composeFile'),
+        ...optionsNamed('redisVersion', 'publishAddress', 'topologyFile'),
       ],
     },
   ],

@@ -30,9 +30,7 @@ export const keysOf = (name: OptionName): string[] =>
   [keyOf(name), OPTIONS[name].plural].filter((key) => key !== undefined);
 
 export const optionOfKey = (key: string): OptionName | undefined =>
-  CONFIGURABLE.find(
-    (name) => keysOf(name).includes(key) || OPTIONS[name].formerFlag === `--${key}`,
-  );
+  CONFIGURABLE.find((name) => keysOf(name).includes(key));
 
 /**
  * How the value of this key is read: as plain `text`, as `code` such as a shell command, or as

@@ -187,37 +187,41 @@ it('merges variables, headers, accepted failures and the options of a lock by na
 
 it('leaves out configured servers where the command line names others', () => {
   const server = ['127.0.0.1:4222'];
-  const nodes = ['redis://127.0.0.1:6379'];
+  const ownRedis = ['redis://127.0.0.1:6379'];
   const merged = (typed: Configuration['flags'], configured: Configuration['flags']) =>
     withConfiguration({ flags: typed, command: ['./mine'] }, { flags: configured, command: [] })
       .flags;
   expect(merged({ server }, { on: 'sentinel' })).toEqual({ server });
-  expect(merged({ server }, { infra: 'external', nodes })).toEqual({ server });
+  expect(merged({ server }, { infra: 'external', ownRedis })).toEqual({ server });
   expect(merged({ on: 'sentinel' }, { server })).toEqual({ on: 'sentinel' });
-  expect(merged({ infra: 'external', nodes }, { server })).toEqual({ infra: 'external', nodes });
+  expect(merged({ infra: 'external', ownRedis }, { server })).toEqual({
+    infra: 'external',
+    ownRedis,
+  });
   expect(merged({ lock: ['redlock'] }, { server })).toEqual({ lock: ['redlock'] });
   expect(merged({ lock: ['./lock.mjs'] }, { server })).toEqual({ lock: ['./lock.mjs'], server });
 });
 
 it('names the servers of a repeated run only where it needs them', () => {
   const server = ['127.0.0.1:4222'];
-  const repeated = (option: 'nodes' | 'server' | undefined) =>
+  const repeated = (option: 'ownRedis' | 'server' | undefined) =>
     withConfiguration(
       { flags: { replay: 'last' }, command: [] },
       { flags: { server }, command: [] },
       () => option,
     ).flags;
   expect(repeated('server')).toEqual({ replay: 'last', server });
-  expect(repeated('nodes')).toEqual({ replay: 'last' });
+  expect(repeated('ownRedis')).toEqual({ replay: 'last' });
   expect(repeated(undefined)).toEqual({ replay: 'last' });
 });
 
-it.each([
-  'stack: a.yml\nown-redis: redis://h\ntopology-file: b.yml\n',
-  'servers: a.yml\nnodes: redis://h\ncompose-file: b.yml\n',
-])('takes a renamed option under either name: %j', (text) => {
-  writeFileSync('redlock-chaos.yaml', text);
-  expect(read().flags).toEqual({ servers: ['a.yml'], nodes: ['redis://h'], composeFile: 'b.yml' });
+it('reads the options that name servers', () => {
+  writeFileSync('redlock-chaos.yaml', 'stack: a.yml\nown-redis: redis://h\ntopology-file: b.yml\n');
+  expect(read().flags).toEqual({
+    stack: ['a.yml'],
+    ownRedis: ['redis://h'],
+    topologyFile: 'b.yml',
+  });
 });
 
 it.each(['local', 'auto'] as const)('keeps the command of a server with --infra %s', (infra) => {

@@ -6,7 +6,6 @@
  */
 
 import { existsSync } from 'node:fs';
-import type { Option } from 'commander';
 import { isMap, isScalar, LineCounter, parseDocument, type YAMLError } from 'yaml';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { LogSource } from '../../logs/sources/log-source.ts';
@@ -21,7 +20,7 @@ import { parseThreshold } from '../../model/threshold.ts';
 import { readJson, readUserText, readYamlFile } from '../../model/user-file.ts';
 import { findByName, similarName } from '../../run/planning/find-by-name.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
-import { optionsOf } from '../help/with-help-page.ts';
+import { commanderOptionOf } from '../help/with-help-page.ts';
 import { readHeaders } from '../requests/read-headers.ts';
 import { checkedPattern, readRequests } from '../requests/read-requests.ts';
 import { withNames } from '../requests/request-names.ts';
@@ -202,7 +201,7 @@ const parsedValue = (optionName: OptionName, { name, value }: Entry): unknown =>
     name === 'env' ? withoutSelfReference(item) : item,
   );
   const [text = ''] = texts;
-  const [option] = optionsOf(OPTIONS[optionName]) as [Option];
+  const option = commanderOptionOf(OPTIONS[optionName]);
   // In commander, `required` and `optional` describe the option's value. A switch has neither.
   if (!option.required && /^(?:true|false)$/i.test(text)) {
     return text.toLowerCase() === 'true' || undefined;

@@ -110,21 +110,21 @@ const dropReplacedServers = (remaining: MutableFlags, typedOptions: Configuratio
   // A typed `--server` or `--stack` replaces every configured choice of servers. An `on` that
   // belongs to the configured compose file only asks for a failover, and stays.
   if (serverOrStackOption(typed)) {
-    if (!(typed.servers && failsStackOver(remaining))) delete remaining.on;
+    if (!(typed.stack && failsStackOver(remaining))) delete remaining.on;
     for (const option of ['infra', ...SERVER_OPTIONS] as const) delete remaining[option];
   }
   // One server would serve for both options, so the file's second server is gone.
   if (takesPlaceOfData(typed, remaining)) delete remaining.data;
   // Built-in locks cannot use `--server` or `--stack`. `--on` and `--own-redis` name other servers.
-  const excludesOwnServers = (typed.lock && !typed.lock.some(isModule)) || typed.nodes;
+  const excludesOwnServers = (typed.lock && !typed.lock.some(isModule)) || typed.ownRedis;
   if (excludesOwnServers || typed.on !== undefined) delete remaining.server;
-  if (excludesOwnServers || doesOnReplaceStack(typedOptions)) delete remaining.servers;
+  if (excludesOwnServers || doesOnReplaceStack(typedOptions)) delete remaining.stack;
 };
 
 const dropRunningServers = (remaining: MutableFlags, typed: Flags): void => {
   // Any `--infra` but `external` asks us to start the servers, instead of using running ones.
   if (typed.infra !== undefined && typed.infra !== 'external') {
-    delete remaining.nodes;
+    delete remaining.ownRedis;
     // We do start the server of a command, but only on this machine.
     const isStartedHere = typed.infra !== 'docker' && remaining.server?.some(isServerCommand);
     if (isStartedHere) return;
@@ -139,7 +139,7 @@ const dropRunningServers = (remaining: MutableFlags, typed: Flags): void => {
  */
 const isSetupObsolete = (typed: Flags, configured: Flags, remaining: Flags): boolean => {
   if (configured.server) return !remaining.server;
-  return Boolean(typed.lock || namesOwnServers(typed) || configured.servers);
+  return Boolean(typed.lock || namesOwnServers(typed) || configured.stack);
 };
 
 const merged = (configured: Flags, typed: Flags): Flags => {
@@ -192,7 +192,7 @@ export const withConfiguration = (
   // was written for the servers of `--server`.
   const isStackTested =
     flags.server === undefined &&
-    (typed.flags.servers ?? remaining.servers) !== undefined &&
+    (typed.flags.stack ?? remaining.stack) !== undefined &&
     [typed, { flags, command }].every(
       (configuration) => configuration.command.length === 0 && !configuration.flags.lock,
     );

@@ -77,7 +77,7 @@ const wordsOfRole = ({ name, command }: Role): string[] =>
 const checkOnFitsServers = (flags: RunFlags): void => {
   const serverOption = serverOrStackOption(flags);
   if (!serverOption || flags.on === undefined || failsStackOver(flags)) return;
-  const alternative = flags.servers ? ", or use --on managed to fail over the file's Redis" : '';
+  const alternative = flags.stack ? ", or use --on managed to fail over the file's Redis" : '';
   throw new UsageError(
     `--on ${flags.on} starts servers, and ${flagOf(serverOption)} names others`,
     { hint: `Leave out one of them${alternative}.` },

@@ -24,9 +24,9 @@ it.each<[Partial<RunFlags>, string[], string]>([
   ],
   [{ process }, ['node', 'app.js'], '--process cannot be combined with a command'],
   [{ service: ['web'] }, [], '--service web needs a compose file'],
-  [{ service: ['web'], servers: ['compose.yaml'] }, ['app'], '--service tests containers'],
-  [{ servers: ['compose.yaml'], env: { CACHE: '{folder}' } }, [], 'no container can see'],
-  [{ servers: ['compose.yaml'], data: 'mysql' }, [], 'the compose file has its own servers'],
+  [{ service: ['web'], stack: ['compose.yaml'] }, ['app'], '--service tests containers'],
+  [{ stack: ['compose.yaml'], env: { CACHE: '{folder}' } }, [], 'no container can see'],
+  [{ stack: ['compose.yaml'], data: 'mysql' }, [], 'the compose file has its own servers'],
 ])('refuses %j with %j', (flags, command, message) => {
   expect(() => sourceOf(flags, ...command)).toThrow(message);
 });

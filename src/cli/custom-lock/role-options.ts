@@ -69,7 +69,7 @@ const checkOneSubject = (flags: RunFlags, command: readonly string[]): void => {
       },
     );
   }
-  if (!flags.servers) {
+  if (!flags.stack) {
     throw new UsageError(`--service ${flags.service[0]} needs a compose file`, {
       hint: 'Add --stack compose.yaml.',
     });
@@ -81,10 +81,10 @@ const checkOneSubject = (flags: RunFlags, command: readonly string[]): void => {
  * since the compose file then supplies only the servers.
  */
 const composeRoles = (flags: RunFlags, command: readonly string[]): Role[] | undefined => {
-  const { servers, lock, replay } = flags;
-  if (!servers || command.length > 0 || lock || replay !== undefined) return undefined;
+  const { stack, lock, replay } = flags;
+  if (!stack || command.length > 0 || lock || replay !== undefined) return undefined;
   const hasNamedPort = (role: string) => flags.service?.some((text) => text.startsWith(`${role}:`));
-  return applicationStackFor(servers, flags.service ?? [], flags).application.map(
+  return applicationStackFor(stack, flags.service ?? [], flags).application.map(
     ({ name, ports: [port] }) => ({ name, ...(hasNamedPort(name) && port && { port }) }),
   );
 };

@@ -135,8 +135,8 @@ const isFilled = (name: string, { data }: Source, { names, hasDefault }: Servers
   return known.includes(name) || known.includes(name.replace(/-\d+\b/, '-1'));
 };
 
-const hintForData = ({ on, server, servers }: RunFlags): string => {
-  if (servers) return 'Write the name of a service of your compose file in the braces.';
+const hintForData = ({ on, server, stack }: RunFlags): string => {
+  if (stack) return 'Write the name of a service of your compose file in the braces.';
   const option = on ?? server?.join();
   const product = productOfOn(option);
   if (product === undefined || product === 'redis') {

@@ -8,7 +8,7 @@ import { usersServersIn } from './external-servers.ts';
 
 const serversOf = (services: object, URL: string) =>
   stackFor(projectOf(services), placeholderNamesIn([URL])).servers.map(({ name }) => name);
-const SERVERS = { servers: ['missing.yml'] };
+const SERVERS = { stack: ['missing.yml'] };
 
 it('takes the services that --env names, or the only one', () => {
   expect(serversOf({ db_1: {}, db_2: {}, app: {} }, '{db_1},{db_2.host}/app')).toEqual([
@@ -30,7 +30,7 @@ it.each<[Partial<RunFlags>, string]>([
 });
 
 it.each<Partial<RunFlags>>([
-  { infra: 'external', nodes: ['redis://127.0.0.1:1'] },
+  { infra: 'external', ownRedis: ['redis://127.0.0.1:1'] },
   { server: ['127.0.0.1:1'] },
   SERVERS,
 ])('runs no setup on %j, also no stored one', (flags) => {
@@ -40,7 +40,7 @@ it.each<Partial<RunFlags>>([
 });
 
 it('prefers typed servers to configured ones', () => {
-  const merged = (typed: Partial<RunFlags>, flags: Partial<RunFlags>, repeated?: () => 'servers') =>
+  const merged = (typed: Partial<RunFlags>, flags: Partial<RunFlags>, repeated?: () => 'stack') =>
     withConfiguration({ flags: typed, command: [] }, { flags, command: [] }, repeated).flags;
   expect(merged(SERVERS, { server: ['db {port}'], setup: 'init', infra: 'local' })).toEqual(
     SERVERS,
@@ -53,8 +53,8 @@ it('prefers typed servers to configured ones', () => {
   expect(merged({ on: 'single' }, SERVERS)).toEqual({ on: 'single' });
   const failingOver = { ...SERVERS, on: 'managed' } as const;
   expect(merged({ on: 'managed' }, SERVERS)).toEqual(failingOver);
-  expect(merged(SERVERS, { servers: ['other.yml'], on: 'managed' })).toEqual(failingOver);
+  expect(merged(SERVERS, { stack: ['other.yml'], on: 'managed' })).toEqual(failingOver);
   expect(merged(SERVERS, { on: 'managed' })).toEqual(SERVERS);
-  expect(merged({ on: 'managed', lock: ['./lock.mjs'] }, SERVERS)).not.toHaveProperty('servers');
-  expect(merged({}, SERVERS, () => 'servers')).toEqual(SERVERS);
+  expect(merged({ on: 'managed', lock: ['./lock.mjs'] }, SERVERS)).not.toHaveProperty('stack');
+  expect(merged({}, SERVERS, () => 'stack')).toEqual(SERVERS);
 });

@@ -58,7 +58,7 @@ type ServerFlags = Pick<RunFlags, 'infra' | 'on' | ServerOption | 'yes' | 'env' 
  * command must run with the lock's variables.
  */
 const startsServersForSetup = (
-  { infra, server, servers }: ServerFlags,
+  { infra, server, stack }: ServerFlags,
   source: Source | undefined,
 ): boolean => {
   // A setup that the source does not run can only prepare the servers of `--server 'COMMAND'`.
@@ -67,7 +67,7 @@ const startsServersForSetup = (
   // A compose file prepares its own servers. There, a setup is only for an application in
   // containers, or for the application's data.
   if (runsInContainers(source)) return true;
-  return !servers || source.data !== undefined || checksData(serviceOptionsOf(source));
+  return !stack || source.data !== undefined || checksData(serviceOptionsOf(source));
 };
 
 /**
@@ -82,7 +82,7 @@ const checkServerFlags = (flags: ServerFlags, source: Source | undefined): void 
   }
   const hasSetup = (flags.setup ?? source?.setup) !== undefined;
   if (hasSetup && !startsServersForSetup(flags, source)) {
-    if (flags.servers) {
+    if (flags.stack) {
       throw new UsageError(
         '--setup does not prepare the servers of --stack for the test of a lock',
         {
@@ -109,7 +109,7 @@ const checkServerFlags = (flags: ServerFlags, source: Source | undefined): void 
  */
 export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServers | undefined => {
   checkServerFlags(flags, source);
-  const { infra, server, servers: composeFiles, yes, env = {}, lock = [], setup } = flags;
+  const { infra, server, stack: composeFiles, yes, env = {}, lock = [], setup } = flags;
   const placeholders = (): string[] => {
     const hasOwnServers = true;
     return placeholderNamesIn(templateTextsOf(source, templatesOf(env, hasOwnServers)));
@@ -142,15 +142,15 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
  * `withDefaults` has set `infra` to `external` for `--own-redis`, unless the user chose another
  * value.
  */
-const ownRedisIn = ({ infra, nodes }: ServerFlags): UsersServers | undefined => {
+const ownRedisIn = ({ infra, ownRedis }: ServerFlags): UsersServers | undefined => {
   if (infra !== 'external') {
-    if (nodes === undefined) return undefined;
+    if (ownRedis === undefined) return undefined;
     throw new UsageError(
       `--own-redis names servers of your own, and --infra ${infra} starts others`,
       { hint: 'Leave out --infra.' },
     );
   }
-  const addresses = nodes ?? names(process.env[NODES_VARIABLE] ?? '');
+  const addresses = ownRedis ?? names(process.env[NODES_VARIABLE] ?? '');
   if (addresses.length === 0) {
     throw new UsageError('--infra external: no server is named', {
       hint: `Add --own-redis redis://host:port, or set ${NODES_VARIABLE}.`,

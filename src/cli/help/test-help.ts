@@ -31,7 +31,7 @@ const OVERVIEW: HelpOverview = {
       'Start these servers, such as `single` (one Redis), `managed` (Redis with a replica), `sentinel`, `cluster` or `postgresql`.',
     ],
     [OPTIONS.data.flags, 'Also start `postgresql`, `mysql`, `mongodb` or `redis`.'],
-    [OPTIONS.servers.flags, 'Test the application in this compose file.'],
+    [OPTIONS.stack.flags, 'Test the application in this compose file.'],
     [OPTIONS.setup.flags, 'Create your tables and rows with this command.'],
     [OPTIONS.env.flags, 'Give your program an environment variable.'],
     [OPTIONS.request.flags, "Send this request, such as `'POST /orders'`."],

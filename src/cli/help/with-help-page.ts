@@ -4,19 +4,11 @@ import type { OptionSpec } from '../../model/options/option.ts';
 import type { HelpPage } from './help-page.ts';
 import { PageHelp } from './page-help.ts';
 
-/** One option, and a second, hidden one if it had another name in an earlier release. */
-export const optionsOf = (spec: OptionSpec): Option[] => {
-  const { flags, formerFlag, description, byDefault, parse } = spec;
-  const current = new Option(flags, description);
-  const former = formerFlag && new Option(flags.replace(/--[\w-]+/, formerFlag)).hideHelp();
-  // They share one value, so a repeated option may use either name.
-  if (former) current.attributeName = () => former.attributeName();
-  return (former ? [current, former] : [current]).map((option) => {
-    // A real default would look like a typed value, and override the configuration file. So
-    // commander gets only the description of the default, for the help.
-    option.default(undefined, byDefault);
-    return parse ? option.argParser<never>(parse as (text: string) => never) : option;
-  });
+export const commanderOptionOf = ({ flags, description, byDefault, parse }: OptionSpec): Option => {
+  // A real default would look like a typed value, and override the configuration file. So
+  // commander gets only the description of the default, for the help.
+  const option = new Option(flags, description).default(undefined, byDefault);
+  return parse ? option.argParser<never>(parse as (text: string) => never) : option;
 };
 
 export const withHelpPage = (command: Command, page: HelpPage): Command => {
@@ -24,7 +16,7 @@ export const withHelpPage = (command: Command, page: HelpPage): Command => {
   command.createHelp = () => new PageHelp(page);
   for (const { title, options } of page.groups ?? []) {
     command.optionsGroup(`${title}:`);
-    for (const option of options.flatMap(optionsOf)) command.addOption(option);
+    for (const option of options.map(commanderOptionOf)) command.addOption(option);
   }
   const { overview, ...wholePage } = page;
   if (overview) {

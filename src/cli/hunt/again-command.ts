@@ -56,13 +56,13 @@ const wordsOfSource = (source: Source): string[] => {
 };
 
 const wordsOfServers = (source: Source, on: string, flags: RunFlags): string[] => {
-  const { server = [], servers = [] } = flags;
+  const { server = [], stack = [] } = flags;
   const database = standaloneDatabaseIn(server);
   if (database) return ['--on', database];
   if (on !== 'other' && !runsInContainers(source)) return ['--on', on];
   return [
     ...server.flatMap((address) => ['--server', address]),
-    ...servers.flatMap((file) => ['--stack', file]),
+    ...stack.flatMap((file) => ['--stack', file]),
   ];
 };
 
@@ -80,9 +80,9 @@ const optionsFor = (
   { workload: { name, program, lock }, topology }: Subject,
   flags: RunFlags,
 ): string[] | undefined => {
-  const { composeFile, redisVersion, storedOptions } = flags;
+  const { topologyFile, redisVersion, storedOptions } = flags;
   const compose = [
-    ...(composeFile === undefined ? [] : ['--topology-file', composeFile]),
+    ...(topologyFile === undefined ? [] : ['--topology-file', topologyFile]),
     ...(redisVersion === undefined ? [] : ['--redis-version', redisVersion]),
   ];
   // A built-in lock needs only its name.

@@ -97,13 +97,13 @@ const noDatabaseError = (cause: unknown): UsageError =>
  * @param deployment that of an earlier run, so that nothing is fetched or asked again
  */
 export const executionOf = async (
-  servers: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
+  servers: Pick<Selection, 'infra' | 'usersServers' | 'topologyFile'>,
   context: Pick<CommandContext, 'flags' | 'pool' | 'onInternalError' | 'say' | 'signal'>,
   deployment?: Deployment,
 ): Promise<Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment }> => {
   const { flags, pool, onInternalError } = context;
   return {
-    compose: readBuiltInServers({ ...flags, composeFile: servers.composeFile }),
+    compose: readBuiltInServers({ ...flags, topologyFile: servers.topologyFile }),
     deployment: deployment ?? (await deploymentOf(servers, context)),
     environment: flags.env ?? {},
     pool,
@@ -152,7 +152,7 @@ const learnData = async (
 ): Promise<LearnedData> => {
   const { signal, waitsForDisk } = settings;
   const { flags, progress } = context;
-  const { infra, composeFile, ttl, env: environment = {} } = flags;
+  const { infra, topologyFile, ttl, env: environment = {} } = flags;
   checkProgram(source);
   const usersServers = usersServersIn(flags, source);
   const on = usersServers
@@ -165,7 +165,7 @@ const learnData = async (
       );
   using statusLine = progress.ofRun('data');
   statusLine.doing('sending one request at a time');
-  const execution = await executionOf({ infra, usersServers, composeFile }, context);
+  const execution = await executionOf({ infra, usersServers, topologyFile }, context);
   const { deployment } = execution;
   if (deployment.usersServers?.kind === 'compose') {
     for (const line of stackInWords(deployment.usersServers)) context.say(line);

@@ -48,7 +48,7 @@ export const prepareRuns = async (
     redisVersion,
     on: topologies.find((on) => hasAbility(on, 'redis')) ?? topologies[0],
   });
-  const compose = readBuiltInServers({ composeFile: selection.composeFile, redisVersion });
+  const compose = readBuiltInServers({ topologyFile: selection.topologyFile, redisVersion });
   const unfit = new Map<Cell, UnfitPair>();
   const remaining = (): Cell[] => selection.cells.filter((cell) => !unfit.has(cell));
   /**
@@ -106,7 +106,7 @@ const sayLeases = (cells: readonly Cell[], { flags: { ttl, work }, say }: Contex
 
 /** Chooses Docker or local processes. It may ask the user before their own servers are used. */
 export const deploymentOf = async (
-  { infra, usersServers, composeFile }: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
+  { infra, usersServers, topologyFile }: Pick<Selection, 'infra' | 'usersServers' | 'topologyFile'>,
   {
     flags: { yes, publishAddress, storedOptions, redisVersion },
     say,
@@ -120,7 +120,7 @@ export const deploymentOf = async (
           servers: await agreeOnServers(usersServers.servers, { yes: yes === true, say, signal }),
         }
       : await withImages(usersServers, say, signal),
-  mode: await modeFor(infra, { say, signal, publishAddress, composeFile, redisVersion }),
+  mode: await modeFor(infra, { say, signal, publishAddress, topologyFile, redisVersion }),
   publishAddress,
   storedOptions,
 });

@@ -27,7 +27,7 @@ export const learnReplicaObstacles = async (
   { flags, say, progress, replicaObstacles }: CommandContext,
   signal: AbortSignal,
 ): Promise<void> => {
-  const named = flags.servers && mayFailOver(flags) ? usersServersIn(flags, source) : undefined;
+  const named = flags.stack && mayFailOver(flags) ? usersServersIn(flags, source) : undefined;
   if (named?.kind !== 'compose' || sqlServersIn(named).length === 0) return;
   // This only checks the engine. The first run says where the servers run.
   await modeFor('docker', { ...flags, say: () => {}, signal });

@@ -179,7 +179,7 @@ export const cellsOf = async (
     maySkip: maySkipAfterPlanning(requestedPairs),
     infra: flags.infra,
     usersServers,
-    composeFile: flags.composeFile,
+    topologyFile: flags.topologyFile,
     wrongNames: fileErrorsByScenario,
   };
 };

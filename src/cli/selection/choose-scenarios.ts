@@ -17,7 +17,7 @@ import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
 
-type NamingFlags = Partial<Pick<RunFlags, 'lock' | 'infra' | 'composeFile'>> & {
+type NamingFlags = Partial<Pick<RunFlags, 'lock' | 'infra' | 'topologyFile'>> & {
   readonly hasCustomLock?: boolean;
 };
 
@@ -30,10 +30,10 @@ export const knownNames = ({
   lock,
   hasCustomLock,
   infra,
-  composeFile,
+  topologyFile,
 }: NamingFlags): KnownNames => ({
   ...(!lock && !hasCustomLock && { locks: LOCKS.map(({ name }) => name) }),
-  ...(infra !== 'external' && { compose: readComposeFile(composeFile ?? composePath()) }),
+  ...(infra !== 'external' && { compose: readComposeFile(topologyFile ?? composePath()) }),
 });
 
 interface ChosenScenarios {

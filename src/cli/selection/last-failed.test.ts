@@ -69,7 +69,7 @@ it('repeats a replay by the folder that it made', () => {
 it('stores no secret, and asks for the variables again', () => {
   last(
     [failed('latency', 'worker')],
-    { nodes: ['redis://:secret@host'], env: { TOKEN: 'secret' } },
+    { ownRedis: ['redis://:secret@host'], env: { TOKEN: 'secret' } },
     ['./worker'],
   );
   expect(readFileSync('.redlock-chaos/last.json', 'utf8')).not.toContain('secret');

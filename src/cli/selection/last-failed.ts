@@ -91,7 +91,7 @@ export const serverOptionOfLast = (
   if (serverOrStackOption(options)) return undefined;
   // The last command was itself a `--replay`, so the replayed run knows the servers.
   if (options.replay !== undefined) return serverOptionOf(options.replay, infra);
-  return (infra ?? options.infra) === 'external' ? 'nodes' : undefined;
+  return (infra ?? options.infra) === 'external' ? 'ownRedis' : undefined;
 };
 
 /** @throws UsageError if one of these runs cannot be made any more */

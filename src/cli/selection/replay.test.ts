@@ -66,7 +66,9 @@ it('asks for a --topology-file whose copy has lost a secret', () => {
   writeFileSync('.redlock-chaos/a/run.json', JSON.stringify(recipe));
   writeFileSync('.redlock-chaos/a/docker-compose.yml', 'LICENSE_KEY: [secret-LICENSE_KEY-1]');
   expect(() => selectReplay('last', DEFAULTS)).toThrow('a copy of your file without its secrets');
-  expect(selectReplay('last', { ...DEFAULTS, composeFile: 'own.yml' }).composeFile).toBe('own.yml');
+  expect(selectReplay('last', { ...DEFAULTS, topologyFile: 'own.yml' }).topologyFile).toBe(
+    'own.yml',
+  );
 });
 
 it('lists the last runs where there are several', () => {
@@ -122,7 +124,7 @@ describe('--server', () => {
 
   it('is --stack for a run in Docker', () => {
     madeOnServer({ kind: 'program', command: ['./mine'] }, 'docker');
-    expect(serverOptionOf('other', undefined)).toBe('servers');
+    expect(serverOptionOf('other', undefined)).toBe('stack');
     expect(() => selectReplay('other', DEFAULTS)).toThrow(
       /^other is a run on a compose file of yours/,
     );

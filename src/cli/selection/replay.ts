@@ -88,8 +88,8 @@ export const serverOptionOf = (
   infra: RunFlags['infra'] | undefined,
 ): ServerOption | undefined => {
   const recipe = readRecipe(storedRunFolder(run));
-  if (hasUsersServers(recipe.customLock)) return recipe.infra === 'docker' ? 'servers' : 'server';
-  return (infra ?? recipe.infra) === 'external' ? 'nodes' : undefined;
+  if (hasUsersServers(recipe.customLock)) return recipe.infra === 'docker' ? 'stack' : 'server';
+  return (infra ?? recipe.infra) === 'external' ? 'ownRedis' : undefined;
 };
 
 /** Some typed options replace the stored ones, such as timeouts for a slower machine. */
@@ -178,7 +178,7 @@ export const selectReplay = (
     lockOptions: { ...lockOptions, ...requestedOverrides.lockOptions },
   };
   const plan = planRun(scenario, workload, overrides, seedOf(seed, 1, trialsOf(flags)));
-  const composeFile = flags.composeFile ?? usableCopy(recorded.composeFile);
+  const topologyFile = flags.topologyFile ?? usableCopy(recorded.composeFile);
   const cells = [{ plan, overrides, seed }];
   const selection: Selection = {
     cells,
@@ -186,7 +186,7 @@ export const selectReplay = (
     maySkip: () => true,
     infra,
     usersServers,
-    composeFile,
+    topologyFile,
   };
   return selection;
 };

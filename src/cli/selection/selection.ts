@@ -44,7 +44,7 @@ export interface Selection {
   /** The user's own servers, or undefined if the built-in ones are started. */
   readonly usersServers: UsersServers | undefined;
   /** The compose file that replaces the built-in one. */
-  readonly composeFile: string | undefined;
+  readonly topologyFile: string | undefined;
   /** The error for each scenario whose file names unknown locks or servers. */
   readonly wrongNames?: ReadonlyMap<Scenario, UsageError>;
 }

@@ -31,7 +31,7 @@ it.each<[string, Flags, Flags]>([
   ['--load differs', { load: ['a', 'b'] }, { load: ['b', 'a'] }],
   ['--request differs', { request: 'PUT /a' }, { request: 'PUT /b' }],
   ['--env differs', { env: { LOCKING: 'on' } }, { env: { LOCKING: 'off' } }],
-  ['--stack differs', { servers: ['a.yml'] }, { servers: ['b.yml'] }],
+  ['--stack differs', { stack: ['a.yml'] }, { stack: ['b.yml'] }],
   ['--server differs', { server: ['nats -p {port}'] }, { server: ['nats -js -p {port}'] }],
   ['program differs', { command: ['./shop'] }, { command: ['./fixed-shop'] }],
 ])('refuses a part whose %s', (words, first, second) => {
@@ -65,7 +65,7 @@ it('records no text that may hold a secret', () => {
       ...{ request: 'PUT /a hunter2', header: 'A: hunter2', call: 'POST /hunter2' },
       ...{ prepare: command, state: command, setup: command, data: command, callAnswer: command },
       ...{ load: [command], verify: [command], verifySql: [command], server: [command] },
-      ...{ process: { web: command }, env: { A: 'hunter2' }, nodes: ['redis://:hunter2@host'] },
+      ...{ process: { web: command }, env: { A: 'hunter2' }, ownRedis: ['redis://:hunter2@host'] },
       command: command.split(' '),
     },
     1,

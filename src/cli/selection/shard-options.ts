@@ -48,7 +48,7 @@ type PartlyCompared = {
 const PARTLY_COMPARED: PartlyCompared = {
   data: (data) => PRODUCTS.find((name) => name === data) ?? digestOf(data),
   server: (servers) => digestOf(servers.map((text) => isServerCommand(text) && text)),
-  nodes: (addresses) => addresses.length,
+  ownRedis: (addresses) => addresses.length,
   env: (variables) => digestOf(Object.entries(variables).map(comparedVariable).sort()),
   request: (requests) => digestOf(readRequests(requests)),
   header: (headers) => Object.keys(readHeaders('--header', headers)).sort().join(),

@@ -45,19 +45,19 @@ const folderFor = (project: string, kept: boolean): AsyncDisposable & { readonly
 
 /** @throws UsageError or InfrastructureError, after removing whatever was already started */
 export const startHostedServers = (
-  { on, infra, stays, composeFile, redisVersion, publishAddress }: StartOrder['start'],
+  { on, infra, stays, topologyFile, redisVersion, publishAddress }: StartOrder['start'],
   { say, signal }: HostContext,
 ): Promise<HostedServers> =>
   openTogether(async (open, close) => {
     const clients = clientsOf(on);
     if (!clients) throw new UsageError(`there are no clients for ${ARRANGEMENTS[on]?.words ?? on}`);
     checkRedisVersionApplies({ on, redisVersion });
-    const compose = readBuiltInServers({ composeFile, redisVersion });
+    const compose = readBuiltInServers({ topologyFile, redisVersion });
     const mode = await chooseMode(infra, {
       say,
       signal,
       publishAddress,
-      composeFile,
+      topologyFile,
       redisVersion,
     });
     // Remove the leftovers of killed tests in the background.

@@ -12,7 +12,7 @@ export interface StartOrder {
     readonly infra: 'auto' | 'docker' | 'local';
     /** Whether the servers outlive the parent process, until `redlock-chaos down`. */
     readonly stays: boolean;
-    readonly composeFile?: string;
+    readonly topologyFile?: string;
     readonly redisVersion?: string | undefined;
     readonly publishAddress?: string;
   };

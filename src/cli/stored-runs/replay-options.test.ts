@@ -48,7 +48,7 @@ const replay = (typed: Flags = {}, configured: Flags = {}): Flags =>
 
 it.each<Flags>([
   { env: { PYTHONPATH: '.', BROKER: 'redis://{host}:{port}/0' } },
-  { servers: ['compose.yml', 'test.yml'] },
+  { stack: ['compose.yml', 'test.yml'] },
   { server: ['mongod --port {port}'], setup: './init', env: { URL: 'mongodb://{server}' } },
   { on: 'mysql' as never, env: { MODE: 'test' } },
 ])('repeats a run of %j without further options', (flags) => {
@@ -57,15 +57,15 @@ it.each<Flags>([
 });
 
 it('lets typed options replace the stored ones', () => {
-  store({ servers: ['compose.yml'], env: { MODE: 'bug', DEBUG: '1' } });
-  expect(replay({ servers: ['fixed.yml'], env: { MODE: 'fixed' } })).toEqual({
-    servers: ['fixed.yml'],
+  store({ stack: ['compose.yml'], env: { MODE: 'bug', DEBUG: '1' } });
+  expect(replay({ stack: ['fixed.yml'], env: { MODE: 'fixed' } })).toEqual({
+    stack: ['fixed.yml'],
     env: { MODE: 'fixed', DEBUG: '1' },
   });
 });
 
 it('stores nothing that the configuration file has, so that a replay sees an edit of it', () => {
-  const configured = { servers: ['compose.yml'], env: { MODE: 'bug' } };
+  const configured = { stack: ['compose.yml'], env: { MODE: 'bug' } };
   store(configured, configured);
   expect(replay()).toEqual({});
 });

@@ -50,14 +50,14 @@ export const withStoredOptions = <Complete extends RunFlags>(
   flags: Complete,
   configured: Flags = {},
 ): Complete => {
-  const { server, servers, setup, redisVersion } = flags;
+  const { server, stack, setup, redisVersion } = flags;
   const variables = typedVariables(flags, configured);
   const hasTypedServer = server !== undefined && !isDeepStrictEqual(server, configured.server);
   const storedOptions: StoredOptions = {
     ...(redisVersion !== undefined && { redisVersion }),
     // A setup that runs with the program's variables is stored with the source instead.
     ...(hasTypedServer && { server, ...(!setsUpAsProgram(flags) && { setup }) }),
-    ...(!isDeepStrictEqual(servers, configured.servers) && { stack: servers }),
+    ...(!isDeepStrictEqual(stack, configured.stack) && { stack }),
     ...(Object.keys(variables).length > 0 && storedVariables(variables)),
   };
   return { ...flags, storedOptions };
@@ -71,7 +71,7 @@ const restoredServers = ({ server, stack, setup }: StoredOptions, typed: Flags):
   if (database) return { on: database as string as NonNullable<RunFlags['on']> };
   return {
     ...(server && { server }),
-    ...(stack && { servers: stack }),
+    ...(stack && { stack }),
     ...(setup !== undefined && { setup }),
   };
 };

@@ -54,8 +54,8 @@ const recoveryHostOf = (source: Source, test: TestContext): RecoveryHost => {
     usersServers: (deployment) => withReplicaObstacles(namedServers(deployment), context),
     overrides: (deployment) => overridesOf(flags, namedServers(deployment)),
     async execution(deployment, isFirstRun) {
-      const { infra, composeFile } = flags;
-      const servers = { infra, composeFile, usersServers: namedServers(deployment) };
+      const { infra, topologyFile } = flags;
+      const servers = { infra, topologyFile, usersServers: namedServers(deployment) };
       // The first run of the test has already said where the servers run.
       const speaker = isFirstRun ? context : { ...context, say: () => {} };
       const execution = await executionOf(servers, speaker, deployment);

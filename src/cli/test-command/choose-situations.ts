@@ -82,7 +82,7 @@ const checkRequiredKinds = (required: readonly string[], only: readonly string[]
 const checkLaggingStandby = (
   flag: string,
   names: readonly string[],
-  { on, data, server, servers: composeFiles }: RunFlags,
+  { on, data, server, stack: composeFiles }: RunFlags,
 ): void => {
   const named = [on, data, standaloneDatabaseIn(server)];
   const mayHaveStandby = composeFiles || named.includes('postgresql') || named.includes('mysql');

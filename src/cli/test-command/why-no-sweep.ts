@@ -18,7 +18,7 @@ export const ONLY_HEARTBEATS = 'the test saw no query during the work, except fo
 /** The reason, which the report puts in parentheses. Undefined if the lock can be swept. */
 export const whyNoSweep = (
   { customLock, contract }: LockDefinition,
-  { nodes: ownRedis, ...choice }: Pick<RunFlags, 'nodes' | 'only' | 'skippedSituations'>,
+  { ownRedis, ...choice }: Pick<RunFlags, 'ownRedis' | 'only' | 'skippedSituations'>,
 ): string | undefined => {
   const application = applicationOf(customLock?.traits);
   const whyNotChosen = whyLeftOut('slow-request', choice);

@@ -34,7 +34,7 @@ interface WatchedCommand {
   /**
    * The options that are not stored with a command, and so must be passed to `--last-failed` again.
    */
-  readonly unstored: Pick<RunFlags, 'env' | 'nodes' | 'yes'>;
+  readonly unstored: Pick<RunFlags, 'env' | 'ownRedis' | 'yes'>;
 }
 
 const CTRL_C = '\u0003';
@@ -46,12 +46,12 @@ const KEYS: Readonly<Record<string, Order>> = {
 };
 
 /** A variable of our own environment is passed by its name alone. */
-const unstoredWords = ({ env = {}, nodes, yes }: WatchedCommand['unstored']): string[] => [
+const unstoredWords = ({ env = {}, ownRedis, yes }: WatchedCommand['unstored']): string[] => [
   ...Object.entries(env).flatMap(([name, value]) => [
     '--env',
     process.env[name] === value ? name : `${name}=${value}`,
   ]),
-  ...(nodes ? ['--own-redis', nodes.join(',')] : []),
+  ...(ownRedis ? ['--own-redis', ownRedis.join(',')] : []),
   ...(yes ? ['--yes'] : []),
 ];
 

@@ -5,8 +5,6 @@ import type { OptionRule } from './rules.ts';
 export interface OptionSpec {
   /** In commander's notation, such as `-l, --lock <names>`. */
   readonly flags: string;
-  /** Its name in an earlier release, which still works. The option's key follows this name. */
-  readonly formerFlag?: string;
   readonly description: string;
   /** What applies without the option, in words. The code that reads the option supplies it. */
   readonly byDefault?: string | undefined;

@@ -193,9 +193,8 @@ export const SERVERS_OPTIONS = {
     stored: 'recipe',
     changesVerdict: 'in part',
   },
-  servers: {
+  stack: {
     flags: '--stack <compose file>',
-    formerFlag: '--servers',
     description:
       "Start the services of this compose file, isolated from your own containers and volumes. If you name no program after `--`, the application in the file is tested in its own containers. If you name one, the file supplies only the servers that `--env` mentions, as in `--env 'URL=redis://{redis}'`. Repeat the option to merge several files.",
     parse: repeated,
@@ -203,9 +202,8 @@ export const SERVERS_OPTIONS = {
     stored: 'recipe',
     changesVerdict: 'digest',
   },
-  nodes: {
+  ownRedis: {
     flags: '--own-redis <addresses>',
-    formerFlag: '--nodes',
     description:
       'Test a lock on Redis servers that are already running, such as those of staging. Write each as `redis://user:password@host:port/db`, with commas between them. The test never stops or reconfigures them.',
     parse: names,
@@ -329,9 +327,8 @@ export const SERVERS_OPTIONS = {
     stored: 'last command',
     changesVerdict: false,
   },
-  composeFile: {
+  topologyFile: {
     flags: '--topology-file <file>',
-    formerFlag: '--compose-file',
     description:
       "Start the built-in servers from your edited version of this package's `docker-compose.yml`, to change their versions or settings.",
     groups: { test: 'servers', run: 'infra' },

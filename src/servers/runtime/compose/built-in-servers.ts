@@ -6,7 +6,7 @@ import { type ComposeFile, type ComposeService, readComposeFile } from './file.t
 
 export interface BuiltInServersChoice {
   /** The user's replacement for our docker-compose.yml. */
-  readonly composeFile?: string | undefined;
+  readonly topologyFile?: string | undefined;
   /** The value of `--redis-version`. */
   readonly redisVersion?: string | undefined;
 }
@@ -39,7 +39,7 @@ const withOurMysql = (file: ComposeFile): ComposeFile => {
 
 /** @throws UsageError naming the first setting that is not supported */
 export const readBuiltInServers = (choice: BuiltInServersChoice): ComposeFile => {
-  const file = withOurMysql(readComposeFile(choice.composeFile ?? composePath()));
+  const file = withOurMysql(readComposeFile(choice.topologyFile ?? composePath()));
   const redisVersion = redisVersionIn(choice.redisVersion);
   if (!redisVersion) return file;
   const services = Object.entries(file.services).map(
