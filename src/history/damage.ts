@@ -10,7 +10,6 @@
  * - `no-begin`, `no-end`, `after-end`: the `begin` or `end` line is missing, or a line follows
  *   `end`.
  * - `count`: a writer has another number of lines than `end` states.
- * - `version`: the file has another version of the format.
  * - `more`: stands for the damage that is not listed.
  */
 export type DamageKind =
@@ -24,7 +23,6 @@ export type DamageKind =
   | 'no-end'
   | 'after-end'
   | 'count'
-  | 'version'
   | 'more';
 
 /** One defect, with the number of the line where it shows (0 if it belongs to no line). */

@@ -6,6 +6,7 @@
 import type { ReplyLine } from '../model/conversation.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { Millis } from '../model/time.ts';
+import { createMigration } from './migrate-history.ts';
 import { type Exchange, Traffic } from './traffic.ts';
 
 /** A query that has no position in a history yet. */
@@ -60,13 +61,16 @@ export const EMPTY = { reply: { refused: true, text: '0' } } as const;
 /** The queries in this order. Each is answered before the next is sent. */
 export const recorded = (...queries: readonly Sent[]): Exchange[] => {
   const traffic = new Traffic();
+  const migrate = createMigration();
   return queries.map(({ reply = {}, ...query }, index) => {
     const line = index + 1;
     const at = 10 * line;
     const defaults = { type: 'request', by: 'c1', connection: 1, topic: 'lock', changes: [] };
     const answer = reply && { reply: { text: '1', at: at + 1, ...reply } };
     const exchange = { ...defaults, id: line, line, at, ...query, ...answer } as Exchange;
-    traffic.see(exchange, line);
+    // The migration derives the traits of a statement from its shape and its text.
+    const { traits } = migrate(exchange) as Partial<Exchange>;
+    traffic.see({ ...exchange, ...(traits && { traits }) }, line);
     return { ...traffic.exchange(exchange.id), ...exchange };
   });
 };

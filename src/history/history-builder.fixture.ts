@@ -7,6 +7,7 @@
 import type { Begin, Body, HistoryEvent, NodeAnswer, OperationKind } from '../model/event.ts';
 import type { Expectation } from '../model/expectation.ts';
 import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
+import { arrangementOf } from '../model/topology.ts';
 
 export const KEY = 'lock:orders';
 /** The expectation that nothing is violated. */
@@ -30,7 +31,7 @@ interface HistoryBuilderOptions {
   readonly renewed?: true;
   readonly session?: Millis;
   readonly application?: Begin['application'];
-  readonly hiddenTtl?: Millis;
+  readonly askedTtl?: Millis;
   readonly reference?: Begin['reference'];
 }
 
@@ -58,15 +59,17 @@ export class HistoryBuilder {
     renewed,
     session,
     application,
-    hiddenTtl,
+    askedTtl,
     reference,
   }: HistoryBuilderOptions = {}) {
     const begin: Begin = {
       type: 'begin',
+      // Tests state a query by its text, from which the migration derives its fields.
       version: 1,
       scenario: 'test',
       lock: 'test',
       topology,
+      deciding: arrangementOf(topology) ?? { grants: 'one', needs: 'one' },
       infra: 'none',
       seed: '0',
       keys: [KEY],
@@ -82,7 +85,7 @@ export class HistoryBuilder {
       ...(renewed && { renewed }),
       ...(session && { session }),
       ...(application && { application }),
-      ...(hiddenTtl && { hiddenTtl }),
+      ...(askedTtl && { askedTtl }),
       nodes,
       expectation,
       ...(reference && { reference }),

@@ -21,7 +21,7 @@ import { isRedis } from './quorum.ts';
 export type HoldSource = 'grants' | 'unseen' | 'self-driven';
 
 /** The fields of `Begin` that `LockModel` replaces. */
-export type LockFlag = 'unseen' | 'unwatched' | 'renewed' | 'askedTtl' | 'hiddenTtl';
+export type LockFlag = 'unseen' | 'unwatched' | 'renewed' | 'askedTtl';
 
 export interface LockModel {
   readonly evidence: HoldSource;
@@ -110,13 +110,10 @@ const evidenceOf = ({ unseen }: Begin, { isSelfDriven }: RunSubject): HoldSource
   return unseen ? 'unseen' : 'grants';
 };
 
-/** Older histories have `hiddenTtl` in place of `askedTtl`. */
-const hiddenLeaseOf = ({ askedTtl, hiddenTtl }: Begin): Millis | undefined => askedTtl ?? hiddenTtl;
-
 const expiresOnServers = (begin: Begin): boolean => outlivesOwner(begin) !== 0;
 
 const orphanLifetimeOf = (begin: Begin): Millis =>
-  expiresOnServers(begin) ? outlivesOwner(begin) : (hiddenLeaseOf(begin) ?? 0);
+  expiresOnServers(begin) ? outlivesOwner(begin) : (begin.askedTtl ?? 0);
 
 export const lockModelOf = (begin: Begin, subject: RunSubject): LockModel => ({
   evidence: evidenceOf(begin, subject),
@@ -129,8 +126,8 @@ export const lockModelOf = (begin: Begin, subject: RunSubject): LockModel => ({
   expiresOnServers: expiresOnServers(begin),
   outlivesOwner: millisToNanos(outlivesOwner(begin)),
   orphanLifetime: millisToNanos(orphanLifetimeOf(begin)),
-  hiddenLease: inNanos(hiddenLeaseOf(begin)),
-  expiresAfter: begin.ttl ?? begin.session ?? hiddenLeaseOf(begin),
+  hiddenLease: inNanos(begin.askedTtl),
+  expiresAfter: begin.ttl ?? begin.session ?? begin.askedTtl,
   mayEndWithConnection: (begin.ttl ?? begin.session) === undefined && !isRedis(begin),
   longestWait: millisToNanos(orphanLifetimeOf(begin)) + BACKOFF,
   renews: begin.renewed === true,

@@ -5,12 +5,14 @@
  */
 
 import { createReadStream } from 'node:fs';
+import { newerFormat } from '../model/errors.ts';
 import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../model/event.ts';
+import { isRecord } from '../model/is-record.ts';
 import { type Damage, DamageLog } from './damage.ts';
 import { asUtf8, textOf } from './encoding.ts';
 import { Holes } from './holes.ts';
 import { eachLine, type LineEnd } from './lines.ts';
-import { createLineUpgrader } from './older-lines.ts';
+import { createMigration, migratedBegin } from './migrate-history.ts';
 import { SequenceNumbers } from './sequence-numbers.ts';
 import { isHistoryEvent } from './validate.ts';
 
@@ -26,6 +28,8 @@ export class HistoryReader {
   readonly #sequenceNumbers = new SequenceNumbers(this.holes);
   #line = 0;
   #begun = false;
+  /** Undefined unless the history has version 1. */
+  #migrate: ((event: HistoryEvent) => HistoryEvent) | undefined;
   #end: { event: EventOf<'end'>; line: number } | undefined;
 
   constructor(source: HistorySource) {
@@ -35,20 +39,20 @@ export class HistoryReader {
   /**
    * Calls `see` for every line in file order, with its number from 1. It skips lines that are
    * unreadable, repeated or out of sequence.
+   * @throws UsageError if a newer release has written the history
    */
   async read(see: (event: HistoryEvent, line: number) => void): Promise<void> {
     const chunks =
       typeof this.#source === 'string'
         ? createReadStream(this.#source, { highWaterMark: CHUNK_BYTES })
         : this.#source;
-    const upgrade = createLineUpgrader();
     await eachLine(asUtf8(chunks), (bytes, from, to, end) => {
       this.#line += 1;
       const event = this.#parse(bytes.subarray(from, to), end);
       if (!event) return;
       const isFirst = !this.#begun;
       this.#begun = true;
-      if (this.#checkPosition(event, isFirst)) see(upgrade(event), this.#line);
+      if (this.#checkPosition(event, isFirst)) see(event, this.#line);
     });
     if (!this.#begun && this.#damage.all.length === 0) {
       this.#addDamage('empty', 'the history is empty');
@@ -82,9 +86,6 @@ export class HistoryReader {
     if (event.type === 'begin' && !isFirst) {
       this.#addDamage('moved', '`begin` is not the first line');
     }
-    if (event.type === 'begin' && event.version !== HISTORY_VERSION) {
-      this.#addDamage('version', `version ${event.version}; this program reads ${HISTORY_VERSION}`);
-    }
     if (this.#end) this.#addDamage('after-end', 'a line after `end`');
     if (event.type === 'end') this.#end = { event, line: this.#line };
   }
@@ -113,7 +114,20 @@ export class HistoryReader {
         /\}\s*\{"\w+"/.test(text) ? 'two lines have run together' : 'not JSON',
       );
     }
-    return isHistoryEvent(value) ? value : this.#unreadable('not a line of a history');
+    if (isRecord(value) && value['type'] === 'begin') value = this.#inPresentVersion(value);
+    if (!isHistoryEvent(value)) return this.#unreadable('not a line of a history');
+    return this.#migrate?.(value) ?? value;
+  }
+
+  #inPresentVersion(begin: Readonly<Record<string, unknown>>): unknown {
+    const { version } = begin;
+    if (typeof version === 'number' && version > HISTORY_VERSION) {
+      const name = typeof this.#source === 'string' ? this.#source : 'the history';
+      throw newerFormat(name, version, HISTORY_VERSION);
+    }
+    if (version !== 1) return begin;
+    this.#migrate ??= createMigration();
+    return migratedBegin(begin);
   }
 
   /**

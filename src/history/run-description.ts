@@ -23,6 +23,7 @@ const UNKNOWN_RUN: Begin = {
   scenario: '',
   lock: '',
   topology: '',
+  deciding: { grants: 'one', needs: 'one' },
   infra: '',
   seed: '',
   keys: [],

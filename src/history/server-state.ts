@@ -13,7 +13,7 @@ import { isContenderName } from '../model/scenario.ts';
 import type { Nanos } from '../model/time.ts';
 import type { QuorumRule } from '../model/topology.ts';
 import type { FaultSpan, FaultSpans } from './fault-spans.ts';
-import { decidingOf, grantsNeeded, isReplicatedQuorum } from './quorum.ts';
+import { grantsNeeded, isReplicatedQuorum } from './quorum.ts';
 import type { RunSettings } from './run-description.ts';
 import { NEVER } from './time-span.ts';
 
@@ -51,10 +51,10 @@ export class ServerState {
 
   constructor(begin: RunSettings, faults: FaultSpans) {
     this.nodes = begin.nodes;
-    this.needs = decidingOf(begin)?.needs ?? 'one';
+    this.needs = begin.deciding.needs;
     this.grantsNeeded = grantsNeeded(begin);
-    this.isReplicatedQuorum = isReplicatedQuorum(begin);
-    this.areIndependent = decidingOf(begin)?.grants === 'majority';
+    this.isReplicatedQuorum = isReplicatedQuorum(begin.deciding);
+    this.areIndependent = begin.deciding.grants === 'majority';
     this.#faults = faults;
   }
 

@@ -9,7 +9,7 @@ import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { Nanos } from '../model/time.ts';
 import { loneServerFor } from '../model/topology.ts';
-import { createTraitsReader } from './older-lines.ts';
+import { createTraitsReader } from './queries/classify-other.ts';
 import { SpanIndex } from './span-index.ts';
 import { NEVER, type TimeSpan } from './time-span.ts';
 

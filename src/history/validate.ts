@@ -16,6 +16,7 @@ import { callProfileSchema, raceCauseSchema } from '../model/data-schema.ts';
 import { DELIVERIES } from '../model/delivery.ts';
 import {
   type Body,
+  HISTORY_VERSION,
   type HistoryEvent,
   MILESTONES,
   ROLL_CALL_STEPS,
@@ -33,7 +34,6 @@ import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
 import { FAILING_TOPOLOGIES, PRODUCTS } from '../model/topology.ts';
 import { ROUNDS } from '../model/trial.ts';
-import { decidingOf, type ServersOfHistory } from './quorum.ts';
 
 type FieldTest = (value: unknown) => boolean;
 type FieldTests = Readonly<Record<string, FieldTest>>;
@@ -90,13 +90,14 @@ const operation = {
 const onConnection = { by: text, node: text, connection: count };
 
 const begin = z.object({
-  version: z.number(),
+  version: z.literal(HISTORY_VERSION),
   scenario: z.string(),
   lock: z.string(),
   topology: z.string(),
-  deciding: z
-    .object({ grants: z.enum(['one', 'majority']), needs: z.enum(['one', 'primary', 'majority']) })
-    .optional(),
+  deciding: z.object({
+    grants: z.enum(['one', 'majority']),
+    needs: z.enum(['one', 'primary', 'majority']),
+  }),
   infra: z.string(),
   seed: z.string(),
   asked: z
@@ -158,7 +159,6 @@ const begin = z.object({
   longWork: z.literal(true).optional(),
   overtime: z.number().optional(),
   askedTtl: z.number().positive().optional(),
-  hiddenTtl: z.number().positive().optional(),
   nodes: z.array(z.string()),
   expectation: expectationSchema(z.object),
   reference: referenceSchema.optional(),
@@ -171,11 +171,7 @@ const codeFrames = list(
 );
 
 const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
-  begin: (value) => {
-    const { data } = begin.safeParse(value);
-    // The judge must know how many servers have to grant a lock.
-    return data !== undefined && decidingOf(data as ServersOfHistory) !== undefined;
-  },
+  begin: (value) => begin.safeParse(value).success,
   invoke: fields({
     ...operation,
     token: optional(text),
@@ -393,7 +389,6 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         version: optional(text),
         statements: optional(oneOf('asyncpg', 'pgx')),
         layer: optional(oneOf(...LAYER_IDS)),
-        queue: optional(oneOf('bullmq', 'celery')),
       }),
     ),
   }),

@@ -167,14 +167,11 @@ describe('damage never leaves holds', () => {
     expect((await check(story.events)).damage.map(({ kind }) => kind)).toContain('after-end');
   });
 
-  it('a version that it does not know', async () => {
-    const events = passingHistory().finish();
-    const judged = await check([{ ...events[0], version: 2 } as HistoryEvent, ...events.slice(1)]);
-    expect(judged.damage).toContainEqual({
-      kind: 'version',
-      line: 1,
-      text: 'version 2; this program reads 1',
-    });
+  it('a newer version, which it refuses', async () => {
+    const [begin, ...events] = passingHistory().finish();
+    await expect(check([{ ...begin, version: 3 } as HistoryEvent, ...events])).rejects.toThrow(
+      'the history has version 3 of its format, and this release reads up to 2',
+    );
   });
 
   it('fields of the wrong kind, and lines of an unknown type', async () => {

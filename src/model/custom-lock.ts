@@ -8,7 +8,6 @@ import { type Application, decodeTakeover, takeoverLimitOf } from './application
 import type { Contract } from './contract.ts';
 import type { CallProfile } from './data.ts';
 import { type FoundLock, hasPhases } from './found-lock.ts';
-import type { JobLock } from './job-lock.ts';
 import { fixedLease, hasLease, type StoredLease } from './lease.ts';
 import { list } from './phrases.ts';
 import { lockNameOf } from './postgres-lock.ts';
@@ -171,11 +170,6 @@ export interface LockTraits
   readonly confined?: true;
   /** How long one job takes. Set only for a self-driven program, such as a job queue. */
   readonly jobDuration?: Millis;
-  /**
-   * Only in the runs of older versions, in place of `foundLock`: how its keys are named after its
-   * jobs. `null`: they are not.
-   */
-  readonly jobLock?: JobLock | null;
   /**
    * The lock behind the holds of a self-driven program. Absent if the preflight has not found it.
    */

@@ -456,8 +456,7 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly lostWrites?: LostWrites;
   /** The first call has made all its writes. */
   readonly isComplete: boolean;
-  /** Absent in the runs of older versions, which made no experiments on the cause. */
-  readonly cause?: RaceCause | 'unknown';
+  readonly cause: RaceCause | 'unknown';
 }
 
 /**

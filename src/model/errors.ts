@@ -229,6 +229,12 @@ const pathError = (subject: string, cause: unknown): UsageError | undefined => {
   return known && new UsageError(`${subject}: ${known.problem}`, { ...known, cause });
 };
 
+/** The error for a stored file whose format is newer than this program. */
+export const newerFormat = (file: string, version: number, known: number): UsageError =>
+  new UsageError(
+    `${file} has version ${version} of its format, and this release reads up to ${known}; update redlock-chaos`,
+  );
+
 /** The error for a file that cannot be parsed or loaded. */
 export const unreadable = (file: string, cause: unknown): UsageError =>
   new UsageError(`${file}: ${firstLineOf(cause)}`, { cause });

@@ -27,7 +27,7 @@ import type { QuorumRule, TopologyKind } from './topology.ts';
 import type { RoundKind } from './trial.ts';
 import type { CountLine } from './work-count.ts';
 
-export const HISTORY_VERSION = 1;
+export const HISTORY_VERSION = 2;
 
 /** The fields that every line has. */
 export interface Stamp {
@@ -52,7 +52,7 @@ export interface Begin {
   /** The arrangement of servers, by its name in scenarios. */
   readonly topology: string;
   /** How many servers must grant a lock there, and which must be up. */
-  readonly deciding?: QuorumRule;
+  readonly deciding: QuorumRule;
   /** Where the servers ran: `docker`, `local` or `external`. */
   readonly infra: string;
   readonly seed: string;
@@ -175,8 +175,6 @@ export interface Begin {
    * time is only slow. Absent if the deadlines are final.
    */
   readonly overtime?: Millis;
-  /** Older histories have this in place of `askedTtl`, and only in a run with `longWork`. */
-  readonly hiddenTtl?: Millis;
   /**
    * The lease that was requested from a lock whose key does not expire when the lease ends. The end
    * of the lease may be stored in the key's value instead.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { namingsIn, patternOf } from './job-lock.ts';
+import { namingsIn } from './job-lock.ts';
 
 it.each([
   ['c1/thread-3', 'order:7', ['order:17', 'lock:order:7'], 'lock:*'],
@@ -8,7 +8,7 @@ it.each([
   ['c1/work', 'order-7', ['{shop}:7'], '{shop}:*'],
 ])('finds the key of %s on %s, and derives those of other jobs', (writer, key, keys, pattern) => {
   const [naming] = namingsIn(keys, { writer, key });
-  expect(naming && patternOf(naming)).toBe(pattern);
+  expect(`${naming?.prefix}*${naming?.suffix}`).toBe(pattern);
 });
 
 it('takes no part of a word for a name', () => {

@@ -43,9 +43,6 @@ const nameOfJob = ({ namedBy, lastWord }: Naming, { writer, key }: JobLine): str
 export const namesOfJob = (job: JobLine): string[] =>
   NAMINGS.filter(({ namedBy }) => namedBy === 'job').map((naming) => nameOfJob(naming, job));
 
-/** A glob pattern that matches the keys of all jobs. */
-export const patternOf = ({ prefix, suffix }: JobLock): string => `${prefix}*${suffix}`;
-
 /** Every way in which one of these keys is named after the job, the likeliest first. */
 export const namingsIn = (keys: readonly string[], job: JobLine): JobLock[] =>
   NAMINGS.flatMap((naming) => {

@@ -14,8 +14,6 @@ export interface ClientClue {
   readonly statements?: 'asyncpg' | 'pgx';
   /** The query names a key or a channel as this layer names its own. */
   readonly layer?: LayerId;
-  /** Older histories have this in the place of `layer`. They do not tell Bull from BullMQ. */
-  readonly queue?: 'bullmq' | 'celery';
 }
 
 /** The `application_name` of PostgreSQL's JDBC driver. The other drivers send none by default. */

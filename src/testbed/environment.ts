@@ -11,6 +11,7 @@ import type {
   LockTraits,
   OpenServer,
 } from '../model/custom-lock.ts';
+import { ARRANGEMENTS } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { clientsOf } from '../servers/kinds.ts';
 
@@ -112,7 +113,10 @@ export const assignCustomLock = (
   const lockName = clientsOf(on)?.keyName?.(name) ?? name;
   const servers = directServersOf(cluster);
   // How many servers must have the key: one, or a majority.
-  const quorum = grantsNeeded({ topology: on, nodes: servers.map(({ name }) => name) });
+  const quorum = grantsNeeded({
+    deciding: ARRANGEMENTS[on],
+    nodes: servers.map(({ name }) => name),
+  });
   return {
     source,
     on,

@@ -20,7 +20,8 @@ it.each([
   [
     'repeated-by-race',
     'races with itself',
-    SEND_KEY,
+    // The history has no experiments on the cause of the race, so there is no remedy.
+    '',
     ['200, takes effect', '200, takes effect again'],
   ],
   [

@@ -50,7 +50,7 @@ it('prepares the servers of the preflight and of the run, and ends the daemons o
   const fileOf = (name: string): string => readFileSync(join(runs[0].folder, name), 'utf8');
   expect(fileOf('logs/setup.log')).toBe('1\n');
   expect(fileOf('history.jsonl')).not.toMatch(/incr schema/i);
-  expect(JSON.parse(fileOf('run.json')).brought.source.setup).toContain('incr schema');
+  expect(JSON.parse(fileOf('run.json')).program.source.setup).toContain('incr schema');
   expect(readRecipe(runs[0].folder).customLock?.source.setupTimeout).toBe(420_000);
   expect(daemons()).toEqual([]);
 });

@@ -178,7 +178,7 @@ export const selectReplay = (
     lockOptions: { ...lockOptions, ...requestedOverrides.lockOptions },
   };
   const plan = planRun(scenario, workload, overrides, seedOf(seed, 1, trialsOf(flags)));
-  const topologyFile = flags.topologyFile ?? usableCopy(recorded.composeFile);
+  const topologyFile = flags.topologyFile ?? usableCopy(recorded.topologyFile);
   const cells = [{ plan, overrides, seed }];
   const selection: Selection = {
     cells,

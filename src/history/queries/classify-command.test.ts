@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { EventOf } from '../../model/event.ts';
-import { createTraitsReader } from '../older-lines.ts';
 import { classifyCommand } from './classify-command.ts';
+import { createTraitsReader } from './classify-other.ts';
 
 it.each(['HKEYS', 'HVALS', 'LINDEX', 'ZCOUNT', 'ZREVRANGE', 'SCAN', 'XRANGE', 'XREAD'])(
   'takes %s for a read, except in the line of an older version',

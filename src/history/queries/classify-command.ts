@@ -18,10 +18,10 @@ const USES: readonly (readonly [QueryUse, RegExp])[] = [
 ];
 
 /**
- * The use that older versions, which recorded no traits, gave to a command. The profiles in their
+ * The use of a command whose line has no traits. The profiles in stored
  * histories quote it, so `USES` must not change, and further reads go into `MORE_READS`.
  */
-export const olderUseOf = (shape: string): QueryUse =>
+export const basicUseOf = (shape: string): QueryUse =>
   USES.find(([, pattern]) => pattern.test(shape))?.[0] ?? 'unknown';
 
 /** The reads beyond `USES` whose first argument is their only key. */
@@ -49,7 +49,7 @@ const useOfCommand = (shape: string): QueryUse => {
   // not record.
   if (shape === 'ZRANGESTORE') return 'unknown';
   if (MORE_CHATTER.includes(shape)) return 'chatter';
-  return MORE_READS.has(verbOf(shape)) ? 'read' : olderUseOf(shape);
+  return MORE_READS.has(verbOf(shape)) ? 'read' : basicUseOf(shape);
 };
 
 export const classifyCommand = (shape: string): QueryTraits => ({

@@ -4,6 +4,7 @@
  */
 import { RunState } from '../../history/run-state.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
+import { arrangementOf } from '../../model/topology.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import type { Checker } from './checker.ts';
 import { EventDispatcher } from './event-dispatcher.ts';
@@ -15,7 +16,8 @@ export const runChecker = (
   begin: Partial<Begin> = {},
   before: readonly CheckResult[] = [],
 ): CheckResult => {
-  const run = new RunState({ ...(events[0] as Begin), ...begin });
+  const deciding = arrangementOf(begin.topology ?? '');
+  const run = new RunState({ ...(events[0] as Begin), ...(deciding && { deciding }), ...begin });
   const checker = new Check(run);
   const dispatcher = new EventDispatcher(run);
   dispatcher.add(checker.on);

@@ -76,7 +76,7 @@ export const repeatedCallDiagnosisOf = (
     advice: hasChangingKey ? CHANGING_KEY : BREACHES['data:repeated-call'].advice,
     ...(title && { title }),
   };
-  if (race.fault !== 'race' || !race.cause) return diagnosis;
+  if (race.fault !== 'race') return diagnosis;
   // In a race, the repeated call to the API is only a consequence of the mistake, so it is no
   // longer marked as the deciding write.
   const mistake = mistakeShownBy(race, calls, run, []);

@@ -6,7 +6,7 @@
  * leaves and deletes its key. The `writer` or `by` of a method is the contender that acts.
  */
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
-import { createLineUpgrader } from '../../history/older-lines.ts';
+import { createMigration } from '../../history/migrate-history.ts';
 import { RunState } from '../../history/run-state.ts';
 import { type ChangeLine, PROXY, type QueryLine } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';
@@ -147,8 +147,8 @@ export class Talk extends HistoryBuilder {
     const run = new RunState(this.events[0] as Begin);
     const dispatcher = new EventDispatcher(run);
     this.wait(300).line('conductor', { type: 'end', counts: {} });
-    // Tests state a query by its text, as older histories do.
-    for (const [index, event] of this.events.map(createLineUpgrader()).entries()) {
+    // Tests state a query by its text, as histories of version 1 do.
+    for (const [index, event] of this.events.map(createMigration()).entries()) {
       dispatcher.dispatch(event, index + 1);
     }
     dispatcher.end(this.events.length);

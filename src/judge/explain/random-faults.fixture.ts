@@ -4,10 +4,12 @@
  * any order. The result need not be realistic: whatever happens, every sentence of an explanation
  * must be backed by an event.
  */
+
 import { randomHistory } from '../../history/random-history.fixture.ts';
 import type { Begin, Body, HistoryEvent } from '../../model/event.ts';
 import { incarnationOf } from '../../model/incarnation.ts';
 import { drawOne, randomFrom } from '../../model/random.ts';
+import { arrangementOf } from '../../model/topology.ts';
 
 const NODES = ['redis-1', 'redis-2', 'redis-3'];
 const FAULTS = ['kill', 'kill', 'pause', 'step-clock', 'cut-replication', 'isolate-primary'];
@@ -83,7 +85,14 @@ export const randomFaults = (seed: number, topology: Begin['topology']): History
   for (const event of randomHistory(seed, { early: 0.3, deaths: false }).events) {
     const { at } = event;
     if (event.type === 'end') continue;
-    add(onOneNode(event.type === 'begin' ? { ...event, topology } : event, topology));
+    add(
+      onOneNode(
+        event.type === 'begin'
+          ? { ...event, topology, deciding: arrangementOf(topology) ?? event.deciding }
+          : event,
+        topology,
+      ),
+    );
     if (event.type === 'ok' && event.token) token = event.token;
     maybeAdvanceFaults(at);
     maybePromote(at);

@@ -92,7 +92,7 @@ const serve = (history: FailoverHistory, own: Reply, queue: Reply) => (name: str
       reply: queue[1],
       shape: 'LPUSH',
       client: 'queue',
-      clue: { ...clue, queue: 'bullmq' },
+      clue: { ...clue, layer: 'bull-or-bullmq' },
     });
   });
 

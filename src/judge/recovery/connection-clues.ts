@@ -1,11 +1,7 @@
 /** Gathers what each connection of an instance has revealed about its client. */
 
 import type { Exchange } from '../../history/traffic.ts';
-import type { LayerId } from '../../model/clients/layers.ts';
 import type { ClientClue } from '../../model/recovery-advice.ts';
-
-const layerIn = ({ layer, queue }: ClientClue): LayerId | undefined =>
-  layer ?? (queue === 'bullmq' ? 'bull-or-bullmq' : queue);
 
 /** By connection. */
 export const cluesIn = (
@@ -18,7 +14,7 @@ export const cluesIn = (
   for (const { connection, client } of commands) {
     if (!client) continue;
     const earlier = clues.get(connection);
-    const own = layerIn(client);
+    const own = client.layer;
     const isVague = own === 'bull-or-bullmq';
     const layer = isVague ? (earlier?.layer ?? (otherBull ? own : (bull ?? own))) : own;
     clues.set(connection, { ...earlier, ...client, ...(layer && { layer }) });

@@ -32,6 +32,7 @@ const beginOf = (
   scenario: '',
   lock: '',
   topology: 'single',
+  deciding: { grants: 'one', needs: 'one' },
   infra: '',
   seed: '',
   keys: [...keys],

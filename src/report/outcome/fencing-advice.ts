@@ -3,6 +3,7 @@
 import { isReplicatedQuorum } from '../../history/quorum.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
+import { arrangementOf } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
 /**
@@ -10,7 +11,7 @@ import type { RunResult } from '../../model/verdict.ts';
  * replicate by majority. `etcd-single`, one server of such a system, counts too.
  */
 const isConsensus = ({ topology }: RunResult): boolean =>
-  isReplicatedQuorum({ topology: topology.replace('-single', '') });
+  isReplicatedQuorum(arrangementOf(topology.replace('-single', '')));
 
 /** No choice of server can prevent an overrun. */
 const isOverrun = ({ checks }: RunResult): boolean => decisiveOverlap(checks)?.class === 'overrun';

@@ -24,8 +24,7 @@ it('gives a replay the requests and the options of the serial check', () => {
     showValues: true,
   };
   const source = { kind: 'program', command: ['shop'], service };
-  // The released format of `run.json` stores a custom lock under the key `brought`, and the lock's
-  // traits under the key `manners`.
+  // Version 1 has `brought` for the program, and `manners` for its traits.
   const traits = { word: '', key: '', extends: false, sameValue: false, fenced: false };
   const folder = mkdtempSync(join(tmpdir(), 'recipe-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -36,8 +35,15 @@ it('gives a replay the requests and the options of the serial check', () => {
     lock: 'shop',
     lockOptions: {},
     scenario: SCENARIOS[0],
-    brought: { source, on: 'single', manners: traits },
+    brought: { source, on: 'single', manners: { ...traits, work: 50 } },
   };
   writeFileSync(join(folder, 'run.json'), JSON.stringify(recipe));
-  expect(readRecipe(folder).customLock?.source).toEqual(source);
+  expect(readRecipe(folder).customLock).toEqual({
+    source,
+    on: 'single',
+    traits: { ...traits, jobDuration: 50 },
+  });
+
+  writeFileSync(join(folder, 'run.json'), JSON.stringify({ recipe: 3 }));
+  expect(() => readRecipe(folder)).toThrow('run.json has version 3 of its format');
 });

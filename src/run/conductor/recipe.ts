@@ -2,9 +2,6 @@
  * Writes and reads the recipe of a run, the file `run.json` in its folder. It has everything that
  * `--replay` needs: the scenario's steps as they were played, the seed, the lock with its options,
  * and the traits of the user's code.
- *
- * Folders of every released version must stay readable. So the stored names differ from today's in
- * places: `brought` is the user's own lock or service, and `manners` are its traits.
  */
 
 import { join } from 'node:path';
@@ -13,11 +10,12 @@ import { contractSchema } from '../../model/contract-schema.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
 import { callProfileSchema } from '../../model/data-schema.ts';
 import { DELIVERIES } from '../../model/delivery.ts';
-import { UsageError } from '../../model/errors.ts';
+import { newerFormat, UsageError } from '../../model/errors.ts';
 import type { Reference } from '../../model/expectation.ts';
 import { referenceSchema } from '../../model/expectation-schema.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { foundLockSchema } from '../../model/found-lock-schema.ts';
+import { isRecord } from '../../model/is-record.ts';
 import type { OptionRule } from '../../model/options/rules.ts';
 import { OPTIONS, optionsStoredIn } from '../../model/options/table.ts';
 import { redisVersionIn } from '../../model/redis-version.ts';
@@ -32,8 +30,9 @@ import type { RunPlan } from '../planning/plan-run.ts';
 import { checkStoredScenario } from '../planning/scenario-file/check-scenario.ts';
 import type { WorkloadProgram } from '../workload.ts';
 import type { RunFolder } from './folder.ts';
+import { migratedRecipe } from './migrate-recipe.ts';
 
-const VERSION = 1;
+const VERSION = 2;
 /** The user's compose file, copied into the run folder. */
 const COMPOSE_FILE = 'docker-compose.yml';
 
@@ -132,7 +131,6 @@ const source = z.union([
   }),
   z.object({ kind: z.literal('module'), file: z.string(), ...optionFields('source') }),
 ]);
-/** The stored name of `jobDuration` is `work`. */
 const storedTraits = z.object({
   word: z.string(),
   extends: z.boolean(),
@@ -159,21 +157,13 @@ const storedTraits = z.object({
   waitsForDisk: z.literal(true).optional(),
   servers: z.number().int().positive().optional(),
   confined: z.literal(true).optional(),
-  work: z.number().nonnegative().optional(),
-  jobLock: z
-    .object({
-      namedBy: z.enum(['key', 'job']),
-      lastWord: z.literal(true).optional(),
-      prefix: z.string(),
-      suffix: z.string(),
-    })
-    .nullish(),
+  jobDuration: z.number().nonnegative().optional(),
   foundLock: foundLockSchema.optional(),
   isQueue: z.literal(true).optional(),
   service: service.optional(),
   calls: callProfileSchema.optional(),
 });
-const customLockSchema = z.object({ source, on: z.enum(TOPOLOGY_KINDS), manners: storedTraits });
+const customLockSchema = z.object({ source, on: z.enum(TOPOLOGY_KINDS), traits: storedTraits });
 
 const storedOptions = z
   .object({
@@ -194,8 +184,8 @@ const schema = z.looseObject({
   lock: z.string(),
   lockOptions: z.record(z.string(), z.string()),
   scenario: z.unknown(),
-  composeFile: z.literal(COMPOSE_FILE).optional(),
-  brought: customLockSchema.optional(),
+  topologyFile: z.literal(COMPOSE_FILE).optional(),
+  program: customLockSchema.optional(),
   reference: referenceSchema.optional(),
   options: storedOptions.optional(),
 });
@@ -208,11 +198,9 @@ export interface Recipe {
   readonly scenario: Scenario;
   /** Its environment variables are not included. */
   readonly customLock?: CustomLock;
-  /** Absent in older runs. */
   readonly reference?: Reference;
   /** The path of the user's compose file. Absent if the run used ours. */
-  readonly composeFile?: string;
-  /** Absent in older runs. */
+  readonly topologyFile?: string;
   readonly options?: StoredOptions | undefined;
 }
 
@@ -224,23 +212,9 @@ const NO_LOCK_TRAITS = { word: '', key: '', extends: false, sameValue: false, fe
  * the stored scenario already includes it.
  */
 const toStored = (
-  { source, traits: { delay: _, jobDuration, ...traits } }: WorkloadProgram,
+  { source, traits: { delay: _, ...traits } }: WorkloadProgram,
   on: TopologyKind,
-): z.input<typeof customLockSchema> =>
-  ({ source, on, manners: { ...NO_LOCK_TRAITS, ...traits, work: jobDuration } }) as z.input<
-    typeof customLockSchema
-  >;
-
-const fromStored = ({
-  source,
-  on,
-  manners: { work, ...traits },
-}: z.output<typeof customLockSchema>): CustomLock =>
-  ({
-    source,
-    on,
-    traits: { ...traits, ...(work !== undefined && { jobDuration: work }) },
-  }) as CustomLock;
+) => ({ source, on, traits: { ...NO_LOCK_TRAITS, ...traits } });
 
 /**
  * The scenario, reduced to the one story that was run. The expectations by kind of lock
@@ -282,8 +256,8 @@ export const writeRecipe = (
     seed,
     lock: plan.workload.name,
     lockOptions: plan.lockOptions,
-    ...(plan.workload.program && { brought: toStored(plan.workload.program, plan.topology) }),
-    ...(hasOwnComposeFile && { composeFile: COMPOSE_FILE }),
+    ...(plan.workload.program && { program: toStored(plan.workload.program, plan.topology) }),
+    ...(hasOwnComposeFile && { topologyFile: COMPOSE_FILE }),
     ...(plan.reference && { reference: plan.reference }),
     options,
     scenario: asRun(plan),
@@ -295,18 +269,20 @@ export const writeRecipe = (
 export const readRecipe = (folder: string): Recipe => {
   const file = join(folder, 'run.json');
   const content = readJson(file);
-  const parsed = schema.safeParse(content);
+  const version = isRecord(content) ? Number(content['recipe']) : VERSION;
+  if (version > VERSION) throw newerFormat(file, version, VERSION);
+  const parsed = schema.safeParse(migratedRecipe(content));
   if (!parsed.success) {
     throw new UsageError(`${file}: ${firstIssue(parsed.error, 'the file')}`, {
       hint: 'Give the folder of a run of this version.',
     });
   }
-  const { scenario, composeFile, brought, reference, ...rest } = parsed.data;
+  const { scenario, topologyFile, program, reference, ...rest } = parsed.data;
   return {
     ...rest,
-    ...(brought && { customLock: fromStored(brought) }),
+    ...(program && { customLock: program as CustomLock }),
     ...(reference && { reference: reference as Reference }),
     scenario: checkStoredScenario(scenario, file),
-    ...(composeFile !== undefined && { composeFile: join(folder, composeFile) }),
+    ...(topologyFile !== undefined && { topologyFile: join(folder, topologyFile) }),
   };
 };

@@ -49,7 +49,14 @@ describe('the judge of an excerpt', () => {
     });
   const race = (step: string, result: VerifyLine['result']): void => {
     const calls = { first: 'c1', rival: 'c2', from: history.now, releasedAt: history.now };
-    history.line('conductor', { type: 'race', step, fault: 'race', isComplete: true, ...calls });
+    history.line('conductor', {
+      type: 'race',
+      cause: 'unknown',
+      step,
+      fault: 'race',
+      isComplete: true,
+      ...calls,
+    });
     verify(step, 'trial', result);
   };
   race('passes', 'holds');

@@ -5,6 +5,7 @@ import { startCollisionsIn } from './start-collisions.ts';
 
 const runOf = (begin: Partial<Begin>): RunState =>
   new RunState({
+    deciding: { grants: 'one', needs: 'primary' },
     ...{ topology: 'postgresql', contenders: ['c1', 'c2'], nodes: [], keys: [] },
     ...{ work: true, witness: 'work', application: { interval: 500 }, ...begin },
   } as Begin);

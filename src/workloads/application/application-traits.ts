@@ -35,9 +35,8 @@ export const traitsOfApplication = (
   };
 };
 
-/** Runs that older versions have stored have `jobLock` or `locks` in place of `foundLock`. */
-const isLockFound = ({ foundLock, jobLock, service }: LockTraits): boolean =>
-  Boolean(foundLock ?? jobLock ?? service?.locks);
+const isLockFound = ({ foundLock, service }: LockTraits): boolean =>
+  Boolean(foundLock ?? service?.locks);
 
 /** Makes the judge look for a separate lock behind each key or job that the work names. */
 const lockPerKey = ({ isQueue }: LockTraits): WorkloadTraits => ({

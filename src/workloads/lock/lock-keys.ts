@@ -9,7 +9,6 @@
 import type { CustomLock } from '../../model/custom-lock.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { exactKeysOf } from '../../model/found-lock.ts';
-import { patternOf } from '../../model/job-lock.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Story } from '../../model/scenario.ts';
 import { hasAbility } from '../../model/topology.ts';
@@ -50,11 +49,9 @@ const proxiedKeysOf = (
   contended: readonly string[],
   lockName: string,
 ): LockKeySpec => {
-  const { foundLock, jobLock, service, contract, otherKeys = [] } = customLock?.traits ?? {};
-  // `foundLock` describes the lock that the preflight has recognised in a program's queries. Runs
-  // of older versions have stored `service.locks` or `jobLock` in its place.
+  const { foundLock, service, contract, otherKeys = [] } = customLock?.traits ?? {};
   const description = foundLock ?? service?.locks;
-  const pattern = description?.pattern ?? (jobLock ? patternOf(jobLock) : undefined);
+  const pattern = description?.pattern;
   const patterns = pattern === undefined ? [] : [pattern];
   // The busiest key is one that the service takes again and again. Naming it lets the
   // proxy treat it as a lock even before its first acquire.

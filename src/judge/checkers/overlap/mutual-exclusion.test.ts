@@ -507,7 +507,7 @@ describe('mutual-exclusion', () => {
   it('has a lease although its key never expires, if the next one got in when that was over', () => {
     const takeover = (after: number) =>
       check(
-        new HistoryBuilder({ ttl: null, longWork: true, hiddenTtl: 7_000 })
+        new HistoryBuilder({ ttl: null, longWork: true, askedTtl: 7_000 })
           .acquireAndEnter('c1')
           .observed({ 'redis-1': 'c1' }, -1)
           .wait(after)

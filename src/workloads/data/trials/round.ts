@@ -482,6 +482,7 @@ export class Round implements Actions {
       ...(this.lostWrites && { lostWrites: this.lostWrites }),
       ...(this.#hasRivalEnded && { hasRivalEnded: true }),
       isComplete: !this.#isKilled && doesWorkOf(profile.first, first.signatures()),
+      cause: 'unknown',
     };
     this.trace = fault === 'race' ? traceOf(race) : undefined;
     this.race = { ...race, cause: causeIn(this.trace?.queries, cause) };

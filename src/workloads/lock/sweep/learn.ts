@@ -178,7 +178,7 @@ const queriesIn = (
   );
   // A Redlock sends each query to all its servers, so those to one server are enough.
   const isToFirstServer = ({ node }: Query): boolean =>
-    begin.deciding?.grants !== 'majority' || node === sent[0]?.node;
+    begin.deciding.grants !== 'majority' || node === sent[0]?.node;
   return sent.filter((query) => isToFirstServer(query) && !leftOut.has(query));
 };
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Body, EventOf, HistoryEvent } from '../model/event.ts';
-import { createLineUpgrader, createTraitsReader } from './older-lines.ts';
+import { createMigration, migratedBegin } from './migrate-history.ts';
+import { createTraitsReader } from './queries/classify-other.ts';
 
 const ON = { by: 'c1', node: 'redis-1', connection: 1 };
 
@@ -33,12 +34,12 @@ it.each([
   ['EXEC', 'LOADING the data', [{ commits: true }, {}, { errorKind: 'unready' }]],
   ['script 3f2a1b orders', 'NOSCRIPT No script', [{}, {}, { errorKind: 'unknown-script' }]],
 ])('derives the facts of %s and %s', (text, answer, facts) => {
-  expect(conversation(text, answer).map(createLineUpgrader())).toMatchObject(facts);
+  expect(conversation(text, answer).map(createMigration())).toMatchObject(facts);
 });
 
 it('reads no text of a line that has its facts', () => {
   const lines = conversation('INCR orders', '0', { keys: ['orders'] });
-  expect(lines.map(createLineUpgrader())).toEqual(lines);
+  expect(lines.map(createMigration())).toEqual(lines);
 });
 
 it.each([
@@ -49,6 +50,22 @@ it.each([
   ['ROLLBACK', 'ROLLBACK', { use: 'control', transaction: 'rollback' }],
   ['SET NX', 'SET orders c1 NX', { use: 'write', takesLock: 'key' }],
 ])('derives the traits of %s', (shape, text, traits) => {
-  const [line] = conversation(text, 'OK', { shape });
+  const [line] = conversation(text, 'OK', { shape }).map(createMigration());
   expect(createTraitsReader()(line as EventOf<'request'>)).toMatchObject(traits);
+});
+
+it('gives the first line its quorum rule, and renames its hidden lease', () => {
+  expect(migratedBegin({ version: 1, topology: 'etcd', hiddenTtl: 7_000 })).toEqual({
+    version: 2,
+    topology: 'etcd',
+    deciding: { grants: 'one', needs: 'majority' },
+    askedTtl: 7_000,
+  });
+});
+
+it('turns the queue of a client into its layer', () => {
+  const [query] = conversation('GET a', 'OK', { client: { queue: 'bullmq' } }).map(
+    createMigration(),
+  );
+  expect(query).toHaveProperty('client', { layer: 'bull-or-bullmq' });
 });
