@@ -1,6 +1,7 @@
 /** Connects the recovery (workloads/recovery) to the command, and chooses its workload. */
 
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
+import { UsageError } from '../../model/errors.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { checksData, isSelfDriven } from '../../model/service.ts';
 import { LEFT_OUT_BY_ONLY } from '../../model/situation-names.ts';
@@ -99,6 +100,32 @@ export const beginRecoveryOfService = (
   }
 };
 
+const beginAfterPreflight = async (
+  source: Source,
+  recovery: RecoveryTest,
+  context: TestContext['context'],
+  signal: AbortSignal,
+): Promise<void> => {
+  const lock = await preflightOf(source, [], context, signal);
+  recovery.begin(workloadOf(customLockDefinition(lock)), lock.on);
+};
+
+/** A service that works by itself gets its failovers even if the test has skipped its lock. */
+export const beginRecoveryOfLoop = async (
+  { source, on }: WorkingService['service'],
+  recovery: RecoveryTest,
+  { context, record }: TestContext,
+  signal: AbortSignal,
+): Promise<void> => {
+  if (recovery.hasBegun) return;
+  // Its instances race all the time, so the invariant would be false after any failover.
+  if (record.hasRace) return recovery.leaveOut(on, 'a race breaks the data first, so fix that');
+  await beginAfterPreflight(source, recovery, context, signal).catch((error: unknown) => {
+    if (!(error instanceof UsageError)) throw error;
+    recovery.leaveOut(on, `the test cannot follow the work of this application (${error.message})`);
+  });
+};
+
 /**
  * For `--only recovery`. A web service then needs no first run, since its first failover can record
  * its client. The preflight of any other program measures no lease.
@@ -128,6 +155,5 @@ export const beginRecoveryAlone = async (
     const servers = appServersOf(on, source.data, usersServers);
     return recovery.beginStream({ source, on, servers, ttl }, { isUntried: true }, recordings);
   }
-  const lock = await preflightOf(source, [], context, signal);
-  recovery.begin(workloadOf(customLockDefinition(lock)), lock.on);
+  await beginAfterPreflight(source, recovery, context, signal);
 };

@@ -41,7 +41,12 @@ import { StartTurns } from '../scheduling/start-turns.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { writeLastTest } from '../stored-runs/last-test.ts';
-import { beginRecoveryAlone, beginRecoveryOfService, recoveryOf } from './begin-recovery.ts';
+import {
+  beginRecoveryAlone,
+  beginRecoveryOfLoop,
+  beginRecoveryOfService,
+  recoveryOf,
+} from './begin-recovery.ts';
 import { withChosenSituations } from './choose-situations.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
 import { checkKindsEarly, checkOnly, checkRecoverWithin } from './only.ts';
@@ -193,8 +198,6 @@ const checkLockIsSupported = ({ context, record }: TestContext): void => {
   );
 };
 
-const NO_VISIBLE_WORK = 'the test did not follow the work of this application; try --only recovery';
-
 const testDataAndLock = async (
   settings: Omit<LockTestSettings, 'data' | 'signal'>,
   { signal, stop }: TimeLimit,
@@ -230,7 +233,7 @@ const testDataAndLock = async (
   setTrialCost(losesWrites ? costOfLostWrites(data.profile, data.service) : NO_TRIALS);
   // `testData` decides whether the lock is worth testing too.
   await testData(data, { testLock: testTheLock, signal }, test).finally(endRestOfTest);
-  if (!signal.aborted) recovery.leaveOut(data.service.on, NO_VISIBLE_WORK);
+  if (!signal.aborted) await beginRecoveryOfLoop(data.service, recovery, test, signal);
 };
 
 interface Conclusion {

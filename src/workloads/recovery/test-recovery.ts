@@ -74,6 +74,11 @@ export class RecoveryTest implements AsyncDisposable {
     if (whyLeftOut('recovery', options) || options.racesOnly) this.#runs = Promise.resolve();
   }
 
+  /** Also true if the recovery is left out. */
+  get hasBegun(): boolean {
+    return this.#runs !== undefined;
+  }
+
   /** Starts the runs. Only the first call of `begin` or `leaveOut` counts. */
   begin(workload: Workload, on: TopologyKind, start: Start = {}): void {
     if (this.#runs) return;
