@@ -1,6 +1,7 @@
 /** Connects the recovery (workloads/recovery) to the command, and chooses its workload. */
 
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
+import { RACE_FIRST } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { checksData, isSelfDriven } from '../../model/service.ts';
@@ -119,7 +120,7 @@ export const beginRecoveryOfLoop = async (
 ): Promise<void> => {
   if (recovery.hasBegun) return;
   // Its instances race all the time, so the invariant would be false after any failover.
-  if (record.hasRace) return recovery.leaveOut(on, 'a race breaks the data first, so fix that');
+  if (record.hasRace) return recovery.leaveOut(on, RACE_FIRST);
   await beginAfterPreflight(source, recovery, context, signal).catch((error: unknown) => {
     if (!(error instanceof UsageError)) throw error;
     recovery.leaveOut(on, `the test cannot follow the work of this application (${error.message})`);

@@ -115,8 +115,16 @@ it.each([1, 2])('has no more test beds at once than --jobs %i allows', async (jo
 
 it('does not test the lock of a service that shows none', async () => {
   const fakes = new FakeRuns(() => ({ result: 'holds', race: { type: 'race' } as never }));
-  expect(await exitCodeWith(fakes)).toBe(0);
+  expect(await exitCodeWith(fakes, { skip: ['recovery'] })).toBe(0);
   expect(lockPreflight.preflightOf).not.toHaveBeenCalled();
+});
+
+it('still tries the failovers of such a service, and says why it cannot', async () => {
+  const fakes = new FakeRuns(() => ({ result: 'holds', race: { type: 'race' } as never }));
+  const { report } = await testWith(fakes);
+  expect(report.test.recovery?.untried.map(({ why }) => why)).toContain(
+    'the test cannot follow the work of this application (it has no lock)',
+  );
 });
 
 it('exits with 3 after a failure that was seen once, and keeps its folder', async () => {
