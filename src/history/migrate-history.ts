@@ -124,6 +124,13 @@ const migratedEffect = (event: EventOf<'reply'> | EventOf<'change'>, query = '')
     ? { ...replyFacts(event, query), ...event }
     : { ...changeFacts(event.command ?? query), ...event };
 
+/** A race without `first` meant the sender of its held query. */
+const migratedRace = (race: EventOf<'race'>, sender = ''): HistoryEvent => ({
+  ...race,
+  first: race.first ?? sender,
+  cause: race.cause ?? 'unknown',
+});
+
 /** It takes the line before its validation, which demands the present fields. */
 export const migratedBegin = ({ hiddenTtl, ...begin }: Readonly<Record<string, unknown>>) => {
   const rule = arrangementOf(String(begin['topology']));
@@ -137,10 +144,12 @@ export const migratedBegin = ({ hiddenTtl, ...begin }: Readonly<Record<string, u
 
 /** Call the result for each further line in order, since it remembers the queries for their replies. */
 export const createMigration = (): ((event: HistoryEvent) => HistoryEvent) => {
+  const sendersByQueryId = new Map<number | undefined, string>();
   const textsByQueryId = new Map<number | undefined, string>();
   return (event) => {
-    if (event.type === 'race') return { ...event, cause: event.cause ?? 'unknown' };
+    if (event.type === 'race') return migratedRace(event, sendersByQueryId.get(event.request));
     if (event.type === 'request') {
+      sendersByQueryId.set(event.id, event.by);
       if (!event.keys) textsByQueryId.set(event.id, event.text);
       return migratedQuery(event);
     }

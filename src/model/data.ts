@@ -422,11 +422,8 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly beforeCommit?: true;
   /** That query had arrived, and only its reply was held back. */
   readonly beforeReply?: true;
-  /**
-   * The instance that made the first call. Older versions omit it, and mean the sender of the held
-   * query.
-   */
-  readonly first?: string;
+  /** The instance that made the first call. */
+  readonly first: string;
   /** If `first` is a worker, this is the web instance that got the first call. */
   readonly home?: string;
   readonly rival: string;

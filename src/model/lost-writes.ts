@@ -36,14 +36,9 @@ export interface LostWrites {
   /** The tables that have this harm. Older versions lack this field, and the next two. */
   readonly tables?: readonly string[];
   readonly followUp?: FollowUp;
-  /** The request has no `{job}`, so the test could not tell an idempotency key from a throttle. */
-  readonly needsJob?: true;
   /** How long the test has waited for the missing work. */
   readonly waited?: Millis;
 }
-
-export const JOB_WOULD_DECIDE =
-  'The test cannot tell an idempotency key from a throttle here, since it cannot make a new request. To let it decide, write {job} in place of the value that identifies the request.';
 
 /** The patterns of the forgotten keys that no check has judged. */
 export interface ForgottenKeys {

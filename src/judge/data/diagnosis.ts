@@ -115,7 +115,7 @@ const delayedCall = (
 const raceInWords = (race: Race, calls: Interleaving): string => {
   const { held, isOneInstance } = calls;
   const [name, rivalName] = race.names ?? [];
-  const first = nameOf(race.first ?? '', calls);
+  const first = nameOf(race.first, calls);
   const rival = nameOf(race.rival, calls);
   if (!haveSameRequest(race)) {
     return held

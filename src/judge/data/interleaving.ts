@@ -118,7 +118,7 @@ export const interleavingOf = (
     });
   const held = traffic.exchange(race.request);
   const { roles } = subject;
-  const firstInstance = race.home ?? race.first ?? held?.by ?? '';
+  const firstInstance = race.home ?? race.first;
   // A query is selected by the time of its reply. In an application that works in a loop, the first
   // query of a call was already sent when the previous call ended.
   const queriesOf = (instance: string, since: Nanos): Exchange[] => {

@@ -9,12 +9,7 @@ import { deletesKeys, useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
-import {
-  isShortfall,
-  JOB_WOULD_DECIDE,
-  type LostWriteHarm,
-  type LostWrites,
-} from '../../model/lost-writes.ts';
+import { isShortfall, type LostWriteHarm, type LostWrites } from '../../model/lost-writes.ts';
 import { duration, list } from '../../model/phrases.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import { WEB_INSTANCES } from '../../model/workers.ts';
@@ -128,7 +123,7 @@ export const lostWriteDiagnosisOf = (
   calls: Interleaving,
   { traffic }: RunState,
 ): Diagnosis => {
-  const { writes, deciding, isConfirmed, promotedAt, harm, waited, needsJob } = lostWrites;
+  const { writes, deciding, isConfirmed, promotedAt, harm, waited } = lostWrites;
   const forgotten = writes.flatMap((id) => traffic.exchange(id) ?? []);
   const blamed = forgotten.filter(({ id }) => id === (deciding ?? id));
   const queries = queriesInProof(lostWrites, calls);
@@ -177,10 +172,7 @@ export const lostWriteDiagnosisOf = (
     happened: `The primary confirmed ${what}, and died before its replica had that.${stillMissing}`,
     ...(harm && {
       title: TITLES[harm],
-      advice: [
-        remedyOf(harm, blamed, { repeats, hasStoredRows }, calls),
-        ...(needsJob ? [JOB_WOULD_DECIDE] : []),
-      ].join(' '),
+      advice: remedyOf(harm, blamed, { repeats, hasStoredRows }, calls),
     }),
     ...proof,
   };

@@ -2,7 +2,7 @@
 
 import { coversKey, isKeyName, KEY_PREFIX, nameOfFamily } from '../../../model/data-names.ts';
 import { patternOfKey } from '../../../model/key-pattern.ts';
-import { type ForgottenKeys, JOB_WOULD_DECIDE } from '../../../model/lost-writes.ts';
+import type { ForgottenKeys } from '../../../model/lost-writes.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { shellWords } from '../../../model/shell-words.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
@@ -77,7 +77,8 @@ const DOUBTS: Readonly<Record<Doubt, string>> = {
   stopped: `The request was still kept from the rest of its work, as by a unique index, so that write may only record the attempt. ${STATE_INVARIANT}`,
   expired: `The forgotten key would have expired by then without a failover too. ${STATE_INVARIANT}`,
   'no-counter': `Nothing shows that this value comes from a counter. ${STATE_INVARIANT}`,
-  'no-new-request': JOB_WOULD_DECIDE,
+  'no-new-request':
+    'The test cannot tell an idempotency key from a throttle here, since it cannot make a new request. To let it decide, write {job} in place of the value that identifies the request.',
   'may-restart': `The forgotten counter expires, and may then give out its numbers again without any failover. ${STATE_INVARIANT}`,
 };
 

@@ -153,14 +153,13 @@ const whyLossIsHidden = (
 const mainHarmOf = (
   { shortfall, surplus }: Harm,
   repeated: RepeatedCall | undefined,
-): Pick<LostWrites, 'harm' | 'tables' | 'needsJob'> => {
+): Pick<LostWrites, 'harm' | 'tables'> => {
   if (repeated) {
     const tables = surplus?.kind === 'repeated' ? surplus.tables : [];
     return { harm: 'repeated', tables: [...tables, WORK_NODE] };
   }
   if (surplus && (isBug(surplus) || !shortfall)) {
-    const needsJob = surplus.doubt === 'no-new-request';
-    return { harm: surplus.kind, tables: surplus.tables, ...(needsJob && { needsJob }) };
+    return { harm: surplus.kind, tables: surplus.tables };
   }
   return shortfall ? { harm: shortfall.kind, tables: shortfall.tables } : {};
 };
