@@ -27,7 +27,7 @@ const LEVELS = {
     ['data'],
     ['cause'],
     ['verdict'],
-    ['baseline'],
+    ['decision'],
     ['explain'],
     // A run of `recovery` is also judged for its lock and its data, with all the rules above.
     ['recovery'],
@@ -52,7 +52,7 @@ const LEVELS = {
   'src/report': [
     ['text'],
     ['timeline', 'outcome', 'scenarios'],
-    ['scorecard'],
+    ['answer'],
     ['terminal', 'formats', 'html'],
   ],
   'src/cli': [

@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 import type { Scenario } from '../model/scenario.ts';
 import { packageVersion } from '../servers/runtime/package-root.ts';
+import { addAcceptCommand } from './commands/accept-command.ts';
 import { addCheckCommand } from './commands/check-command.ts';
 import { addCleanCommand } from './commands/clean-command.ts';
 import { addCompletionCommand } from './commands/completion-command.ts';
@@ -54,6 +55,7 @@ export const createProgram = (
   addInitCommand(program);
   addTestCommand(program, scenarios, command);
   addReportCommand(program);
+  addAcceptCommand(program);
   addRunCommand(program, scenarios, command);
 
   program.commandsGroup('Look deeper into a lock:');
@@ -63,7 +65,7 @@ export const createProgram = (
   addCheckCommand(program);
 
   program.commandsGroup('Combine and compare results in CI:');
-  addMergeCommand(program, scenarios);
+  addMergeCommand(program);
   addDiffCommand(program);
 
   program.commandsGroup('Manage the servers:');

@@ -7,9 +7,11 @@
 
 import type { ErrorKind } from '../model/conversation.ts';
 import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../model/event.ts';
+import type { WorkHarm } from '../model/harm.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { ClientClue } from '../model/recovery-advice.ts';
 import { arrangementOf } from '../model/topology.ts';
+import type { UncountedReason } from '../model/work-count.ts';
 import { classifySql, useOfVerb } from './queries/classify-sql.ts';
 import { plainName } from './queries/sql-names.ts';
 
@@ -131,6 +133,33 @@ const migratedRace = (race: EventOf<'race'>, sender = ''): HistoryEvent => ({
   cause: race.cause ?? 'unknown',
 });
 
+/** A count that was not made had only a sentence on why. */
+export const reasonOfUncounted = (why: string): UncountedReason => {
+  if (/^no request changes the data|^the test submits no jobs/.test(why)) return 'nothing-to-count';
+  return why.startsWith('the test ended') ? 'out-of-time' : 'failed';
+};
+
+const migratedCount = (line: EventOf<'count'>): HistoryEvent =>
+  line.work.kind === 'uncounted'
+    ? { ...line, work: { ...line.work, reason: reasonOfUncounted(line.work.why) } }
+    : line;
+
+/** The warning of a failover had only a title on what became of the confirmed work. */
+export const harmOfWarning = (title: string): WorkHarm | undefined => {
+  if (title.startsWith('A failover loses confirmed work')) return 'lost';
+  return /is not done .* after a failover$/.test(title) ? 'not-done' : undefined;
+};
+
+const migratedCheck = ({ warning, ...line }: EventOf<'verify'>): HistoryEvent => {
+  const harm = warning && harmOfWarning(warning.title);
+  return { ...line, ...(warning && { warning: { ...warning, ...(harm && { harm }) } }) };
+};
+
+const migratedResult = (event: HistoryEvent): HistoryEvent => {
+  if (event.type === 'count') return migratedCount(event);
+  return event.type === 'verify' ? migratedCheck(event) : event;
+};
+
 /** It takes the line before its validation, which demands the present fields. */
 export const migratedBegin = ({ hiddenTtl, ...begin }: Readonly<Record<string, unknown>>) => {
   const rule = arrangementOf(String(begin['topology']));
@@ -153,7 +182,7 @@ export const createMigration = (): ((event: HistoryEvent) => HistoryEvent) => {
       if (!event.keys) textsByQueryId.set(event.id, event.text);
       return migratedQuery(event);
     }
-    if (event.type !== 'reply' && event.type !== 'change') return event;
+    if (event.type !== 'reply' && event.type !== 'change') return migratedResult(event);
     return textsByQueryId.size > 0
       ? migratedEffect(event, textsByQueryId.get(event.request))
       : event;

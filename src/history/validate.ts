@@ -34,6 +34,7 @@ import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
 import { FAILING_TOPOLOGIES, PRODUCTS } from '../model/topology.ts';
 import { ROUNDS } from '../model/trial.ts';
+import { UNCOUNTED_REASONS } from '../model/work-count.ts';
 
 type FieldTest = (value: unknown) => boolean;
 type FieldTests = Readonly<Record<string, FieldTest>>;
@@ -293,7 +294,11 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   }),
   count: fields({
     work: (value) =>
-      fields({ kind: oneOf('uncounted'), why: text })(value) ||
+      fields({
+        kind: oneOf('uncounted'),
+        why: text,
+        reason: optional(oneOf(...UNCOUNTED_REASONS)),
+      })(value) ||
       fields({
         kind: oneOf('counted'),
         sent: count,
@@ -466,7 +471,13 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     betweenRounds: optional(list(fields({ result: oneOf(...VERIFY_RESULTS), output: text }))),
     atWork: optional(list(text)),
     warning: optional(
-      fields({ id: text, alias: optional(text), title: text, query: optional(count) }),
+      fields({
+        id: text,
+        alias: optional(text),
+        title: text,
+        harm: optional(oneOf('lost', 'not-done')),
+        query: optional(count),
+      }),
     ),
     repeat: optional(fields({ route: text, effects: list(fields({ copy: text, at: number })) })),
     difference: optional(

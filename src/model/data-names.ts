@@ -67,7 +67,3 @@ const coversPatternOf = (name: string, key: string): boolean => {
  */
 export const coversKey = (name: string, key: string): boolean =>
   matchesStars(name, key) || (name.search(PLACEHOLDERS) !== -1 && coversPatternOf(name, key));
-
-/** Whether a name from a baseline or an earlier test is that of this column, table or family of keys. */
-export const standsFor = (stored: string, name: string): boolean =>
-  stored.toLowerCase() === name.toLowerCase();

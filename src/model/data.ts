@@ -5,6 +5,7 @@
 
 import type { FollowUp, Pair, RequestIdentity, Side } from './app-request.ts';
 import type { Difference } from './duty.ts';
+import type { WorkHarm } from './harm.ts';
 import type { LostWrites } from './lost-writes.ts';
 import type { LockingMethod } from './query-traits.ts';
 import type { QuestionId } from './question.ts';
@@ -497,6 +498,8 @@ export interface VerifyLine extends InvariantReading {
   readonly warning?: {
     readonly id: string;
     readonly title: string;
+    /** What has happened to confirmed work, if anything. */
+    readonly harm?: WorkHarm;
     /** The query that has failed, if the warning is about one. */
     readonly query?: number;
   };

@@ -1,6 +1,7 @@
 /** The types for a breach, and for the lines of the history that prove it. */
 
 import type { BreachName } from './failures.ts';
+import type { WorkHarm } from './harm.ts';
 import type { Nanos } from './time.ts';
 
 /**
@@ -127,6 +128,8 @@ export interface FindingLabel {
   readonly alias?: string;
   /** What happens to the data. */
   readonly title: string;
+  /** Set for a warning that has seen harm to confirmed work, although it names no bug. */
+  readonly harm?: WorkHarm;
   /** An effect is lost or doubled. Such findings come first. */
   readonly isGrave?: true;
   /** Nothing but a timestamp goes wrong. Such bugs come last. */

@@ -7,6 +7,8 @@
  * is a heading under which `hunt` groups its findings.
  */
 
+import type { Harm } from './harm.ts';
+
 // The checks of the judge.
 
 /**
@@ -16,14 +18,10 @@
  */
 export type FailureConsequence = 'safety' | 'availability' | 'validity' | 'nothing';
 
-/** Each completes the sentence "Work can …". */
-export const RISKS = ['run twice', 'be lost', 'stall', 'go wrong'] as const;
-export type Risk = (typeof RISKS)[number];
-
 /** What a failure does to the user's work, in a few words that name no cause. */
-export interface Harm {
+export interface Effect {
   readonly text: string;
-  readonly risk: Risk;
+  readonly kind: Harm;
 }
 
 interface CheckRow {
@@ -31,7 +29,7 @@ interface CheckRow {
   /** What the check requires, for readers who do not know its name. */
   readonly requires: string;
   /** If several checks fail, a report names the harm with the lowest rank. */
-  readonly harm: (Harm & { readonly rank: number }) | undefined;
+  readonly harm: (Effect & { readonly rank: number }) | undefined;
 }
 
 /** In the order of the reports. */
@@ -39,62 +37,62 @@ export const CHECKS = {
   'mutual-exclusion': {
     decides: 'safety',
     requires: 'never two holders at once',
-    harm: { rank: 1, text: 'work can run twice at once', risk: 'run twice' },
+    harm: { rank: 1, text: 'work can run twice at once', kind: 'overlap' },
   },
   'once-per': {
     decides: 'safety',
     requires: 'work is done once in each period',
-    harm: { rank: 2, text: 'a job runs twice, or not at all', risk: 'go wrong' },
+    harm: { rank: 2, text: 'a job runs twice, or not at all', kind: 'repeated' },
   },
   delivery: {
     decides: 'safety',
     requires: 'each job is done as often as promised',
-    harm: { rank: 0, text: 'a job takes effect twice', risk: 'run twice' },
+    harm: { rank: 0, text: 'a job takes effect twice', kind: 'repeated' },
   },
   ledger: {
     decides: 'safety',
     requires: 'no update is lost',
-    harm: { rank: 3, text: 'an update is lost', risk: 'be lost' },
+    harm: { rank: 3, text: 'an update is lost', kind: 'wrong-data' },
   },
   fencing: {
     decides: 'safety',
     requires: 'fencing tokens grow',
-    harm: { rank: 7, text: 'a stale write can be accepted', risk: 'go wrong' },
+    harm: { rank: 7, text: 'a stale write can be accepted', kind: 'broken-rule' },
   },
   grant: {
     decides: 'safety',
     requires: 'the lease has not ended when the lock is granted',
-    harm: { rank: 5, text: 'work starts without the lock', risk: 'run twice' },
+    harm: { rank: 5, text: 'work starts without the lock', kind: 'broken-rule' },
   },
   continuity: {
     decides: 'safety',
     requires: 'no holder extends a lock that it has lost',
-    harm: { rank: 6, text: 'a holder loses its lock', risk: 'run twice' },
+    harm: { rank: 6, text: 'a holder loses its lock', kind: 'broken-rule' },
   },
   release: {
     decides: 'safety',
     requires: "no holder removes another's key",
-    harm: { rank: 4, text: "an instance frees or changes another's lock", risk: 'run twice' },
+    harm: { rank: 4, text: "an instance frees or changes another's lock", kind: 'broken-rule' },
   },
   residue: {
     decides: 'availability',
     requires: 'no key stays behind',
-    harm: { rank: 9, text: 'the lock outlasts its work', risk: 'stall' },
+    harm: { rank: 9, text: 'the lock outlasts its work', kind: 'blocked' },
   },
   liveness: {
     decides: 'availability',
     requires: 'the lock works again after a fault',
-    harm: { rank: 8, text: 'no instance gets the lock', risk: 'stall' },
+    harm: { rank: 8, text: 'no instance gets the lock', kind: 'blocked' },
   },
   thresholds: {
     decides: 'availability',
     requires: 'every threshold is met',
-    harm: { rank: 10, text: 'a threshold is missed', risk: 'stall' },
+    harm: { rank: 10, text: 'a threshold is missed', kind: 'too-slow' },
   },
   data: {
     decides: 'safety',
     requires: 'your data stays correct',
-    harm: { rank: 0, text: 'the data goes wrong', risk: 'go wrong' },
+    harm: { rank: 0, text: 'the data goes wrong', kind: 'wrong-data' },
   },
   'lost-signal': {
     decides: 'nothing',
@@ -327,7 +325,7 @@ interface BreachRow {
   /** It takes the lock from a holder, and so explains the overlap that follows. */
   readonly endsLock: boolean;
   /** Replaces the harm of its check. */
-  readonly harm?: Harm;
+  readonly harm?: Effect;
 }
 
 const atomically =
@@ -429,7 +427,7 @@ export const BREACHES = {
     endsLock: false,
   },
   'continuity:stale-leader': {
-    harm: { text: 'two leaders keep working', risk: 'run twice' },
+    harm: { text: 'two leaders keep working', kind: 'overlap' },
     duty: 'heed a refusal',
     title: 'A leader that has lost the lead does not step down',
     advice:
@@ -619,7 +617,7 @@ export const BREACHES = {
     endsLock: false,
   },
   'liveness:no-notification': {
-    harm: { text: 'a waiting instance never takes over', risk: 'stall' },
+    harm: { text: 'a waiting instance never takes over', kind: 'blocked' },
     duty: 'wake up',
     title: 'A waiter only listens for a notification that does not come',
     advice: ({ isRedis }) =>
@@ -627,7 +625,7 @@ export const BREACHES = {
     endsLock: false,
   },
   'liveness:hung-instance': {
-    harm: { text: 'an instance stops working until it is restarted', risk: 'stall' },
+    harm: { text: 'an instance stops working until it is restarted', kind: 'outage' },
     duty: 'wake up',
     title: 'An instance stays alive, but never works again',
     advice:
@@ -635,7 +633,7 @@ export const BREACHES = {
     endsLock: false,
   },
   'delivery:overdue': {
-    harm: { text: 'a job is lost, or late', risk: 'be lost' },
+    harm: { text: 'a job is lost, or late', kind: 'not-done' },
     duty: 'deliver as promised',
     title: 'A job is lost, or is not done in time',
     advice:
@@ -656,7 +654,7 @@ export const BREACHES = {
     endsLock: false,
   },
   'delivery:shared-key': {
-    harm: { text: 'a job takes no effect', risk: 'be lost' },
+    harm: { text: 'a job takes no effect', kind: 'lost' },
     duty: 'deliver as promised',
     title: 'Two jobs share an idempotency key, so one takes no effect',
     advice:
@@ -713,7 +711,7 @@ export const BREACHES = {
     endsLock: false,
   },
   'data:repeated-call': {
-    harm: { text: 'a call to the API takes effect twice', risk: 'run twice' },
+    harm: { text: 'a call to the API takes effect twice', kind: 'repeated' },
     duty: 'keep the data right',
     title: 'A call to the API takes effect twice',
     advice:

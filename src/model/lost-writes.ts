@@ -76,7 +76,7 @@ export const replicationCutOf = (laggingReplica: string | undefined): FaultSpec 
   ...(laggingReplica !== undefined && { to: [laggingReplica] }),
 });
 
-/** Two reasons for which the trial is not played. Reports recognise them. */
+/** Two reasons for which the trial is not played. */
 export const NOTHING_REPLICATED = 'no request stores anything on a server with a replica';
 export const STANDBY_ON_REQUEST =
   'most hosted standbys are synchronous; if yours is not, add --only failover/lagging-standby';

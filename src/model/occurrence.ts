@@ -47,22 +47,6 @@ export const withId = <Found extends Identified>(
 
 export const idsOf = ({ id, alias }: Identified): Identified => ({ id, ...(alias && { alias }) });
 
-/** An entry of the baseline of `test`. */
-export interface AcceptedFinding {
-  readonly finding: string;
-  /** With it, the entry still fits when the marked write changes further columns. */
-  readonly alias?: string;
-  /** It is only for people who read the file. */
-  readonly title: string;
-  /** An entry with this level accepts the finding as a warning, but not as a bug. */
-  readonly level?: 'warning';
-  /** The pairs of requests in which it is accepted. */
-  readonly routes: readonly string[];
-  readonly columns: readonly string[];
-  readonly reason: string;
-  readonly date: string;
-}
-
 /** The name of a pair, which is the same for both orders. A single `--load` has no name. */
 export const pairOf = (names: readonly string[] = []): string => {
   const [first = 'the request', second = 'itself'] = [...new Set(names)].sort();

@@ -40,3 +40,7 @@ export const asSentence = (clause: string): string =>
 /** Such as `a, b or c`. */
 export const anyOf = (clauses: readonly string[]): string =>
   [clauses.slice(0, -1).join(', '), clauses.at(-1)].filter(Boolean).join(' or ');
+
+/** Begins with a small letter, unless the first word is a name such as `POST`. */
+export const asClause = (sentence: string): string =>
+  sentence.replace(/^[A-Z](?=[a-z ])/, (letter) => letter.toLowerCase());

@@ -3,7 +3,8 @@
  * This file says what it knows of the earlier test, and which requests it needs.
  */
 
-import { type AcceptedFinding, isSamePair, type Occurrence, pairOf } from './occurrence.ts';
+import { isSamePair, type Occurrence, pairOf } from './occurrence.ts';
+import type { BaselineEntry } from './problem.ts';
 import type { RecordingFacts } from './recording.ts';
 
 export interface EarlierOccurrence
@@ -37,12 +38,11 @@ export const recheckedAmong = (recheck: Recheck, names: readonly string[]): stri
   names.filter((name) => names.some((other) => isRechecked(recheck, pairOf([name, other]))));
 
 /** A search ends at the first bug of a pair, but it goes on after these entries of a baseline. */
-export const entriesForOthers = ({ others }: Recheck): AcceptedFinding[] =>
+export const entriesForOthers = ({ others }: Recheck): BaselineEntry[] =>
   others.map(({ id, level, pair, columns }) => ({
-    finding: id,
-    title: '',
-    ...(level === 'warning' && { level }),
-    routes: [pair],
+    problem: id,
+    harm: level === 'warning' ? 'lost' : 'wrong-data',
+    in: [pair],
     columns,
     reason: 'known from the earlier test',
     date: '',

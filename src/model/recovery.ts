@@ -5,6 +5,7 @@
 
 import type { RequestOutcome } from './app-request.ts';
 import type { FailoverCase, FailoverName } from './failovers.ts';
+import type { Harm } from './harm.ts';
 import type { RouteLeftOut } from './recording.ts';
 import type { RecoveryActivity } from './recovery-activity.ts';
 import type { RecoveryAdvice } from './recovery-advice.ts';
@@ -79,6 +80,8 @@ export interface InstanceRecovery {
   readonly stoppedParts?: readonly string[];
   /** The one that matters most to its users, as in `all requests to POST /orders fail with 500`. */
   readonly stoppedWork?: string;
+  /** Set if it is stuck, but still does some of its work. */
+  readonly harm?: Extract<Harm, 'partly-stuck' | 'hanging'>;
   /** How often it exited after the fault. */
   readonly crashes: number;
   /** The last error that it printed before its first crash. */
@@ -89,12 +92,20 @@ export interface InstanceRecovery {
 
 export const OVERLAP_VERDICTS = ['bug', 'cause-unknown', 'precaution', 'limit'] as const;
 
-/** Two holders were at work at once in a run of `recovery`. Only a bug fails the test. */
+/** Two holders were at work at once in a run of `recovery`. */
 export interface RecoveryOverlap {
   readonly class: (typeof OVERLAP_VERDICTS)[number];
   /** A clause, such as `c1 and c2 worked on orders at once, for 200 ms`. */
   readonly text: string;
   readonly advice?: string;
+}
+
+/** Something that the check mark of a failover does not cover. */
+export interface Remark {
+  /** Remarks of one kind, such as `crash`, differ only in their figures and their instances. */
+  readonly kind: string;
+  /** A clause. */
+  readonly text: string;
 }
 
 export interface RecoveryResult extends FailoverCase {
@@ -116,13 +127,10 @@ export interface RecoveryResult extends FailoverCase {
   readonly leftLocks?: readonly (LeftLock & { readonly holder?: string })[];
   /** The outcome as a clause, such as `works again after 400 ms; 31 requests failed`. */
   readonly text: string;
-  /**
-   * The clauses of `text` that are no figures, such as a crash. Present if each instance has
-   * recovered, except in the runs of earlier releases.
-   */
-  readonly remarks?: readonly string[];
+  /** The clauses of `text` that are no figures. Present if each instance has recovered. */
+  readonly remarks?: readonly Remark[];
   readonly instances: readonly InstanceRecovery[];
-  /** Absent in the runs of earlier releases, and if the run has ended before its count. */
+  /** Absent if the run has ended before its count. */
   readonly work?: WorkCount;
   /** The user's invariants were checked after the failover, and held. */
   readonly keepsInvariants?: true;
@@ -143,7 +151,8 @@ export interface TroubleInChain {
   readonly failover: FailoverName;
   /** A clause, such as `an invariant was false`. */
   readonly text: string;
-  /** The run's folder. Earlier releases kept none if an instance had only not recovered in time. */
+  /** An instance had not recovered in the short wait of a chain, which proves no harm. */
+  readonly isOnlySlow?: true;
   readonly folder?: string;
 }
 
@@ -154,13 +163,35 @@ export interface StreamedRoutes {
   readonly leftOut: readonly Pick<RouteLeftOut, 'route' | 'why'>[];
 }
 
+/**
+ * Why a failover was not played. Only the last two leave a question open.
+ * - `left-out`: the user has left it out, or has not asked for it.
+ * - `impossible`: these servers fail over, but never in this way.
+ * - `unsupported`: the test cannot play it on this kind of server, or it does not apply to the work.
+ * - `failed`: the test has tried in vain to prepare it.
+ */
+export const UNTRIED_REASONS = [
+  'left-out',
+  'impossible',
+  'unsupported',
+  'failed',
+  'out-of-time',
+] as const;
+export type UntriedReason = (typeof UNTRIED_REASONS)[number];
+
 /** A failover that was not planned, or was left out later. */
 export interface UntriedFailover {
   readonly failover: FailoverName;
   /** A clause. */
   readonly why: string;
-  /** These servers fail over, but never in this way. */
-  readonly cannotOccur?: true;
+  readonly reason: UntriedReason;
+}
+
+export interface UnconfirmedFailover {
+  readonly failover: FailoverName;
+  /** A clause. */
+  readonly why: string;
+  readonly isOutOfTime?: true;
 }
 
 /** What `test` knows about the recovery beside its runs. */
@@ -169,13 +200,10 @@ export interface RecoveryFacts {
   readonly planned: readonly FailoverName[];
   /** Only under `--shard`: the failovers that all parts together were to play. */
   readonly ofAllParts?: readonly FailoverName[];
-  /**
-   * The kinds that let the host of a server vanish, whether or not they are played. Absent in the
-   * reports of earlier releases.
-   */
+  /** The kinds that let the host of a server vanish, whether or not they are played. */
   readonly vanishing?: readonly FailoverName[];
   /** The failovers after which an invariant was false without proving a bug, each with the reason. */
-  readonly unconfirmed?: readonly { readonly failover: FailoverName; readonly why: string }[];
+  readonly unconfirmed?: readonly UnconfirmedFailover[];
   readonly troubleInChains?: readonly TroubleInChain[];
   readonly recorded?: StreamedRoutes;
   readonly untried: readonly UntriedFailover[];

@@ -8,7 +8,7 @@
  */
 
 import { type CallProfile, profilesIn } from './data.ts';
-import { CHECKS, type Harm, VIOLATIONS } from './failures.ts';
+import { CHECKS, type Effect, VIOLATIONS } from './failures.ts';
 import { QUESTIONS, type QuestionId } from './question.ts';
 import type { RunSubject } from './run-subject.ts';
 
@@ -35,7 +35,7 @@ export type Subject = (typeof SUBJECTS)[number];
 /** A failure as the title of a finding, and as its harm in a row of the "What if" table. */
 interface FailureWords {
   readonly title: string;
-  readonly harm: Harm;
+  readonly harm: Effect;
 }
 
 export interface SubjectWords {
@@ -115,7 +115,7 @@ const APPLICATION: SubjectWords = {
   },
   inapplicable: [],
   isUnsafe: 'can do the same work twice',
-  standstill: { title: 'It stops working', harm: { text: 'the work stops', risk: 'stall' } },
+  standstill: { title: 'It stops working', harm: { text: 'the work stops', kind: 'blocked' } },
 };
 
 const WORKER: SubjectWords = {
@@ -128,11 +128,11 @@ const WORKER: SubjectWords = {
   isUnsafe: 'can run a job twice',
   overlap: {
     title: 'Two workers run the same job at once',
-    harm: { text: 'a job can run twice at once', risk: 'run twice' },
+    harm: { text: 'a job can run twice at once', kind: 'overlap' },
   },
   standstill: {
     title: 'The workers stop taking jobs',
-    harm: { text: 'no worker takes a job', risk: 'stall' },
+    harm: { text: 'no worker takes a job', kind: 'blocked' },
   },
   noOverlap: 'no job runs twice at once',
 };
@@ -167,7 +167,7 @@ export const SUBJECT_WORDS: Readonly<Record<Subject, SubjectWords>> = {
     overlap: { ...WORKER.overlap, title: 'Two instances run the same job at once' },
     standstill: {
       title: 'It stops running its jobs',
-      harm: { text: 'no instance runs the job', risk: 'stall' },
+      harm: { text: 'no instance runs the job', kind: 'blocked' },
     },
   },
   leader: {
@@ -183,11 +183,11 @@ export const SUBJECT_WORDS: Readonly<Record<Subject, SubjectWords>> = {
     isUnsafe: 'is not safe',
     overlap: {
       title: 'Two instances are the leader at once',
-      harm: { text: 'there can be two leaders at once', risk: 'run twice' },
+      harm: { text: 'there can be two leaders at once', kind: 'overlap' },
     },
     standstill: {
       title: 'It stops electing a leader',
-      harm: { text: 'no instance becomes the leader', risk: 'stall' },
+      harm: { text: 'no instance becomes the leader', kind: 'blocked' },
     },
     noOverlap: 'there is one leader at a time',
   },
@@ -219,26 +219,13 @@ export const subjectOfHistory = (
   return subject.isLockNotFound ? 'application' : 'application-with-lock';
 };
 
-/** The part of a `RunResult` that tells its subject. */
+/** The part of a `RunResult` that tells its subject. A check of logs has none. */
 interface JudgedRun {
   readonly subject?: Subject;
-  readonly checks: readonly { readonly name: string }[];
-  readonly witness?: string;
 }
 
-/** The results of earlier releases do not store their subject, but their checks suggest it. */
-export const subjectOfRun = ({ subject, checks, witness }: JudgedRun): Subject => {
-  // A later release may store a subject that is not known here.
-  if (subject && SUBJECTS.includes(subject)) return subject;
-  const names = checks.map(({ name }) => name);
-  if (names.length === 1 && names[0] === 'data') return 'service';
-  if (names.includes('once-per')) return 'scheduler';
-  if (names.includes('delivery')) return 'worker';
-  return witness ? 'application-with-lock' : 'lock';
-};
-
 export const subjectOfRuns = (runs: readonly JudgedRun[]): Subject => {
-  const subjects = runs.map(subjectOfRun);
+  const subjects = runs.map(({ subject = 'lock' }) => subject);
   const first = SUBJECTS.find((subject) => subjects.includes(subject)) ?? 'application';
   // The scenarios may find a lock that the queries of a single request do not show.
   const hasLock = subjects.some((subject) => SUBJECT_WORDS[subject].hasLock);

@@ -8,7 +8,7 @@
 
 import { isServerFault } from './data.ts';
 import { type FailoverFacts, joinedFailoverFacts } from './lost-writes.ts';
-import type { AcceptedFinding, Occurrence } from './occurrence.ts';
+import type { Occurrence } from './occurrence.ts';
 import { list } from './phrases.ts';
 import type { NamesByPair, Recheck } from './recheck.ts';
 import type { RecordingFacts } from './recording.ts';
@@ -33,15 +33,12 @@ export interface TestFacts {
   readonly namedKinds?: readonly string[];
   /** The whole situations of `--skip`. Its kinds are among `recovery.untried`. */
   readonly skippedSituations?: readonly string[];
-  /** Absent if the test does not ask for the recovery from failovers, as in earlier releases. */
+  /** Absent if the test does not ask for the recovery from failovers. */
   readonly recovery?: RecoveryFacts;
   /** The value of `--recover-within`. */
   readonly recoverWithin?: Millis;
   readonly failsOnWarnings?: true;
   readonly recheck?: Recheck;
-  readonly baseline?: { readonly file: string; readonly entries: readonly AcceptedFinding[] };
-  /** The scenarios that a correct lock of this kind fails only in some runs. */
-  readonly occasional: readonly string[];
   /** The scenarios that have no result, since the test ended early. */
   readonly unfinished: readonly string[];
   readonly isOutOfTime: boolean;
@@ -49,7 +46,7 @@ export interface TestFacts {
   readonly seenAtEnd?: readonly string[];
   /** The milliseconds of `--for`. Present if they ran out. */
   readonly timeLimit?: number;
-  /** Present if the time ran out. Reports of earlier releases lack it. */
+  /** Present if the time ran out. */
   readonly timeSpent?: TimeSpent;
   /** Present if the time ran out after the test had measured its pace. */
   readonly timeNeeded?: TimeNeeded;
@@ -117,7 +114,7 @@ export interface DataFaultFacts extends FailoverFacts {
   readonly isBroken?: true;
   /**
    * The scenarios of the runs that prove the bugs which this fault has shown. Each bug is proved
-   * once, so such a run may have had another fault. Reports of earlier releases lack this.
+   * once, so such a run may have had another fault.
    */
   readonly provedBy?: readonly string[];
   /**
@@ -131,6 +128,8 @@ export interface DataFaultFacts extends FailoverFacts {
    * failed to prepare it, `trials` has the planned number, and all of them lack an answer.
    */
   readonly skipped?: string;
+  /** The skipped fault has nothing to test in this application, and so leaves no gap. */
+  readonly isMoot?: true;
   /** Why the fault was left out on one server, although another has got it. */
   readonly untried?: string;
   /**
@@ -177,7 +176,7 @@ export const sumOfTrials = (first: DataFaultFacts, second: DataFaultFacts): Data
  */
 const joinedFault = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFacts => {
   const sum = sumOfTrials(first, second);
-  const { skipped: _, ...counts } = sum;
+  const { skipped: _, isMoot: __, ...counts } = sum;
   const isTried = [first, second].some((share) => share.skipped === undefined && share.trials > 0);
   return isTried ? counts : sum;
 };
@@ -392,11 +391,6 @@ export interface DataFacts {
   readonly withoutLock?: string;
   /** Why the test could not follow the lock. */
   readonly lockError?: string;
-  /**
-   * The options that `run --replay` needs to repeat a finding. Only earlier releases have any,
-   * since a run now stores them in its own folder.
-   */
-  readonly replayOptions?: readonly string[];
 }
 
 /** The entry of `unfinished` if the test ended before it had chosen its scenarios. */

@@ -9,6 +9,7 @@ import type { StandaloneDatabase } from './data.ts';
 import type { Breach, Proof, ProofLine } from './duty.ts';
 import type { ViolationClass } from './expectation.ts';
 import type { CheckName, PrecautionName } from './failures.ts';
+import type { Harm } from './harm.ts';
 import type { Asked } from './question.ts';
 import type { RecoveryResult } from './recovery.ts';
 import type { Witness } from './service.ts';
@@ -87,8 +88,8 @@ export interface Finding {
    * is a label for the summary, such as `job overdue`.
    */
   readonly caveat?: string;
-  /** The caveat is that the servers have lost a confirmed job, which does not meet `--require`. */
-  readonly losesWork?: true;
+  /** What the caveat has done to the user's work, unless their `--delivery` allows that. */
+  readonly harm?: Harm;
   /**
    * No fault excuses it: it happened before the first one or would have happened without any, or
    * the program treated an error as a grant.
@@ -111,6 +112,8 @@ export interface Finding {
    * a bug.
    */
   readonly notice?: Breach;
+  /** The notice is of the second kind. */
+  readonly isSeenOnce?: true;
   /**
    * The queries with which instances claimed the job, and the queries that a server kept answering
    * with an error. A finding with a `breach` has both kinds in its proof instead. A failure without
@@ -222,7 +225,7 @@ export interface RunResult {
   readonly dataServer?: string;
   /** The servers of the user's compose file, by their products where those are known. */
   readonly composeServers?: readonly string[];
-  /** What was tested, such as a lock or a worker. Absent in the results of earlier releases. */
+  /** What was tested, such as a lock or a worker. Absent for logs. */
   readonly subject?: Subject;
   /** Where the servers ran: `docker`, `local` or `external`. */
   readonly infra: string;

@@ -39,10 +39,14 @@ export interface CountedWork {
   readonly isPartlyStored?: true;
 }
 
+/** Only with `nothing-to-count` does the question stay closed. */
+export const UNCOUNTED_REASONS = ['nothing-to-count', 'failed', 'out-of-time'] as const;
+export type UncountedReason = (typeof UNCOUNTED_REASONS)[number];
+
 export type WorkCount =
   | CountedWork
   /** `why` is a clause. */
-  | { readonly kind: 'uncounted'; readonly why: string };
+  | { readonly kind: 'uncounted'; readonly why: string; readonly reason: UncountedReason };
 
 export interface FalseInvariant {
   /** Its text, or the option `--delivery` with its value. */
@@ -56,9 +60,6 @@ export interface FalseInvariant {
    */
   readonly source?: 'count' | 'confirmation';
 }
-
-/** Why a false invariant is not confirmed, as a clause. */
-export const OUT_OF_TIME = 'the test ended before it could confirm that';
 
 /** What a web service has stored after the roll call of a failover. */
 export interface CountLine {

@@ -3,11 +3,18 @@
  * of one command into text. The built-in formats implement it, and so does a user's module in
  * `--report ./mine.mjs`.
  */
+import type { Baseline } from '../model/problem.ts';
 import type { Asked } from '../model/question.ts';
 import type { Shard } from '../model/shard.ts';
 import type { TestFacts } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 import type { TerminalOptions } from './text/style.ts';
+
+/**
+ * The version of stored results: of a JSON report, `last.json` and `result.json`. It grows when a
+ * field is removed or changes its meaning, and not when one is added.
+ */
+export const DOCUMENT_VERSION = 2;
 
 /** A scenario that was not run on a lock, for example because it needs other servers. */
 export interface SkippedRun {
@@ -20,6 +27,8 @@ export interface SkippedRun {
   readonly hint?: string;
   /** The situation that the scenario would have tested, such as a paused holder. */
   readonly asked?: Asked;
+  /** It was ended during a stall through a known bug, which no pass of another scenario may hide. */
+  readonly hasStalled?: true;
 }
 
 /** The runs of one command. */
@@ -36,9 +45,19 @@ export interface Runs {
   readonly shard?: Shard;
   /** `--last-failed`: only the failures of an earlier command were run. */
   readonly isRepeat?: true;
+  /** `--replay`: the problems keep the numbers that they have in the last answer. */
+  readonly isReplay?: true;
+  /** The limits of `--threshold` that no run could measure. */
+  readonly unmeasured?: readonly string[];
+  /** The problems that the user has accepted. */
+  readonly baseline?: Baseline;
+  /** The scenarios that a correct lock of this kind fails only in some runs. */
+  readonly occasional?: readonly string[];
   /** Present if the command was `test`. */
   readonly test?: TestFacts;
 }
+
+export type CommandRuns = Omit<Runs, 'version'>;
 
 /** What a report function receives. */
 export interface Reported extends Runs {

@@ -7,12 +7,10 @@
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT, UsageError } from '../../model/errors.ts';
-import type { Scenario } from '../../model/scenario.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
-import { mergeParts, type ShardReport } from '../../report/outcome/merge-parts.ts';
-import { scorecardOf } from '../../report/scorecard/scorecard.ts';
-import { type BaselineFlags, openBaseline } from '../baseline/known-outcomes.ts';
-import { withUpdatedBaseline } from '../baseline/test-baseline.ts';
+import { answerOf } from '../../report/answer/answer.ts';
+import { mergeParts } from '../../report/outcome/merge-parts.ts';
+import { type BaselineFlags, openBaseline, withUpdatedBaseline } from '../baseline/use-baseline.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
@@ -27,7 +25,7 @@ import { say } from '../output/output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import { limitsIn, unmeasuredLimits } from '../run/unmeasured-limits.ts';
 import { findDocuments, findParts } from '../stored-runs/find-parts.ts';
-import { writeLastTest } from '../stored-runs/last-test.ts';
+import { writeLastAnswer } from '../stored-runs/last-answer.ts';
 
 interface MergeFlags extends BaselineFlags {
   readonly report?: readonly string[];
@@ -43,28 +41,10 @@ const mergeHuntParts = (hunts: Map<string, unknown>, flags: MergeFlags): number 
   return exitCode;
 };
 
-const checkBaselineApplies = (flags: MergeFlags, parts: readonly ShardReport[]): void => {
-  if (flags.baseline === undefined) return;
-  if (
-    !flags.updateBaseline &&
-    parts.every(({ shard }) => shard.options['baseline'] === undefined)
-  ) {
-    throw new UsageError(
-      `--baseline ${flags.baseline}: the parts were run without it, and are judged already`,
-      { hint: 'Give it to each part.' },
-    );
-  }
-};
-
-/** Writes the merged reports, and resolves to the exit code. `scenarios` are the built-in ones. */
-export const merge = async (
-  paths: readonly string[],
-  flags: MergeFlags,
-  scenarios: readonly Scenario[],
-): Promise<number> => {
+/** Writes the merged reports, and resolves to the exit code. */
+export const merge = async (paths: readonly string[], flags: MergeFlags): Promise<number> => {
   const reports = await requestedReports(flags.report ?? ['terminal']);
-  const clock = clockFrom(newOrigin());
-  const baseline = openBaseline(flags, scenarios, clock);
+  const baseline = openBaseline(flags);
   // `findParts` reads the parts of `run` and `test`. The parts of a hunt have another format.
   const { parts, ...found } = await findParts(paths);
   const hunts = parts.length === 0 ? findDocuments(paths, isHuntPart) : undefined;
@@ -74,43 +54,25 @@ export const merge = async (
       hint: 'Each machine writes its own: test or run with --shard 1/4 --report json=part-1.json.',
     });
   }
-  checkBaselineApplies(flags, parts);
   clearReportFiles(reports);
-  const { runs, skipped, test, ...merged } = mergeParts(parts);
-  const problems = [...found.troubles, ...merged.troubles];
-  for (const problem of problems) say(problem);
-  const mergedRuns = {
-    runs,
-    skipped,
-    ...(test && {
-      // The baseline of a test is updated only if all parts could be merged.
-      test: problems.length > 0 ? test : withUpdatedBaseline(test, flags, { clock, say }),
-    }),
-    ...(problems.length > 0 && { failure: problems.join(' ') }),
+  const { troubles, options, ...merged } = mergeParts(parts);
+  const failure = [...found.troubles, ...troubles].join(' ');
+  for (const trouble of [...found.troubles, ...troubles]) say(trouble);
+  const joined = {
+    ...merged,
+    // The parts have stored the baseline that they were made with.
+    ...((flags.baseline !== undefined || flags.updateBaseline) && { baseline }),
+    unmeasured: unmeasuredLimits(limitsIn(options), merged.runs),
+    ...(failure !== '' && { failure }),
   };
-  const codes = [
-    ...(test ? [] : baseline.exitCodes(mergedRuns, say)),
-    // A `--threshold` that no run of any part could measure makes the result inconclusive.
-    ...unmeasuredLimits(limitsIn(merged.options), runs, say),
-  ];
-  writeLastTest(mergedRuns, say);
-  await writeJobSummary(mergedRuns);
-  const writeFailureCodes = await writeReports(reports, mergedRuns);
-  // The parts of `test` get one overall verdict, which replaces the exit codes of the single runs.
-  const testVerdict = scorecardOf(mergedRuns).test;
-  if (testVerdict) return writeFailureCodes[0] ?? testVerdict.exitCode;
-  // The merge leaves out a duplicate part, or one of another command. Its violations still count.
-  const leftOutCodes = parts.flatMap((part) =>
-    part.runs.filter((run) => !runs.includes(run)).map(({ exitCode }) => exitCode),
-  );
-  if (problems.length > 0) codes.push(EXIT.infrastructure);
-  // `codes` is empty only if no part has made any run.
-  const exitCode =
-    codes.length === 0
-      ? EXIT.usage
-      : combineExitCodes([...codes, ...leftOutCodes, ...writeFailureCodes]);
-  for (const line of baseline.closingLines(mergedRuns, exitCode)) say(line);
-  return exitCode;
+  const results = withUpdatedBaseline(joined, flags, { clock: clockFrom(newOrigin()), say });
+  writeLastAnswer(results, say);
+  await writeJobSummary(results);
+  const writeFailureCodes = await writeReports(reports, results);
+  const isEmpty = results.runs.length === 0 && !results.test && failure === '';
+  return isEmpty
+    ? EXIT.usage
+    : combineExitCodes([answerOf(results).exitCode, ...writeFailureCodes]);
 };
 
 const HELP: HelpPage = {
@@ -131,8 +93,7 @@ const HELP: HelpPage = {
         ...optionsNamed('report'),
         {
           flags: '--baseline <file>',
-          description:
-            'Name the baseline with which the parts were made, to learn which of its entries are no longer needed.',
+          description: 'Use this baseline, and not the one with which the parts were made.',
         },
         ...optionsNamed('updateBaseline', 'reason'),
       ],
@@ -140,13 +101,13 @@ const HELP: HelpPage = {
   ],
 };
 
-export const addMergeCommand = (program: Command, scenarios: readonly Scenario[]): void => {
+export const addMergeCommand = (program: Command): void => {
   withHelpPage(program.command('merge'), HELP)
     .argument(
       '<parts...>',
       'Name the file that each part wrote with `--report json=FILE`, or with `--json` in a hunt. You can also name folders of such files.',
     )
     .action(async (paths: readonly string[], flags: MergeFlags) => {
-      process.exitCode = await merge(paths, flags, scenarios);
+      process.exitCode = await merge(paths, flags);
     });
 };

@@ -5,24 +5,25 @@
 
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { decide } from '../../judge/decision/decide.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { UsageError } from '../../model/errors.ts';
 import { withId } from '../../model/occurrence.ts';
 import { offering, RUN_FOLDERS, repeated } from '../../model/options/parsers.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { findingsAmong, occurrencesInRun } from '../../report/scorecard/findings.ts';
-import { renderWholeProblem } from '../../report/terminal/draw-problems.ts';
-import { renderWholeFindings } from '../../report/terminal/findings.ts';
-import { styleOf } from '../../report/text/style.ts';
+import { findingProblemsOf } from '../../report/answer/finding-problems.ts';
+import { occurrencesInRun } from '../../report/answer/findings.ts';
+import type { CommandRuns } from '../../report/report.ts';
+import { renderWholeProblem } from '../../report/terminal/conclusion.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { clearReportFiles, requestedReports, writeReports } from '../output/asked-reports.ts';
 import { say } from '../output/output.ts';
 import { openPage, withPage } from '../output/page.ts';
-import type { CommandRuns } from '../output/run-output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import { findingIdIn, folderOfFinding } from '../stored-runs/finding-folder.ts';
+import { isProblemNumber, lastAnswer, problemsNamed } from '../stored-runs/last-answer.ts';
 import {
   checkLastIsFinished,
   lastOccurrencesOf,
@@ -30,7 +31,6 @@ import {
   storedRunFolder,
 } from '../stored-runs/last-command.ts';
 import { lastResults } from '../stored-runs/last-results.ts';
-import { problemNumberIn, problemOfLastTest } from '../stored-runs/last-test.ts';
 import { storedRun } from '../stored-runs/stored-run.ts';
 
 interface ReportFlags {
@@ -38,6 +38,8 @@ interface ReportFlags {
   readonly open?: true;
   readonly verbose?: true;
 }
+
+const NO_RULES = { entries: [], ignored: [], failsOnWarnings: false };
 
 const HELP: HelpPage = {
   summary: 'Show the last result again, in the terminal, as a page or as a file.',
@@ -77,21 +79,15 @@ const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): 
 
 /** @throws UsageError unless all words are numbers, which only the terminal can show alone */
 const printProblems = async (words: readonly string[], flags: ReportFlags): Promise<void> => {
-  const numbers = words.flatMap((word) => problemNumberIn(word) ?? []);
-  if (numbers.length < words.length || flags.report || flags.open) {
+  if (!words.every(isProblemNumber) || flags.report || flags.open) {
     throw new UsageError(
-      `report ${numbers[0]} shows one problem in the terminal, and takes only numbers`,
-      {
-        hint: '`report --open` and `report --report markdown` have all problems.',
-      },
+      `report ${words.find(isProblemNumber)} shows one problem in the terminal, and takes only numbers`,
+      { hint: '`report --open` and `report --report markdown` have all problems.' },
     );
   }
-  for (const number of numbers) {
-    const problem = await problemOfLastTest(number, () => {
-      checkLastIsFinished();
-      return lastResults(say);
-    });
-    process.stdout.write(renderWholeProblem(problem, styleOf(terminalOptions())));
+  const { problems } = await lastAnswer();
+  for (const problem of words.flatMap((word) => problemsNamed(word, problems, 'report'))) {
+    process.stdout.write(renderWholeProblem(problem, terminalOptions()));
   }
 };
 
@@ -106,8 +102,10 @@ const printFindings = async (ids: readonly string[]): Promise<void> => {
       inLastTest.length > 0
         ? inLastTest
         : occurrencesInRun(await storedRun(resolve(folderOfFinding(id))));
-    const findings = findingsAmong(withId(occurrences, id));
-    process.stdout.write(renderWholeFindings(findings, styleOf(terminalOptions())));
+    for (const problem of findingProblemsOf(withId(occurrences, id), { runs: [] })) {
+      const decided = { ...problem, ...decide(problem, NO_RULES), number: 0 };
+      process.stdout.write(renderWholeProblem(decided, terminalOptions()));
+    }
   }
 };
 
@@ -119,7 +117,7 @@ export const addReportCommand = (program: Command): void => {
       offering([RUN_FOLDERS], repeated),
     )
     .action(async (foldersOrIds: readonly string[], flags: ReportFlags) => {
-      if (foldersOrIds.some((word) => problemNumberIn(word) !== undefined)) {
+      if (foldersOrIds.some(isProblemNumber)) {
         return await printProblems(foldersOrIds, flags);
       }
       if (foldersOrIds.some(meansLastRun)) checkLastIsFinished();

@@ -21,7 +21,7 @@ import { withSecretsKnown } from '../private-flags.ts';
 import { strayWordHint } from '../requests/stray-words.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { ALL, withDefaults } from '../run-flags.ts';
-import { forgetLastTest } from '../stored-runs/last-test.ts';
+import { forgetLastAnswer } from '../stored-runs/last-answer.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
 import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { withEarlierTest, withRulesOfRecheck } from '../test-command/recheck.ts';
@@ -55,7 +55,7 @@ export const runTestCommand = async (
   scenarios: readonly Scenario[],
   command: readonly string[],
 ): Promise<void> => {
-  if (typed.recheck === undefined) forgetLastTest();
+  if (typed.recheck === undefined) forgetLastAnswer();
   const { flags, ofTest } = configuration;
   // The file may have options that only `run` knows, such as `trials`. They are ignored here.
   const {

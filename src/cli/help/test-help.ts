@@ -40,7 +40,7 @@ const OVERVIEW: HelpOverview = {
     [OPTIONS.only.flags, 'Test only these situations, such as `failover`.'],
     [OPTIONS.require.flags, 'Fail unless your application survives these.'],
     [OPTIONS.racesOnly.flags, 'Try only the races, and inject no faults.'],
-    [OPTIONS.baseline.flags, 'Let the findings in this file pass.'],
+    [OPTIONS.baseline.flags, 'Let the problems in this file pass.'],
     [OPTIONS.for.flags, 'Stop after this time. Default: `10m`.'],
     [OPTIONS.open.flags, 'Open the report in your browser.'],
   ],

@@ -1,20 +1,19 @@
 /**
  * Decides what `run` prints, and when. While runs finish, it prints the full report of each run
- * that deserves attention. At the end it prints a summary or a custom lock's scorecard, and writes
+ * that deserves attention. At the end it prints a summary or a custom lock's answer, and writes
  * the reports that `--report` requested.
  */
 
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { failureOf, InfrastructureError } from '../../model/errors.ts';
-import { failsOccasionally, type Reference } from '../../model/expectation.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { teachingRuns } from '../../report/outcome/teaching-runs.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
-import type { Runs } from '../../report/report.ts';
+import type { CommandRuns } from '../../report/report.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
-import { ALL, type RunFlags } from '../run-flags.ts';
+import type { RunFlags } from '../run-flags.ts';
 import {
   clearReportFiles,
   type RequestedReport,
@@ -26,16 +25,9 @@ import { say } from './output.ts';
 import { openPage, WATCHED_ROUND, withPage } from './page.ts';
 import { reportOf, terminalOptions } from './terminal.ts';
 
-export type CommandRuns = Omit<Runs, 'version'>;
-
 export interface RunOutput {
-  /**
-   * Called after each run. `reference` says how a correct lock of the same kind is expected to do.
-   */
-  ran(
-    result: RunResult,
-    context: { readonly isOnlyCell: boolean; readonly reference?: Reference | undefined },
-  ): Promise<void>;
+  /** Called after each run. */
+  ran(result: RunResult, context: { readonly isOnlyCell: boolean }): Promise<void>;
   /**
    * Called after the last run. Resolves to the exit codes for reports that could not be written.
    */
@@ -56,11 +48,9 @@ interface OutputOptions {
 
 /** The terminal's output while runs are made. */
 const liveReport = (
-  { verbose, folders, updateBaseline, scenario = [] }: RunFlags,
+  { verbose, folders }: RunFlags,
   { trials, isCustomLock, aside }: OutputOptions,
 ): Pick<RunOutput, 'ran'> & { finish(commandRuns: CommandRuns): Promise<void> } => {
-  // The scenarios in which even a correct lock fails only now and then.
-  const occasionallyFailing = new Set<string>();
   // The folders of the runs whose full report has been printed. A folder identifies its run.
   const printedFolders = new Set<string>();
   const needsFullReport = (result: RunResult, isOnlyCell: boolean): boolean => {
@@ -68,7 +58,7 @@ const liveReport = (
     // The runs of `--trials` are summed up at the end, so only a surprise is shown in full.
     if (trials > 1) return isUnexpected;
     if (isOnlyCell) return true;
-    // The scorecard at the end explains the runs of a custom lock.
+    // The answer at the end explains the runs of a custom lock.
     if (isCustomLock) return false;
     return isUnexpected || verbose === true;
   };
@@ -80,8 +70,7 @@ const liveReport = (
     aside(() => print(`${report}\n`));
   };
   return {
-    async ran(result, { isOnlyCell, reference }) {
-      if (failsOccasionally(reference?.expectation)) occasionallyFailing.add(result.scenario);
+    async ran(result, { isOnlyCell }) {
       if (needsFullReport(result, isOnlyCell)) await printReport(result);
     },
     async finish(commandRuns) {
@@ -91,17 +80,7 @@ const liveReport = (
         isCustomLock || trials > 1 ? [] : runs.filter(({ folder }) => !printedFolders.has(folder));
       // For each scenario in which all runs passed, also show the run that illustrates it best.
       for (const result of unprinted(teachingRuns(commandRuns.runs))) await printReport(result);
-      // Only some scenarios ran here, because of `--shard` or because the user named them.
-      const isPartial =
-        commandRuns.shard !== undefined || (scenario.length > 0 && !scenario.includes(ALL));
-      const options = {
-        verbose,
-        keepsOnlyFailed: folders === 'failed',
-        hasAccepted: updateBaseline,
-        isPartial,
-        occasional: occasionallyFailing,
-      };
-      print(renderConclusion(commandMask.data(commandRuns), options, terminalOptions()));
+      print(renderConclusion(commandMask.data(commandRuns), { verbose }, terminalOptions()));
       if (unprinted(commandRuns.runs).length > 0 && folders !== 'failed') {
         print(' All reports: npx redlock-chaos report --verbose\n');
       }

@@ -15,7 +15,7 @@ import { isChosen } from '../../model/question.ts';
 import { appRequestsOf, checksData } from '../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { recordingInWords } from '../../report/scorecard/recording-in-words.ts';
+import { recordingInWords } from '../../report/answer/recording-in-words.ts';
 import { type ExecuteOptions, writeResult } from '../../run/conductor/execute.ts';
 import { errorOfRun } from '../../run/conductor/outcome.ts';
 import { StoryRunner } from '../../search/story-runner.ts';

@@ -72,7 +72,7 @@ export const makeRuns = async (
     if (!hasTime()) neededCells.clear();
     if (untilViolation && result.verdict === 'violated') neededCells.delete(cell);
     using _ = await printing.take();
-    await output.ran(result, { isOnlyCell: cells.length === 1, reference: cell.plan.reference });
+    await output.ran(result, { isOnlyCell: cells.length === 1 });
   };
 
   using batch = new BatchProgress(progress);

@@ -3,7 +3,7 @@
  * `run failover,latency --lock sentinel,redlock` has up to four.
  */
 
-import { acceptingLosses } from '../../judge/baseline/baseline.ts';
+import { acceptingLosses } from '../../judge/verdict/accepted-losses.ts';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { onManaged } from '../../locks/built-in/on-managed.ts';
 import { UsageError } from '../../model/errors.ts';

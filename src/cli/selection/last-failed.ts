@@ -54,9 +54,9 @@ export const repeatFailed = (
       },
     );
   }
-  // `env` has only the names of the variables, and `test` is set if the command was `test`.
-  const { command, options, env, runs, test } = readLastCommand();
-  if (test) {
+  // `env` has only the names of the variables.
+  const { command, options, env, runs, results } = readLastCommand();
+  if (results.test) {
     throw new UsageError('--last-failed: the last command was `test`', {
       hint: 'Repeat one of its runs with --replay FOLDER.',
     });

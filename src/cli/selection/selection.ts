@@ -5,6 +5,7 @@
 
 import type { UsageError } from '../../model/errors.ts';
 import type { Expectation } from '../../model/expectation.ts';
+import { failsOccasionally } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { Overrides } from '../../run/planning/overrides.ts';
@@ -67,3 +68,9 @@ export const overridesOf = (flags: RunFlags, usersServers: UsersServers | undefi
 /** The random seed of one trial. Passing it to `--seed` repeats that trial. */
 export const seedOf = (seed: string, trial: number, trials: number): string =>
   trials === 1 ? seed : `${seed}-${trial}`;
+
+/** The scenarios that even a correct lock of this kind fails in some runs. */
+export const occasionalAmong = (cells: readonly Cell[]): string[] =>
+  cells.flatMap(({ plan }) =>
+    failsOccasionally(plan.reference?.expectation) ? plan.scenario.name : [],
+  );

@@ -10,6 +10,7 @@ import { askedBy } from '../../model/asked-by.ts';
 import { type RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { askedByJobTrial } from '../../model/job-trials.ts';
 import { UnfitError } from '../../model/objection.ts';
+import { bugOfRepeatedStall } from '../../model/repeated-stall.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -68,6 +69,7 @@ export const skippedRunOf = ({
     ...(hint !== undefined && { hint }),
     ...(error instanceof UnfitError && { inShort: error.inShort }),
     ...(asked && { asked }),
+    ...(bugOfRepeatedStall(message) !== undefined && { hasStalled: true }),
   };
 };
 

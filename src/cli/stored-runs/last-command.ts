@@ -14,9 +14,10 @@ import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import { readJson } from '../../model/user-file.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { testFactsSchema } from '../../report/formats/document-schema.ts';
-import { testStatusOf } from '../../report/outcome/test-status.ts';
-import type { Runs, SkippedRun } from '../../report/report.ts';
+import { runsWithProblems } from '../../report/answer/answer.ts';
+import { factsSchema } from '../../report/formats/document-schema.ts';
+import { migratedResults } from '../../report/formats/migrate-results.ts';
+import { type CommandRuns, DOCUMENT_VERSION } from '../../report/report.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -27,35 +28,30 @@ const FILE = 'last.json';
 const NO_RUN = 'the last command has finished no run';
 
 /** Most fields have defaults, so that a file that only lists runs is valid too. */
-const schema = z.object({
-  /** The program of a custom lock. */
-  command: z.array(z.string()).default([]),
-  options: z.record(z.string(), z.unknown()).default({}),
-  /** The names of the variables that the lock got. Their values may be secret. */
-  env: z.array(z.string()).default([]),
-  /** `folder` is the name of the run's folder in `.redlock-chaos/`. */
-  runs: z.array(
-    z.object({
-      folder: z.string(),
-      scenario: z.string().default(''),
-      lock: z.string().default(''),
-      passed: z.boolean().default(true),
-    }),
-  ),
-  skipped: z
-    .array(z.looseObject({ scenario: z.string(), lock: z.string(), reason: z.string() }))
-    .default([]),
-  /** The command was `--last-failed`. */
-  isRepeat: z.boolean().default(false),
-  /** Only after the command `test`: what its report needs beside the runs. */
-  test: testFactsSchema.optional(),
-  /** Why the command could not make all runs. */
-  failure: z.string().optional(),
-  failureCode: z.number().optional(),
-});
+const schema = z
+  .object({
+    /** The program of a custom lock. */
+    command: z.array(z.string()).default([]),
+    options: z.record(z.string(), z.unknown()).default({}),
+    /** The names of the variables that the lock got. Their values may be secret. */
+    env: z.array(z.string()).default([]),
+    /** `folder` is the name of the run's folder in `.redlock-chaos/`. */
+    runs: z.array(
+      z.object({
+        folder: z.string(),
+        scenario: z.string().default(''),
+        lock: z.string().default(''),
+        passed: z.boolean().default(true),
+      }),
+    ),
+  })
+  .extend(factsSchema.shape)
+  .extend({ skipped: factsSchema.shape.skipped.default([]) });
 
-export interface LastCommand extends Omit<z.output<typeof schema>, 'options'> {
+export interface LastCommand extends Pick<z.output<typeof schema>, 'command' | 'env' | 'runs'> {
   readonly options: Partial<RunFlags>;
+  /** What its answer needs beside the runs. */
+  readonly results: Omit<CommandRuns, 'runs'>;
 }
 
 /** Only `run` can repeat a command, so the options that it lacks are not stored. */
@@ -63,11 +59,9 @@ const REPEATED_OPTIONS = optionsWhere(
   ({ groups, stored }) => groups.run && stored !== 'never' && stored !== 'redacted',
 );
 
-interface CommandRecord extends Pick<Runs, 'test' | 'failure' | 'failureCode'> {
+interface CommandRecord extends CommandRuns {
   /** The seed of all runs. */
   readonly seed: string | undefined;
-  readonly runs: readonly RunResult[];
-  readonly skipped?: readonly SkippedRun[];
   readonly say: (line: string) => void;
 }
 
@@ -78,8 +72,9 @@ interface CommandRecord extends Pick<Runs, 'test' | 'failure' | 'failureCode'> {
 export const writeLastCommand = (
   command: readonly string[],
   flags: RunFlags,
-  { seed, runs, skipped = [], test, failure, failureCode, say }: CommandRecord,
+  { seed, say, shard: _, ...results }: CommandRecord,
 ): void => {
+  const { runs, failure, failureCode } = results;
   const [first] = runs;
   if (!first) {
     explainUnfinished({ failure: failure ?? NO_RUN, ...(failureCode && { failureCode }) });
@@ -90,21 +85,19 @@ export const writeLastCommand = (
   // instead: the user may have typed `--replay last`, which will mean another run next time.
   const repeatOptions =
     flags.replay === undefined ? { seed } : { replay: join(RUNS, folderOf(first)) };
+  const failed = runsWithProblems(results);
   const content = {
+    schema: DOCUMENT_VERSION,
+    ...results,
     command,
     options: { ...valuesOf(flags, REPEATED_OPTIONS), ...repeatOptions },
     env: Object.keys(flags.env ?? {}),
     runs: runs.map((run) => ({
       scenario: run.scenario,
       lock: run.lock,
-      passed: testStatusOf(run) === 'passed',
+      passed: !failed.includes(run),
       folder: folderOf(run),
     })),
-    skipped,
-    test,
-    failure,
-    failureCode,
-    ...(flags.lastFailed && { isRepeat: true }),
   };
   try {
     writeIn(RUNS, FILE, `${JSON.stringify(commandMask.data(content), null, 2)}\n`);
@@ -123,13 +116,14 @@ export const readLastCommand = (): LastCommand => {
       hint: 'Name the folder of a run, or go to where you ran the last one.',
     });
   }
-  const { data, error } = schema.safeParse(readJson(file));
+  const { data, error } = schema.safeParse(migratedResults(readJson(file), false));
   if (error) {
     throw new UsageError(`${file}: ${firstIssue(error, 'the file')}`, {
       hint: 'Name the folder of a run.',
     });
   }
-  return data as LastCommand;
+  const { command, options, env, runs, schema: _, ...results } = data;
+  return { command, options, env, runs, results };
 };
 
 /** @throws UsageError if `last.json` is of a command before the last one */
@@ -174,6 +168,6 @@ export const storedRunFolder = (run: string): string => {
 
 /** The occurrences of a finding, if the last command was a test that has it. */
 export const lastOccurrencesOf = (id: string): Occurrence[] => {
-  const { test } = existsSync(join(RUNS, FILE)) ? readLastCommand() : {};
+  const { test } = existsSync(join(RUNS, FILE)) ? readLastCommand().results : {};
   return withId(test?.data?.occurrences ?? [], id);
 };

@@ -10,9 +10,9 @@ import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
 import { DEFAULTS } from '../run-flags.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
+import { writeLastTest } from './last-answer.ts';
 import { checkLastIsFinished, readLastCommand, writeLastCommand } from './last-command.ts';
 import { lastResults } from './last-results.ts';
-import { writeLastTest } from './last-test.ts';
 import { explainUnfinished, markUnfinished } from './unfinished-command.ts';
 
 useWorkingFolder();

@@ -7,14 +7,14 @@ import { RUNS } from '../../model/runs-folder.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Runs } from '../../report/report.ts';
 import { foldersRemovedError, type LastCommand, readLastCommand } from './last-command.ts';
-import { readLastTest } from './last-test.ts';
+import { readLastAnswer } from './read-document.ts';
 import { storedRun } from './stored-run.ts';
 import { whyUnfinished } from './unfinished-command.ts';
 
-/** A test keeps a copy of its results, so only their histories and logs go with their folders. */
-const readRuns = async ({ runs: listed, test }: LastCommand, say: (line: string) => void) => {
+/** A command keeps a copy of its results, so only their histories and logs go with their folders. */
+const readRuns = async ({ runs: listed }: LastCommand, say: (line: string) => void) => {
   const removed = listed.filter(({ folder }) => !existsSync(resolve(RUNS, folder)));
-  const copies = test && removed.length > 0 ? await readLastTest() : undefined;
+  const copies = removed.length > 0 ? await readLastAnswer() : undefined;
   const runs: RunResult[] = [];
   let lostFailures = 0;
   for (const entry of listed) {
@@ -40,20 +40,7 @@ export const lastResults = async (say: (line: string) => void): Promise<Omit<Run
   const last = readLastCommand();
   const { runs, lostFailures } = await readRuns(last, say);
   const loss = `${plural(lostFailures, 'run')} did not pass, and the folders were removed`;
-  const {
-    skipped,
-    isRepeat,
-    test,
-    failureCode,
-    failure = lostFailures > 0 ? loss : undefined,
-  } = last;
+  const { failure = lostFailures > 0 ? loss : undefined } = last.results;
   if (runs.length === 0 && failure === undefined) throw foldersRemovedError();
-  return {
-    runs,
-    skipped,
-    ...(isRepeat && { isRepeat }),
-    ...(test && { test }),
-    ...(failure !== undefined && { failure }),
-    ...(failureCode !== undefined && { failureCode }),
-  };
+  return { ...last.results, runs, ...(failure !== undefined && { failure }) };
 };

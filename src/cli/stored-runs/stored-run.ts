@@ -7,6 +7,7 @@ import { firstIssue } from '../../model/first-issue.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { readJson } from '../../model/user-file.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { migratedResult } from '../../report/formats/migrate-results.ts';
 import { judgedRun } from './judged-run.ts';
 
 /**
@@ -23,14 +24,15 @@ export const storedRun = async (folder: string): Promise<RunResult> => {
       hint: 'Runs are in .redlock-chaos/, each in a folder of its own.',
     });
   }
-  const { runSchema } = await import('../../report/formats/document-schema.ts');
-  const content = readJson(file);
-  const { error } = runSchema.safeParse(content);
+  const { resultSchema } = await import('../../report/formats/document-schema.ts');
+  const content = migratedResult(readJson(file));
+  const { error } = resultSchema.safeParse(content);
   if (error) {
     throw new UsageError(`${file}: ${firstIssue(error, 'the file')}`, {
       hint: `Judge its history again with \`npx redlock-chaos check ${shellWords([folder])}\`.`,
     });
   }
   // Replace the stored path: the folder may have been moved, or come from another machine.
-  return { ...(content as RunResult), folder };
+  const { schema: _, ...result } = content as RunResult & { readonly schema: number };
+  return { ...result, folder };
 };

@@ -4,22 +4,14 @@
  * which runs show nothing but the effects of the bug that needs no fault.
  */
 
+import { mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { checkOf } from '../../model/failures.ts';
 import { isFaultless, provokesFailure, type Story } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { scoredRun } from '../../report/scorecard/scored-run.ts';
+import { classOf } from '../../report/outcome/verdict-in-words.ts';
 import { huntCauseOf, isReported } from '../../workloads/lock/hunt/cause.ts';
 
-/**
- * The second argument of `scoredRun` is the run's position in the report, which does not matter
- * here.
- */
-export const classified = (result: RunResult) => scoredRun(result, 0);
-
-export const bugsOf = (result: RunResult) => {
-  const { failureClass, mistakes } = classified(result);
-  return failureClass === 'bug' ? mistakes : [];
-};
+export const bugsOf = (result: RunResult) => (classOf(result) === 'bug' ? mistakesOf(result) : []);
 
 const breachesWithoutFault = ({ checks }: RunResult): string[] =>
   checks.flatMap(({ findings }) =>
@@ -69,7 +61,8 @@ export const spoiledRuns = (
   const isSpoiled = (run: RunResult): boolean => {
     // `failure` is an error of the test itself, which the lock's bug does not explain.
     if (run.verdict === 'inconclusive') return run.failure === undefined;
-    const { failureClass, mistakes } = classified(run);
+    const failureClass = classOf(run);
+    const mistakes = mistakesOf(run);
     const countsAgainstLock = failureClass === 'bug' || failureClass === 'cause-unknown';
     if (!countsAgainstLock || mistakes.some(({ breach }) => breach)) return false;
     const symptom = huntCauseOf(run, 'own');

@@ -85,7 +85,7 @@ export const makeTestRuns = async (
       // The sweep hides no bug. The bugs of `--ignore` are `accepted`: reported, but failing
       // nothing.
       ignored: [],
-      accepted: record.rules.ignored,
+      accepted: record.knownBugs,
       proved: record.bugs,
       needsProof: (bug, situation) => record.needsProof(bug, situation),
       tally: NOTHING_TRIED,

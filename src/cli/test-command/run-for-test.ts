@@ -9,19 +9,13 @@ import { bugNamed } from '../../model/options/run-options.ts';
 import { dataServerIn } from '../../model/options/server-options.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { situationNamed } from '../../model/situation-names.ts';
-import type { RunResult } from '../../model/verdict.ts';
-import { openFindingOf } from '../../report/outcome/open-finding.ts';
+import { type Answer, answerOf, needsAction } from '../../report/answer/answer.ts';
 import { narrativeOf, titleOf } from '../../report/outcome/run-in-words.ts';
-import { testStatusOf } from '../../report/outcome/test-status.ts';
-import { problemsOf } from '../../report/problems/problems.ts';
-import { scorecardOf } from '../../report/scorecard/scorecard.ts';
-import { renderConclusion } from '../../report/terminal/conclusion.ts';
-import { renderWholeProblem } from '../../report/terminal/draw-problems.ts';
-import { styleOf } from '../../report/text/style.ts';
+import type { CommandRuns } from '../../report/report.ts';
+import { renderConclusion, renderWholeProblem } from '../../report/terminal/conclusion.ts';
 import { errorOfRun } from '../../run/conductor/outcome.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { LockTestAnswer, LockTestOrder } from '../api/lock-test.ts';
-import type { CommandRuns } from '../output/run-output.ts';
 import { withSecretsKnown } from '../private-flags.ts';
 import { runAll } from '../run/run-all.ts';
 import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
@@ -79,70 +73,49 @@ export const runForTest = async (
       ...(flags.only && { only: flags.only.map(situationNamed('--only')) }),
       ignore: (flags.ignore ?? []).map(bugNamed),
     };
-    const exitCode = await testAll({ ...flags, ...rules }, scenarios, command, {
+    await testAll({ ...flags, ...rules }, scenarios, command, {
       ...quietOptions,
       commandLine: { flags: given, command },
     });
-    return answerOfTest(exitCode, report);
+  } else {
+    await runAll(flags, scenarios, command, quietOptions);
   }
-  await runAll(flags, scenarios, command, quietOptions);
-  return answerOfScenarios(report);
+  return testAnswerOf(report);
+};
+
+const TERMINAL = { width: 100, color: false, unicode: true };
+
+/** Another test of the same suite may renumber the problems, so the message has their details. */
+const messageOf = ({ results, problems }: Answer): string => {
+  const grave = problems.filter(needsAction);
+  const runs = [...new Set(grave.flatMap((problem) => problem.runs))];
+  if (!results.test) {
+    const accounts = runs.map((run) =>
+      [titleOf(run), ...narrativeOf(run, process.cwd())].join('\n'),
+    );
+    return [...grave.map(({ title }) => `${title}.`), ...accounts].join('\n\n');
+  }
+  const details = grave.map((problem) => renderWholeProblem(problem, TERMINAL));
+  return [renderConclusion(results, {}, TERMINAL), ...details].join('');
 };
 
 /**
- * The answer for the whole `test`, which follows from its exit code.
- * @throws InfrastructureError if a run broke down
+ * @throws UsageError for a named scenario that does not fit the lock, unless the lock failed in
+ *   another one. InfrastructureError if a run broke down.
  */
-const answerOfTest = (exitCode: number, report: CommandRuns): LockTestAnswer => {
-  const { runs } = report;
-  const terminal = { width: 100, color: false, unicode: true };
-  // Another test of the same suite may renumber the problems, so the message has their details.
-  const details = (report.test ? problemsOf(scorecardOf(report), report.test) : [])
-    .filter(({ level, failovers }) => level !== 'note' && failovers.length > 0)
-    .map((problem) => renderWholeProblem(problem, styleOf(terminal)));
-  const message = [renderConclusion(report, {}, terminal), ...details].join('');
-  if (exitCode === EXIT.asExpected) return { runs };
+const testAnswerOf = (results: CommandRuns): LockTestAnswer => {
+  const { runs, skipped, test, failure } = results;
+  const answer = answerOf(results);
+  const { exitCode } = answer;
+  const message = messageOf(answer);
   if (exitCode === EXIT.violated || exitCode === EXIT.unavailable) {
     return { runs, failure: { kind: 'lock failed', message } };
   }
-  if (exitCode === EXIT.inconclusive) return { runs, failure: { kind: 'proved nothing', message } };
-  throw new (exitCode === EXIT.usage ? ProgramError : InfrastructureError)(
-    report.failure ?? message,
-  );
-};
-
-/** Whether a run that did not pass speaks against the lock. */
-const isFinding = (run: RunResult): boolean => {
-  // A violation stands even if the run broke down later.
-  if (run.verdict === 'violated') return true;
-  const hasBrokenDown = run.failure !== undefined;
-  if (hasBrokenDown) return false;
-  // An inconclusive run may still have an open finding, such as a lost lock that no rival took.
-  return run.verdict !== 'inconclusive' || openFindingOf(run) !== undefined;
-};
-
-const failureInWords = (run: RunResult): string => {
-  const finding = run.verdict === 'inconclusive' ? openFindingOf(run) : undefined;
-  return [
-    titleOf(run),
-    ...(finding === undefined ? [] : [finding]),
-    ...narrativeOf(run, process.cwd()),
-  ].join('\n');
-};
-
-/**
- * The answer for named scenarios.
- * @throws UsageError for a scenario that does not fit the lock, unless the lock failed in another
- *   one. InfrastructureError if a run broke down.
- */
-const answerOfScenarios = ({ runs, skipped, failure }: CommandRuns): LockTestAnswer => {
-  const failed = runs.filter((run) => testStatusOf(run) !== 'passed');
-  const message = failed.map(failureInWords).join('\n\n');
-  if (failed.some(isFinding)) return { runs, failure: { kind: 'lock failed', message } };
-  const brokenRun = failed.find((run) => run.failure !== undefined);
-  if (brokenRun) throw errorOfRun(brokenRun);
   const [unfit] = skipped;
-  if (unfit) throw new UsageError(`${unfit.scenario}: ${unfit.reason}`);
-  if (failure !== undefined) throw new InfrastructureError(failure);
-  return { runs, ...(failed.length > 0 && { failure: { kind: 'proved nothing', message } }) };
+  if (unfit && !test) throw new UsageError(`${unfit.scenario}: ${unfit.reason}`);
+  if (exitCode === EXIT.asExpected) return { runs };
+  if (exitCode === EXIT.inconclusive) return { runs, failure: { kind: 'proved nothing', message } };
+  const brokenRun = !test && runs.find((run) => run.failure !== undefined);
+  if (brokenRun) throw errorOfRun(brokenRun);
+  throw new (exitCode === EXIT.usage ? ProgramError : InfrastructureError)(failure ?? message);
 };

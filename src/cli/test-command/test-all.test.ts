@@ -8,7 +8,7 @@ import { testFactsSchema } from '../../report/formats/document-schema.ts';
 import { renderGithub } from '../../report/formats/github.ts';
 import { renderJunit } from '../../report/formats/junit.ts';
 import { renderMarkdown } from '../../report/formats/markdown.ts';
-import type { Reported } from '../../report/report.ts';
+import type { CommandRuns, Reported } from '../../report/report.ts';
 import { reported } from '../../report/reported.fixture.ts';
 import { check } from '../../report/result.fixture.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
@@ -25,7 +25,6 @@ import {
 } from '../../workloads/data/sweep/fake-runs.fixture.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
 import { SpareRuns } from '../../workloads/data/sweep/spare-runs.ts';
-import type { CommandRuns } from '../output/run-output.ts';
 import * as lockPreflight from '../run/choose-runs.ts';
 import * as dataPreflight from '../run/data-preflight.ts';
 import { withDefaults } from '../run-flags.ts';

@@ -5,15 +5,14 @@
  * report.
  */
 
-import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
-import { EXIT, failureOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
+import type { Source } from '../../model/custom-lock.ts';
+import { failureOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import { isChosen, isOnlyRecovery } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { checksData } from '../../model/service.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
 import { nanosToMillis } from '../../model/time.ts';
-import { scorecardOf } from '../../report/scorecard/scorecard.ts';
+import { answerOf } from '../../report/answer/answer.ts';
+import type { CommandRuns } from '../../report/report.ts';
 import { timeNeededIn } from '../../report/terminal/test-progress.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import {
@@ -22,12 +21,12 @@ import {
   type TrialCost,
 } from '../../workloads/data/lost-writes/cost.ts';
 import { keepsPlaceWhileWaiting } from '../../workloads/recovery/long-outages.ts';
-import { readTestBaseline, withUpdatedBaseline } from '../baseline/test-baseline.ts';
+import { openBaseline, withUpdatedBaseline } from '../baseline/use-baseline.ts';
 import { checkClient } from '../client-check/check-client.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
-import type { CommandRuns, RunOutput } from '../output/run-output.ts';
+import type { RunOutput } from '../output/run-output.ts';
 import { withRefusals } from '../run/after-refusals.ts';
 import { preflightOfData, type WorkingService } from '../run/data-preflight.ts';
 import { learnReplicaObstacles } from '../run/replica-obstacles.ts';
@@ -39,8 +38,8 @@ import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import { StartTurns } from '../scheduling/start-turns.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
+import { writeLastAnswer } from '../stored-runs/last-answer.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
-import { writeLastTest } from '../stored-runs/last-test.ts';
 import {
   beginRecoveryAlone,
   beginRecoveryOfLoop,
@@ -82,18 +81,6 @@ const checkRacesOnly = ({ racesOnly, require: required = [] }: RunFlags): void =
   });
 };
 
-const baselineFor = (source: Source, flags: RunFlags): TestFacts['baseline'] => {
-  if (flags.updateBaseline && !checksData(serviceOptionsOf(source))) {
-    throw new UsageError(
-      '--update-baseline: `test` keeps only findings about your data in a baseline, and it checks none here',
-      {
-        hint: 'Add --request or an invariant. To let a bug of a lock pass, use --ignore.',
-      },
-    );
-  }
-  return readTestBaseline(flags);
-};
-
 interface TestAllOptions extends RunAllOptions {
   /** The options without those of the configuration file, which `--recheck` will need. Default: all. */
   readonly commandLine?: Configuration;
@@ -118,7 +105,7 @@ export const testAll = async (
   checkOnly(flags);
   checkRecoverWithin(flags);
   checkKindsEarly(source, flags);
-  const baseline = baselineFor(source, flags);
+  const baseline = openBaseline(flags);
   const clientWarnings = await checkClient(flags, flags.allowServer ?? []);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;
@@ -249,7 +236,7 @@ const remember = (
   { command, options }: Pick<Conclusion, 'command' | 'options'>,
 ): void => {
   if (options.isRemembered) writeLastCommand(command, flags, { seed: record.seed, ...report, say });
-  writeLastTest(report, say);
+  writeLastAnswer(report, say);
 };
 
 /** Writes the reports, and removes the unwanted run folders. Resolves to the exit code. */
@@ -265,16 +252,11 @@ const conclude = async (
   const concluded = record.conclude(hasDeadlinePassed && !stopError);
   const report = stopError
     ? { ...concluded, ...failureOf(stopError) }
-    : { ...concluded, test: withUpdatedBaseline(concluded.test, flags, context) };
+    : withUpdatedBaseline(concluded, flags, context);
   remember(report, test, { command, options });
   writeEarlierTest(report.test, options.commandLine ?? { flags, command }, say);
   const [exitCodeOfUnwrittenReport] = await output.finish(report);
   if (!stopError && report.failure !== undefined) say(`Failed: ${report.failure}`);
-  if (flags.folders === 'failed') removeFolders(report.runs);
-  return (
-    stopError?.exitCode ??
-    exitCodeOfUnwrittenReport ??
-    scorecardOf(report).test?.exitCode ??
-    EXIT.infrastructure
-  );
+  if (flags.folders === 'failed') removeFolders(report);
+  return stopError?.exitCode ?? exitCodeOfUnwrittenReport ?? answerOf(report).exitCode;
 };

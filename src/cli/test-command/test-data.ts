@@ -64,17 +64,8 @@ const cappedWarnings = (warnings: readonly string[]): string[] =>
       ]
     : [...warnings];
 
-/**
- * `warnings` is a released field of the report. Beside the remarks, it also lists the notes of each
- * finding that is only a warning.
- */
 const withWarnings = (facts: DataFacts, remarks: readonly string[]): DataFacts => {
-  const notesOfFindings = (facts.occurrences ?? []).flatMap(({ level, notes }) =>
-    level === 'warning' ? notes : [],
-  );
-  const warnings = [
-    ...new Set([...cappedWarnings(withLateWritesJoined(remarks)), ...notesOfFindings]),
-  ];
+  const warnings = cappedWarnings(withLateWritesJoined(remarks));
   return { ...facts, ...(warnings.length > 0 && { warnings }) };
 };
 
@@ -225,8 +216,8 @@ export const testData = async (
       });
     },
   });
-  const { baseline, recheck } = record.rules;
-  const entries = recheck ? entriesForOthers(recheck) : baseline?.entries;
+  const { recheck } = record.rules;
+  const entries = recheck ? entriesForOthers(recheck) : record.baseline.entries;
   const sweep = new DataSweep({
     service,
     runs,
@@ -244,7 +235,7 @@ export const testData = async (
     onWarning: (warning, proof) => record.announceWarning(warning, proof),
     onFind: (found, name, isAccepted) => record.addDataFind(found, name, isAccepted),
     recheck,
-    acceptance: entries && { entries, acceptsAll: flags.updateBaseline === true },
+    acceptance: { entries, acceptsAll: flags.updateBaseline === true },
   });
   record.followData(() =>
     withWarnings({ ...sweep.facts, ...(recordings?.facts && { recording: recordings.facts }) }, [

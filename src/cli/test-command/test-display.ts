@@ -7,13 +7,15 @@
 import { askedBy } from '../../model/asked-by.ts';
 import { duration } from '../../model/phrases.ts';
 import type { PlannedWork } from '../../model/planned-work.ts';
+import { isOnlyFailovers } from '../../model/question.ts';
 import { runSubjectOf } from '../../model/run-subject.ts';
 import { type Subject, subjectOfHistory, subjectOfRuns } from '../../model/subject.ts';
 import type { Millis } from '../../model/time.ts';
+import { type Answer, answerOf } from '../../report/answer/answer.ts';
+import { CAUSE_NAMES } from '../../report/answer/problem.ts';
 import { shortTitleOf } from '../../report/outcome/run-in-words.ts';
-import { isFailoverTest } from '../../report/scorecard/failovers-in-words.ts';
-import { type Scorecard, scorecardOf } from '../../report/scorecard/scorecard.ts';
-import { labelInTest, scoredRun } from '../../report/scorecard/scored-run.ts';
+import { classOf, verdictWord } from '../../report/outcome/verdict-in-words.ts';
+import type { CommandRuns } from '../../report/report.ts';
 import type { CountedRun } from '../../report/terminal/batch-progress.ts';
 import {
   drawTestProgress,
@@ -30,7 +32,6 @@ import {
   type TestWork,
 } from '../../report/terminal/test-progress.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
-import type { CommandRuns } from '../output/run-output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import type { TestPhases } from './test-phases.ts';
@@ -70,8 +71,8 @@ export class TestDisplay {
     ['queries', NOT_PLANNED],
   ]);
   #progress: TestProgress | undefined;
-  /** The latest scorecard, and a text that identifies the results from which it was made. */
-  #scored: { readonly key: string; readonly card: Scorecard } | undefined;
+  /** The latest answer, and a text that identifies the results from which it was made. */
+  #latest: { readonly key: string; readonly answer: Answer } | undefined;
   /**
    * The kind of thing that the scenarios test. The wording of the situations depends on it. Once a
    * run has a result, that is used instead.
@@ -149,7 +150,9 @@ export class TestDisplay {
           scenarioWork.state = result ? 'done' : 'dropped';
           if (!result) return;
           const took = duration(this.#elapsed - (began ?? this.#elapsed));
-          progress.log(`${shortTitleOf(result)}: ${labelInTest(scoredRun(result, 0))} in ${took}`);
+          const cause = classOf(result);
+          const label = cause ? CAUSE_NAMES[cause] : verdictWord(result).toLowerCase();
+          progress.log(`${shortTitleOf(result)}: ${label} in ${took}`);
         },
       };
     };
@@ -176,17 +179,17 @@ export class TestDisplay {
   }
 
   /**
-   * A scorecard takes far longer to make than the rest of a frame, so it is reused until the
+   * An answer takes far longer to make than the rest of a frame, so it is reused until the
    * results change.
    */
-  #cardOf(results: CommandRuns): Scorecard {
+  #answerOf(results: CommandRuns): Answer {
     const key = JSON.stringify([
       results.runs.map(({ folder }) => folder),
       results.skipped.length,
       results.test?.data,
     ]);
-    if (this.#scored?.key !== key) this.#scored = { key, card: scorecardOf(results) };
-    return this.#scored.card;
+    if (this.#latest?.key !== key) this.#latest = { key, answer: answerOf(results) };
+    return this.#latest.answer;
   }
 
   #view(steps: readonly string[]): TestView {
@@ -204,9 +207,9 @@ export class TestDisplay {
       progress: this.#progress,
       stage: isStopping ? 'Stopping, and removing what the test has started' : stageOf(parts),
       isStopping,
-      situations: isStopping ? [] : liveSituationsOf(parts, this.#cardOf(results), subject),
-      ...(results.test &&
-        isFailoverTest(results.test) && { failovers: this.#record.failoverCounts }),
+      situations: isStopping ? [] : liveSituationsOf(parts, this.#answerOf(results), subject),
+      ...(isOnlyFailovers(results.test.only) &&
+        this.#record.failoverCounts.total > 0 && { failovers: this.#record.failoverCounts }),
       steps,
     };
   }

@@ -7,26 +7,26 @@
 import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
-import { InterruptedError, UsageError } from '../../model/errors.ts';
-import { failsOccasionally } from '../../model/expectation.ts';
+import { InterruptedError } from '../../model/errors.ts';
 import type { FailoverName } from '../../model/failovers.ts';
 import { checkOf } from '../../model/failures.ts';
-import { isJobTrial } from '../../model/job-trials.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { duration } from '../../model/phrases.ts';
+import { type Baseline, DEFAULT_BASELINE } from '../../model/problem.ts';
 import type { QuestionId } from '../../model/question.ts';
 import {
   RECOVERY_PREFIX,
   type RecoveryFacts,
   type StreamedRoutes,
   type TroubleInChain,
+  type UnconfirmedFailover,
+  type UntriedFailover,
 } from '../../model/recovery.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import {
   ALL_SCENARIOS,
   DATA_PREFIX,
   type DataFacts,
-  ENDED_EARLY,
   SWEEP_PREFIX,
   type TestFacts,
   type TimeNeeded,
@@ -34,21 +34,22 @@ import {
 } from '../../model/test-facts.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { isOnlyOverlap } from '../../report/scorecard/data-answers.ts';
+import { isOnlyOverlap } from '../../report/answer/data-trials.ts';
+import { classOf } from '../../report/outcome/verdict-in-words.ts';
+import type { CommandRuns } from '../../report/report.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
 import { FIRST_ACQUIRE } from '../../testbed/drivers/connect.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import type { HuntTally } from '../../workloads/lock/hunt/tally.ts';
-import type { CommandRuns } from '../output/run-output.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import type { RunFlags } from '../run-flags.ts';
-import type { Cell } from '../selection/selection.ts';
-import { pairOf, skippedRunOf, unfitPairOf } from '../selection/unfit-pairs.ts';
-import { bugsOf, classified, showsBugWithoutFault, spoiledRuns } from './bug-without-fault.ts';
+import { type Cell, occasionalAmong } from '../selection/selection.ts';
+import { skippedRunOf, unfitPairOf } from '../selection/unfit-pairs.ts';
+import { bugsOf, showsBugWithoutFault, spoiledRuns } from './bug-without-fault.ts';
 
 /** Whether the run broke off (`failure`) before it showed a bug, so that it says nothing. */
 const brokeOffWithoutBug = (result: RunResult): boolean =>
-  result.failure !== undefined && classified(result).failureClass !== 'bug';
+  result.failure !== undefined && classOf(result) !== 'bug';
 
 const FAILS_WITHOUT_FAULT = 'a bug that needs no fault hides the answer, so fix that first';
 const HANGS_AT_START = 'an instance hung in its first attempt, before any fault';
@@ -64,9 +65,11 @@ export class TestRecord {
     | 'skippedSituations'
     | 'isRacesOnly'
     | 'failsOnWarnings'
-    | 'baseline'
     | 'recheck'
   >;
+  readonly baseline: Baseline;
+  /** The bugs that `--ignore` or the baseline names. The test goes on after them. */
+  readonly knownBugs: readonly string[];
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say' | 'signal' | 'commandGuard'>;
   readonly #timeLimit: Millis;
   refusedCommands: TestFacts['refusedCommands'];
@@ -117,8 +120,10 @@ export class TestRecord {
     }: RunFlags,
     context: Pick<CommandContext, 'record' | 'clock' | 'say' | 'signal' | 'commandGuard'>,
     timeLimit: Millis,
-    baseline?: TestFacts['baseline'],
+    baseline: Baseline = { file: DEFAULT_BASELINE, entries: [] },
   ) {
+    this.baseline = baseline;
+    this.knownBugs = [...ignored, ...baseline.entries.flatMap(({ problem }) => problem ?? [])];
     this.#timeLimit = timeLimit;
     this.rules = {
       required,
@@ -129,7 +134,6 @@ export class TestRecord {
       ...(racesOnly && { isRacesOnly: true }),
       ...(recoverWithin && { recoverWithin }),
       ...(failOnWarnings && { failsOnWarnings: true }),
-      ...(baseline && { baseline }),
       ...(rechecked && { recheck: rechecked }),
     };
     this.#context = context;
@@ -164,7 +168,7 @@ export class TestRecord {
     // data is tested, its invariant decides whether that is a bug.
     if (this.#data && isOnlyOverlap(result)) return;
     this.#announce(result);
-    if (showsBugWithoutFault(result, cell.plan.story, this.rules.ignored))
+    if (showsBugWithoutFault(result, cell.plan.story, this.knownBugs))
       this.#runWithBugWithoutFault ??= result;
   }
 
@@ -226,13 +230,13 @@ export class TestRecord {
   }
 
   /** After Ctrl-C it stays planned and without a result, since more time would not have helped. */
-  leaveOutFailover(failover: FailoverName, why: string): void {
+  leaveOutFailover(left: UntriedFailover): void {
     if (this.#isInterrupted) return;
     const { planned = [], untried = [] } = this.#recovery ?? {};
     this.#recovery = {
       ...this.#recovery,
-      planned: planned.filter((id) => id !== failover),
-      untried: [...untried, { failover, why }],
+      planned: planned.filter((id) => id !== left.failover),
+      untried: [...untried, left],
     };
   }
 
@@ -242,9 +246,9 @@ export class TestRecord {
     return { done, total: Math.max(done, this.#recovery?.planned.length ?? 0) };
   }
 
-  leaveUnconfirmed(failover: FailoverName, why: string): void {
+  leaveUnconfirmed(failover: UnconfirmedFailover): void {
     const { unconfirmed = [] } = this.#recovery ?? {};
-    this.#recovery &&= { ...this.#recovery, unconfirmed: [...unconfirmed, { failover, why }] };
+    this.#recovery &&= { ...this.#recovery, unconfirmed: [...unconfirmed, failover] };
   }
 
   noteStreamedRoutes(recorded: StreamedRoutes): void {
@@ -277,7 +281,7 @@ export class TestRecord {
     this.#context.record.seed = serialRun.seed;
     // It proves no bug, but is kept with the finds so that the report lists it.
     this.#finds.set(serialRun.folder, serialRun);
-    this.#data = { requests: 0, faults: {}, replayOptions: [] };
+    this.#data = { requests: 0, faults: {} };
   }
 
   announceWarning({ id, breach }: Occurrence, { folder }: RunResult): void {
@@ -343,7 +347,7 @@ export class TestRecord {
     const allRuns = [...runs, ...this.#finds.values()];
     const spoiled =
       this.#runWithBugWithoutFault &&
-      spoiledRuns(this.#runWithBugWithoutFault, allRuns, this.rules.ignored);
+      spoiledRuns(this.#runWithBugWithoutFault, allRuns, this.knownBugs);
     // Once the lock is known to hang, a hang in the warm-up is no reason to blame the machine.
     const canHang = [...this.failingBugs].some((name) => checkOf(name) === 'liveness');
     const whyUnanswered = (run: RunResult): string | undefined => {
@@ -356,23 +360,12 @@ export class TestRecord {
       const failure = whyUnanswered(run);
       return failure ? skippedRunOf(unfitPairOf(cell, { ...run, failure })) : [];
     });
-    const namesOf = (fits: (cell: Cell) => boolean) =>
-      this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
-    // A job trial that the time has cut off leaves a gap in its row, and fails only a `--require`.
-    const isCutOff = (cell: Cell): boolean =>
-      !this.#finished.has(cell) && isJobTrial(cell.plan.scenario.name);
-    const cutOff = (isOutOfTime ? (this.#cells ?? []) : [])
-      .filter(isCutOff)
-      .map((cell) => skippedRunOf({ ...pairOf(cell), error: new UsageError(ENDED_EARLY) }));
-    const isUnfinished = (cell: Cell): boolean =>
-      !this.#finished.has(cell) && !(isOutOfTime && isCutOff(cell));
+    const unfinished = this.#cells?.filter((cell) => !this.#finished.has(cell));
     const refusedAddresses = this.#context.commandGuard.refusals.all;
     const test = {
       ...this.rules,
-      // The scenarios that even a correct lock of this kind fails in some runs.
-      occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
       ...(isOutOfTime && { timeLimit: this.#timeLimit, ...this.#times }),
-      unfinished: namesOf(isUnfinished) ?? [ALL_SCENARIOS],
+      unfinished: unfinished?.map(({ plan }) => plan.scenario.name) ?? [ALL_SCENARIOS],
       isOutOfTime,
       ...(this.#seenAtEnd.length > 0 && { seenAtEnd: this.#seenAtEnd }),
       ...(this.refusedCommands !== undefined && { refusedCommands: this.refusedCommands }),
@@ -385,7 +378,9 @@ export class TestRecord {
     return {
       ...rest,
       runs: allRuns.filter((run) => whyUnanswered(run) === undefined),
-      skipped: [...skipped, ...unanswered, ...cutOff],
+      skipped: [...skipped, ...unanswered],
+      baseline: this.baseline,
+      occasional: occasionalAmong(this.#cells ?? []),
       test,
     };
   }
@@ -407,7 +402,7 @@ export class TestRecord {
       if (this.#runWithBugWithoutFault && !breach) continue;
       this.bugs.add(name);
       if (breach?.label) this.#findingIds.add(breach.label.id);
-      if (this.rules.ignored.includes(name)) continue;
+      if (this.knownBugs.includes(name)) continue;
       this.failingBugs.add(name);
       this.#sayFinding('Bug', `${title} (${name})`, result.folder);
     }

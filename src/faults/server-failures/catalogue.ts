@@ -51,7 +51,10 @@ const whyNoReplica = (server: AppServer): string => {
 const unplayedOn = (server: AppServer): Failovers => {
   const { topology } = server;
   if (!hasAbility(topology, 'sessions')) {
-    const notPlayed = { whyNot: whyNoReplica(server) };
+    const notPlayed = {
+      whyNot: whyNoReplica(server),
+      reason: server.whyNoReplica === undefined ? 'unsupported' : 'failed',
+    } as const;
     return { killed: notPlayed, demoted: notPlayed, frozen: notPlayed };
   }
   const whyNot = `there is only one server; try --on ${topology.replace('-single', '')}`;

@@ -1,6 +1,7 @@
 /** The form of a kind of failover, and the kinds that any Redis with a replica can go through. */
 
 import type { FailoverId } from '../../model/failovers.ts';
+import type { UntriedReason } from '../../model/recovery.ts';
 import type { Servers, Step } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import {
@@ -29,11 +30,11 @@ export interface Failover {
 export interface NotPlayed {
   /** A clause for the user. */
   readonly whyNot: string;
-  /** These servers fail over, but never in this way. */
-  readonly cannotOccur?: true;
+  /** Default: `unsupported`. */
+  readonly reason?: UntriedReason;
 }
 
-export const impossible = (whyNot: string): NotPlayed => ({ whyNot, cannotOccur: true });
+export const impossible = (whyNot: string): NotPlayed => ({ whyNot, reason: 'impossible' });
 
 /** What each kind of failover is on one topology. A kind that means nothing there is absent. */
 export type Failovers = Readonly<Partial<Record<FailoverId, Failover | NotPlayed>>>;

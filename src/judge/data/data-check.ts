@@ -32,7 +32,7 @@ import type {
 } from '../../model/verdict.ts';
 import type { Checker, Handlers } from '../checkers/checker.ts';
 import {
-  asNotice,
+  asSeenOnce,
   inTurnFinding,
   raceFinding,
   scenarioFinding,
@@ -288,7 +288,7 @@ export class DataCheck implements Checker {
       return doubt('The invariant is false, but the delayed query is not in the history.', answer);
     }
     if (!this.#isUnconfirmed) return finding;
-    return asNotice(finding, `Seen once: ${finding.text}`);
+    return asSeenOnce(finding);
   }
 
   #evidenceOf({ step, from }: Numbered<'race'>): TrialEvidence {

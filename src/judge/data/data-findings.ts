@@ -238,13 +238,18 @@ const linesOfFaults = (race: Race, calls: Interleaving, run: RunState): ProofLin
     : faultLines(run, race.from, race.at);
 
 /** Keeps the proof, but makes the finding fail nothing. */
-export const asNotice = ({ breach, lines }: Finding, text: string): Finding => ({
+const asNotice = ({ breach, lines }: Finding, text: string): Finding => ({
   check: 'data',
   text,
   contenders: [],
   lines,
   counts: false,
   ...(breach && { notice: breach }),
+});
+
+export const asSeenOnce = (finding: Finding): Finding => ({
+  ...asNotice(finding, `Seen once: ${finding.text}`),
+  isSeenOnce: true,
 });
 
 /**

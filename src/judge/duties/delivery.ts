@@ -23,6 +23,7 @@ import { forbidsLoss, forbidsRepeat, REPEAT_AFTER_CRASH } from '../../model/deli
 import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { grouped } from '../../model/grouped.ts';
+import type { Harm } from '../../model/harm.ts';
 import { duration, plural, span } from '../../model/phrases.ts';
 import { millisToNanos } from '../../model/time.ts';
 import { BACKOFF } from '../../model/tolerances.ts';
@@ -243,11 +244,11 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
   if (isAllowedByPromise && !isWorthTelling) return [];
   // A caveat is no bug, so the fields with the bug's name and proof are dropped.
   const { breach: _breach, class: _class, ...plainFinding } = finding;
+  const harmAs = (named: Harm) => ({ counts: false, ...(!isAllowedByPromise && { harm: named }) });
   if (dataLoss) {
     const why = 'the servers may have lost data in a restart or failover';
-    const losesWork = name === 'delivery:overdue' && !isAllowedByPromise;
     return [
-      { ...plainFinding, counts: false, why, caveat: 'limit', ...(losesWork && { losesWork }) },
+      { ...plainFinding, ...harmAs(harm === 'loss' ? 'lost' : 'repeated'), why, caveat: 'limit' },
     ];
   }
   if (mayHaveFailed) {
@@ -257,7 +258,7 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
   return [
     {
       ...plainFinding,
-      counts: false,
+      ...harmAs(harm === 'loss' ? 'not-done' : 'repeated'),
       why: `only --delivery ${forbiddingPromise} or exactly-once forbids it`,
       caveat: isAboutIdempotencyKey ? 'wrong idempotency key' : caveat,
     },

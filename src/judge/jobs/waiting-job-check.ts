@@ -48,7 +48,7 @@ const lossFinding = ({ jobs, writes, failover }: LostJobs, { work }: RunState): 
     counts: false,
     why: 'it is a limit of asynchronous replication',
     caveat: 'limit',
-    losesWork: true,
+    harm: 'lost',
     evidence: { proof },
   };
 };

@@ -16,7 +16,7 @@ import { sum } from '../../model/sum.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { BUSY_DELAY, LONGEST_AWAITED_SESSION, ROUND_TRIP } from '../../model/tolerances.ts';
 import { partInWords, stoppedPartsOf } from './parts-in-words.ts';
-import { stoppedWorkInWords } from './stopped-work.ts';
+import { stoppedWorkOf } from './stopped-work.ts';
 
 /** Whether it had nothing to do until the roll call had killed its rivals. */
 export const isStandby = (
@@ -88,7 +88,6 @@ export const figuresOf = (
       .flatMap(stoppedPartsOf)
       .map(partInWords);
     const laggard = laggards.find((other) => other.name === name);
-    const stoppedWork = laggard && stoppedWorkInWords(laggard);
     return {
       name: record.shownName(name),
       ...(workedAt !== undefined && {
@@ -97,7 +96,7 @@ export const figuresOf = (
       ...(isStandby(name, comeback, record, rollCall) && { isStandby: true }),
       ...(own(record.loads).length > 0 && { failedRequests: failedLoads.length }),
       ...(stoppedParts.length > 0 && { stoppedParts: [...new Set(stoppedParts)] }),
-      ...(stoppedWork && { stoppedWork }),
+      ...(laggard && stoppedWorkOf(laggard)),
       crashes: crashes.length,
       ...(crashError !== undefined && { crashError }),
       ...(lastError !== undefined && { lastError }),
@@ -147,11 +146,11 @@ export const figuresInWords = (instances: readonly InstanceRecovery[]): string[]
   ];
 };
 
-/** What a reader should know about a recovery beside its figures. */
+/** What a reader should know about a recovery beside its figures, by the kind of remark. */
 export const remarksOn = (
   instances: readonly InstanceRecovery[],
   record: FailoverRecord,
-): string[] => {
+): Record<string, string[]> => {
   const openCount = record.loads.filter(({ isCutOff }) => isCutOff).length;
   // A query to a vanished host is a burst too, but it gets no reply.
   const isUnreadable = record.traffic.all.some(
@@ -160,11 +159,11 @@ export const remarksOn = (
   const unjudged = [...new Set(record.begin.contenders.map(processOf))]
     .filter((name) => record.wasConnected(name) && !record.comebacks.has(name))
     .map((name) => record.shownName(name));
-  return [
-    ...(openCount > 0 ? [`${plural(openCount, 'request')} had no reply yet`] : []),
-    ...crashesInWords(instances),
-    ...(unjudged.length > 0 ? [`not judged, for lack of work: ${list(unjudged)}`] : []),
-    ...longSessionInWords(record),
-    ...(isUnreadable && record.subject.kind === 'data' ? [UNREADABLE] : []),
-  ];
+  return {
+    'open-requests': openCount > 0 ? [`${plural(openCount, 'request')} had no reply yet`] : [],
+    crash: crashesInWords(instances),
+    unjudged: unjudged.length > 0 ? [`not judged, for lack of work: ${list(unjudged)}`] : [],
+    'long-session': longSessionInWords(record),
+    unreadable: isUnreadable && record.subject.kind === 'data' ? [UNREADABLE] : [],
+  };
 };

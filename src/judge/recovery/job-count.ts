@@ -4,9 +4,13 @@ import { confirmedJobsAt, triesOf } from '../../history/failover/missing-jobs.ts
 import type { RunState } from '../../history/run-state.ts';
 import { type JobAttempt, withEffect } from '../../history/work-record.ts';
 import { sum } from '../../model/sum.ts';
-import type { WorkCount } from '../../model/work-count.ts';
+import type { UncountedReason, WorkCount } from '../../model/work-count.ts';
 
-const uncounted = (why: string): WorkCount => ({ kind: 'uncounted', why });
+const uncounted = (why: string, reason: UncountedReason = 'failed'): WorkCount => ({
+  kind: 'uncounted',
+  why,
+  reason,
+});
 
 /** Undefined if the program has no jobs, and for the history of an earlier release. */
 export const countJobs = (run: RunState): WorkCount | undefined => {
@@ -15,10 +19,13 @@ export const countJobs = (run: RunState): WorkCount | undefined => {
   if (work.offers.length === 0) {
     return work.submissions.length > 0
       ? undefined
-      : uncounted('the test submits no jobs; let it do so with {job} in --load');
+      : uncounted(
+          'the test submits no jobs; let it do so with {job} in --load',
+          'nothing-to-count',
+        );
   }
   if (rollCall.idle.size > 0) return uncounted('an instance did not work again');
-  if (!work.drained) return uncounted('the test ended before the jobs were done');
+  if (!work.drained) return uncounted('the test ended before the jobs were done', 'out-of-time');
   const jobs = confirmedJobsAt(work.drained.at, run);
   const done = jobs.filter(({ state }) => state === 'done');
   const lost = jobs.filter(({ state }) => state === 'lost');

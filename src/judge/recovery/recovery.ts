@@ -5,7 +5,7 @@ import { laggardsIn } from '../../history/failover/laggards.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
-import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
+import type { InstanceRecovery, RecoveryResult, Remark } from '../../model/recovery.ts';
 import { millisToNanos, nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
@@ -74,6 +74,9 @@ const MAYBE_IDLE =
 const NEEDS_REPLICA =
   'it sends WAIT, and refuses work while the new primary has no replica, so the test restored the replica and did not count that time';
 
+const remarksOf = (byKind: Readonly<Record<string, readonly string[]>>): Remark[] =>
+  Object.entries(byKind).flatMap(([kind, texts]) => texts.map((text) => ({ kind, text })));
+
 const successOf = (
   instances: readonly InstanceRecovery[],
   record: FailoverRecord,
@@ -84,18 +87,17 @@ const successOf = (
   const stall = nanosToMillis(record.stalledUntil(record.readyAt + millisToNanos(time)));
   const blockade = longestBlockadeIn(record, run.rollCall.waitedUntil);
   const abandoned = abandonedLockIn(run, record);
-  const remarks = [
+  const remarks = remarksOf({
     ...remarksOn(instances, record),
-    ...(run.rollCall.step('no-replica') ? [NEEDS_REPLICA] : []),
-    ...blockadeInWords(blockade),
-    ...(abandoned ? [abandoned.text] : []),
-    ...excusedRefusalsIn(record).map(({ text }) => text),
-    ...oldConnectionsInWords(run),
-    ...(stall > 0
-      ? [`the test itself stood still for ${duration(stall)} on this busy machine`]
-      : []),
-  ];
-  const text = [...figuresInWords(instances), ...remarks].join('; ');
+    'needs-replica': run.rollCall.step('no-replica') ? [NEEDS_REPLICA] : [],
+    blockade: blockadeInWords(blockade),
+    'abandoned-lock': abandoned ? [abandoned.text] : [],
+    refusal: excusedRefusalsIn(record).map(({ text }) => text),
+    'old-connection': oldConnectionsInWords(run),
+    'busy-machine':
+      stall > 0 ? [`the test itself stood still for ${duration(stall)} on this busy machine`] : [],
+  });
+  const text = [...figuresInWords(instances), ...remarks.map((remark) => remark.text)].join('; ');
   if (limit === undefined) {
     // To wait for a lease that ends in time is what a correct lock does, whenever a release is lost.
     const lease = blockade ? blockade.to - Math.max(blockade.from, record.readyAt) : 0;
@@ -109,7 +111,7 @@ const successOf = (
   return {
     outcome: 'recovered',
     text: `${text}; ${MAYBE_IDLE}`,
-    remarks: [...remarks, MAYBE_IDLE],
+    remarks: [...remarks, { kind: 'maybe-idle', text: MAYBE_IDLE }],
   };
 };
 

@@ -10,6 +10,7 @@ import { type Laggard, missingPartsOf, symptomOf } from '../../history/failover/
 import type { Exchange } from '../../history/traffic.ts';
 import { isBlockingRead } from '../../model/conversation.ts';
 import { list } from '../../model/phrases.ts';
+import type { InstanceRecovery } from '../../model/recovery.ts';
 import { partInWords, stoppedPartsOf } from './parts-in-words.ts';
 import { recentRequestsOf } from './requests-in-words.ts';
 
@@ -64,12 +65,14 @@ const stoppedPartInWords = (laggard: Laggard): string | undefined => {
   return CLAUSES.flatMap((clauseOf) => stopped.flatMap((one) => clauseOf(one) || []))[0];
 };
 
-/** Undefined if the test knows no part of its work. */
-export const stoppedWorkInWords = (laggard: Laggard): string | undefined => {
+/** It has no words if the test knows no part of its work. */
+export const stoppedWorkOf = (laggard: Laggard): Pick<InstanceRecovery, 'stoppedWork' | 'harm'> => {
   const hanging = hangingRequestOf(laggard)?.request;
-  if (hanging) return `some requests to ${hanging.request} hang`;
+  if (hanging) return { stoppedWork: `some requests to ${hanging.request} hang`, harm: 'hanging' };
   const { loads, failed } = recentRequestsOf(laggard);
-  if (failed.length > 0) return failedRequestsInWords(loads, failed);
+  const harm = failed.length < loads.length && ({ harm: 'partly-stuck' } as const);
+  if (failed.length > 0) return { stoppedWork: failedRequestsInWords(loads, failed), ...harm };
   const part = stoppedPartInWords(laggard);
-  return part && loads.length > 0 ? `its requests succeed, but ${part}` : part;
+  const stoppedWork = part && loads.length > 0 ? `its requests succeed, but ${part}` : part;
+  return { ...(stoppedWork && { stoppedWork }), ...harm };
 };

@@ -8,7 +8,7 @@ import { duration, plural } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { countInWords, type FalseInvariant } from '../../model/work-count.ts';
-import { asNotice } from '../data/data-findings.ts';
+import { asSeenOnce } from '../data/data-findings.ts';
 import { faultLines } from '../data/proof-lines.ts';
 
 const NAMES = { confirmation: 'data:dropped-work', count: 'data:miscount' } as const;
@@ -68,7 +68,7 @@ export const checksOfStoredWork = (run: RunState): CheckResult[] => {
       verdict: isUnconfirmed ? 'info' : 'fail',
       measured: { what: 'checks of the data', value: '0 of 1 passed' },
       values: { asked: 1, broken: 1, trials: 0 },
-      findings: [isUnconfirmed ? asNotice(finding, `Seen once: ${finding.text}`) : finding],
+      findings: [isUnconfirmed ? asSeenOnce(finding) : finding],
     },
   ];
 };

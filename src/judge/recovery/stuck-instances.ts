@@ -105,6 +105,15 @@ const hangingAmong = (laggards: readonly Laggard[]): Stuck | undefined => {
   );
 };
 
+/**
+ * An instance that has not resumed its work in the whole wait is stuck. The experiments after that
+ * wait only add the cause, so the verdict stands if the time runs out during them.
+ */
+const lacksOnlyItsCause = (laggard: Laggard, { rollCall }: RunState): boolean =>
+  !rollCall.step('end') &&
+  laggard.comeback.workedAt === undefined &&
+  symptomOf(laggard).kind !== 'works-without-server';
+
 export const stuckAmong = (laggards: readonly Laggard[], run: RunState): Stuck | undefined => {
   if (!run.rollCall.step('overdue')) return undefined;
   const hanging = hangingAmong(laggards);
@@ -112,7 +121,8 @@ export const stuckAmong = (laggards: readonly Laggard[], run: RunState): Stuck |
   const laggard =
     laggards.find(isSeenTrying) ??
     laggards.find(needsNoComparison) ??
-    laggards.find((other) => curingRestartOf(other, run));
+    laggards.find((other) => curingRestartOf(other, run)) ??
+    laggards.find((other) => lacksOnlyItsCause(other, run));
   if (!laggard) return undefined;
   const symptom = symptomOf(laggard);
   // Another instance that is merely idle may only have waited for this one.

@@ -14,8 +14,8 @@ const CODES_BY_PRIORITY: readonly number[] = [
   EXIT.violated,
   EXIT.usage,
   EXIT.infrastructure,
-  EXIT.inconclusive,
   EXIT.unavailable,
+  EXIT.inconclusive,
 ];
 
 export const combineExitCodes = (codes: readonly number[]): number =>

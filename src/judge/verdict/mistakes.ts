@@ -14,7 +14,7 @@ import {
   CHECKS,
   type CheckName,
   checkOf,
-  type Harm,
+  type Effect,
   isSafetyCheck,
   PRECAUTIONS,
   violationNamed,
@@ -300,8 +300,8 @@ const worstCheckOf = ({ checks, mistakes = [] }: RunResult): CheckName | undefin
   );
 };
 
-export const UNPROTECTED: Harm = { text: 'work is not protected', risk: 'go wrong' };
-const TOO_MANY_WORKERS: Harm = { text: 'too many workers run at once', risk: 'go wrong' };
+const UNPROTECTED: Effect = { text: 'work is not protected', kind: 'broken-rule' };
+const TOO_MANY_WORKERS: Effect = { text: 'too many workers run at once', kind: 'overlap' };
 
 /**
  * Whether the run tested a semaphore. Only then does its check `ledger` count the resource's users.
@@ -310,7 +310,7 @@ export const isSemaphore = ({ checks }: RunResult): boolean =>
   checks.some(({ name, values }) => name === 'ledger' && 'mostUsers' in values);
 
 /** The worst harm of a run that failed. */
-export const harmOf = (result: RunResult): Harm => {
+export const harmOf = (result: RunResult): Effect => {
   const check = worstCheckOf(result);
   const { overlap, standstill } = wordsOfRuns([result]);
   if (check === undefined) return result.verdict === 'violated' ? UNPROTECTED : standstill.harm;
@@ -323,3 +323,10 @@ export const harmOf = (result: RunResult): Harm => {
 };
 
 export const harmInWords = (result: RunResult): string => harmOf(result).text;
+
+/** The harm of one of the run's mistakes. Only a proved bug has a harm apart from its run. */
+export const harmOfMistake = ({ name, breach }: Mistake, result: RunResult): Effect => {
+  const check = checkOf(name);
+  if (!breach || check === worstCheckOf(result)) return harmOf(result);
+  return breachNamed(name)?.harm ?? CHECKS[check as CheckName]?.harm ?? UNPROTECTED;
+};

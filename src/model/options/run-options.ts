@@ -2,6 +2,7 @@
 
 import { UsageError } from '../errors.ts';
 import { BREACH_NAMES, VIOLATIONS } from '../failures.ts';
+import { DEFAULT_BASELINE } from '../problem.ts';
 import { SITUATION_IDS } from '../question.ts';
 import { CHOOSABLE_NAMES, SKIPPABLE_NAMES, situationNamed } from '../situation-names.ts';
 import type { OptionTable } from './option.ts';
@@ -128,7 +129,7 @@ export const RUN_OPTIONS = {
   },
   require: {
     flags: '--require <situations>',
-    description: `Fail the test unless your application survives these situations, even where a failure would count only as a limit or a missing precaution. Put commas between them. They are ${SITUATION_IDS.map((id) => `\`${id}\``).join(', ')}. \`failover/lagging-standby\` requires \`failover\`, and lets the standby of PostgreSQL or MySQL lag.`,
+    description: `Let the test pass only if it has tested these situations. Put commas between them. They are ${SITUATION_IDS.map((id) => `\`${id}\``).join(', ')}. \`failover/lagging-standby\` requires \`failover\`, and lets the standby of PostgreSQL or MySQL lag.`,
     parse: eachName(CHOOSABLE_NAMES, situationNamed('--require')),
     groups: { test: 'passes' },
     api: listOf("a list of situations, such as ['long-work']"),
@@ -206,13 +207,8 @@ export const RUN_OPTIONS = {
   baseline: {
     flags: '--baseline <file>',
     description:
-      'Let the failures that are listed in this file pass. Only a run that is worse than its entry fails.',
-    variants: {
-      test: {
-        description:
-          'Let the findings about your data that are listed in this file pass. One that shows in other requests or columns still fails.',
-      },
-    },
+      'Let the problems that this file accepts pass. One that has got worse still fails. The command `accept` writes the file.',
+    byDefault: `\`${DEFAULT_BASELINE}\`, if it exists`,
     groups: { test: 'passes', run: 'passes' },
     api: text('the path of a file'),
     apiMethods: ['test'],
@@ -221,13 +217,8 @@ export const RUN_OPTIONS = {
   },
   updateBaseline: {
     flags: '--update-baseline',
-    description: 'Accept the failures of these runs, and write them to the file of `--baseline`.',
-    variants: {
-      test: {
-        description:
-          'Accept the bugs and warnings that this test finds in your data, and write them to the file of `--baseline`.',
-      },
-    },
+    description:
+      'Accept each problem that fails, and each warning, and remove the entries of the baseline that are no longer needed.',
     groups: { test: 'passes', run: 'passes' },
     api: BOOLEAN,
     apiMethods: ['test'],

@@ -6,11 +6,14 @@
  */
 
 import { z } from 'zod';
+import { FAILURE_CLASSES } from '../../judge/verdict/failure-class.ts';
 import type { DataFault } from '../../model/data.ts';
 import { STANDALONE_DATABASES } from '../../model/data.ts';
 import { FAILOVER_IDS, type FailoverId, type FailoverName } from '../../model/failovers.ts';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
+import { HARM_NAMES } from '../../model/harm.ts';
 import { FINDING_LEVELS } from '../../model/occurrence.ts';
+import { PROBLEM_STATES } from '../../model/problem.ts';
 import {
   QUESTION_IDS,
   type QuestionId,
@@ -18,15 +21,14 @@ import {
   type SituationId,
 } from '../../model/question.ts';
 import { RECHECK_OUTCOMES } from '../../model/recheck.ts';
-import { RECOVERY_OUTCOMES } from '../../model/recovery.ts';
+import { RECOVERY_OUTCOMES, UNTRIED_REASONS } from '../../model/recovery.ts';
 import type { Witness } from '../../model/service.ts';
 import { SUBJECTS, type Subject } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { PRODUCTS, type TopologyKind } from '../../model/topology.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
-import { PROBLEM_LEVELS } from '../problems/problem.ts';
-import { type AnswerOutcome, OUTCOMES } from '../scorecard/answer.ts';
-import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
+import { DOCUMENT_VERSION, type Runs } from '../report.ts';
+import type { JsonDocument, SituationOutcome } from './json.ts';
 import { recheckSchema } from './recheck-schema.ts';
 import { recordingSchema } from './recording-schema.ts';
 import { recoveryActivity, recoveryAdvice, recoveryOverlap, workCount } from './recovery-schema.ts';
@@ -84,6 +86,7 @@ const dataFaults = z.record(
       count.describe('the trials without an answer; present only if trials went on after a bug'),
     ),
     skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
+    isMoot: z.exactOptional(z.literal(true).describe('the skipped fault has nothing to test')),
     untried: z.exactOptional(z.string().describe('why it was left out on one of the servers')),
     unfinishedJob: z.exactOptional(
       z.string().describe('why it has no answer: a job was still waiting to be done again'),
@@ -191,6 +194,9 @@ const breach = z.looseObject({
       id: findingId,
       alias,
       title: z.string().describe('what happens to the data'),
+      harm: z.exactOptional(
+        z.enum(['lost', 'not-done']).describe('of a warning on confirmed work'),
+      ),
       isGrave: z.exactOptional(z.literal(true).describe('an effect is lost or doubled')),
       isOnlyTimestamp: z.exactOptional(z.literal(true).describe('only a timestamp goes wrong')),
     }),
@@ -224,13 +230,18 @@ const testFinding = occurrence.omit({ pair: true }).extend({
   folders: names('the run folders of all its pairs'),
 });
 
-const acceptedFinding = z.object({
-  finding: findingId,
+const harm = z.enum(HARM_NAMES);
+
+const baselineEntry = z.object({
+  problem: z.exactOptional(z.string()),
   alias,
-  title: z.string(),
-  level: z.exactOptional(z.literal('warning')),
-  routes: names('the pairs of requests in which it is accepted'),
-  columns: names('what may differ'),
+  title: z.exactOptional(z.string()),
+  harm: z.exactOptional(harm.describe('the worst harm that it accepts')),
+  lock: z.exactOptional(z.string()),
+  topology: z.exactOptional(z.string()),
+  in: names('where it is accepted'),
+  columns: z.exactOptional(names('what may differ')),
+  outcomes: z.exactOptional(names('what it accepts if it names no problem')),
   reason: z.string(),
   date: z.string(),
 });
@@ -256,7 +267,9 @@ const recoveryResult = z.object({
   ),
   isSlow: z.exactOptional(z.literal(true)),
   remarks: z.exactOptional(
-    z.array(z.string()).describe('the clauses of text that are no figures, such as a crash'),
+    z
+      .array(z.object({ kind: z.string().describe('such as crash'), text: z.string() }))
+      .describe('the clauses of text that are no figures'),
   ),
   usesFormerPrimary: z.exactOptional(
     z
@@ -290,6 +303,9 @@ const recoveryResult = z.object({
       crashError: z.exactOptional(z.string()),
       stoppedParts: z.exactOptional(names('the parts of its work that did not come back')),
       stoppedWork: z.exactOptional(z.string().describe('the one that matters most, as a clause')),
+      harm: z.exactOptional(
+        z.enum(['partly-stuck', 'hanging']).describe('it still does some work'),
+      ),
       lastError: z.exactOptional(z.string()),
     }),
   ),
@@ -313,8 +329,8 @@ const recoveryResult = z.object({
   clientAdvice: z.exactOptional(z.array(recoveryAdvice)),
 });
 
-/** What the command `test` records in addition to its runs. `last.json` stores it too. */
-export const testFactsSchema = z.object({
+/** What the command `test` records in addition to its runs. */
+const testFactsSchema = z.object({
   required: names('the ids of the situations that the lock must survive'),
   ignored: names('the names of known bugs, which do not fail the test'),
   isRacesOnly: z.exactOptional(z.literal(true).describe('--races-only: no fault was to be tried')),
@@ -334,7 +350,13 @@ export const testFactsSchema = z.object({
       ),
       unconfirmed: z.exactOptional(
         z
-          .array(z.object({ failover: failoverName, why: z.string() }))
+          .array(
+            z.object({
+              failover: failoverName,
+              why: z.string(),
+              isOutOfTime: z.exactOptional(z.literal(true)),
+            }),
+          )
           .describe('why an invariant that was false after a failover proves no bug'),
       ),
       troubleInChains: z.exactOptional(
@@ -343,6 +365,7 @@ export const testFactsSchema = z.object({
             z.object({
               failover: failoverName,
               text: z.string(),
+              isOnlySlow: z.exactOptional(z.literal(true)),
               folder: z.exactOptional(z.string()),
             }),
           )
@@ -358,9 +381,7 @@ export const testFactsSchema = z.object({
         z.object({
           failover: failoverName,
           why: z.string(),
-          cannotOccur: z.exactOptional(
-            z.literal(true).describe('these servers never fail over in this way'),
-          ),
+          reason: z.enum(UNTRIED_REASONS).describe('failed and out-of-time leave a question open'),
         }),
       ),
     }),
@@ -368,8 +389,6 @@ export const testFactsSchema = z.object({
   recoverWithin: z.exactOptional(z.number().describe('--recover-within, in milliseconds')),
   recheck: z.exactOptional(recheckSchema),
   failsOnWarnings: z.exactOptional(z.literal(true)),
-  baseline: z.exactOptional(z.object({ file: z.string(), entries: z.array(acceptedFinding) })),
-  occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
   unfinished: names('the scenarios that have no result, since the test ended early'),
   isOutOfTime: z.boolean(),
   seenAtEnd: z.exactOptional(names('what the unfinished scenarios had seen when the time ran out')),
@@ -475,12 +494,10 @@ export const testFactsSchema = z.object({
           z.array(occurrence).describe('each finding in each of its pairs'),
         ),
         searched: z.exactOptional(
-          z
-            .object({
-              race: names('the pairs whose races were all tried'),
-              fault: names('those whose faults were too'),
-            })
-            .describe('present with --baseline'),
+          z.object({
+            race: names('the pairs whose races were all tried'),
+            fault: names('those whose faults were too'),
+          }),
         ),
         seenOnce: z.exactOptional(
           z
@@ -505,7 +522,6 @@ export const testFactsSchema = z.object({
           z.string().describe('why the last trial without an answer has none'),
         ),
         recording: z.exactOptional(recordingSchema),
-        replayOptions: z.exactOptional(names('the options that `run --replay` needs for a find')),
         claimKeptFor: z.exactOptional(
           z.number().describe("ms for which no other instance took over a killed one's claim"),
         ),
@@ -585,7 +601,8 @@ const finding = z.looseObject({
       .string()
       .describe('a label, such as `job overdue`, if it fails nothing and yet rules out "survives"'),
   ),
-  losesWork: z.exactOptional(z.literal(true).describe('the servers have lost a confirmed job')),
+  harm: z.exactOptional(harm.describe('what the caveat has done to the work')),
+  isSeenOnce: z.exactOptional(z.literal(true).describe('its notice is of an unconfirmed failure')),
   withoutFault: z.exactOptional(z.literal(true).describe('no fault brought it about')),
   timing: z.exactOptional(
     nameOf<FaultTiming>('if no fault acted while it came about: before-faults or after-faults'),
@@ -653,7 +670,7 @@ const asked = z
   })
   .describe('the situation that the scenario tests');
 
-export const runSchema: z.ZodType<RunResult> = z.looseObject({
+const runSchema: z.ZodType<RunResult> = z.looseObject({
   scenario: z.string(),
   lock: z.string(),
   topology: z.string().describe('the arrangement of servers'),
@@ -777,9 +794,9 @@ const trials = z.looseObject({
 /** The causes of failures, each with the runs that show it. */
 const entries = z.array(
   z.looseObject({
-    name: z.exactOptional(z.string().describe('of a breach, a precaution, or else a violation')),
-    title: z.exactOptional(z.string()),
-    advice: z.exactOptional(sentences.describe('empty if the cause is not known')),
+    name: z.string().describe('of its bug, or else the id of its problem'),
+    title: z.string(),
+    advice: sentences,
     difference: z.exactOptional(difference),
     causeUnknown: z.exactOptional(
       z.literal(true).describe('among bugs: these runs failed, and nothing proves a bug'),
@@ -796,7 +813,7 @@ const answer = z.looseObject({
   lock: z.string(),
   id: nameOf<SituationId>(SITUATION_IDS.join(', ')),
   question: z.string().describe('in words, after "what if"'),
-  outcome: nameOf<AnswerOutcome>(`the first that applies: ${OUTCOMES.join(', ')}`),
+  outcome: nameOf<SituationOutcome>(`${FAILURE_CLASSES.join(', ')}, survives or not-tested`),
   accepted: z.exactOptional(z.literal(true).describe('every failure was accepted or expected')),
   text: z.string().describe('the answer for people, with the reason if it was not tested'),
   runs: z.array(count).describe('indexes into runs, from 0'),
@@ -807,7 +824,7 @@ const answer = z.looseObject({
         z.looseObject({
           role: z.string(),
           question: z.string(),
-          outcome: nameOf<AnswerOutcome>('as above'),
+          outcome: nameOf<SituationOutcome>('as above'),
           text: z.string(),
         }),
       )
@@ -822,6 +839,7 @@ const skip = z.looseObject({
   inShort: z.exactOptional(z.string().describe("the reason without the scenario's name")),
   hint: z.exactOptional(z.string().describe('what would let it run')),
   asked: z.exactOptional(asked),
+  hasStalled: z.exactOptional(z.literal(true).describe('it was ended during a known stall')),
 });
 
 const shard = z.looseObject({
@@ -840,63 +858,95 @@ const shard = z.looseObject({
     .describe('all runs of the command, in its order'),
 });
 
-const testAnswer = z.looseObject({
-  exitCode: count,
+const indexes = z.array(count).describe('indexes into runs, from 0');
+
+const commandAnswer = z.looseObject({
+  exitCode: count.describe('0 exactly if no problem fails or is open'),
   headline: z.string(),
-  recheck: z.exactOptional(z.enum(RECHECK_OUTCOMES).describe('the outcome of --recheck')),
-  notes: sentences.describe('unmet requirements, what is left, and what was tried'),
-  pin: z.exactOptional(
-    z.string().describe('the option that requires what the lock survives today'),
-  ),
-  problems: z.exactOptional(
-    z.array(
+  problems: z
+    .array(
       z.looseObject({
         number: count.describe('`report NUMBER` shows it in full'),
-        level: z.enum(PROBLEM_LEVELS).describe('only a failure fails the test by itself'),
+        id: z.string().describe('it stays the same from run to run'),
+        state: z.enum(PROBLEM_STATES),
+        harm,
+        exitCode: count,
+        cause: z.exactOptional(z.enum(FAILURE_CLASSES).describe('what would mend it')),
+        reason: z.exactOptional(z.string().describe('why it is accepted, wholly or in part')),
         title: z.string(),
         effects: sentences.describe('what a user would notice'),
-        failovers: z.array(failoverName).describe('the failovers that show it'),
+        in: names('the situations, kinds of failover or pairs of requests that show it'),
+        runs: indexes,
       }),
-    ),
+    )
+    .describe('the worst first'),
+  tried: z.array(
+    z.looseObject({
+      name: z.string().describe('a situation, a kind of failover, race, work or lock'),
+      role: z.exactOptional(z.string()),
+      result: z.enum(['passed', 'troubled', 'untested', 'left-out', 'cut-short']),
+      text: z.string(),
+      problems: names('the ids of the problems that show in it'),
+    }),
+  ),
+  notes: sentences.describe('how the command has checked, and what it has left out'),
+  recheck: z.exactOptional(z.enum(RECHECK_OUTCOMES).describe('the outcome of --recheck')),
+});
+
+const schema = z
+  .literal(DOCUMENT_VERSION, `this release reads the versions 1 to ${DOCUMENT_VERSION}`)
+  .describe(
+    'the number of this schema; it grows when a field goes or changes its meaning, and not when one is added',
+  );
+
+export const resultSchema = z.looseObject({ schema }).and(runSchema);
+
+/** What the answer of a command needs beside its runs. `last.json` stores it too. */
+export const factsSchema = z.object({
+  schema,
+  skipped: z.array(skip),
+  failure: z.exactOptional(z.string().describe('why the command could not make all runs')),
+  failureCode: z.exactOptional(count.describe('the exit code of that failure; 4 if absent')),
+  isRepeat: z.exactOptional(z.literal(true).describe('--last-failed')),
+  isReplay: z.exactOptional(z.literal(true).describe('--replay')),
+  baseline: z.exactOptional(z.object({ file: z.string(), entries: z.array(baselineEntry) })),
+  occasional: z.exactOptional(
+    names('the scenarios that a correct lock of this kind fails only in some runs'),
+  ),
+  unmeasured: z.exactOptional(names('the limits of --threshold that no run could measure')),
+  test: z.exactOptional(
+    testFactsSchema
+      .extend({ sweep: testFactsSchema.shape.sweep.loose() })
+      .loose()
+      .describe('of `test`: what it knows beside its runs'),
   ),
 });
 
-export const documentSchema: z.ZodType<JsonDocument> = z
-  .looseObject({
-    schema: z
-      .literal(DOCUMENT_VERSION)
-      .describe(
-        'the number of this schema; it grows when a field goes or changes its meaning, and not when one is added',
-      ),
-    version: z.string().describe('of redlock-chaos'),
+/** What is read of a report. Its other fields follow from these. */
+export const resultsSchema = z.looseObject({
+  ...factsSchema.shape,
+  version: z.string().describe('of redlock-chaos'),
+  runs: z.array(runSchema),
+  shard: z.exactOptional(
+    shard.describe('of `run --shard`: which part this is, and what the whole command runs'),
+  ),
+}) satisfies z.ZodType<Runs>;
+
+const documentSchema: z.ZodType<JsonDocument> = resultsSchema
+  .extend({
+    answer: commandAnswer,
     totals,
-    runs: z.array(runSchema),
-    skipped: z.array(skip),
-    groups: z.exactOptional(groups.describe('the failures of custom locks, as on the scorecard')),
-    questions: z.exactOptional(
-      z.array(answer).describe('the answers for each custom lock, as on the scorecard'),
-    ),
+    groups: groups.describe('the problems of custom locks, by what would mend them'),
+    questions: z.array(answer).describe('the result of each situation, for each custom lock'),
     withoutFault: z.exactOptional(
       z
         .array(answer.pick({ lock: true, outcome: true, text: true, runs: true }))
-        .describe('the failures of each custom lock that need no fault, as on the scorecard'),
+        .describe('the failures of each custom lock that need no fault'),
     ),
     trials: z.array(trials).describe('all runs of one scenario and lock as one'),
-    failure: z.exactOptional(z.string().describe('why the command could not make all runs')),
-    failureCode: z.exactOptional(count.describe('the exit code of that failure; 4 if absent')),
-    shard: z.exactOptional(
-      shard.describe('of `run --shard`: which part this is, and what the whole command runs'),
-    ),
-    test: z.exactOptional(
-      testFactsSchema
-        .extend({ sweep: testFactsSchema.shape.sweep.loose() })
-        .loose()
-        .describe('of `test`: what it knows beside its runs'),
-    ),
     findings: z.exactOptional(
       z.array(testFinding).describe('of `test`: what it has found in the data, the worst first'),
     ),
-    answer: z.exactOptional(testAnswer.describe('of `test`: whether there is something to fix')),
   })
   .meta({ title: 'The JSON document of redlock-chaos' });
 

@@ -1,21 +1,18 @@
 /**
  * The `github` report: annotations for GitHub Actions. Each is a line such as
  * `::error title=TITLE::MESSAGE` in the job's log, which GitHub shows at the top of the job's page.
- * Every run that did not pass gets an error, and the skipped runs share one notice.
+ * Every problem that fails or is open gets an error, and the skipped runs share one notice.
  */
 
 import { relative, resolve } from 'node:path';
 import type { CodeFrame } from '../../model/duty.ts';
 import { plural } from '../../model/phrases.ts';
 import { RACES_ONLY } from '../../model/test-facts.ts';
-import { adviceLinesOf } from '../outcome/client-advice-in-words.ts';
-import { narrativeOf, reasonOf, shortTitleOf } from '../outcome/run-in-words.ts';
+import { answerOf, needsAction } from '../answer/answer.ts';
+import type { DecidedProblem } from '../answer/problem.ts';
+import { problemInWords } from '../answer/problem-in-words.ts';
+import { shortTitleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
-import { findingInWords } from '../scorecard/finding-in-words.ts';
-import { isOpen, type TestFinding } from '../scorecard/findings.ts';
-import { scorecardOf } from '../scorecard/scorecard.ts';
-import { classInWords } from '../scorecard/scored-run.ts';
-import { objectionInWords } from '../scorecard/test-objections.ts';
 import { escapeText } from '../text/escape.ts';
 
 /** GitHub shows at most ten errors of a step, and drops the others silently. */
@@ -58,14 +55,14 @@ const locationProperties = (place: CodeFrame | undefined): string =>
  * GitHub takes a path from the root of the repository, and the test may have run in a subfolder.
  */
 const annotationOf = (
-  finding: TestFinding,
+  problem: DecidedProblem,
   { cwd, repository = cwd }: Reported['display'],
 ): Annotation => {
-  const { edit = [], write = [], frames = [] } = finding.breach.code ?? {};
+  const { edit = [], write = [], frames = [] } = problem.proof?.code ?? {};
   const frame = [...edit, ...write, ...frames].find(({ isOutside }) => !isOutside);
   return {
-    title: `${finding.title} (${finding.id})`,
-    lines: findingInWords(finding),
+    title: `${problem.title} (${problem.id})`,
+    lines: problemInWords(problem),
     place: frame && { ...frame, file: relative(repository, resolve(cwd, frame.file)) },
   };
 };
@@ -77,37 +74,9 @@ const annotationLine = (
   `::${level} ${locationProperties(place)}title=${escapeProperty(escapeText(title))}::${escapeMessage(truncateToLimit(lines.map(escapeText)).join('\n'))}\n`;
 
 export const renderGithub = (reported: Reported): string => {
-  const { skipped, failure, display } = reported;
-  const { remainingGroups: groups, test } = scorecardOf(reported);
-  const findingAnnotations = (areBugs: boolean): Annotation[] =>
-    (test?.findings ?? [])
-      .filter((finding) => isOpen(finding) && (finding.level === 'bug') === areBugs)
-      .map((finding) => annotationOf(finding, display));
-  const errors: Annotation[] = [
-    ...(failure === undefined ? [] : [{ title: 'Not all runs could be made', lines: [failure] }]),
-    ...findingAnnotations(true),
-    ...(test?.objections ?? []).map((objection) => ({
-      title: 'redlock-chaos test',
-      lines: [objectionInWords(objection)],
-    })),
-    // The scorecard orders the runs by importance, so the lock's own bugs are among the errors that
-    // GitHub shows.
-    ...groups
-      .flatMap((group) => group.runs)
-      .filter(({ status }) => status !== 'passed')
-      .map(({ result, word: verdictWord, mistakes }) => ({
-        title: `${shortTitleOf(result)}: ${verdictWord}`,
-        // The reason, the mistakes and the narrative may repeat a line.
-        lines: [
-          ...new Set([
-            reasonOf(result),
-            ...classInWords(result, mistakes),
-            ...narrativeOf(result, display.cwd, { test: reported.test }),
-          ]),
-          ...adviceLinesOf(result),
-        ],
-      })),
-  ];
+  const { skipped, display } = reported;
+  const { problems } = answerOf(reported);
+  const errors = problems.filter(needsAction).map((problem) => annotationOf(problem, display));
   // If there are too many errors, the last one that GitHub shows lists the titles of the rest.
   const shown = errors.length > MAX_ERRORS ? errors.slice(0, MAX_ERRORS - 1) : errors;
   const hidden = errors.slice(shown.length).map(({ title }) => title);
@@ -116,12 +85,14 @@ export const renderGithub = (reported: Reported): string => {
     ...(hidden.length > 0
       ? [
           annotationLine('error', {
-            title: `${hidden.length} more runs did not come out as expected`,
+            title: `${hidden.length} more problems`,
             lines: hidden,
           }),
         ]
       : []),
-    ...findingAnnotations(false).map((warning) => annotationLine('warning', warning)),
+    ...problems
+      .filter(({ state, harm }) => state === 'note' && harm === 'warning')
+      .map((warning) => annotationLine('warning', annotationOf(warning, display))),
     ...(reported.test?.isRacesOnly
       ? [annotationLine('notice', { title: 'Faults skipped', lines: [RACES_ONLY] })]
       : []),

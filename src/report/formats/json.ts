@@ -1,44 +1,26 @@
 /**
- * The `json` report, which `--json` prints: the results of all runs, and their scorecard. The
- * format is public, and `document-schema.ts` has its schema.
+ * The `json` report, which `--json` prints: the results of all runs, and their answer. The format is
+ * public, and `document-schema.ts` has its schema.
  */
 
+import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import type { Difference } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
-import type { SituationId } from '../../model/question.ts';
 import type { RecheckOutcome } from '../../model/recheck.ts';
-import { hasEndedEarly, type TestFacts } from '../../model/test-facts.ts';
+import { type Answer, answerOf } from '../answer/answer.ts';
+import { findingsAmong, type JoinedFinding } from '../answer/findings.ts';
+import { type DecidedProblem, hasResult, resultInWords, type Tried } from '../answer/problem.ts';
+import { NO_FAULT } from '../answer/scenario-problems.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { type Totals, totalsOf } from '../outcome/totals.ts';
 import { asTrials, type TrialSummary } from '../outcome/trials.ts';
-import type { Problem } from '../problems/problem.ts';
-import { problemsOf } from '../problems/problems.ts';
-import type { Runs } from '../report.ts';
-import type { Answer, AnswerOutcome } from '../scorecard/answer.ts';
-import { partsInWords } from '../scorecard/answer-parts.ts';
-import { answersOf } from '../scorecard/answers.ts';
-import { scenariosOf } from '../scorecard/entries.ts';
-import type { TestFinding } from '../scorecard/findings.ts';
-import type { GroupName } from '../scorecard/groups.ts';
-import { headlineInWords } from '../scorecard/headline.ts';
-import { recoveryAnswerOf } from '../scorecard/recovery-answer.ts';
-import { type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
-import { scoredRunsOf } from '../scorecard/scored-run.ts';
+import { type CommandRuns, DOCUMENT_VERSION, type Runs } from '../report.ts';
 
-/**
- * The version of the schema. It grows when a field is removed or changes its meaning, not when one
- * is added.
- */
-export const DOCUMENT_VERSION = 1;
-
-/**
- * One cause of failures, with the runs that show it. Failures whose cause has no name have no
- * `name`, `title` or `advice`.
- */
+/** One cause of failures, with the runs that show it. */
 export interface GroupEntry {
-  readonly name?: string;
-  readonly title?: string;
-  readonly advice?: readonly string[];
+  readonly name: string;
+  readonly title: string;
+  readonly advice: readonly string[];
   /** Set if the serial check has found the bug. */
   readonly difference?: Difference;
   /** Marks an entry of `bugs` whose runs failed although nothing proves a bug. */
@@ -48,171 +30,166 @@ export interface GroupEntry {
   readonly runs: readonly number[];
 }
 
-type Groups = Readonly<Record<'bugs' | 'precautions' | 'limits', readonly GroupEntry[]>>;
-
-const groupsOf = ({ groups }: Scorecard): Groups => {
-  const entriesOf = (wanted: GroupName): GroupEntry[] =>
-    (groups.find(({ name }) => name === wanted)?.entries ?? []).map(
-      ({ mistake, runs: ownRuns }) => {
-        // The scorecard lists a run with several bugs only under its first. Here it is listed under
-        // each.
-        const runs = mistake?.shownBy ?? ownRuns;
-        const mistakeFields = mistake && {
-          name: mistake.name,
-          title: mistake.title,
-          advice: mistake.advice,
-          ...(mistake.breach?.difference && { difference: mistake.breach.difference }),
-        };
-        const causeFields = wanted === 'cause-unknown' && ({ causeUnknown: true } as const);
-        return {
-          ...mistakeFields,
-          ...causeFields,
-          scenarios: scenariosOf(runs),
-          runs: runs.map(({ index }) => index),
-        };
-      },
-    );
-  return {
-    bugs: [...entriesOf('bugs'), ...entriesOf('cause-unknown')],
-    precautions: entriesOf('precautions'),
-    limits: entriesOf('limits'),
-  };
-};
+export type SituationOutcome = FailureClass | 'survives' | 'not-tested';
 
 /** How one lock did in one situation, such as a paused holder. */
 export interface QuestionEntry {
   readonly lock: string;
-  readonly id: SituationId;
+  readonly id: string;
   readonly question: string;
-  readonly outcome: AnswerOutcome;
-  /** Every failure was expected by its scenario, or accepted by the user. */
+  readonly outcome: SituationOutcome;
+  /** The user has accepted each of its problems. */
   readonly accepted?: true;
-  /** The answer and its evidence in words. */
   readonly text: string;
   /** Indexes into the document's `runs`. */
   readonly runs: readonly number[];
   /** The scenarios for this question that were not run. */
   readonly skipped: readonly string[];
-  /**
-   * The answer for each role of an application with workers. Present only if the situation hits a
-   * single instance.
-   */
+  /** Present if the application has workers, and the situation hits a single instance. */
   readonly roles?: readonly ({ readonly role: string } & Pick<
     QuestionEntry,
     'question' | 'outcome' | 'text'
   >)[];
 }
 
-const wordsOf = ({ question, outcome, label, parts }: Answer) => ({
-  question,
-  outcome,
-  text: `${label}: ${partsInWords(parts)}`,
-});
-
-/** The rows of the scorecard for each of the user's own locks. Built-in locks get none. */
-const rowsByLock = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>) => {
-  const scoredRuns = scoredRunsOf({ runs, ...(test && { test }) });
-  return [...grouped(scoredRuns, ({ result }) => result.lock)]
-    .filter(([lock]) => isCustomLock({ lock }))
-    .map(([lock, ownRuns]) => ({
-      lock,
-      ...answersOf({
-        runs: ownRuns,
-        skipped: skipped.filter((run) => run.lock === lock),
-        isIncomplete: failure !== undefined || hasEndedEarly(test),
-        data: test?.data,
-        only: test?.only,
-        skippedSituations: test?.skippedSituations,
-      }),
-      recovery: recoveryAnswerOf(ownRuns, test?.recovery),
-    }));
-};
-
-type RowsByLock = ReturnType<typeof rowsByLock>;
-
-const questionsOf = (rows: RowsByLock): QuestionEntry[] =>
-  rows.flatMap(({ lock, answers, recovery }) =>
-    answers.concat(recovery ?? []).map((answer) => ({
-      lock,
-      id: answer.id,
-      question: answer.question,
-      outcome: answer.outcome,
-      ...(answer.isAccepted && { accepted: true }),
-      text: wordsOf(answer).text,
-      runs: answer.runs.map(({ index }) => index),
-      skipped: answer.skipped.map(({ scenario }) => scenario),
-      ...(answer.ofRoles && {
-        roles: answer.ofRoles.map((ofRole) => ({ role: ofRole.role, ...wordsOf(ofRole) })),
-      }),
-    })),
-  );
-
-const faultlessFailuresOf = (rows: RowsByLock): Pick<JsonDocument, 'withoutFault'> => {
-  const withoutFault = rows.flatMap(({ lock, withoutFault: row }) => {
-    if (!row) return [];
-    const runs = row.runs.map(({ index }) => index);
-    return { lock, outcome: row.outcome, text: wordsOf(row).text, runs };
-  });
-  return withoutFault.length > 0 ? { withoutFault } : {};
-};
-
-/** The overall verdict, which only the command `test` has. */
-const testAnswerOf = (
-  card: Scorecard,
-  facts: TestFacts | undefined,
-): Pick<JsonDocument, 'answer'> => {
-  const { test, headline, scope } = card;
-  const problems = (facts ? problemsOf(card, facts) : []).map(
-    ({ number, level, title, effects, failovers }) => ({
-      number,
-      level,
-      title,
-      effects,
-      failovers,
-    }),
-  );
-  return test
-    ? {
-        answer: {
-          exitCode: test.exitCode,
-          headline: headlineInWords(headline),
-          notes: scope.questions,
-          ...(test.recheck && { recheck: test.recheck }),
-          ...(test.pin && { pin: test.pin }),
-          ...(problems.length > 0 && { problems }),
-        },
-      }
-    : {};
+type ProblemEntry = Pick<
+  DecidedProblem,
+  'number' | 'id' | 'state' | 'harm' | 'exitCode' | 'title' | 'effects' | 'reason'
+> & {
+  readonly cause?: FailureClass;
+  /** The situations, kinds of failover or pairs of requests that show it. */
+  readonly in: readonly string[];
+  readonly runs: readonly number[];
 };
 
 export interface JsonDocument extends Runs {
-  /** Present if the command was `test`. */
-  readonly answer?: {
+  readonly schema: number;
+  readonly answer: {
     readonly exitCode: number;
     readonly headline: string;
-    /** What fails the test, what it tried, and what it left out. */
+    readonly problems: readonly ProblemEntry[];
+    readonly tried: readonly Pick<Tried, 'name' | 'role' | 'result' | 'text' | 'problems'>[];
+    /** How the command has checked, and what it has left out. */
     readonly notes: readonly string[];
     readonly recheck?: RecheckOutcome;
-    readonly pin?: string;
-    /** As the answer in the terminal numbers them. */
-    readonly problems?: readonly Pick<
-      Problem,
-      'number' | 'level' | 'title' | 'effects' | 'failovers'
-    >[];
   };
   /** What `test` has found in the data, the worst first. Absent if it has found nothing. */
-  readonly findings?: readonly TestFinding[];
-  readonly schema: number;
+  readonly findings?: readonly JoinedFinding[];
   readonly totals: Totals;
-  /** The failures of custom locks, as on the scorecard. Absent in documents of older versions. */
-  readonly groups?: Groups;
-  /** The answers for each custom lock. Absent in documents of older versions. */
-  readonly questions?: readonly QuestionEntry[];
+  /** The problems of custom locks, by what would mend them. */
+  readonly groups: Readonly<Record<'bugs' | 'precautions' | 'limits', readonly GroupEntry[]>>;
+  readonly questions: readonly QuestionEntry[];
   /** The failures of each custom lock that need no fault. Absent if there are none. */
   readonly withoutFault?: readonly Pick<QuestionEntry, 'lock' | 'outcome' | 'text' | 'runs'>[];
   /** A summary of the runs of each scenario and lock, in order of first appearance. */
   readonly trials: readonly TrialSummary[];
 }
+
+const indexesOf = (some: CommandRuns['runs'], { runs }: CommandRuns): number[] =>
+  some.map((run) => runs.indexOf(run));
+
+const entriesWith = (
+  causes: readonly FailureClass[],
+  { problems, results }: Answer,
+): GroupEntry[] =>
+  causes
+    .flatMap((wanted) => problems.filter(({ cause }) => cause === wanted))
+    .map(({ id, name = id, title, advice, proof, cause, runs }) => ({
+      name,
+      title,
+      advice: advice.map(({ text }) => text),
+      ...(proof?.difference && { difference: proof.difference }),
+      ...(cause === 'cause-unknown' && { causeUnknown: true }),
+      scenarios: [...new Set(runs.map(({ scenario }) => scenario))],
+      runs: indexesOf(runs, results),
+    }));
+
+/** The worst failover stands for the situation `recovery`. */
+const recoveryOf = ({ failovers, results }: Answer): Tried[] => {
+  const withResult = (wanted: Tried['result']) => failovers.find(({ result }) => result === wanted);
+  const worst = withResult('troubled') ?? failovers.find((it) => !hasResult(it)) ?? failovers[0];
+  const row: Tried = {
+    name: 'recovery',
+    question: 'each instance must work again after a failover',
+    result: worst?.result ?? 'untested',
+    text: worst ? `${worst.text} if ${worst.question}` : 'no failover was played',
+    problems: failovers.flatMap(({ problems }) => problems),
+    runs: failovers.flatMap(({ runs }) => runs),
+  };
+  return results.test?.recovery ? [row] : [];
+};
+
+const situationsOfLock = (lock: string, all: CommandRuns): QuestionEntry[] => {
+  const isOwn = (run: { readonly lock: string }): boolean => run.lock === lock;
+  const answer = answerOf({
+    ...all,
+    runs: all.runs.filter(isOwn),
+    skipped: all.skipped.filter(isOwn),
+  });
+  const { questions, rows } = answer.situations;
+  const problemsIn = (row: Tried) => answer.problems.filter(({ id }) => row.problems.includes(id));
+  const outcomeOf = (row: Tried): SituationOutcome => {
+    const own = problemsIn(row);
+    if (row.result === 'passed')
+      return own.some(({ harm }) => harm === 'warning') ? 'limit' : 'survives';
+    const proved = own.filter(({ state }) => state === 'fails' || state === 'accepted');
+    const [worst] = [...proved.filter(({ cause }) => cause === 'bug'), ...proved];
+    return worst ? (worst.cause ?? 'cause-unknown') : 'not-tested';
+  };
+  const wordsOf = (row: Tried) => ({
+    question: row.question,
+    outcome: outcomeOf(row),
+    text: hasResult(row) ? resultInWords(row) : `not tested: ${row.text}`,
+  });
+  const withoutFault = rows.filter(({ name }) => name === NO_FAULT);
+  return [...questions, ...recoveryOf(answer), ...withoutFault].map((row) => {
+    const ofRoles = rows.flatMap((it) =>
+      it.name === row.name && it.role !== undefined ? { role: it.role, ...wordsOf(it) } : [],
+    );
+    return {
+      lock,
+      id: row.name,
+      ...wordsOf(row),
+      ...(problemsIn(row)[0]?.state === 'accepted' && { accepted: true }),
+      runs: indexesOf(row.runs, all),
+      skipped: row.skipped ?? [],
+      ...(ofRoles.length > 0 && { roles: ofRoles }),
+    };
+  });
+};
+
+const answerEntryOf = (answer: Answer): JsonDocument['answer'] => {
+  const { exitCode, headline, problems, situations, failovers, topics, recheck } = answer;
+  return {
+    exitCode,
+    headline,
+    problems: problems.map(({ number, id, state, harm, exitCode, title, effects, ...rest }) => ({
+      ...{ number, id, state, harm, exitCode, title, effects },
+      ...(rest.cause && { cause: rest.cause }),
+      ...(rest.reason !== undefined && { reason: rest.reason }),
+      in: [...new Set(rest.sightings.map(({ where }) => where))],
+      runs: indexesOf(rest.runs, answer.results),
+    })),
+    tried: [...situations.rows, ...failovers, ...topics].map((row) => ({
+      name: row.name,
+      ...(row.role && { role: row.role }),
+      result: row.result,
+      text: resultInWords(row),
+      problems: row.problems,
+    })),
+    notes: [...answer.method, ...answer.gaps.map(({ text }) => `Not tested: ${text}.`)],
+    ...(recheck && { recheck }),
+  };
+};
+
+/** `--ignore` leaves a bug out, and the baseline gives it a reason. */
+const findingsOf = ({ results: { test }, problems }: Answer): JoinedFinding[] =>
+  findingsAmong(test?.data?.occurrences ?? [])
+    .filter(({ level, breach }) => level !== 'bug' || !test?.ignored.includes(breach.name))
+    .map((finding) => {
+      const { state, reason = '' } = problems.find(({ id }) => id === finding.id) ?? {};
+      return state === 'accepted' ? { ...finding, accepted: reason } : finding;
+    });
 
 /**
  * The characters that we escape ourselves. JSON.stringify escapes only the controls below 0x20, but
@@ -224,26 +201,34 @@ const UNSAFE = /(?!\n)[\p{C}\p{Zl}\p{Zp}]/gu;
 const escapeUnits = (text: string): string =>
   text.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-export const renderJson = (commandRuns: Runs): string => {
-  const { version, runs, skipped, failure, failureCode, shard, test } = commandRuns;
-  const card = scorecardOf(commandRuns);
-  const rows = rowsByLock(commandRuns);
-  const document: JsonDocument = {
+export const renderJson = (results: Runs): string => {
+  const { version, runs, skipped, failure, failureCode, shard, test } = results;
+  const { baseline, occasional, unmeasured, isRepeat, isReplay } = results;
+  const answer = answerOf(results);
+  const customLocks = [...grouped(runs.filter(isCustomLock), ({ lock }) => lock).keys()];
+  const situations = customLocks.flatMap((lock) => situationsOfLock(lock, results));
+  const withoutFault = situations.flatMap(({ id, lock, outcome, text, runs: indexes }) =>
+    id === NO_FAULT ? { lock, outcome, text, runs: indexes } : [],
+  );
+  const findings = findingsOf(answer);
+  // `JSON.stringify` leaves out what is undefined.
+  const document = {
     schema: DOCUMENT_VERSION,
     version,
+    answer: answerEntryOf(answer),
     totals: totalsOf({ runs, skipped }),
     runs,
     skipped,
-    groups: groupsOf(card),
-    questions: questionsOf(rows),
-    ...faultlessFailuresOf(rows),
+    groups: {
+      bugs: entriesWith(['bug', 'cause-unknown'], answer),
+      precautions: entriesWith(['precaution'], answer),
+      limits: entriesWith(['limit'], answer),
+    },
+    questions: situations.filter(({ id }) => id !== NO_FAULT),
+    withoutFault: withoutFault.length > 0 ? withoutFault : undefined,
     trials: asTrials(runs),
-    ...(failure !== undefined && { failure }),
-    ...(failureCode !== undefined && { failureCode }),
-    ...(shard && { shard }),
-    ...(test && { test }),
-    ...testAnswerOf(card, test),
-    ...(card.test?.findings.length && { findings: card.test.findings }),
+    ...{ failure, failureCode, shard, baseline, occasional, unmeasured, isRepeat, isReplay, test },
+    findings: findings.length > 0 ? findings : undefined,
   };
   return `${JSON.stringify(document, null, 2).replace(UNSAFE, escapeUnits)}\n`;
 };

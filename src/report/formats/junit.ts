@@ -1,20 +1,17 @@
 /**
- * The `junit` report: JUnit XML for GitLab, Jenkins and GitHub Actions. Each scenario becomes a
- * test suite, and each run of it on a lock becomes a test case. A run with an unexpected violation
- * is a `failure`, and a run that proved nothing is an `error`.
+ * The `junit` report: JUnit XML for GitLab, Jenkins and GitHub Actions. Each run is a test case, and
+ * so is each finding about the data, and each problem that no run shows. A problem that fails is a
+ * `failure`, and an open one is an `error`.
  */
 
-import { EXIT } from '../../model/errors.ts';
-import { RACES_ONLY } from '../../model/test-facts.ts';
-import { adviceLinesOf } from '../outcome/client-advice-in-words.ts';
-import { narrativeOf, reasonOf, titleOf } from '../outcome/run-in-words.ts';
+import { FINDING_ID } from '../../model/occurrence.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { type Answer, answerOf, problemsOfRun } from '../answer/answer.ts';
+import type { DecidedProblem } from '../answer/problem.ts';
+import { effectsOf, problemInWords } from '../answer/problem-in-words.ts';
+import { narrativeOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
-import { acceptanceInWords, findingInWords } from '../scorecard/finding-in-words.ts';
-import { findingsOfTest, isListedIn, isOpen, type TestFinding } from '../scorecard/findings.ts';
-import { scorecardOf } from '../scorecard/scorecard.ts';
-import { classInWords, type ScoredRun, scoredRunsOf } from '../scorecard/scored-run.ts';
-import { objectionInWords } from '../scorecard/test-objections.ts';
 import { escapeText } from '../text/escape.ts';
 
 type TestOutcome = 'failure' | 'error' | 'skipped';
@@ -24,7 +21,7 @@ interface TestCase {
   readonly name: string;
   readonly seconds: number;
   /** Absent if the test case passed. */
-  readonly outcome?: TestOutcome;
+  readonly outcome: TestOutcome | undefined;
   readonly message: string;
   readonly lines: readonly string[];
 }
@@ -40,94 +37,56 @@ const ENTITIES: Readonly<Record<string, string>> = {
 const escapeXml = (text: string): string =>
   escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 
-const caseOfRun = (
-  { result: run, status, word: verdictWord, mistakes }: ScoredRun,
-  cwd: string,
-  testFacts: Reported['test'],
-): TestCase => ({
-  suite: run.scenario,
-  name: titleOf(run),
-  seconds: durationOf(run) / 1_000,
-  ...(status !== 'passed' && { outcome: status === 'failed' ? 'failure' : 'error' }),
-  message: `${verdictWord}: ${reasonOf(run)}`,
-  lines: [
-    ...narrativeOf(run, cwd, { test: testFacts }),
-    ...classInWords(run, mistakes),
-    ...adviceLinesOf(run),
-  ],
+const OUTCOMES = { fails: 'failure', open: 'error', accepted: 'skipped', note: undefined } as const;
+
+const resultOf = (worst: DecidedProblem | undefined): Pick<TestCase, 'outcome' | 'message'> => ({
+  outcome: worst && OUTCOMES[worst.state],
+  message: worst ? [`${worst.title}.`, ...effectsOf(worst).slice(0, 1)].join(' ') : '',
 });
 
-const objectionsIn = (reported: Reported): TestCase[] =>
-  (scorecardOf(reported).test?.objections ?? []).map((objection) => ({
-    suite: 'redlock-chaos',
-    name: objection.title,
+const linesOf = (problem: DecidedProblem): string[] => [problem.title, ...problemInWords(problem)];
+
+const isFinding = ({ id }: DecidedProblem): boolean => FINDING_ID.test(id);
+
+const casesOf = (answer: Answer, cwd: string): TestCase[] => {
+  const { problems, results, gaps } = answer;
+  const caseOfRun = (run: RunResult): TestCase[] => {
+    const all = problemsOfRun(answer, run);
+    const own = all.filter((problem) => !isFinding(problem));
+    // The run that proves a finding has another name in each test.
+    if (own.length === 0 && all.length > 0) return [];
+    const lines = [...narrativeOf(run, cwd), ...own.flatMap(linesOf)];
+    const seconds = durationOf(run) / 1_000;
+    return [{ suite: run.scenario, name: titleOf(run), seconds, ...resultOf(own[0]), lines }];
+  };
+  const skippedCase = (suite: string, name: string, message: string): TestCase => ({
+    suite,
+    name,
     seconds: 0,
-    outcome: objection.exitCode === EXIT.inconclusive ? 'error' : 'failure',
-    message: objection.text,
-    lines: [objectionInWords(objection)],
-  }));
-
-/** Without this, a test of the races alone would look like a full one. */
-const untriedFaultsIn = ({ test }: Reported): TestCase[] =>
-  test?.isRacesOnly
-    ? [
-        {
-          suite: 'redlock-chaos',
-          name: 'faults',
-          seconds: 0,
-          outcome: 'skipped',
-          message: RACES_ONLY,
-          lines: [],
-        },
-      ]
-    : [];
-
-/**
- * Only the test case of a bug fails. If a warning makes the command fail, that is an objection,
- * which has a test case of its own.
- */
-const caseOfFinding = (finding: TestFinding): TestCase => ({
-  suite: 'findings',
-  name: finding.id,
-  seconds: 0,
-  ...(finding.level === 'bug' && { outcome: isOpen(finding) ? 'failure' : 'skipped' }),
-  message: isOpen(finding) ? finding.title : acceptanceInWords(finding),
-  lines: [finding.title, ...findingInWords(finding)],
-});
-
-const casesOf = (
-  { skipped, failure, display, ...commandRuns }: Reported,
-  findings: readonly TestFinding[],
-): TestCase[] => [
-  ...findings.map(caseOfFinding),
-  ...scoredRunsOf(commandRuns)
-    .filter(({ result }) => !isListedIn(findings, result))
-    .map((run) => caseOfRun(run, display.cwd, commandRuns.test)),
-  ...skipped.map(
-    ({ scenario, lock, reason }): TestCase => ({
-      suite: scenario,
-      name: `${scenario} on ${lock}`,
-      seconds: 0,
-      outcome: 'skipped',
-      message: reason,
-      lines: [],
-    }),
-  ),
-  // `failure` says why the command ended early. Without this test case, a report with missing runs
-  // would be green.
-  ...(failure === undefined
-    ? []
-    : [
-        {
-          suite: 'redlock-chaos',
-          name: 'all runs are made',
-          seconds: 0,
-          outcome: 'error',
-          message: failure,
-          lines: [failure],
-        } as const,
-      ]),
-];
+    outcome: 'skipped',
+    message,
+    lines: [],
+  });
+  return [
+    ...problems
+      .filter((problem) => isFinding(problem) || problem.runs.length === 0)
+      .map((problem) => ({
+        suite: isFinding(problem) ? 'findings' : 'redlock-chaos',
+        name: problem.id,
+        seconds: 0,
+        ...resultOf(problem),
+        lines: linesOf(problem),
+      })),
+    ...results.runs.flatMap(caseOfRun),
+    ...results.skipped.map(({ scenario, lock, reason }) =>
+      skippedCase(scenario, `${scenario} on ${lock}`, reason),
+    ),
+    // Without this, a test of the races alone would look like a full one.
+    ...(results.test?.isRacesOnly
+      ? [skippedCase('redlock-chaos', 'faults', gaps[0]?.text ?? '')]
+      : []),
+  ];
+};
 
 const countAttributes = (testCases: readonly TestCase[]): string => {
   const countOf = (outcome: TestOutcome): number =>
@@ -144,12 +103,7 @@ const resultElement = ({ outcome, message, lines }: TestCase): string => {
 };
 
 export const renderJunit = (reported: Reported): string => {
-  const findings = reported.test ? findingsOfTest(reported.test) : [];
-  const testCases = [
-    ...casesOf(reported, findings),
-    ...objectionsIn(reported),
-    ...untriedFaultsIn(reported),
-  ];
+  const testCases = casesOf(answerOf(reported), reported.display.cwd);
   // GitLab merges test cases with the same name, so repeated names get a number.
   const uses = new Map<string, number>();
   const uniqueNameOf = ({ name }: TestCase): string => {

@@ -9,11 +9,10 @@ import { escapeText } from '../text/escape.ts';
  * names are.
  */
 export const MAX_ROWS = 300;
-export const MAX_DETAILED_RUNS = 20;
+export const MAX_DETAILED_PROBLEMS = 20;
 const MAX_BLOCK_LENGTH = 6_000;
 const LONGEST_NAME = 80;
 const LONGEST_REASON = 400;
-export const MAX_ANSWER_PARTS = 60;
 
 /** Formats a name as code, so that `@name` mentions no user and `:key:` is no emoji. */
 export const code = (text: string): string => {

@@ -5,6 +5,7 @@ import { CLIENT_NEEDS, type ClientNeed } from '../../model/clients/client-needs.
 import { FORMS, MISFITS } from '../../model/clients/remedy.ts';
 import { OVERLAP_VERDICTS } from '../../model/recovery.ts';
 import { ACTIVITY_STATES, type ActivityState, MOST_STEPS } from '../../model/recovery-activity.ts';
+import { UNCOUNTED_REASONS } from '../../model/work-count.ts';
 
 const sentAndConfirmed = {
   sent: z.number().describe('the requests or jobs that the test has sent'),
@@ -39,7 +40,7 @@ export const workCount = z
         z.literal(true).describe('something of the missing work is stored, so it may yet be done'),
       ),
     }),
-    z.object({ kind: z.literal('uncounted'), why: z.string() }),
+    z.object({ kind: z.literal('uncounted'), why: z.string(), reason: z.enum(UNCOUNTED_REASONS) }),
   ])
   .describe('how much of the confirmed work is stored after the failover');
 

@@ -2,6 +2,7 @@
  * The status icons of the HTML report (tick, cross, question mark and so on). They are inline SVG,
  * so that they look the same with every font.
  */
+import type { Mark } from '../answer/tables.ts';
 import type { TestStatus } from '../outcome/test-status.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
 
@@ -17,6 +18,11 @@ const PATHS = {
 export const icon = (name: keyof typeof PATHS, colour: Colour | 'grey'): string =>
   `<svg class="icon ${colour}" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><circle cx="8" cy="8" r="8"/><path d="${PATHS[name]}"/></svg>`;
 
-const ICONS = { red: 'failed', yellow: 'warning', green: 'passed', grey: 'skipped' } as const;
-
-export const iconOfColour = (colour: Colour | 'grey'): string => icon(ICONS[colour], colour);
+export const MARKS: Readonly<Record<Mark, string>> = {
+  pass: icon('passed', 'green'),
+  fails: icon('failed', 'red'),
+  open: icon('error', 'yellow'),
+  accepted: icon('warning', 'yellow'),
+  note: icon('warning', 'grey'),
+  untested: icon('skipped', 'grey'),
+};

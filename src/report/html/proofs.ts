@@ -4,8 +4,6 @@
  * finding's part of the history is read only once.
  */
 
-import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
-import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 import type { Reported } from '../report.ts';
 import { type FindingTimeline, findingTimelineOf } from '../timeline/finding-timeline.ts';
@@ -15,21 +13,6 @@ import { sequenceDiagram } from './sequence-diagram.ts';
 
 /** A longer history takes too long to read again, and its proofs are shown without their holds. */
 const MAX_EVENTS = 500_000;
-
-/**
- * The finding behind a mistake, or else the finding that best explains why the run failed.
- * Undefined if the run has no finding that counts.
- */
-export const findingBehind = (
-  { checks }: RunResult,
-  { breach, evidence }: Pick<Mistake, 'breach' | 'evidence'> = {},
-): Finding | undefined => {
-  const findings = checks.flatMap((check) => check.findings).filter(({ counts }) => counts);
-  const proof = breach ?? evidence;
-  const withProof =
-    proof && findings.find((finding) => (finding.breach ?? finding.evidence) === proof);
-  return withProof ?? decisiveOverlap(checks) ?? findings[0];
-};
 
 export class Proofs {
   readonly #historyOf: Reported['historyOf'];

@@ -10,7 +10,6 @@ import {
 import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { AdviceParagraph } from '../outcome/advice-paragraph.ts';
-import { ADVICE_TITLE, adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
 import {
   BACKGROUND_IN_WORDS,
   EVENTS,
@@ -22,8 +21,7 @@ import {
   recoveriesIn,
   stepCountOf,
 } from '../outcome/recovery-in-words.ts';
-import type { Runs } from '../report.ts';
-import { cellNameOf } from '../scorecard/failovers-in-words.ts';
+import { cellNameOf } from '../outcome/server-names.ts';
 import { html, prose } from './text.ts';
 
 const TICK_INTERVALS: readonly Millis[] = [1_000, 2_000, 5_000, 10_000, 20_000, 60_000];
@@ -100,7 +98,7 @@ const drawingOf = (recovery: RecoveryResult, runs: readonly RunResult[]): string
   return `<figure class="work-drawing"><figcaption id="${drawingIdOf(runIndex)}"><a href="#run-${runIndex}">${html(cellNameOf(recovery, runs))}</a> <small>${html(failoverInWords(recovery))}</small></figcaption><div class="work-events">${lettersOf(activity)}</div>${lanes.join('')}${axisOf(activity)}</figure>\n`;
 };
 
-const drawingsOf = (runs: readonly RunResult[]): string => {
+export const drawingsOf = (runs: readonly RunResult[]): string => {
   const recoveries = recoveriesIn(runs);
   const activities = recoveries.flatMap(({ activity }) => activity ?? []);
   if (activities.length === 0) return '';
@@ -124,10 +122,3 @@ export const adviceBlocksOf = (advice: readonly AdviceParagraph[]): string =>
       settings?.note ? `<p>${prose(settings.note)}</p>` : '',
     ])
     .join('');
-
-/** In a test, each problem has its own advice. */
-export const recoveryOf = ({ runs, test }: Runs): string => {
-  const advice = test ? '' : adviceBlocksOf(adviceParagraphsOf(runs));
-  const section = `<section id="client"><h2>${ADVICE_TITLE}</h2><div class="card client-advice">${advice}</div></section>\n`;
-  return (advice && section) + drawingsOf(runs);
-};

@@ -5,22 +5,21 @@
 
 import { relative } from 'node:path';
 import { NEVER } from '../../history/time-span.ts';
-import { mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { CHECKS, type CheckName } from '../../model/failures.ts';
 import { plural } from '../../model/phrases.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, CheckVerdict, Finding, Quote, RunResult } from '../../model/verdict.ts';
+import { findingBehind } from '../outcome/finding-behind.ts';
 import { replayCommand, triesOf } from '../outcome/run-in-words.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
 import { timelineOf } from '../timeline/read-timeline.ts';
 import { holdsHtml } from './holds.ts';
 import { icon } from './icons.ts';
-import { mistakeOf } from './mistake.ts';
 import { type Picture, pictureOf } from './picture.ts';
-import { findingBehind, type Proofs } from './proofs.ts';
+import type { Proofs } from './proofs.ts';
 import { sequenceDiagram } from './sequence-diagram.ts';
 import { dataIn, html } from './text.ts';
 import { trialPictureOf } from './trial-picture.ts';
@@ -139,7 +138,7 @@ const checksOf = (run: RunResult, axis: TimeAxis | undefined): string => {
 /** The section with the command that repeats the run. */
 const replayOf = (run: RunResult, cwd: string, test: TestFacts | undefined): string => {
   const folder = relative(cwd, run.folder) || '.';
-  const command = replayCommand(folder, run, test);
+  const command = replayCommand(folder, run);
   // `test` judges a run by its own rules, whatever the scenario expects.
   const expected = test ? '' : `Expected result: ${expectedInWords(run)}. `;
   const facts = `${expected}The run used --seed ${run.seed} and --infra ${run.infra}. Its history has ${plural(run.events, 'event')}, and is in ${folder}/history.jsonl`;
@@ -198,24 +197,13 @@ export const runDetails = async (
   run: RunResult,
   reported: Reported,
   proofs: Proofs,
-  isAdviceShownAbove: boolean,
 ): Promise<string> => {
   const { display, test } = reported;
   const isRunOfTrials = run.checks.length === 1 && run.checks[0]?.name === 'data';
   const timeline = isRunOfTrials
     ? await timelineOfTrial(run, proofs)
     : await timelineOfScenario(run, reported);
-  const mistakes = isAdviceShownAbove
-    ? []
-    : mistakesOf(run).filter(({ advice }) => advice !== undefined);
-  const mistakeBoxes = await Promise.all(
-    mistakes.map((mistake) =>
-      mistakeOf({ ...mistake, advice: [mistake.advice ?? []].flat() }, run, proofs),
-    ),
-  );
-  // If no box of a mistake shows the holds around the finding, as for a limit of the lock, they are
-  // shown on their own.
-  const finding = isAdviceShownAbove || mistakeBoxes.length > 0 ? undefined : findingBehind(run);
+  const finding = findingBehind(run);
   const isFromLogs = run.scenario === '';
   return [
     paragraphSection('What happened', [
@@ -223,7 +211,6 @@ export const runDetails = async (
       // The repeat that confirms a bug of the data adds the same sentence again.
       ...new Set(run.outcome),
     ]),
-    ...mistakeBoxes,
     finding ? holdsHtml(await proofs.timelineOf(run, finding)) : '',
     paragraphSection('Why this run may prove nothing', run.doubts),
     paragraphSection('Attempts', triesOf(run, display.cwd)),

@@ -4,8 +4,8 @@
  * repeated on a lock, the repetitions count as one.
  */
 
-import { acceptableFailuresOf } from '../../judge/baseline/baseline.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
+import { outcomesOf } from '../../judge/verdict/outcomes.ts';
 import { EXIT } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Runs } from '../report.ts';
@@ -59,19 +59,15 @@ const outcomeInWords = (runs: readonly RunResult[], unexpected: readonly string[
 const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrials> => {
   const combine = (trials: readonly [RunResult, ...RunResult[]]): CombinedTrials => {
     const [{ scenario, lock }] = trials;
-    // `acceptableFailuresOf` names a run's failures as `--expect` does, such as `unavailable`. It
-    // names them whether or not anybody has accepted them.
     const unexpected = [
-      ...new Set(
-        trials.filter(({ exitCode }) => exitCode !== EXIT.asExpected).flatMap(acceptableFailuresOf),
-      ),
+      ...new Set(trials.filter(({ exitCode }) => exitCode !== EXIT.asExpected).flatMap(outcomesOf)),
     ];
     return {
       scenario,
       lock,
       rank: CODES_BY_SEVERITY.indexOf(combineExitCodes(trials.map(({ exitCode }) => exitCode))),
       unexpected,
-      violations: [...new Set(trials.flatMap(acceptableFailuresOf))],
+      violations: [...new Set(trials.flatMap(outcomesOf))],
       words: outcomeInWords(trials, unexpected),
     };
   };

@@ -7,7 +7,6 @@
 
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
-import { FAILOVER_IDS, isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { joinedRecordings } from '../../model/recording.ts';
@@ -36,7 +35,7 @@ export interface ShardReport extends Runs {
 }
 
 export interface MergedRuns
-  extends Pick<Runs, 'runs' | 'skipped' | 'test'>,
+  extends Pick<Runs, 'runs' | 'skipped' | 'test' | 'baseline' | 'occasional'>,
     Pick<Shard, 'options'> {
   /** Why the merged report is incomplete, one sentence for each problem. */
   readonly troubles: readonly string[];
@@ -196,9 +195,6 @@ const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
 const leastTimeOf = ({ timeNeeded, timeLimit = 0 }: TestFacts): number =>
   timeNeeded?.millis ?? timeLimit;
 
-/** The parts of earlier releases list no `ofAllParts`, and always shared these kinds. */
-const FORMER_FAILOVERS = FAILOVER_IDS.filter((id) => !isInterruption(id) && id !== 'vanished');
-
 /** Each part plays its share of the failovers. One that was left to no part counts as unfinished. */
 const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFacts => {
   const byFailover = grouped([...first.untried, ...second.untried], ({ failover }) => failover);
@@ -213,7 +209,7 @@ const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFa
     ...(troubleInChains.length > 0 && { troubleInChains }),
     ...(ofAllParts && { ofAllParts }),
     ...(unconfirmed.length > 0 && { unconfirmed }),
-    planned: (ofAllParts ?? FORMER_FAILOVERS).filter((name) => !byFailover.has(name)),
+    planned: (ofAllParts ?? []).filter((name) => !byFailover.has(name)),
     untried: [...byFailover.values()].map(([entry]) => entry),
   };
 };
@@ -229,7 +225,6 @@ const joinTests = (first: TestFacts, second: TestFacts): TestFacts => {
     ...(timeLimit !== undefined && { timeLimit }),
     ...(timeSpent && { timeSpent }),
     ...(timeNeeded && { timeNeeded }),
-    occasional: [...first.occasional, ...second.occasional],
     unfinished: [...first.unfinished, ...second.unfinished],
     isOutOfTime: first.isOutOfTime || second.isOutOfTime,
     ...((first.seenAtEnd ?? second.seenAtEnd) && {
@@ -317,6 +312,8 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
     runs: [...runs, ...unplannedRuns],
     ...(firstTest && { test: otherTests.reduce(joinTests, firstTest) }),
     skipped: skipped.flatMap(([first]) => first ?? []),
+    ...(partsOfCommand[0]?.baseline && { baseline: partsOfCommand[0].baseline }),
+    occasional: partsOfCommand.flatMap(({ occasional = [] }) => occasional),
     options: wholeCommand.options,
     troubles: [...troubles, ...missing],
   };

@@ -9,7 +9,7 @@ import { CALLS_IN_TURN } from '../../model/data.ts';
 import { questionOfRole } from '../../model/question.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { SUBJECT_WORDS, type Subject } from '../../model/subject.ts';
-import { DATA_PREFIX, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import { DATA_PREFIX, SWEEP_PREFIX } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { figuresInWords } from './recovery-in-words.ts';
@@ -113,22 +113,9 @@ export const reasonOf = ({
 
 const DOUBTS_SHOWN = 10;
 
-/**
- * The command that repeats the run in this folder, ready to paste.
- *
- * Only a test of an earlier release has `replayOptions`, because its runs did not store their
- * options. In those, `NAME=…` hides a value that may be secret. It becomes a bare `NAME`, which
- * takes the value from the user's environment.
- */
-export const replayCommand = (
-  folder: string,
-  { on }: Pick<RunResult, 'on'>,
-  test?: TestFacts,
-): string => {
-  const recorded = (test?.data?.replayOptions ?? []).map((word) => word.replace(/=…$/, ''));
-  const options = recorded.length === 0 && on ? ['--on', on] : recorded;
-  return shellWords(['npx', 'redlock-chaos', 'run', '--replay', folder, ...options]);
-};
+/** The command that repeats the run in this folder, ready to paste. */
+export const replayCommand = (folder: string, { on }: Pick<RunResult, 'on'>): string =>
+  shellWords(['npx', 'redlock-chaos', 'run', '--replay', folder, ...(on ? ['--on', on] : [])]);
 
 /** One line for each try of a run that was retried. Paths are relative to `cwd`. */
 export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string[] =>
@@ -137,30 +124,15 @@ export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string
       `Try ${index + 1}: ${VERDICT_WORDS[verdict]}, ${relative(cwd, folder) || '.'}`,
   );
 
-interface NarrativeOptions {
-  /**
-   * Replaces the verdict and the expectation, because `test` does not judge runs by their
-   * expectation.
-   */
-  readonly label?: string;
-  readonly test?: TestFacts | undefined;
-}
-
 /**
  * The lines of a full account, for a reader who did not see the run. Paths are relative to `cwd`.
  */
-export const narrativeOf = (
-  run: RunResult,
-  cwd: string,
-  { label, test }: NarrativeOptions = {},
-): readonly string[] => {
+export const narrativeOf = (run: RunResult, cwd: string): readonly string[] => {
   const { accepted, outcome, doubts, failure, seed, infra } = run;
   const reason = reasonOf(run);
   const folder = relative(cwd, run.folder) || '.';
   return [
-    label === undefined
-      ? `Verdict: ${verdictWord(run)}. Expected: ${expectedInWords(run)}.`
-      : `Verdict: ${label}.`,
+    `Verdict: ${verdictWord(run)}. Expected: ${expectedInWords(run)}.`,
     ...(accepted === undefined ? [] : [`Accepted: ${accepted}`]),
     ...new Set([
       reason,
@@ -178,7 +150,7 @@ export const narrativeOf = (
       ? quotesOf(run)
       : [
           `Seed ${seed}, ${infra}. History: ${folder}/history.jsonl`,
-          `Again: ${replayCommand(folder, run, test)}`,
+          `Again: ${replayCommand(folder, run)}`,
         ]),
   ].filter((line) => line !== '');
 };

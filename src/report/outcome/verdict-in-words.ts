@@ -79,7 +79,8 @@ export const classOf = (run: RunResult): FailureClass | undefined =>
  * Whether the scenario's preferred outcome is a pass (`holds`). An expectation lists the outcomes
  * that it allows, the preferred one first. Any others are merely tolerated.
  */
-const prefersPass = ({ expected }: RunResult): boolean => alternativesIn(expected)[0] === 'holds';
+export const prefersPass = ({ expected }: RunResult): boolean =>
+  alternativesIn(expected)[0] === 'holds';
 
 /**
  * Whether a custom lock made a mistake, and the run passed all the same. A scenario tolerates some
@@ -137,7 +138,7 @@ const expectedRemark = (
   const { verdict, accepted, exitCode } = run;
   const isFromLogs = run.lock === '';
   if (className && isToleratedMistake(run)) {
-    return `${className} (${verdict}; this scenario tolerates it: exit ${exitCode})`;
+    return `${className} (${verdict})`;
   }
   if (accepted !== undefined) return `${accepted} (${verdict})`;
   if (word === 'DATA SAFE') {

@@ -1,179 +1,132 @@
 /** Draws the numbered problems in a few lines each, and one of them in full for `report 1`. */
 
+import { FINDING_ID } from '../../model/occurrence.ts';
 import { plural } from '../../model/phrases.ts';
+import type { DecidedProblem } from '../answer/problem.ts';
+import { effectsOf, labelOf } from '../answer/problem-in-words.ts';
 import { ADVICE_TITLE } from '../outcome/client-advice-in-words.ts';
-import { type Explanation, type Problem, proofOf } from '../problems/problem.ts';
-import {
-  CHECK_IN_WORDS,
-  checksOf,
-  replayOf,
-  sightingsInWords,
-} from '../problems/problem-in-words.ts';
-import { headOf, padTo } from '../text/columns.ts';
+import { orderInWords } from '../outcome/difference-in-words.ts';
+import { legendOf } from '../outcome/proof-in-words.ts';
+import { padTo } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
-import { markOf } from './draw-failover-table.ts';
+import { drawDifference } from './difference.ts';
+import { drawAdvice } from './draw-advice.ts';
 import { drawRecoveries } from './draw-recovery.ts';
-import { drawFinding } from './findings.ts';
-import { drawGroup } from './group.ts';
+import { markOf } from './draw-tables.ts';
+import { offerLines } from './offer.ts';
 import { drawProof } from './proof.ts';
-import { drawAdvice } from './recovery-sections.ts';
-import { joinedSections } from './sections.ts';
 import { drawShortDifference, drawShortProof } from './short-proof.ts';
 
-const MOST_LINES = 3;
 const INDENT = ' '.repeat(6);
+/** The first effect is always shown. Further ones must fit into this many lines. */
+const LINES_OF_EFFECTS = 3;
+const MOST_PROOFS = 3;
+const MOST_NOTES = 4;
 
-const titleLines = ({ level, number, title }: Problem, style: Style): string[] => {
-  const paint = level === 'note' ? (line: string) => line : style.bold;
-  const [first = '', ...more] = wrap(style.text(title), style.width - INDENT.length, '').map(paint);
-  const start = ` ${markOf(level, style)} ${padTo(String(number), 2)} `;
-  return [start + first, ...more.map((line) => INDENT + line)];
+const indented = (text: string, style: Style): string[] =>
+  wrap(style.text(text), style.width, INDENT);
+
+/** @param label it follows the title in parentheses, unless it is empty */
+const titleLines = (problem: DecidedProblem, label: string, style: Style): string[] => {
+  const { state, number, title } = problem;
+  const paint = state === 'note' || state === 'accepted' ? (line: string) => line : style.bold;
+  const text = style.text(label ? `${title} (${label})` : title);
+  const [first = '', ...more] = wrap(text, style.width - INDENT.length, '');
+  const start = ` ${markOf(state, style)} ${padTo(number > 0 ? String(number) : '', 2)} `;
+  return [start + paint(first), ...more.map((line) => INDENT + paint(line))];
 };
 
-/** Joins the last lines of a text into one, which ends where the room does. */
-const cutShort = (lines: readonly string[], style: Style): string => {
-  const ellipsis = style.text('…');
-  const text = INDENT + lines.map((line) => line.trim()).join(' ');
-  return headOf(text, style.width - ellipsis.length) + ellipsis;
-};
+/** `--ignore` and `--recheck` take the id of a bug or a finding, so a short answer names those. */
+const shortLabelOf = (problem: DecidedProblem): string =>
+  problem.name === problem.id || FINDING_ID.test(problem.id) ? labelOf(problem) : '';
 
-/** An effect after the first is shown only if all of it fits. */
-const shortLines = (problem: Problem, most: number, style: Style): string[] => {
-  const title = titleLines(problem, style);
-  const [first = [], ...others] = problem.effects.map((text) =>
-    wrap(style.text(text), style.width, INDENT),
-  );
-  if (title.length >= most) return title.slice(0, MOST_LINES);
-  const lines = [...title, ...first];
-  if (lines.length > most) {
-    return [...lines.slice(0, most - 1), cutShort(lines.slice(most - 1), style)];
-  }
+const shortEffects = (problem: DecidedProblem, style: Style): string[] => {
+  const [lines = [], ...others] = effectsOf(problem).map((text) => indented(text, style));
+  const most = problem.state === 'accepted' ? 0 : LINES_OF_EFFECTS;
   for (const next of others) {
     if (lines.length + next.length <= most) lines.push(...next);
   }
   return lines;
 };
 
-const shortProofLines = (problem: Problem, style: Style): string[] => {
-  const proof = proofOf(problem);
-  if (!proof) return [];
-  const { details } = problem;
-  const finding = details.kind === 'finding' ? details.finding : undefined;
-  const difference = finding?.breach.difference;
+const shortProofLines = ({ proof, title, advice }: DecidedProblem, style: Style): string[] => {
   const narrower = { ...style, width: style.width - 1 };
+  const [remedy] = advice;
   return [
-    ...(finding && difference ? drawShortDifference(difference, finding.title, narrower) : []),
-    ...drawShortProof(proof, narrower),
-  ].map((line) => ` ${line}`);
+    ...(proof?.difference ? [...drawShortDifference(proof.difference, title, narrower), ''] : []),
+    ...(proof ? drawShortProof(proof, narrower) : []),
+  ]
+    .map((line) => ` ${line}`.trimEnd())
+    .concat(remedy && !remedy.settings ? indented(`To fix: ${remedy.text}`, style) : []);
 };
 
-/** Only the first bug keeps its proof in the answer. */
-export const provedAmong = (problems: readonly Problem[]): Problem | undefined =>
-  problems.find((problem) => problem.level === 'failure' && proofOf(problem)?.proof.length);
-
-const restInWords = (rest: readonly Problem[]): string => {
-  const noun = rest.every(({ level }) => level === 'note') ? 'note' : 'problem';
-  const ends = new Set([rest[0]?.number, rest.at(-1)?.number]);
-  return `${plural(rest.length, `further ${noun}`)}: ${[...ends].join(rest.length > 2 ? ' to ' : ' and ')}`;
+/** Explains the marks of all short proofs at once. */
+const legendLines = (proved: readonly DecidedProblem[], style: Style): string[] => {
+  const proof = proved.flatMap((problem) => problem.proof?.proof ?? []);
+  const rows = proved.flatMap((problem) => problem.proof?.difference?.rows ?? []);
+  const sentences = [
+    ...(proof.some(({ actor }) => actor === 'c1')
+      ? ['c1 and c2 are instances of your program.']
+      : []),
+    ...legendOf({ proof }),
+    // Without an order, this gives only the note on hidden values.
+    ...orderInWords({ rows, order: [], ignorable: [] }),
+  ];
+  return wrap(sentences.join(' '), style.width, ' ').map(style.dim);
 };
 
-const countOfGrave = (problems: readonly Problem[]): number =>
-  problems.findLastIndex(({ level }) => level !== 'note') + 1;
-
-/** @param linesOf how many lines the problem at this index may take, or 0 if it is only counted */
-const drawWith = (
-  problems: readonly Problem[],
-  linesOf: (index: number) => number,
-  style: Style,
-): string[] => {
-  const proved = provedAmong(problems);
-  const rest = problems.filter((_, index) => linesOf(index) === 0);
-  const listed = problems.filter((problem) => !rest.includes(problem));
+/** The first bugs keep a short proof, and the last notes are only counted. */
+export const drawProblems = (problems: readonly DecidedProblem[], style: Style): string[] => {
+  const proved = problems
+    .filter(
+      ({ state, cause, proof }) => state === 'fails' && cause === 'bug' && proof?.proof.length,
+    )
+    .slice(0, MOST_PROOFS);
+  const rest = problems.filter(({ state }) => state === 'note').slice(MOST_NOTES);
+  const ends = [...new Set([rest[0]?.number, rest.at(-1)?.number])].join(' to ');
   return [
-    ...listed.flatMap((problem, index) => [
-      ...shortLines(problem, linesOf(index), style),
-      ...(problem === proved ? shortProofLines(problem, style) : []),
-    ]),
-    ...(rest.length > 0 ? [` ${markOf('note', style)}    ${restInWords(rest)}`] : []),
+    ...problems
+      .filter((problem) => !rest.includes(problem))
+      .flatMap((problem) => [
+        ...titleLines(problem, shortLabelOf(problem), style),
+        ...shortEffects(problem, style),
+        ...(proved.includes(problem) ? shortProofLines(problem, style) : []),
+      ]),
+    ...(rest.length > 0
+      ? [` ${markOf('note', style)}    ${plural(rest.length, 'further note')}: ${ends}`]
+      : []),
+    ...legendLines(proved, style),
   ];
 };
-
-/** The room in which each problem still says what has stopped, while the notes are only counted. */
-export const roomNeededBy = (problems: readonly Problem[], style: Style): number =>
-  drawWith(problems, (index) => (index < countOfGrave(problems) ? 2 : 0), style).length;
 
 /**
- * If the room is short, the least important lines go first. The notes are cut to their titles, and
- * then only counted. After that, the problems lose one line at a time, from the last one up.
- * @param room the lines that the problems may take
+ * Returns the lines of each paragraph.
+ * @param hasDrawing whether it draws the work of the instances in its first failover
  */
-export const drawProblems = (
-  problems: readonly Problem[],
-  room: number,
+export const drawWholeProblem = (
+  problem: DecidedProblem,
+  hasDrawing: boolean,
   style: Style,
-): string[] => {
-  const grave = countOfGrave(problems);
-  const notes = countdown(problems.length - 1, grave);
-  const cuts = [
-    ...[1, 0].flatMap((lines) => notes.map((index) => ({ index, lines }))),
-    ...[2, 1].flatMap((lines) => countdown(grave - 1, 0).map((index) => ({ index, lines }))),
-    ...countdown(grave - 1, 1).map((index) => ({ index, lines: 0 })),
-  ];
-  const allowed = problems.map(() => MOST_LINES);
-  const draw = (): string[] => drawWith(problems, (index) => allowed[index] ?? 0, style);
-  for (const { index, lines } of cuts) {
-    if (draw().length <= room) break;
-    allowed[index] = lines;
-  }
-  return draw();
-};
-
-const countdown = (from: number, to: number): number[] =>
-  Array.from({ length: Math.max(0, from - to + 1) }, (_, step) => from - step);
-
-const explanationSections = (details: Explanation, style: Style): string[][] => {
-  const { rows, proof, advice } = details;
+): string[][] => {
+  const { seen, proof, advice, offers, runs } = problem;
   const titled = (title: string, lines: readonly string[]): string[] =>
-    lines.length > 0 ? [...wrap(title, style.width, ' ').map(style.bold), ...lines] : [];
-  const results = rows.flatMap(({ runs }) => runs.map(({ result }) => result));
-  const sightings = sightingsInWords(details).flatMap((text) =>
-    wrap(style.text(text), style.width, '   '),
-  );
-  return [
-    titled('What the test has seen', sightings),
-    titled('The proof', proof?.proof.length ? drawProof(proof, style, '   ') : []),
-    drawRecoveries(results.slice(0, 1), style),
-    titled(ADVICE_TITLE, drawAdvice(advice, style)),
-    titled(
-      CHECK_IN_WORDS,
-      checksOf(details).map((command) => `   ${style.text(command)}`),
-    ),
-  ];
-};
-
-const wholeSections = (problem: Problem, style: Style): string[][] => {
-  const { details, number, effects } = problem;
-  if (details.kind === 'finding')
-    return [drawFinding(details.finding, `${number}  `, 'whole', style)];
-  if (details.kind === 'entry') {
-    const { group, entry } = details;
-    const { advice = '' } = group;
-    const run = entry.mistake?.shownBy[0] ?? entry.runs[0];
-    return [
-      drawGroup({ ...group, entries: [entry] }, { verbose: true }, style),
-      wrap(style.text(advice), style.width, ' '),
-      run ? [` ${style.bold('To check a fix:')}`, `   ${style.text(replayOf(run))}`] : [],
-    ];
-  }
+    lines.length > 0 ? [` ${style.bold(title)}`, ...lines] : [];
   return [
     [
-      ...titleLines(problem, style),
-      ...effects.flatMap((text) => wrap(style.text(text), style.width, INDENT)),
+      ...titleLines(problem, labelOf(problem), style),
+      ...effectsOf(problem).flatMap((text) => indented(text, style)),
     ],
-    ...explanationSections(details, style),
+    titled(
+      'What the test has seen',
+      seen.flatMap((text) => wrap(style.text(text), style.width, '   ')),
+    ),
+    titled('The proof', [
+      ...(proof?.difference ? [...drawDifference(proof.difference, style), ''] : []),
+      ...(proof?.proof.length ? drawProof(proof, style, '   ') : []),
+    ]),
+    hasDrawing ? drawRecoveries(runs.slice(0, 1), style) : [],
+    titled(ADVICE_TITLE, drawAdvice(advice, style)),
+    offers.flatMap(([purpose, command]) => offerLines(purpose, command, style)),
   ];
 };
-
-export const renderWholeProblem = (problem: Problem, style: Style): string =>
-  `${joinedSections(wholeSections(problem, style))}\n`;

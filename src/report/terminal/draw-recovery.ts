@@ -27,7 +27,7 @@ import {
   stepCountOf,
   timeToRecover,
 } from '../outcome/recovery-in-words.ts';
-import { cellNameOf } from '../scorecard/failovers-in-words.ts';
+import { cellNameOf } from '../outcome/server-names.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';

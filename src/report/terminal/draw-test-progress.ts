@@ -88,7 +88,7 @@ const barLine = (view: TestView, { width, unicode }: Screen, style: Style): stri
 
 /** Any later trial can still find a bug in a situation, so only a failure is shown as final. */
 const stateInWords = ({ state, result, done, total }: LiveSituation): string => {
-  if (result) return result.colour === 'red' ? result.label : `so far: ${result.label}`;
+  if (result) return result.mark === 'fails' ? result.text : `so far: ${result.text}`;
   if (state === 'done') return 'done';
   return done > 0 ? `${state}, ${done} of ${total} done` : state;
 };
@@ -108,21 +108,35 @@ const situationLines = (
     widest(rows.map(({ name }) => name)),
     Math.max(SHORTEST_NAME, roomForNames),
   );
-  const signs = { red: style.fail, yellow: '!', green: style.pass, grey: style.aside };
+  const signs = {
+    fails: style.fail,
+    open: style.unsure,
+    accepted: '!',
+    note: style.note,
+    pass: style.pass,
+    untested: style.aside,
+  };
+  const paints = {
+    fails: style.red,
+    pass: style.green,
+    open: style.yellow,
+    accepted: style.yellow,
+    note: style.yellow,
+  };
   const signsOfStates = { running: '>', waiting: unicode ? '·' : '.', done: style.aside };
   return rows.map(({ situation: { state, result }, name, words }) => {
-    const sign = result ? signs[result.colour] : signsOfStates[state];
+    const sign = result ? signs[result.mark] : signsOfStates[state];
     const line = cutTo(`${sign} ${padTo(cutTo(name, nameWidth), nameWidth)}  ${words}`, width);
-    if (result && result.colour !== 'grey') return style[result.colour](line);
+    if (result && result.mark !== 'untested') return paints[result.mark](line);
     return state === 'running' ? line : style.dim(line);
   });
 };
 
 /** A short terminal keeps the rows with the lowest numbers. */
 const urgencyOf = ({ state, result }: LiveSituation): number => {
-  if (result?.colour === 'red') return 0;
+  if (result?.mark === 'fails') return 0;
   if (state === 'running') return 1;
-  return result?.colour === 'yellow' ? 2 : 3;
+  return result && result.mark !== 'pass' && result.mark !== 'untested' ? 2 : 3;
 };
 
 /** The list in at most `height` lines, of which the last counts the rows that do not fit. */
@@ -171,7 +185,7 @@ export const testProgressInWords = (view: TestView): string => {
   const done = situations.filter(({ state }) => state === 'done').length;
   if (failovers) sentences.push(`Failovers done: ${failovers.done} of ${failovers.total}.`);
   else if (isPlanned) sentences.push(`Situations done: ${done} of ${situations.length}.`);
-  const failed = situations.filter(({ result }) => result?.colour === 'red');
+  const failed = situations.filter(({ result }) => result?.mark === 'fails');
   if (failed.length > 0) {
     sentences.push(`Failed so far: ${failed.map(({ name }) => name).join('; ')}.`);
   }

@@ -1,14 +1,15 @@
 /**
  * The list of situations in the live display of `test`. It joins the planned work, which says what
- * is waiting or running, with the scorecard of the results so far. The final answer is made from
- * the same scorecard, so both use the same words.
+ * is waiting or running, with the answer so far, and so uses the same words as the final answer.
  */
 
 import { QUESTION_IDS } from '../../model/question.ts';
 import { SUBJECT_WORDS, type Subject } from '../../model/subject.ts';
-import type { Answer } from '../scorecard/answer.ts';
-import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
-import type { Scorecard } from '../scorecard/scorecard.ts';
+import type { Answer } from '../answer/answer.ts';
+import { hasResult, type Tried } from '../answer/problem.ts';
+import { NO_FAULT } from '../answer/scenario-problems.ts';
+import { OTHER_SCENARIOS } from '../answer/situations.ts';
+import { type Cell, cellOf } from '../answer/tables.ts';
 import type { PartName, TestPart, TestWork } from './test-progress.ts';
 
 export interface LiveSituation {
@@ -19,7 +20,7 @@ export interface LiveSituation {
   readonly done: number;
   readonly total?: number;
   /** A failure is shown at once, and any other result only when all of the work is done. */
-  readonly result?: Pick<Answer, 'colour' | 'label'>;
+  readonly result?: Pick<Cell, 'mark' | 'text'>;
 }
 
 const FAULT_AT_EACH_QUERY = 'a fault hits each query';
@@ -33,70 +34,75 @@ const NOT_PLANNED: LiveSituation = { name: 'further situations', state: 'waiting
 const rowOf = (
   name: string,
   work: readonly TestWork[],
-  answer: Answer | undefined,
+  cell: Cell | undefined,
   isPlanned: boolean,
 ): LiveSituation[] => {
-  const hasFailed = answer?.colour === 'red' || answer?.colour === 'yellow';
+  const hasFailed = cell?.mark === 'fails' || cell?.mark === 'accepted';
   if (work.length === 0 && !hasFailed) return [];
   const done = work.filter(({ state }) => state === 'done').length;
   const counts = { name, done, total: work.length };
   // A few trials run before their situation is planned, such as a kill that is only timed. So while
-  // more work may come, a situation whose answer is "not tested" (grey) is not done.
-  const isDone = done === work.length && (isPlanned || answer?.colour !== 'grey');
+  // more work may come, a situation whose answer is "not tested" is not done.
+  const isDone = done === work.length && (isPlanned || cell?.mark !== 'untested');
   const openState = work.some(({ state }) => state === 'running') ? 'running' : 'waiting';
-  const showsResult = answer !== undefined && (isDone || hasFailed);
+  const showsResult = cell !== undefined && (isDone || hasFailed);
   return [
     {
       ...counts,
       state: isDone ? 'done' : openState,
-      ...(showsResult && { result: { colour: answer.colour, label: answer.label } }),
+      ...(showsResult && { result: { mark: cell.mark, text: cell.text } }),
     },
   ];
 };
 
 /**
  * Only situations with planned work or a failure are listed.
- * @param card the scorecard of the results so far
+ * @param answer that of the results so far
  * @param subject what is being tested, which decides the names of the situations
  */
 export const liveSituationsOf = (
   parts: readonly TestPart[],
-  card: Scorecard,
+  answer: Answer,
   subject: Subject,
 ): LiveSituation[] => {
-  const { answers, situations: situationRows, table, recovery } = card;
+  const {
+    situations: { questions, rows: tried },
+    failovers,
+  } = answer;
   const words = SUBJECT_WORDS[subject];
   const isPlanned = parts.every((part) => part.isPlanned);
   const workOf = (...names: readonly PartName[]): TestWork[] =>
     parts.flatMap(({ name, work }) => (names.includes(name) ? work : []));
-  const questions = QUESTION_IDS.flatMap((id) => {
+  // The first words of a result, such as `survives` or `limit`, fit into a short line.
+  const shortCellOf = (row: Tried | undefined): Cell | undefined =>
+    row && {
+      ...cellOf(row, answer),
+      text: hasResult(row) ? (row.label ?? row.text) : 'not tested',
+    };
+  const cellNamed = (name: string) =>
+    shortCellOf([...tried, ...questions].find((row) => row.name === name));
+  const ofQuestions = QUESTION_IDS.flatMap((id) => {
     const work = workOf('faults', 'scenarios').filter(({ situations }) => situations.includes(id));
-    const answer = answers.find((row) => 'id' in row && row.id === id);
-    if (!answer?.ofRoles) {
-      return rowOf(answer?.question ?? words.situations[id], work, answer, isPlanned);
-    }
+    const ofRoles = tried.filter(({ name, role }) => name === id && role !== undefined);
+    if (ofRoles.length === 0) return rowOf(words.situations[id], work, cellNamed(id), isPlanned);
     // The first role gets the requests, and its trials name no worker.
-    const webRole = answer.ofRoles[0]?.role;
-    return answer.ofRoles.flatMap((row) => {
-      const ofRole = work.filter(({ worker = webRole }) => worker === row.role);
-      return rowOf(row.question, ofRole, row, isPlanned);
+    return ofRoles.flatMap((row) => {
+      const ofRole = work.filter(({ worker = ofRoles[0]?.role }) => worker === row.role);
+      return rowOf(row.question, ofRole, shortCellOf(row), isPlanned);
     });
   });
-  const answerNamed = (name: string) =>
-    [...situationRows, ...table].find(({ question }) => question === name);
-  // The remaining rows of the scorecard have no work of their own, such as "there is no fault at
-  // all".
-  const failures = table
-    .filter((row) => !recovery?.rows.includes(row))
-    .filter((row) => !('id' in row) && ![words.race, OTHER_SCENARIOS].includes(row.question))
-    .flatMap((row) => rowOf(row.question, [], row, isPlanned));
+  const troubled = failovers.find(({ result }) => result === 'troubled');
+  const passed = failovers.find(({ result }) => result === 'passed');
+  const ofRecovery = shortCellOf(troubled ?? (passed && { ...passed, label: 'survives' }));
   const otherScenarios = workOf('scenarios').filter(({ situations }) => situations.length === 0);
   const rows = [
-    ...failures,
-    ...rowOf(words.race, workOf('races'), answerNamed(words.race), true),
-    ...questions,
-    ...rowOf(RECOVERY, workOf('recovery'), recovery, true),
-    ...rowOf(OTHER_SCENARIOS, otherScenarios, answerNamed(OTHER_SCENARIOS), isPlanned),
+    ...tried.flatMap((row) =>
+      row.name === NO_FAULT ? rowOf(row.question, [], shortCellOf(row), true) : [],
+    ),
+    ...rowOf(words.race, workOf('races'), cellNamed('race'), true),
+    ...ofQuestions,
+    ...rowOf(RECOVERY, workOf('recovery'), ofRecovery, true),
+    ...rowOf(OTHER_SCENARIOS, otherScenarios, cellNamed('other'), isPlanned),
     // This row has no result, because the bugs of these trials are shown in the rows of their
     // situations.
     ...rowOf(FAULT_AT_EACH_QUERY, workOf('queries'), undefined, isPlanned),

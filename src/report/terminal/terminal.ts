@@ -6,6 +6,7 @@ import { mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
 import type { Phase, RunResult } from '../../model/verdict.ts';
+import { isApplicationBug } from '../answer/data-trials.ts';
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, limitInWords } from '../outcome/limits.ts';
 import { witnessInWords } from '../outcome/run-in-words.ts';
@@ -16,7 +17,6 @@ import {
   verdictWord,
 } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
-import { culpritOf } from '../scorecard/groups.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
@@ -25,13 +25,13 @@ import { timelineOf } from '../timeline/read-timeline.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { closeUp } from './close-up.ts';
 import { renderConclusion } from './conclusion.ts';
+import { drawClientAdvice } from './draw-advice.ts';
 import { drawChecks } from './draw-checks.ts';
 import { drawFigures } from './draw-figures.ts';
 import { drawRecoveries } from './draw-recovery.ts';
 import { drawTimeline } from './draw-timeline.ts';
 import { drawFooter } from './footer.ts';
 import { drawMistake } from './mistake.ts';
-import { drawClientAdvice } from './recovery-sections.ts';
 
 /**
  * `timeline` is undefined if there is nothing to draw. `history` is the path of the history, if
@@ -165,13 +165,14 @@ const mistakeLines = (result: RunResult, style: Style): readonly string[] => {
   const mistakes = mistakesOf(result).filter(({ advice, breach }) =>
     isCustom ? advice !== undefined : breach !== undefined,
   );
+  // A bug in the data or the jobs is blamed on the application, because its lock may be correct.
+  const { noun, judged } = wordsOfRuns([result]);
+  const culprit = mistakes.some(isApplicationBug) ? noun : judged;
   const title =
     mistakes[0]?.kind === 'precaution'
       ? 'MISSING PRECAUTIONS'
-      : `BUGS IN ${isCustom ? 'YOUR' : 'THIS'} ${culpritOf([{ result, mistakes }]).toUpperCase()}`;
-  const lines = mistakes.flatMap((mistake) =>
-    drawMistake({ ...mistake, advice: [mistake.advice ?? []].flat() }, style),
-  );
+      : `BUGS IN ${isCustom ? 'YOUR' : 'THIS'} ${culprit.toUpperCase()}`;
+  const lines = mistakes.flatMap((mistake) => drawMistake(mistake, style));
   return titled(title, lines, style);
 };
 

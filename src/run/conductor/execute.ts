@@ -16,6 +16,7 @@ import { newSeed } from '../../model/random.ts';
 import { type RunProgress, SILENT } from '../../model/run-progress.ts';
 import { type Clock, clockFrom, type Nanos, nanosToMillis, newOrigin } from '../../model/time.ts';
 import type { Phase, RunResult } from '../../model/verdict.ts';
+import { DOCUMENT_VERSION } from '../../report/report.ts';
 import { removeKeys } from '../../servers/kinds/redis/external/run-keys.ts';
 import { type ComposeFile, readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath, packageVersion } from '../../servers/runtime/package-root.ts';
@@ -347,4 +348,8 @@ const phase = (
 
 /** @throws InfrastructureError */
 export const writeResult = (result: RunResult): void =>
-  writeIn(result.folder, 'result.json', `${JSON.stringify(result, null, 2)}\n`);
+  writeIn(
+    result.folder,
+    'result.json',
+    `${JSON.stringify({ schema: DOCUMENT_VERSION, ...result }, null, 2)}\n`,
+  );

@@ -67,7 +67,7 @@ export const chooseFailovers = (
   };
   const failovers = withoutUnnamedVanishing(all, { namedKinds }).map((listed) => {
     const whyNot = whyOmitted(listed);
-    return whyNot === undefined ? listed : { ...listed, whyNot };
+    return whyNot === undefined ? listed : { ...listed, whyNot, reason: 'left-out' as const };
   });
   if (isAskedFor && skipped.length > 0 && !failovers.some(isPlayed)) {
     throw new UsageError(`--skip ${skipped.join()} leaves no kind of recovery to test`, {

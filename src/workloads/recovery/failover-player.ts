@@ -7,7 +7,7 @@ import type { ControlResult } from '../../model/recovery.ts';
 import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { CountLine } from '../../model/work-count.ts';
-import { failoverInProgress } from '../../report/problems/failover-table.ts';
+import { failoverInProgress } from '../../report/answer/failovers.ts';
 import type { Chain } from '../../run/conductor/chain/chain.ts';
 import { type ExecuteOptions, execute, type RunHandle } from '../../run/conductor/execute.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
@@ -61,6 +61,12 @@ const whyInapplicable = (result: RunResult, hasFaultBegun: boolean): string | un
   if (hasFaultBegun && isUnfit(result)) return failure;
   if (!recovery?.isUnused) return undefined;
   return isInterruption(recovery.failover) || recovery.server ? recovery.text : undefined;
+};
+
+const whyUntried = ({ result, hasFaultBegun }: Attempt, lackOfTime: string | false | undefined) => {
+  const why = result && whyInapplicable(result, hasFaultBegun);
+  if (why !== undefined) return { why, reason: 'unsupported' } as const;
+  return lackOfTime ? ({ why: lackOfTime, reason: 'out-of-time' } as const) : undefined;
 };
 
 const purposeOf = ({ isLong, isRisky }: PlannedFailover): StartPurpose => {
@@ -119,18 +125,16 @@ export class FailoverPlayer implements AsyncDisposable {
 
   /** A later lap that may suffer from an earlier failover is played again, on fresh processes. */
   async #conclude(attempt: Attempt): Promise<void> {
-    const { planned, result, isLaterLap, isCured = false, hasFaultBegun, handle } = attempt;
+    const { planned, result, isLaterLap, isCured = false, handle } = attempt;
     const { host, signal, playAlone } = this.#options;
     // After Ctrl-C, the time of `--for` is not to blame.
     const mayLackTime = planned.isOptional && !host.interrupt.aborted;
-    const whyNot =
-      (result && whyInapplicable(result, hasFaultBegun)) ??
-      (mayLackTime ? whyOutOfTime(result, signal.aborted) : undefined);
-    if (whyNot !== undefined) {
-      host.record.leaveOutFailover(planned.id, whyNot);
+    const untried = whyUntried(attempt, mayLackTime && whyOutOfTime(result, signal.aborted));
+    if (untried) {
+      host.record.leaveOutFailover({ failover: planned.id, ...untried });
       if (result) removeFolder(result);
     }
-    if (!result || whyNot !== undefined) return planned.counted.finish(undefined);
+    if (!result || untried) return planned.counted.finish(undefined);
     if (isLaterLap && !countsInChain(result, isCured) && !signal.aborted) {
       this.#troubledLaps.set(planned, result);
       return playAlone(planned);
@@ -192,7 +196,8 @@ export class FailoverPlayer implements AsyncDisposable {
       ? 'the fault made requests overlap, and those have a race without it'
       : await this.#falseInvariants.whyUnconfirmed(falseInvariant, { playControl, playAgain });
     if (why === undefined) return result;
-    record.leaveUnconfirmed(planned.id, why);
+    const isOutOfTime = this.#options.signal.aborted;
+    record.leaveUnconfirmed({ failover: planned.id, why, ...(isOutOfTime && { isOutOfTime }) });
     const copy = await handle.saveExcerpt(planned.plan, { isUnconfirmed: true });
     removeFolder(result);
     return copy;

@@ -4,7 +4,9 @@
  */
 
 import type { RecoveryResult } from '../../model/recovery.ts';
-import { type CountLine, OUT_OF_TIME } from '../../model/work-count.ts';
+import type { CountLine } from '../../model/work-count.ts';
+
+const OUT_OF_TIME = 'the test ended before it could confirm that';
 
 /** The control sends more requests than the first failing run, so that it serves later ones too. */
 const MARGIN = 1.3;

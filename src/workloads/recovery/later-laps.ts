@@ -23,24 +23,26 @@ export const countsInChain = (lap: RunResult, isCured: boolean): boolean => {
   return hasEndedWell(lap) || (isOwnHarm && hasRightData(lap));
 };
 
-const troubleOf = (lap: RunResult, alone: RunResult): string | undefined => {
+type Trouble = Omit<TroubleInChain, 'failover'>;
+
+const troubleOf = (lap: RunResult, alone: RunResult): Trouble | undefined => {
   const { work, falseInvariant, instances = [], outcome } = lap.recovery ?? {};
-  if (falseInvariant) return 'an invariant was false';
-  if (work && miscountOf(work)) return `the count was ${countInWords(work)}`;
-  if (outcome === 'late') return 'an instance missed the limit';
+  if (falseInvariant) return { text: 'an invariant was false' };
+  if (work && miscountOf(work)) return { text: `the count was ${countInWords(work)}` };
+  if (outcome === 'late') return { text: 'an instance missed the limit' };
   const idle = instances.find(({ afterMillis }) => afterMillis === undefined);
   // A chain waits only briefly, and so cannot tell a slow instance or a standby from a stuck one.
   const isQuickAlone =
     !alone.recovery?.isSlow && !alone.recovery?.instances.some((one) => one.isStandby);
   const wait = nanosToMillis(TIME_TO_FOLLOW) / 1_000;
-  return idle && isQuickAlone ? `${idle.name} had not recovered within ${wait} s` : undefined;
+  return idle && isQuickAlone
+    ? { text: `${idle.name} had not recovered within ${wait} s`, isOnlySlow: true }
+    : undefined;
 };
 
 /** What went wrong only in the chain. Undefined if nothing did, or if it has happened alone too. */
-export const troubleInChain = (
-  lap: RunResult,
-  alone: RunResult,
-): Required<Omit<TroubleInChain, 'failover'>> | undefined => {
-  const text = hasEndedWell(alone) && lap.failure === undefined ? troubleOf(lap, alone) : undefined;
-  return text === undefined ? undefined : { text, folder: relative(process.cwd(), lap.folder) };
+export const troubleInChain = (lap: RunResult, alone: RunResult): Trouble | undefined => {
+  const trouble =
+    hasEndedWell(alone) && lap.failure === undefined ? troubleOf(lap, alone) : undefined;
+  return trouble && { ...trouble, folder: relative(process.cwd(), lap.folder) };
 };

@@ -2,7 +2,13 @@
 
 import type { FailoverName } from '../../model/failovers.ts';
 import type { ParsedOptions } from '../../model/options/table.ts';
-import type { RecoveryFacts, StreamedRoutes, TroubleInChain } from '../../model/recovery.ts';
+import type {
+  RecoveryFacts,
+  StreamedRoutes,
+  TroubleInChain,
+  UnconfirmedFailover,
+  UntriedFailover,
+} from '../../model/recovery.ts';
 import type { SituationChoice } from '../../model/situation-names.ts';
 import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -29,8 +35,8 @@ export interface RecoveryRecord {
   readonly failoverCounts: { readonly done: number; readonly total: number };
   planRecovery(facts: RecoveryFacts): void;
   addRecovery(failover: FailoverName, result: RunResult, isStopping: boolean): void;
-  leaveOutFailover(failover: FailoverName, why: string): void;
-  leaveUnconfirmed(failover: FailoverName, why: string): void;
+  leaveOutFailover(untried: UntriedFailover): void;
+  leaveUnconfirmed(unconfirmed: UnconfirmedFailover): void;
   noteStreamedRoutes(routes: StreamedRoutes): void;
   noteTroubleInChain(trouble: TroubleInChain): void;
 }

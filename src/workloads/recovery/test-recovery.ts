@@ -12,7 +12,7 @@ import { whyLeftOut } from '../../model/situation-names.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { streamInWords } from '../../report/scorecard/recording-in-words.ts';
+import { streamInWords } from '../../report/answer/recording-in-words.ts';
 import { canFollow, readyForAll } from '../../run/conductor/chain/chain.ts';
 import { errorOfRun } from '../../run/conductor/outcome.ts';
 import type { Workload } from '../../run/workload.ts';
@@ -103,7 +103,8 @@ export class RecoveryTest implements AsyncDisposable {
 
   /** Records why the failovers that these servers allow are not played. */
   leaveOut(on: TopologyKind, why: string): void {
-    if (!this.#runs) this.#recordPlan(this.#failoversOn(on), { planned: [] }, why);
+    if (!this.#runs)
+      this.#recordPlan(this.#failoversOn(on), { planned: [] }, { why, reason: 'failed' });
     this.#runs ??= Promise.resolve();
   }
 
@@ -142,13 +143,13 @@ export class RecoveryTest implements AsyncDisposable {
   #recordPlan(
     all: readonly ListedFailover[],
     plan: Pick<RecoveryFacts, 'planned' | 'vanishing'>,
-    whyNone?: string,
+    whyNone?: Omit<UntriedFailover, 'failover'>,
   ): void {
     const { options, record, display } = this.#host;
     const untried = all.flatMap((listed): UntriedFailover | [] => {
       const failover = failoverNameOf(listed);
-      if (!('whyNot' in listed)) return whyNone === undefined ? [] : { failover, why: whyNone };
-      return { failover, why: listed.whyNot, ...(listed.cannotOccur && { cannotOccur: true }) };
+      if (!('whyNot' in listed)) return whyNone === undefined ? [] : { failover, ...whyNone };
+      return { failover, why: listed.whyNot, reason: listed.reason ?? 'unsupported' };
     });
     const ofAllParts = all.filter((listed) => !('whyNot' in listed)).map(failoverNameOf);
     record.planRecovery({ ...plan, untried, ...(options.shard && { ofAllParts }) });
@@ -180,7 +181,7 @@ export class RecoveryTest implements AsyncDisposable {
       });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      this.#recordPlan(all, { planned: [] }, error.message);
+      this.#recordPlan(all, { planned: [] }, { why: error.message, reason: 'unsupported' });
       return [];
     }
   }
@@ -290,7 +291,7 @@ export class RecoveryTest implements AsyncDisposable {
     isWholeTest: boolean,
   ): void {
     for (const { id } of others.filter(({ isOptional }) => isOptional && !result)) {
-      this.#host.record.leaveOutFailover(id, NO_TIME);
+      this.#host.record.leaveOutFailover({ failover: id, why: NO_TIME, reason: 'out-of-time' });
     }
     if (!result || this.#signal.aborted) return;
     const { failure, recovery } = result;
@@ -299,6 +300,7 @@ export class RecoveryTest implements AsyncDisposable {
     const { refusals } = this.#host.pool.commandGuard;
     const afterRefusal = isWholeTest && refusals.explaining({ sentence: why, choices: [] });
     if (afterRefusal) throw afterRefusal;
-    for (const { id } of others) this.#host.record.leaveOutFailover(id, why);
+    for (const { id } of others)
+      this.#host.record.leaveOutFailover({ failover: id, why, reason: 'failed' });
   }
 }

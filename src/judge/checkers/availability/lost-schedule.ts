@@ -51,5 +51,6 @@ export const lostSchedule = (run: RunState): Finding | undefined => {
     counts: false,
     why: 'the servers have lost their data',
     caveat: 'limit',
+    harm: 'blocked',
   };
 };

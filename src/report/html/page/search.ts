@@ -32,7 +32,7 @@ export const addSearch = (): void => {
       '.group .card, .group',
       (parent) => parent.querySelector('.run:not([hidden])') !== null,
     );
-    hideUnless('#questions', () => field.value.trim() === '');
+    hideUnless('#answer', () => field.value.trim() === '');
     noMatchNote.hidden = document.querySelector(':is(.group, #skipped):not([hidden])') !== null;
   });
   document.querySelector('.top')?.append(field);

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { CallQuery } from '../../../model/data.ts';
-import { codeInWords } from '../../../report/scorecard/code-in-words.ts';
+import { codeInWords } from '../../../report/answer/code-in-words.ts';
 import { CUT_OFF, WRITE_NOT_FOUND } from './hints.ts';
 import { locateCode, type QueryOfTrial } from './locate-code.ts';
 

@@ -52,9 +52,6 @@ const warningOn = (
     ? [withDifference(textOf(nameOf(evidence), differenceInWords(mismatch)), evidence, mismatch)]
     : [];
 
-const ONLY_IF_REQUIRED =
-  'it fails the test only with --require failover, or if --count or an invariant forbids it';
-
 /** Both have one kind, so that a baseline knows the finding whichever it is. */
 const shortfallInWords =
   ({ kind, waited }: Shortfall) =>
@@ -62,12 +59,14 @@ const shortfallInWords =
     kind === 'late'
       ? {
           kind: 'lost-work',
+          loss: 'not-done',
           title: `Confirmed work in ${what} is not done ${duration(waited)} after a failover`,
-          text: `A failover has forgotten the job of ${name}, although the client was told that the request had succeeded. The request has stored a row, but the rest of its work was not done after ${duration(waited)}. The missing work belongs in ${what}. A periodic task may still do that work, so ${ONLY_IF_REQUIRED}.`,
+          text: `A failover has forgotten the job of ${name}, although the client was told that the request had succeeded. The request has stored a row, but the rest of its work was not done after ${duration(waited)}. The missing work belongs in ${what}. If a periodic task does that work later, give it more time with --job-deadline.`,
         }
       : {
           kind: 'lost-work',
-          text: `A failover can lose the work of ${name} after its client was told that it had succeeded. That shows in ${what}${waited ? `, also after ${duration(waited)}` : ''}. This is a limit of asynchronous replication, so ${ONLY_IF_REQUIRED}.`,
+          loss: 'lost',
+          text: `A failover can lose the work of ${name} after its client was told that it had succeeded. That shows in ${what}${waited ? `, also after ${duration(waited)}` : ''}. This is a limit of asynchronous replication.`,
         };
 
 const STATE_INVARIANT = 'If it must not happen, state an invariant with --verify-sql or --verify.';
@@ -118,7 +117,14 @@ const missingJobIn = ({ harm, afterFailover }: LostWriteFacts): Warning[] => {
   const waited = duration(harm.jobMissingFor);
   const title = `A confirmed job is not done ${waited} after a failover`;
   const text = `A failover has forgotten the job of ${nameOf(afterFailover.evidence)}, although the client was told that the request had succeeded. No worker has taken that job within ${waited}. It changes none of the data that the test compares, so it may send an email or refresh a cache. A periodic task may still enqueue it again, so it fails the test only with --require failover.`;
-  return [warningOnKey({ kind: 'lost-work', title, text }, 'the job', 'done', 'not done')];
+  return [
+    warningOnKey(
+      { kind: 'lost-work', loss: 'not-done', title, text },
+      'the job',
+      'done',
+      'not done',
+    ),
+  ];
 };
 
 /** The forgotten keys that the comparison does not judge, since the data is in a database. */

@@ -86,6 +86,7 @@ export const planLostWrites = (
     const trials = trialsOf(profile, canCheckNew, isReplicated, { fault: LOST_WRITE });
     return trials.map((data) => caseOf(data, profile, KILL_PRIMARY, server));
   });
-  if (cases.length === 0) return skip(untried ?? NOTHING_REPLICATED);
+  if (cases.length === 0)
+    return untried ? skip(untried) : { ...skip(NOTHING_REPLICATED), isMoot: true };
   return { cases, ...(untried && { untried }) };
 };

@@ -120,6 +120,8 @@ export interface FaultPlan {
    * answer.
    */
   readonly skipped?: string;
+  /** The skipped fault has nothing to test. */
+  readonly isMoot?: true;
   /** Why the fault is left out on one server, although another gets it. */
   readonly untried?: string;
   /** How many places do not get the fault, because there are too many. */

@@ -2,6 +2,7 @@
 
 import type { Exchange } from '../../../history/traffic.ts';
 import type { Difference } from '../../../model/duty.ts';
+import type { WorkHarm } from '../../../model/harm.ts';
 import { REPLIES } from './difference.ts';
 
 /** Each title gets what differs. The names of the kinds are a part of the ids of findings. */
@@ -40,6 +41,8 @@ export interface WarningText {
   readonly kind: keyof typeof KINDS;
   /** Replaces the title of its kind. */
   readonly title?: string;
+  /** Set if confirmed work is missing. That fails the test, although it names no bug. */
+  readonly loss?: WorkHarm;
   /** What was seen, and why it proves no bug. */
   readonly text: string;
 }
@@ -47,6 +50,7 @@ export interface WarningText {
 export interface Warning {
   readonly kind: string;
   readonly needsFault: boolean;
+  readonly loss?: WorkHarm | undefined;
   readonly title: string;
   readonly text: string;
   /** The columns, tables and keys that differ. */
@@ -64,7 +68,7 @@ const mainHarmOf = (harm: readonly string[], { traits }: Difference): string => 
 };
 
 export const warningFrom = (
-  { kind, title, text }: WarningText,
+  { kind, title, text, loss }: WarningText,
   harm: readonly string[],
   difference: Difference,
 ): Warning => {
@@ -74,6 +78,7 @@ export const warningFrom = (
     needsFault: 'needsFault' in KINDS[kind] && difference.hasFault === true,
     title: title ?? KINDS[kind].title(mainHarm),
     text,
+    loss,
     harm,
     ...(kind === 'keys' && { family: mainHarm }),
     difference: { ...difference, ignorable: [] },

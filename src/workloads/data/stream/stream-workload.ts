@@ -78,6 +78,7 @@ const stageOf = (
     const work = {
       kind: 'uncounted',
       why: 'the test ended while it was waiting for that',
+      reason: 'out-of-time',
     } as const;
     bed.write({ type: 'count', work, requests: stream.sentCount });
     bed.write(await counter.count({ onDoubt }));

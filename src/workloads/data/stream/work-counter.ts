@@ -324,7 +324,11 @@ export class WorkCounter {
     const falseInvariant = brokenInvariant ?? verdict?.brokenPromise;
     return {
       type: 'count',
-      work: verdict?.work ?? { kind: 'uncounted', why: this.#whyUncounted ?? NOTHING_MOVES },
+      work: verdict?.work ?? {
+        kind: 'uncounted',
+        why: this.#whyUncounted ?? NOTHING_MOVES,
+        reason: this.#whyUncounted === undefined ? 'nothing-to-count' : 'failed',
+      },
       requests,
       ...(this.#checksInvariants && { checksInvariants: true }),
       ...(falseInvariant && { falseInvariant }),

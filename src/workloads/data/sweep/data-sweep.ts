@@ -168,7 +168,7 @@ export class DataSweep {
 
   /** What has been tried so far. It may be read at any time, also after an error. */
   get facts(): DataFacts {
-    const { profile, service, acceptance } = this.#options;
+    const { profile, service } = this.#options;
     return factsOfSweep({
       profile,
       service,
@@ -177,7 +177,6 @@ export class DataSweep {
       takeovers: [...this.#takeovers.values()],
       doubt: this.#latestDoubt,
       showsLock: this.#areRacesCutShort ? profilesIn(profile).some(takesOwnLock) : this.showsLock,
-      hasBaseline: acceptance !== undefined,
     });
   }
 

@@ -22,7 +22,10 @@ import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { DataSuspicion } from './played-batch.ts';
 
 const RACE = 'data:race';
-const DESTROYS_DATA = 'this fault destroys data on its server, whatever your code does';
+const DESTROYS_DATA = {
+  skipped: 'this fault destroys data on its server, whatever your code does',
+};
+const WITHOUT_LOCK = { skipped: NO_LOCK_TO_BLAME, isMoot: true } as const;
 
 export class DataTally {
   readonly #outcomes: ReadonlyMap<string, TrialOutcome>;
@@ -153,11 +156,7 @@ export class DataTally {
     if (!plan) return { trials: 1, held: 0 };
     if (this.#destructiveFaults.has(fault) && !this.#proofs.has(fault)) {
       // The trials `lost-write` answer for the harm that a failover does by itself.
-      return {
-        trials: 0,
-        held: 0,
-        skipped: fault === 'failover' ? NO_LOCK_TO_BLAME : DESTROYS_DATA,
-      };
+      return { trials: 0, held: 0, ...(fault === 'failover' ? WITHOUT_LOCK : DESTROYS_DATA) };
     }
     const cases = this.#countedCasesOf(fault, plan);
     // A trial does not count if its query turned out not to be the call's (`absent`). But some
@@ -171,7 +170,8 @@ export class DataTally {
       .filter((name) => this.#whyUnfinished(name) === undefined)
       .filter((name) => !hasPassedWithHeldQuery || this.#outcomes.get(name)?.result !== 'absent');
     const trials = names.length;
-    if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
+    if (plan.skipped !== undefined)
+      return { trials, held: 0, skipped: plan.skipped, ...valuesOf(plan, ['isMoot']) };
 
     const held = names.filter((name) => this.#hasPassed(name)).length;
     const countWith = (mark: 'warnings' | 'hasRepeat' | 'losesWork'): number =>

@@ -3,21 +3,18 @@
  */
 
 import { basename } from 'node:path';
-import {
-  entriesOfPair,
-  entryAbout,
-  unknownColumns,
-} from '../../../judge/baseline/accepted-findings.ts';
 import { idByRoutes } from '../../../judge/data/finding-id.ts';
+import { entryAbout, isIn, unknownColumns } from '../../../judge/decision/baseline-entries.ts';
 import type { RaceLine } from '../../../model/data.ts';
-import { type AcceptedFinding, idsOf, type Occurrence, pairOf } from '../../../model/occurrence.ts';
+import { idsOf, type Occurrence, pairOf } from '../../../model/occurrence.ts';
 import { list } from '../../../model/phrases.ts';
+import type { BaselineEntry } from '../../../model/problem.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { REPLIES } from '../serial/difference.ts';
 import type { TrialWarning } from '../trials/trial-warnings.ts';
 
 export interface Acceptance {
-  readonly entries: readonly AcceptedFinding[];
+  readonly entries: readonly BaselineEntry[];
   /**
    * The baseline is being updated. The search goes on after each bug, as it will once that bug is
    * accepted.
@@ -68,9 +65,11 @@ export class Occurrences {
   }
 
   #asReported(warning: Occurrence): Occurrence {
-    const entry = entriesOfPair(this.#acceptance.entries, warning.pair).find(
-      ({ finding, columns }) =>
-        finding === warning.id && unknownColumns(columns, warning.columns).length === 0,
+    const entry = this.#acceptance.entries.find(
+      (one) =>
+        one.problem === warning.id &&
+        isIn(one, warning.pair) &&
+        unknownColumns(one.columns, warning.columns).length === 0,
     );
     return this.#withAcceptance(warning, entry);
   }
@@ -79,12 +78,12 @@ export class Occurrences {
    * Marks a finding as accepted if it has an `entry`. If the baseline has it only for other
    * requests or columns, a note tells the user so.
    */
-  #withAcceptance(found: Occurrence, entry: AcceptedFinding | undefined): Occurrence {
-    if (entry) return { ...found, id: entry.finding, accepted: entry.reason };
+  #withAcceptance(found: Occurrence, entry: BaselineEntry | undefined): Occurrence {
+    if (entry) return { ...found, id: entry.problem ?? found.id, accepted: entry.reason };
     const { entries, acceptsAll } = this.#acceptance;
     const known = entryAbout(entries, found);
     if (!known || acceptsAll) return found;
-    const isOfPair = entriesOfPair([known], found.pair).length > 0;
+    const isOfPair = isIn(known, found.pair);
     const what = isOfPair ? list(unknownColumns(known.columns, found.columns)) : 'these requests';
     const [firstNote = '', ...laterNotes] = found.notes;
     const note = `${firstNote} The baseline has this finding, but not for ${what}.`.trim();
@@ -95,11 +94,11 @@ export class Occurrences {
    * The entries of the baseline that may cover a failure. For a race these are all race bugs of its
    * pair, since one race can show the harm of all their mistakes at once.
    */
-  #entriesAbout({ bug, id, race }: SeenHarm): AcceptedFinding[] {
-    return entriesOfPair(this.#acceptance.entries, pairOf(race?.names)).filter(
-      ({ finding, level }) =>
-        bug === RACE ? finding.startsWith('race') && !level : finding === id,
-    );
+  #entriesAbout({ bug, id, race }: SeenHarm): BaselineEntry[] {
+    return this.#acceptance.entries
+      .filter((entry) => isIn(entry, pairOf(race?.names)))
+      .filter(({ harm = 'wrong-data' }) => harm === 'wrong-data')
+      .filter(({ problem = '' }) => (bug === RACE ? problem.startsWith('race') : problem === id));
   }
 
   /**
@@ -107,18 +106,18 @@ export class Occurrences {
    * match. But if no experiment has singled out a query, an id is made of the routes alone. If the
    * failure or the entry has such an id, it is enough that they share a column.
    */
-  entryFor(failure: SeenHarm): AcceptedFinding | undefined {
+  entryFor(failure: SeenHarm): BaselineEntry | undefined {
     const { id, alias, race, harm } = failure;
     const entries = this.#entriesAbout(failure);
-    const acceptedColumns = entries.flatMap(({ columns }) => columns);
+    const acceptedColumns = entries.flatMap(({ columns = [] }) => columns);
     if (unknownColumns(acceptedColumns, harm).length > 0) return undefined;
     const idOfRoutes = idByRoutes(RACE, false, race);
-    const isVague = (finding: string): boolean => [finding, id].includes(idOfRoutes);
+    const isVague = (problem: string | undefined): boolean => [problem, id].includes(idOfRoutes);
     return (
       entryAbout(entries, { id, alias, pair: pairOf(race?.names), columns: harm }) ??
       entries.find(
-        ({ finding, columns }) =>
-          isVague(finding) && unknownColumns(columns, harm).length < harm.length,
+        ({ problem, columns }) =>
+          isVague(problem) && unknownColumns(columns, harm).length < harm.length,
       )
     );
   }
@@ -136,7 +135,7 @@ export class Occurrences {
       proved.some((found) => entryAbout([entry], found)),
     );
     const provedHarm = proved.flatMap(({ columns }) => columns);
-    const accepted = entries.flatMap(({ columns }) => columns);
+    const accepted = entries.flatMap(({ columns = [] }) => columns);
     const newAmong = (names: readonly string[]): string[] =>
       unknownColumns(accepted, names).filter((name) => !provedHarm.includes(name));
     // Within one instance the queries of two calls mix, and the wrong serial order may seem the

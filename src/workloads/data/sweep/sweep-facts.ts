@@ -26,7 +26,6 @@ interface SweepState {
   /** Why the latest trial without an answer has none. */
   readonly doubt: string | undefined;
   readonly showsLock: boolean;
-  readonly hasBaseline: boolean;
 }
 
 export const roleFactsOf = (
@@ -80,9 +79,7 @@ export const factsOfSweep = (sweep: SweepState): DataFacts => {
     ...(Number(faults['delay']?.held) > 0 && { heldFor: timeoutsOf(profile, service) }),
     ...(seenOnce.length > 0 && { seenOnce }),
     ...(occurrences.length > 0 && { occurrences }),
-    ...(sweep.hasBaseline && {
-      searched: { race: routesFullySearchedFor('race'), fault: routesFullySearchedFor('fault') },
-    }),
+    searched: { race: routesFullySearchedFor('race'), fault: routesFullySearchedFor('fault') },
     ...(doubt !== undefined && { doubt }),
     ...(claimKeptFor !== undefined && { claimKeptFor }),
   };

@@ -182,7 +182,7 @@ export const recordWarning = (
   race: RaceLine,
   warning: BlamedWarning,
 ): TrialWarning => {
-  const { title, text, harm, difference, query, marked, failedCall } = warning;
+  const { title, text, harm, loss, difference, query, marked, failedCall } = warning;
   const id = idOfWarning(warning, race);
   bed.write({
     type: 'verify',
@@ -192,10 +192,10 @@ export const recordWarning = (
     result: 'holds',
     output: text,
     difference,
-    warning: { id, title, ...(query && { query: query.id }) },
+    warning: { id, title, ...(loss && { harm: loss }), ...(query && { query: query.id }) },
   });
   return {
-    id: id,
+    id,
     text,
     harm,
     marked,

@@ -1,0 +1,146 @@
+/** Says what was tried of each kind of failover, and sums up the confirmed work and the lock. */
+
+import { recoveryTimeOf } from '../../judge/recovery/instance-figures.ts';
+import {
+  byReportOrder,
+  type FailoverCase,
+  failoverCaseOf,
+  failoverInWords,
+  failoverNameOf,
+} from '../../model/failovers.ts';
+import { counts, HARMS } from '../../model/harm.ts';
+import { LOST_WRITE } from '../../model/lost-writes.ts';
+import { kindNameOf, whyLeftOut } from '../../model/situation-names.ts';
+import type { SubjectWords } from '../../model/subject.ts';
+import { sum } from '../../model/sum.ts';
+import { ENDED_EARLY, type TestFacts } from '../../model/test-facts.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { cellNameOf } from '../outcome/server-names.ts';
+import type { CommandRuns } from '../report.ts';
+import { type FailoverRun, harmsIn, isPlayed } from './failover-harms.ts';
+import type { ExplainedProblem, Tried } from './problem.ts';
+import { troubleAmong } from './situations.ts';
+
+export interface TriedFailover extends Tried {
+  readonly failover: FailoverCase;
+}
+
+type Outcome = Pick<Tried, 'result' | 'text'>;
+
+export const WORKS_AGAIN = 'works again after';
+
+/** One unit and one decimal, so that the times of a column can be compared at a glance. */
+const timeInWords = (millis: number): string =>
+  `${Math.max(0.1, millis / 1_000).toFixed(millis < 9_950 ? 1 : 0)} s`;
+
+const outcomeOf = (run: FailoverRun, test: TestFacts | undefined): Outcome => {
+  const [worst] = harmsIn(run, test?.recovery);
+  return worst && counts(worst.harm)
+    ? { result: 'troubled', text: HARMS[worst.harm].word }
+    : { result: 'passed', text: timeInWords(recoveryTimeOf(run.recovery.instances)) };
+};
+
+/** The line that the test prints as soon as a failover has its result. Undefined without one. */
+export const failoverInProgress = (
+  run: RunResult,
+  { done, total }: { readonly done: number; readonly total: number },
+): string | undefined => {
+  if (!isPlayed(run)) return undefined;
+  const { result, text } = outcomeOf(run, undefined);
+  const outcome = result === 'passed' ? `${WORKS_AGAIN} ${text}` : text;
+  return `Failover ${done} of ${total}, ${cellNameOf(run.recovery, [run])}: ${outcome}`;
+};
+
+/** One for each failover that was planned or played. */
+export const failoversOf = (
+  { runs: all, test, failure }: CommandRuns,
+  problems: readonly ExplainedProblem[],
+): TriedFailover[] => {
+  const played = all.filter(isPlayed).map(({ recovery }) => failoverNameOf(recovery));
+  const names = [...new Set([...(test?.recovery?.planned ?? []), ...played])];
+  const isCutShort = failure !== undefined || test?.isOutOfTime || test?.endedBy !== undefined;
+  return names
+    .map(failoverCaseOf)
+    .sort(byReportOrder)
+    .map((failover) => {
+      const name = kindNameOf(failover);
+      const runs = all.filter(({ recovery }) => recovery && kindNameOf(recovery) === name);
+      const run = runs.find(isPlayed);
+      const why = runs[0]?.failure ?? runs[0]?.recovery?.text;
+      const unplayed: Outcome =
+        isCutShort || why === undefined
+          ? { result: 'cut-short', text: ENDED_EARLY }
+          : { result: 'untested', text: why };
+      const own = problems.filter(({ sightings }) => sightings.some(({ where }) => where === name));
+      return {
+        name,
+        failover,
+        question: failoverInWords(runs[0]?.recovery ?? failover),
+        ...(run ? outcomeOf(run, test) : unplayed),
+        problems: own.map(({ id }) => id),
+        runs,
+      };
+    });
+};
+
+const untested = (text: string): Outcome => ({ result: 'untested', text });
+
+const MOST_NAMED_TABLES = 3;
+
+const workOf = (runs: readonly FailoverRun[], { data }: TestFacts): Outcome => {
+  const works = runs.flatMap(({ recovery }) => recovery.work ?? []);
+  const counted = works.filter((work) => work.kind === 'counted');
+  if (counted.length === 0) {
+    const { held = 0, trials } = data?.faults[LOST_WRITE] ?? {};
+    if (held > 0 && held === trials)
+      return { result: 'passed', text: 'none is lost if the replica lags' };
+    const [uncounted] = works.filter((work) => work.kind === 'uncounted');
+    return untested(uncounted ? `not counted, since ${uncounted.why}` : 'not counted');
+  }
+  const names = [
+    ...new Set(counted.flatMap(({ tables, measures }) => tables ?? measures[0]?.name ?? [])),
+  ].sort();
+  const where = names.length > MOST_NAMED_TABLES ? `${names.length} tables` : names.join(', ');
+  const confirmed = sum(counted.map((work) => work.confirmed));
+  const scope =
+    counted.length < runs.length
+      ? `, counted in ${counted.length} of ${runs.length} failovers`
+      : ` in ${where}`;
+  return { result: 'passed', text: `${confirmed} of ${confirmed} stored${scope}` };
+};
+
+/** Only a replica that lags can lose a lock, so the other failovers earn it no check mark. */
+const lockOf = (row: Tried | undefined, { data }: TestFacts, subject: SubjectWords): Outcome => {
+  if (!subject.hasLock && data?.showsNoLock) return untested('not tested: the test saw no lock');
+  const { held = 0, trials, skipped } = data?.faults['failover'] ?? {};
+  if (held > 0 && held === trials) return { result: 'passed', text: 'the data survives its loss' };
+  if (row?.result === 'passed' && row.runs.length > 0) return { result: 'passed', text: row.text };
+  const hasReason = row && row.result !== 'passed' && row.result !== 'troubled';
+  const why = skipped ?? (hasReason ? row.text : undefined);
+  return untested(why === undefined ? 'not tested' : `not tested: ${why}`);
+};
+
+/**
+ * The rows below the failovers. For a service, they stand for the situation `failover` too.
+ * @param row that of the situation `failover`
+ */
+export const topicsOf = (
+  { runs: all, test }: CommandRuns,
+  row: Tried | undefined,
+  { subject, problems }: { subject: SubjectWords; problems: readonly ExplainedProblem[] },
+): Tried[] => {
+  if (!test || test.isRacesOnly) return [];
+  const runs = all.filter(isPlayed);
+  const hasWork = runs.some(({ recovery }) => recovery.work);
+  const isOfService = subject.noun === 'service' || test.data !== undefined;
+  const asksForFailovers = !whyLeftOut('failover', test) || !whyLeftOut('recovery', test);
+  const topicOf = (name: 'work' | 'lock', question: string, otherwise: Outcome): Tried => {
+    const own = problems.filter(({ topic }) => topic === name);
+    const { result, text } = troubleAmong(own) ?? otherwise;
+    const ids = own.map(({ id }) => id);
+    return { name, question, result, text, problems: ids, runs: [] };
+  };
+  const work = topicOf('work', 'confirmed work', workOf(runs, test));
+  if (!isOfService) return hasWork ? [work] : [];
+  return asksForFailovers ? [work, topicOf('lock', 'the lock', lockOf(row, test, subject))] : [];
+};

@@ -1,0 +1,122 @@
+/** Turns what the trials of the data have found into problems. */
+
+import { basename } from 'node:path';
+import { HARMS, type Harm } from '../../model/harm.ts';
+import { LOST_WRITE } from '../../model/lost-writes.ts';
+import type { Occurrence } from '../../model/occurrence.ts';
+import { asClause, asSentence } from '../../model/phrases.ts';
+import { failureInWords, type SeenOnce } from '../../model/test-facts.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { findingBehind } from '../outcome/finding-behind.ts';
+import type { CommandRuns } from '../report.ts';
+import { codeInWords } from './code-in-words.ts';
+import { findingsAmong, type JoinedFinding } from './findings.ts';
+import { type ExplainedProblem, harmOfProblem, type Offer, plainProblem } from './problem.ts';
+
+const MAX_PAIRS = 6;
+
+/** @param racesOnlyAim the races are played only to find the places for the chosen faults */
+const harmOf = ({ level, breach, fault }: Occurrence, racesOnlyAim: boolean): Harm => {
+  if (level === 'bug') return 'wrong-data';
+  if (level === 'warning') return breach.label?.harm ?? 'warning';
+  return racesOnlyAim && fault === undefined ? 'none' : 'seen-once';
+};
+
+const requestsInWords = ({ breach, title, fault, pairs: all }: JoinedFinding): string[] => {
+  // A failover that forgets writes meets one request, which races with no other.
+  const isOfOne = fault === LOST_WRITE;
+  const [first, ...others] = all.map((pair) =>
+    isOfOne ? pair.replace(/ with itself$/, '') : pair,
+  );
+  const hiddenCount = others.length - MAX_PAIRS;
+  const shown = hiddenCount > 1 ? [...others.slice(0, MAX_PAIRS), `${hiddenCount} more`] : others;
+  // A breach has a title of its own, which names its requests and may say more about the cause.
+  const titleAddsNothing = breach.title?.toLowerCase().endsWith(title.toLowerCase()) ?? true;
+  const label = isOfOne ? `Request: ${first}, if the replica lags` : `Requests: ${first}`;
+  const requests = first && titleAddsNothing ? label : breach.title;
+  const more = others.length > 0 ? ` It also shows in: ${shown.join('; ')}.` : '';
+  return requests ? [`${requests}.${more}`] : [];
+};
+
+/** There is no recheck of a failure that was seen once, or of a run that is read without its test. */
+const offersOf = ({ id, level, pairs }: JoinedFinding): Offer[] => [
+  ...(level === 'seen-once' || pairs.length === 0
+    ? []
+    : [['To check a fix:', `npx redlock-chaos test --recheck ${id}`] as const]),
+  ['To repeat it:', `npx redlock-chaos run --replay ${id}`],
+];
+
+const TOPICS: Readonly<Record<string, 'lock' | 'work'>> = {
+  failover: 'lock',
+  [LOST_WRITE]: 'work',
+};
+
+const problemOf = (
+  finding: JoinedFinding,
+  occurrences: readonly Occurrence[],
+  { runs: all, test }: Pick<CommandRuns, 'runs' | 'test'>,
+): ExplainedProblem => {
+  const { id, alias, title, level, breach, fault, notes, folders, places } = finding;
+  const runOf = (folder: string): RunResult[] =>
+    all.filter((run) => basename(run.folder) === folder);
+  const runs = [...new Set(folders)].flatMap(runOf);
+  const sightings = occurrences.map((one) => ({
+    where: one.pair || 'run',
+    harm: harmOf(one, test?.only !== undefined),
+    columns: one.columns,
+    excuse: one.accepted ?? runOf(one.folder)[0]?.accepted,
+  }));
+  const { word } = HARMS[harmOfProblem({ sightings })];
+  const isLimit = breach.label?.harm && fault === LOST_WRITE;
+  const [proving] = runOf(finding.folder);
+  return {
+    id,
+    alias,
+    name: level === 'bug' ? breach.name : undefined,
+    cause: level === 'bug' ? 'bug' : (isLimit && 'limit') || undefined,
+    title,
+    news: level === 'bug' ? `Your data can go wrong: ${asClause(title)}` : undefined,
+    inShort: fault === LOST_WRITE ? `${word} if the replica lags` : undefined,
+    topic: fault && TOPICS[fault],
+    sightings,
+    effects: [
+      ...(level === 'seen-once' ? ['It was seen once, and is not confirmed.'] : []),
+      ...codeInWords(breach.code, places),
+      ...requestsInWords(finding),
+    ],
+    seen: [...notes, ...(breach.summary ? [breach.summary] : [])],
+    proof: breach,
+    finding: proving && findingBehind(proving),
+    advice: breach.advice ? [{ text: breach.advice }] : [],
+    offers: offersOf(finding),
+    runs,
+  };
+};
+
+/** A failure whose proof the judge could not build has no occurrence. */
+const problemSeenOnce = ({ why, folder, ...seen }: SeenOnce): ExplainedProblem =>
+  plainProblem(
+    `seen-once:${seen.trial.replace(/-.*/, '')}`,
+    'seen-once',
+    asSentence(failureInWords(seen, ` in the trial ${seen.trial}`)),
+    [
+      `It was seen once, but ${why}.`,
+      `Its evidence: npx redlock-chaos report .redlock-chaos/${basename(folder)}`,
+    ],
+  );
+
+export const findingProblemsOf = (
+  occurrences: readonly Occurrence[],
+  results: Pick<CommandRuns, 'runs' | 'test'>,
+): ExplainedProblem[] => [
+  ...findingsAmong(occurrences).map((finding) =>
+    problemOf(
+      finding,
+      occurrences.filter(({ id }) => id === finding.id),
+      results,
+    ),
+  ),
+  ...(results.test?.data?.seenOnce ?? [])
+    .filter(({ folder }) => !occurrences.some((one) => one.folder === basename(folder)))
+    .map(problemSeenOnce),
+];

@@ -1,0 +1,92 @@
+/** What the user should know about the command itself. A note fails nothing. */
+
+import { isAbout, isOfLock, isSamePlace } from '../../judge/decision/baseline-entries.ts';
+import { type ForgottenKeys, LOST_WRITE } from '../../model/lost-writes.ts';
+import { list } from '../../model/phrases.ts';
+import type { BaselineEntry, Problem } from '../../model/problem.ts';
+import { refusalsInAnswer } from '../../model/refused-addresses.ts';
+import type { CommandRuns } from '../report.ts';
+import { hasPassed } from './evidence.ts';
+import { type ExplainedProblem, plainProblem, type Tried } from './problem.ts';
+
+const MOST_NAMED_KEYS = 5;
+
+const someOf = (names: readonly string[]): string =>
+  list(names.length > MOST_NAMED_KEYS ? [...names.slice(0, MOST_NAMED_KEYS), 'more'] : names);
+
+const noteOnKeys = ({ families, counters }: ForgottenKeys): ExplainedProblem => ({
+  ...plainProblem(
+    'forgotten-keys',
+    'none',
+    `A replica that lags forgets the writes to ${someOf([...new Set([...counters, ...families])])}`,
+    counters.length > 0
+      ? [`If the number in ${someOf(counters)} must be exact, state an invariant with --verify.`]
+      : [],
+  ),
+  topic: 'work',
+});
+
+/** The entries whose places have all passed without a sign of their problem. */
+export const obsoleteEntries = (
+  { baseline, runs, test }: CommandRuns,
+  problems: readonly Problem[],
+  tried: readonly Tried[],
+): BaselineEntry[] =>
+  (baseline?.entries ?? []).filter((entry) => {
+    const ofLock = runs.filter((run) => isOfLock(entry, run));
+    const failed = ofLock.filter((run) => !hasPassed(run)).map(({ scenario }) => scenario);
+    // The id of a finding tells which search could have found it: that for races, or with faults.
+    const search = /^(race|fault)-/.exec(entry.problem ?? '')?.[1] as 'race' | 'fault' | undefined;
+    const passes = tried.filter(({ name }) =>
+      tried.every((row) => row.name !== name || row.result === 'passed'),
+    );
+    const places = search
+      ? (test?.data?.searched?.[search] ?? [])
+      : [
+          ...passes.map(({ name }) => name),
+          ...(entry.problem
+            ? []
+            : ofLock.flatMap((run) => (failed.includes(run.scenario) ? [] : run.scenario))),
+        ];
+    const isFound = (problem: Problem): boolean =>
+      (problem.alias !== undefined && problem.alias === entry.alias) ||
+      problem.sightings.some((sighting) => isAbout(entry, problem, sighting));
+    return (
+      ofLock.length > 0 &&
+      entry.in.every((place) => places.some((passed) => isSamePlace(place, passed))) &&
+      !problems.some(isFound)
+    );
+  });
+
+export const notesOf = (
+  { test, baseline }: CommandRuns,
+  obsolete: readonly BaselineEntry[],
+): ExplainedProblem[] => {
+  const { data, refusedCommands, refusedAddresses, sweep } = test ?? {};
+  const keys = data?.faults[LOST_WRITE]?.forgottenKeys;
+  const noteOn = (id: string, title: string, effects: readonly string[]): ExplainedProblem[] =>
+    effects.length > 0 ? [plainProblem(id, 'none', title, effects)] : [];
+  return [
+    ...noteOn(
+      'refused-addresses',
+      'The test has refused some addresses',
+      refusalsInAnswer(refusedAddresses),
+    ),
+    ...noteOn(
+      'refused-commands',
+      'Redis has refused some commands',
+      [refusedCommands ?? []].flat(),
+    ),
+    ...noteOn('remarks', 'The test may have missed some of your data', data?.warnings ?? []),
+    ...(keys ? [noteOnKeys(keys)] : []),
+    ...noteOn('slow:sweep', 'The lock was slow to recover', [sweep?.slowest?.text ?? []].flat()),
+    ...noteOn(
+      'obsolete',
+      `${baseline?.file} accepts what no longer occurs`,
+      obsolete.map(
+        (entry) =>
+          `Remove the entry for ${entry.problem ?? list(entry.in)}${entry.title ? ` (${entry.title})` : ''}, or pass --update-baseline.`,
+      ),
+    ),
+  ];
+};
