@@ -46,7 +46,10 @@ it('leaves out a run that hung in its warm-up only once the lock is known to han
     exitCode: 4,
     failure: `instance c1: c1 ${FIRST_ACQUIRE}: no answer within 50000 ms`,
   });
-  const context = { record: { runs: { runs: [hung], skipped: [] } } };
+  const context = {
+    record: { runs: { runs: [hung], skipped: [] } },
+    commandGuard: new CommandGuard(),
+  };
   const record = new TestRecord(
     ...([{}, context] as unknown as ConstructorParameters<typeof TestRecord>),
   );
@@ -70,7 +73,11 @@ it.each([
 ])(
   'keeps a failover that %s has cut short only if it has had its time',
   async (_, reason, count) => {
-    const context = { record: { runs: { runs: [], skipped: [] } }, signal: { reason } };
+    const context = {
+      record: { runs: { runs: [], skipped: [] } },
+      signal: { reason },
+      commandGuard: new CommandGuard(),
+    };
     const record = new TestRecord(
       ...([{}, context] as unknown as ConstructorParameters<typeof TestRecord>),
     );
