@@ -14,6 +14,7 @@ const PORTS_BY_SCHEME: readonly (readonly [RegExp, number])[] = [
 /** The scheme, the hosts behind any credentials, and the rest. */
 const URL_PARTS = /\b([a-z][\w+]*):\/\/(?:[^\s/"'`]*@)?([^\s/?;"'`]*)([^\s"'`]*)/gi;
 const HOST_AND_PORT = /^(?:\[([\da-f:]+)\]|([\w.%-]*))(?::(\d+))?$/i;
+const HOST_PARAMETERS = ['unix_socket', 'socketPath', 'socket', 'host'];
 
 /** The usual port of the product that a word names, such as the scheme `mysql+pymysql`. */
 export const usualPortOf = (word: string): number | undefined =>
@@ -21,11 +22,13 @@ export const usualPortOf = (word: string): number | undefined =>
 
 /**
  * A host that begins with `/` or `@` stands for a Unix socket. As in libpq, it may name only the
- * socket's folder: `/tmp` with the port 5432 means `/tmp/.s.PGSQL.5432`.
+ * socket's folder: `/tmp` with the port 5432 means `/tmp/.s.PGSQL.5432`. A client of MySQL always
+ * names the socket itself.
  */
 export const addressAt = (host: string, port: number | undefined): DatabaseAddress => {
   if (!/^[/@]/.test(host)) return { host, port };
-  const isFolder = port !== undefined && !/\.sock$|\.s\.PGSQL\./.test(host);
+  const mayBePostgresql = port !== undefined && port !== USUAL_PORTS.mysql;
+  const isFolder = mayBePostgresql && !/\.sock$|\.s\.PGSQL\./.test(host);
   return { path: isFolder ? `${host.replace(/\/$/, '')}/.s.PGSQL.${port}` : host };
 };
 
@@ -46,8 +49,8 @@ const urlsIn = (text: string, portOfScheme: typeof usualPortOf): DatabaseAddress
     // Parameters override the host, as in `postgresql:///shop?host=/tmp`.
     const query = new URLSearchParams(rest.split('?')[1]);
     const port = Number(query.get('port') ?? usualPort);
-    const host = query.get('unix_socket') ?? query.get('socket') ?? query.get('host');
-    if (host !== null) return /[{$]/.test(host) || !port ? [] : [addressAt(host, port)];
+    const [host] = HOST_PARAMETERS.flatMap((name) => query.get(name) ?? []);
+    if (host !== undefined) return /[{$]/.test(host) || !port ? [] : [addressAt(host, port)];
     return hosts.split(',').flatMap((hostAndPort) => hostAddressIn(hostAndPort, port) ?? []);
   });
 

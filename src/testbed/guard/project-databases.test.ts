@@ -74,6 +74,9 @@ it.each([
     '{"cache": {"host": "c", "port": 6379}, "db": {"port": 5433, "database": "shop"}}',
     'localhost:5433',
   ],
+  ['.env', 'DB_URL=mysql://dev@localhost/shop?socketPath=/srv/db/socket', '/srv/db/socket'],
+  ['.env', 'DB_URL=mysql+pymysql://dev@/shop?unix_socket=/cloudsql/shop', '/cloudsql/shop'],
+  ['database.yml', 'adapter: mysql2\nsocket: /srv/db/socket', '/srv/db/socket'],
   ['bin/reset.sh', 'sudo -u postgres dropdb shop', 'localhost:5432'],
 ])('finds the database in %s, without its login', (file, text, address) => {
   expect(foundIn({ [file]: text })).toEqual([`${address} (${file})`]);
