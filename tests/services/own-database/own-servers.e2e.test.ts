@@ -57,7 +57,8 @@ describe("the developer's Redis", () => {
 
   it('is suspected if a test without a guard runs out of time before any command', async () => {
     await using own = await ownRedis();
-    const load = ['--env', 'PORT={listen}', '--load', 'curl -s 127.0.0.1:{listen}', '--for', '15s'];
+    // The preflight gives up 12 s after the service is ready, so this limit always comes first.
+    const load = ['--env', 'PORT={listen}', '--load', 'curl -s 127.0.0.1:{listen}', '--for', '12s'];
     const result = await testShop(
       { redis: own.socketUrl },
       [...SERVERS, ...PRODUCTION, ...load, '--allow-unguarded'],
