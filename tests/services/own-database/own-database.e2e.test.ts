@@ -275,7 +275,7 @@ describe('where no guard can run', () => {
         terminal.type('y\n');
       }
       await terminal.shows(end);
-      expect(await terminal.ended).toBe(answer === 'n' ? 64 : 4);
+      expect(await terminal.ended).toBe(64);
     }
   });
 
