@@ -12,7 +12,13 @@ import { abortedAfter } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 import { linesOf, orEmpty } from '../../servers/runtime/connections.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
-import { type Destination, ipAddressIn, isOfThisMachine, realPathOf } from './address.ts';
+import {
+  addressInWords,
+  type Destination,
+  ipAddressIn,
+  isOfThisMachine,
+  realPathOf,
+} from './address.ts';
 
 /**
  * Captures the address, the port and the inode of a listening socket (state 0A) in /proc/net/tcp.
@@ -80,6 +86,13 @@ const openFilesOf = (pid: number): string[] =>
 const earlierOwners = new Set<number>();
 /** Who has each listening socket. Its address may later belong to somebody else. */
 const knownSockets = new Map<string, 'test' | 'other'>();
+/**
+ * The addresses at which somebody else has just been found. Reading the kernel's tables blocks this
+ * process for tens of milliseconds, and telemetry may connect once for each request. An outdated
+ * entry can only refuse too much.
+ */
+const recentlyOfOthers = new Set<string>();
+const MEMORY_OF_OTHERS: Millis = 1_000;
 
 /**
  * Tells who listens at the destination.
@@ -93,6 +106,8 @@ export const ownerOf = (
   project: string,
   transport: Transport = 'tcp',
 ): 'test' | 'other' | 'nobody' => {
+  const address = `${transport} ${addressInWords(destination)}`;
+  if (recentlyOfOthers.has(address)) return 'other';
   const sockets = listenersAt(destination, transport).map((inode) => `socket:[${inode}]`);
   if (sockets.length === 0) return 'nobody';
   const key = sockets.join();
@@ -100,6 +115,10 @@ export const ownerOf = (
   // A process of the test has no files either if a fault has killed it during the search.
   if (owner === 'other' && listenersAt(destination, transport).length === 0) return 'nobody';
   knownSockets.set(key, owner);
+  if (owner === 'other') {
+    recentlyOfOthers.add(address);
+    setTimeout(() => recentlyOfOthers.delete(address), MEMORY_OF_OTHERS).unref();
+  }
   return owner;
 };
 
