@@ -1,7 +1,6 @@
 /**
- * What the guard costs a command: `npx tsx bench/guard.ts`. Each workload runs
- * with and without the guard, in turn. The server is a Redis, which counts once as the test's own
- * and once as somebody else's.
+ * What the guard costs a command: `npx tsx bench/guard.ts`. Each workload runs with and without the
+ * guard, in turn. One Redis plays each kind of server that a command may reach.
  */
 
 import { execFile, execFileSync } from 'node:child_process';
@@ -19,12 +18,23 @@ const run = promisify(execFile);
 const pings = (count: number, keepAlive: number): string =>
   `redis-benchmark -p ${PORT} -c 1 -n ${count} -k ${keepAlive} -t ping_mbulk -q`;
 
+interface Route {
+  readonly server: string;
+  /** Whether the guard reads the client's first bytes, and then carries the connection itself. */
+  readonly isWatched: boolean;
+}
+
+/** A refused connection has no row, since it does no work that could be compared. */
+const DIRECT: Route = { server: 'a server of the test, or an allowed one', isWatched: false };
+/** On these ports, only the first bytes tell which host the client means. */
+const WATCHED: Route = { server: 'an allowed host on port 80 or 443', isWatched: true };
+
 const WORKLOADS = [
-  { name: 'a shell that ends at once', isOwn: true, script: 'true' },
-  { name: '20,000 requests to a server of the test', isOwn: true, script: pings(20_000, 1) },
-  { name: '2,000 connections to a server of the test', isOwn: true, script: pings(2_000, 0) },
-  { name: '20,000 requests to another server', isOwn: false, script: pings(20_000, 1) },
-  { name: '2,000 connections to another server', isOwn: false, script: pings(2_000, 0) },
+  { name: 'a shell that ends at once', isWatched: false, script: 'true' },
+  ...[DIRECT, WATCHED].flatMap(({ server, isWatched }) => [
+    { name: `20,000 queries to ${server}`, isWatched, script: pings(20_000, 1) },
+    { name: `2,000 connections to ${server}`, isWatched, script: pings(2_000, 0) },
+  ]),
 ];
 
 const timeOf = async ([program = '', ...words]: string[]): Promise<number> => {
@@ -48,11 +58,11 @@ execFileSync('redis-server', [
   join(folder, 'pid'),
 ]);
 try {
-  for (const { name, isOwn, script } of WORKLOADS) {
+  for (const { name, isWatched, script } of WORKLOADS) {
     using server = await GuardServer.open({
       project: 'redlock-chaos-bench',
       folder,
-      isAllowed: async () => isOwn,
+      isAllowed: async () => !isWatched,
       onAttempt: async () => true,
       onFile: async () => true,
       onUnguardable: async () => {},
