@@ -8,6 +8,7 @@ inputs:
       Repeat --request or --load to race several requests, and put each in single quotes.
       Quotes, variables and file patterns work as in a shell. No shell runs the text.
       Without any input, the action runs `test` with the options of redlock-chaos.yaml.
+      The step fails on any problem that redlock-chaos.baseline.yaml does not accept.
   run:
     description: The arguments of `redlock-chaos run`, in place of `test`.
 runs:

@@ -231,7 +231,7 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     prepare: "pip install redis 'psycopg[binary]'",
     run: '',
     lesson:
-      'The shop can sell one unit twice. The test finds that by comparing two requests\nat once with the same two one after the other. To fix it, follow the comment in\nthe function `buy`, and test again.',
+      'The shop can sell one unit twice. The test finds that by comparing two requests\nat once with the same two one after the other. To fix it, follow the comment in\nthe function `buy`. The shop also sets no timeouts, so its requests hang in some\nfailovers. `report` with the number of that problem prints the lines for it.',
   },
   wallet: {
     files: [

@@ -17,6 +17,7 @@ import { parse } from 'yaml';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { main } from '../../src/cli/main.ts';
 import { STARTERS } from '../../src/cli/starters.ts';
+import { DEFAULT_BASELINE } from '../../src/model/problem.ts';
 import { renderJson } from '../../src/report/formats/json.ts';
 import { RECORDED } from '../../src/report/recorded.fixture.ts';
 import { reported } from '../../src/report/reported.fixture.ts';
@@ -30,7 +31,7 @@ import { commandsIn, examplesIn, PAGES, ROOT } from './pages.fixture.ts';
  * that has found it. All have tests of their own.
  */
 const ELSEWHERE =
-  /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\/| race-[\da-f]{4}\b| report \d+$/;
+  /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\/| race-[\da-f]{4}\b| report \d+$|chaos accept /;
 
 const COMMANDS = [...new Set(PAGES.flatMap(commandsIn))].filter(
   (command) => !ELSEWHERE.test(command),
@@ -129,7 +130,8 @@ beforeAll(async () => {
     runs: [{ scenario: 'failover', lock: 'sentinel', passed: false, folder: 'failover' }],
   };
   writeFileSync(place('.redlock-chaos', 'last.json'), JSON.stringify(last));
-  writeFileSync(place('accepted.yaml'), examplesIn('docs/guides/findings.md', 'yaml').at(-1) ?? '');
+  // Every `run` and `test` reads the page's example of a baseline.
+  writeFileSync(place(DEFAULT_BASELINE), examplesIn('docs/guides/findings.md', 'yaml')[0] ?? '');
   writeFileSync(place('report.mjs'), examplesIn('docs/reference/reports.md', 'js')[0] ?? '');
   writeFileSync(place('lock.mjs'), examplesIn('docs/reference/lock-interface.md', 'js')[0] ?? '');
   process.chdir(folder);
@@ -235,7 +237,7 @@ it.each(COMMANDS)('%s', async (documented) => {
   }
   // These need the configuration of a project, which their page has written.
   if (
-    /chaos (?:test(?: --races-only| --report \S+)*|run --scenario failover(?: --on managed| --only \S+)?)$/.test(
+    /chaos (?:test(?: --allow-unguarded| --races-only| --report \S+)*|run --scenario failover(?: --on managed| --only \S+)?)$/.test(
       documented,
     )
   ) {

@@ -67,6 +67,7 @@ it.each(Object.values(WALKTHROUGHS))('%s shows a failing test, and then a passin
   const tests = stepsOf(path).filter(({ command }) =>
     /^npx redlock-chaos (test(?! --recheck)|run )/.test(command),
   );
-  expect(tests.map(({ exitCode }) => exitCode)).toEqual([expect.toBeOneOf([1, 2]), 0]);
+  expect(tests[0]?.exitCode).toBeOneOf([1, 2]);
+  expect(tests.at(-1)?.exitCode).toBe(0);
   expect(tests.filter(({ quotes }) => quotes.length === 0)).toEqual([]);
 });

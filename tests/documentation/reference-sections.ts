@@ -226,14 +226,10 @@ export const PLACEHOLDERS = [
 ];
 
 const EXIT_MEANINGS: Record<keyof typeof EXIT, string> = {
-  asExpected:
-    '`test` found no bug, or only bugs that you ignore. In `run`, every run came out as expected or was accepted.',
-  violated:
-    '`test` found a bug or a failure of unknown cause, or a situation of `--require` failed. `run` saw a violation that it did not expect.',
-  unavailable:
-    'Nothing unsafe happened, but the work stalled: for example, a lock stayed blocked. `run` also exits with this code if it misses a `--threshold`.',
-  inconclusive:
-    'There is no full answer. For example, the time ran out, a fault missed its moment, or a difference in the data did not show again.',
+  asExpected: 'Nothing has gone wrong, or you have accepted it.',
+  violated: 'The test has proved harm, such as wrong data.',
+  unavailable: 'The test has proved a stall, such as a stuck instance.',
+  inconclusive: 'There is no full answer.',
   infrastructure: 'A server, the machine or redlock-chaos itself failed.',
   usage:
     'Your command, your configuration or your program has a mistake that prevents the test. For example, the setup fails, or the program crashes or never listens before any fault.',
@@ -251,5 +247,5 @@ export const EXIT_CODES = [
       EXIT_MEANINGS[name as keyof typeof EXIT],
     ]),
   ),
-  'If several codes apply, that of a signal comes first. After that, `test` prefers them in the order 64, 4, 1, 2, 3, and `run` in the order 1, 64, 4, 3, 2.',
+  '[Verdicts](../concepts/verdicts.md#states-and-exit-codes) says which problem has which of the codes 0 to 3, and which code comes first.',
 ];

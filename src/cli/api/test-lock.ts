@@ -108,7 +108,7 @@ export interface SurvivesOptions {
 }
 
 export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'> {
-  /** The situations that the lock must survive, such as `['long-work', 'holder-dies']`. */
+  /** The situations that must be tested, such as `['long-work', 'holder-dies']`. */
   readonly require?: readonly SituationName[];
   /** Tests only these situations or kinds, such as `['recovery/demoted']`. Default: all. */
   readonly only?: readonly SituationName[];
@@ -128,9 +128,9 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
   readonly ignore?: readonly string[];
   /** Tries only the races between requests, and injects no faults. It excludes `require`. */
   readonly racesOnly?: boolean;
-  /** The file with the accepted findings about your data, from the working folder. */
+  /** The file with the accepted problems. Default: `redlock-chaos.baseline.yaml`, if it exists. */
   readonly baseline?: string;
-  /** Accepts the findings of this test, and writes them to that file with this `reason`. */
+  /** Accepts the problems of this test, and writes them to that file with this `reason`. */
   readonly updateBaseline?: boolean;
   readonly reason?: string;
   /** A warning about your data fails the test too, unless the baseline accepts it. */
@@ -142,8 +142,7 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
 export interface LockTest {
   /**
    * Does what `redlock-chaos test` does. Resolves to the results if there is nothing to fix.
-   * @throws LockFailedError for a bug, a failure of unknown cause, or a required situation that it
-   *   does not survive: the message is the report
+   * @throws LockFailedError for any harm that you have not accepted: the message is the report
    * @throws InconclusiveError if there is no full answer
    * @throws the signal's reason if it was aborted
    */

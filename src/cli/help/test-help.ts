@@ -38,14 +38,14 @@ const OVERVIEW: HelpOverview = {
     [OPTIONS.client.flags, 'Record the requests that this command sends.'],
     [OPTIONS.record.flags, 'Record the requests of your browser.'],
     [OPTIONS.only.flags, 'Test only these situations, such as `failover`.'],
-    [OPTIONS.require.flags, 'Fail unless your application survives these.'],
+    [OPTIONS.require.flags, 'Pass only if these situations were tested.'],
     [OPTIONS.racesOnly.flags, 'Try only the races, and inject no faults.'],
-    [OPTIONS.baseline.flags, 'Let the problems in this file pass.'],
+    [OPTIONS.baseline.flags, 'Read the accepted problems from this file.'],
     [OPTIONS.for.flags, 'Stop after this time. Default: `10m`.'],
     [OPTIONS.open.flags, 'Open the report in your browser.'],
   ],
   closing: [
-    'You can also set options in `redlock-chaos.yaml`, which `npx redlock-chaos init` writes for your project. The exit code is 0 if no bug was found, 1 or 2 if there is something to fix, and 3 if the test has no full answer.',
+    'You can also set options in `redlock-chaos.yaml`, which `npx redlock-chaos init` writes for your project. The exit code is 0 if nothing has gone wrong, 1 or 2 if there is something to fix or to `accept`, and 3 if there is no full answer.',
     'To see all options, with more examples: `npx redlock-chaos test --help-all`',
   ],
 };
@@ -204,7 +204,7 @@ export const testHelp = (scenarios: readonly Scenario[]): HelpPage => ({
     TIME_AND_OUTPUT,
   ],
   closing: [
-    'The exit code is 0 if no bug was found, and 1 or 2 if there is something to fix. It is 3 if the test has no full answer, for example because its time ran out. It is 4 if a server or the machine failed, and 64 if your command or program has a mistake that keeps it from being tested.',
+    'The exit code is 0 if nothing has gone wrong, or if you have accepted it with `redlock-chaos accept`. It is 1 for harm such as wrong data, and 2 for a stall such as a stuck instance. It is 3 if the test has no full answer, for example because its time ran out. It is 4 if a server or the machine failed, and 64 if your command or program has a mistake that keeps it from being tested.',
     'The page `docs/reference/commands.md` of this package also lists the environment variables and placeholders that your program gets.',
   ],
 });

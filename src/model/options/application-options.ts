@@ -191,9 +191,8 @@ export const APPLICATION_OPTIONS = {
   count: {
     flags: '--count <tables>',
     description:
-      'Count the work of your requests only in these tables, with commas between them. The test fails if a failover loses or repeats any of it, or if it is not done within `--job-deadline`.',
-    byDefault:
-      'the test chooses the tables, and fails only if confirmed requests leave no row and no job',
+      'Count the work of your requests only in these tables, with commas between them. It is then a bug if a failover loses or repeats any of it, or if it is not done within `--job-deadline`.',
+    byDefault: 'the test chooses the tables, and has no full answer if they have too many rows',
     parse: tableNames,
     groups: { test: 'data', run: 'data' },
     api: ["a list of tables, such as ['orders', 'receipts']", isNames],
@@ -303,7 +302,7 @@ export const APPLICATION_OPTIONS = {
   delivery: {
     flags: '--delivery <promise>',
     description:
-      'State how often each job must be done: `at-least-once`, `at-most-once` or `exactly-once`. A lost or repeated job that breaks this promise is a bug. To let the test submit the jobs, put `{job}` into `--load`, where it becomes a new number each time.',
+      'State how often each job must be done: `at-least-once`, `at-most-once` or `exactly-once`. A lost or repeated job fails the test unless this promise allows it. To let the test submit the jobs, put `{job}` into `--load`, where it becomes a new number each time.',
     parse: oneOf('--delivery', DELIVERIES),
     groups: { test: 'worker', run: 'application', hunt: 'application' },
     api: oneOfRule(DELIVERIES),

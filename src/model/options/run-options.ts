@@ -110,7 +110,7 @@ export const RUN_OPTIONS = {
   ignore: {
     flags: '--ignore <names>',
     description:
-      'Let a known bug pass, by the name that the report gives it. To accept a harmless difference in the data, write `column:TABLE.COLUMN`, `table:TABLE` or `key:PATTERN`. Put commas between several names.',
+      'Accept a bug wherever it shows, by the name that the report gives it. To leave harmless data out of the comparison, write `column:TABLE.COLUMN`, `table:TABLE` or `key:PATTERN`. Put commas between several names.',
     parse: eachName(BUG_NAMES, bugNamed),
     variants: {
       hunt: {
@@ -161,8 +161,8 @@ export const RUN_OPTIONS = {
   recoverWithin: {
     flags: '--recover-within <time>',
     description:
-      'Fail the test with exit code 2 if an instance takes longer than this to work again after a failover, such as `10s`. The time counts from the promotion of the new primary. It also shortens the wait for an instance that is stuck.',
-    byDefault: 'no limit, and a wait of 90 s',
+      'Fail the test with exit code 2 if an instance takes longer than this to work again after a failover, such as `10s`. The time counts from the promotion of the new primary. The test waits little longer than this for an instance that is stuck.',
+    byDefault: 'an instance fails if it is still stuck after 90 s',
     parse: lengthOfTime('--recover-within'),
     groups: { test: 'passes' },
     api: wholeNumberFrom(1),
@@ -193,7 +193,7 @@ export const RUN_OPTIONS = {
   accept: {
     flags: '--accept <scenario: reason>',
     description:
-      "Let this scenario pass whatever goes wrong in it, and record why: `'pause-holder: jobs are idempotent'`. You can repeat this option.",
+      "Accept whatever goes wrong in this scenario, and say why: `'pause-holder: jobs are idempotent'`. You can repeat this option. To accept only the problems that you have seen, use the command `accept`.",
     parse: acceptance,
     groups: { run: 'passes' },
     api: recordOf("an object with reasons, such as { 'pause-holder': 'our jobs are idempotent' }", [
@@ -237,7 +237,7 @@ export const RUN_OPTIONS = {
   failOnWarnings: {
     flags: '--fail-on-warnings',
     description:
-      'Fail the test if a finding about your data is a warning, unless `--baseline` accepts it.',
+      'Fail the test if a finding about your data is a warning, unless you have accepted it.',
     groups: { test: 'passes' },
     api: BOOLEAN,
     apiMethods: ['test'],
