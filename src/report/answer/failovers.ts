@@ -8,6 +8,7 @@ import {
   failoverInWords,
   failoverNameOf,
 } from '../../model/failovers.ts';
+import { grouped } from '../../model/grouped.ts';
 import { counts, HARMS } from '../../model/harm.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { kindNameOf, whyLeftOut } from '../../model/situation-names.ts';
@@ -15,6 +16,7 @@ import type { SubjectWords } from '../../model/subject.ts';
 import { sum } from '../../model/sum.ts';
 import { ENDED_EARLY, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import type { CountedWork } from '../../model/work-count.ts';
 import { cellNameOf } from '../outcome/server-names.ts';
 import type { CommandRuns } from '../report.ts';
 import { type FailoverRun, harmsIn, isPlayed } from './failover-harms.ts';
@@ -87,6 +89,16 @@ const untested = (text: string): Outcome => ({ result: 'untested', text });
 
 const MOST_NAMED_TABLES = 3;
 
+/** A measure of all requests speaks for the run. Without one, each request has its own. */
+const figuresOf = (work: CountedWork): { confirmed: number; stored: number }[] => {
+  const ofAll = work.measures.find(({ of }) => !of);
+  const ofEach = [...grouped(work.measures, ({ of }) => of?.request).values()];
+  return (ofAll ? [ofAll] : ofEach.map(([first]) => first)).map(({ of = work, stored }) => ({
+    confirmed: of.confirmed,
+    stored,
+  }));
+};
+
 const workOf = (runs: readonly FailoverRun[], { data }: TestFacts): Outcome => {
   const works = runs.flatMap(({ recovery }) => recovery.work ?? []);
   const counted = works.filter((work) => work.kind === 'counted');
@@ -101,12 +113,14 @@ const workOf = (runs: readonly FailoverRun[], { data }: TestFacts): Outcome => {
     ...new Set(counted.flatMap(({ tables, measures }) => tables ?? measures[0]?.name ?? [])),
   ].sort();
   const where = names.length > MOST_NAMED_TABLES ? `${names.length} tables` : names.join(', ');
-  const confirmed = sum(counted.map((work) => work.confirmed));
+  const figures = counted.flatMap(figuresOf);
+  const confirmed = sum(figures.map((figure) => figure.confirmed));
+  const stored = sum(figures.map((figure) => figure.stored));
   const scope =
     counted.length < runs.length
       ? `, counted in ${counted.length} of ${runs.length} failovers`
       : ` in ${where}`;
-  return { result: 'passed', text: `${confirmed} of ${confirmed} stored${scope}` };
+  return { result: 'passed', text: `${confirmed} confirmed, ${stored} stored${scope}` };
 };
 
 /** Only a replica that lags can lose a lock, so the other failovers earn it no check mark. */

@@ -4,7 +4,7 @@
  *     works again after                      Redis        PostgreSQL
  *     killed   the primary is killed         ✓ 0.7 s      ✓ 1.3 s
  *     demoted  the primary is demoted        ✗ stuck #1   ✗ stuck #2
- *     confirmed work  ✓ 312 of 312 stored in orders
+ *     confirmed work  ✓ 312 confirmed, 314 stored in orders
  */
 
 import { type Answer, testedInWords } from '../answer/answer.ts';
