@@ -287,7 +287,8 @@ export class TestRecord {
   announceWarning({ id, breach }: Occurrence, { folder }: RunResult): void {
     if (this.#findingIds.has(id)) return;
     this.#findingIds.add(id);
-    this.#sayFinding('Warning', `${breach.label?.title} (${id})`, folder);
+    const level = breach.label?.harm ? 'Problem' : 'Warning';
+    this.#sayFinding(level, `${breach.label?.title} (${id})`, folder);
   }
 
   addDataFind(result: RunResult, trial: string, isAccepted?: boolean): void {
@@ -385,7 +386,7 @@ export class TestRecord {
     };
   }
 
-  #sayFinding(level: 'Bug' | 'Warning', what: string, folder: string): void {
+  #sayFinding(level: 'Bug' | 'Problem' | 'Warning', what: string, folder: string): void {
     const { clock, say } = this.#context;
     const time = duration(nanosToMillis(clock.now()));
     say(

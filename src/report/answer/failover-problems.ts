@@ -96,7 +96,9 @@ const wordsOfCount = (alike: SomeHarms, server: string): Words => {
     MISCOUNT_ADVICE[miscount] ?? [],
     isShort && alike.every(hasRetries) ? AFTER_RETRIES : [],
   ].flat();
-  const harm = isDropped ? 'Work is confirmed without being stored' : MISCOUNT_TITLES[miscount];
+  const isUnproved = miscount === 'repeated' && alike[0].harm === 'unanswered';
+  const proved = isDropped ? 'Work is confirmed without being stored' : MISCOUNT_TITLES[miscount];
+  const harm = isUnproved ? 'Work may be repeated' : proved;
   const measure = onlyMeasureOff(work);
   return {
     id: idFrom(isShort ? 'missing-work' : miscount, server),
