@@ -116,7 +116,7 @@ const missingJobIn = ({ harm, afterFailover }: LostWriteFacts): Warning[] => {
   if (harm.jobMissingFor === undefined) return [];
   const waited = duration(harm.jobMissingFor);
   const title = `A confirmed job is not done ${waited} after a failover`;
-  const text = `A failover has forgotten the job of ${nameOf(afterFailover.evidence)}, although the client was told that the request had succeeded. No worker has taken that job within ${waited}. It changes none of the data that the test compares, so it may send an email or refresh a cache. A periodic task may still enqueue it again, so it fails the test only with --require failover.`;
+  const text = `A failover has forgotten the job of ${nameOf(afterFailover.evidence)}, although the client was told that the request had succeeded. No worker has taken that job within ${waited}. It changes none of the data that the test compares, so it may send an email or refresh a cache. If a periodic task enqueues it again later, give it more time with --job-deadline.`;
   return [
     warningOnKey(
       { kind: 'lost-work', loss: 'not-done', title, text },
