@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { filesOf } from '../tests/services/compose/projects.fixture.ts';
 import { buildRental, writeProject } from './harness/compose-project.ts';
+import { announcedIn } from './harness/observation.ts';
 import { invoke, ROOT } from './harness/product.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'bench-containers-'));
@@ -25,8 +26,8 @@ const measure = async (cwd: string, ...options: string[]) => {
     signal: new AbortController().signal,
     args: ['test', ...options],
   });
-  if (exitCode > 1) throw new Error(`the test ended with ${exitCode}:\n${stderr}${stdout}`);
-  const bugs = [...stderr.matchAll(/^Bug after .*\((\S+)\)\.$/gm)].map(([, name]) => name);
+  if (exitCode > 2) throw new Error(`the test ended with ${exitCode}:\n${stderr}${stdout}`);
+  const bugs = announcedIn(stderr).map(({ cause }) => cause);
   return { seconds: (performance.now() - began) / 1_000, bugs: bugs.sort().join(', ') || 'none' };
 };
 

@@ -57,9 +57,8 @@ const timeTest = (name: string, build: string, words: readonly string[]): number
   const seconds = (performance.now() - began) / 1_000;
   if (stdout === '') throw new Error(`${name}: ${stderr}`);
   writeFileSync(join(cwd, 'test.json'), stdout);
-  const { questions }: JsonDocument = JSON.parse(stdout);
-  const answer = questions?.find(({ id }) => id === 'recovery')?.text ?? 'no recovery';
-  console.log(`${name}: ${seconds.toFixed(0)} s, exit ${status}, ${answer}`);
+  const { answer }: JsonDocument = JSON.parse(stdout);
+  console.log(`${name}: ${seconds.toFixed(0)} s, exit ${status}, ${answer.headline}`);
   return seconds;
 };
 

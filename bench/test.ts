@@ -66,7 +66,7 @@ const timed = (label: string, build: string, name: string, words: readonly strin
   writeFileSync(join(cwd, 'test.json'), stdout);
   const { runs, answer }: JsonDocument = JSON.parse(stdout);
   console.log(
-    `${name}, ${label}: ${wall.toFixed(0)} s, ${cpu.toFixed(0)} s of CPU time, ${runs.length} runs, exit ${status}. ${answer?.notes.join(' ')}`,
+    `${name}, ${label}: ${wall.toFixed(0)} s, ${cpu.toFixed(0)} s of CPU time, ${runs.length} runs, exit ${status}. ${answer.headline}. ${answer.notes.join(' ')}`,
   );
   return { wall, cpu };
 };

@@ -3,6 +3,9 @@
  * cells of a row must give the row's answer.
  */
 import { join } from 'node:path';
+import { combineExitCodes } from '../../src/judge/verdict/exit-code.ts';
+import { EXIT } from '../../src/model/errors.ts';
+import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { DATA_CELLS } from './data/rows.ts';
 
 interface Row {
@@ -73,6 +76,7 @@ const QUEUES: Readonly<Record<string, readonly string[]>> = {
 };
 
 export interface Answer {
+  /** As if its limits and missing precautions were accepted, since correct locks have those too. */
   readonly exitCode: number;
   /** The names of its bugs. Undefined where they are not compared. */
   readonly causes: readonly string[] | undefined;
@@ -151,11 +155,17 @@ export const CELLS: readonly Cell[] = [
 
 /** `report`: the output of `test --json`, which is empty after a usage error. */
 export const answerIn = (report: string, exitCode: number, { expected }: Cell): Answer => {
-  const { groups } = JSON.parse(report || '{}');
-  const bugs: readonly { name?: string; causeUnknown?: boolean }[] = groups?.bugs ?? [];
-  const names = bugs.map(({ name, causeUnknown }) =>
-    causeUnknown || !name ? 'cause unknown' : name,
+  const { answer, groups }: Partial<JsonDocument> = JSON.parse(report || '{}');
+  const names = (groups?.bugs ?? []).map(({ name, causeUnknown }) =>
+    causeUnknown ? 'cause unknown' : name,
   );
-  // One bug may be reported with several proofs, such as a repeat after a crash and after a pause.
-  return { exitCode, causes: expected.causes && [...new Set(names)] };
+  const codes = (answer?.problems ?? [])
+    .filter(({ cause }) => cause !== 'limit' && cause !== 'precaution')
+    .map((problem) => problem.exitCode);
+  const hasFailed = exitCode === EXIT.violated || exitCode === EXIT.unavailable;
+  return {
+    exitCode: answer && hasFailed ? combineExitCodes(codes) : exitCode,
+    // One bug may be reported with several proofs, such as a repeat after a crash and after a pause.
+    causes: expected.causes && [...new Set(names)].sort(),
+  };
 };

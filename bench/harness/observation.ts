@@ -16,6 +16,8 @@ export interface Observation {
   /** The outcome of two requests at once. Only a test of the data has it. */
   readonly races?: 'bug' | 'survives' | 'not-tested';
   readonly sweep?: z.output<typeof sweepSchema>;
+  /** The test has left a question open. Its exit code does not say so if a limit fails it too. */
+  readonly isIncomplete?: true;
 }
 
 const sweepSchema = z.object({
@@ -44,7 +46,15 @@ const groupSchema = z.array(
   }),
 );
 
+const answerSchema = z.object({ problems: z.array(z.object({ state: z.string() })) });
+
+export const incompletenessOf = (
+  answer: z.output<typeof answerSchema> | undefined,
+): Pick<Observation, 'isIncomplete'> =>
+  answer?.problems.some(({ state }) => state === 'open') ? { isIncomplete: true } : {};
+
 export const testSchema = z.object({
+  answer: answerSchema.optional(),
   failure: z.string().optional(),
   runs: z.array(z.unknown()),
   groups: z.object({ bugs: groupSchema, precautions: groupSchema }),
@@ -72,7 +82,7 @@ export const observeTest = (
   progress: string,
   wasStopped: boolean,
 ): Observation => {
-  const { failure, runs, groups, questions, test } = testSchema.parse(document);
+  const { answer, failure, runs, groups, questions, test } = testSchema.parse(document);
   if (failure !== undefined && !wasStopped) throw new Error(failure);
   if (runs.length === 0) throw new Error('the test finished no run');
   const announced = announcedIn(progress);
@@ -88,5 +98,6 @@ export const observeTest = (
     answers: Object.fromEntries(questions.map(({ id, outcome }) => [id, outcome])),
     ...(races && { races: outcomeOfRaces(races) }),
     sweep: test.sweep,
+    ...incompletenessOf(answer),
   };
 };

@@ -54,10 +54,11 @@ const bugsCell = (row: Row, result: Result): string => {
 };
 
 const resultCells = (row: Row, result: Result): string[] => {
-  const { error, finds, sweep, exitCode, took } = result;
+  const { error, finds, sweep, exitCode, isIncomplete, took } = result;
   if (error !== undefined || !sweep) return ['no answer', '', '', ''];
   const precautions = code(finds.map(({ cause }) => cause).filter((cause) => cause in PRECAUTIONS));
-  const tried = `${sweep.tried} of ${sweep.trials}${exitCode >= 3 ? '; no full answer' : ''}`;
+  const isOpen = exitCode >= 3 || isIncomplete;
+  const tried = `${sweep.tried} of ${sweep.trials}${isOpen ? '; no full answer' : ''}`;
   return [
     bugsCell(row, result),
     precautions || 'none found',

@@ -33,7 +33,7 @@ const measure = async ({ name, form, prepare }: Subject, build: string): Promise
     subject: name,
     exitCode,
     bugs: announcedIn(stderr),
-    ...(/^ (?:. Warning:|! +\d)/m.test(stdout) && { hasWarning: true }),
+    ...(/^ No bugs found, but there /m.test(stdout) && { hasWarning: true }),
     ...(form && { curl: await raceWithCurl(form, signal) }),
     options: OPTIONS,
     build,

@@ -20,7 +20,8 @@ const seconds = (millis: number): string => `${Math.round(millis / 1_000)} s`;
 
 const foundByTest = ({ bugs, hasWarning, exitCode }: Timing): string => {
   const [first] = bugs;
-  if (!first && exitCode !== 0) return `no full answer (exit code ${exitCode})`;
+  if (!first && exitCode >= 3) return `no full answer (exit code ${exitCode})`;
+  if (!first && exitCode !== 0) return `no bug, but another problem (exit code ${exitCode})`;
   if (!first) return hasWarning ? 'no bug, but a warning' : 'no bug';
   const which = bugs.length === 1 ? '' : 'the first ';
   return `${plural(bugs.length, 'bug')}, ${which}after ${seconds(first.after ?? 0)}`;

@@ -1,7 +1,8 @@
 /**
  * Runs the job of docs/guides/ci.md night after night, beside a busy loop on each processor. It
- * must be green with the lock of `init python`, and red once that program releases with a plain
- * DEL. `npx tsx tests/soak/nights.ts [nights] [green|red|both] [servers]`
+ * must be green with the lock of `init python` once its limits are accepted, and red when that
+ * program releases with a plain DEL.
+ * `npx tsx tests/soak/nights.ts [nights] [green|red|both] [servers]`
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -69,6 +70,10 @@ for (let loop = 0; loop < availableParallelism(); loop += 1) {
 
 process.stdout.write(`Working in ${folder}, which stays if a night goes wrong.\n`);
 await exitCodeOf('init', 'python');
+await exitCodeOf(...JOB, ...PROGRAM);
+if ((await exitCodeOf('accept', 'all', '--reason', 'known limits')) !== EXIT.asExpected) {
+  throw new Error('the limits of the first test could not be accepted');
+}
 const isGreen = only === 'red' || (await repeatJob('green', EXIT.asExpected));
 const worker = join(folder, 'worker.py');
 writeFileSync(

@@ -34,8 +34,11 @@ const RECOVERY_ANSWERS = {
   open: 'no answer',
 };
 
-const hasFullAnswer = ({ bugs, exitCode, recovery }: ReportResult): boolean =>
-  recovery ? recovery.outcome !== 'open' : exitCode === 0 || bugs.length > 0;
+const hasFullAnswer = ({ bugs, exitCode, isIncomplete, recovery }: ReportResult): boolean => {
+  if (recovery) return recovery.outcome !== 'open';
+  // A limit of a correct lock ends the test with 1 or 2.
+  return bugs.length > 0 || (exitCode < 3 && !isIncomplete);
+};
 
 const answerIn = (result: ReportResult): string => {
   const { bugs, recovery } = result;

@@ -1,6 +1,6 @@
 /** Looks for a report's symptom in the JSON document of `test`. */
 import { z } from 'zod';
-import { testSchema } from '../../harness/observation.ts';
+import { incompletenessOf, type Observation, testSchema } from '../../harness/observation.ts';
 import type { Report } from './reports.ts';
 
 const recoverySchema = z.object({
@@ -12,13 +12,14 @@ const recoverySchema = z.object({
 type Recovery = z.output<typeof recoverySchema>;
 
 const documentSchema = z.object({
+  answer: testSchema.shape.answer,
   groups: testSchema.shape.groups,
   runs: z.array(z.object({ recovery: recoverySchema.optional() })),
 });
 
 type Groups = z.output<typeof documentSchema>['groups'];
 
-export interface Findings extends Readonly<Groups> {
+export interface Findings extends Readonly<Groups>, Pick<Observation, 'isIncomplete'> {
   readonly hasSymptom: boolean;
   /** How the report's kind of failover ended. Absent if the symptom was the name of a failure. */
   readonly recovery?: Recovery;
@@ -31,7 +32,7 @@ const hasFailed = ({ outcome }: Recovery): boolean =>
 
 /** `stdout` is empty if the test has ended before it could report. */
 export const findingsOf = (symptom: Report['symptom'], stdout: string): Findings => {
-  const { groups, runs } = documentSchema.parse(
+  const { answer, groups, runs } = documentSchema.parse(
     stdout === '' ? EMPTY_DOCUMENT : JSON.parse(stdout),
   );
   if ('names' in symptom) {
@@ -40,7 +41,7 @@ export const findingsOf = (symptom: Report['symptom'], stdout: string): Findings
         symptom.names.some((prefix) => name?.startsWith(prefix)) &&
         (!symptom.scenario || scenarios.includes(symptom.scenario)),
     );
-    return { hasSymptom, ...groups };
+    return { hasSymptom, ...groups, ...incompletenessOf(answer) };
   }
   const { failover } = symptom;
   const tries = runs.flatMap(({ recovery }) => (recovery?.failover === failover ? recovery : []));
