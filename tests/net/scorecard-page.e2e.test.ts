@@ -55,20 +55,16 @@ it.each([400, 1_280])(
       javaScriptEnabled: false,
     });
     expect(await page.getByRole('heading', { level: 1 }).textContent()).toBe(
-      'Your lock is not safe: a bug shows in 1 of 5 runs',
+      'Your lock is not safe: a holder keeps working after its lock has ended. 1 bug fails the test',
     );
-    expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual([
-      'Bugs in your lock 1 run',
-      'What if …',
-      'Accepted 1 run',
-      'Safe 3 runs',
+    expect(await page.locator('.problem-title b').allTextContents()).toEqual([
+      '1. A holder keeps working after its lock has ended',
+      '2. Work can run twice at once if the holder is paused',
     ]);
-    const bug = await page
-      .locator('#bugs')
-      .getByText('A holder keeps working after its lock has ended')
-      .boundingBox();
+    expect(await page.locator('#problem-2').getAttribute('data-state')).toBe('accepted');
+    const bug = await page.locator('#problem-1 .problem-title b').boundingBox();
     expect((bug?.y ?? Number.NaN) + (bug?.height ?? 0)).toBeLessThan(700);
-    expect(await page.locator('#bugs .row').textContent()).toContain('long-work NOT SAFE');
+    expect(await page.locator('#runs .row').first().textContent()).toContain('long-work overlap');
   },
 );
 
@@ -85,16 +81,16 @@ it('draws the timeline of a run when its row is opened, within the width of a ph
     colorScheme: 'dark',
   });
   expect(await page.locator('canvas').count()).toBe(0);
-  await page.locator('#bugs .row').press('Enter');
-  await page.locator('#bugs canvas').first().waitFor();
+  await page.locator('#runs .row').first().press('Enter');
+  await page.locator('#runs canvas').first().waitFor();
   expect(await overflowOf(page)).toBe(0);
 });
 
-it('finds runs by name or word, and hides empty groups', async () => {
+it('finds runs by name or word, and hides the answer meanwhile', async () => {
   const page = await browser.open(scorecard);
-  await page.getByRole('searchbox', { name: 'Find a run' }).fill('accepted');
+  await page.getByRole('searchbox', { name: 'Find a run' }).fill('overlap pause');
   expect(await page.locator('.name:visible').allTextContents()).toEqual(['pause-holder']);
-  expect(await page.locator('h2:visible').allTextContents()).toEqual(['Accepted 1 run']);
+  expect(await page.locator('#answer').isHidden()).toBe(true);
 });
 
 it('wraps long lines of a log, and leaves the other columns their width', async () => {

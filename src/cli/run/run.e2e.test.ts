@@ -39,7 +39,10 @@ const failover = async (
   const run = runsOf(stdout)[0] as RunResult;
   expectRun(run, { lock, verdict, asExpected: true, exitCode: 0, infra: mode, doubts: [] });
   expect({ code, kept }).toEqual({ code: 0, kept: [] });
-  expect(JSON.parse(readFileSync(join(run.folder, 'result.json'), 'utf8'))).toEqual(run);
+  expect(JSON.parse(readFileSync(join(run.folder, 'result.json'), 'utf8'))).toEqual({
+    schema: 2,
+    ...run,
+  });
   expect(existsSync(join(run.folder, 'logs', 'toxiproxy-nodes.log'))).toBe(true);
   const again = await redlockChaos('check', run.folder, '--json');
   expect(runsOf(again.stdout)).toEqual([
@@ -175,7 +178,7 @@ it('writes the reports that were asked for, and a summary where GitHub wants one
     { GITHUB_STEP_SUMMARY: summary },
   );
   const { code, stdout } = await command.finished;
-  expect(stdout).toMatch(/^::error title=baseline on single%3A SAFE::.*\n$/);
+  expect(stdout).toMatch(/^::error title=A run proved nothing \(unanswered%3Abaseline\)::.*\n$/);
   expect(readFileSync(join(command.folder, 'out/junit.xml'), 'utf8')).toContain(
     'tests="1" failures="0" errors="1"',
   );

@@ -299,7 +299,7 @@ it('--threshold that no run could measure ends with 3, and says so', async () =>
     '--infra',
     'local',
   ]);
-  const { code, stderr } = await command.finished;
-  expect(stderr).toMatch(/--threshold "recovery\.max < 1 s": no run could measure this/);
+  const { code, stdout } = await command.finished;
+  expect(stdout).toContain('No run could measure "recovery.max < 1 s"');
   expect(code).toBe(3);
 });

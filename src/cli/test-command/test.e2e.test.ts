@@ -61,8 +61,13 @@ it('announces a bug at once, and still reports it after Ctrl-C', async () => {
 it('says what is left when the time runs out', async () => {
   using command = start(CORRECT, 'for: 5s');
   const { code, answer } = await answerOf(command);
-  expect([code, answer?.notes[0]]).toEqual([
-    3,
-    expect.stringMatching(/^The time ran out \(--for 5s\)\. It went to .* Not finished: /),
+  expect(answer.problems).toMatchObject([
+    {
+      id: 'cut-short',
+      state: 'open',
+      title: 'The time ran out (--for 5s)',
+      effects: [expect.stringContaining('--for'), expect.stringMatching(/^Not finished: /)],
+    },
   ]);
+  expect(code).toBe(3);
 });

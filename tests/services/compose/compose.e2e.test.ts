@@ -78,6 +78,7 @@ describe.skipIf(missing)(`a compose project${missing ? ` (it needs ${missing})` 
       SHOP,
       'test',
       '--races-only',
+      '--verbose',
       '--client',
       'curl -fsS -X POST {url}/orders',
     );
@@ -93,7 +94,7 @@ describe.skipIf(missing)(`a compose project${missing ? ` (it needs ${missing})` 
     const { code, stdout, stderr } = await command.finished;
     expect(code, stderr + stdout).toBe(0);
     for (const situation of ['a worker dies', 'a worker is paused', 'a deploy stops a worker']) {
-      expect(stdout).toContain(`✓ ${situation}`);
+      expect(stdout).toMatch(new RegExp(`${situation}[^✓✗?]*✓`));
     }
     expect(stdout).not.toContain('ignores SIGTERM');
     expect(await leftBehind()).toEqual([]);

@@ -1,9 +1,9 @@
 /** Services and invariants that could mislead the test of the data. */
 // @module-tag nightly
 // @sample a failure that was seen once
-import { basename } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
+import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
+import type { JsonDocument } from '../../../src/report/formats/json.ts';
 import { answerOf, proofOf, ROOMS_ADD_UP, testOf } from './hotel.fixture.ts';
 
 afterAll(async () => expect(await leftBehind()).toEqual([]));
@@ -13,10 +13,10 @@ it.concurrent('neither passes nor fails a failure that was seen once, and keeps 
   const { code, bugs, said } = await answerOf(command);
   expect({ code, bugs }, said).toEqual({ code: 3, bugs: [] });
 
-  const name = /Seen once: .*? report \.redlock-chaos\/([\w.-]+)/.exec(said)?.[1];
-  const folder = command.runs.find((run) => basename(run) === name);
-  expect(folder, said).toBeDefined();
-  expect((await redlockChaos('report', folder ?? '')).stdout).toContain('Seen once');
+  const { answer }: JsonDocument = JSON.parse((await command.finished).stdout);
+  expect(answer.problems, said).toMatchObject([{ state: 'open', harm: 'seen-once' }]);
+  using report = new RunningCommand(['report', '1'], {}, {}, ['env', '-C', command.folder]);
+  expect((await report.finished).stdout).toMatch(/It was seen once.*UPDATE hotels/s);
 });
 
 it.concurrent('only warns of a further column that is false, on MySQL', async () => {

@@ -6,7 +6,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../../../src/cli/command.fixture.ts';
-import type { TestFacts } from '../../../src/model/test-facts.ts';
+import { bugTitlesIn, warningsIn } from '../../../src/cli/problems.fixture.ts';
+import type { JsonDocument } from '../../../src/report/formats/json.ts';
 import { pathOf } from '../service.fixture.ts';
 import { proofOf, stopAtProof } from './hotel.fixture.ts';
 
@@ -25,11 +26,11 @@ const start = (path: string, keying: string, more: readonly string[] = []): Runn
 const answerOf = async (command: RunningCommand) => {
   const { code, stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
-  const report: { groups?: { bugs: { title: string }[] }; test: TestFacts } = JSON.parse(stdout);
+  const report: JsonDocument = JSON.parse(stdout);
   return {
     code,
-    bugs: report.groups?.bugs.map(({ title }) => title).toSorted() ?? [],
-    warnings: report.test.data?.warnings ?? [],
+    bugs: bugTitlesIn(report),
+    warnings: warningsIn(report),
   };
 };
 

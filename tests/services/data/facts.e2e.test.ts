@@ -4,6 +4,7 @@
 /** What the serial check compares, on the routes of club.mjs. */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
+import { warningsIn } from '../../../src/cli/problems.fixture.ts';
 import { pathOf } from '../service.fixture.ts';
 import { findingsOf } from './library.fixture.ts';
 
@@ -22,7 +23,9 @@ const raced = async (routes: readonly string[], options: readonly string[]) => {
     ...routes.flatMap((route) => ['--request', `POST /${route}`]),
   ]);
   const { code, findings } = await findingsOf(command);
-  const { warnings = [], serial } = JSON.parse((await command.finished).stdout).test.data;
+  const document = JSON.parse((await command.finished).stdout);
+  const warnings = warningsIn(document);
+  const { serial } = document.test.data;
   return { code, differs: findings.flatMap(({ differs }) => differs), warnings, serial };
 };
 

@@ -9,7 +9,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
-import type { TestFacts } from '../../../src/model/test-facts.ts';
+import { bugTitlesIn, warningsIn } from '../../../src/cli/problems.fixture.ts';
+import type { JsonDocument } from '../../../src/report/formats/json.ts';
 import { pathOf } from '../service.fixture.ts';
 import { proofOf, stopAtProof } from './hotel.fixture.ts';
 
@@ -50,20 +51,15 @@ const start = (options: readonly string[], request?: object): RunningCommand =>
     request && { 'redlock-chaos.yaml': JSON.stringify({ request }) },
   );
 
-interface Report {
-  readonly groups?: { readonly bugs: readonly { readonly title: string }[] };
-  readonly test: TestFacts;
-  readonly answer: unknown;
-}
-
 const answerOf = async (command: RunningCommand) => {
   const { code, stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
-  const { groups, test, answer }: Report = JSON.parse(stdout);
+  const report: JsonDocument = JSON.parse(stdout);
   return {
-    verdict: { code, bugs: groups?.bugs.map(({ title }) => title) ?? [] },
-    data: test.data,
-    said: `${stderr}${JSON.stringify(answer)}`,
+    verdict: { code, bugs: bugTitlesIn(report) },
+    data: report.test?.data,
+    warnings: warningsIn(report),
+    said: `${stderr}${JSON.stringify(report.answer)}`,
   };
 };
 
@@ -171,9 +167,9 @@ it.concurrent('only warns of a deadlock, with the error of the server', async ()
     '--request',
     'POST /cash/out',
   ]);
-  const { verdict, data, said } = await answerOf(command);
+  const { verdict, warnings, said } = await answerOf(command);
   expect(verdict, said).toEqual({ code: 0, bugs: [] });
-  expect(data?.warnings).toContainEqual(
+  expect(warnings).toContainEqual(
     expect.stringMatching(/can fail \(500\) when it overlaps another request: .*deadlock/),
   );
 });
@@ -190,7 +186,7 @@ it.concurrent('gives no verdict if the orders do not repeat, and passes with the
   using ignoring = start([...tips, '--ignore', 'table:traces,column:stays.gest']);
   const second = await answerOf(ignoring);
   expect(second.verdict, second.said).toEqual({ code: 0, bugs: [] });
-  expect(second.data?.warnings?.filter((warning) => warning.startsWith('--ignore'))).toEqual([
+  expect(second.warnings.filter((warning) => warning.startsWith('--ignore'))).toEqual([
     expect.stringMatching(/^--ignore column:stays\.gest .* is column:stays\.guest\.$/),
   ]);
 });

@@ -4,23 +4,24 @@
 /** What a failover loses or repeats, from the command line, on the routes of checkout.mjs. */
 import { expect, it } from 'vitest';
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';
-import type { TestFacts } from '../../../src/model/test-facts.ts';
-import type { RunResult } from '../../../src/model/verdict.ts';
 import { miscountOf } from '../../../src/model/work-count.ts';
+import type { JsonDocument } from '../../../src/report/formats/json.ts';
 import { checkoutOptions } from './checkout.fixture.ts';
 
 const LIMIT = { timeout: 300_000 };
 const FAILOVER = ['--only', 'failover'];
 const REQUIRED = [...FAILOVER, '--require', 'failover'];
+const UNFINISHED = { state: 'fails', harm: 'not-done' };
 
 const answerOf = async (...options: readonly string[]) => {
   const { stdout, stderr, code } = await redlockChaos(
     ...['test', '--json', '--retries', '0', '--infra', 'local', ...options],
   );
   if (stdout === '') throw new Error(stderr);
-  const { test, runs }: { test: TestFacts; runs: RunResult[] } = JSON.parse(stdout);
-  const findings = (test.data?.occurrences ?? []).filter(({ fault }) => fault === 'lost-write');
-  return { code, findings, runs, trials: test.data?.faults['lost-write'] };
+  const { test, runs, answer }: JsonDocument = JSON.parse(stdout);
+  const findings = (test?.data?.occurrences ?? []).filter(({ fault }) => fault === 'lost-write');
+  const problems = answer.problems.filter(({ state }) => state !== 'note');
+  return { code, findings, problems, runs, trials: test?.data?.faults['lost-write'] };
 };
 
 it('names the idempotency key among the keys that a failover forgets', LIMIT, async () => {
@@ -63,17 +64,18 @@ it('finds that WAIT for one of two replicas gives out a number twice', LIMIT, as
   expect(code).toBe(1);
 });
 
-it('calls a lost job a limit, which fails only --require failover', LIMIT, async () => {
+it('calls a lost job a limit, which fails the test', LIMIT, async () => {
   const options = ['--job-deadline', '3s', ...checkoutOptions('/invoices', 'cluster')];
-  const { code, findings, trials } = await answerOf(...REQUIRED, ...options);
-  expect(findings).toMatchObject([{ level: 'warning' }]);
+  const { code, problems, trials } = await answerOf(...FAILOVER, ...options);
+  expect(problems).toMatchObject([{ state: 'fails', harm: 'lost', cause: 'limit' }]);
   expect(trials).toMatchObject({ trials: 1, lost: 1 });
   expect(code).toBe(1);
 });
 
-it('does not call the job of a stored row lost, but fails --require failover', LIMIT, async () => {
+it('calls the job of a stored row unfinished, and not lost', LIMIT, async () => {
   const options = ['--job-deadline', '3s', ...checkoutOptions('/parcels', 'managed')];
-  const { code, trials } = await answerOf(...REQUIRED, ...options);
+  const { code, problems, trials } = await answerOf(...FAILOVER, ...options);
+  expect(problems).toMatchObject([UNFINISHED]);
   expect(trials).toEqual({
     ...{ trials: 1, held: 1, warned: 1, late: { trials: 1, after: 3_000 } },
     untried: expect.stringContaining('lagging-standby'),
@@ -83,7 +85,8 @@ it('does not call the job of a stored row lost, but fails --require failover', L
 
 it('sees that a job is not done, although that job changes no data', LIMIT, async () => {
   const options = ['--job-deadline', '3s', ...checkoutOptions('/welcomes', 'managed')];
-  const { code, findings, trials } = await answerOf(...REQUIRED, ...options);
+  const { code, findings, problems, trials } = await answerOf(...FAILOVER, ...options);
+  expect(problems).toMatchObject([UNFINISHED]);
   expect(findings).toMatchObject([{ notes: [expect.stringContaining('No worker has taken')] }]);
   expect(trials).toMatchObject({ late: { trials: 1, after: 3_000 } });
   expect(code).toBe(1);
@@ -128,12 +131,14 @@ it('names the forgotten keys of a pass, and the counters among them', LIMIT, asy
 const KILLED = ['--only', 'recovery/killed', '--job-deadline', '2s'];
 
 it('counts the parcels that were confirmed and never labelled', LIMIT, async () => {
-  const { code, runs } = await answerOf(...KILLED, ...checkoutOptions('/parcels', 'managed'));
+  const options = checkoutOptions('/parcels', 'managed');
+  const { code, problems, runs } = await answerOf(...KILLED, ...options);
   const work = runs[0]?.recovery?.work;
   expect(work).toMatchObject({
     measures: [{ name: 'parcels.labelled' }, { name: 'rows of parcels' }],
   });
-  expect([miscountOf(work), code]).toEqual(['not-done', 0]);
+  expect(problems).toMatchObject([{ ...UNFINISHED, id: 'missing-work:redis' }]);
+  expect([miscountOf(work), code]).toEqual(['not-done', 1]);
 });
 
 it.for([
@@ -150,12 +155,16 @@ it.for([
 });
 
 it.for([
-  ['SELECT bool_and(labelled) IS NOT FALSE FROM parcels', 1],
+  ['SELECT bool_and(labelled) IS NOT FALSE FROM parcels', { state: 'fails', harm: 'wrong-data' }],
   // The stream makes this one false without any fault.
-  ['SELECT count(*) < 30 FROM parcels', 0],
-] as const)('judges the invariant %s after a failover', LIMIT, async ([invariant, exitCode]) => {
+  ['SELECT count(*) < 30 FROM parcels', { state: 'open', harm: 'seen-once' }],
+] as const)('judges the invariant %s after a failover', LIMIT, async ([invariant, problem]) => {
   const options = ['--verify-sql', invariant, ...checkoutOptions('/parcels', 'managed')];
-  const { code, runs } = await answerOf(...KILLED, ...options);
+  const { code, problems, runs } = await answerOf(...KILLED, ...options);
   expect(runs[0]?.recovery?.falseInvariant).toMatchObject({ invariant });
-  expect(code).toBe(exitCode);
+  expect(problems.toSorted((one, other) => one.id.localeCompare(other.id))).toMatchObject([
+    { ...problem, id: 'invariant:redis' },
+    { ...UNFINISHED, id: 'missing-work:redis' },
+  ]);
+  expect(code).toBe(1);
 });

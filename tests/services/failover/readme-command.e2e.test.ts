@@ -35,7 +35,7 @@ it('finds the stock that a failover spoils, and the client that stays with the o
   );
   const { code, stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
-  const { runs, questions = [], answer }: JsonDocument = JSON.parse(stdout);
+  const { runs, questions, answer }: JsonDocument = JSON.parse(stdout);
   const runOf = (start: string) => runs.find(({ scenario }) => scenario.startsWith(start));
   expectRun(runOf('data/failover'), { verdict: 'violated' });
   expectRun(runOf(DEMOTED), { verdict: 'unavailable' });
@@ -43,9 +43,15 @@ it('finds the stock that a failover spoils, and the client that stays with the o
     { id: 'failover', outcome: 'bug' },
     { id: 'recovery', outcome: 'too-slow' },
   ]);
-  expect(answer?.problems?.slice(0, 2)).toMatchObject([
-    { number: 1, level: 'failure', failovers: [] },
-    { number: 2, title: expect.stringContaining('(ioredis)'), failovers: ['demoted'] },
+  expect(answer.problems.filter(({ state }) => state !== 'note')).toMatchObject([
+    { number: 1, state: 'fails', harm: 'wrong-data', cause: 'bug' },
+    {
+      number: 2,
+      state: 'fails',
+      harm: 'too-slow',
+      title: expect.stringContaining('(ioredis)'),
+      in: [DEMOTED],
+    },
   ]);
   expect(code).toBe(1);
   expect(await leftBehind()).toEqual([]);

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';
+import { failuresIn } from '../../../src/cli/problems.fixture.ts';
 import { type FailoverName, failoverNameOf } from '../../../src/model/failovers.ts';
-import type { RunResult } from '../../../src/model/verdict.ts';
+import type { JsonDocument } from '../../../src/report/formats/json.ts';
 
 export const ORDER = ['--request', 'POST /orders'];
 
@@ -19,7 +20,8 @@ export const testRecovery = async (
     ...(kinds ? [] : ['--skip', 'recovery/long-outage']),
     ...[...options, '--', 'node', join(import.meta.dirname, file), ...form],
   );
-  const runs: RunResult[] = JSON.parse(stdout).runs;
+  const document: JsonDocument = JSON.parse(stdout);
+  const { runs } = document;
   const outcomes = runs.map(({ recovery }) => [
     recovery && failoverNameOf(recovery),
     recovery?.outcome,
@@ -27,5 +29,12 @@ export const testRecovery = async (
   const texts = runs.map(
     ({ scenario, outcome, failure = '' }) => `${scenario}: ${outcome} ${failure}`,
   );
-  return { code, outcomes: Object.fromEntries(outcomes), story: texts.join('\n'), runs, stderr };
+  return {
+    code,
+    outcomes: Object.fromEntries(outcomes),
+    failures: failuresIn(document),
+    story: texts.join('\n'),
+    runs,
+    stderr,
+  };
 };

@@ -6,12 +6,14 @@ import { ORDER, testRecovery } from './test-recovery.fixture.ts';
 
 describe.skipIf(whyNoDropper())('a primary that vanishes', () => {
   it.concurrent.each([
-    ['with keepalives', 'keepalives', 'recovered'],
-    ['without them', 'defaults', 'unprepared'],
-  ])('meets a blocking read %s', async (_, form, outcome) => {
+    ['with keepalives', 'keepalives', 'recovered', 0, []],
+    ['without them', 'defaults', 'unprepared', 2, ['old-connection:redis:ioredis']],
+  ])('meets a blocking read %s', async (_, form, outcome, exitCode, expected) => {
     const program = `blocked-reader.mjs ${form}`;
-    const { code, outcomes, story } = await testRecovery('managed', ORDER, program, ['vanished']);
+    const { code, outcomes, failures, story } = await testRecovery('managed', ORDER, program, [
+      'vanished',
+    ]);
     expect(outcomes, story).toEqual({ vanished: outcome });
-    expect(code).toBe(0);
+    expect({ code, failures }).toEqual({ code: exitCode, failures: expected });
   });
 });

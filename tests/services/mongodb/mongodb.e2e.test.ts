@@ -63,13 +63,13 @@ it('passes a transaction under every fault, although its driver looks for the me
     ...LOCAL,
   ]);
   expect(code, said).toBe(0);
-  expect(said).toContain('✓ an instance dies during a request');
-  expect(said).toContain('Each instance works again if MongoDB connections close.');
+  expect(said).toContain('an instance dies during a request ✓');
+  expect(said).toMatch(/works again after MongoDB closed [^✓]*✓/);
 });
 
 it.each([
   { defence: 'lock', code: 1, says: 'It writes after its lock has ended' },
-  { defence: 'filter', code: 0, says: '✓ an instance is paused' },
+  { defence: 'filter', code: 0, says: 'an instance is paused ✓' },
 ])('exits with $code for a $defence in front of the data', async ({ defence, code, says }) => {
   const servers = ['--on', 'single', '--data', 'mongodb', '--only', 'holder-paused'];
   const result = await test([...servers, '--env', `DEFENCE=${defence}`, ...LOCAL]);
@@ -93,7 +93,7 @@ it('recognises the server of a command, and keeps a baseline that has no queries
   const files = { 'accepted.yaml': JSON.stringify([entry]) };
   const { code, said } = await test([...options, ...state, ...LOCAL], files);
   expect(code, said).toBe(0);
-  expect(said).toContain('1 accepted finding');
+  expect(said).toContain('You have accepted 1 problem');
 });
 
 it('names TLS as the reason why the setup cannot connect', async () => {

@@ -52,7 +52,7 @@ describe("the developer's Redis", () => {
     await using own = await ownRedis();
     const allow = ['--allow-database', `localhost:${own.port}`];
     const result = await testShop({ redis: own.url }, [...WITH_REDIS, ...allow]);
-    expect(result).toEqual(answer(0, "Warning: The test's Redis got no command"));
+    expect(result).toEqual(answer(0, "The test's Redis got no command"));
   });
 
   it('is suspected if a test without a guard runs out of time before any command', async () => {
@@ -119,7 +119,7 @@ describe("the developer's web server", () => {
   it('is replaced by the recording in links, if APP_URL is set as the advice says', async () => {
     const client = ['--client', 'curl -s -d x $(curl -s $BASE_URL/link)'];
     const advice = ['--env', 'APP_URL=http://localhost:{listen}'];
-    expect(await testShop({}, [...WITHOUT_REDIS, ...client, ...advice])).toEqual(
+    expect(await testShop({}, [...WITHOUT_REDIS, ...client, ...advice, '--verbose'])).toEqual(
       answer(0, 'recorded 2 requests'),
     );
   });

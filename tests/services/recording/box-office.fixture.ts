@@ -1,5 +1,6 @@
 /** Tests box-office.mjs with some journeys of its client. */
 import { RunningCommand } from '../../../src/cli/command.fixture.ts';
+import { warningsIn } from '../../../src/cli/problems.fixture.ts';
 import { pathOf } from '../service.fixture.ts';
 
 export const BOX_OFFICE = `node '${pathOf('recording/box-office.mjs')}'`;
@@ -17,12 +18,14 @@ export const testOf = (
 export const answerOf = async (command: RunningCommand) => {
   const { code, stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
-  const { findings = [], test, answer } = JSON.parse(stdout);
+  const document = JSON.parse(stdout);
+  const { findings = [], test, answer } = document;
   const pairs = findings.flatMap((finding: { pairs: string[] }) => finding.pairs).sort();
   return {
     ...test.data,
     code,
     findings,
+    warnings: warningsIn(document),
     failingPairs: pairs,
     said: stderr + JSON.stringify(answer),
   };

@@ -82,7 +82,7 @@ it('only warns if a redirect may hide a refusal in the session', async () => {
 
 it('passes streams, a long poll, an upload and a call to its own address', async () => {
   const { code, recording, warnings, said } = await raced(testOf('protocols'));
-  expect({ code, warnings }, said).toEqual({ code: 0, warnings: undefined });
+  expect({ code, warnings }, said).toEqual({ code: 0, warnings: [] });
   expect(recording.routes).toEqual(['PUT /poster', 'POST /letters']);
   expect(recording.leftOut.map(({ route }: { route: string }) => route).sort()).toEqual([
     'GET /events',

@@ -4,6 +4,7 @@
 /** The test of a web process and its worker, on the forms of the bicycle rental (stores.mjs). */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
+import { bugTitlesIn } from '../../../src/cli/problems.fixture.ts';
 import type { JsonDocument } from '../../../src/report/formats/json.ts';
 import { pathOf } from '../service.fixture.ts';
 
@@ -24,13 +25,14 @@ const testOf = (form: string, options: readonly string[] = []): RunningCommand =
 const answerOf = async (command: RunningCommand) => {
   const { code, stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
-  const { groups, questions = [], runs }: JsonDocument = JSON.parse(stdout);
+  const document: JsonDocument = JSON.parse(stdout);
+  const { questions, runs } = document;
   const rows = questions.flatMap(({ roles = [] }) => roles);
   return {
     code,
     runs,
     said: stderr,
-    bugs: groups?.bugs.map(({ title }) => title).sort(),
+    bugs: bugTitlesIn(document),
     outcomes: Object.fromEntries(rows.map(({ question, outcome }) => [question, outcome])),
   };
 };
