@@ -71,7 +71,7 @@ it.each([400, 1_280])(
 it('folds the skipped scenarios into one line, which opens to their reasons', async () => {
   const page = await browser.open(scorecard, { viewport: { width: 400, height: 700 } });
   expect((await page.locator('#skipped').boundingBox())?.height).toBeLessThan(50);
-  await page.getByRole('link', { name: '18 skipped' }).click();
+  await page.locator('#skipped summary').click();
   await page.getByText('it needs etcd').last().waitFor();
 });
 

@@ -9,7 +9,8 @@ import { answerOf, proofOf, ROOMS_ADD_UP, testOf } from './hotel.fixture.ts';
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
 it.concurrent('neither passes nor fails a failure that was seen once, and keeps it', async () => {
-  using command = new RunningCommand(testOf('one-off'));
+  // The stream of a failover would meet the same failure.
+  using command = new RunningCommand(testOf('one-off', { more: ['--skip', 'recovery'] }));
   const { code, bugs, said } = await answerOf(command);
   expect({ code, bugs }, said).toEqual({ code: 3, bugs: [] });
 

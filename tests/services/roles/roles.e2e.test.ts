@@ -4,7 +4,7 @@
 /** The test of a web process and its worker, on the forms of the bicycle rental (stores.mjs). */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
-import { bugTitlesIn } from '../../../src/cli/problems.fixture.ts';
+import { bugTitlesIn, failuresIn } from '../../../src/cli/problems.fixture.ts';
 import type { JsonDocument } from '../../../src/report/formats/json.ts';
 import { pathOf } from '../service.fixture.ts';
 
@@ -31,6 +31,7 @@ const answerOf = async (command: RunningCommand) => {
   return {
     code,
     runs,
+    failures: failuresIn(document),
     said: stderr,
     bugs: bugTitlesIn(document),
     outcomes: Object.fromEntries(rows.map(({ question, outcome }) => [question, outcome])),
@@ -63,9 +64,10 @@ it('finds the bugs of each role, and replays that of the worker', async () => {
   expect(replay.stdout).toContain('a job is lost when its worker dies');
 });
 
-it('passes a queue that keeps each job until it is done', async () => {
+it('finds no bug in a queue that keeps each job until it is done', async () => {
   using command = testOf('reliable-queue');
-  const { code, outcomes, said } = await answerOf(command);
-  expect(code, said).toBe(0);
+  const { code, failures, outcomes, said } = await answerOf(command);
+  // The pool has no timeout, so a worker waits for a frozen primary for ever.
+  expect({ code, failures }, said).toEqual({ code: 2, failures: ['old-connection:postgresql'] });
   expect(Object.values(outcomes), said).toEqual(Array(8).fill('survives'));
 });
