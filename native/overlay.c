@@ -5,6 +5,8 @@
                                                    in STORE, and leaves each PATH within them as it is
        overlay USERS MOUNTS PROGRAM ARGUMENT...    runs the program in the namespaces of these two files
 
+   A FOLDER may also be a single file, which is copied at once.
+
    With --make, it prints a line when the mounts are there, and ends with its input. The namespaces
    last for as long as somebody keeps their files in /proc open. */
 #define _GNU_SOURCE
@@ -16,6 +18,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/mount.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -51,6 +54,15 @@ static void make_namespaces(void) {
   must(mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL), "make a namespace", "");
 }
 
+static void mount_copy(const char *file, const char *copy, mode_t mode) {
+  int from = must(open(file, O_RDONLY | O_CLOEXEC), "open ", file);
+  int to = must(open(copy, O_WRONLY | O_CREAT | O_CLOEXEC, mode), "make a copy of ", file);
+  while (must(sendfile(to, from, NULL, 1 << 30), "make a copy of ", file) > 0) continue;
+  close(from);
+  close(to);
+  must(mount(copy, file, NULL, MS_BIND, NULL), "mount a copy on ", file);
+}
+
 /* The layers are named by descriptors and numbers, since a path may have a comma or a colon. */
 static void mount_overlay(const char *folder, int original, int number) {
   char changes[32], work[32], options[256];
@@ -58,6 +70,7 @@ static void mount_overlay(const char *folder, int original, int number) {
   snprintf(work, sizeof work, "work-%d", number);
   struct stat state;
   must(fstat(original, &state), "open ", folder);
+  if (S_ISREG(state.st_mode)) return mount_copy(folder, changes, state.st_mode & 0777);
   must(mkdir(changes, 0700) | mkdir(work, 0700), "make a copy of ", folder);
   /* The overlay's root shows the owner and the mode of the upper layer. */
   if (geteuid() == 0) must(chown(changes, state.st_uid, state.st_gid), "make a copy of ", folder);

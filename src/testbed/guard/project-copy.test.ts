@@ -6,6 +6,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
@@ -65,6 +66,46 @@ it('keeps all changes to the repository, and to a folder that .env names, in the
   expect(readFileSync(copy.locate(pathOf('repo/api/storage/2.pdf')), 'utf8')).toBe('2\n');
   for (const file of FILES) expect(readFileSync(pathOf(file), 'utf8')).toBe('mine');
   expect(existsSync('storage/2.pdf')).toBe(false);
+});
+
+it('keeps a commit in a worktree off the real branch', async (test) => {
+  const git = 'git -c user.name=a -c user.email=a@example.test -c commit.gpgSign=false';
+  const commit = `${git} commit -q --allow-empty -m a; git rev-list --count HEAD`;
+  const script = `git init -q main; cd main; ${commit}; git worktree add -q ../tree`;
+  execFileSync('sh', ['-ec', script], { cwd: top });
+  process.chdir(pathOf('tree'));
+  await using copy = await openCopy(test);
+  expect(run(copy, commit)).toBe('2\n');
+  expect(String(execFileSync('git', ['rev-list', '--count', '--all']))).toBe('1\n');
+});
+
+it('copies the targets of links, but neither the home folder nor a system folder', async (test) => {
+  const files = ['shared/a', 'further/b', 'settings/c', 'home/d', 'committed/e'];
+  for (const file of files) {
+    mkdirSync(dirname(pathOf(file)));
+    writeFileSync(pathOf(file), 'mine');
+  }
+  vi.stubEnv('HOME', pathOf('home'));
+  mkdirSync('vendor');
+  const links = {
+    'storage/shared': pathOf('shared'),
+    'storage/shared/further': '../further',
+    '../lib/c': '../../settings/c',
+    d: pathOf('home/d'),
+    'vendor/e': pathOf('committed/e'),
+    home: pathOf('home'),
+    system: '/usr/lib',
+    null: '/dev/null',
+    loop: 'loop',
+    broken: 'missing',
+  };
+  for (const [link, target] of Object.entries(links)) symlinkSync(target, link);
+  execFileSync('sh', ['-ec', 'rm -r ../.git; git init -q ..; git add -f vendor']);
+  await using copy = await openCopy(test);
+  const paths = 'storage/shared/a storage/shared/further/b ../lib/c d vendor/e';
+  expect(run(copy, `for f in ${paths}; do echo 1 >>$f; cat $f; done`)).toBe('mine1\n'.repeat(5));
+  for (const file of files) expect(readFileSync(pathOf(file), 'utf8')).toBe('mine');
+  expect([pathOf('home'), '/usr/lib', '/dev/null'].filter((path) => copy.covers(path))).toEqual([]);
 });
 
 it('shares the run folders and a temporary folder in the project, and leaves nothing there', async (test) => {

@@ -30,31 +30,38 @@ import { newProject } from '../choose-mode.ts';
 import { envFilesOfProject, foldersUpToRoot, variablesInFile } from '../env-files.ts';
 import { type DatabaseAddress, realPathOf } from './address.ts';
 import { nativeProgramIn } from './guard-program.ts';
+import { linkedPathsOf } from './linked-paths.ts';
+import { hasSqliteHeader } from './project-databases.ts';
 
 /** As in `/srv/uploads`, `../data`, `~/shop.db` and `sqlite:////srv/shop.db`. */
 const PATH_IN_VALUE = /^(?:(?:file|sqlite[\w+]*):(?:\/\/)?)?((?:~|\.\.?)?\/[^?]*)/;
-const SYSTEM_FOLDER = /^\/(?:$|(?:dev|proc|sys|run|etc|usr|bin|lib)\b|(?:var|home)$)/;
+const SYSTEM_FOLDER = /^\/(?:$|(?:dev|proc|sys|run|etc|usr(?!\/src\/)|bin|lib)\b|(?:var|home)$)/;
 
 const isWithin = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
 /** The test's own sockets and folders are there, so they must stay as they are. */
 const temporaryFolders = (): string[] => [tmpdir(), '/tmp'].map(realPathOf);
 
-/** The folders, such as one for uploads, that an env file names, itself or by a file in them. */
-const foldersNamedIn = (file: string): string[] =>
+/** The paths, such as a folder for uploads, that an env file names. */
+const pathsNamedIn = (file: string): string[] =>
   Object.values(variablesInFile(file))
     .flatMap((value) => PATH_IN_VALUE.exec(value)?.[1] ?? [])
-    .map((path) => realPathOf(resolve(dirname(file), path.replace(/^~/, homedir()))))
-    .flatMap((path) =>
-      orEmpty(() => {
-        accessSync(path, constants.W_OK);
-        const stats = statSync(path);
-        if (stats.isDirectory()) return [path];
-        return stats.isFile() ? [dirname(path)] : [];
-      }),
-    )
-    .filter((path) => !SYSTEM_FOLDER.test(path))
-    .filter((path) => ![homedir(), ...temporaryFolders()].includes(path));
+    .map((path) => realPathOf(resolve(dirname(file), path.replace(/^~/, homedir()))));
+
+/**
+ * What must be copied to protect a path. For a file that is its folder, where a program may put a
+ * journal or a new version. The home folder and the temporary ones must stay as they are, so a file
+ * directly in one is copied alone, unless its SQLite journal would then lie beside the original.
+ */
+const copiedFor = (path: string): readonly string[] =>
+  orEmpty(() => {
+    accessSync(path, constants.W_OK);
+    const stats = statSync(path);
+    const folder = stats.isFile() ? dirname(path) : path;
+    if (SYSTEM_FOLDER.test(folder) || !(stats.isFile() || stats.isDirectory())) return [];
+    if (![realPathOf(homedir()), ...temporaryFolders()].includes(folder)) return [folder];
+    return stats.isFile() && !hasSqliteHeader(path) ? [path] : [];
+  });
 
 /** The fifth field of a line is the mount point, in which `\040` stands for a space. */
 const mountPoints = (): string[] =>
@@ -66,14 +73,17 @@ const mountPoints = (): string[] =>
     );
 
 interface Layout {
-  /** Each gets an overlay, the outer ones first. */
+  /** Each folder gets an overlay, the outer ones first, and each file is copied. */
   readonly copied: readonly string[];
   /** The paths within them that stay as they are. */
   readonly shared: readonly string[];
 }
 
 const layoutOf = (root: string, sockets: readonly string[]): Layout => {
-  const named = [root, ...envFilesOfProject(process.cwd()).flatMap(foldersNamedIn)];
+  const ofEnvFiles = envFilesOfProject(process.cwd()).flatMap(pathsNamedIn);
+  const linked = linkedPathsOf(root, (path) => copiedFor(path).length > 0);
+  const outside = [...ofEnvFiles, ...linked].filter((path) => !isWithin(root, path));
+  const named = [...new Set([root, ...outside.flatMap(copiedFor)])];
   const outermost = named.filter((path) => !named.some((one) => isWithin(one, dirname(path))));
   const isInside = (path: string): boolean => outermost.some((one) => isWithin(one, path));
   const ours = [realPathOf(RUNS), ...temporaryFolders(), ...sockets].filter(isInside);
