@@ -5,12 +5,14 @@
        guard --check                                       exits with 0 if this machine allows that
 
    The kernel stops those calls of the program and its descendants, and reports them here (see
-   seccomp_unotify(2)). So this also holds for static programs, and after `env -i`. This file decides
-   nothing: it passes each question to the Unix socket SOCKET, where src/testbed/guard/ answers.
-   With --sqlite, it also asks before a SQLite file is changed, replaced or removed.
+   seccomp_unotify(2)). So this also holds for static programs, and after `env -i`. This file
+   passes each question to the Unix socket SOCKET, where src/testbed/guard/ answers. With --sqlite,
+   it also asks before a SQLite file is changed, replaced or removed. It decides only on signals:
+   of the processes that are older than the program, they reach those below a guard of SOCKET.
 
    It protects against mistakes. A program that wants to get around it can. */
 #define _GNU_SOURCE
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/audit.h>
@@ -73,6 +75,8 @@ static int listener = -1; /* reports the system calls that have been stopped */
 static int test = -1;     /* the connection to SOCKET */
 static int outcome = -1;  /* a pipe from the process that serves to the one that the test has started */
 static uint32_t on_file = SECCOMP_RET_ALLOW;
+/* The command line up to the end of SOCKET, which all guards of a run have in common. */
+static struct { const char *start; size_t size; } common_words;
 
 static void die(const char *what) {
   int error = errno;
@@ -90,8 +94,39 @@ static void die(const char *what) {
   BPF_STMT(BPF_ALU | BPF_AND | BPF_K, 3 | O_CREAT | O_EXCL),                  \
   ON(O_RDWR | O_CREAT, on_file), RETURN(SECCOMP_RET_ALLOW)
 
+/* The next process in the listing of /proc, or 0. */
+static pid_t next_process(DIR *processes) {
+  for (struct dirent *entry; processes && (entry = readdir(processes));) {
+    if (atoi(entry->d_name) > 0) return atoi(entry->d_name);
+  }
+  return 0;
+}
+
+static void stop_at(struct sock_fprog *program, pid_t target) {
+  struct sock_filter rule[] = {ON(target, SECCOMP_RET_USER_NOTIF)};
+  memcpy(program->filter + program->len, rule, sizeof rule);
+  program->len += 2;
+}
+
+/* Ends the filter so that it stops a signal only to a process or a group that exists already. If it
+   stopped those to the program's children too, the SIGCHLD of the first would often make the `kill`
+   of the second fail with EINTR, as in dash and Python. */
+static void add_older_processes(struct sock_fprog *program) {
+  DIR *processes = opendir("/proc");
+  pid_t pid;
+  stop_at(program, 1);
+  while ((pid = next_process(processes)) && program->len + 5 <= BPF_MAXINSNS) {
+    pid_t group = getpgid(pid);
+    if (pid != getpid()) stop_at(program, pid);
+    if (group > 0 && getpgid(group) < 0) stop_at(program, group);
+  }
+  int is_complete = processes && !pid;
+  program->filter[program->len++] = (struct sock_filter)RETURN(is_complete ? SECCOMP_RET_ALLOW : SECCOMP_RET_USER_NOTIF);
+  if (processes) closedir(processes);
+}
+
 static int install_filter(uint32_t on_exec) {
-  struct sock_filter filter[] = {
+  struct sock_filter start[] = {
       LOAD(arch),
       BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0),
       RETURN(SECCOMP_RET_ALLOW),
@@ -100,6 +135,7 @@ static int install_filter(uint32_t on_exec) {
       ON(SYS_execve, on_exec),
       /* io_uring connects without that call. Docker forbids it too, so programs do without. */
       ON(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS),
+      ON(SYS_pidfd_send_signal, SECCOMP_RET_USER_NOTIF),
       ON(SYS_unlink, on_file),
       ON(SYS_unlinkat, on_file),
       ON(SYS_rename, on_file),
@@ -113,9 +149,17 @@ static int install_filter(uint32_t on_exec) {
       ON(0, SECCOMP_RET_ALLOW), RETURN(SECCOMP_RET_USER_NOTIF),
       ON_OPEN(SYS_openat, args[2]),
       ON_OPEN(SYS_open, args[1]),
+      /* tkill and tgkill pass. Programs use them for their own threads, and Go does so all the time. */
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_kill, 2, 0),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_rt_sigqueueinfo, 1, 0),
       RETURN(SECCOMP_RET_ALLOW),
+      /* A negative target is a group. */
+      LOAD(args[0]),
+      BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 1U << 31, 0, 1), BPF_STMT(BPF_ALU | BPF_NEG, 0),
   };
-  struct sock_fprog program = {sizeof filter / sizeof *filter, filter};
+  static struct sock_filter filter[BPF_MAXINSNS];
+  struct sock_fprog program = {sizeof start / sizeof *start, memcpy(filter, start, sizeof start)};
+  add_older_processes(&program);
   /* Without SPEC_ALLOW, kernels before 5.16 would slow the program down. */
   unsigned flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW;
   /* WAIT_KILLABLE_RECV would keep signals away for longer. But a pause freezes the guard too, and a
@@ -135,16 +179,27 @@ static int restrict_this_process(void) {
   return install_filter(had_lost_them ? SECCOMP_RET_ALLOW : SECCOMP_RET_USER_NOTIF);
 }
 
-/* The kernel reports threads, but lends the descriptors of processes. */
-static pid_t process_of(pid_t thread) {
-  char text[512];
-  snprintf(text, sizeof text, "/proc/%d/status", thread);
+/* The start of a file in /proc/PID, which is empty if the process has ended. */
+static const char *read_proc(pid_t pid, const char *name) {
+  static char text[4096];
+  snprintf(text, sizeof text, "/proc/%d/%s", pid, name);
   int file = open(text, O_RDONLY | O_CLOEXEC);
   ssize_t size = read(file, text, sizeof text - 1);
   close(file);
   text[size > 0 ? size : 0] = '\0';
-  const char *line = strstr(text, "\nTgid:");
-  return line ? atoi(line + strlen("\nTgid:")) : thread;
+  return text;
+}
+
+/* The number after a label in such a file, or -1. */
+static pid_t number_after(const char *label, const char *text) {
+  const char *line = strstr(text, label);
+  return line ? atoi(line + strlen(label)) : -1;
+}
+
+/* The kernel reports threads, but lends the descriptors of processes. */
+static pid_t process_of(pid_t thread) {
+  pid_t process = number_after("\nTgid:", read_proc(thread, "status"));
+  return process < 0 ? thread : process;
 }
 
 /* A descriptor of ours for the same open file. */
@@ -360,6 +415,56 @@ static void on_exec(struct message *question, uint64_t path_at) {
   else let_continue(question->id);
 }
 
+static int is_guard_of_run(pid_t pid) {
+  return common_words.size < 4096 && memcmp(read_proc(pid, "cmdline"), common_words.start, common_words.size) == 0;
+}
+
+/* A daemon counts too, since its guard adopts it. */
+static int is_of_run(pid_t target) {
+  for (pid_t pid = target; pid > 1;) {
+    if (pid == getpid() || is_guard_of_run(pid)) return 1;
+    pid_t parent = number_after("\nPPid:", read_proc(pid, "status"));
+    /* If an ancestor has just ended, the target has new ones. */
+    pid = parent < 0 && pid != target && kill(pid, 0) != 0 && errno == ESRCH ? target : parent;
+  }
+  return 0;
+}
+
+/* Any member stands for the group, whose leader may have ended. */
+static int is_group_of_run(pid_t group) {
+  if (group == getpgrp() || is_of_run(group)) return 1;
+  DIR *processes = opendir("/proc");
+  pid_t pid = next_process(processes);
+  while (pid && !(getpgid(pid) == group && is_of_run(pid))) pid = next_process(processes);
+  if (processes) closedir(processes);
+  return pid != 0;
+}
+
+/* A sandbox may have its own numbers for processes, and can then name only those within it. */
+static int has_own_pids(pid_t pid) {
+  char *line = strstr(read_proc(pid, "status"), "\nNSpid:");
+  return line && strtol(line + strlen("\nNSpid:"), &line, 10) && *line == '\t';
+}
+
+/* Any other process seems not to exist, also for signal 0, or a script would wait for its end. The
+   target 0 is the caller's group, and -1 is every process. */
+static void on_kill(const struct message *question, pid_t target) {
+  int is_allowed = target == 0 || (target < -1 ? is_group_of_run(-target) : is_of_run(target));
+  if (is_allowed || has_own_pids(question->pid)) let_continue(question->id);
+  else finish(question->id, ESRCH);
+}
+
+/* The descriptor is a pidfd, or a folder in /proc as with killall. The kernel deals with any other. */
+static void on_kill_by_descriptor(const struct message *question, int descriptor) {
+  char name[32], folder[32] = "";
+  snprintf(name, sizeof name, "fdinfo/%d", descriptor);
+  pid_t target = number_after("\nPid:", read_proc(question->pid, name));
+  snprintf(name, sizeof name, "/proc/%d/fd/%d", question->pid, descriptor);
+  if (target < 0 && readlink(name, folder, sizeof folder - 1) > 0) target = number_after("/proc/", folder);
+  if (target > 0) on_kill(question, target);
+  else let_continue(question->id);
+}
+
 static void on_call(void) {
   struct seccomp_notif call = {0};
   if (syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) return;
@@ -371,6 +476,9 @@ static void on_call(void) {
     case SYS_sendmsg: return on_send_message(&question, at, 0);
     case SYS_sendmmsg: return on_send_message(&question, at, 1);
     case SYS_execve: return on_exec(&question, at[0]);
+    case SYS_kill:
+    case SYS_rt_sigqueueinfo: return on_kill(&question, at[0]);
+    case SYS_pidfd_send_signal: return on_kill_by_descriptor(&question, at[0]);
     case SYS_open: return on_open(&question, AT_FDCWD, at[0], at[1]);
     case SYS_openat: return on_open(&question, at[0], at[1], at[2]);
     case SYS_unlink: return on_unlink(&question, AT_FDCWD, at[0]);
@@ -539,12 +647,14 @@ static void fork_server(void) {
 
 int main(int count, char **words) {
   if (count == 2 && strcmp(words[1], "--check") == 0) return check();
+  common_words.start = words[0];
   if (count > 1 && strcmp(words[1], "--sqlite") == 0) {
     on_file = SECCOMP_RET_USER_NOTIF;
     words++;
     count--;
   }
   if (count < 4) return FAILED;
+  common_words.size = words[2] - common_words.start;
   /* A signal to the process group is meant for the program, and this process ends when that does. */
   sigset_t all;
   sigset_t inherited;

@@ -1,10 +1,10 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { nativeProgramPath } from '../../servers/runtime/package-root.ts';
 import { nativeProgramIn, whyNoGuard } from './guard-program.ts';
 import { type Attempt, GuardServer } from './guard-server.ts';
@@ -191,6 +191,43 @@ socket.socket(socket.AF_UNIX).connect('stale')`);
     await run('python3', 'pip');
     expect(attempts).toHaveLength(1);
     expect(await registry.received()).toEqual([5]);
+  });
+
+  /** It leads its own group, and has started when this resolves. */
+  const startDummy = async (...guard: string[]) => {
+    const [program, ...words] = [...guard, 'sh', '-c', 'echo $$; exec cat'];
+    const dummy = spawn(program as string, words, { detached: true });
+    onTestFinished(() => void dummy.stdin.end());
+    const ended = once(dummy, 'exit').then(([code, signal]) => code ?? signal);
+    const pid = Number(await once(dummy.stdout, 'data'));
+    return { pid, ended, input: dummy.stdin };
+  };
+
+  it.each([
+    'os.kill(pid, 15)',
+    'os.kill(pid, 0)',
+    'os.killpg(pid, 15)',
+    'signal.pidfd_send_signal(os.pidfd_open(pid), 15)',
+    "signal.pidfd_send_signal(os.open(f'/proc/{pid}', 0), 15)",
+  ])('finds no process outside the test with %s', async (statement) => {
+    const { pid, ended, input } = await startDummy();
+    const { output } = await python(`import os, signal; pid = ${pid}; ${statement}`);
+    input.end();
+    expect(output).toMatch(/ProcessLookupError/);
+    expect(await ended).toBe(0);
+  });
+
+  it.each(['pid', '-os.getpgid(pid)'])('signals another command as %s', async (target) => {
+    const guard = [nativeProgramIn(folder, 'guard'), '--sqlite', server.socketPath, '--load'];
+    const { pid, ended } = await startDummy(...guard);
+    await python(`import os; pid = ${pid}; os.kill(pid, 0); os.kill(${target}, 15)`);
+    expect(await ended).toBe('SIGTERM');
+  });
+
+  it('is not interrupted by the end of one child while it signals the next', async () => {
+    const script =
+      'for _ in $(seq 30); do sleep 1 & a=$!; sleep 1 & sleep .01; kill $a $! || exit; wait; done';
+    expect(await run('sh', '-c', script)).toMatchObject({ end: 0 });
   });
 
   it('cannot have a second guard, and learns the true reason', async () => {
