@@ -36,6 +36,16 @@ it('reads the env files of a monorepo, but no template and none outside of it', 
   ]);
 });
 
+it('reads the secrets in settings files, but no words and no references', () => {
+  write({
+    'secrets.json': '{"apiKey":"0f-json","key":"orders1"}',
+    'config/secrets.yml': 'secret_key_base: 0f-yaml # comment\ntoken: $TOKEN_2',
+    'config/locales/de.yml': 'password: Passwort',
+    'src/main/resources/application.properties': 'spring.mail.password=0f-properties',
+  });
+  expect(valuesOf(projectSettings(resolve(), {}))).toEqual(['0f-json', '0f-properties', '0f-yaml']);
+});
+
 it('leaves ordinary values readable, and a password that is also a name', () => {
   const settings = Object.entries({
     PORT: '3000',

@@ -1,15 +1,17 @@
 /**
- * Finds the secrets in the project's env files and compose files. The test was never given them,
- * but the application reads them, and may print them.
+ * Finds the secrets in the project's env files, settings files and compose files. The test was never
+ * given them, but the application reads them, and may print them.
  */
 
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { readComposeFile } from '../servers/runtime/compose/file.ts';
 import { orEmpty } from '../servers/runtime/connections.ts';
 import { composePath } from '../servers/runtime/package-root.ts';
 import { unescaped } from '../servers/runtime/stack/host-paths.ts';
 import { type Project, readProject } from '../servers/runtime/stack/project.ts';
 import { envFilesIn, envFilesOfProject, textsOf, variablesInFile } from '../testbed/env-files.ts';
+import { searchedPathsIn } from '../testbed/guard/project-databases.ts';
 import { partsOf } from '../testbed/privacy/secret-spellings.ts';
 import type { RunFlags } from './run-flags.ts';
 import {
@@ -26,6 +28,27 @@ const settingsOf = (variables: object = {}): Setting[] =>
 
 const settingsInEnvFiles = (files: readonly string[]): Setting[] =>
   files.map(variablesInFile).flatMap(settingsOf);
+
+const DATA_FILE = /\.(?:json|ya?ml|toml|ini|cfg|conf|properties)$/;
+/** This reaches `src/main/resources/application.properties`. */
+const DATA_FILE_DEPTH = 3;
+const MOST_DATA_FILES = 300;
+/** Captures a name such as `apiKey`, and its value unless that is a reference such as `${KEY}`. */
+const SECRET_SETTING =
+  /\b(\w{0,40}(?:pass(?:word|wd)?|secret|token|salt|(?:api|access|secret|private)_?key(?:_base)?))["']?[ \t]*[=:][ \t]*["']?([^\s"'$%<{][^\s"']*)/gi;
+
+/**
+ * Such files also hold translations and schemas, as in `password: Passwort`. A label in place of
+ * those words would spoil the reports, so a value counts only if it has a letter and a digit.
+ */
+const secretsInDataFiles = (folder: string): Setting[] =>
+  searchedPathsIn(folder, DATA_FILE_DEPTH)
+    .filter((path) => DATA_FILE.test(path))
+    .slice(0, MOST_DATA_FILES)
+    .flatMap((path) => textsOf(join(folder, path)))
+    .flatMap((text) => [...text.matchAll(SECRET_SETTING)])
+    .map(([, name = '', value = '']): Setting => [name, value])
+    .filter(([, value]) => /\d/.test(value) && /[a-z]/i.test(value));
 
 /** The parts of a command are judged one by one, so that the rest of it stays readable. */
 const settingsInCommand = (name: string, command: unknown): Setting[] => {
@@ -95,6 +118,7 @@ export const projectSettings = (
   ...settingsInEnvFiles(envFilesOfProject(folder)),
   ...orEmpty(() => (servers ? settingsInProject(readProject(servers)) : [])),
   ...orEmpty(() => (composeFile === undefined ? [] : settingsInTopologyFile(composeFile))),
+  ...secretsInDataFiles(folder),
 ];
 
 /**

@@ -44,11 +44,11 @@ export const hasSqliteHeader = (path: string): boolean => {
 };
 
 /** In a monorepo, the settings may lie above the application, or in a package beside it. */
-const pathsIn = (folder: string): string[] => {
+export const searchedPathsIn = (folder: string, depth = FOLDER_DEPTH): string[] => {
   const start = resolve(folder);
   const paths = foldersUpToRoot(start).flatMap((one) =>
     filesInFolder(one)
-      .list(one === start ? FOLDER_DEPTH : OUTER_DEPTH)
+      .list(one === start ? depth : OUTER_DEPTH)
       .map((path) => relative(start, join(one, path))),
   );
   return [...new Set(paths)].filter((path) => !IGNORED_FILE.test(basename(path)));
@@ -68,7 +68,7 @@ const mentionsIn = (
 
 /** The databases other than Redis. An address comes once for each place that names it. */
 export const mentionsOfDatabases = (folder = '.'): ProjectDatabase[] => {
-  const paths = pathsIn(folder);
+  const paths = searchedPathsIn(folder);
   return [
     ...mentionsIn(folder, paths, databasesInSettings),
     ...paths
@@ -93,7 +93,7 @@ export const mentionsOfRedis = (
 ): ProjectDatabase[] => {
   const applies = (line: string): boolean =>
     ![...line.matchAll(VARIABLE)].some(([, set, read = '']) => setVariables.includes(set ?? read));
-  return mentionsIn(folder, pathsIn(folder), (text) =>
+  return mentionsIn(folder, searchedPathsIn(folder), (text) =>
     redisInSettings(text.split('\n').filter(applies).join('\n')),
   );
 };
