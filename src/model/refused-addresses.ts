@@ -11,6 +11,9 @@ export interface RefusedAddress {
   readonly variables: readonly string[];
 }
 
+/** The advice for a request that fails without a fault. After a refusal it would mislead. */
+export const NAME_ANOTHER_REQUEST = 'name a request that can be repeated';
+
 /** Follows "has refused", as in `to let --setup reach localhost:9000 (S3_ENDPOINT)`. */
 export const refusedInWords = (refused: readonly RefusedAddress[]): string =>
   list(

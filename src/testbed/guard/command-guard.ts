@@ -64,7 +64,7 @@ export class CommandGuard {
       return [];
     });
     if (changed.length === 0) return;
-    this.warn(`Your commands wrote to ${list(changed)}. That changed only the test's copy.`);
+    this.warn(`Your commands changed only the test's copy of files such as ${list(changed)}.`);
   }
 
   /** The first call makes it. The caller must have a hold. */

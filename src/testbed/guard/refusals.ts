@@ -2,7 +2,11 @@
 
 import { BypassError, type RedlockChaosError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
-import { type RefusedAddress, refusedInWords } from '../../model/refused-addresses.ts';
+import {
+  NAME_ANOTHER_REQUEST,
+  type RefusedAddress,
+  refusedInWords,
+} from '../../model/refused-addresses.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { addressInWords, type DatabaseAddress, type Destination, isWebPort } from './address.ts';
 import type { Attempt } from './guard-server.ts';
@@ -24,11 +28,13 @@ export interface Refusal {
 const remediesFor = ({ address, variables, isWeb }: Refusal): string[] => {
   const words = addressInWords(address);
   const option = 'path' in address ? '--allow-database' : '--allow-server';
-  const names = variables.length > 0 ? variables : ['ITS_VARIABLE'];
-  const standIn = shellWords(names.flatMap((name) => ['--env', `${name}={work}`]));
+  const standIn =
+    variables.length > 0
+      ? `add: ${shellWords(variables.flatMap((name) => ['--env', `${name}={work}`]))}`
+      : 'let your application read that address from a variable, and set it to {work} with --env';
   const ofVariables = variables.length > 0 ? ` (${list(variables)})` : '';
   return [
-    ...(isWeb ? [`To let the test stand in for ${words}, add: ${standIn}`] : []),
+    ...(isWeb ? [`To let the test stand in for ${words}, ${standIn}`] : []),
     `To allow ${words}${isWeb ? '' : ofVariables}, add: ${option} ${shellWords([words])}`,
   ];
 };
@@ -71,13 +77,15 @@ export class Refusals {
 
   /**
    * The error for work that has failed, perhaps for lack of a refused address. That is not proved,
-   * so the failure keeps its own words. Undefined if nothing was refused.
+   * so the failure follows in its own words, but without the advice to name another request.
+   * Undefined if nothing was refused.
    */
   explaining({ sentence, choices }: Pick<RedlockChaosError, 'sentence' | 'choices'>) {
     if (this.#byAddress.size === 0) return undefined;
     const remedies = [...this.#byAddress.values()].flatMap(remediesFor);
-    return new BypassError(sentence, {
-      hint: `Before that, the test had refused ${refusedInWords(this.all)}, which may be the cause.`,
+    const failure = sentence.replace(`; ${NAME_ANOTHER_REQUEST}`, '');
+    const refusal = `the test has refused ${refusedInWords(this.all)}`;
+    return new BypassError(`${refusal}, which may be the cause of this failure: ${failure}`, {
       choices: [...choices, ...remedies],
     }).unshortened();
   }

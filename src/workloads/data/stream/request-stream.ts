@@ -10,6 +10,7 @@ import { SIDES, type Side } from '../../../model/app-request.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import type { Gap } from '../../../model/event.ts';
 import type { LoadLine } from '../../../model/recovery.ts';
+import { NAME_ANOTHER_REQUEST } from '../../../model/refused-addresses.ts';
 import { startLimitOf } from '../../../model/service.ts';
 import { sum } from '../../../model/sum.ts';
 import { every } from '../../../model/ticks.ts';
@@ -89,7 +90,7 @@ export class RequestStream implements AsyncDisposable {
     if (failure) {
       const advice = isUnavailable(failure)
         ? 'if the service needs longer to get ready, raise --start-timeout'
-        : 'name a request that can be repeated';
+        : NAME_ANOTHER_REQUEST;
       return `"${request.name}" fails even without a fault (${failure.inShort}); ${advice}`;
     }
     this.#hangTime = Math.max(this.#hangTime, Math.ceil(3 * longest));
