@@ -56,7 +56,6 @@ export interface UnguardedStart {
   readonly hasConsent: boolean;
   /** The addresses that the user has allowed, or has passed to the test. */
   readonly allowed: readonly DatabaseAddress[];
-  readonly hasSqlServer: boolean;
   /** The names of the variables that the application gets from the test. */
   readonly variables: readonly string[];
   readonly advice: Advice;
@@ -68,19 +67,16 @@ interface NamedServer extends ProjectDatabase {
 }
 
 const serversNamedFor = (start: UnguardedStart): NamedServer[] => {
-  const { runsProject, commands, hasSqlServer, variables, advice } = start;
+  const { runsProject, commands, variables, advice } = start;
   const option = '--allow-database' as const;
   const databases = [
     ...(runsProject ? projectDatabases() : []),
     ...commands.flatMap(databasesInSettings).map((address) => ({ address, file: 'your command' })),
-  ]
-    // Without an SQL server in the test, a SQLite file is how the application keeps its data.
-    .filter(({ isSqlite }: ProjectDatabase) => hasSqlServer || !isSqlite)
-    .map((found) => ({
-      ...found,
-      option,
-      advice: advice[hasMongoPort(found.address) ? 'documents' : 'sql'],
-    }));
+  ].map((found) => ({
+    ...found,
+    option,
+    advice: advice[hasMongoPort(found.address) ? 'documents' : 'sql'],
+  }));
   if (!runsProject) return databases;
   const redis = mentionsOfRedis(variables).map((found) => ({
     ...found,

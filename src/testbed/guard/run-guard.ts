@@ -37,7 +37,7 @@ import { hostAddressIn } from './database-urls.ts';
 import { nativeProgramIn, whyNoGuard } from './guard-program.ts';
 import { type Attempt, type FileAction, GuardServer } from './guard-server.ts';
 import { ownerOf } from './listeners.ts';
-import { type Advice, adviceFor, ownSqlServerOf } from './own-servers.ts';
+import { type Advice, adviceFor } from './own-servers.ts';
 import { isDownload } from './package-downloads.ts';
 import { ProjectCopy } from './project-copy.ts';
 import { isUsersFile, mayUseSqlite, namesSqlite } from './sqlite-files.ts';
@@ -100,7 +100,6 @@ export class RunGuard implements AsyncDisposable {
   readonly advice: Advice;
   readonly #options: RunGuardOptions;
   readonly #folder: string;
-  readonly #hasSqlServer: boolean;
   readonly #allowances: Allowances;
   readonly #holdOnCopy: AsyncDisposable;
   /** Maps the port of an instance to the port of its recording proxy. */
@@ -116,7 +115,6 @@ export class RunGuard implements AsyncDisposable {
   private constructor(options: RunGuardOptions) {
     const { program, plan, project, commandGuard } = options;
     this.#options = options;
-    this.#hasSqlServer = Boolean(ownSqlServerOf(program, plan));
     this.advice = adviceFor(program, plan);
     this.#allowances = allowancesOf(program, plan);
     this.redirects = new ClientRedirects(this.#allowances.servers, (destination) =>
@@ -180,15 +178,12 @@ export class RunGuard implements AsyncDisposable {
       runsProject: !runsInContainers(program.source),
       hasConsent: program.source.allowUnguarded === true,
       allowed: this.#allowances.passed,
-      hasSqlServer: this.#hasSqlServer,
       variables: [...Object.keys(program.environment), ...serverVariableNames(program.on, plan)],
       advice: this.advice,
     });
   }
 
   #guardsSqlite(commands: readonly string[]): boolean {
-    // Without an SQL server in the test, a SQLite file is how the application keeps its data.
-    if (!this.#hasSqlServer) return false;
     projectMayUseSqlite ??= mayUseSqlite('.');
     return projectMayUseSqlite || commands.some(namesSqlite);
   }

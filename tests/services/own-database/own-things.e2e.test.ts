@@ -1,11 +1,12 @@
 /** A test must leave the developer's other services and files alone, and still get its answer. */
 // @module-tag prepared
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
 import { ownWebServer } from './developer.fixture.ts';
-import { MIGRATE, ORDER, PRODUCTION, testShop, wordsOf } from './shop.fixture.ts';
+import { MIGRATE, ORDER, PRODUCTION, temporaryFolder, testShop, wordsOf } from './shop.fixture.ts';
 
 const SERVICE = ['--on', 'postgresql-single', ...PRODUCTION, '--setup', MIGRATE, ...ORDER];
 const RACES = [...SERVICE, '--races-only'];
@@ -34,7 +35,9 @@ it('ends with 64 too if the work fails before the first failover of --only recov
   const options = [...SERVICE, '--only', 'recovery'];
   expect(await testShop({ payments: `http://${api.address}` }, options)).toEqual({
     code: 64,
-    said: expect.stringContaining(`add: --allow-server ${api.address}`),
+    said: expect.stringMatching(
+      `redlock-chaos: the test has refused .*\\(500\\) To let .* from a variable.* add: --allow-server ${api.address}`,
+    ),
   });
 });
 
@@ -62,4 +65,18 @@ it('takes no address for allowed that the configuration has copied from package.
     said: expect.stringContaining(`refused to let --setup reach ${api.address}`),
   });
   expect(api.methods).toEqual([]);
+});
+
+it('leaves an outside SQLite file alone in a test without an SQL server', async () => {
+  using folder = temporaryFolder();
+  const file = join(folder.path, 'reports.db');
+  const script = `import sqlite3, sys; sqlite3.connect('${file}').execute(f'create table {sys.argv[1]} (a)')`;
+  execFileSync('python3', ['-c', script, 'mine']);
+  const bytes = readFileSync(file);
+  const options = ['--on', 'single', '--setup', 'python3 migrate.py other', ...ORDER];
+  expect(await testShop({}, options, {}, { 'migrate.py': script })).toEqual({
+    code: 64,
+    said: expect.stringMatching(/--setup tried to change the SQLite file \S+reports\.db/),
+  });
+  expect(readFileSync(file)).toEqual(bytes);
 });
