@@ -45,7 +45,7 @@ it.runIf(HAS_TERMINALS)('runs again after a change, and what failed goes first',
   await terminal.shows(/redlock-chaos: .*worker\.sh/);
   await terminal.shows(/Waiting for a change/);
   terminal.type('q');
-  expect(await terminal.ended).toBe(4);
+  expect(await terminal.ended).toBe(64);
 });
 
 it('is refused with --keep, which would leave servers of every round', async () => {
