@@ -30,7 +30,7 @@ const redlockChaos = async (...words: readonly string[]): Promise<Finished> => {
 describe.runIf(await engineAnswers())('a failover in Docker', () => {
   it.concurrent.each([
     ['our lock on Sentinel', ['--lock', 'sentinel'], true],
-    ['a lock in Python', ['--on', 'sentinel', '--', 'python3', WORKER], false],
+    ['a lock in Python', ['--on', 'sentinel', '--allow-unguarded', '--', 'python3', WORKER], false],
   ])('breaks %s', async (_, lock, asExpected) => {
     const { code, stdout, stderr } = await redlockChaos(
       'run',
