@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../history/history-builder.fixture.ts';
 import { parseExpect } from '../model/parse-expect.ts';
-import { acceptingLosses } from './baseline/baseline.ts';
+import { acceptingLosses } from './verdict/accepted-losses.ts';
 import { checkHistory, type Judged } from './check-history.ts';
 
 const HOLDS = parseExpect('holds');

@@ -30,7 +30,6 @@ const testWith = (...breaches: Breach[]): Reported =>
     test: {
       required: [],
       ignored: [],
-      occasional: [],
       unfinished: [],
       isOutOfTime: false,
       sweep: { requests: 0, trials: 0, tried: 0 },

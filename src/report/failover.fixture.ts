@@ -1,6 +1,7 @@
 /** Judged runs of the situation `recovery`, and a test that has made them. */
 
 import { FailoverHistory, SERVICE } from '../judge/recovery/failover-history.fixture.ts';
+import type { RecoveryResult } from '../model/recovery.ts';
 import type { TestFacts } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 
@@ -27,11 +28,16 @@ export const runWith = async (
   };
 };
 
+export const changed = (run: RunResult, changes: Partial<RecoveryResult>): RunResult => ({
+  ...run,
+  recovery: { ...(run.recovery as RecoveryResult), ...changes },
+});
+
 export const testWith = (runs: readonly RunResult[], facts: Partial<TestFacts> = {}) => ({
   runs,
   skipped: [],
   test: {
-    ...{ required: [], ignored: [], occasional: [], unfinished: [], isOutOfTime: false },
+    ...{ required: [], ignored: [], unfinished: [], isOutOfTime: false },
     sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no lock' },
     recovery: { planned: runs.flatMap(({ recovery }) => recovery?.failover ?? []), untried: [] },
     ...facts,

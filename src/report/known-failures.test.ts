@@ -3,8 +3,6 @@ import type { RunResult } from '../model/verdict.ts';
 import { REPORTS } from './catalogue.ts';
 import { reported } from './reported.fixture.ts';
 import { result } from './result.fixture.ts';
-import { scorecardOf } from './scorecard/scorecard.ts';
-import { renderScorecard } from './terminal/scorecard.ts';
 import { renderSummary } from './terminal/summary.ts';
 
 const textIn = async (format: string, runs: readonly RunResult[]): Promise<string> => {
@@ -33,13 +31,9 @@ it('an accepted failure is green, and so is its sign', () => {
     result({ accepted: 'jobs are idempotent' }),
     result({ scenario: 'baseline', verdict: 'holds', expected: 'holds' }),
   ];
-  for (const text of [
-    renderSummary(runs, [], options),
-    renderScorecard(scorecardOf({ runs, skipped: [] }), { verbose: true }, options),
-  ]) {
-    expect(text).toContain(` ${green('✓')} failover`);
-    expect(text).toContain(green('ACCEPTED'));
-  }
+  const text = renderSummary(runs, [], options);
+  expect(text).toContain(` ${green('✓')} failover`);
+  expect(text).toContain(green('ACCEPTED'));
 });
 
 it('a violation that was expected has a word of its own, and no tick', async () => {

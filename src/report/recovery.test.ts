@@ -8,15 +8,11 @@ import type { TestFacts } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { renderJunit } from './formats/junit.ts';
 import { renderMarkdown } from './formats/markdown.ts';
-import { failoversOf } from './html/failover-table.ts';
 import { renderHtml } from './html/html.ts';
-import { recoveryOf } from './html/recovery.ts';
 import { adviceLinesOf, adviceParagraphsOf } from './outcome/client-advice-in-words.ts';
-import { problemsOf } from './problems/problems.ts';
 import type { Reported } from './report.ts';
-import { scorecardOf } from './scorecard/scorecard.ts';
-import { renderConclusion } from './terminal/conclusion.ts';
-import { renderWholeProblem } from './terminal/draw-problems.ts';
+import { answerOf } from './answer/answer.ts';
+import { renderConclusion, renderWholeProblem } from './terminal/conclusion.ts';
 import { drawRecoveries } from './terminal/draw-recovery.ts';
 import { styleOf } from './text/style.ts';
 
@@ -61,7 +57,7 @@ const stuckRun = async (
 };
 
 const FACTS: TestFacts = {
-  ...{ required: [], ignored: [], occasional: [], unfinished: [], isOutOfTime: false },
+  ...{ required: [], ignored: [], unfinished: [], isOutOfTime: false },
   sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no lock' },
   recovery: { planned: ['demoted', 'frozen'], untried: [] },
 };
@@ -75,11 +71,15 @@ const reported: Reported = {
   display: { width: 60, color: false, unicode: true, cwd: '/app' },
 };
 
+/** The page without the details of its runs, which repeat the advice. */
+const answerOnPage = async (results: Reported): Promise<string> =>
+  (await text(renderHtml(results))).replace(/id="run-\d.*/s, '');
+
 it.each([
   ['--verbose', renderConclusion(reported, { verbose: true }, reported.display), '80 failed', 1],
   [
     'the page',
-    failoversOf(scorecardOf(reported), reported.test) + recoveryOf(reported),
+    await answerOnPage(reported),
     'not seen to recover, 80 failed requests',
     1,
   ],
@@ -97,7 +97,7 @@ it('opens the page and Markdown with the table, whose cells lead to the drawings
   expect(targets.map(([, id]) => id)).toEqual(['drawing-1', 'problem-1', 'drawing-0', 'problem-1']);
   expect(targets.filter(([, id]) => !page.includes(`id="${id}"`))).toEqual([]);
   expect(renderMarkdown(reported)).toMatch(
-    /\| `demoted`: the primary is demoted \| 🟡 stuck \(see 1\) \|.*#### 🟡 1\. .*READONLY.*run --replay/s,
+    /\| `demoted`: the primary is demoted \| ❌ stuck \(see 1\) \|.*#### ❌ 1\. .*READONLY.*run --replay/s,
   );
 });
 
@@ -188,9 +188,9 @@ const reportOn = (run: RunResult, vanishing: FailoverName[]) => ({
 
 /** The text of `report 1`, in one line. */
 const detailsOf = (report: ReturnType<typeof reportOn>): string => {
-  const [problem] = problemsOf(scorecardOf(report), report.test);
-  const style = styleOf({ width: 80, color: false, unicode: true });
-  return problem ? renderWholeProblem(problem, style).replace(/\s+/g, ' ') : '';
+  const [problem] = answerOf(report).problems;
+  const options = { width: 80, color: false, unicode: true };
+  return problem ? renderWholeProblem(problem, options).replace(/\s+/g, ' ') : '';
 };
 
 it('names keepalives after the remedy for a frozen server, with their check', async () => {
@@ -199,7 +199,7 @@ it('names keepalives after the remedy for a frozen server, with their check', as
   const inOrder =
     /socketTimeout.*cut no slow query short.*not help with a frozen server.*keepalives_idle.*npx redlock-chaos test --only recovery\/vanished\b/s;
   expect(detailsOf(report)).toMatch(inOrder);
-  expect(failoversOf(scorecardOf(report), report.test)).toMatch(inOrder);
+  expect(await answerOnPage(report)).toMatch(inOrder);
   expect(renderMarkdown(report)).toMatch(inOrder);
 });
 

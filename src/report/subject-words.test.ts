@@ -13,11 +13,10 @@ import type { RunResult } from '../model/verdict.ts';
 import { renderGithub } from './formats/github.ts';
 import { renderMarkdown } from './formats/markdown.ts';
 import { mergeParts } from './outcome/merge-parts.ts';
+import { answerOf } from './answer/answer.ts';
+import { inOneLine, printed as printedResults, testOf } from './custom-lock.fixture.ts';
 import type { Reported } from './report.ts';
-import { reported } from './reported.fixture.ts';
 import { check, result } from './result.fixture.ts';
-import { scorecardOf } from './scorecard/scorecard.ts';
-import { renderConclusion } from './terminal/conclusion.ts';
 
 const passed = (scenario: string, subject: Subject, more: Partial<RunResult> = {}): RunResult =>
   result({
@@ -32,22 +31,7 @@ const passed = (scenario: string, subject: Subject, more: Partial<RunResult> = {
     ...more,
   });
 
-const testOf = (runs: RunResult[], facts: Partial<TestFacts> = {}): Reported => ({
-  ...reported({ runs, skipped: [] }),
-  test: {
-    required: [],
-    ignored: [],
-    occasional: [],
-    unfinished: [],
-    isOutOfTime: false,
-    sweep: { requests: 2, trials: 8, tried: 8 },
-    ...facts,
-  },
-});
-
-/** In one line, so that no expectation depends on where the text wraps. */
-const printed = (test: Reported): string =>
-  renderConclusion(test, {}, { width: 100, color: false, unicode: true }).replaceAll(/\s+/g, ' ');
+const printed = (test: Reported): string => inOneLine(printedResults(test));
 
 const everythingRead = (test: Reported): string =>
   [printed(test), renderMarkdown(test), renderGithub(test)]
@@ -155,10 +139,9 @@ describe('a service without a lock', () => {
   });
 
   it('is asked for an invariant only if it has none', () => {
-    expect(scorecardOf(greenTest()).test?.untested.join()).toContain('--verify-sql');
-    expect(scorecardOf(greenTest({ hasInvariant: true })).test?.untested.join()).not.toContain(
-      '--verify-sql',
-    );
+    const gapsOf = (test: Reported) => JSON.stringify(answerOf(test).gaps);
+    expect(gapsOf(greenTest())).toContain('--verify-sql');
+    expect(gapsOf(greenTest({ hasInvariant: true }))).not.toContain('--verify-sql');
   });
 
   it.each([

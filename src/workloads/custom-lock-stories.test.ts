@@ -6,7 +6,6 @@ import type { CustomLock } from '../model/custom-lock.ts';
 import type { Scenario } from '../model/scenario.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import { customLockDefinition } from './lock/planning/custom-lock-definition.ts';
-import { isNewlyFit, WIDENINGS } from './lock/planning/fit/newly-fit.ts';
 import {
   comparedLeaseInWords,
   longLeaseInWords,
@@ -169,26 +168,6 @@ it('only proves the finding of the preflight for a lock that stays taken', () =>
   expect(plan('pause-holder', program({ keepsLock: true })).story.steps).toMatchObject([
     { trial: { probe: 'release' } },
   ]);
-});
-
-it('tells the runs that an older baseline cannot cover', () => {
-  const isNew = (name: string, customLock: CustomLock) => isNewlyFit(plan(name, customLock));
-  expect(
-    [program(), program({ renews: true }), module({ extends: true })].map((lock) =>
-      isNew('cut-off-holder', lock),
-    ),
-  ).toEqual([true, false, false]);
-  expect([
-    isNew('lost-connection', program({ renews: true })),
-    isNew('pause-holder', program()),
-  ]).toEqual([true, false]);
-});
-
-it('takes a run for new until the baseline knows the change that added it', () => {
-  const run = plan('delayed-release', program({}, 'postgresql-single'));
-  expect(
-    [['measured-renewal'], Object.keys(WIDENINGS)].map((recorded) => isNewlyFit(run, recorded)),
-  ).toEqual([true, false]);
 });
 
 it('runs stories that wait for the end of a lease only if it has one, or if the story also fits sessions', () => {

@@ -26,7 +26,6 @@ const failedLinesWith = async (...ignored: string[]) => {
   const test = {
     required: [],
     ignored,
-    occasional: [],
     unfinished: [],
     isOutOfTime: false,
     sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no --load' },

@@ -88,7 +88,6 @@ it('opens every situation with a bug to a proof, also if another fault has suppl
   const page = await pageOf('mended/data-stale-holder-on-mysql', {
     required: [],
     ignored: [],
-    occasional: [],
     unfinished: [],
     isOutOfTime: false,
     sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no --load' },

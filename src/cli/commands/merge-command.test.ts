@@ -10,7 +10,11 @@ import { renderJson } from '../../report/formats/json.ts';
 import { RECORDED } from '../../report/recorded.fixture.ts';
 import { check, result } from '../../report/result.fixture.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';
+import { readBaseline } from '../baseline/baseline-file.ts';
+import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { merge } from './merge-command.ts';
+
+useWorkingFolder();
 
 const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
 const parts = join(folder, 'parts');
@@ -56,7 +60,7 @@ const write = (
 
 const merged = async (...paths: string[]): Promise<{ code: number; document: JsonDocument }> => {
   const file = join(folder, 'all.json');
-  const code = await merge(paths, { report: [`json=${file}`] }, []);
+  const code = await merge(paths, { report: [`json=${file}`] });
   return { code, document: JSON.parse(readFileSync(file, 'utf8')) };
 };
 
@@ -122,40 +126,33 @@ it('what came out is accepted from then on', async () => {
     await merge(
       [parts],
       { report: [], baseline: file, updateBaseline: true, reason: 'we know' },
-      [],
     ),
   ).toBe(0);
   expect(readFileSync(file, 'utf8')).toMatch(
-    /lock: sentinel[\s\S]*violated:mutual-exclusion:split-brain[\s\S]*reason: we know/,
+    /problem: unexpected:failover[\s\S]*lock: sentinel[\s\S]*reason: we know/,
   );
+  expect(await merge([parts], { report: [], baseline: file })).toBe(0);
   write(3, { verdict: 'holds', checks: [] }, options);
-  said.length = 0;
-  expect(await merge([parts], { report: [], baseline: file }, [])).toBe(0);
-  expect(said.join('')).toMatch(/known\.yaml: failover on sentinel no longer shows/);
+  await merge([parts], { report: [], baseline: file, updateBaseline: true });
+  expect(said.at(-1)).toMatch(/known\.yaml: 0 new, 1 not needed any more/);
 });
 
-it('an entry of the baseline that has lost its lock is named, and left to its user', async () => {
+it('an entry of the baseline about another lock is left to its user', async () => {
   const file = join(folder, 'old.yaml');
-  const old =
-    '- { scenario: failover, lock: sentinel-2, accepts: any, reason: jobs are idempotent }\n';
-  writeFileSync(file, old);
+  writeFileSync(file, '- { scenario: failover, lock: sentinel-2, accepts: any, reason: harmless }');
   for (const index of [1, 2, 3]) write(index, {}, { baseline: 'old.yaml' });
-  expect(await merge([parts], { report: [], baseline: file }, [])).toBe(0);
-  expect(said).toEqual([
-    expect.stringMatching(
-      /old\.yaml: no run is about failover on sentinel-2\. If it was renamed, change the name/,
-    ),
-  ]);
-  await merge([parts], { report: [], baseline: file, updateBaseline: true }, []);
-  expect(readFileSync(file, 'utf8')).toContain(old);
+  const before = readBaseline(file);
+  await merge([parts], { report: [], baseline: file, updateBaseline: true });
+  expect(readBaseline(file)).toEqual(before);
 });
 
 it('a limit that no part could measure was not kept', async () => {
   const options = { threshold: '["recovery.max < 1 s"]' };
   for (const index of [1, 2, 3]) write(index, {}, options);
-  expect((await merged(parts)).code).toBe(3);
-  expect(said).toEqual([
-    expect.stringContaining('--threshold "recovery.max < 1 s": no run could measure this'),
+  const { code, document } = await merged(parts);
+  expect([code, document.answer.problems[0]?.title]).toEqual([
+    3,
+    'No run could measure "recovery.max < 1 s"',
   ]);
   write(
     2,

@@ -5,8 +5,8 @@ import { loadScenarios } from '../../run/planning/scenario-file/load-scenario.ts
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composeComplaint } from '../../servers/runtime/stack/env-files.ts';
 import { withBodyRead } from '../../workloads/data/clients/body-file.ts';
-import { readBaseline, writeFindings } from '../baseline/baseline-file.ts';
-import { checkBaselineFlags } from '../baseline/known-outcomes.ts';
+import { readBaseline, writeBaseline } from '../baseline/baseline-file.ts';
+import { openBaseline } from '../baseline/use-baseline.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { readConfiguration } from './read-configuration.ts';
 
@@ -58,7 +58,7 @@ it.each([
 });
 
 describe('an update of a baseline', () => {
-  const TEXT = '# Größe\n- knownScenarios: []\n';
+  const TEXT = '# Größe\nversion: 2\naccepted: []\n';
 
   it.each([
     ['CRLF', Buffer.from(TEXT.replaceAll('\n', '\r\n'))],
@@ -67,23 +67,23 @@ describe('an update of a baseline', () => {
     ['UTF-16BE', Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16()],
   ])('keeps %s', (_, bytes) => {
     writeFileSync('known.yaml', bytes);
-    writeFindings('known.yaml', []);
+    writeBaseline('known.yaml', [], []);
     expect(readFileSync('known.yaml')).toEqual(bytes);
   });
 
   it('is refused before the test if it would lose characters, while reading still works', () => {
     writeFileSync('known.yaml', `\n${TEXT}`, 'latin1');
     const message = /line 2 is not in UTF-8/;
-    expect(() => checkBaselineFlags({ baseline: 'known.yaml', updateBaseline: true })).toThrow(
+    expect(() => openBaseline({ baseline: 'known.yaml', updateBaseline: true })).toThrow(
       message,
     );
-    expect(() => writeFindings('known.yaml', [])).toThrow(message);
-    expect(readBaseline('known.yaml').entries).toEqual([]);
+    expect(() => writeBaseline('known.yaml', [], [])).toThrow(message);
+    expect(readBaseline('known.yaml')).toEqual([]);
   });
 
   it('is refused before the test if the file cannot be created', () => {
     writeFileSync('file', '');
-    expect(() => checkBaselineFlags({ baseline: 'file/a/b.yaml', updateBaseline: true })).toThrow(
+    expect(() => openBaseline({ baseline: 'file/a/b.yaml', updateBaseline: true })).toThrow(
       'a part of its path is a file',
     );
   });

@@ -43,6 +43,7 @@ const made = (...seeds: readonly string[]): void => {
   writeLastCommand([], DEFAULTS, {
     seed: 'x',
     runs: seeds.map((folder) => result({ folder })),
+    skipped: [],
     say: () => {},
   });
 };

@@ -17,6 +17,7 @@ const made = (...names: readonly string[]): void => {
   writeLastCommand([], DEFAULTS, {
     seed: 'x',
     runs: names.map((name) => result({ folder: join(process.cwd(), '.redlock-chaos', name) })),
+    skipped: [],
     say,
   });
 };
@@ -24,7 +25,7 @@ const made = (...names: readonly string[]): void => {
 it('knows the runs of the last command that made some', () => {
   made('old');
   made('one', 'two');
-  writeLastCommand([], DEFAULTS, { seed: 'x', runs: [], say });
+  writeLastCommand([], DEFAULTS, { seed: 'x', runs: [], skipped: [], say });
   expect(onlyLastRun).toThrow(
     expect.objectContaining({
       exitCode: 64,
@@ -53,18 +54,18 @@ it('loses no result where the file cannot be written', () => {
   expect(said).toEqual(['cannot write .redlock-chaos/last.json: EISDIR']);
 });
 
-it('keeps the skipped runs, for the scorecard of `report`', () => {
+it('keeps the skipped runs, for the answer of `report`', () => {
   const skipped = [{ scenario: 'failover', lock: 'single', reason: 'it needs Sentinel' }];
   mkdirSync('.redlock-chaos', { recursive: true });
   writeLastCommand([], DEFAULTS, { seed: 'x', runs: [result()], skipped, say });
-  expect(readLastCommand().skipped).toEqual(skipped);
+  expect(readLastCommand().results.skipped).toEqual(skipped);
 });
 
 it('remembers whether only failures were repeated', () => {
   mkdirSync('.redlock-chaos', { recursive: true });
-  const isRepeat = [{ ...DEFAULTS, lastFailed: [] }, DEFAULTS].map((flags) => {
-    writeLastCommand([], flags, { seed: 'x', runs: [result()], say });
-    return readLastCommand().isRepeat;
+  const isRepeat = [{ isRepeat: true } as const, {}].map((more) => {
+    writeLastCommand([], DEFAULTS, { seed: 'x', runs: [result()], skipped: [], ...more, say });
+    return readLastCommand().results.isRepeat;
   });
-  expect(isRepeat).toEqual([true, false]);
+  expect(isRepeat).toEqual([true, undefined]);
 });

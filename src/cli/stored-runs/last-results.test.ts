@@ -6,11 +6,11 @@ import { RUNS } from '../../model/runs-folder.ts';
 import { breachedRun, FOREIGN_DELETE } from '../../report/breach.fixture.ts';
 import { runWith, testWith } from '../../report/failover.fixture.ts';
 import type { Runs } from '../../report/report.ts';
-import { scorecardOf } from '../../report/scorecard/scorecard.ts';
+import { answerOf } from '../../report/answer/answer.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
 import { DEFAULTS } from '../run-flags.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
-import { writeLastTest } from './last-answer.ts';
+import { writeLastAnswer } from './last-answer.ts';
 import { checkLastIsFinished, readLastCommand, writeLastCommand } from './last-command.ts';
 import { lastResults } from './last-results.ts';
 import { explainUnfinished, markUnfinished } from './unfinished-command.ts';
@@ -27,7 +27,7 @@ const finish = (results: Omit<Runs, 'version'>): void => {
     writeResult(run);
   }
   writeLastCommand([], DEFAULTS, { seed: 'x', ...results, say });
-  writeLastTest(results, say);
+  writeLastAnswer(results, say);
 };
 
 beforeEach(() => {
@@ -66,9 +66,9 @@ it('has the error of a command that ended before its first run', async () => {
 
 it('keeps the exit code of an interrupted test', async () => {
   finish({ ...testWith([passed]), ...failureOf(new InterruptedError('SIGINT')) });
-  const { test, headline } = scorecardOf(await lastResults(say));
-  expect(test?.exitCode).toBe(130);
-  expect(headline.parts[0]).toContain('the test was interrupted');
+  const { exitCode, headline } = answerOf(await lastResults(say));
+  expect(exitCode).toBe(130);
+  expect(headline).toContain('the test was interrupted');
 });
 
 it('stays unfinished if a full disk has left the mark empty', async () => {
@@ -88,10 +88,10 @@ it('does not take the result of an earlier command for that of a later one besid
 
 it('gives a test the same answer after its folders are removed', async () => {
   finish(testWith([passed, failed]));
-  const { exitCode } = scorecardOf(await lastResults(say)).test ?? {};
+  const { exitCode } = answerOf(await lastResults(say));
   expect(exitCode).toBe(1);
   rmSync(failed.folder, { recursive: true });
-  expect(scorecardOf(await lastResults(say)).test?.exitCode).toBe(exitCode);
+  expect(answerOf(await lastResults(say)).exitCode).toBe(exitCode);
 });
 
 it('lets no other command pass after the folder of its failure is removed', async () => {

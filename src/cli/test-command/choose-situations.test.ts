@@ -10,7 +10,8 @@ import {
   remainingSituations,
   situationNamed,
 } from '../../model/situation-names.ts';
-import { recoveryAnswerOf } from '../../report/scorecard/recovery-answer.ts';
+import { answerOf } from '../../report/answer/answer.ts';
+import { testWith } from '../../report/failover.fixture.ts';
 import { chooseFailovers } from '../../workloads/recovery/choose-failovers.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { type RunFlags, withDefaults } from '../run-flags.ts';
@@ -54,10 +55,11 @@ describe('the kinds of recovery', () => {
   it('that are left out share one entry', () => {
     const untried = failoversWith({ on: 'managed', only: ['recovery/demoted'] }).flatMap(
       (listed) =>
-        'whyNot' in listed ? { failover: failoverNameOf(listed), why: listed.whyNot } : [],
+        'whyNot' in listed ? { failover: failoverNameOf(listed), why: listed.whyNot, reason: listed.reason ?? 'unsupported' } : [],
     );
-    expect(recoveryAnswerOf([], { planned: [], untried })?.gaps).toEqual([
-      'whether each instance works again after the other kinds of failover (--only leaves that out)',
+    const results = testWith([], { only: ['recovery'], recovery: { planned: [], untried } });
+    expect(answerOf(results).gaps.filter(({ text }) => text.includes('leaves that out'))).toEqual([
+      { text: 'the other failovers (--only leaves that out)', isUsual: false },
     ]);
   });
 });

@@ -4,14 +4,14 @@ import { existsSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
-import { testFactsSchema } from '../../report/formats/document-schema.ts';
+import { factsSchema } from '../../report/formats/document-schema.ts';
 import { renderGithub } from '../../report/formats/github.ts';
 import { renderJunit } from '../../report/formats/junit.ts';
 import { renderMarkdown } from '../../report/formats/markdown.ts';
 import type { CommandRuns, Reported } from '../../report/report.ts';
 import { reported } from '../../report/reported.fixture.ts';
 import { check } from '../../report/result.fixture.ts';
-import { scorecardOf } from '../../report/scorecard/scorecard.ts';
+import { answerOf } from '../../report/answer/answer.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import type { StoryRunner } from '../../search/story-runner.ts';
 import { SERVICE } from '../../workloads/data/service.fixture.ts';
@@ -90,7 +90,7 @@ const testWith = async (fakes: FakeRuns, flags: Flags = {}, calls = PROFILE) => 
     },
   );
   // As `report` reads it later.
-  const test = testFactsSchema.parse(JSON.parse(JSON.stringify(report.test)));
+  const test = factsSchema.shape.test.unwrap().parse(JSON.parse(JSON.stringify(report.test)));
   return { exitCode, report: { ...reported(report), test } };
 };
 
@@ -139,7 +139,7 @@ describe('--races-only', () => {
     const { exitCode, report } = await testWith(fakes, RACES_ONLY);
     expect(new Set(fakes.played.map(({ trial }) => trial.fault))).toEqual(new Set(['race']));
     expect(lockPreflight.preflightOf).not.toHaveBeenCalled();
-    expect([exitCode, scorecardOf(report).test?.exitCode, fakes.up]).toEqual([0, 0, 0]);
+    expect([exitCode, answerOf(report).exitCode, fakes.up]).toEqual([0, 0, 0]);
     expect(printed(report)).toMatch(
       /Not tested – faults, such as [^–]* --races-only\) .*No bugs found\. The test tried races, and no faults\./,
     );

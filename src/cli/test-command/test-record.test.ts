@@ -77,7 +77,7 @@ it.each([
     expect(JSON.stringify(cutShort)).not.toContain('--for');
     record.addRecovery('killed', cutShort, true);
     expect(record.conclude(false).runs).toHaveLength(count);
-    record.leaveOutFailover('frozen', 'raise --for');
+    record.leaveOutFailover({ failover: 'frozen', why: 'raise --for', reason: 'out-of-time' });
     expect(record.conclude(false).test.recovery?.untried).toHaveLength(count);
   },
 );

@@ -69,7 +69,7 @@ it('excuses a lost job in a restart only if Redis has not kept its data', () => 
   const losing = () => new Queue('at-least-once').submit('1', '2').job('c1', '1').restartServer();
   const forgetful = losing().wait(11_000);
   expect(forgetful.findings).toEqual(['limit']);
-  expect(new DeliveryCheck(forgetful.run).conclude().findings[0]?.losesWork).toBe(true);
+  expect(new DeliveryCheck(forgetful.run).conclude().findings[0]?.harm).toBe('lost');
   const durable = losing();
   const jobs = { promise: 'at-least-once', deadline: 10_000, trial: RESTART_WITH_DATA };
   Object.assign(durable.events[0] ?? {}, { jobs });

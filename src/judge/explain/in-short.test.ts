@@ -3,7 +3,7 @@ import { bytesOf, HistoryBuilder, KEY } from '../../history/history-builder.fixt
 import type { Expectation } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import { millisToNanos } from '../../model/time.ts';
-import { acceptingLosses } from '../baseline/baseline.ts';
+import { acceptingLosses } from '../verdict/accepted-losses.ts';
 import { checkHistory } from '../check-history.ts';
 
 const short = async (

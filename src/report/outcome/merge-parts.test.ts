@@ -153,7 +153,6 @@ it.each([
     const facts = {
       required: [],
       ignored: [],
-      occasional: [],
       unfinished: [],
       isOutOfTime: true,
       sweep,

@@ -5,24 +5,13 @@ import type { DataFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { breachedRun, FOREIGN_DELETE, failedRun } from '../breach.fixture.ts';
 import { check } from '../result.fixture.ts';
-import { scorecardOf } from '../scorecard/scorecard.ts';
+import { answerOf } from '../answer/answer.ts';
+import { testOf } from '../custom-lock.fixture.ts';
 import { liveSituationsOf } from './live-situations.ts';
 import type { PartName, TestPart, TestWork } from './test-progress.ts';
 
-const cardOf = (runs: readonly RunResult[], data?: DataFacts) =>
-  scorecardOf({
-    runs,
-    skipped: [],
-    test: {
-      required: [],
-      ignored: [],
-      occasional: [],
-      unfinished: [],
-      isOutOfTime: false,
-      sweep: { requests: 0, trials: 0, tried: 0 },
-      ...(data && { data }),
-    },
-  });
+const answerAfter = (runs: readonly RunResult[], data?: DataFacts) =>
+  answerOf(testOf(runs, { sweep: { requests: 0, trials: 0, tried: 0 }, ...(data && { data }) }));
 const work = (state: TestWork['state'], situation?: QuestionId, worker?: string): TestWork => ({
   usual: 1_000,
   state,
@@ -44,34 +33,34 @@ const IN_TURN = passed({
 it('lists only the planned situations, in the words of the subject, before any run has ended', () => {
   const parts = [part('scenarios', work('running', 'holder-dies'), work('waiting', 'failover'))];
   const { situations } = SUBJECT_WORDS.worker;
-  expect(liveSituationsOf(parts, cardOf([]), 'worker')).toEqual([
+  expect(liveSituationsOf(parts, answerAfter([]), 'worker')).toEqual([
     { name: situations['holder-dies'], state: 'running', done: 0, total: 1 },
     { name: situations.failover, state: 'waiting', done: 0, total: 1 },
   ]);
 });
 
 it('holds a pass back until all work of its situation is done, but shows a bug at once', () => {
-  const card = cardOf([
+  const answer = answerAfter([
     passed({ scenario: 'kill-holder', asked: { question: 'holder-dies' } }),
     { ...breachedRun('late-release', FOREIGN_DELETE), asked: { question: 'slow-request' } },
   ]);
-  const coloursWith = (state: TestWork['state']) => {
+  const marksWith = (state: TestWork['state']) => {
     const pieces = (['holder-dies', 'slow-request'] as const).flatMap((id) => [
       work('done', id),
       work(state, id),
     ]);
-    const rows = liveSituationsOf([part('scenarios', ...pieces)], card, 'lock');
-    return rows.map(({ result }) => result?.colour);
+    const rows = liveSituationsOf([part('scenarios', ...pieces)], answer, 'lock');
+    return rows.map(({ result }) => result?.mark);
   };
-  expect(coloursWith('running')).toEqual([undefined, 'red']);
-  expect(coloursWith('done')).toEqual(['green', 'red']);
+  expect(marksWith('running')).toEqual([undefined, 'fails']);
+  expect(marksWith('done')).toEqual(['pass', 'fails']);
 });
 
 it('says that more will follow while the faults are not planned', () => {
   const data = { requests: 3, faults: { race: { trials: 1, held: 1 } } };
   const parts = [part('races', work('done')), { ...part('faults'), isPlanned: false }];
-  expect(liveSituationsOf(parts, cardOf([IN_TURN], data), 'service')).toMatchObject([
-    { name: SUBJECT_WORDS.service.race, result: { colour: 'green' } },
+  expect(liveSituationsOf(parts, answerAfter([IN_TURN], data), 'service')).toMatchObject([
+    { name: SUBJECT_WORDS.service.race, result: { mark: 'pass' } },
     { name: 'further situations', state: 'waiting' },
   ]);
 });
@@ -91,8 +80,8 @@ it('gives each role of an application its own row', () => {
     work('done', 'holder-dies'),
     work('running', 'holder-dies', 'worker'),
   );
-  expect(liveSituationsOf([faults], cardOf([IN_TURN], data), 'service')).toMatchObject([
-    { name: expect.stringContaining('web'), state: 'done', result: { colour: 'green' } },
+  expect(liveSituationsOf([faults], answerAfter([IN_TURN], data), 'service')).toMatchObject([
+    { name: expect.stringContaining('web'), state: 'done', result: { mark: 'pass' } },
     { name: expect.stringContaining('worker'), state: 'running' },
   ]);
 });

@@ -14,8 +14,7 @@ import { testWith } from '../../report/failover.fixture.ts';
 import { asTrials } from '../../report/outcome/trials.ts';
 import { verdictInWords } from '../../report/outcome/verdict-in-words.ts';
 import { result } from '../../report/result.fixture.ts';
-import { scorecardOf } from '../../report/scorecard/scorecard.ts';
-import { scoredRun } from '../../report/scorecard/scored-run.ts';
+import { answerOf } from '../../report/answer/answer.ts';
 import { errorOfRun, outcomeOf } from './outcome.ts';
 
 const logs = mkdtempSync(join(tmpdir(), 'outcome-'));
@@ -36,10 +35,11 @@ describe('an error in the removal', () => {
     });
   });
 
-  it('is no pass in a summary or a scorecard', () => {
+  it('is no pass in a summary or an answer', () => {
     const run = result(outcomeOf(knownUnsafe, [], [error], logs));
     expect(asTrials([run])).toMatchObject([{ asExpected: 0 }]);
-    expect(scoredRun(run, 0)).toMatchObject({ status: 'error', why: error.sentence });
+    const [problem] = answerOf({ runs: [run], skipped: [] }).problems;
+    expect([problem?.exitCode, problem?.effects[0]]).toEqual([4, error.sentence]);
   });
 
   it('keeps an acceptance', () => {
@@ -86,7 +86,7 @@ describe("a crash of the user's program", () => {
     expect(run.exitCode).toBe(64);
     expect(isUnfit(run)).toBe(false);
     expect(errorOfRun(run)).toMatchObject({ exitCode: 64, choices: crash.choices });
-    expect(scorecardOf(testWith([run])).test?.exitCode).toBe(64);
+    expect(answerOf(testWith([run])).exitCode).toBe(64);
   });
 
   it('exits with 4 and keeps its output if a fault may have caused it', () => {

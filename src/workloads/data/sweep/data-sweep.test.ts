@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { type DataTrial, RACE_FIRST, type RaceLine } from '../../../model/data.ts';
 import { type DataFacts, joinedFaults, NO_SERIAL_FACTS } from '../../../model/test-facts.ts';
 import { mergeParts } from '../../../report/outcome/merge-parts.ts';
-import { scorecardOf } from '../../../report/scorecard/scorecard.ts';
-import { objectionInWords } from '../../../report/scorecard/test-objections.ts';
+import { answerOf, needsAction } from '../../../report/answer/answer.ts';
+import { hasResult, resultInWords } from '../../../report/answer/problem.ts';
 import { isInShard } from '../../../search/planned-trial.ts';
 import { Slots } from '../../../testbed/slots.ts';
 import { pairNameOf } from '../plan/pairs.ts';
@@ -77,24 +77,29 @@ const verdictOf = (...parts: DataFacts[]) => {
     test: {
       required: [],
       ignored: [],
-      occasional: [],
       unfinished: [],
       isOutOfTime: false,
       sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no lock' },
       data: { ...data, withoutLock: 'no lock' },
     },
   }));
-  const { test, answers, situations } = scorecardOf(
+  const { exitCode, headline, problems, situations } = answerOf(
     mergeParts(JSON.parse(JSON.stringify(reports))),
   );
   return {
-    exitCode: test?.exitCode,
-    headline: test?.headline.parts.join(),
-    objections: test?.objections.map(objectionInWords).join('\n'),
+    exitCode,
+    headline,
+    objections: problems
+      .filter(needsAction)
+      .map(({ title, effects }) => [`${title}.`, ...effects].join(' '))
+      .join('\n'),
     rows: Object.fromEntries(
-      situations.map(({ question, label, effect }) => [question, `${label}: ${effect}`]),
+      situations.rows.map((row) => [
+        row.question,
+        hasResult(row) ? resultInWords(row) : `not tested: ${row.text}`,
+      ]),
     ),
-    whenPaused: answers.find(({ question }) => question === 'the holder is paused'),
+    whenPaused: situations.questions.find(({ name }) => name === 'holder-paused'),
   };
 };
 

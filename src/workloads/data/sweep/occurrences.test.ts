@@ -10,9 +10,9 @@ const UNMARKED = idByRoutes('data:race', false, RACE);
 const FAILURE = { bug: 'data:race', id: 'race-7f3a', race: RACE, harm: ['orders.state'] };
 const SPLIT = { id: 'race-1111', alias: 'race-7f3a' };
 const ENTRY = {
-  finding: 'race-7f3a',
+  problem: 'race-7f3a',
   title: '',
-  routes: ['cancel with POST /orders/7/pay'],
+  in: ['cancel with POST /orders/7/pay'],
   columns: ['Orders.State'],
   reason: '',
   date: '',
@@ -21,22 +21,22 @@ const ENTRY = {
 it.each([
   ['its finding, whatever the id in the path', {}, {}, true],
   ['the same harm, if the test has not found its cause', { id: UNMARKED }, {}, true],
-  ['the same harm, if only this test has found its cause', {}, { finding: UNMARKED }, true],
+  ['the same harm, if only this test has found its cause', {}, { problem: UNMARKED }, true],
   ['another cause of the same harm', { id: 'race-0000' }, {}, false],
   ['a finding that was split off its own', SPLIT, {}, true],
   ['that finding in another pair', { ...SPLIT, race: raceOf('cancel', 'cancel') }, {}, false],
   ['that finding with other harm', { ...SPLIT, harm: ['orders.sum'] }, {}, false],
-  ['its harm by a wider write', SPLIT, { finding: 'race-2222', alias: 'race-7f3a' }, true],
+  ['its harm by a wider write', SPLIT, { problem: 'race-2222', alias: 'race-7f3a' }, true],
   [
     'its harm, if a time was all that named it',
     {},
-    { finding: 'race-2222', alias: 'race-7f3a' },
+    { problem: 'race-2222', alias: 'race-7f3a' },
     true,
   ],
   ['a further column', { harm: ['orders.state', 'orders.sum'] }, {}, false],
   ['another pair', { race: raceOf('cancel', 'cancel') }, {}, false],
   ['the same harm after a fault', { bug: 'data:half-done', id: 'fault-0000' }, {}, false],
-  ['a bug where a warning was', { id: UNMARKED }, { level: 'warning' as const }, false],
+  ['a bug where a warning was', { id: UNMARKED }, { harm: 'warning' as const }, false],
 ])('says whether an entry accepts %s', (_, failure, entry, isAccepted) => {
   const occurrences = new Occurrences({ entries: [{ ...ENTRY, ...entry }], acceptsAll: false });
   expect(occurrences.entryFor({ ...FAILURE, ...failure }) !== undefined).toBe(isAccepted);

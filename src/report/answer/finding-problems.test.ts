@@ -1,14 +1,14 @@
 /** How every format shows the findings of `test`. */
 
 import { describe, expect, it } from 'vitest';
-import type { Occurrence } from '../model/occurrence.ts';
-import type { TestFacts } from '../model/test-facts.ts';
-import { CANCEL_RACE, racedRun } from './breach.fixture.ts';
-import { renderGithub } from './formats/github.ts';
-import { FORMATS } from './formats.fixture.ts';
-import { HOSTILE, reported } from './reported.fixture.ts';
-import { scorecardOf } from './scorecard/scorecard.ts';
-import { renderConclusion } from './terminal/conclusion.ts';
+import type { Occurrence } from '../../model/occurrence.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
+import { CANCEL_RACE, racedRun } from '../breach.fixture.ts';
+import { renderGithub } from '../formats/github.ts';
+import { FORMATS } from '../formats.fixture.ts';
+import { printed, testOf } from '../custom-lock.fixture.ts';
+import { HOSTILE } from '../reported.fixture.ts';
+import { answerOf } from './answer.ts';
 
 const occurrence = (
   id: string,
@@ -42,24 +42,17 @@ const WARNING = occurrence('race-90be', 'It deadlocks', 'a with b', {
 const testWith = (
   occurrences: Occurrence[],
   more: Partial<TestFacts> = {},
-  searched: string[] = [],
 ) =>
-  reported({
-    runs: occurrences
+  testOf(
+    occurrences
       .filter(({ level }) => level === 'bug')
       .map(({ breach, folder }) => ({ ...racedRun(breach), folder })),
-    skipped: [],
-    test: {
-      required: [],
-      ignored: [],
-      occasional: [],
-      unfinished: [],
-      isOutOfTime: false,
+    {
       sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no lock' },
-      data: { requests: 2, faults: {}, occurrences, searched: { race: searched, fault: [] } },
+      data: { requests: 2, faults: {}, occurrences },
       ...more,
     },
-  });
+  );
 
 const { replay: _, ...OF_TEST } = FORMATS;
 
@@ -104,15 +97,10 @@ it('puts the annotation of GitHub at the line, from the root of the repository',
 });
 
 it('counts one bug for one mistake, and keeps within 80 columns', () => {
-  const text = renderConclusion(
-    testWith([...LOST, WARNING]),
-    {},
-    { width: 80, color: false, unicode: true },
-  );
+  const text = printed(testWith([...LOST, WARNING]), { width: 80 });
   expect(text).toMatch(
-    / 1 bug\.\n\n 1 bug and 1 warning\n\n ✗ 1 {2}An update is lost +shop\/orders.py:41 +2 pairs +race-ffff\n/,
+    / 1 bug fails the test\..* ✗ 1 {2}An update is lost \(bug, race-ffff\)\n.*shop\/orders.py:41/s,
   );
-  expect(text).toContain('has 1 bug.');
   expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
 });
 
@@ -128,23 +116,15 @@ it.each([
     1,
   ],
 ] as const)('exits rightly after %s', (_name, occurrences, more, exitCode) => {
-  expect(scorecardOf(testWith([...occurrences], more)).test?.exitCode).toBe(exitCode);
+  expect(answerOf(testWith([...occurrences], more)).exitCode).toBe(exitCode);
 });
 
-it('names an entry that no longer occurs, but only if all its pairs were searched', () => {
-  const entry = {
-    finding: 'race-0000',
-    title: '',
-    routes: ['b with a', 'a with itself'],
-    columns: [],
-    reason: '',
-    date: '',
-  };
-  const notesAfter = (...searched: string[]) =>
-    scorecardOf(testWith([], { baseline: { file: 'known.yaml', entries: [entry] } }, searched)).test
-      ?.remedies;
-  expect(notesAfter('a with b')).toEqual([]);
-  expect(notesAfter('a with b', 'a with itself')).toEqual([
-    expect.stringMatching(/^race-0000 no longer/),
-  ]);
+it.each([
+  ['lost', 'work lost if the replica lags'],
+  ['not-done', 'unfinished if the replica lags'],
+] as const)('fails for work that is %s with a lagging replica, and calls it so', (harm, text) => {
+  const breach = { ...CANCEL_RACE, label: { id: 'fault-0000', title: 'Work is missing', harm } };
+  const missing = { ...WARNING, id: 'fault-0000', fault: 'lost-write', breach } as const;
+  const { exitCode, topics } = answerOf(testWith([missing]));
+  expect([exitCode, topics[0]?.text]).toEqual([1, text]);
 });

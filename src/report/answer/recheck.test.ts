@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import type { TestFacts } from '../../model/test-facts.ts';
-import { recheckAnswerOf } from './recheck-answer.ts';
+import { CANCEL_RACE } from '../breach.fixture.ts';
+import { passed, testOf } from '../custom-lock.fixture.ts';
+import { answerOf } from './answer.ts';
 
 const PAIRS = ['pay with itself', 'pay with refund'];
 const LOST = { id: 'race-1111', level: 'bug', pair: PAIRS[0], columns: ['wallets.sum'] };
@@ -8,7 +10,7 @@ const DOUBLED = { ...LOST, id: 'race-2222', columns: ['receipts'] };
 const NEW_WARNING = { ...LOST, id: 'race-3333', level: 'warning', columns: [] };
 const recordingWith = (pay: number) => ({ working: { pay, refund: 1 }, leftOut: [], pairs: {} });
 
-const answerTo = ({ found = [] as object[], earlier = {}, data = {}, facts = {}, usual = {} }) => {
+const answerTo = ({ found = [] as object[], earlier = {}, data = {}, facts = {} }) => {
   const recheck = {
     id: LOST.id,
     occurrences: PAIRS.map((pair) => ({ ...LOST, pair })),
@@ -19,15 +21,15 @@ const answerTo = ({ found = [] as object[], earlier = {}, data = {}, facts = {},
   };
   const seen = {
     faults: {},
-    occurrences: found.map((one) => ({ ...one, breach: {} })),
+    occurrences: found.map((one) => ({ ...one, breach: CANCEL_RACE, folder: 'run', notes: [] })),
     searched: { race: PAIRS, fault: PAIRS },
     recording: recordingWith(2),
     serial: { changed: { 'pay with itself': ['wallets'] } },
     ...data,
   };
   const all = { recheck, data: seen, ...facts } as unknown as TestFacts;
-  const answer = recheckAnswerOf(all, { exitCode: 0, objections: [], ...usual });
-  return `${answer?.recheck} ${answer?.exitCode}`;
+  const answer = answerOf(testOf([passed('calls-in-turn')], all));
+  return `${answer.recheck} ${answer.exitCode}`;
 };
 
 const SAME_HARM = { ...DOUBLED, columns: ['receipts', 'wallets.sum'] };
@@ -64,7 +66,7 @@ it.each([
     'undecided 3',
   ],
   ['no more time', { facts: { isOutOfTime: true } }, 'undecided 3'],
-  ['an objection', { usual: { exitCode: 1, objections: [{ exitCode: 3 }] } }, 'undecided 3'],
+  ['an unfinished scenario', { facts: { unfinished: ['latency'] } }, 'undecided 3'],
   ['an untried pair', { data: { searched: { race: PAIRS.slice(1) } } }, 'undecided 3'],
   ['a write that does nothing', { data: { serial: { changed: {} } } }, 'undecided 3'],
   ['a doubled effect that needs no race any more', twice([], ['wallets.sum']), 'undecided 3'],

@@ -1,0 +1,40 @@
+import { expect, it } from 'vitest';
+import type { BaselineEntry } from '../../model/problem.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { LIMIT, LOCK, passed, runOf, testOf, unproved } from '../custom-lock.fixture.ts';
+import { answerOf } from './answer.ts';
+
+const baselineWith = (entry: Omit<BaselineEntry, 'reason' | 'date'>) => ({
+  baseline: { file: 'known.yaml', entries: [{ ...entry, reason: '', date: '' }] },
+});
+
+it('names a finding that no longer occurs, but only if all its pairs were searched', () => {
+  const baseline = baselineWith({ problem: 'race-0000', in: ['b with a', 'a with itself'] });
+  const problemsAfter = (...race: string[]) => {
+    const data = { requests: 2, faults: {}, searched: { race, fault: [] } };
+    return answerOf(testOf([passed('calls-in-turn')], { data }, baseline)).problems;
+  };
+  expect(problemsAfter('a with b')).toEqual([]);
+  expect(problemsAfter('a with b', 'a with itself')).toMatchObject([
+    { state: 'note', effects: [expect.stringMatching(/^Remove the entry for race-0000/)] },
+  ]);
+});
+
+const PASS = passed('pause-holder');
+
+it.each<[string, boolean, RunResult[]]>([
+  ['its scenario passes', true, [PASS]],
+  ['its failure remains', false, [LIMIT]],
+  ['nothing was run', false, []],
+  ['another lock passes', false, [{ ...PASS, lock: 'python other.py' }]],
+  ['one of its runs proves nothing', false, [PASS, unproved('pause-holder')]],
+])('if %s, an entry is obsolete: %s', (_, isObsolete, runs) => {
+  const entries = [
+    { lock: LOCK, in: ['pause-holder'], outcomes: ['violated:mutual-exclusion', 'violated:ledger'] },
+    { lock: LOCK, in: ['holder-paused'], problem: 'limit:holder-paused' },
+  ];
+  expect(entries.map((it) => answerOf(runOf(runs, baselineWith(it))).obsolete.length > 0)).toEqual([
+    isObsolete,
+    isObsolete,
+  ]);
+});

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import type { RunResult } from '../../model/verdict.ts';
+import { BUG, LIMIT, runOf } from '../custom-lock.fixture.ts';
+import { check } from '../result.fixture.ts';
+import { answerOf } from './answer.ts';
+import { problemInWords } from './problem-in-words.ts';
+
+const textOn = (run: RunResult): string =>
+  answerOf(runOf([run]))
+    .problems.flatMap(problemInWords)
+    .join('\n');
+
+const FINDING = { text: '', contenders: [], lines: [1, 2], counts: true } as const;
+const OVERRUN = check('mutual-exclusion', 'fail', '', '', [
+  { ...FINDING, check: 'mutual-exclusion', class: 'overrun' },
+]);
+
+it('offers fencing tokens against two holders, and not where nobody gets the lock', () => {
+  expect(textOn(LIMIT)).toMatch(/not your fault.*fencing token.*consensus system/s);
+  expect(textOn({ ...LIMIT, verdict: 'unavailable', exitCode: 2 })).not.toContain('fencing token');
+});
+
+it.each([
+  ['to a lock on etcd', { topology: 'etcd' }],
+  ['against an overrun', { checks: [OVERRUN] }],
+])('recommends no consensus system %s', (_, more) => {
+  expect(textOn({ ...LIMIT, ...more })).toContain('use a fencing token that the resource checks.');
+});
+
+it('explains a bug by its own finding, and not by an overlap that every lock has', () => {
+  const text = "c1 deleted c2's key.";
+  const theft = check('release', 'fail', '', '', [{ ...FINDING, check: 'release', text }]);
+  const run = { ...BUG, mistakes: ['release'], checks: [OVERRUN, theft] };
+  expect(answerOf(runOf([run])).problems[0]?.effects[0]).toBe(text);
+});
+
+it('says that a limit shows only in some runs, unless the lock has a bug of its own there', () => {
+  const textOf = (run: RunResult) =>
+    answerOf(runOf([run], { occasional: [run.scenario] })).problems.flatMap(problemInWords).join();
+  expect(textOf(LIMIT)).toContain('only in some runs');
+  expect(textOf(BUG)).not.toContain('only in some runs');
+});

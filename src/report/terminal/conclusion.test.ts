@@ -1,0 +1,112 @@
+import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../model/verdict.ts';
+import { breachedRun, FOREIGN_DELETE } from '../breach.fixture.ts';
+import {
+  accepted,
+  BUG,
+  inOneLine,
+  LIMIT,
+  LOCK,
+  PRECAUTION,
+  passed,
+  printed,
+  runOf,
+  SAFE,
+  SLOW,
+  testOf,
+  UNPROVED,
+} from '../custom-lock.fixture.ts';
+import { renderConclusion } from './conclusion.ts';
+
+const afterRun = (...command: Parameters<typeof runOf>): string =>
+  inOneLine(printed(runOf(...command)));
+
+it('begins with what is wrong with this lock, and says what to change', () => {
+  const bugs = ['delayed-release', 'late-release'].map((name) => breachedRun(name, FOREIGN_DELETE));
+  const inShort = 'c3 got the lock while c1 had it.';
+  const lapse = { ...PRECAUTION, inShort, advice: 'Renew the lease.' };
+  const limit = { ...LIMIT, scenario: 'crash-restart', inShort };
+  expect(
+    printed(runOf([SAFE, UNPROVED, limit, lapse, ...bugs]), { width: 90 }),
+  ).toMatchInlineSnapshot();
+});
+
+it('fits a correct lock on one screen, and never calls its limits "not safe"', () => {
+  const results = testOf([SAFE, LIMIT, PRECAUTION].map((run) => ({ ...run, outcome: ['Two met.'] })));
+  expect(printed(results, { width: 80 }).trim().split('\n').length).toBeLessThanOrEqual(30);
+  expect(printed(results) + printed(results, { verbose: true })).not.toMatch(/not safe/i);
+});
+
+it('explains on demand what no lock of this kind survives', () => {
+  expect(inOneLine(printed(runOf([SAFE, LIMIT]), { verbose: true }))).toContain('not your fault');
+});
+
+describe('the command that accepts problems', () => {
+  it('names all limits at once, and no bug beside them', () => {
+    expect(afterRun([LIMIT, PRECAUTION])).toContain("redlock-chaos accept all --reason '…'");
+    expect(afterRun([LIMIT, BUG])).toContain("redlock-chaos accept 2 --reason '…'");
+  });
+
+  it('is not offered if nothing fails', () => {
+    expect(afterRun([SAFE, accepted(LIMIT)])).not.toContain('redlock-chaos accept');
+  });
+});
+
+it('says after a single run that it is not the full answer', () => {
+  const after = (run: RunResult, more = {}): string => afterRun([run], more);
+  expect(after(passed('baseline'))).toContain('9 of the 9 situations (run all scenarios');
+  expect(after(SAFE)).toContain('8 of the 9 situations');
+  expect(after(SAFE, { isReplay: true })).toContain('run your `test` command again');
+  expect(after(SAFE, { isRepeat: true })).toContain('Only earlier failures were repeated');
+  expect(after({ ...LIMIT, scenario: 'failover', topology: 'sentinel' })).toMatch(
+    /works again.*test --only failover,recovery/,
+  );
+  expect(after({ ...SAFE, lock: 'sentinel' })).toBe('');
+});
+
+it.each([
+  [testOf([SAFE, accepted(BUG)]), 'jobs are idempotent'],
+  [testOf([SAFE, BUG], { ignored: ['mutual-exclusion:split-brain'] }), '--ignore names it'],
+  [runOf([SAFE, { ...BUG, expected: 'violated', asExpected: true }]), '--expect names it'],
+])('still lists a bug that does not fail, and says why (%#)', (results, reason) => {
+  expect(inOneLine(printed(results))).toMatch(
+    new RegExp(`! bug: work can run twice at once #1 .*! 1 It lets two .* Accepted: ${reason}`),
+  );
+});
+
+it('tells a lock that is only slow from one that stands still', () => {
+  expect(afterRun([SAFE, SLOW])).toMatch(/✗ too slow.*wait\.p99 < 9 s: it was 20 s\./);
+});
+
+it('names the built-in MariaDB', () => {
+  const runs = [
+    { ...LIMIT, topology: 'other', on: 'mysql' as const },
+    { ...BUG, topology: 'other' },
+  ];
+  expect(printed(testOf(runs))).toContain('on MariaDB: what if');
+});
+
+it.each([
+  ['green', 32, [SAFE, SAFE]],
+  ['yellow', 33, [SAFE, accepted(LIMIT)]],
+  ['yellow', 33, [SAFE, UNPROVED]],
+  ['red', 31, [SAFE, LIMIT]],
+])('paints the headline %s (%#)', (_, code, runs) => {
+  const text = renderConclusion(testOf(runs), {}, { width: 200, color: true, unicode: true });
+  expect(text.split('\n')[1]).toContain(`\u001b[${code}m`);
+});
+
+it.each([false, true])('lets no name reach the terminal as a command (verbose: %s)', (verbose) => {
+  const names = { lock: '\u001b[2Jx', scenario: '\u001b]0;y' };
+  const runs = [SAFE, LIMIT, BUG, UNPROVED].map((run) => ({ ...run, ...names }));
+  expect(printed(testOf(runs), { verbose })).not.toContain('\u001b');
+});
+
+it.each([60, 80, 100])('keeps within %i columns', (width) => {
+  const reason = `pause-holder needs ${'much '.repeat(40)}`;
+  const skipped = [{ lock: LOCK, scenario: 'pause-holder', reason }];
+  const runs = [SAFE, PRECAUTION, breachedRun('delayed-release', FOREIGN_DELETE)];
+  const text = printed(runOf(runs, { skipped }), { width });
+  expect(inOneLine(text)).toContain('pause-holder needs much');
+  expect(text.split('\n').filter((line) => line.length > width)).toEqual([]);
+});
