@@ -28,7 +28,49 @@ it('begins with what is wrong with this lock, and says what to change', () => {
   const limit = { ...LIMIT, scenario: 'crash-restart', inShort };
   expect(
     printed(runOf([SAFE, UNPROVED, limit, lapse, ...bugs]), { width: 90 }),
-  ).toMatchInlineSnapshot();
+  ).toMatchInlineSnapshot(`
+    "
+     Your lock is not safe: it deletes another holder's key. 1 bug, 1 missing precaution and 1
+     limit fail the test.
+
+     Your lock (python worker.py) on one Redis: what if
+     the work outlasts the lease  ✗ missing precaution: work can run twice at once #2
+     the holder dies              ✓ survives: the other instances go on
+     the holder is paused         ✗ limit: work can run twice at once #3
+     a request is slow or lost    ? no answer #4
+     other scenarios              ✗ bug: an instance frees or changes another's lock #1
+
+     ✗ 1  It deletes another holder's key (bug, release:foreign-delete)
+          c1 deleted c2's key.
+          It shows in delayed-release and late-release.
+          c1       GET orders  "c1-7f3a", held back by the test for 3.1 s
+          redis-1  orders expires
+          c2       SET orders c2-91be NX PX 3000  OK
+          c1       DEL orders  1, and the key was c2's
+          To fix: Compare and delete in one request: a script, or DELEX … IFEQ.
+     ✗ 2  It does not renew its lease, so longer work loses the lock
+          c3 got the lock while c1 had it.
+          It shows in long-work.
+     ✗ 3  Work can run twice at once if the holder is paused
+          c3 got the lock while c1 had it.
+          It shows in crash-restart.
+     ? 4  A run proved nothing
+          The lock was never wanted by two at once.
+          It shows in latency.
+     c1 and c2 are instances of your program.
+
+     Not tested
+     – what happens if the holder is cut off, a server restarts, a clock jumps or a deploy
+       stops the holder (this command left it out)
+     – what happens if the servers fail over (needs --on sentinel)
+
+     The proof and the fix: npx redlock-chaos report 1
+     To accept what you can live with: npx redlock-chaos accept 2 3 4 --reason '…'
+
+     Your lock is not safe: it deletes another holder's key. 1 bug, 1 missing precaution and 1
+     limit fail the test.
+    "
+  `);
 });
 
 it('fits a correct lock on one screen, and never calls its limits "not safe"', () => {
