@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../history/history-builder.fixture.ts';
 import { parseExpect } from '../model/parse-expect.ts';
-import { acceptingLosses } from './verdict/accepted-losses.ts';
 import { checkHistory, type Judged } from './check-history.ts';
+import { acceptingLosses } from './verdict/accepted-losses.ts';
 
 const HOLDS = parseExpect('holds');
 const REFERENCE = {

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Breach } from '../model/duty.ts';
 import { CANCEL_RACE, racedRun } from './breach.fixture.ts';
+import { testOf } from './custom-lock.fixture.ts';
 import { renderGithub } from './formats/github.ts';
 import { renderJson } from './formats/json.ts';
 import { FORMATS } from './formats.fixture.ts';
 import type { Reported } from './report.ts';
-import { HOSTILE, reported } from './reported.fixture.ts';
+import { HOSTILE } from './reported.fixture.ts';
 import { renderConclusion } from './terminal/conclusion.ts';
 import { drawDifference } from './terminal/difference.ts';
 import { widthOf } from './text/columns.ts';
@@ -23,18 +24,7 @@ const VIEW_RACE: Breach = {
   proof: [{ at: 1e9, line: 3, actor: 'c1', node: 'data', text: 'UPDATE pages' }],
 };
 
-const testWith = (...breaches: Breach[]): Reported =>
-  reported({
-    runs: breaches.map(racedRun),
-    skipped: [],
-    test: {
-      required: [],
-      ignored: [],
-      unfinished: [],
-      isOutOfTime: false,
-      sweep: { requests: 0, trials: 0, tried: 0 },
-    },
-  });
+const testWith = (...breaches: Breach[]): Reported => testOf(breaches.map(racedRun));
 
 const inOrder = (...texts: string[]): RegExp => new RegExp(texts.join('[^]*'));
 
@@ -51,14 +41,15 @@ describe.each(Object.entries(FORMATS))('%s', (format, render) => {
         'cancelled',
         'shows POST /pay, then POST /cancel',
         'UPDATE orders',
-        'Lock the row',
-        'If that difference is harmless, add',
-        '--ignore column:orders.state,column:payments.sum',
       ),
     );
     expect(text).toMatch(
-      inOrder('GET /view races with itself', 'up by 2', 'up by 1', 'UPDATE pages', 'Increment the'),
+      inOrder('GET /view races with itself', 'up by 2', 'up by 1', 'UPDATE pages'),
     );
+    expect(text).toMatch(inOrder('Lock the row', 'Increment the'));
+    // The short answer leaves this to `report 1`.
+    const offer = inOrder('is harmless, add', '--ignore column:orders.state,column:payments.sum');
+    expect(offer.test(text)).toBe(format !== 'answer');
   });
 
   it('names no order for one request, and offers no option if none would help', async () => {
@@ -73,7 +64,7 @@ describe.each(Object.entries(FORMATS))('%s', (format, render) => {
     expect(text).not.toMatch(/^\s*::error::x/m);
     if (['html', 'junit', 'markdown'].includes(format)) {
       const outsideCodeBlocks =
-        format === 'markdown' ? text.replace(/^(`{3,})text\n.*?\n\1$/gms, '') : text;
+        format === 'markdown' ? text.replace(/^(`{3,})(?:text|sh)\n.*?\n\1$/gms, '') : text;
       expect(outsideCodeBlocks).not.toContain('<script>alert');
     }
   });
@@ -85,7 +76,7 @@ it('lists each pair as a bug of its own in JSON, and counts both', () => {
     { title: CANCEL_RACE.title, difference: CANCEL_RACE.difference, runs: [0] },
     { title: VIEW_RACE.title, difference: VIEW_RACE.difference, runs: [1] },
   ]);
-  expect(renderConclusion(all, {}, all.display)).toContain('has 2 bugs');
+  expect(renderConclusion(all, {}, all.display)).toContain('2 bugs fail the test');
 });
 
 it('quotes an option that the shell would split', () => {

@@ -86,7 +86,9 @@ it('names a run of the sweep by its situation in Markdown, and by its step in JU
 
 describe('the JSON document', () => {
   it('groups the problems by cause, and marks a failure of unknown cause among the bugs', () => {
-    const { groups, questions } = JSON.parse(renderJson(runOf([UNEXPLAINED, BUG, LIMIT, PRECAUTION])));
+    const { groups, questions } = JSON.parse(
+      renderJson(runOf([UNEXPLAINED, BUG, LIMIT, PRECAUTION])),
+    );
     expect(groups).toMatchObject({
       bugs: [
         { name: 'mutual-exclusion:split-brain', scenarios: ['late-release'], runs: [1] },
@@ -96,7 +98,12 @@ describe('the JSON document', () => {
       precautions: [{ scenarios: ['long-work'] }],
     });
     expect(questions).toContainEqual(
-      expect.objectContaining({ lock: LOCK, id: 'holder-cut-off', outcome: 'cause-unknown', runs: [0] }),
+      expect.objectContaining({
+        lock: LOCK,
+        id: 'holder-cut-off',
+        outcome: 'cause-unknown',
+        runs: [0],
+      }),
     );
   });
 

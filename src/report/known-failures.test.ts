@@ -43,11 +43,11 @@ it('a violation that was expected has a word of its own, and no tick', async () 
   const summary = renderSummary([known, safe], [], { width: 100, color: true, unicode: true });
   expect(summary).toContain(` ${yellow('!')} failover`);
   expect(summary).toContain(yellow('KNOWN UNSAFE'));
-  expect(await textIn('markdown', [known])).toContain(
-    '| 🟡 | `failover` | `sentinel` | KNOWN UNSAFE |',
+  expect(await textIn('markdown', [known])).toMatch(
+    /KNOWN UNSAFE means that.*\| ℹ️ `failover` \| KNOWN UNSAFE \|/s,
   );
   expect(await textIn('html', [known, safe])).toMatch(
-    /<svg class="icon yellow".*<span class="word yellow">KNOWN UNSAFE</,
+    /<svg class="icon grey".*<span class="word yellow">KNOWN UNSAFE</,
   );
   expect(await textIn('junit', [known])).toMatch(
     /failures="0".*errors="0"[\s\S]*Verdict: KNOWN UNSAFE\./,

@@ -6,12 +6,12 @@ import type { FailoverId, FailoverName } from '../model/failovers.ts';
 import type { FittedRemedy, RecoveryAdvice } from '../model/recovery-advice.ts';
 import type { TestFacts } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
+import { answerOf } from './answer/answer.ts';
 import { renderJunit } from './formats/junit.ts';
 import { renderMarkdown } from './formats/markdown.ts';
 import { renderHtml } from './html/html.ts';
 import { adviceLinesOf, adviceParagraphsOf } from './outcome/client-advice-in-words.ts';
 import type { Reported } from './report.ts';
-import { answerOf } from './answer/answer.ts';
 import { renderConclusion, renderWholeProblem } from './terminal/conclusion.ts';
 import { drawRecoveries } from './terminal/draw-recovery.ts';
 import { styleOf } from './text/style.ts';
@@ -77,13 +77,8 @@ const answerOnPage = async (results: Reported): Promise<string> =>
 
 it.each([
   ['--verbose', renderConclusion(reported, { verbose: true }, reported.display), '80 failed', 1],
-  [
-    'the page',
-    await answerOnPage(reported),
-    'not seen to recover, 80 failed requests',
-    1,
-  ],
-  ['Markdown', renderMarkdown(reported), '| `c2` | not back | 80 | 0 |', 1],
+  ['the page', await answerOnPage(reported), 'not seen to recover, 80 failed requests', 1],
+  ['Markdown', renderMarkdown(reported), 'c2: not seen to recover, 80 failed requests', 1],
   ['JUnit', renderJunit(reported), 'c2: not seen to recover, 80 failed requests.', 2],
 ])('%s has the figures, and the unwrapped settings', (_, report, figures, times) => {
   expect(report).toContain(figures);

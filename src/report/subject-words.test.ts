@@ -10,11 +10,11 @@ import {
   type TestFacts,
 } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
+import { answerOf } from './answer/answer.ts';
+import { inOneLine, printed as printedResults, testOf } from './custom-lock.fixture.ts';
 import { renderGithub } from './formats/github.ts';
 import { renderMarkdown } from './formats/markdown.ts';
 import { mergeParts } from './outcome/merge-parts.ts';
-import { answerOf } from './answer/answer.ts';
-import { inOneLine, printed as printedResults, testOf } from './custom-lock.fixture.ts';
 import type { Reported } from './report.ts';
 import { check, result } from './result.fixture.ts';
 
@@ -41,6 +41,8 @@ const everythingRead = (test: Reported): string =>
 /** The names of scenarios and situations, such as `holder-dies`, are keys and stay as they are. */
 const WORDS_OF_LOCKS = /(?<![-\w])(?:locks?|holders?|leases?)(?![-\w])/i;
 
+const ROW_OF_LOCK = /the lock\W+not tested: the test (?:saw no lock|ended early)/g;
+
 describe('a service without a lock', () => {
   const firstRun = (more: Partial<RunResult> = {}): RunResult =>
     passed('calls-in-turn', 'service', { checks: [check('data', 'pass', '', '')], ...more });
@@ -57,6 +59,7 @@ describe('a service without a lock', () => {
         },
         serial: NO_SERIAL_FACTS,
         withoutLock: NO_LOCK_SEEN,
+        showsNoLock: true,
         ...data,
       },
     });
@@ -76,8 +79,9 @@ describe('a service without a lock', () => {
   it.each([
     ['passes', greenTest()],
     ['runs out of time', lateTest],
-  ])('reads of no lock when it %s', (_, test) => {
-    expect(everythingRead(test)).not.toMatch(WORDS_OF_LOCKS);
+  ])('reads of a lock only in its own row when it %s', (_, test) => {
+    const withoutRow = everythingRead(test).replaceAll(ROW_OF_LOCK, '');
+    expect(withoutRow).not.toMatch(WORDS_OF_LOCKS);
   });
 
   it('has rows only for what was tested, and a list of what was not', () => {
@@ -86,24 +90,26 @@ describe('a service without a lock', () => {
     expect(text).toMatch(
       /Not tested \(.* what every such test leaves out\) – what happens if a deploy/,
     );
-    expect(text).not.toMatch(/not tested:|a clock jumps/);
+    expect(text).not.toMatch(/a clock jumps|a server restarts/);
     expect(text).toContain('Your data survives the 6 tested situations.');
   });
 
-  it('reads once that the time ran out, with what is left and the time to give', () => {
-    const text = printed(lateTest);
-    expect(text.match(/ran out|ended early|gave no/g)).toEqual(['ran out']);
-    expect(text).toMatch(/^ No full answer\. .* Not part of this test /);
-    expect(text).toMatch(/Not finished – 9 races – what happens/);
+  it('reads that the time ran out, with what is left and the time to give', () => {
+    const text = inOneLine(printedResults(lateTest, { verbose: true }));
+    expect(text).toMatch(/^No full answer: the time ran out \(--for 4m\)\./);
+    expect(text).toContain('Not finished: 9 races; 90 trials of the data; all faults.');
     expect(text).toContain(
-      '(--for 4m). It went to start and setup (40 s), learning the requests (20 s) and races (3 min). At this pace the test needs at least 50 min, since it has not planned all faults yet. Run it again with --for 60m or more.',
+      'At this pace the test needs at least 50 min, since it has not planned all faults yet. Run it again with --for 60m or more.',
+    );
+    expect(text).toContain(
+      'start and setup (40 s), learning the requests (20 s) and races (3 min)',
     );
   });
 
   it('gets no advice from a guess if the report has no measured pace', () => {
     const { timeSpent: _, timeNeeded: __, ...earlier } = lateTest.test as TestFacts;
     expect(printed({ ...lateTest, test: earlier })).toContain(
-      'The time ran out (--for 4m). To finish the test, run it again with a longer --for.',
+      'The time ran out (--for 4m) To finish the test, run it again with a longer --for.',
     );
   });
 
@@ -112,8 +118,8 @@ describe('a service without a lock', () => {
     const race = { trials: 90, held: 10, isBroken: true, left: 70 } as const;
     const pairs = { requests: 2, raced: 1, skipped: 0, unfinished: ['a with itself', 'a with b'] };
     const test = { ...facts, data: { ...data, pairs, faults: { ...data.faults, race } } };
-    const [unfinished, leftOut] = printed({ ...lateTest, test }).split('Not part of this test');
-    expect(unfinished).toContain('Not finished – 70 races of a with itself and a with b – what');
+    const [unfinished, leftOut] = printed({ ...lateTest, test }).split('Not tested');
+    expect(unfinished).toContain('Not finished: 70 races of a with itself and a with b;');
     expect(leftOut).not.toContain('a with b');
   });
 
@@ -173,7 +179,9 @@ describe.each<[Subject, string, string]>([
   ];
 
   it('has its bugs named in its own words', () => {
-    expect(printed(testOf(bugs))).toMatch(new RegExp(`✗ ${overlapTitle}.*✗ ${standstillTitle}`));
+    expect(printed(testOf(bugs))).toMatch(
+      new RegExp(`✗ 1 ${standstillTitle}.*✗ 2 ${overlapTitle}`),
+    );
   });
 
   it.each([

@@ -1,8 +1,8 @@
 /** What `test` makes of recorded failures: whether they fail it, and which situation they answer. */
 import { expect, it } from 'vitest';
-import { result } from '../../src/report/result.fixture.ts';
 import { answerOf } from '../../src/report/answer/answer.ts';
 import { testOf } from '../../src/report/custom-lock.fixture.ts';
+import { result } from '../../src/report/result.fixture.ts';
 import { judgedOutcome } from '../../src/run/conductor/outcome.ts';
 import { judgeHistory } from './histories.ts';
 

@@ -1,8 +1,8 @@
 /** What the answer of `recovery` makes of recorded runs in which two holders have met. */
 import { expect, it } from 'vitest';
-import { result } from '../../src/report/result.fixture.ts';
 import { answerOf } from '../../src/report/answer/answer.ts';
 import { testWith } from '../../src/report/failover.fixture.ts';
+import { result } from '../../src/report/result.fixture.ts';
 import { judgedOutcome } from '../../src/run/conductor/outcome.ts';
 import { judgeHistory } from './histories.ts';
 

@@ -66,7 +66,8 @@ it.each(['', '# nothing yet\n', '[]', 'version: 2\n', 'version: 2\naccepted:\n']
 );
 
 it('reads version 2 as leniently', () => {
-  const entry = '  - Problem: RACE-7F3A\r\n    in: pay with itself\r\n    Columns: orders.state\r\n';
+  const entry =
+    '  - Problem: RACE-7F3A\r\n    in: pay with itself\r\n    Columns: orders.state\r\n';
   expect(readBaseline(saved(`\ufeffversion: 2\r\naccepted:\r\n${entry}`))).toEqual([FINDING]);
 });
 
@@ -106,7 +107,10 @@ describe('a mistake is reported in one line', () => {
       CLEAN.replace('nobody waits', 'known: see above'),
       /known\.yaml: Nested mappings .*line 4, column/,
     ],
-    ['version: 3\naccepted: []\n', /known\.yaml: version: .*versions 1 and 2.*upgrade redlock-chaos/],
+    [
+      'version: 3\naccepted: []\n',
+      /known\.yaml: version: .*versions 1 and 2.*upgrade redlock-chaos/,
+    ],
     ['version: 2\naccepted: [{ problem: a, in: b, harm: bad }]', /entry 1: harm: /],
     ['just text', /known\.yaml, entry 1: the entry: /],
   ])('%#', (content, message) => {

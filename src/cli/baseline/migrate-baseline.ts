@@ -39,6 +39,8 @@ const renameKeys = (entry: YAMLMap, rename: (key: string) => string): void => {
 
 const migrateEntry = (entry: YAMLMap, document: Document): void => {
   renameKeys(entry, (key) => RENAMED[key] ?? key);
+  // An empty one meant all servers.
+  if (!entry.get('topology')) entry.delete('topology');
   // The entry of a warning accepted its lost work too, but no bug.
   if (entry.has('harm')) entry.set('harm', 'lost');
   const { outcomes } = entry.toJS(document);

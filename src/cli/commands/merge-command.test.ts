@@ -123,10 +123,7 @@ it('what came out is accepted from then on', async () => {
   for (const index of [1, 2]) write(index, {}, options);
   write(3, { asExpected: false, exitCode: 1 }, options);
   expect(
-    await merge(
-      [parts],
-      { report: [], baseline: file, updateBaseline: true, reason: 'we know' },
-    ),
+    await merge([parts], { report: [], baseline: file, updateBaseline: true, reason: 'we know' }),
   ).toBe(0);
   expect(readFileSync(file, 'utf8')).toMatch(
     /problem: unexpected:failover[\s\S]*lock: sentinel[\s\S]*reason: we know/,

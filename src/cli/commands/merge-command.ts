@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
-import { EXIT, UsageError } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import { answerOf } from '../../report/answer/answer.ts';
 import { mergeParts } from '../../report/outcome/merge-parts.ts';
@@ -69,10 +69,7 @@ export const merge = async (paths: readonly string[], flags: MergeFlags): Promis
   writeLastAnswer(results, say);
   await writeJobSummary(results);
   const writeFailureCodes = await writeReports(reports, results);
-  const isEmpty = results.runs.length === 0 && !results.test && failure === '';
-  return isEmpty
-    ? EXIT.usage
-    : combineExitCodes([answerOf(results).exitCode, ...writeFailureCodes]);
+  return combineExitCodes([answerOf(results).exitCode, ...writeFailureCodes]);
 };
 
 const HELP: HelpPage = {

@@ -74,9 +74,7 @@ describe('an update of a baseline', () => {
   it('is refused before the test if it would lose characters, while reading still works', () => {
     writeFileSync('known.yaml', `\n${TEXT}`, 'latin1');
     const message = /line 2 is not in UTF-8/;
-    expect(() => openBaseline({ baseline: 'known.yaml', updateBaseline: true })).toThrow(
-      message,
-    );
+    expect(() => openBaseline({ baseline: 'known.yaml', updateBaseline: true })).toThrow(message);
     expect(() => writeBaseline('known.yaml', [], [])).toThrow(message);
     expect(readBaseline('known.yaml')).toEqual([]);
   });

@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { serviceOptionsOf } from '../../model/custom-lock.ts';
-import { EXIT, failureOf, type RedlockChaosError } from '../../model/errors.ts';
+import { failureOf, type RedlockChaosError } from '../../model/errors.ts';
 import { refusalsInAnswer } from '../../model/refused-addresses.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
@@ -137,9 +137,8 @@ const conclude = async (
   const { warning } = pool.commandSupport;
   if (warning !== undefined) say(warning);
   for (const line of refusalsInAnswer(pool.commandGuard.refusals.all)) say(line);
-  const { runs, failure } = results;
+  const { failure } = results;
   if (failure !== undefined && !signal.aborted) say(`Failed: ${failure}`);
   if (flags.folders === 'failed') removeFolders(results);
-  if (runs.length === 0 && failure === undefined) return EXIT.usage;
   return combineExitCodes([answerOf(results).exitCode, ...reportExitCodes]);
 };

@@ -22,7 +22,11 @@ const last = (
   flags: Partial<RunFlags> = {},
   command: readonly string[] = [],
 ): void =>
-  writeLastCommand(command, { ...DEFAULTS, ...flags }, { seed: 'abc', runs, skipped: [], say: () => {} });
+  writeLastCommand(
+    command,
+    { ...DEFAULTS, ...flags },
+    { seed: 'abc', runs, skipped: [], say: () => {} },
+  );
 
 it('makes only the runs again that failed, with the same options and seed', async () => {
   last([passed('latency', 'redlock'), failed('latency', 'single'), failed('baseline', 'redlock')], {

@@ -55,7 +55,13 @@ describe('the kinds of recovery', () => {
   it('that are left out share one entry', () => {
     const untried = failoversWith({ on: 'managed', only: ['recovery/demoted'] }).flatMap(
       (listed) =>
-        'whyNot' in listed ? { failover: failoverNameOf(listed), why: listed.whyNot, reason: listed.reason ?? 'unsupported' } : [],
+        'whyNot' in listed
+          ? {
+              failover: failoverNameOf(listed),
+              why: listed.whyNot,
+              reason: listed.reason ?? 'unsupported',
+            }
+          : [],
     );
     const results = testWith([], { only: ['recovery'], recovery: { planned: [], untried } });
     expect(answerOf(results).gaps.filter(({ text }) => text.includes('leaves that out'))).toEqual([

@@ -3,8 +3,8 @@ import { bytesOf, HistoryBuilder, KEY } from '../../history/history-builder.fixt
 import type { Expectation } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import { millisToNanos } from '../../model/time.ts';
-import { acceptingLosses } from '../verdict/accepted-losses.ts';
 import { checkHistory } from '../check-history.ts';
+import { acceptingLosses } from '../verdict/accepted-losses.ts';
 
 const short = async (
   story: HistoryBuilder,

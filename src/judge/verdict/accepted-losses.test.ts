@@ -34,4 +34,3 @@ describe('a scenario with long work', () => {
     expect(accepted(500)).toMatchObject({ accepted: { violations: [] } });
   });
 });
-

@@ -39,7 +39,12 @@ it.each<[string, number, RunResult[], Partial<TestFacts>]>([
   ['an ignored bug', 0, [BUG], IGNORES_BUG],
   ['a sweep that does not apply', 0, [], { sweep: { ...NOT_BEGUN, skipped: 'no links' } }],
   ['a limit that its scenario tolerates', 0, [{ ...LIMIT, ...TOLERATED }], {}],
-  ['an accepted limit in a required situation', 0, [accepted(LIMIT)], { required: ['holder-paused'] }],
+  [
+    'an accepted limit in a required situation',
+    0,
+    [accepted(LIMIT)],
+    { required: ['holder-paused'] },
+  ],
   ['a limit', 1, [LIMIT], {}],
   ['a missing precaution', 1, [PRECAUTION], {}],
   ['a bug', 1, [BUG, STALL], {}],
@@ -57,9 +62,18 @@ it.each<[string, number, RunResult[], Partial<TestFacts>]>([
   ['a fault that is left', 3, [], { sweep: { ...SWEEP, tried: 59 } }],
   ['a sweep that did not begin', 3, [], { sweep: NOT_BEGUN }],
   ['a server that ended', 4, [{ ...UNPROVED, exitCode: 4, failure: 'redis-1 has ended' }], {}],
-  ['a bug, and a server that ended', 1, [BUG, { ...UNPROVED, exitCode: 4, failure: 'it ended' }], {}],
+  [
+    'a bug, and a server that ended',
+    1,
+    [BUG, { ...UNPROVED, exitCode: 4, failure: 'it ended' }],
+    {},
+  ],
 ])('a test with %s ends with %i', (_, exitCode, runs, facts) => {
   expect(answerOf(testOf([SAFE, ...runs], facts)).exitCode).toBe(exitCode);
+});
+
+it('does not pass a command that has made no run', () => {
+  expect(answerOf(runOf([])).exitCode).toBe(64);
 });
 
 describe('the parts of a test', () => {

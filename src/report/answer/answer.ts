@@ -23,7 +23,7 @@ import { headlineOf } from './headline.ts';
 import { jobProblemsOf } from './job-problems.ts';
 import { notesOf, obsoleteEntries } from './notes.ts';
 import { openQuestionsOf } from './open-questions.ts';
-import type { DecidedProblem, ExplainedProblem, Tried } from './problem.ts';
+import { type DecidedProblem, type ExplainedProblem, limitsLast, type Tried } from './problem.ts';
 import { recheckOf } from './recheck.ts';
 import { scenarioProblemsOf } from './scenario-problems.ts';
 import { type Situations, situationsOf } from './situations.ts';
@@ -92,7 +92,7 @@ const decided = (problems: readonly ExplainedProblem[], { baseline, test }: Comm
       (one, other) =>
         PROBLEM_STATES.indexOf(one.state) - PROBLEM_STATES.indexOf(other.state) ||
         byHarm(one.harm, other.harm) ||
-        Number(one.cause === 'limit') - Number(other.cause === 'limit'),
+        limitsLast(one, other),
     )
     .map((problem, index): DecidedProblem => ({ ...problem, number: index + 1 }));
 };

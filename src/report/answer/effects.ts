@@ -5,6 +5,7 @@
 
 import { isSemaphore } from '../../judge/verdict/mistakes.ts';
 import type { CheckName } from '../../model/failures.ts';
+import { WAITING_JOB } from '../../model/job-trials.ts';
 import { duration } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { SubjectWords } from '../../model/subject.ts';
@@ -55,8 +56,7 @@ const effectOfFailedWork = (runs: readonly RunResult[]): string => {
     : 'later work goes on';
 };
 
-/** The effect of a situation that the lock survived. `runs` are the question's runs that passed. */
-export const effectOfPass = (
+const effectOnWork = (
   runs: readonly RunResult[],
   { noOverlap }: SubjectWords,
   question?: QuestionId,
@@ -81,4 +81,13 @@ export const effectOfPass = (
   if (deployEffect) return deployEffect;
   if (runs.some((result) => isSemaphore(result))) return 'never more workers than permits';
   return keepsDelivery(runs) ? `${noOverlap}, and --delivery is met` : noOverlap;
+};
+
+/** The effect of a situation that the lock survived. `runs` are the question's runs that passed. */
+export const effectOfPass: typeof effectOnWork = (runs, words, question) => {
+  // It says why no waiting job was lost, as when the producer had confirmed none.
+  const ofWaitingJob = runs
+    .find(({ scenario }) => scenario === WAITING_JOB)
+    ?.checks.find(({ name }) => name === 'delivery')?.measured.value;
+  return [effectOnWork(runs, words, question), ofWaitingJob].filter(Boolean).join('; ');
 };

@@ -141,5 +141,7 @@ export const evidenceOn = (
   const skip =
     skipped.find(({ scenario }) => decides(scenario)) ??
     skipped.find((one) => !askedInSkip(one)?.mild);
-  return { ...known, gap: { why: skip ? skipInWords(skip) : otherServersFor(id, allRuns) } };
+  if (skip) return { ...known, gap: { why: skipInWords(skip) } };
+  // Without any run, the servers are not known.
+  return { ...known, gap: allRuns.length > 0 ? { why: otherServersFor(id, allRuns) } : 'not-run' };
 };

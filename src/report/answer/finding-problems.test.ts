@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest';
 import type { Occurrence } from '../../model/occurrence.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { CANCEL_RACE, racedRun } from '../breach.fixture.ts';
+import { printed, testOf } from '../custom-lock.fixture.ts';
 import { renderGithub } from '../formats/github.ts';
 import { FORMATS } from '../formats.fixture.ts';
-import { printed, testOf } from '../custom-lock.fixture.ts';
 import { HOSTILE } from '../reported.fixture.ts';
 import { answerOf } from './answer.ts';
 
@@ -39,10 +39,7 @@ const WARNING = occurrence('race-90be', 'It deadlocks', 'a with b', {
   notes: ['Lock in one order.'],
 });
 
-const testWith = (
-  occurrences: Occurrence[],
-  more: Partial<TestFacts> = {},
-) =>
+const testWith = (occurrences: Occurrence[], more: Partial<TestFacts> = {}) =>
   testOf(
     occurrences
       .filter(({ level }) => level === 'bug')
@@ -64,16 +61,15 @@ describe.each(Object.entries(OF_TEST))('%s', (format, render) => {
       'race-0000',
       'race-90be',
     ]);
-    expect(text).toMatch(/shop\/orders\.py:41 in pay.*pay with refund now.*Lock in one order/s);
+    expect(text).toMatch(/shop\/orders\.py:41 in pay.*pay with refund now.*It deadlocks/s);
     expect(text).not.toContain('--ignore');
-    expect(text.match(/Lock the row/g)).toHaveLength(3);
+    expect(text.match(/Lock the row/g)).toHaveLength(format === 'answer' ? 2 : 3);
   });
 
-  it('has the proof of a warning, unless that is crowded out of the short answer', async () => {
-    const proof = /Lock in one order.*UPDATE orders/s;
-    expect(await render(testWith([WARNING]))).toMatch(proof);
-    const crowded = await render(testWith([WARNING, WRONG, ...LOST]));
-    expect(proof.test(crowded)).toBe(format !== 'answer');
+  it('has the notes and the proof of a warning, unless it is the short answer', async () => {
+    const text = await render(testWith([WARNING]));
+    expect(/Lock in one order.*UPDATE orders/s.test(text)).toBe(format !== 'answer');
+    expect(text).not.toContain('on ,');
   });
 
   it("keeps the user's text as text", async () => {

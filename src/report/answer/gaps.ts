@@ -17,6 +17,7 @@ import { arrangementOf } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { witnessInWords } from '../outcome/run-in-words.ts';
 import { serverNameOf } from '../outcome/server-names.ts';
+import { KNOWN_UNSAFE_IN_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { CommandRuns } from '../report.ts';
 import { dataInWords, hasUncheckedData, keptInvariants } from './data-trials.ts';
 import { isPlayed } from './failover-harms.ts';
@@ -285,7 +286,10 @@ const replicasInWords = (runs: readonly RunResult[]): string[] => {
 
 /** Sentences on how the command has checked, and on what it could not observe. */
 export const methodOf = ({ runs, test }: CommandRuns): string[] => {
-  if (!test) return witnessInWords(runs);
+  if (!test) {
+    const hasKnownUnsafe = runs.some((run) => verdictWord(run) === 'KNOWN UNSAFE');
+    return [...witnessInWords(runs), ...(hasKnownUnsafe ? [KNOWN_UNSAFE_IN_WORDS] : [])];
+  }
   const { requests: queries, trials, tried } = test.sweep;
   const share = `${tried === trials ? '' : `${tried} of `}${plural(trials, 'way')}`;
   return [

@@ -40,12 +40,15 @@ it.each<[string, RunResult[]]>([
   ['No bugs found. Your lock survives all 10 tested situations', SURVIVALS],
   ['Nothing new has gone wrong. You have accepted 2 problems', [accepted(BUG), accepted(LIMIT)]],
   [`${NOT_SAFE}. 1 bug fails the test`, [BUG, SAFE]],
-  [`${NOT_SAFE}. 2 problems fail the test`, [UNEXPLAINED, BUG]],
+  [`${NOT_SAFE}. 2 problems fail the test`, [BUG, UNEXPLAINED]],
   [
     `${NOT_SAFE}. 1 bug and 1 limit fail the test`,
     [LIMIT, BUG, { ...BUG, scenario: 'late-extend' }],
   ],
-  ['Your lock can stop working: it stays blocked. 1 bug fails the test', [STALL, UNPROVED]],
+  [
+    'Your lock can stop working: it stops granting the lock. 1 bug fails the test',
+    [STALL, UNPROVED],
+  ],
   ['Work can run twice at once if the holder is paused. 1 limit fails the test', [LIMIT, SAFE]],
   [
     'Work can run twice at once if the holder is cut off. 1 problem fails the test',
@@ -56,7 +59,10 @@ it.each<[string, RunResult[]]>([
     [PRECAUTION, { ...PRECAUTION, scenario: 'latency' }],
   ],
   ['No full answer: a run proved nothing', [LOST, SAFE]],
-  ['No full answer: a run proved nothing', [{ ...LIMIT, exitCode: 3, expected: 'violated:fencing' }]],
+  [
+    'No full answer: a run proved nothing',
+    [{ ...LIMIT, exitCode: 3, expected: 'violated:fencing' }],
+  ],
   [
     'No full answer: a run ended with an error',
     [{ ...STALL, exitCode: 4, failure: 'redis-1 ended' }, SAFE],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { WAITING_JOB } from '../../model/job-trials.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
-import { LIMIT, passed, testOf } from '../custom-lock.fixture.ts';
+import { LIMIT, LOCK, passed, testOf, unproved } from '../custom-lock.fixture.ts';
 import type { SkippedRun } from '../report.ts';
 import { check } from '../result.fixture.ts';
 import { answerOf } from './answer.ts';
@@ -64,14 +64,24 @@ it('says why no job was lost', () => {
 });
 
 it('leaves the question open if the trial could keep no job waiting, and says so', () => {
-  const checks = [check('delivery', 'inconclusive', '', 'no job could be kept waiting')];
-  const open = run(WAITING_JOB, { checks, verdict: 'inconclusive', asExpected: false, exitCode: 3 });
-  expect(answerAfter([open])).toEqual([expect.stringMatching(/kept waiting$/), 3]);
+  const doubts = ['No job could be kept waiting.'];
+  const open = unproved(WAITING_JOB, { asked: { question: 'failover' }, doubts });
+  expect(answerAfter([open])).toEqual(['no answer', 3]);
+  expect(answerOf(testOf([open])).problems[0]?.effects).toContain(doubts[0]);
 });
 
 it('gives no check mark if that trial was skipped', () => {
-  const skip = { scenario: WAITING_JOB, lock: 'node worker.js', reason: 'no job could be kept waiting' };
-  expect(answerAfter([], [skip])).toEqual([expect.stringMatching(/^it is not known .*waiting$/), 0]);
+  const reason = 'no job could be kept waiting';
+  const skip = {
+    scenario: WAITING_JOB,
+    lock: LOCK,
+    reason,
+    asked: { question: 'failover' },
+  } as const;
+  expect(answerAfter([], [skip])).toEqual([
+    expect.stringMatching(/^it is not known .*waiting$/),
+    0,
+  ]);
 });
 
 it('names the situation in which a job has run twice, and shortens its UUID', () => {
@@ -79,7 +89,7 @@ it('names the situation in which a job has run twice, and shortens its UUID', ()
   const checks = checksWith({ text, caveat: 'job repeated', harm: 'repeated' });
   const [problem] = answerOf(testOf([passed('kill-holder', { checks })])).problems;
   expect([problem?.title, problem?.effects[0]]).toEqual([
-    'A job takes effect twice if a worker dies during a job',
+    'A job takes effect twice if the holder dies',
     'Job 8e2dbc08… ran twice.',
   ]);
 });

@@ -30,7 +30,11 @@ it.each<[string, boolean, RunResult[]]>([
   ['one of its runs proves nothing', false, [PASS, unproved('pause-holder')]],
 ])('if %s, an entry is obsolete: %s', (_, isObsolete, runs) => {
   const entries = [
-    { lock: LOCK, in: ['pause-holder'], outcomes: ['violated:mutual-exclusion', 'violated:ledger'] },
+    {
+      lock: LOCK,
+      in: ['pause-holder'],
+      outcomes: ['violated:mutual-exclusion', 'violated:ledger'],
+    },
     { lock: LOCK, in: ['holder-paused'], problem: 'limit:holder-paused' },
   ];
   expect(entries.map((it) => answerOf(runOf(runs, baselineWith(it))).obsolete.length > 0)).toEqual([

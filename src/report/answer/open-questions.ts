@@ -159,6 +159,9 @@ const endOfCommand = ({ failure, failureCode = EXIT.infrastructure, test }: Comm
   return { ...plainProblem('failure', 'error', title, [failure ?? '']), exitCode: failureCode };
 };
 
+/** Every scenario was skipped, so the user must choose others. */
+const NO_RUN = { ...plainProblem('no-run', 'error', 'No run was made'), exitCode: EXIT.usage };
+
 export const openQuestionsOf = (
   results: CommandRuns,
   tried: { situations: readonly Tried[]; failovers: readonly TriedFailover[] },
@@ -167,6 +170,7 @@ export const openQuestionsOf = (
   const { test, failure, shard, runs, unmeasured = [] } = results;
   if (failure !== undefined) return [endOfCommand(results)];
   if (!test) {
+    if (runs.length === 0) return [NO_RUN];
     return unmeasured.map((limit) =>
       plainProblem(idFrom('unmeasured', limit), 'unanswered', `No run could measure "${limit}"`, [
         'That --threshold is neither met nor missed. Leave it out, or add a scenario that can.',

@@ -48,6 +48,10 @@ export const CAUSE_NAMES: Readonly<Record<FailureClass, string>> = {
 export const harmOfProblem = ({ sightings }: Pick<Problem, 'sightings'>): Harm =>
   worstHarm(sightings.map(({ harm }) => harm));
 
+/** Of two problems with the same harm, the one that the user can mend comes first. */
+export const limitsLast = (one: Pick<ExplainedProblem, 'cause'>, other: typeof one): number =>
+  Number(one.cause === 'limit') - Number(other.cause === 'limit');
+
 export const NO_DETAILS = { effects: [], seen: [], advice: [], offers: [], runs: [] } as const;
 
 /** A problem of the command as a whole, which has no proof. */

@@ -17,7 +17,9 @@ const OVERRUN = check('mutual-exclusion', 'fail', '', '', [
 
 it('offers fencing tokens against two holders, and not where nobody gets the lock', () => {
   expect(textOn(LIMIT)).toMatch(/not your fault.*fencing token.*consensus system/s);
-  expect(textOn({ ...LIMIT, verdict: 'unavailable', exitCode: 2 })).not.toContain('fencing token');
+  expect(textOn({ ...LIMIT, verdict: 'unavailable', exitCode: 2, checks: [] })).not.toContain(
+    'fencing token',
+  );
 });
 
 it.each([
@@ -36,7 +38,9 @@ it('explains a bug by its own finding, and not by an overlap that every lock has
 
 it('says that a limit shows only in some runs, unless the lock has a bug of its own there', () => {
   const textOf = (run: RunResult) =>
-    answerOf(runOf([run], { occasional: [run.scenario] })).problems.flatMap(problemInWords).join();
+    answerOf(runOf([run], { occasional: [run.scenario] }))
+      .problems.flatMap(problemInWords)
+      .join();
   expect(textOf(LIMIT)).toContain('only in some runs');
   expect(textOf(BUG)).not.toContain('only in some runs');
 });

@@ -62,9 +62,13 @@ export const ifInWords = (run: RunResult): string => {
   return question ? ` if ${wordsOfRuns([run]).situations[question]}` : ` in ${runNameOf(run)}`;
 };
 
+/** Two races have the same name, and without the id of a finding only their titles differ. */
+const causeOf = ({ id, name, title, runs }: ExplainedProblem): string =>
+  JSON.stringify([id, runs[0]?.lock, name && title]);
+
 /** Joins problems of one run each. The first of a cause keeps its words and its proof. */
 export const joinedByCause = (problems: readonly ExplainedProblem[]): ExplainedProblem[] =>
-  [...grouped(problems, ({ id, runs }) => `${id} ${runs[0]?.lock}`).values()].map((alike) => {
+  [...grouped(problems, causeOf).values()].map((alike) => {
     const runs = [...new Set(alike.flatMap((one) => one.runs))];
     const names = [...new Set(runs.map(runNameOf))].filter(Boolean);
     return {
@@ -130,6 +134,7 @@ const problemOfFailure = (
   const finding = findingBehind(run, mistake);
   const ignoreOption = ignoreOptionOf(mistake?.breach?.difference);
   const harmInWords = `${asSentence(effect.text)}${ifInWords(run)}`;
+  const sighting = sightingOfFailure(run, cause, effect.kind, context);
   const name = mistake && isApplicationBug(mistake) ? 'work' : 'lock';
   return {
     id: idOf(run, cause, mistake),
@@ -142,9 +147,9 @@ const problemOfFailure = (
         : harmInWords,
     inShort: effect.text,
     topic: run.asked?.question === 'failover' ? name : undefined,
-    sightings: [sightingOfFailure(run, cause, effect.kind, context)],
+    sightings: [sighting],
     effects: [mistake?.breach?.summary ?? mistake?.text ?? whyOf(run)],
-    seen: [],
+    seen: sighting.run?.isOccasional ? ['A lock of this kind fails here only in some runs.'] : [],
     proof: mistake?.breach ?? mistake?.evidence ?? finding?.evidence,
     finding,
     advice: adviceOn(run, cause, mistake).map((text) => ({ text })),

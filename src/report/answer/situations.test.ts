@@ -45,7 +45,7 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
     'untested: clock-jump needs renewal',
     'clock-jump',
     [passed('clock-skew', { topology: 'other' })],
-    [skip('clock-jump')],
+    [skip('clock-jump', { asked: { question: 'clock-jump' } })],
   ],
   [
     'untested: holders overlapped in an earlier try',
@@ -71,7 +71,11 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
     [passed('aof-restart'), unproved('crash-restart')],
     [skip('aof-slow-disk')],
   ],
-  ['troubled: no answer', 'server-restart', [passed('aof-restart'), unproved('crash-restart', LOST)]],
+  [
+    'troubled: no answer',
+    'server-restart',
+    [passed('aof-restart'), unproved('crash-restart', LOST)],
+  ],
   [NOT_RUN, 'server-restart', [passed('aof-restart')]],
   [
     `untested: ${STALL}`,
@@ -119,11 +123,7 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
   ],
   [NOT_RUN, 'clock-jump', [passed('baseline')]],
   ['untested: needs --on sentinel', 'failover', [passed('baseline')]],
-  [
-    'untested: needs --on etcd',
-    'failover',
-    [passed('baseline', { topology: 'etcd-single' })],
-  ],
+  ['untested: needs --on etcd', 'failover', [passed('baseline', { topology: 'etcd-single' })]],
   [
     'untested: no built-in scenario tests this on Kubernetes, but a scenario file of yours can',
     'failover',

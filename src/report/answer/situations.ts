@@ -23,7 +23,13 @@ import {
 } from './data-trials.ts';
 import { effectOfPass } from './effects.ts';
 import { askedIn, type Evidence, evidenceOn, hasPassed } from './evidence.ts';
-import { CAUSE_NAMES, type ExplainedProblem, harmOfProblem, type Tried } from './problem.ts';
+import {
+  CAUSE_NAMES,
+  type ExplainedProblem,
+  harmOfProblem,
+  limitsLast,
+  type Tried,
+} from './problem.ts';
 import { NO_FAULT } from './scenario-problems.ts';
 
 export const OTHER_SCENARIOS = 'other scenarios';
@@ -61,7 +67,9 @@ const problemsOfTrials = (id: QuestionId | undefined, context: Context): Explain
 
 /** Such as `limit: work can run twice at once`. Undefined unless one of them counts. */
 export const troubleAmong = (problems: readonly ExplainedProblem[]): Outcome | undefined => {
-  const [worst] = problems.toSorted((a, b) => byHarm(harmOfProblem(a), harmOfProblem(b)));
+  const [worst] = problems.toSorted(
+    (a, b) => byHarm(harmOfProblem(a), harmOfProblem(b)) || limitsLast(a, b),
+  );
   if (!worst || !counts(harmOfProblem(worst))) return undefined;
   const { cause, inShort = HARMS[harmOfProblem(worst)].word } = worst;
   return { result: 'troubled', label: cause && CAUSE_NAMES[cause], text: inShort };

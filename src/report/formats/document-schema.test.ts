@@ -84,7 +84,7 @@ it('fits documents of now and of earlier runs, field by field', async () => {
 
 it('refuses what is none', () => {
   const document = JSON.parse(renderJson(reported()));
-  expect(faultsOf(documentJsonSchema(), { ...document, schema: 2 })).not.toEqual([]);
+  expect(faultsOf(documentJsonSchema(), { ...document, schema: 3 })).not.toEqual([]);
   expect(
     faultsOf(documentJsonSchema(), {
       ...document,
@@ -93,11 +93,11 @@ it('refuses what is none', () => {
   ).not.toEqual([]);
 });
 
-it('has the totals before everything that is long', () => {
+it('has the totals before the runs, which are long', () => {
   const text = renderJson(reported());
-  expect(text.indexOf('"runs": [')).toBeGreaterThan(text.indexOf('"totals"'));
+  expect(text.indexOf('\n  "runs": [')).toBeGreaterThan(text.indexOf('"totals"'));
   expect(JSON.parse(text)).toMatchObject({
-    schema: 1,
+    schema: 2,
     version: '1.0.0',
     totals: {
       runs: 7,

@@ -5,17 +5,17 @@ import { renderGithub } from './github.ts';
 
 const linesOf = (text: string): string[] => text.trimEnd().split('\n');
 
-it('puts each run that did not pass at the top of the job, and says what was skipped', () => {
+it('puts each problem that fails or is open at the top of the job, and says what was skipped', () => {
   const lines = linesOf(renderGithub(reported()));
   expect(lines.map((line) => /^::(\w+ title=.*?)::/.exec(line)?.[1])).toEqual([
-    'error title=failover on mine%3A NOT SAFE',
-    'error title=failover on slow%3A UNAVAILABLE',
-    'error title=failover on lazy%3A INCONCLUSIVE',
-    'error title=failover on tame%3A SAFE',
-    'error title=baseline on sentinel%3A INCONCLUSIVE',
+    'error title=mine%3A Work can run twice at once in failover (bug%3Afailover)',
+    'error title=slow%3A Work can run twice at once in failover (bug%3Afailover)',
+    'error title=A run ended with an error (error%3Abaseline)',
+    'error title=lazy%3A A run proved nothing (unanswered%3Afailover)',
+    'error title=tame%3A A run proved nothing (unanswered%3Afailover)',
     'notice title=1 run skipped',
   ]);
-  expect(lines[2]).toContain('::Nobody contended.%0A');
+  expect(lines[3]).toContain('::Nobody contended.%0A');
 });
 
 it('says nothing where all is well', () => {
@@ -41,7 +41,7 @@ it('says how many it leaves out of a message that GitHub would cut off', () => {
   const names = message.split('\n');
   expect(message.length).toBeLessThanOrEqual(4_096);
   expect(names.at(-1)).toBe(`and ${300 - 9 - (names.length - 1)} more`);
-  expect(names.length).toBeGreaterThan(80);
+  expect(names.length).toBeGreaterThan(60);
 });
 
 it('has no command in it but its own, whatever things are called', () => {

@@ -11,7 +11,7 @@ import { RACES_ONLY } from '../../model/test-facts.ts';
 import { answerOf, needsAction } from '../answer/answer.ts';
 import type { DecidedProblem } from '../answer/problem.ts';
 import { problemInWords } from '../answer/problem-in-words.ts';
-import { shortTitleOf } from '../outcome/run-in-words.ts';
+import { shortTitleOf, witnessInWords } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 import { escapeText } from '../text/escape.ts';
 
@@ -62,7 +62,7 @@ const annotationOf = (
   const frame = [...edit, ...write, ...frames].find(({ isOutside }) => !isOutside);
   return {
     title: `${problem.title} (${problem.id})`,
-    lines: problemInWords(problem),
+    lines: [...problemInWords(problem), ...witnessInWords(problem.runs)],
     place: frame && { ...frame, file: relative(repository, resolve(cwd, frame.file)) },
   };
 };

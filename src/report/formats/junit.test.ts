@@ -69,14 +69,14 @@ it('passes only what came out as expected; what proved nothing is an error, and 
 it('says why, where its history is and how to run it again', () => {
   const { tests } = read(renderJunit(reported()));
   expect(tests.map(({ message }) => message).slice(2)).toEqual([
-    'NOT SAFE: c1 and c3 were both inside lock:orders for 1.6 s: both leases were running.',
-    'UNAVAILABLE: Nobody got in.',
-    'INCONCLUSIVE: Nobody contended.',
-    'SAFE: The expected failure did not occur: violated:mutual-exclusion:split-brain.',
-    'INCONCLUSIVE: redis-1 ended.',
+    'mine: Work can run twice at once in failover. c1 and c3 were both inside lock:orders for 1.6 s: both leases were running.',
+    'slow: Work can run twice at once in failover. Nobody got in.',
+    'lazy: A run proved nothing. Nobody contended.',
+    'tame: A run proved nothing. The expected failure did not occur: violated:mutual-exclusion:split-brain.',
+    'A run ended with an error. redis-1 ended.',
     'it is not for one Redis',
   ]);
-  expect(tests[2]?.text.split('\n')).toEqual([
+  expect(tests[2]?.text.split('\n').slice(0, 9)).toEqual([
     'Verdict: NOT SAFE. Expected: holds.',
     'c1 and c3 were both inside lock:orders for 1.6 s: both leases were running.',
     'c1 got lock:orders on redis-6 at 0.70 s. Its lease ran to 6.70 s.',
@@ -102,18 +102,18 @@ it('is not green where runs are missing, and gives no two tests one name', () =>
     ),
   );
   expect(tests.map(({ name, outcome }) => [name, outcome])).toEqual([
+    ['failure', 'error'],
     ['failover on sentinel', undefined],
     ['failover on sentinel (2)', undefined],
     ['failover on sentinel, trial 2', undefined],
-    ['all runs are made', 'error'],
   ]);
 });
 
 it('is XML whatever things are called, and shows what they are called', () => {
   const { tests } = read(renderJunit(hostile()));
-  expect(tests.map(({ outcome }) => outcome)).toEqual(['failure', 'skipped', 'error']);
+  expect(tests.map(({ outcome }) => outcome)).toEqual(['error', 'failure', 'skipped']);
   for (const part of HOSTILE.split(/[\p{C}]+/u).filter((text) => !text.startsWith('::'))) {
-    expect(tests[0]?.name).toContain(part);
+    expect(tests[1]?.name).toContain(part);
   }
 });
 

@@ -8,7 +8,7 @@ import { FINDING_ID } from '../../model/occurrence.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { type Answer, answerOf, problemsOfRun } from '../answer/answer.ts';
 import type { DecidedProblem } from '../answer/problem.ts';
-import { effectsOf, problemInWords } from '../answer/problem-in-words.ts';
+import { effectsOf, labelOf, problemInWords } from '../answer/problem-in-words.ts';
 import { narrativeOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
@@ -44,7 +44,10 @@ const resultOf = (worst: DecidedProblem | undefined): Pick<TestCase, 'outcome' |
   message: worst ? [`${worst.title}.`, ...effectsOf(worst).slice(0, 1)].join(' ') : '',
 });
 
-const linesOf = (problem: DecidedProblem): string[] => [problem.title, ...problemInWords(problem)];
+const linesOf = (problem: DecidedProblem): string[] => [
+  `${problem.title} (${labelOf(problem)})`,
+  ...problemInWords(problem),
+];
 
 const isFinding = ({ id }: DecidedProblem): boolean => FINDING_ID.test(id);
 

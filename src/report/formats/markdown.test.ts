@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { BUG, LIMIT, runOf } from '../custom-lock.fixture.ts';
 import { HOSTILE, hostile, reported } from '../reported.fixture.ts';
 import { result } from '../result.fixture.ts';
 import { renderMarkdown } from './markdown.ts';
@@ -8,16 +9,15 @@ it('looks like this', () => {
   expect(
     renderMarkdown({ ...rest, runs: [...runs.slice(0, 1), ...runs.slice(4, 5)] }),
   ).toMatchInlineSnapshot(`
-    "## ❌ redlock-chaos: 1 of 2 runs came out as expected (1 known unsafe), but 1 run proved nothing
+    "## ⚠️ redlock-chaos: 1 of 2 runs came out as expected (1 known unsafe), but 1 run proved nothing
 
-    ### Runs without a result
+    #### ⚠️ 1. lazy: A run proved nothing (\`unanswered:failover\`)
 
-    | | scenario | lock | verdict | expected | time |
-    |---|---|---|---|---|---|
-    | ⚠️ | \`failover\` | \`lazy\` | INCONCLUSIVE | \`violated:mutual-exclusion:split-brain\` | 8.1 s |
+    Nobody contended.
+
+    It shows in failover.
 
     \`\`\`text
-    failover on lazy
     Verdict: INCONCLUSIVE. Expected: violated:mutual-exclusion:split-brain.
     Nobody contended.
     c1 got lock:orders on redis-6 at 0.70 s. Its lease ran to 6.70 s.
@@ -29,15 +29,20 @@ it('looks like this', () => {
     Again: npx redlock-chaos run --replay .redlock-chaos/1201-0412-failover-sentinel-7f3a
     \`\`\`
 
-    <details><summary>Known unsafe: 1 run</summary>
+    To check a fix:
+
+    \`\`\`sh
+    npx redlock-chaos run --replay .redlock-chaos/1201-0412-failover-sentinel-7f3a
+    \`\`\`
+
+    To accept what you can live with: \`npx redlock-chaos accept 1 --reason '…'\`
 
     KNOWN UNSAFE means that the lock failed in the way that its scenario predicts. The scenario exists to show that weakness, so the run does not fail the command.
 
-    | | scenario | lock | verdict | expected | time |
-    |---|---|---|---|---|---|
-    | 🟡 | \`failover\` | \`sentinel\` | KNOWN UNSAFE | \`violated:mutual-exclusion:split-brain\` | 8.1 s |
-
-    </details>
+    | run | result | remarks | time |
+    | --- | --- | --- | --- |
+    | ⚠️ \`failover on lazy\` | no answer |  | 8.1 s |
+    | ℹ️ \`failover on sentinel\` | KNOWN UNSAFE | expected: \`violated:mutual-exclusion:split-brain\` | 8.1 s |
 
     <details><summary>Skipped: 1 run</summary>
 
@@ -52,9 +57,9 @@ it('looks like this', () => {
 });
 
 it('is never green where nothing was run, or not all', () => {
-  expect(renderMarkdown(reported({ runs: [], skipped: [] }))).toMatch(/^## ❌ .*No run was made/);
+  expect(renderMarkdown(reported({ runs: [], skipped: [] }))).toMatch(/^## ⚠️ .*No run was made/);
   expect(renderMarkdown(reported({ runs: [result()], failure: 'interrupted by SIGTERM' }))).toMatch(
-    /^## ❌ [\s\S]*interrupted by SIGTERM/,
+    /^## ⚠️ [\s\S]*interrupted by SIGTERM/,
   );
 });
 
@@ -64,24 +69,22 @@ it.each(['ロック', '|'])('keeps to what GitHub takes, however much there is o
     lock: name,
     asExpected: false,
     exitCode: 1,
+    inShort: name,
     outcome: Array.from({ length: 900 }, () => name),
   });
-  const text = renderMarkdown(reported({ runs: Array.from({ length: 2_000 }, () => run) }));
+  const runs = Array.from({ length: 400 }, (_, index) => ({ ...run, lock: name + index }));
+  const text = renderMarkdown(reported({ runs }));
   expect(Buffer.byteLength(text)).toBeLessThan(1 << 20);
-  expect(text).toContain('1700 more runs are not in the tables.');
+  expect(text).toMatch(/100 more problems are not shown\..*100 more rows are not shown\./s);
 });
 
 it('has no table, code, link or tag in it but its own, whatever things are called', () => {
   const lines = renderMarkdown(hostile()).split('\n');
   const rows = lines.filter((line) => line.startsWith('| '));
-  expect(rows.map((row) => row.match(/\|/g)?.length)).toEqual([
-    5,
-    5,
-    ...Array.from({ length: 11 }, () => 4),
-  ]);
+  expect(rows.map((row) => row.match(/\|/g)?.length)).toEqual([3, 3, 3, 5, 5, 5]);
   // What stands outside of fences is code, with every sign in it written as a number.
   const fences = lines.flatMap((line, index) => (/^`{4}/.test(line) ? [index] : []));
-  expect(fences).toHaveLength(6);
+  expect(fences).toHaveLength(4);
   const outside = lines.filter(
     (_, index) =>
       !fences.includes(index) && fences.filter((fence) => fence < index).length % 2 === 0,
@@ -90,44 +93,9 @@ it('has no table, code, link or tag in it but its own, whatever things are calle
   expect(lines.slice(fences[0], fences[1]).join('\n')).toContain(HOSTILE.split('\n')[0]);
 });
 
-it('has no cross where the lock has no bug, and no names of checks', () => {
-  const failed = {
-    lock: 'python worker.py',
-    expected: 'holds, or violated:mutual-exclusion:overrun',
-    asExpected: false,
-    exitCode: 1,
-  };
-  const runs = [
-    result({ ...failed, mistakes: [] }),
-    result({ ...failed, mistakes: ['grant'], precaution: 'no-validity-check' }),
-  ];
-  const text = renderMarkdown(reported({ runs, skipped: [] }));
-  expect(text).toMatch(/^## ⚠️/);
-  expect(text).not.toMatch(/❌|mutual-exclusion/);
-});
-
-it('folds what happens to every lock of its kind below what is wrong with this one', () => {
-  const failed = { lock: 'python worker.py', expected: 'holds', asExpected: false, exitCode: 1 };
-  const runs = [
-    result({ ...failed, mistakes: [] }),
-    result({
-      ...failed,
-      scenario: 'late-release',
-      mistakes: ['release'],
-      advice: 'Expire <b>@orders, or `<x>`.',
-    }),
-  ];
-  const [own = '', common = ''] = renderMarkdown(reported({ runs, skipped: [] })).split(
-    '<details>',
-  );
-  expect(own).toMatch(
-    /### Bugs in your lock[\s\S]*To fix:\*\* Expire &#60;b&#62;&#64;orders, or `<x>`[\s\S]*late-release/,
-  );
-  expect(own).not.toContain('| `failover` |');
-  expect(own).toContain(
-    '| 🟡 | the servers fail over | **limit**: work can run twice at once in `failover` |',
-  );
-  expect(common).toMatch(
-    /^<summary>Limits of every lock on Sentinel: 1 run<\/summary>\n\n[\s\S]*`failover`[\s\S]*<\/details>/,
-  );
+it('shows the worst problem in full, with its advice as text, and folds the others', () => {
+  const bug = { ...BUG, mistakes: ['release'], advice: 'Expire <b>@orders, or `<x>`.' };
+  const [shown = '', ...folded] = renderMarkdown(runOf([LIMIT, bug])).split('<details>');
+  expect(shown).toMatch(/#### ❌ 1\. .*Expire &#60;b&#62;&#64;orders, or `<x>`.*#### ❌ 2\. /s);
+  expect(folded[0]).toContain('A limit is not your fault');
 });

@@ -4,6 +4,7 @@
  */
 
 import { duration, plural } from '../../model/phrases.ts';
+import type { RunResult } from '../../model/verdict.ts';
 import { type Answer, answerOf, needsAction, testedInWords } from '../answer/answer.ts';
 import { WORKS_AGAIN } from '../answer/failovers.ts';
 import type { DecidedProblem } from '../answer/problem.ts';
@@ -77,6 +78,8 @@ const tablesOf = (answer: Answer): string[] => {
 
 const problemBlocks = (problem: DecidedProblem, cwd: string): string[] => {
   const { state, number, title, seen, advice, offers, runs } = problem;
+  const heading = `#### ${MARKS[state]} ${number}. ${cellText(title)} (${code(labelOf(problem))})`;
+  if (number > MAX_DETAILED_PROBLEMS) return [heading];
   const evidence = evidenceInWords(problem);
   // Without a proof, the account of its first run says what has happened.
   const account = evidence.length > 0 || !runs[0] ? evidence : narrativeOf(runs[0], cwd);
@@ -86,13 +89,18 @@ const problemBlocks = (problem: DecidedProblem, cwd: string): string[] => {
     ...adviceBlocks(advice),
     ...offers.map(([purpose, command]) => `${purpose}\n\n${codeBlock([command], 'sh')}`),
   ];
-  const isShown = details.length > 0 && number <= MAX_DETAILED_PROBLEMS;
   const shown = needsAction(problem) && number === 1 ? details : folded('The details', details);
-  return [
-    `#### ${MARKS[state]} ${number}. ${cellText(title)} (${code(labelOf(problem))})`,
-    ...effectsOf(problem).map(cellText),
-    ...(isShown ? shown : []),
-  ];
+  return [heading, ...effectsOf(problem).map(cellText), ...(details.length > 0 ? shown : [])];
+};
+
+const remarkOn = (run: RunResult): string => {
+  if (isCustomLock(run)) {
+    const { instances = [] } = run.recovery ?? {};
+    return instances.map((it) => cellText(`${it.name}: ${figuresInWords(it)}`)).join('; ');
+  }
+  return run.accepted === undefined
+    ? `expected: ${code(expectedInWords(run))}`
+    : cellText(`accepted: ${run.accepted}`);
 };
 
 const runBlocks = (answer: Answer): string[] => {
@@ -100,11 +108,7 @@ const runBlocks = (answer: Answer): string[] => {
   const rows = runRowsOf(answer).map(({ run, mark, label }) => [
     `${MARKS[mark]} ${code(nameOn(answer, run))}`,
     label,
-    isCustomLock(run)
-      ? (run.recovery?.instances ?? [])
-          .map((it) => cellText(`${it.name}: ${figuresInWords(it)}`))
-          .join('; ')
-      : `expected: ${code(expectedInWords(run))}`,
+    remarkOn(run),
     duration(durationOf(run)),
   ]);
   const blocks = table(['run', 'result', 'remarks', 'time'], rows);
@@ -121,6 +125,7 @@ export const renderMarkdown = (reported: Reported): string => {
     ...(lock?.isCustom ? [`${cellText(testedInWords(answer))}.`] : []),
     ...tablesOf(answer),
     ...problems.slice(0, MAX_ROWS).flatMap((problem) => problemBlocks(problem, display.cwd)),
+    ...(problems.length > MAX_ROWS ? [`${problems.length - MAX_ROWS} more problems are not shown.`] : []),
     ...acceptOffer(answer).map(([purpose, command]) => `${purpose} ${code(command)}`),
     ...method.map(prose),
     ...gaps.map(({ text }) => prose(`Not tested: ${text}.`)),

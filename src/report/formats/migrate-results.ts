@@ -124,6 +124,8 @@ const migratedFailovers = (facts: Stored, isPart: boolean): Stored =>
 
 const MOOT = /^no request stores anything on|^the failover does the same harm/;
 
+const NO_LOCK = /^the test saw no lock in the service/;
+
 const migratedData = (data: Stored, scenariosWithBug: readonly string[]): Stored => {
   const hasUnjudged = Object.values(data['faults'] ?? {}).some(
     (fault) => (fault as Stored)['unjudged'],
@@ -145,6 +147,7 @@ const migratedData = (data: Stored, scenariosWithBug: readonly string[]): Stored
   const notes = [data['occurrences'] ?? []].flat().flatMap((one) => one?.notes ?? []);
   return changed(data, {
     warnings: data['warnings']?.filter?.((text: string) => !notes.includes(text)),
+    showsNoLock: data['showsNoLock'] ?? (NO_LOCK.test(data['withoutLock']) || undefined),
     faults: migratedFaults(data['faults']),
     roles: each(data['roles'], (role) => ({ ...role, faults: migratedFaults(role['faults']) })),
     occurrences: each(data['occurrences'], (one) =>

@@ -28,15 +28,13 @@ describe('the page', () => {
     );
   });
 
-  it('has the answer on top, then the groups with the worst first, and the story of each run', async () => {
+  it('has the answer on top, then the runs, and the story of each run', async () => {
     const html = await page(reported());
     const text = textOf(html).replace(/\s+/g, ' ');
     expect(text).toContain('2 of 7 runs failed, and 3 runs proved nothing');
     expect([...html.matchAll(/<(?:section|details) id="([a-z-]+)"/g)].map(([, id]) => id)).toEqual([
-      'bugs',
-      'unproved',
-      'known',
-      'safe',
+      'answer',
+      'runs',
       'skipped',
     ]);
     expect(text).toContain('Nobody got in.');
@@ -58,9 +56,9 @@ describe('the page', () => {
     ];
     const text = textOf(await page(reported({ runs, skipped: [] }))).replace(/\s+/g, ' ');
     expect(text).toMatch(
-      /Bugs in your lock .*To fix: Compare first.* late-release .* late-extend .*Limits of every lock on Sentinel/,
+      /1\. It releases .*What to change Compare first.* late-release .* late-extend .*2\. .* limit/,
     );
-    expect(text.match(/To fix/g)).toHaveLength(1);
+    expect(text.match(/Compare first/g)).toHaveLength(1);
   });
 
   it('gives the rate of violations where a scenario was repeated', async () => {

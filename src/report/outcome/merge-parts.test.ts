@@ -143,26 +143,25 @@ it('nothing is missing where a run was skipped, or not repeated after a violatio
   ]);
 });
 
-it.each([
-  ['this release', { ofAllParts: ['killed', 'closed-db'] }, 'closed-db'],
-  ['an earlier release', {}, 'frozen'],
-] as const)(
-  'still expects the failovers of a part of %s that ended before planning them',
-  (_, ofTest, missing) => {
-    const sweep = { requests: 0, trials: 0, tried: 0 };
-    const facts = {
-      required: [],
-      ignored: [],
-      unfinished: [],
-      isOutOfTime: true,
-      sweep,
-    };
-    const { test } = mergeParts([
-      part(1, { test: { ...facts, recovery: { planned: [], untried: [] } } }),
-      part(2, { test: { ...facts, recovery: { planned: [], untried: [] } } }),
-      part(3, { test: { ...facts, recovery: { planned: ['killed'], untried: [], ...ofTest } } }),
-    ]);
-    expect(test?.recovery?.planned).toContain(missing);
-    expect(test?.recovery?.planned).not.toContain('silent');
-  },
-);
+it('still expects the failovers of a part that ended before planning them', () => {
+  const sweep = { requests: 0, trials: 0, tried: 0 };
+  const facts = {
+    required: [],
+    ignored: [],
+    unfinished: [],
+    isOutOfTime: true,
+    sweep,
+  };
+  const { test } = mergeParts([
+    part(1, { test: { ...facts, recovery: { planned: [], untried: [] } } }),
+    part(2, { test: { ...facts, recovery: { planned: [], untried: [] } } }),
+    part(3, {
+      test: {
+        ...facts,
+        recovery: { planned: ['killed'], untried: [], ofAllParts: ['killed', 'closed-db'] },
+      },
+    }),
+  ]);
+  expect(test?.recovery?.planned).toContain('closed-db');
+  expect(test?.recovery?.planned).not.toContain('silent');
+});

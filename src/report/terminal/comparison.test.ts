@@ -1,24 +1,15 @@
 import { expect, it } from 'vitest';
 import { breachedRun, FOREIGN_DELETE } from '../breach.fixture.ts';
-import { result } from '../result.fixture.ts';
+import { failed, passed } from '../custom-lock.fixture.ts';
 import { renderConclusion } from './conclusion.ts';
 
 const compare = (first: string, second: string, width: number): string => {
-  const safe = (scenario: string, lock: string) =>
-    result({ scenario, lock, verdict: 'holds', expected: 'holds' });
   const runs = [
-    safe('baseline', first),
-    safe('baseline', second),
-    safe('late-release', first),
-    { ...breachedRun('late-release', FOREIGN_DELETE), lock: second },
-    result({
-      scenario: 'failover',
-      lock: second,
-      expected: 'holds',
-      asExpected: false,
-      exitCode: 1,
-      mistakes: [],
-    }),
+    passed('baseline', { lock: first }),
+    passed('baseline', { lock: second }),
+    passed('late-release', { lock: first }),
+    failed('late-release', { ...breachedRun('late-release', FOREIGN_DELETE), lock: second }),
+    failed('failover', { lock: second, topology: 'sentinel', mistakes: [] }),
   ];
   const skipped = [{ scenario: 'fenced-holder', lock: first, reason: 'it has no fencing token' }];
   return renderConclusion(
@@ -28,7 +19,7 @@ const compare = (first: string, second: string, width: number): string => {
   );
 };
 
-it('gives each custom lock a column, and names its bugs', () => {
+it('gives each custom lock a column, and names its problems and its gaps', () => {
   expect(compare('a.mjs', 'b.mjs', 90)).toMatchInlineSnapshot(`
     "
      COMPARISON
@@ -38,21 +29,28 @@ it('gives each custom lock a column, and names its bugs', () => {
        failover       -        NOT SAFE
        fenced-holder  skipped  -
 
-     a.mjs
-       These runs name no bug and no missing precaution.
-       Not tested: the work outlasts the lease; the holder dies; the holder is paused; the
-       holder is cut off; a request is slow or lost; a server restarts; the servers fail over;
-       a clock jumps; a deploy stops the holder.
+       Not tested on a.mjs: what happens if the work outlasts the lease, the holder dies, the
+       holder is paused, the holder is cut off, a request is slow or lost, a server restarts,
+       the servers fail over, a clock jumps or a deploy stops the holder.
 
-     b.mjs
-       Bug: It deletes another holder's key (late-release).
-       Limits of every lock on its servers: failover.
-       Not tested: the work outlasts the lease; the holder dies; the holder is cut off; a
-       request is slow or lost; a server restarts; a clock jumps; a deploy stops the holder.
+       Not tested on b.mjs: what happens if the work outlasts the lease, the holder dies, the
+       holder is paused, the holder is cut off, a request is slow or lost, a server restarts,
+       the servers fail over, a clock jumps or a deploy stops the holder.
 
-     Proofs and advice for every run: npx redlock-chaos report --open
+     ✗ 1  b.mjs: It deletes another holder's key (bug, release:foreign-delete)
+          c1 deleted c2's key.
+          It shows in late-release.
+          c1       GET orders  "c1-7f3a", held back by the test for 3.1 s
+          redis-1  orders expires
+          c2       SET orders c2-91be NX PX 3000  OK
+          c1       DEL orders  1, and the key was c2's
+          To fix: Compare and delete in one request: a script, or DELEX … IFEQ.
+     ✗ 2  b.mjs: Work can run twice at once in failover
+          c1 and c3 were both inside lock:orders for 1.6 s: both leases were running.
+          It shows in failover.
+     c1 and c2 are instances of your program.
 
-     2 of 5 runs failed
+     2 of 5 runs failed.
 
     "
   `);
@@ -65,5 +63,5 @@ it('numbers the locks if their names do not fit', () => {
     70,
   );
   expect(text).toMatch(/scenario +\(1\) +\(2\)\n/);
-  expect(text).toContain('(2) candidates/with-plain-del/lock.mjs\n   Bug:');
+  expect(text).toContain('(2) candidates/with-plain-del/lock.mjs\n');
 });

@@ -3,6 +3,9 @@
  * table with a row for each scenario and a column for each lock.
  */
 import { grouped } from '../../model/grouped.ts';
+import { anyOf } from '../../model/phrases.ts';
+import { answerOf } from '../answer/answer.ts';
+import { hasResult } from '../answer/problem.ts';
 import { colourOf, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Runs } from '../report.ts';
 import { padTo, widthOf } from '../text/columns.ts';
@@ -49,7 +52,18 @@ export const renderComparison = (
   const legend = locks.flatMap((lock, index) =>
     isNumbered ? wrap(style.text(`(${index + 1}) ${lock}`), style.width, '   ') : [],
   );
-  return `\n${[` ${style.bold('COMPARISON')}`, ...table, ...legend].join('\n')}\n\n`;
+  // A column without failures must not be taken for a lock that survives everything.
+  const gaps = locks.flatMap((lock) => {
+    const isOwn = (run: { readonly lock: string }): boolean => run.lock === lock;
+    const { rows } = answerOf({
+      runs: results.filter(isOwn),
+      skipped: skipped.filter(isOwn),
+    }).situations;
+    const open = rows.flatMap((row) => (hasResult(row) ? [] : row.question));
+    const text = `Not tested on ${lock}: what happens if ${anyOf(open)}.`;
+    return open.length > 0 ? ['', ...wrap(style.text(text), style.width, '   ')] : [];
+  });
+  return `\n${[` ${style.bold('COMPARISON')}`, ...table, ...legend, ...gaps].join('\n')}\n\n`;
 };
 
 const widthsOf = (rows: readonly (readonly Cell[])[]): number[] =>

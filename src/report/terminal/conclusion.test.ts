@@ -4,6 +4,7 @@ import { breachedRun, FOREIGN_DELETE } from '../breach.fixture.ts';
 import {
   accepted,
   BUG,
+  failed,
   inOneLine,
   LIMIT,
   LOCK,
@@ -22,10 +23,12 @@ const afterRun = (...command: Parameters<typeof runOf>): string =>
   inOneLine(printed(runOf(...command)));
 
 it('begins with what is wrong with this lock, and says what to change', () => {
-  const bugs = ['delayed-release', 'late-release'].map((name) => breachedRun(name, FOREIGN_DELETE));
+  const bugs = ['delayed-release', 'late-release'].map((name) =>
+    failed(name, breachedRun(name, FOREIGN_DELETE)),
+  );
   const inShort = 'c3 got the lock while c1 had it.';
   const lapse = { ...PRECAUTION, inShort, advice: 'Renew the lease.' };
-  const limit = { ...LIMIT, scenario: 'crash-restart', inShort };
+  const limit = failed('crash-restart', { mistakes: [], inShort });
   expect(
     printed(runOf([SAFE, UNPROVED, limit, lapse, ...bugs]), { width: 90 }),
   ).toMatchInlineSnapshot(`
@@ -74,7 +77,9 @@ it('begins with what is wrong with this lock, and says what to change', () => {
 });
 
 it('fits a correct lock on one screen, and never calls its limits "not safe"', () => {
-  const results = testOf([SAFE, LIMIT, PRECAUTION].map((run) => ({ ...run, outcome: ['Two met.'] })));
+  const results = testOf(
+    [SAFE, LIMIT, PRECAUTION].map((run) => ({ ...run, outcome: ['Two met.'] })),
+  );
   expect(printed(results, { width: 80 }).trim().split('\n').length).toBeLessThanOrEqual(30);
   expect(printed(results) + printed(results, { verbose: true })).not.toMatch(/not safe/i);
 });
@@ -145,10 +150,15 @@ it.each([false, true])('lets no name reach the terminal as a command (verbose: %
 });
 
 it.each([60, 80, 100])('keeps within %i columns', (width) => {
-  const reason = `pause-holder needs ${'much '.repeat(40)}`;
-  const skipped = [{ lock: LOCK, scenario: 'pause-holder', reason }];
-  const runs = [SAFE, PRECAUTION, breachedRun('delayed-release', FOREIGN_DELETE)];
+  const reason = `deploy needs ${'much '.repeat(40)}`;
+  const skipped = [{ lock: LOCK, scenario: 'deploy', reason }];
+  const runs = [
+    SAFE,
+    PRECAUTION,
+    passed('deploy-timeout'),
+    breachedRun('delayed-release', FOREIGN_DELETE),
+  ];
   const text = printed(runOf(runs, { skipped }), { width });
-  expect(inOneLine(text)).toContain('pause-holder needs much');
+  expect(inOneLine(text)).toContain('deploy needs much');
   expect(text.split('\n').filter((line) => line.length > width)).toEqual([]);
 });

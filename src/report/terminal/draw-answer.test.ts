@@ -23,8 +23,7 @@ const printed = (
   runs: readonly RunResult[],
   facts: Partial<TestFacts> = {},
   { verbose = false, width = 110 } = {},
-): string =>
-  printedResults(testWith(runs, { ...ONLY, ...facts }), { verbose, width }).trim();
+): string => printedResults(testWith(runs, { ...ONLY, ...facts }), { verbose, width }).trim();
 
 const adviceOn = (name: string, need: ClientNeed, instances = ['c1']): RecoveryAdvice => ({
   need,
@@ -53,20 +52,23 @@ it('has a row for each kind, a column for each server, and a number for each cau
   const planned = ['killed', 'demoted', 'frozen', 'killed-data', 'demoted-data', 'twice'] as const;
   const answer = printed(TWO_SERVERS, { recovery: { planned, untried: [] } }, { width: 80 });
   expect(answer.split('\n\n').slice(1, 3).join('\n\n')).toMatchInlineSnapshot(`
-    " works again after                          Redis          PostgreSQL
-     killed          the primary is killed      ✓ 0.1 s        ✓ 0.1 s
-     demoted         the primary is demoted     ! stuck #1     ! stuck #3
-     frozen          the primary freezes        ! stuck #1 #2  –
-     twice           a second failover follows  ? no result    –
+    " works again after                          Redis           PostgreSQL
+     killed          the primary is killed      ✓ 0.1 s         ✓ 0.1 s
+     demoted         the primary is demoted     ✗ stuck #1      ✗ stuck #3
+     frozen          the primary freezes        ✗ stuck #1 #2   –
+     twice           a second failover follows  ? no result #4  –
      confirmed work  – not counted
      the lock        – not tested: --only leaves that out
 
-     ! 1  node app.js keeps its connection to the former Redis primary (ioredis)
+     ✗ 1  node app.js keeps its connection to the former Redis primary (ioredis)
           All requests to POST /orders fail with 500.
-     ! 2  node app.js keeps its connection to the former Redis primary (BullMQ)
+     ✗ 2  node app.js keeps its connection to the former Redis primary (BullMQ)
           All requests to POST /orders fail with 500.
-     ! 3  node app.js keeps its connection to the former PostgreSQL primary (pgx)
-          All requests to POST /orders fail with 500."
+     ✗ 3  node app.js keeps its connection to the former PostgreSQL primary (pgx)
+          All requests to POST /orders fail with 500.
+     ? 4  The time ran out
+          To finish the test, run it again with a longer --for.
+          Not finished: twice on Redis."
   `);
 });
 
@@ -82,7 +84,10 @@ describe('with more problems than fit', () => {
   const kinds = ['killed', 'slow-election', 'demoted', 'frozen', 'planned', 'twice'] as const;
   const many = kinds.flatMap((failover) => [
     changed(DEMOTED, { failover, clientAdvice: [adviceOn(failover, 'time-out')] }),
-    ofData(recovered, { failover, remarks: [{ kind: failover, text: `remark about ${failover}` }] }),
+    ofData(recovered, {
+      failover,
+      remarks: [{ kind: failover, text: `remark about ${failover}` }],
+    }),
   ]);
   const numbersIn = (answer: string) => answer.match(/^ [!✗i] \d+/gm)?.length;
 
@@ -108,7 +113,9 @@ it('proves only the first three bugs', () => {
 });
 
 it('gives a pass with a crash its check mark and a note', () => {
-  const crash = changed(recovered, { remarks: [{ kind: 'crash', text: 'c1 crashed, and needed a restart' }] });
+  const crash = changed(recovered, {
+    remarks: [{ kind: 'crash', text: 'c1 crashed, and needed a restart' }],
+  });
   expect(inOneLine(printed([crash]))).toMatch(/^No bugs found\..*✓ 0\.1 s #1 .* i 1 c1 crashed/);
 });
 

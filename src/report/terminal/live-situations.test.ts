@@ -3,10 +3,10 @@ import type { QuestionId } from '../../model/question.ts';
 import { SUBJECT_WORDS } from '../../model/subject.ts';
 import type { DataFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { breachedRun, FOREIGN_DELETE, failedRun } from '../breach.fixture.ts';
-import { check } from '../result.fixture.ts';
 import { answerOf } from '../answer/answer.ts';
+import { breachedRun, FOREIGN_DELETE, failedRun } from '../breach.fixture.ts';
 import { testOf } from '../custom-lock.fixture.ts';
+import { check } from '../result.fixture.ts';
 import { liveSituationsOf } from './live-situations.ts';
 import type { PartName, TestPart, TestWork } from './test-progress.ts';
 

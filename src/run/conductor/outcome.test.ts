@@ -10,11 +10,11 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { checkHistory } from '../../judge/check-history.ts';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { CrashError, InfrastructureError, UsageError, withoutBlame } from '../../model/errors.ts';
+import { answerOf } from '../../report/answer/answer.ts';
 import { testWith } from '../../report/failover.fixture.ts';
 import { asTrials } from '../../report/outcome/trials.ts';
 import { verdictInWords } from '../../report/outcome/verdict-in-words.ts';
 import { result } from '../../report/result.fixture.ts';
-import { answerOf } from '../../report/answer/answer.ts';
 import { errorOfRun, outcomeOf } from './outcome.ts';
 
 const logs = mkdtempSync(join(tmpdir(), 'outcome-'));

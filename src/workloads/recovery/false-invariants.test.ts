@@ -3,7 +3,11 @@ import type { CountLine } from '../../model/work-count.ts';
 import { FalseInvariants } from './false-invariants.ts';
 
 const SIGHTING = { invariant: 'all billed', output: 'false', requests: 100 };
-const HELD: CountLine = { type: 'count', work: { kind: 'uncounted', why: '', reason: 'nothing-to-count' }, requests: 130 };
+const HELD: CountLine = {
+  type: 'count',
+  work: { kind: 'uncounted', why: '', reason: 'nothing-to-count' },
+  requests: 130,
+};
 
 const experimentsWith = (control: CountLine | undefined, repeat?: typeof SIGHTING) => ({
   playControl: vi.fn(async () => control),
