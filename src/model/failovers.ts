@@ -91,9 +91,6 @@ export const failoverCaseOf = (name: FailoverName): FailoverCase => {
   return failover === name ? { failover } : { failover, server: name.slice(failover.length + 1) };
 };
 
-export const isLongOutage = (name: FailoverName | undefined): boolean =>
-  name !== undefined && failoverCaseOf(name).failover === 'long-outage';
-
 const withOwner = (text: string, owner: string | undefined): string =>
   owner ? text.replace(/^its |\b(?=primary|election|failover|outage)/, () => `${owner} `) : text;
 

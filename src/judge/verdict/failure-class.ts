@@ -39,22 +39,6 @@ export const isTooSlow = ({ verdict, checks, recovery }: RunResult): boolean => 
   );
 };
 
-/**
- * Whether the run failed only because of an overlap and its consequences, where a fault could have
- * caused that overlap even in a correct lock.
- */
-export const isUnprovedOverlap = ({ causeUnknown, checks }: RunResult): boolean => {
-  const failures = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts));
-  return (
-    causeUnknown === true &&
-    failures.length > 0 &&
-    failures.every(
-      ({ check, ofOverlap, withoutFault }) =>
-        (check === 'mutual-exclusion' || ofOverlap) && !withoutFault,
-    )
-  );
-};
-
 /** Undefined if the lock did not fail. A failure that was expected has a class too. */
 export const failureClassOf = (result: RunResult): FailureClass | undefined => {
   const { verdict, asExpected, causeUnknown } = result;

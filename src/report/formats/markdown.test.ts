@@ -83,8 +83,8 @@ it('has no table, code, link or tag in it but its own, whatever things are calle
   const rows = lines.filter((line) => line.startsWith('| '));
   expect(rows.map((row) => row.match(/\|/g)?.length)).toEqual([3, 3, 3, 5, 5, 5]);
   // What stands outside of fences is code, with every sign in it written as a number.
-  const fences = lines.flatMap((line, index) => (/^`{4}/.test(line) ? [index] : []));
-  expect(fences).toHaveLength(4);
+  const fences = lines.flatMap((line, index) => (/^`{3}/.test(line) ? [index] : []));
+  expect(fences).toHaveLength(6);
   const outside = lines.filter(
     (_, index) =>
       !fences.includes(index) && fences.filter((fence) => fence < index).length % 2 === 0,

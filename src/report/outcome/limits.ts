@@ -45,25 +45,8 @@ export const allServersInWords = (runs: readonly RunResult[]): string => {
   return runs.some(({ composeServers }) => composeServers) ? `${all} from your compose file` : all;
 };
 
-/**
- * The heading for limits, such as `Limits of every lock on one Redis`. For PostgreSQL it says "of
- * this kind", because its two kinds of lock survive different faults.
- */
-export const limitsInWords = (runs: readonly RunResult[]): string => {
-  const { peer } = wordsOfRuns(runs);
-  // `other` is a server that we do not know, so there is no built-in lock to compare with.
-  if (runs.some(({ topology }) => topology === 'other')) {
-    return `Usual limits of ${peer}s of this kind`;
-  }
-  const kind = runs.some(({ topology }) => topology.startsWith('postgresql'))
-    ? `${peer} of this kind`
-    : peer;
-  return `Limits of every ${kind} on ${serversInWords(runs)}`;
-};
-
 export const CAUSE_UNKNOWN_IN_WORDS =
   'The history does not show why this happened. The cause may lie in your code, the servers or the test.';
 
-/** Explains the heading of limits, and the verdict of each such run. */
 export const limitInWords = ({ peer }: SubjectWords): string =>
   `A limit is not your fault: a correct ${peer} of this kind has it too.`;

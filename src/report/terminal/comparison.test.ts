@@ -34,8 +34,8 @@ it('gives each custom lock a column, and names its problems and its gaps', () =>
        the servers fail over, a clock jumps or a deploy stops the holder.
 
        Not tested on b.mjs: what happens if the work outlasts the lease, the holder dies, the
-       holder is paused, the holder is cut off, a request is slow or lost, a server restarts,
-       the servers fail over, a clock jumps or a deploy stops the holder.
+       holder is cut off, a request is slow or lost, a server restarts, a clock jumps or a
+       deploy stops the holder.
 
      ✗ 1  b.mjs: It deletes another holder's key (bug, release:foreign-delete)
           c1 deleted c2's key.
@@ -45,7 +45,7 @@ it('gives each custom lock a column, and names its problems and its gaps', () =>
           c2       SET orders c2-91be NX PX 3000  OK
           c1       DEL orders  1, and the key was c2's
           To fix: Compare and delete in one request: a script, or DELEX … IFEQ.
-     ✗ 2  b.mjs: Work can run twice at once in failover
+     ✗ 2  b.mjs: Work can run twice at once if the servers fail over
           c1 and c3 were both inside lock:orders for 1.6 s: both leases were running.
           It shows in failover.
      c1 and c2 are instances of your program.

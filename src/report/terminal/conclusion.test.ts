@@ -39,9 +39,9 @@ it('begins with what is wrong with this lock, and says what to change', () => {
      Your lock (python worker.py) on one Redis: what if
      the work outlasts the lease  ✗ missing precaution: work can run twice at once #2
      the holder dies              ✓ survives: the other instances go on
-     the holder is paused         ✗ limit: work can run twice at once #3
-     a request is slow or lost    ? no answer #4
-     other scenarios              ✗ bug: an instance frees or changes another's lock #1
+     the holder is paused         ✗ bug: an instance frees or changes another's lock #1
+     a request is slow or lost    ✗ bug: an instance frees or changes another's lock #1 #4
+     a server restarts            ✗ limit: work can run twice at once #3
 
      ✗ 1  It deletes another holder's key (bug, release:foreign-delete)
           c1 deleted c2's key.
@@ -54,7 +54,7 @@ it('begins with what is wrong with this lock, and says what to change', () => {
      ✗ 2  It does not renew its lease, so longer work loses the lock
           c3 got the lock while c1 had it.
           It shows in long-work.
-     ✗ 3  Work can run twice at once if the holder is paused
+     ✗ 3  Work can run twice at once if a server restarts
           c3 got the lock while c1 had it.
           It shows in crash-restart.
      ? 4  A run proved nothing
@@ -63,8 +63,8 @@ it('begins with what is wrong with this lock, and says what to change', () => {
      c1 and c2 are instances of your program.
 
      Not tested
-     – what happens if the holder is cut off, a server restarts, a clock jumps or a deploy
-       stops the holder (this command left it out)
+     – what happens if the holder is cut off, a clock jumps or a deploy stops the holder (this
+       command left it out)
      – what happens if the servers fail over (needs --on sentinel)
 
      The proof and the fix: npx redlock-chaos report 1
