@@ -5,7 +5,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
 import { remedyInWords } from '../../../src/judge/data/remedies.ts';
-import { findingsOfTest } from '../../../src/report/scorecard/findings.ts';
+import type { JsonDocument } from '../../../src/report/formats/json.ts';
 import { pathOf } from '../service.fixture.ts';
 import { formsOf, type Stage, type Suite } from './forms.ts';
 
@@ -34,8 +34,8 @@ const tested = async (suite: Suite, stage: Stage) => {
   ]);
   const { code, stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
-  const { test, answer } = JSON.parse(stdout);
-  return { code, findings: findingsOfTest(test), said: JSON.stringify(answer) };
+  const { findings = [], answer }: JsonDocument = JSON.parse(stdout);
+  return { code, findings, said: JSON.stringify(answer) };
 };
 
 describe.each(Object.keys(SERVERS) as Suite[])('the cases on %s', (suite) => {
