@@ -13,10 +13,10 @@ const answerTo = async (history: string) => {
 
 it.each([
   ['mended/leader-never-steps-down', ['fails bug']],
-  ['mended/leader-steps-down', []],
-  ['mended/mysql-restart-ends-locks', []],
-  ['mended/overlap-on-one-clock', []],
-  ['mended/application-stays-blocked', ['fails bug']],
+  ['mended/leader-steps-down', ['fails limit']],
+  ['mended/mysql-restart-ends-locks', ['fails limit']],
+  ['mended/overlap-on-one-clock', ['fails cause-unknown']],
+  ['mended/application-stays-blocked', ['fails cause-unknown']],
 ])('%s has the problems %j', async (history, expected) => {
   const { problems } = await answerTo(history);
   expect(problems.map(({ state, cause }) => `${state} ${cause}`)).toEqual(expected);

@@ -37,31 +37,27 @@ const failedLinesWith = async (...ignored: string[]) => {
     { verbose: false },
     display,
   );
-  return answer.match(/^ [✗!] .*/gm)?.map((line) => line.trim().replaceAll(/ +/g, ' '));
+  return answer
+    .match(/^ .* [✗!] bug: .*|^ [✗!] .*/gm)
+    ?.map((line) => line.trim().replaceAll(/ +/g, ' '));
 };
 
 it('numbers several bugs, and says which of them each row has', async () => {
   expect(await failedLinesWith()).toEqual([
-    '✗ It writes after its lock has ended (bug 1)',
-    expect.stringMatching(/^✗ [A-Z].* \(bug 2\)$/),
-    expect.stringMatching(/^✗ .* dies.* bug: .* \(bug 2\)$/),
-    expect.stringMatching(/^✗ .* is paused bug: .* \(bug 1\)$/),
-    expect.stringMatching(/^✗ .* is cut off bug: .* \(bug 1\)$/),
-  ]);
-});
-
-it('refers each row to the only bug that is listed, if it shows in several', async () => {
-  expect((await failedLinesWith('data:half-done'))?.slice(-2)).toEqual([
-    expect.stringMatching(/^✗ .* is paused bug: .* \(the bug above\)$/),
-    expect.stringMatching(/^✗ .* is cut off bug: .* \(the bug above\)$/),
+    expect.stringMatching(/ dies.* ✗ bug: .* #2$/),
+    expect.stringMatching(/ is paused ✗ bug: .* #1$/),
+    expect.stringMatching(/ is cut off ✗ bug: .* #1$/),
+    '✗ 1 It writes after its lock has ended (bug, data:stale-holder)',
+    '✗ 2 An interrupted request leaves its work half done (bug, data:half-done)',
   ]);
 });
 
 it('keeps only those rows red whose bug is not ignored', async () => {
   expect(await failedLinesWith('data:stale-holder')).toEqual([
-    expect.stringMatching(/^✗ [A-Z][^(]*$/),
-    expect.stringMatching(/^✗ .* dies.* bug: [^(]*$/),
-    expect.stringMatching(/^! .* is paused bug, ignored: /),
-    expect.stringMatching(/^! .* is cut off bug, ignored: /),
+    expect.stringMatching(/ dies.* ✗ bug: .* #1$/),
+    expect.stringMatching(/ is paused ! bug: .* #2$/),
+    expect.stringMatching(/ is cut off ! bug: .* #2$/),
+    expect.stringMatching(/^✗ 1 An interrupted/),
+    expect.stringMatching(/^! 2 It writes/),
   ]);
 });

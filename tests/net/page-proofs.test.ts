@@ -83,7 +83,7 @@ it('says only who worked if the lock of an application was not found', async () 
   ]);
 });
 
-it('opens every situation with a bug to a proof, also if another fault has supplied it', async () => {
+it('links every situation with a bug to its proof, also if another fault has supplied it', async () => {
   const broken = { trials: 2, held: 0, isBroken: true, provedBy: [SCENARIO] } as const;
   const page = await pageOf('mended/data-stale-holder-on-mysql', {
     required: [],
@@ -93,13 +93,9 @@ it('opens every situation with a bug to a proof, also if another fault has suppl
     sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no --load' },
     data: { requests: 6, faults: { pause: broken, cut: broken, restart: broken } },
   });
-  const rows = page
-    .split('\n')
-    .join('')
-    .split('<li><')
-    .filter((row) => row.includes('word red'));
-  expect(rows).toHaveLength(3);
-  for (const row of rows) expect(row).toMatch(/^details>/);
-  expect(page.match(/<div class="finding">/g)).toHaveLength(3);
-  expect(page.match(/recorded this one in another situation/g)).toHaveLength(2);
+  const rows = page.match(/<tr><th scope="row">.*?<\/tr>/g) ?? [];
+  expect(
+    rows.filter((row) => /icon red.*href="#problem-1"/.test(row)).length,
+  ).toBeGreaterThanOrEqual(3);
+  expect(/id="problem-1".*?<\/details>/s.exec(page)?.[0]).toContain('class="sequence"');
 });

@@ -12,7 +12,9 @@ import { extract } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
 import { checkHistory } from '../../src/judge/check-history.ts';
 import type { RunResult } from '../../src/model/verdict.ts';
+import { migratedResult } from '../../src/report/formats/migrate-results.ts';
 import { renderHtml } from '../../src/report/html/html.ts';
+import { isCustomLock } from '../../src/report/outcome/limits.ts';
 import { verdictWord } from '../../src/report/outcome/verdict-in-words.ts';
 import { reported } from '../../src/report/reported.fixture.ts';
 import { renderTerminalReports } from '../../src/report/terminal/terminal.ts';
@@ -71,7 +73,7 @@ describe.each(releases)('the runs of release %s', async (release) => {
 
   it.for(runs)('$name is drawn in the terminal and on the page', async ({ history, result }) => {
     const stored = reported({
-      runs: [result],
+      runs: [migratedResult(result) as RunResult],
       skipped: [],
       historyOf: () => Readable.from([history]),
     });
@@ -84,8 +86,11 @@ describe.each(releases)('the runs of release %s', async (release) => {
       expect(terminal).toMatch(/^ *c1(\/\d+)? +\S/m);
       expect(page).toMatch(/<figure class="(picture|work-drawing)">/);
     }
+    expect(terminal).toContain(verdictWord(result));
+    // The page of a custom lock has its problems in place of the verdict.
+    if (!isCustomLock(result)) expect(page).toContain(verdictWord(result));
+    if (result.exitCode !== 0) expect(page).toMatch(/<header data-exit-code="[1-9]/);
     for (const report of [terminal, page.replace(/<(script|style)>[\s\S]*?<\/\1>/g, '')]) {
-      expect(report).toContain(verdictWord(result));
       expect(report).not.toMatch(/undefined|NaN|\[object /);
     }
   });

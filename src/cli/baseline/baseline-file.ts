@@ -94,7 +94,7 @@ export const writeBaseline = (
   const document = documentOf(source);
   if (source.trim() === '') document.commentBefore = HEADER;
   const list = document.get('accepted') as YAMLSeq;
-  if (list.items.length === 0) list.flow = false;
+  if (list.items.length === 0) list.flow = entries.length === 0;
   list.items = entries.flatMap((entry, index) => {
     if (!entry) return [];
     const item = list.items[index];

@@ -80,13 +80,14 @@ it('all parts are one report, which has the runs’ folders where they are now',
   expect([code, ...said]).toEqual([0]);
 });
 
-it('a violation in any part decides', async () => {
+it('a violation in any part decides, and is still listed if a missing part gives 4', async () => {
   write(1, { asExpected: false, exitCode: 3 });
   write(2, { asExpected: false, exitCode: 1 });
   write(3);
   expect((await merged(parts)).code).toBe(1);
   rmSync(join(parts, '1'), { recursive: true });
-  expect((await merged(parts)).code).toBe(1);
+  const { code, document } = await merged(parts);
+  expect([code, document.answer.problems[0]?.state]).toEqual([4, 'fails']);
 });
 
 it('a part that is cut off, wherever, is named, and so is what it had', async () => {

@@ -10,7 +10,7 @@ import type { Runs } from '../../report/report.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
 import { DEFAULTS } from '../run-flags.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
-import { writeLastAnswer } from './last-answer.ts';
+import { forgetLastAnswer, writeLastAnswer } from './last-answer.ts';
 import { checkLastIsFinished, readLastCommand, writeLastCommand } from './last-command.ts';
 import { lastResults } from './last-results.ts';
 import { explainUnfinished, markUnfinished } from './unfinished-command.ts';
@@ -97,5 +97,7 @@ it('gives a test the same answer after its folders are removed', async () => {
 it('lets no other command pass after the folder of its failure is removed', async () => {
   finish({ runs: [passed, failed], skipped: [] });
   rmSync(failed.folder, { recursive: true });
+  expect(answerOf(await lastResults(say)).exitCode).toBe(1);
+  forgetLastAnswer();
   expect((await lastResults(say)).failure).toContain('1 run did not pass');
 });

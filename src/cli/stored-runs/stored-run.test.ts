@@ -18,7 +18,8 @@ const copyOf = (name: string): string => {
 describe('a run that is over', () => {
   it('is read whole, wherever its folder is now', async () => {
     const written = JSON.parse(readFileSync(join(RECORDED, 'result.json'), 'utf8')) as RunResult;
-    expect(await storedRun(RECORDED)).toEqual({ ...written, folder: RECORDED });
+    const migrated = { subject: 'lock', asked: { question: 'clock-jump' } };
+    expect(await storedRun(RECORDED)).toEqual({ ...written, ...migrated, folder: RECORDED });
   });
 
   it('is judged by its history where it was ended before it had a result', async () => {

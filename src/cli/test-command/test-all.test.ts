@@ -105,8 +105,9 @@ it.each([1, 2])('has no more test beds at once than --jobs %i allows', async (jo
   const fakes = new FakeRuns();
   const exitCode = await exitCodeWith(fakes, { jobs });
   expect(lockPreflight.preflightOf).toHaveBeenCalled();
+  // No failover can be played, since the fakes show no work to follow.
   expect({ exitCode, most: fakes.mostUp, left: fakes.up }).toEqual({
-    exitCode: 0,
+    exitCode: 3,
     most: jobs,
     left: 0,
   });
@@ -141,7 +142,7 @@ describe('--races-only', () => {
     expect(lockPreflight.preflightOf).not.toHaveBeenCalled();
     expect([exitCode, answerOf(report).exitCode, fakes.up]).toEqual([0, 0, 0]);
     expect(printed(report)).toMatch(
-      /Not tested – faults, such as [^–]* --races-only\) .*No bugs found\. The test tried races, and no faults\./,
+      /No bugs found\. The test tried races, and no faults\..*Not tested – faults, such as [^–]* --races-only\)/,
     );
     for (const render of [renderMarkdown, renderJunit, renderGithub])
       expect(render(report)).toMatch(/no faults/);
@@ -186,13 +187,13 @@ describe('the time limit', () => {
     const { exitCode, facts, text } = await cutShort({});
     expect([exitCode, facts.timeNeeded?.isAtLeast]).toEqual([3, true]);
     expect(Object.keys(facts.timeSpent ?? {})).toEqual(['start', 'learning', 'races']);
-    expect(text).toMatch(/Not finished – \d+ races .* It went to start and setup .* at least/);
+    expect(text).toMatch(/needs at least .* Not finished: \d+ races; .* all faults/);
   });
 
   it('gives a whole estimate with --races-only, and calls no fault unfinished', async () => {
     const { exitCode, text } = await cutShort(RACES_ONLY);
     expect(exitCode).toBe(3);
-    expect(text).toMatch(/Not finished – \d+ races Not part of this test – faults.* needs about/);
+    expect(text).toMatch(/needs about .* Not finished: \d+ races\. Not tested – faults/);
   });
 
   it('leaves no times in the facts of a test that finishes', async () => {

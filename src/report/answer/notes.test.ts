@@ -42,3 +42,13 @@ it.each<[string, boolean, RunResult[]]>([
     isObsolete,
   ]);
 });
+
+it('names the entry for a scenario that tests no situation, once that passes', () => {
+  const baseline = baselineWith({ lock: LOCK, in: ['mine'], problem: 'limit:mine' });
+  expect(answerOf(runOf([passed('mine')], baseline)).obsolete).toHaveLength(1);
+});
+
+it('keeps the entry for a situation if only the scenario of its name has passed', () => {
+  const baseline = baselineWith({ lock: LOCK, in: ['clock-jump'], problem: 'limit:clock-jump' });
+  expect(answerOf(runOf([passed('clock-jump')], baseline)).obsolete).toEqual([]);
+});

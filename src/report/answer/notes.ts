@@ -40,14 +40,15 @@ export const obsoleteEntries = (
     const passes = tried.filter(({ name }) =>
       tried.every((row) => row.name !== name || row.result === 'passed'),
     );
+    // A situation may have the name of one of its scenarios, and then its row decides.
+    const isSituation = (name: string): boolean =>
+      entry.problem !== undefined && tried.some((row) => row.name === name);
+    const scenarios = ofLock
+      .map(({ scenario }) => scenario)
+      .filter((name) => !failed.includes(name) && !isSituation(name));
     const places = search
       ? (test?.data?.searched?.[search] ?? [])
-      : [
-          ...passes.map(({ name }) => name),
-          ...(entry.problem
-            ? []
-            : ofLock.flatMap((run) => (failed.includes(run.scenario) ? [] : run.scenario))),
-        ];
+      : [...passes.map(({ name }) => name), ...scenarios];
     const isFound = (problem: Problem): boolean =>
       (problem.alias !== undefined && problem.alias === entry.alias) ||
       problem.sightings.some((sighting) => isAbout(entry, problem, sighting));

@@ -164,7 +164,8 @@ const problemOfSurprise = (run: RunResult): ExplainedProblem => ({
   id: `unexpected:${run.scenario || 'logs'}`,
   title: `${run.scenario === '' ? 'Your logs' : shortTitleOf(run)}: ${verdictWord(run)}`,
   exitCode: run.verdict === 'violated' ? EXIT.violated : EXIT.unavailable,
-  sightings: [sightingIn(run, harmOf(run).kind)],
+  // Each scenario has its own expectation, even if several test the same situation.
+  sightings: [{ ...sightingIn(run, harmOf(run).kind), where: run.scenario || 'logs' }],
   effects: [whyOf(run)],
   runs: [run],
 });

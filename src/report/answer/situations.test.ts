@@ -3,6 +3,7 @@ import type { CheckName } from '../../model/failures.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { DataFaultFacts } from '../../model/test-facts.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
+import { CANCEL_RACE, racedRun } from '../breach.fixture.ts';
 import { failed, LOCK, passed, runOf, testOf, unproved } from '../custom-lock.fixture.ts';
 import type { CommandRuns, SkippedRun } from '../report.ts';
 import { check } from '../result.fixture.ts';
@@ -229,6 +230,23 @@ it('knows a semaphore by its count of users', () => {
   ];
   const results = testOf([failed('pause-holder', { mistakes: [], checks })]);
   expect(wordsOf(results, 'holder-paused')).toBe('limit: too many workers run at once');
+});
+
+it('gives a bug of the data only to the role whose trials have shown it', () => {
+  const proof = { ...racedRun(CANCEL_RACE), scenario: 'data/kill' };
+  const broken = {
+    kill: { trials: 1, held: 0, isBroken: true, provedBy: [proof.scenario] },
+  } as const;
+  const roles = [
+    { name: 'web', faults: { kill: { trials: 1, held: 1 } } },
+    { name: 'worker', isWorker: true, faults: broken },
+  ] as const;
+  const data = { requests: 2, faults: broken, roles };
+  const { rows } = answerOf(testOf([proof], { data })).situations;
+  expect(rows.filter(({ name }) => name === 'holder-dies')).toMatchObject([
+    { role: 'web', label: 'the data survives' },
+    { role: 'worker', label: 'bug' },
+  ]);
 });
 
 describe('with an invariant', () => {

@@ -5,6 +5,7 @@
  */
 
 import { FINDING_ID } from '../../model/occurrence.ts';
+import { RACES_ONLY } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { type Answer, answerOf, problemsOfRun } from '../answer/answer.ts';
 import type { DecidedProblem } from '../answer/problem.ts';
@@ -52,7 +53,7 @@ const linesOf = (problem: DecidedProblem): string[] => [
 const isFinding = ({ id }: DecidedProblem): boolean => FINDING_ID.test(id);
 
 const casesOf = (answer: Answer, cwd: string): TestCase[] => {
-  const { problems, results, gaps } = answer;
+  const { problems, results } = answer;
   const caseOfRun = (run: RunResult): TestCase[] => {
     const all = problemsOfRun(answer, run);
     const own = all.filter((problem) => !isFinding(problem));
@@ -85,9 +86,7 @@ const casesOf = (answer: Answer, cwd: string): TestCase[] => {
       skippedCase(scenario, `${scenario} on ${lock}`, reason),
     ),
     // Without this, a test of the races alone would look like a full one.
-    ...(results.test?.isRacesOnly
-      ? [skippedCase('redlock-chaos', 'faults', gaps[0]?.text ?? '')]
-      : []),
+    ...(results.test?.isRacesOnly ? [skippedCase('redlock-chaos', 'faults', RACES_ONLY)] : []),
   ];
 };
 

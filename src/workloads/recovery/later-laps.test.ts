@@ -19,6 +19,7 @@ it.each([
 it('keeps the folder of a lap in which an instance did not recover, though it does alone', () => {
   expect(troubleInChain(STUCK, runWith(RECOVERED))).toEqual({
     text: 'web-1 had not recovered within 20 s',
+    isOnlySlow: true,
     folder: 'lap',
   });
 });

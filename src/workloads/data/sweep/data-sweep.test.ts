@@ -290,7 +290,7 @@ describe('a failure is seen once', () => {
       expect(verdictOf(...parts)).toMatchObject({
         exitCode: 3,
         headline: expect.stringContaining('an invariant failed'),
-        objections: expect.stringMatching(`Seen once: .*orders = 2.*${why}.*${evidence}`),
+        objections: expect.stringMatching(`orders = 2.*It was seen once.*${why}.*${evidence}`),
       });
     }
   };
@@ -392,7 +392,7 @@ describe('the timing of a takeover', () => {
     expect(verdictOf(facts)).toMatchObject({
       exitCode: 3,
       objections: expect.stringMatching(reason),
-      whenPaused: { outcome: 'not-tested', effect: expect.stringMatching(reason) },
+      whenPaused: { result: 'untested', text: expect.stringMatching(reason) },
     });
     expect(trialsOf('pause')).toEqual([]);
 
@@ -475,7 +475,7 @@ describe('a bug', () => {
     });
     expect(finds).toEqual(['pause-at-1-first']);
     expect(facts.faults['pause']).toMatchObject({ trials: 3, held: 2 });
-    expect(verdictOf(facts)).toMatchObject({ exitCode: 0, whenPaused: { effect: RACE_FIRST } });
+    expect(verdictOf(facts)).toMatchObject({ exitCode: 0, whenPaused: { text: RACE_FIRST } });
   });
 
   it('is none if the fault of a server also breaks the data between two calls', async () => {
@@ -765,9 +765,9 @@ describe('an application with a worker', () => {
     );
     expect(verdictOf(facts).rows).toMatchObject({
       'a web instance dies': 'the data survives: checked in 1 trial',
-      'a worker dies': 'bug: the data goes wrong',
       'a deploy stops a worker': 'not tested: a crash already breaks the data, so fix that first',
     });
+    expect(facts.roles?.map(({ faults }) => faults['kill']?.isBroken)).toEqual([undefined, true]);
     expect(trialsOf('deploy')).toEqual(['deploy-at-1-enqueue']);
   });
 
