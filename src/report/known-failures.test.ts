@@ -3,8 +3,6 @@ import type { RunResult } from '../model/verdict.ts';
 import { REPORTS } from './catalogue.ts';
 import { reported } from './reported.fixture.ts';
 import { result } from './result.fixture.ts';
-import { scorecardOf } from './scorecard/scorecard.ts';
-import { renderScorecard } from './terminal/scorecard.ts';
 import { renderSummary } from './terminal/summary.ts';
 
 const textIn = async (format: string, runs: readonly RunResult[]): Promise<string> => {
@@ -33,13 +31,9 @@ it('an accepted failure is green, and so is its sign', () => {
     result({ accepted: 'jobs are idempotent' }),
     result({ scenario: 'baseline', verdict: 'holds', expected: 'holds' }),
   ];
-  for (const text of [
-    renderSummary(runs, [], options),
-    renderScorecard(scorecardOf({ runs, skipped: [] }), { verbose: true }, options),
-  ]) {
-    expect(text).toContain(` ${green('✓')} failover`);
-    expect(text).toContain(green('ACCEPTED'));
-  }
+  const text = renderSummary(runs, [], options);
+  expect(text).toContain(` ${green('✓')} failover`);
+  expect(text).toContain(green('ACCEPTED'));
 });
 
 it('a violation that was expected has a word of its own, and no tick', async () => {
@@ -49,11 +43,11 @@ it('a violation that was expected has a word of its own, and no tick', async () 
   const summary = renderSummary([known, safe], [], { width: 100, color: true, unicode: true });
   expect(summary).toContain(` ${yellow('!')} failover`);
   expect(summary).toContain(yellow('KNOWN UNSAFE'));
-  expect(await textIn('markdown', [known])).toContain(
-    '| 🟡 | `failover` | `sentinel` | KNOWN UNSAFE |',
+  expect(await textIn('markdown', [known])).toMatch(
+    /KNOWN UNSAFE means that.*\| ℹ️ `failover` \| KNOWN UNSAFE \|/s,
   );
   expect(await textIn('html', [known, safe])).toMatch(
-    /<svg class="icon yellow".*<span class="word yellow">KNOWN UNSAFE</,
+    /<svg class="icon grey".*<span class="word yellow">KNOWN UNSAFE</,
   );
   expect(await textIn('junit', [known])).toMatch(
     /failures="0".*errors="0"[\s\S]*Verdict: KNOWN UNSAFE\./,

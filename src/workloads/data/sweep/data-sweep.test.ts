@@ -5,9 +5,9 @@ import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type DataTrial, RACE_FIRST, type RaceLine } from '../../../model/data.ts';
 import { type DataFacts, joinedFaults, NO_SERIAL_FACTS } from '../../../model/test-facts.ts';
+import { answerOf, needsAction } from '../../../report/answer/answer.ts';
+import { hasResult, resultInWords } from '../../../report/answer/problem.ts';
 import { mergeParts } from '../../../report/outcome/merge-parts.ts';
-import { scorecardOf } from '../../../report/scorecard/scorecard.ts';
-import { objectionInWords } from '../../../report/scorecard/test-objections.ts';
 import { isInShard } from '../../../search/planned-trial.ts';
 import { Slots } from '../../../testbed/slots.ts';
 import { pairNameOf } from '../plan/pairs.ts';
@@ -77,24 +77,29 @@ const verdictOf = (...parts: DataFacts[]) => {
     test: {
       required: [],
       ignored: [],
-      occasional: [],
       unfinished: [],
       isOutOfTime: false,
       sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no lock' },
       data: { ...data, withoutLock: 'no lock' },
     },
   }));
-  const { test, answers, situations } = scorecardOf(
+  const { exitCode, headline, problems, situations } = answerOf(
     mergeParts(JSON.parse(JSON.stringify(reports))),
   );
   return {
-    exitCode: test?.exitCode,
-    headline: test?.headline.parts.join(),
-    objections: test?.objections.map(objectionInWords).join('\n'),
+    exitCode,
+    headline,
+    objections: problems
+      .filter(needsAction)
+      .map(({ title, effects }) => [`${title}.`, ...effects].join(' '))
+      .join('\n'),
     rows: Object.fromEntries(
-      situations.map(({ question, label, effect }) => [question, `${label}: ${effect}`]),
+      situations.rows.map((row) => [
+        row.question,
+        hasResult(row) ? resultInWords(row) : `not tested: ${row.text}`,
+      ]),
     ),
-    whenPaused: answers.find(({ question }) => question === 'the holder is paused'),
+    whenPaused: situations.questions.find(({ name }) => name === 'holder-paused'),
   };
 };
 
@@ -285,7 +290,7 @@ describe('a failure is seen once', () => {
       expect(verdictOf(...parts)).toMatchObject({
         exitCode: 3,
         headline: expect.stringContaining('an invariant failed'),
-        objections: expect.stringMatching(`Seen once: .*orders = 2.*${why}.*${evidence}`),
+        objections: expect.stringMatching(`orders = 2.*It was seen once.*${why}.*${evidence}`),
       });
     }
   };
@@ -387,7 +392,7 @@ describe('the timing of a takeover', () => {
     expect(verdictOf(facts)).toMatchObject({
       exitCode: 3,
       objections: expect.stringMatching(reason),
-      whenPaused: { outcome: 'not-tested', effect: expect.stringMatching(reason) },
+      whenPaused: { result: 'untested', text: expect.stringMatching(reason) },
     });
     expect(trialsOf('pause')).toEqual([]);
 
@@ -470,7 +475,7 @@ describe('a bug', () => {
     });
     expect(finds).toEqual(['pause-at-1-first']);
     expect(facts.faults['pause']).toMatchObject({ trials: 3, held: 2 });
-    expect(verdictOf(facts)).toMatchObject({ exitCode: 0, whenPaused: { effect: RACE_FIRST } });
+    expect(verdictOf(facts)).toMatchObject({ exitCode: 0, whenPaused: { text: RACE_FIRST } });
   });
 
   it('is none if the fault of a server also breaks the data between two calls', async () => {
@@ -760,9 +765,9 @@ describe('an application with a worker', () => {
     );
     expect(verdictOf(facts).rows).toMatchObject({
       'a web instance dies': 'the data survives: checked in 1 trial',
-      'a worker dies': 'bug: the data goes wrong',
       'a deploy stops a worker': 'not tested: a crash already breaks the data, so fix that first',
     });
+    expect(facts.roles?.map(({ faults }) => faults['kill']?.isBroken)).toEqual([undefined, true]);
     expect(trialsOf('deploy')).toEqual(['deploy-at-1-enqueue']);
   });
 
