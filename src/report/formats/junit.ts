@@ -5,10 +5,11 @@
  */
 
 import { FINDING_ID } from '../../model/occurrence.ts';
+import { RACES_ONLY } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { type Answer, answerOf, problemsOfRun } from '../answer/answer.ts';
 import type { DecidedProblem } from '../answer/problem.ts';
-import { effectsOf, problemInWords } from '../answer/problem-in-words.ts';
+import { effectsOf, labelOf, problemInWords } from '../answer/problem-in-words.ts';
 import { narrativeOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
@@ -44,12 +45,15 @@ const resultOf = (worst: DecidedProblem | undefined): Pick<TestCase, 'outcome' |
   message: worst ? [`${worst.title}.`, ...effectsOf(worst).slice(0, 1)].join(' ') : '',
 });
 
-const linesOf = (problem: DecidedProblem): string[] => [problem.title, ...problemInWords(problem)];
+const linesOf = (problem: DecidedProblem): string[] => [
+  `${problem.title} (${labelOf(problem)})`,
+  ...problemInWords(problem),
+];
 
 const isFinding = ({ id }: DecidedProblem): boolean => FINDING_ID.test(id);
 
 const casesOf = (answer: Answer, cwd: string): TestCase[] => {
-  const { problems, results, gaps } = answer;
+  const { problems, results } = answer;
   const caseOfRun = (run: RunResult): TestCase[] => {
     const all = problemsOfRun(answer, run);
     const own = all.filter((problem) => !isFinding(problem));
@@ -82,9 +86,7 @@ const casesOf = (answer: Answer, cwd: string): TestCase[] => {
       skippedCase(scenario, `${scenario} on ${lock}`, reason),
     ),
     // Without this, a test of the races alone would look like a full one.
-    ...(results.test?.isRacesOnly
-      ? [skippedCase('redlock-chaos', 'faults', gaps[0]?.text ?? '')]
-      : []),
+    ...(results.test?.isRacesOnly ? [skippedCase('redlock-chaos', 'faults', RACES_ONLY)] : []),
   ];
 };
 
