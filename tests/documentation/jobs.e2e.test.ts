@@ -94,8 +94,8 @@ it('four parts are one night, whichever system has made them', async () => {
       files: FILES,
       instead: here,
     });
-    const { code, stdout, stderr } = await told.finished;
-    const { runs, failure } = JSON.parse(
+    const { code, stdout } = await told.finished;
+    const { runs, failure, answer } = JSON.parse(
       readFileSync(join(told.folder, 'runs.json'), 'utf8'),
     ) as JsonDocument;
     expectRuns(runs, [
@@ -104,8 +104,8 @@ it('four parts are one night, whichever system has made them', async () => {
         scenario: 'orders',
         lock: 'single-unrenewed',
         verdict: 'violated',
-        asExpected: true,
-        exitCode: 0,
+        asExpected: false,
+        exitCode: 1,
       },
       { scenario: 'payments', lock: 'single', verdict: 'holds', exitCode: 0 },
       {
@@ -117,17 +117,21 @@ it('four parts are one night, whichever system has made them', async () => {
       },
     ]);
     expect(failure).toBeUndefined();
-    // Runs that came out as expected leave no folder.
+    expect(answer.problems.map(({ id, state }) => [id, state])).toEqual([
+      ['unexpected:payments', 'fails'],
+      ['unexpected:orders', 'accepted'],
+      ['obsolete', 'note'],
+    ]);
+    // A run that has passed, or whose failure is accepted, leaves no folder.
     expect(commands.flatMap((command) => command.runs)).toHaveLength(1);
     expect(each.map((part) => part.code).sort()).toEqual([0, 0, 0, 1]);
     expect(code).toBe(1);
-    expect(stdout).toMatch(/^::error title=payments on single-unrenewed%3A NOT SAFE::.*\n$/);
+    expect(stdout).toMatch(/^::error title=payments on single-unrenewed%3A NOT SAFE .*::.*\n$/);
     expect(readFileSync(join(told.folder, 'junit.xml'), 'utf8')).toContain(
-      'tests="4" failures="1" errors="0"',
+      'tests="5" failures="1" errors="0" skipped="1"',
     );
-    expect(stderr).toMatch(/^redlock-chaos: known\.yaml: orders on single no longer shows.*\n$/);
     expect(readFileSync(page, 'utf8')).toMatch(
-      /1 of 4 runs failed[\s\S]*❌ \| `payments` \| `single-unrenewed`/,
+      /1 of 4 runs failed[\s\S]*❌ 1\. payments on single-unrenewed[\s\S]*known\.yaml accepts what no longer occurs/,
     );
 
     const accepting = {
@@ -139,7 +143,7 @@ it('four parts are one night, whichever system has made them', async () => {
       stderr: expect.stringContaining('1 new, 1 not needed any more, 1 kept'),
     });
     expect(readFileSync(join(accepts.folder, 'known.yaml'), 'utf8')).toMatch(
-      /^# of the shop\n.*orders are idempotent.*\n[^#]*payments[^#]*single-unrenewed[^#]*violated:mutual-exclusion[^#]*nobody pays yet/,
+      /# of the shop\n[^#]*orders are idempotent[^#]*problem: unexpected:payments[^#]*single-unrenewed[^#]*nobody pays yet/,
     );
   } finally {
     for (const command of commands) command[Symbol.dispose]();
