@@ -24,7 +24,7 @@ it('find a lock that fails, and that orders are shipped once', {
     uniqueShipments: true,
     NODE_OPTIONS: '--experimental-vm-modules',
   });
-  expect(printed).toMatch(/LockFailedError: failover on lock\.mjs\n\s*Verdict: NOT SAFE/);
+  expect(printed).toMatch(/LockFailedError: .*\n\s*failover on lock\.mjs\n\s*Verdict: NOT SAFE/);
   expect(printed).toContain('✓ orders are not shipped twice');
   expect(printed).toContain('Tests:       1 failed, 1 passed, 2 total');
 });
