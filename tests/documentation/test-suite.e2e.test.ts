@@ -44,7 +44,7 @@ it('vitest: a lock that fails is red, with the reason and the command that repea
     uniqueShipments: false,
   });
   expect(printed).toMatch(
-    /LockFailedError: Work can run twice at once.*\nfailover on lock\.mjs\nVerdict: NOT SAFE[\s\S]*became the primary without the key/,
+    /LockFailedError: Work can run twice at once.*\n+failover on lock\.mjs\nVerdict: NOT SAFE[\s\S]*became the primary without the key/,
   );
   expect(printed).toMatch(
     /Again: npx redlock-chaos run --replay \.redlock-chaos\/\S+-failover-lock\.mjs-\w+/,
