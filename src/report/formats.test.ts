@@ -65,6 +65,16 @@ it.each(['answer', 'html', 'markdown', 'json'])('has all situations in %s', asyn
   }
 });
 
+it.each(['html', 'markdown'])(
+  'says in %s what would let a skipped scenario run',
+  async (format) => {
+    const skipped = [
+      { scenario: 'deploy', lock: LOCK, reason: 'it needs renewal', hint: 'Renew it.' },
+    ];
+    expect(await wordsOf(format, runOf([SAFE], { skipped }))).toContain('needs renewal. Renew it.');
+  },
+);
+
 it('shortens a long command for people, and not for programs', async () => {
   const lock = 'sh -c ./app migrate --url postgres://localhost/app; exec ./app serve';
   const results = runOf([BUG, SAFE].map((run) => ({ ...run, lock })));

@@ -23,6 +23,7 @@ import { figuresInWords } from '../outcome/recovery-in-words.ts';
 import { narrativeOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
+import { whySkipped } from '../outcome/why-in-words.ts';
 import type { Reported } from '../report.ts';
 import {
   adviceBlocks,
@@ -119,13 +120,15 @@ export const renderMarkdown = (reported: Reported): string => {
   const answer = answerOf(reported);
   const { headline, problems, gaps, method, lock } = answer;
   const { skipped, display } = reported;
-  const skippedLines = skipped.map((run) => `${shortTitleOf(run)}: ${run.reason}`);
+  const skippedLines = skipped.map((run) => `${shortTitleOf(run)}: ${whySkipped(run)}`);
   return `${[
     `## ${MARKS[markOfAnswer(answer)]} redlock-chaos: ${cellText(headline)}`,
     ...(lock?.isCustom ? [`${cellText(testedInWords(answer))}.`] : []),
     ...tablesOf(answer),
     ...problems.slice(0, MAX_ROWS).flatMap((problem) => problemBlocks(problem, display.cwd)),
-    ...(problems.length > MAX_ROWS ? [`${problems.length - MAX_ROWS} more problems are not shown.`] : []),
+    ...(problems.length > MAX_ROWS
+      ? [`${problems.length - MAX_ROWS} more problems are not shown.`]
+      : []),
     ...acceptOffer(answer).map(([purpose, command]) => `${purpose} ${code(command)}`),
     ...method.map(prose),
     ...gaps.map(({ text }) => prose(`Not tested: ${text}.`)),

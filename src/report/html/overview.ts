@@ -10,6 +10,7 @@ import { markOfAnswer, nameOn, runRowsOf } from '../answer/tables.ts';
 import { asTrials } from '../outcome/trials.ts';
 import { verdictInWords } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
+import { whySkipped } from '../outcome/why-in-words.ts';
 import { icon, MARKS } from './icons.ts';
 import { html } from './text.ts';
 
@@ -101,7 +102,7 @@ export const skippedOf = (answer: Answer): string => {
   if (skipped.length === 0) return '';
   const names = [...new Set(skipped.map(({ scenario }) => scenario))].join(', ');
   const reasons = skipped.map(
-    (run) => `<dt>${html(nameOn(answer, run))}</dt><dd>${html(run.reason)}</dd>`,
+    (run) => `<dt>${html(nameOn(answer, run))}</dt><dd>${html(whySkipped(run))}</dd>`,
   );
   return `<details id="skipped" class="card skipped"><summary class="row">${icon('skipped', 'grey')}<b>${skipped.length} skipped</b> <span class="names">${html(names)}</span></summary>
 <dl>${reasons.join('\n')}</dl></details>\n`;

@@ -6,7 +6,7 @@
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { DATABASE_NAMES } from '../../model/data.ts';
 import { list } from '../../model/phrases.ts';
-import { type SubjectWords, subjectOfRuns, wordsOfRuns } from '../../model/subject.ts';
+import { type SubjectWords, subjectOfRuns } from '../../model/subject.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 

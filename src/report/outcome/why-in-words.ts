@@ -3,6 +3,7 @@
 import { plural } from '../../model/phrases.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
 import { caveatsIn, type RunResult } from '../../model/verdict.ts';
+import type { SkippedRun } from '../report.ts';
 import { openFindingOf } from './open-finding.ts';
 import { reasonOf } from './run-in-words.ts';
 import { verdictWord } from './verdict-in-words.ts';
@@ -38,3 +39,7 @@ export const whyOf = (result: RunResult): string => {
     ? (caveatsIn(result.checks)[0]?.text ?? coverageInWords(result))
     : reasonOf(result);
 };
+
+/** The reason for a skip, and what would let the scenario run. */
+export const whySkipped = ({ reason, hint }: SkippedRun): string =>
+  hint === undefined ? reason : `${reason.replace(/\.$/, '')}. ${hint}`;
