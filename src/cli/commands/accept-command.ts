@@ -14,6 +14,7 @@ import { escapeText } from '../../report/text/escape.ts';
 import { baselineIn, updateBaseline } from '../baseline/use-baseline.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
+import { say } from '../output/output.ts';
 import { lastAnswer, problemsNamed } from '../stored-runs/last-answer.ts';
 
 interface AcceptFlags {
@@ -70,7 +71,7 @@ const accept = async (words: readonly string[], flags: AcceptFlags): Promise<voi
       hint: `Such as: npx redlock-chaos accept ${words.join(' ')} --reason 'our jobs are idempotent'`,
     });
   }
-  const { results, problems } = await lastAnswer();
+  const { results, problems } = await lastAnswer(say);
   const chosen = words.flatMap((word) =>
     word === 'all' ? problems.filter(isWorthAccepting) : problemsNamed(word, problems, 'accept'),
   );

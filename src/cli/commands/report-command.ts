@@ -85,7 +85,7 @@ const printProblems = async (words: readonly string[], flags: ReportFlags): Prom
       { hint: '`report --open` and `report --report markdown` have all problems.' },
     );
   }
-  const { problems } = await lastAnswer();
+  const { problems } = await lastAnswer(say);
   for (const problem of words.flatMap((word) => problemsNamed(word, problems, 'report'))) {
     process.stdout.write(renderWholeProblem(problem, terminalOptions()));
   }

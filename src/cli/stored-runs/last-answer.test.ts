@@ -11,7 +11,7 @@ it('keeps the numbers of a test after a replay, and without its run folders', as
   writeLastAnswer(results, expect.unreachable);
   const replay = { runs: [await runWith('new', 'OK')], skipped: [], isReplay: true } as const;
   writeLastAnswer(replay, expect.unreachable);
-  const { problems } = await lastAnswer();
+  const { problems } = await lastAnswer(expect.unreachable);
   expect(problemsNamed('1', problems, 'report')).toMatchObject([
     { sightings: [{ where: 'recovery/killed' }] },
   ]);
@@ -21,5 +21,5 @@ it('keeps the numbers of a test after a replay, and without its run folders', as
 it('has no numbers once the next command has started', async () => {
   writeLastAnswer(results, expect.unreachable);
   forgetLastAnswer();
-  await expect(lastAnswer()).rejects.toMatchObject({ exitCode: 64 });
+  await expect(lastAnswer(expect.unreachable)).rejects.toMatchObject({ exitCode: 64 });
 });

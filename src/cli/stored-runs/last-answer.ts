@@ -15,7 +15,6 @@ import type { CommandRuns } from '../../report/report.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
-import { say as sayToUser } from '../output/output.ts';
 import { checkLastIsFinished } from './last-command.ts';
 import { lastResults } from './last-results.ts';
 import { LAST_ANSWER_FILE, readLastAnswer } from './read-document.ts';
@@ -43,11 +42,11 @@ export const forgetLastAnswer = (): void => {
 };
 
 /** @throws UsageError if no command has finished in this folder */
-export const lastAnswer = async (): Promise<Answer> => {
+export const lastAnswer = async (say: (line: string) => void): Promise<Answer> => {
   const stored = await readLastAnswer();
   if (stored) return answerOf(stored);
   checkLastIsFinished();
-  return answerOf(await lastResults(sayToUser));
+  return answerOf(await lastResults(say));
 };
 
 /** Whether the user means the number of a problem by this word, and not a folder. */

@@ -121,7 +121,7 @@ describe('the headline', () => {
       {},
     ],
     [
-      'No full answer: work is repeated (rows of attempts) when Redis fails',
+      'No full answer: work may be repeated (rows of attempts) when Redis fails',
       [counted(['rows of attempts', 12], ['rows of orders', 9])],
       {},
     ],

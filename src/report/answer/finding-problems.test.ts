@@ -5,7 +5,6 @@ import type { Occurrence } from '../../model/occurrence.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { CANCEL_RACE, racedRun } from '../breach.fixture.ts';
 import { printed, testOf } from '../custom-lock.fixture.ts';
-import { renderGithub } from '../formats/github.ts';
 import { FORMATS } from '../formats.fixture.ts';
 import { HOSTILE } from '../reported.fixture.ts';
 import { answerOf } from './answer.ts';
@@ -78,18 +77,6 @@ describe.each(Object.entries(OF_TEST))('%s', (format, render) => {
     expect(text).not.toContain('\u001b');
     if (['html', 'junit', 'markdown'].includes(format)) expect(text).not.toContain('<script>alert');
   });
-});
-
-it('puts the annotation of GitHub at the line, from the root of the repository', () => {
-  const all = testWith([...LOST, WARNING]);
-  const text = renderGithub({
-    ...all,
-    display: { ...all.display, cwd: '/repo/api', repository: '/repo' },
-  });
-  expect(text.match(/^::\w+ file=\S+,line=\d+/gm)).toEqual([
-    '::error file=api/shop/orders.py,line=41',
-    '::warning file=api/shop/orders.py,line=41',
-  ]);
 });
 
 it('counts one bug for one mistake, and keeps within 80 columns', () => {

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { CANCEL_RACE } from '../breach.fixture.ts';
+import { testOf } from '../custom-lock.fixture.ts';
 import { hostile, reported } from '../reported.fixture.ts';
 import { result } from '../result.fixture.ts';
 import { renderGithub } from './github.ts';
@@ -16,6 +18,21 @@ it('puts each problem that fails or is open at the top of the job, and says what
     'notice title=1 run skipped',
   ]);
   expect(lines[3]).toContain('::Nobody contended.%0A');
+});
+
+it('puts a finding at its line, from the root of the repository', () => {
+  const code = { frames: [{ file: 'shop/orders.py', line: 41, function: 'pay' }] };
+  const occurrences = (['bug', 'warning'] as const).map((level, index) => {
+    const id = `race-000${index}`;
+    const breach = { ...CANCEL_RACE, code, label: { id, title: 'An update is lost' } };
+    return { id, level, pair: 'a with b', columns: [], folder: id, notes: [], breach };
+  });
+  const all = testOf([], { data: { requests: 2, faults: {}, occurrences } });
+  const display = { ...all.display, cwd: '/repo/api', repository: '/repo' };
+  expect(renderGithub({ ...all, display }).match(/^::\w+ file=\S+,line=\d+/gm)).toEqual([
+    '::error file=api/shop/orders.py,line=41',
+    '::warning file=api/shop/orders.py,line=41',
+  ]);
 });
 
 it('says nothing where all is well', () => {

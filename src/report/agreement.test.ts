@@ -1,23 +1,23 @@
 /** Whatever a command has found, its exit code follows from its problems, and all formats agree. */
 
 import { expect } from 'vitest';
-import { withAccepted } from '../../judge/decision/baseline-changes.ts';
-import type { Occurrence } from '../../model/occurrence.ts';
-import { drawOne, randomFrom } from '../../model/random.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
-import { itForSeeds } from '../../model/seeds.fixture.ts';
-import type { RunResult } from '../../model/verdict.ts';
-import { breachedRun, CANCEL_RACE, FOREIGN_DELETE, failedRun } from '../breach.fixture.ts';
-import { runWith, testWith } from '../failover.fixture.ts';
-import { renderGithub } from '../formats/github.ts';
-import { renderJson } from '../formats/json.ts';
-import { renderJunit } from '../formats/junit.ts';
-import { renderMarkdown } from '../formats/markdown.ts';
-import { renderHtml } from '../html/html.ts';
-import type { Reported } from '../report.ts';
-import { reported } from '../reported.fixture.ts';
-import { renderConclusion } from '../terminal/conclusion.ts';
-import { answerOf } from './answer.ts';
+import { withAccepted } from '../judge/decision/baseline-changes.ts';
+import type { Occurrence } from '../model/occurrence.ts';
+import { drawOne, randomFrom } from '../model/random.ts';
+import type { RecoveryResult } from '../model/recovery.ts';
+import { itForSeeds } from '../model/seeds.fixture.ts';
+import type { RunResult } from '../model/verdict.ts';
+import { answerOf } from './answer/answer.ts';
+import { breachedRun, CANCEL_RACE, FOREIGN_DELETE, failedRun } from './breach.fixture.ts';
+import { runWith, testWith } from './failover.fixture.ts';
+import { renderGithub } from './formats/github.ts';
+import { renderJson } from './formats/json.ts';
+import { renderJunit } from './formats/junit.ts';
+import { renderMarkdown } from './formats/markdown.ts';
+import { renderHtml } from './html/html.ts';
+import type { Reported } from './report.ts';
+import { reported } from './reported.fixture.ts';
+import { renderConclusion } from './terminal/conclusion.ts';
 
 const [recovered, unprepared, stuck] = await Promise.all([
   runWith('new', 'OK'),
