@@ -45,13 +45,13 @@ const COMMAND: UsersServers = {
   servers: readServerCommands(['cache=redis-server --port {port}']),
 };
 
-const stackOf = (images: Readonly<Record<string, string>>, failsOver?: true): UsersServers => {
+const stackOf = (images: Readonly<Record<string, string>>): UsersServers => {
   const servers = Object.entries(images).map(([name, image]) => [name, { image }]);
   const needs = Object.keys(images).flatMap((name) => Object.entries(after(name).depends_on));
   const web = { ...built('FROM node'), expose: ['80'], depends_on: Object.fromEntries(needs) };
   const project = projectOf({ web, ...Object.fromEntries(servers) });
   const stack = chooseApplicationStack(project, { services: [], servers: [], variables: {} });
-  return { kind: 'compose', ...stack, ...(failsOver && { failsOver }) };
+  return { kind: 'compose', ...stack };
 };
 const SHOP = { cache: 'redis:7', db: 'postgres:16' };
 
@@ -100,21 +100,16 @@ const NAMINGS: Readonly<Record<string, Naming>> = {
     nodes: ['cache', DATA_NODE],
   },
   '--stack': { on: 'other', usersServers: stackOf(SHOP), nodes: ['cache', 'db'] },
-  '--stack --on managed': {
+  '--stack, with two Redis': {
     on: 'other',
-    usersServers: stackOf(SHOP, true),
-    nodes: ['cache', 'db'],
-  },
-  '--stack --on managed, with two Redis': {
-    on: 'other',
-    usersServers: stackOf({ queue: 'redis:7', ...SHOP }, true),
+    usersServers: stackOf({ queue: 'redis:7', ...SHOP }),
     nodes: ['queue', 'cache', 'db'],
   },
   // These two get no trials of the data, which always take a stack's servers as `other`.
   '--stack, with a lock on its Redis': { on: 'single', usersServers: stackOf(SHOP), nodes: [] },
   '--stack --on managed, with a lock on its Redis': {
     on: 'managed',
-    usersServers: stackOf(SHOP, true),
+    usersServers: stackOf(SHOP),
     nodes: [],
   },
 };

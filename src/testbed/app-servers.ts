@@ -61,10 +61,12 @@ const usersOwn = (usersServers: UsersServers | undefined): AppServer[] => {
   }
   return usersServers.servers.map(({ name, product, whyNoReplica }) => ({
     ...loneServer(name, product, origin),
-    ...(product === 'redis' && !usersServers.failsOver && { failingTopology: undefined }),
     ...(whyNoReplica !== undefined && { failingTopology: undefined, whyNoReplica }),
   }));
 };
+
+const LOCK_ON_SINGLE =
+  'the test has played its scenarios on a single Redis; add --on managed to give that a replica';
 
 const dataServerOf = (data: string, on: TopologyKind): AppServer => {
   const product = productNamed(data);
@@ -92,6 +94,11 @@ export const appServersOf = (
     failingTopology: ARRANGEMENTS[on].failover && on,
     isDefault: true,
     storesData: !isDataApart(data, on),
+    ...(usersServers?.kind === 'compose' &&
+      on === 'single' && {
+        whyNoReplica:
+          own.find(({ product }) => product === 'redis')?.whyNoReplica ?? LOCK_ON_SINGLE,
+      }),
   };
   // If the Redis of a stack is tested as one of ours, its database takes the place of `--data`.
   const database = own.length > 1 && own.find(({ product }) => product !== 'redis');

@@ -1,5 +1,5 @@
 /**
- * Finds out whether a database of the user's compose file can have a replica, by giving it one. Its
+ * Finds out whether a server of the user's compose file can have a replica, by giving it one. Its
  * image, its entrypoint and its mounted settings all have a say, so the file alone cannot tell.
  */
 

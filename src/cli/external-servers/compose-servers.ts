@@ -105,10 +105,9 @@ export const applicationStackFor = (
   return stack;
 };
 
-/** @throws UsageError if the user asks for failovers, and the stack has no Redis */
-export const withFailovers = (stack: Stack, { on }: Pick<RunFlags, 'on'>): Stack => {
-  if (on !== 'managed') return stack;
-  if (redisServersIn(stack).length > 0) return { ...stack, failsOver: true };
+/** @throws UsageError if `--on managed` is given, and the stack has no Redis */
+export const checkOnFitsStack = (stack: Stack, { on }: Pick<RunFlags, 'on'>): void => {
+  if (on !== 'managed' || redisServersIn(stack).length > 0) return;
   const servers = list(stack.servers.map(({ name }) => name));
   throw new UsageError(
     `--on managed fails over a Redis, and the test has found none among the servers of ${stack.project.file} (${servers})`,

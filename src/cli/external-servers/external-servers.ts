@@ -40,9 +40,9 @@ import { askYesOrNo } from '../ask-yes-or-no.ts';
 import { type RunFlags, SERVER_OPTIONS, type ServerOption } from '../run-flags.ts';
 import {
   applicationStackFor,
+  checkOnFitsStack,
   serviceChoiceOf,
   stackFor,
-  withFailovers,
 } from './compose-servers.ts';
 
 /**
@@ -117,12 +117,14 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
   if (composeFiles && source && runsInContainers(source)) {
     const services = rolesOf(source).map(serviceChoiceOf);
     const stack = applicationStackFor(composeFiles, services, flags);
-    return { kind: 'compose', ...withFailovers(stack, flags) };
+    checkOnFitsStack(stack, flags);
+    return { kind: 'compose', ...stack };
   }
   let usersServers: UsersServers;
   if (composeFiles) {
     const stack = stackFor(readProject(composeFiles), placeholders());
-    usersServers = { kind: 'compose', ...withFailovers(stack, flags) };
+    checkOnFitsStack(stack, flags);
+    usersServers = { kind: 'compose', ...stack };
   } else if (server) {
     // If the source has the setup, it runs with the program's variables, and must not also run when
     // the servers start.

@@ -1,10 +1,11 @@
-/** Learns before any failover is planned which databases of a compose file can have no replica. */
+/** Learns before any failover is planned which servers of a compose file can have no replica. */
 
 import type { Source } from '../../model/custom-lock.ts';
 import { FAILOVER_IDS, isInterruption } from '../../model/failovers.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
+import { PAIR_OF_PRODUCT } from '../../model/topology.ts';
 import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
-import { sqlServersIn } from '../../servers/runtime/stack/stack.ts';
+import type { Stack, StackServer } from '../../servers/runtime/stack/stack.ts';
 import { modeFor } from '../../testbed/deployment.ts';
 import { tryReplica } from '../../testbed/try-replica.ts';
 import type { UsersServers } from '../../testbed/users-servers.ts';
@@ -22,20 +23,23 @@ const mayFailOver = (flags: RunFlags): boolean => {
   return !flags.racesOnly && (hasKinds || !whyLeftOut('failover', flags));
 };
 
+const pairedServersIn = ({ servers }: Stack): StackServer[] =>
+  servers.filter(({ product }) => product && PAIR_OF_PRODUCT[product]);
+
 export const learnReplicaObstacles = async (
   source: Source,
   { flags, say, progress, replicaObstacles }: CommandContext,
   signal: AbortSignal,
 ): Promise<void> => {
   const named = flags.stack && mayFailOver(flags) ? usersServersIn(flags, source) : undefined;
-  if (named?.kind !== 'compose' || sqlServersIn(named).length === 0) return;
+  if (named?.kind !== 'compose' || pairedServersIn(named).length === 0) return;
   // This only checks the engine. The first run says where the servers run.
   await modeFor('docker', { ...flags, say: () => {}, signal });
   const stack = (await withImages(named, say, signal)) as typeof named;
   const { publishAddress } = flags;
   const options = { compose: readBuiltInServers(flags), publishAddress, say, signal };
   using statusLine = progress.ofRun('replica');
-  for (const server of sqlServersIn(stack)) {
+  for (const server of pairedServersIn(stack)) {
     statusLine.doing(`checking that ${server.name} can have a replica`);
     const obstacle = await tryReplica(server, stack, options);
     if (obstacle === undefined) continue;

@@ -19,7 +19,7 @@ import { listenForInterrupt } from './interrupt.ts';
 import { isUnchangedExample } from './unchanged-example.ts';
 
 export class CommandContext implements AsyncDisposable {
-  /** Why a database of the compose file can have no replica, by the name of its service. */
+  /** Why a server of the compose file can have no replica, by the name of its service. */
   readonly replicaObstacles = new Map<string, string>();
   readonly flags: RunFlags;
   /** Counts from the start of the command. */

@@ -31,11 +31,9 @@ export const electsByItself = (topology: TopologyKind): boolean =>
   topology === 'sentinel' || topology === 'cluster';
 
 /** Why a server of the user's compose file gets no failover. */
-export const whyNoReplicaInStack = ({ product, whyNoReplica }: AppServer): string =>
-  product === 'redis'
-    ? 'the Redis of your compose file has no replica; add --on managed to give it one'
-    : (whyNoReplica ??
-      'of the servers of a compose file, the test fails over only Redis, PostgreSQL and MySQL');
+export const whyNoReplicaInStack = ({ whyNoReplica }: AppServer): string =>
+  whyNoReplica ??
+  'of the servers of a compose file, the test fails over only Redis, PostgreSQL and MySQL';
 
 const whyNoReplica = (server: AppServer): string => {
   const { origin, topology } = server;
@@ -67,7 +65,7 @@ const listed = (failovers: Failovers, server?: Omit<FailoverCase, 'failover'>): 
     return how ? { failover, ...server, ...how } : [];
   });
 
-/** A database whose replica has failed gets its own entries. One entry stands for all other servers. */
+/** A server whose replica has failed gets its own entries. One entry stands for all other servers. */
 const unplayedAmong = (servers: readonly AppServer[]): ListedFailover[] => {
   const obstructed = servers.filter(({ whyNoReplica }) => whyNoReplica !== undefined);
   const others = servers.filter((one) => !one.getsOnlyFailovers && !obstructed.includes(one));

@@ -165,7 +165,7 @@ export const SERVERS_OPTIONS = {
   },
   on: {
     flags: '--on <servers>',
-    description: `Start these servers, and pass their address to your program in a variable such as \`REDIS_URL\` or \`DATABASE_URL\`. The choices are ${serversInWords(ON_CHOICES)}. With \`--stack\`, \`managed\` gives each Redis of the compose file a replica, and fails it over.`,
+    description: `Start these servers, and pass their address to your program in a variable such as \`REDIS_URL\` or \`DATABASE_URL\`. The choices are ${serversInWords(ON_CHOICES)}. With \`--stack\`, \`managed\` also gives the compose file's Redis a replica in the scenarios of a lock.`,
     parse: parseOnOption,
     groups: { test: 'program', run: 'common', hunt: 'common' },
     api: text("a kind of servers, such as 'sentinel'"),

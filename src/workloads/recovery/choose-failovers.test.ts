@@ -39,15 +39,14 @@ it('leaves out a server that sends its clients past the proxy', () => {
   expect(played({}, 'other', own('commands', 'kafka {announce}', 'kafka'), {})).toBe('');
 });
 
-const compose = (failsOver: boolean, servers: Record<string, string>) =>
+const compose = (servers: Record<string, string>) =>
   ({
     kind: 'compose',
     servers: Object.entries(servers).map(([name, product]) => ({ name, product })),
-    ...(failsOver && { failsOver }),
   }) as unknown as UsersServers;
 
 it('fails over each Redis of a compose file, and its database', () => {
-  const stack = compose(true, { db: 'postgresql', cache: 'redis', 'job-queue': 'redis' });
+  const stack = compose({ db: 'postgresql', cache: 'redis', 'job-queue': 'redis' });
   const recoveryKinds = { only: ['recovery/killed', 'recovery/closed'], skipped: [] } as const;
   expect(played({}, 'other', stack, { recoveryKinds })).toBe(
     'killed-db closed-db killed-cache killed-job-queue',
@@ -59,11 +58,11 @@ it('fails over each Redis of a compose file, and its database', () => {
   expect(failoverCaseOf('frozen-with-sentinel')).toEqual({ failover: 'frozen-with-sentinel' });
 });
 
-it('names the option that gives the Redis of a compose file a replica', () => {
-  const stack = compose(false, { db: 'postgresql', cache: 'redis' });
-  expect(played({}, 'other', stack, {})).toBe(`${ofDatabase('db')} closed-db closed-cache`);
-  expect(chooseFailovers({}, 'other', stack, {})[0]).toMatchObject({
+it('leaves the failovers open if a lock was tested on the single Redis of a compose file', () => {
+  const stack = compose({ db: 'postgresql', cache: 'redis' });
+  expect(chooseFailovers({}, 'single', stack, {})[0]).toMatchObject({
     failover: 'killed',
+    reason: 'failed',
     whyNot: expect.stringContaining('add --on managed'),
   });
 });

@@ -123,6 +123,13 @@ describe.skipIf(!canRun)(
       expect(code, said).toBe(64);
     });
 
+    it('gives no full answer if its database has not failed over', async () => {
+      const shop = shopWith('command: postgres -c max_wal_senders=0');
+      const { code, said } = await answerOf(shop, '--only', 'recovery/killed');
+      expect(said).toMatch(/No full answer: the test could not play killed on PostgreSQL/);
+      expect(code, said).toBe(3);
+    });
+
     it("leaves nothing after Ctrl-C, and the user's database as it was", async () => {
       const expectUntouched = await startUsersDatabase();
       const shop = shopWith(`volumes: ['data:${DATA_FOLDER}']`);

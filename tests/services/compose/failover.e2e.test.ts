@@ -1,4 +1,4 @@
-/** Fails over the Redis of a compose file, with `--stack` and `--on managed`. */
+/** Fails over the Redis of a compose file, with `--stack`. */
 // @module-tag long
 // @module-tag nightly
 // @sample follows the primary
@@ -106,7 +106,7 @@ describe.skipIf(missing)(`a compose file's Redis${missing ? ` (it needs ${missin
 
   it('follows the primary, for the instances and for a scheduler', async () => {
     const expectUntouched = await startUsersRedis();
-    using command = start('--on', 'managed', '--only', 'recovery/killed-redis');
+    using command = start('--only', 'recovery/killed-redis');
     const { code, stdout, stderr } = await command.finished;
     expect(code, stderr + stdout).toBe(0);
     expect(stdout).toMatch(/works again after +redis\n killed .* \d[\d.]* s/);
@@ -121,14 +121,6 @@ describe.skipIf(missing)(`a compose file's Redis${missing ? ` (it needs ${missin
     const { code, stdout, stderr } = await command.finished;
     expect(code, stderr + stdout).toBe(1);
     expect(stdout).toContain('order-number');
-  });
-
-  it('has no replica without the option, which the answer names', async () => {
-    using command = start('--only', 'recovery/killed');
-    const { code, stdout, stderr } = await command.finished;
-    expect(code, stderr + stdout).toBe(0);
-    expect(stdout).toMatch(/works again after +postgres\n/);
-    expect(stdout.replaceAll(/\s+/g, ' ')).toContain('add --on managed');
   });
 
   it('leaves nothing after Ctrl-C', async () => {

@@ -63,8 +63,6 @@ export interface Stack {
   readonly support: readonly string[];
   /** Sentences about what the test cannot honour in the file, such as an address outside it. */
   readonly caveats?: readonly string[];
-  /** The user has asked for failovers of its Redis servers, with `--on managed`. */
-  readonly failsOver?: true;
   /** The servers that have a replica in this run. Their host names lead to the current primary. */
   readonly replicated?: readonly StackServer[];
 }
@@ -209,9 +207,6 @@ export const stackInWords = (stack: Stack): string[] => {
       application.length > 0 && server.port === undefined
         ? server.name
         : `${server.name}:${portOf(stack, server)}`,
-    ),
-    '--on managed gives a replica to': (stack.failsOver ? redisServersIn(stack) : []).map(
-      ({ name }) => name,
     ),
     'without faults:': support,
     'run first:': setups,

@@ -1,6 +1,6 @@
 /** Makes the second container of a stack's Redis a replica of the first. */
 
-import { messageOf, UsageError } from '../../../../model/errors.ts';
+import { InfrastructureError, messageOf } from '../../../../model/errors.ts';
 import type { Node } from '../../../cluster.ts';
 import type { StartContext } from '../../../kind.ts';
 import type { NodePlan } from '../../../runtime/plan.ts';
@@ -37,16 +37,16 @@ const whyNoFailover = (info: string): string | undefined => {
   return isTooOld ? `is Redis ${version}, and a failover needs 6.2 or later` : undefined;
 };
 
-/** @throws UsageError if the image or the settings of the service allow no replica */
+/** @throws InfrastructureError if the image or the settings of the service allow no replica */
 export const attachStackReplica = async (
   serviceInWords: string,
   primary: RedisMember,
   replica: RedisMember,
   context: StartContext,
 ): Promise<void> => {
-  const refusal = (reason: string, cause?: unknown): UsageError =>
-    new UsageError(`--on managed: ${serviceInWords} ${reason}`, {
-      hint: 'Give it another image or command in a second compose file and repeat --stack, or leave out --on.',
+  const refusal = (reason: string, cause?: unknown): InfrastructureError =>
+    new InfrastructureError(`${serviceInWords} ${reason}`, {
+      hint: 'Give it another image or command in a second compose file, and repeat --stack.',
       cause,
     });
   const reason = whyNoFailover(
