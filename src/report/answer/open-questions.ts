@@ -8,7 +8,12 @@ import { asSentence, list, plural } from '../../model/phrases.ts';
 import { kindNameOf, whyLeftOut } from '../../model/situation-names.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import { sum } from '../../model/sum.ts';
-import { ALL_SCENARIOS, type TestFacts, trialsLeftIn } from '../../model/test-facts.ts';
+import {
+  ALL_SCENARIOS,
+  type DataFacts,
+  type TestFacts,
+  trialsLeftIn,
+} from '../../model/test-facts.ts';
 import { cellNameOf, serverNameOf } from '../outcome/server-names.ts';
 import type { CommandRuns } from '../report.ts';
 import { whyUnjudged } from './data-trials.ts';
@@ -21,11 +26,17 @@ import { brokenReplaysInWords } from './recording-in-words.ts';
 
 type TestRuns = CommandRuns & { readonly test: TestFacts };
 
+/** A trial whose failure was seen once has a problem of its own, so it does not count here. */
+const trialsWithoutResult = ({ faults, seenOnce = [] }: DataFacts, fault: string): number => {
+  const trials = faults[fault];
+  const seen = seenOnce.filter(({ trial }) => `${trial}-`.startsWith(`${fault}-`));
+  return trials ? Math.max(0, trialsLeftIn(trials) - seen.length) : 0;
+};
+
 /** With `--only`, the races merely find the places for the chosen faults. */
 const racesLeft = ({ data, only }: TestFacts): string[] => {
-  const races = data?.faults['race'];
   if (!data || only) return [];
-  const count = races ? trialsLeftIn(races) : 0;
+  const count = trialsWithoutResult(data, 'race');
   const pairs = data.pairs?.unfinished && ` of ${firstNames([...new Set(data.pairs.unfinished)])}`;
   const notReached = data.recording?.pairs.left ?? 0;
   return [
@@ -37,10 +48,12 @@ const racesLeft = ({ data, only }: TestFacts): string[] => {
 };
 
 const trialsLeft = (test: TestFacts): string[] => {
+  const { data } = test;
+  if (!data) return [];
   const isChosen = (fault: string): boolean =>
     DATA_FAULTS[fault as DataFault]?.some((id) => !whyLeftOut(id, test));
-  const faults = Object.entries(test.data?.faults ?? {}).filter(([fault]) => isChosen(fault));
-  const count = sum(faults.map(([, trials]) => trialsLeftIn(trials)));
+  const faults = Object.keys(data.faults).filter(isChosen);
+  const count = sum(faults.map((fault) => trialsWithoutResult(data, fault)));
   return count > 0 ? [`${plural(count, 'trial')} of the data`] : [];
 };
 
