@@ -22,7 +22,8 @@ it.concurrent('neither passes nor fails a failure that was seen once, and keeps 
 
 it.concurrent('only warns of a further column that is false, on MySQL', async () => {
   const invariant = ROOMS_ADD_UP.replace(' from hotels', ', vacant = 0 as is_full from hotels');
-  const instead = ['--on', 'mysql', '--verify-sql', invariant];
+  // The hotel's pool would stay with a demoted primary, which is not the subject here.
+  const instead = ['--on', 'mysql', '--skip', 'recovery', '--verify-sql', invariant];
   using command = new RunningCommand(testOf('lost-update', { isMended: true, instead }));
   const { code, stdout, stderr } = await command.finished;
   expect(code, stderr + stdout).toBe(0);

@@ -30,6 +30,7 @@ const answerOf = async (command: RunningCommand) => {
   return {
     code,
     bugs: bugTitlesIn(report),
+    faults: (report.test?.data?.occurrences ?? []).map(({ fault }) => fault).sort(),
     warnings: warningsIn(report),
   };
 };
@@ -38,10 +39,9 @@ it('finds the second charge after a crash and after a lost answer', LIMIT, async
   using command = start('/settle', 'none', EXACTLY_ONCE);
   expect(await answerOf(command)).toMatchObject({
     code: 1,
-    bugs: [
-      'POST /settle: a call to the API takes effect twice',
-      "POST /settle: a crash after the API's answer repeats the call",
-    ],
+    // Both faults show the same mistake.
+    bugs: ["POST /settle: a crash after the API's answer repeats the call"],
+    faults: ['kill', 'lost-reply'],
   });
   const { folder } = await proofOf(command);
   const history = readFileSync(join(folder, 'history.jsonl'), 'utf8');
@@ -61,7 +61,7 @@ it('only warns without a promise, and names a key that changes', LIMIT, async ()
 
 it('passes the same service with a key from its invoice', LIMIT, async () => {
   using command = start('/settle', 'invoice', EXACTLY_ONCE);
-  expect(await answerOf(command)).toEqual({ code: 0, bugs: [], warnings: [] });
+  expect(await answerOf(command)).toEqual({ code: 0, bugs: [], faults: [], warnings: [] });
 });
 
 it('takes no retry of a request that is meant to charge again for a repeat', LIMIT, async () => {

@@ -17,7 +17,8 @@ import { proofOf, stopAtProof } from './hotel.fixture.ts';
 const DESK = pathOf('data/front-desk.mjs');
 const MIGRATION = ['--setup', `node '${DESK}' migrate`];
 const POSTGRESQL = ['--on', 'postgresql-single', ...MIGRATION];
-const MYSQL = ['--on', 'mysql', ...MIGRATION];
+/** The pool would stay with a demoted primary, which is not the subject here. */
+const MYSQL = ['--on', 'mysql', '--skip', 'recovery', ...MIGRATION];
 const MENDED = ['--env', 'MENDED=1'];
 /** The front desk begins every stored text and every token with this. */
 const MARKER = 'private-';

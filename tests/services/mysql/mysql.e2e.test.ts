@@ -39,7 +39,17 @@ const FIX = ['--env', 'LOCK=FOR UPDATE'];
 
 const test = async (root: string, ...words: string[]) => {
   using command = new RunningCommand(
-    ['test', '--stack', 'compose.yaml', '--request', 'POST /orders', ...words],
+    // compose/database-failover.e2e.test.ts has the failovers.
+    [
+      'test',
+      '--stack',
+      'compose.yaml',
+      '--skip',
+      'recovery',
+      '--request',
+      'POST /orders',
+      ...words,
+    ],
     COMPOSE_ENVIRONMENT,
     projectWith(root),
   );

@@ -1,6 +1,6 @@
 /** Tests box-office.mjs with some journeys of its client. */
 import { RunningCommand } from '../../../src/cli/command.fixture.ts';
-import { warningsIn } from '../../../src/cli/problems.fixture.ts';
+import { failuresIn, warningsIn } from '../../../src/cli/problems.fixture.ts';
 import { pathOf } from '../service.fixture.ts';
 
 export const BOX_OFFICE = `node '${pathOf('recording/box-office.mjs')}'`;
@@ -25,6 +25,7 @@ export const answerOf = async (command: RunningCommand) => {
     ...test.data,
     code,
     findings,
+    failures: failuresIn(document),
     warnings: warningsIn(document),
     failingPairs: pairs,
     said: stderr + JSON.stringify(answer),

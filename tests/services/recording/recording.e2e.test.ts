@@ -30,18 +30,16 @@ it('races a refund on the data that the payment has left, and stores no password
   expect([REFUND, 'open-sesame', 'session='].filter(isStored)).toEqual([REFUND]);
 });
 
-it.for(['postgresql-single', 'mysql'])(
-  'passes the mended refund on %s, also under faults',
-  async (on) => {
-    using command = new RunningCommand([
-      ...testOf('refund', { mode: 'mended', on }),
-      ...ONLY_REFUND,
-    ]);
-    const { code, faults, said } = await answerOf(command);
-    expect(code, said).toBe(0);
-    expect(faults.kill.held).toBeGreaterThan(0);
-  },
-);
+it.for([
+  ['postgresql-single', 'not-played:postgresql'],
+  ['mysql', 'not-played:mysql'],
+] as const)('finds no bug in the mended refund on %s, also under faults', async ([on, failure]) => {
+  using command = new RunningCommand([...testOf('refund', { mode: 'mended', on }), ...ONLY_REFUND]);
+  const { code, failures, faults, said } = await answerOf(command);
+  // An order is refunded only once, so no stream of requests can meet a failover.
+  expect({ code, failures }, said).toEqual({ code: 3, failures: [failure] });
+  expect(faults.kill.held).toBeGreaterThan(0);
+});
 
 it('races a session in memory within its instance, and still names the cause', async () => {
   const { findings, recording, said } = await raced(
