@@ -2,8 +2,19 @@
 import { Redis } from 'ioredis';
 import pg from 'pg';
 
-export const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
-export const redis = new Redis(process.env.REDIS_URL);
+// Without these options, a client would keep waiting for a primary that has frozen, or keep
+// writing to one that has been demoted.
+export const db = new pg.Pool({
+  connectionString: process.env.DATABASE_URL,
+  maxLifetimeSeconds: 10,
+  connectionTimeoutMillis: 5000,
+  query_timeout: 10000,
+});
+export const redis = new Redis(process.env.REDIS_URL, {
+  socketTimeout: 3000,
+  maxRetriesPerRequest: 0,
+  reconnectOnError: (error) => error.message.includes('READONLY'),
+});
 
 // Without these listeners, a broken connection would end the process.
 const log = (error) => console.error(error.message);
