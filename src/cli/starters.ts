@@ -268,7 +268,7 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     prepare: '',
     run: '',
     lesson:
-      'Two workers can ship two orders, and take only one unit from the stock. The test\nfinds that by comparing two requests at once, and their jobs, with the same two\none after the other. To fix it, add FOR UPDATE to the query that reads the stock\nin worker.js. The pool in servers.js also needs time limits, or a worker hangs\nwhen PostgreSQL freezes. docs/start/test-a-compose-project.md has both changes.',
+      'Two workers can ship two orders, and take only one unit from the stock. The test\nfinds that by comparing two requests at once, and their jobs, with the same two\none after the other. To fix it, add FOR UPDATE to the query that reads the stock\nin worker.js, and test again.',
   },
   module: {
     files: ['lock.mjs'],
