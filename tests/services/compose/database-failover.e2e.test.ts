@@ -126,7 +126,7 @@ describe.skipIf(!canRun)(
     it('gives no full answer if its database has not failed over', async () => {
       const shop = shopWith('command: postgres -c max_wal_senders=0');
       const { code, said } = await answerOf(shop, '--only', 'recovery/killed');
-      expect(said).toMatch(/No full answer: the test could not play killed on PostgreSQL/);
+      expect(said).toMatch(/No full answer: the test could not play killed on postgres/);
       expect(code, said).toBe(3);
     });
 
