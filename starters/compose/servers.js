@@ -2,7 +2,12 @@
 import { Redis } from 'ioredis';
 import pg from 'pg';
 
-export const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+// Without the timeouts, a query to a server that has frozen would wait for ever.
+export const db = new pg.Pool({
+  connectionString: process.env.DATABASE_URL,
+  connectionTimeoutMillis: 5000,
+  query_timeout: 10000,
+});
 export const redis = new Redis(process.env.REDIS_URL);
 
 // Without these listeners, a broken connection would end the process.
