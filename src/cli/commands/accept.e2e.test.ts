@@ -1,4 +1,5 @@
 /** A limit of a correct lock fails its command until the user accepts it. */
+// @module-tag quick
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { JsonDocument } from '../../report/formats/json.ts';

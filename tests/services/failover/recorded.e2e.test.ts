@@ -25,10 +25,18 @@ const testGuestbook = async (
     ...['--client', client, ...options, '--', ...service],
   ]);
   const { stdout, stderr, code } = await command.finished;
-  const { runs, test } = JSON.parse(stdout);
+  const { runs, test, answer } = JSON.parse(stdout);
   const [run] = runs as [RunResult];
   const said = stderr + stdout;
-  return { code, data: test.data, run, facts: test.recovery, said, stored: textIn(run.folder) };
+  return {
+    code,
+    answer,
+    data: test.data,
+    run,
+    facts: test.recovery,
+    said,
+    stored: textIn(run.folder),
+  };
 };
 
 it.concurrent('logs in again when a failover has ended the sessions', async () => {
@@ -64,7 +72,9 @@ it.concurrent('gives no answer if only the login can be repeated', async () => {
 
 it.concurrent('finishes the lost-write trial of a request that works only once', async () => {
   const options = ['--only', 'failover', '--route', 'POST /payments'];
-  const { code, data, said } = await testGuestbook('redis', '/payments', options);
+  const { code, answer, data, said } = await testGuestbook('redis', '/payments', options);
   expect(data.doubt, said).toBeUndefined();
-  expect(code).toBe(0);
+  // Only Redis has the payment.
+  expect(answer.problems, said).toMatchObject([{ state: 'fails', harm: 'lost', cause: 'limit' }]);
+  expect(code).toBe(1);
 });

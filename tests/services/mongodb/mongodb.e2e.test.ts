@@ -77,21 +77,21 @@ it.each([
   expect(result.said).not.toContain('FOR UPDATE');
 });
 
-it('recognises the server of a command, and keeps a baseline that has no queries', async () => {
+it('recognises the server of a command, and reads a baseline of version 1', async () => {
   const options = ['--races-only', ...OWN_SERVER];
   expectRace(await test([...options, ...LOCAL]));
 
-  const state = ['--state', `node ${WALLET} print`, '--baseline', 'accepted.yaml'];
+  const baseline = ['--baseline', 'accepted.yaml'];
   const entry = {
-    finding: 'race-e0f4',
-    title: 'wallets.balance gets a wrong value',
+    finding: 'race-8d24',
+    title: 'An update of wallets.balance is lost',
     routes: ['POST /pay with itself'],
     columns: ['wallets.balance'],
     reason: 'known',
     date: '2027-01-01',
   };
   const files = { 'accepted.yaml': JSON.stringify([entry]) };
-  const { code, said } = await test([...options, ...state, ...LOCAL], files);
+  const { code, said } = await test([...options, ...baseline, ...LOCAL], files);
   expect(code, said).toBe(0);
   expect(said).toContain('You have accepted 1 problem');
 });
