@@ -97,7 +97,7 @@ describe.skipIf(!canRun)(
     it.each(['mariadb:10', 'mysql:8'])(
       'refuses the writes of root on a demoted %s',
       async (image) => {
-        const options = ['--only', 'demoted', '--recover-within', '3s'];
+        const options = ['--only', 'demoted', '--recover-within', '3s', '--verbose'];
         const { code, said } = await answerOf(bankOn(image, 'defaults'), ...options);
         expect(said).toMatch(/INSERT INTO orders.* error 1290/);
         expect(said).not.toContain('s3cret');
@@ -121,6 +121,13 @@ describe.skipIf(!canRun)(
       expect(said).toContain('has turned replication off with max_wal_senders');
       expect(said).toContain('recovery/closed-postgres');
       expect(code, said).toBe(64);
+    });
+
+    it('gives no full answer if its database has not failed over', async () => {
+      const shop = shopWith('command: postgres -c max_wal_senders=0');
+      const { code, said } = await answerOf(shop, '--only', 'recovery/killed');
+      expect(said).toMatch(/No full answer: the test could not play killed on PostgreSQL/);
+      expect(code, said).toBe(3);
     });
 
     it("leaves nothing after Ctrl-C, and the user's database as it was", async () => {
