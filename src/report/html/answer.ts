@@ -1,6 +1,6 @@
 /** Renders the tables of an answer, and a box for each of its problems, without scripts. */
 
-import { type Answer, needsAction, testedInWords } from '../answer/answer.ts';
+import { type Answer, needsAction } from '../answer/answer.ts';
 import { WORKS_AGAIN } from '../answer/failovers.ts';
 import type { DecidedProblem } from '../answer/problem.ts';
 import { acceptOffer, effectsOf, labelOf } from '../answer/problem-in-words.ts';
@@ -44,7 +44,7 @@ const tablesOf = (answer: Answer): string => {
   );
   return (
     tableOf(
-      [`${testedInWords(answer)}: what if`, 'result'],
+      ['what if', 'result'],
       situationRowsOf(answer).map((row) => rowOf(row)),
     ) +
     tableOf(kinds.length > 0 ? [WORKS_AGAIN, ...servers] : ['in a failover'], [
