@@ -1,5 +1,5 @@
 /**
- * A wallet on MongoDB. Usage: wallet.mjs [initiate | seed [WALLETS] | print]
+ * A wallet on MongoDB. Usage: wallet.mjs [initiate | seed [WALLETS]]
  *
  * DEFENCE says what protects the balance: `lock` (in Redis), `filter` (that lock, and a condition in
  * the update), `transaction`, or nothing.
@@ -28,7 +28,6 @@ const TASKS = {
         balance: 1_000_000,
       })),
     ),
-  print: async () => process.stdout.write(JSON.stringify({ wallets: await wallets.find().toArray() })),
 };
 if (process.argv[2]) {
   await TASKS[process.argv[2]](process.argv[3]);
