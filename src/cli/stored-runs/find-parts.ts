@@ -8,7 +8,7 @@ import { basename, join } from 'node:path';
 import { RedlockChaosError } from '../../model/errors.ts';
 import { readJson } from '../../model/user-file.ts';
 import type { ShardReport } from '../../report/outcome/merge-parts.ts';
-import { asDocument } from './read-document.ts';
+import { asDocument, LAST_ANSWER_FILE } from './read-document.ts';
 
 interface FoundParts {
   readonly parts: readonly ShardReport[];
@@ -22,6 +22,9 @@ interface FoundPaths {
   readonly runs: Map<string, string>;
 }
 
+/** Each machine also keeps its last answer, which would be a second copy of its part. */
+const mayBePart = (name: string): boolean => name.endsWith('.json') && name !== LAST_ANSWER_FILE;
+
 const collectInto = (folder: string, foundPaths: FoundPaths): void => {
   const isRunFolder = existsSync(join(folder, 'history.jsonl'));
   if (isRunFolder) {
@@ -33,7 +36,7 @@ const collectInto = (folder: string, foundPaths: FoundPaths): void => {
   )) {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) collectInto(path, foundPaths);
-    else if (entry.name.endsWith('.json')) foundPaths.files.push(path);
+    else if (mayBePart(entry.name)) foundPaths.files.push(path);
   }
 };
 

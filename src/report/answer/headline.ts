@@ -1,5 +1,6 @@
 /** Words the first line of an answer, which names its worst problem. */
 
+import { isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { asClause, list, plural } from '../../model/phrases.ts';
 import type { SubjectWords } from '../../model/subject.ts';
@@ -8,13 +9,14 @@ import { shortTitleOf } from '../outcome/run-in-words.ts';
 import { verdictWord } from '../outcome/verdict-in-words.ts';
 import type { CommandRuns } from '../report.ts';
 import { uncomparedInWords } from './data-trials.ts';
+import type { TriedFailover } from './failovers.ts';
 import { type DecidedProblem, hasResult, type Tried } from './problem.ts';
 
 interface Facts extends CommandRuns {
   readonly subject: SubjectWords;
   readonly problems: readonly DecidedProblem[];
   readonly situations: readonly Tried[];
-  readonly failovers: readonly Tried[];
+  readonly failovers: readonly TriedFailover[];
 }
 
 const NOUNS = { bug: 'bug', precaution: 'missing precaution', limit: 'limit' } as const;
@@ -42,6 +44,11 @@ const survivalInWords = ({ situations, subject: { judged }, test }: Facts): stri
   ];
 };
 
+const faultsInWords = (tried: readonly TriedFailover[]): string =>
+  tried.every(({ failover }) => isInterruption(failover.failover))
+    ? `${plural(tried.length, 'interruption')}, but no server has failed over`
+    : plural(tried.length, 'failover');
+
 const passInWords = (facts: Facts): string[] => {
   const { problems, failovers, test, shard, isRepeat } = facts;
   const accepted = problems.filter(({ state }) => state === 'accepted').length;
@@ -56,7 +63,7 @@ const passInWords = (facts: Facts): string[] => {
       ? [`${noBugs}, but there ${count} "${warnings[0].title}"`]
       : [noBugs, ...survivalInWords(facts)]),
     ...(failovers.length > 0
-      ? [`Each instance works again after ${plural(failovers.length, 'failover')}`]
+      ? [`Each instance works again after ${faultsInWords(failovers)}`]
       : []),
     ...(test?.isRacesOnly ? ['The test tried races, and no faults'] : []),
     ...uncomparedInWords(test?.data),
