@@ -85,13 +85,16 @@ export const deviationOf = ({ stored, of }: Measure, all: Bounds): number => {
   return Math.min(0, stored - confirmed) + Math.max(0, stored - sent);
 };
 
+export const measuresOff = (work: WorkCount | undefined): Measure[] =>
+  work?.kind === 'counted' ? work.measures.filter((one) => deviationOf(one, work) !== 0) : [];
+
 /** With `not-done`, the missing work may yet be done from what is stored of it. */
 export type Miscount = 'lost' | 'not-done' | 'repeated' | 'sum-differs';
 
 /** Undefined if the count is right, or if there is none. */
 export const miscountOf = (work: WorkCount | undefined): Miscount | undefined => {
   if (work?.kind !== 'counted') return undefined;
-  const off = work.measures.filter((measure) => deviationOf(measure, work) !== 0);
+  const off = measuresOff(work);
   const ofWork = off.filter(({ isOnlySum }) => !isOnlySum);
   if (ofWork.some((measure) => deviationOf(measure, work) < 0)) {
     return work.isPartlyStored ? 'not-done' : 'lost';

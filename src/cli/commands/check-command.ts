@@ -15,6 +15,7 @@ import type { AskedOptions } from '../../logs/reading/asked-options.ts';
 import { timeZone } from '../../logs/time/time-zone.ts';
 import { UsageError } from '../../model/errors.ts';
 import { NOTHING_VIOLATED } from '../../model/expectation.ts';
+import { HARMS } from '../../model/harm.ts';
 import {
   clockError,
   lengthOfTime,
@@ -26,6 +27,7 @@ import { OPTIONS } from '../../model/options/table.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import { parsePeriod } from '../../model/period.ts';
 import { type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
+import { harmBesideVerdict } from '../../report/outcome/verdict-in-words.ts';
 import { readLogSources } from '../configuration/read-configuration.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
@@ -149,7 +151,8 @@ const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Pro
     { runs: [result], skipped: [] },
     { ...flags, historyOf: source.open },
   );
-  return combineExitCodes([judged.exitCode, ...writeFailureCodes]);
+  const harm = harmBesideVerdict(result) ?? 'none';
+  return combineExitCodes([judged.exitCode, HARMS[harm].exitCode, ...writeFailureCodes]);
 };
 
 /** Judges the files and writes the reports. Resolves to the exit code. */

@@ -6,7 +6,7 @@
 import type { Command } from 'commander';
 import { EXIT } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
-import { compareRuns, type RunChange } from '../../report/outcome/compare-runs.ts';
+import { compareRuns, type RunChange } from '../../report/answer/compare-runs.ts';
 import { titleOf } from '../../report/outcome/run-in-words.ts';
 import { styleOf } from '../../report/text/style.ts';
 import type { HelpPage } from '../help/help-page.ts';

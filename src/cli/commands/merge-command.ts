@@ -4,6 +4,7 @@
  * runs. It works for `run`, `test` and `hunt`.
  */
 
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -60,8 +61,8 @@ export const merge = async (paths: readonly string[], flags: MergeFlags): Promis
   for (const trouble of [...found.troubles, ...troubles]) say(trouble);
   const joined = {
     ...merged,
-    // The parts have stored the baseline that they were made with.
-    ...((flags.baseline !== undefined || flags.updateBaseline) && { baseline }),
+    // A job without a checkout has only the baseline that the parts were made with.
+    ...((existsSync(baseline.file) || flags.updateBaseline) && { baseline }),
     unmeasured: unmeasuredLimits(limitsIn(options), merged.runs),
     ...(failure !== '' && { failure }),
   };
@@ -90,7 +91,8 @@ const HELP: HelpPage = {
         ...optionsNamed('report'),
         {
           flags: '--baseline <file>',
-          description: 'Use this baseline, and not the one with which the parts were made.',
+          description:
+            'Use this baseline. Without it, `merge` uses `redlock-chaos.baseline.yaml` if that exists, and otherwise the baseline with which the parts were made.',
         },
         ...optionsNamed('updateBaseline', 'reason'),
       ],

@@ -21,7 +21,8 @@ import { LAST_ANSWER_FILE, readLastAnswer } from './read-document.ts';
 
 /** A recheck and a replay leave the file as it is. */
 export const writeLastAnswer = (results: CommandRuns, say: (line: string) => void): void => {
-  if (results.test?.recheck || results.isReplay || results.runs.length === 0) return;
+  const isEmpty = results.runs.length === 0 && !results.test?.isOutOfTime;
+  if (results.test?.recheck || results.isReplay || isEmpty) return;
   try {
     // `merge` may be the first command in this folder.
     makeOutputFolder(RUNS);

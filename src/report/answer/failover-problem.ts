@@ -1,13 +1,14 @@
 /** Makes one problem of the harms that have the same cause in several failovers. */
 
+import type { Aspect, FailoverHarm } from '../../judge/recovery/failover-harms.ts';
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { checkOf } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { list } from '../../model/phrases.ts';
 import { kindNameOf } from '../../model/situation-names.ts';
+import { measuresOff } from '../../model/work-count.ts';
 import { type AdviceParagraph, leadingFirst } from '../outcome/advice-paragraph.ts';
 import { cellNameOf } from '../outcome/server-names.ts';
-import type { Aspect, FailoverHarm } from './failover-harms.ts';
 import type { ExplainedProblem } from './problem.ts';
 import { replayOffers } from './scenario-problems.ts';
 
@@ -72,9 +73,12 @@ export const problemOfHarms = (
     name: cause === 'bug' ? (finding?.breach?.name ?? bugName) : undefined,
     cause,
     topic: TOPICS[worst.aspect],
-    sightings: harms.map(({ harm, run }) => ({
+    sightings: harms.map(({ aspect, harm, run }) => ({
       where: kindNameOf(run.recovery),
       harm,
+      ...(aspect === 'count' && {
+        columns: measuresOff(run.recovery.work).map(({ name }) => name),
+      }),
       excuse: run.accepted,
     })),
     seen: [...grouped(runs, ({ recovery }) => recovery.text)].map(

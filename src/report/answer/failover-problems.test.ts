@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { withAccepted } from '../../judge/decision/baseline-changes.ts';
 import type { RecoveryFacts } from '../../model/recovery.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -133,4 +134,21 @@ describe('the headline', () => {
   ])('is: %s', (headline, runs, facts) => {
     expect(answerOf(testWith(runs, { only: ['recovery'], ...facts })).headline).toBe(headline);
   });
+});
+
+it('does not accept lost payments together with lost views', () => {
+  const losing = (name: string) => {
+    const work = {
+      kind: 'counted',
+      sent: 9,
+      confirmed: 9,
+      measures: [{ name, stored: 7 }],
+    } as const;
+    return testWith([changed(RUNS.recovered, { work })], {});
+  };
+  const { problems } = answerOf(losing('views'));
+  const entries = withAccepted([], problems, { date: '2027-01-01', reason: 'known' });
+  const exitCodeOf = (name: string) =>
+    answerOf({ ...losing(name), baseline: { file: 'accepted.yaml', entries } }).exitCode;
+  expect(['views', 'payments'].map(exitCodeOf)).toEqual([0, 1]);
 });

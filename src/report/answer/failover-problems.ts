@@ -1,5 +1,12 @@
 /** Turns the harms of all failovers into problems, and the remarks on their passes into notes. */
 
+import {
+  type FailoverHarm,
+  type FailoverRun,
+  factOn,
+  harmsIn,
+  isPlayed,
+} from '../../judge/recovery/failover-harms.ts';
 import { byReportOrder } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { byHarm, counts } from '../../model/harm.ts';
@@ -15,13 +22,6 @@ import {
 import { adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
 import { serverNameOf } from '../outcome/server-names.ts';
 import type { CommandRuns } from '../report.ts';
-import {
-  type FailoverHarm,
-  type FailoverRun,
-  factOn,
-  harmsIn,
-  isPlayed,
-} from './failover-harms.ts';
 import { idFrom, problemOfHarms, type SomeHarms } from './failover-problem.ts';
 import { instanceProblemsOf } from './instance-problems.ts';
 import type { ExplainedProblem } from './problem.ts';

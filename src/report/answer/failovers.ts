@@ -1,5 +1,6 @@
 /** Says what was tried of each kind of failover, and sums up the confirmed work and the lock. */
 
+import { type FailoverRun, harmsIn, isPlayed } from '../../judge/recovery/failover-harms.ts';
 import { recoveryTimeOf } from '../../judge/recovery/instance-figures.ts';
 import {
   byReportOrder,
@@ -19,7 +20,6 @@ import type { RunResult } from '../../model/verdict.ts';
 import type { CountedWork } from '../../model/work-count.ts';
 import { cellNameOf } from '../outcome/server-names.ts';
 import type { CommandRuns } from '../report.ts';
-import { type FailoverRun, harmsIn, isPlayed } from './failover-harms.ts';
 import type { ExplainedProblem, Tried } from './problem.ts';
 import { troubleAmong } from './situations.ts';
 

@@ -3,6 +3,7 @@
  * open question: the user has left it out, or the test cannot try it.
  */
 
+import { isPlayed } from '../../judge/recovery/failover-harms.ts';
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { byReportOrder, failoverCaseOf, isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -20,7 +21,6 @@ import { serverNameOf } from '../outcome/server-names.ts';
 import { KNOWN_UNSAFE_IN_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { CommandRuns } from '../report.ts';
 import { dataInWords, hasUncheckedData, keptInvariants } from './data-trials.ts';
-import { isPlayed } from './failover-harms.ts';
 import { firstNames } from './first-names.ts';
 import type { Tried } from './problem.ts';
 import { gapsOfRecording, gapsOfStream, streamInWords } from './recording-in-words.ts';

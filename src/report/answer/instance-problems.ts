@@ -3,6 +3,7 @@
  * its connection to one server is one problem, in however many kinds and instances that shows.
  */
 
+import type { FailoverHarm } from '../../judge/recovery/failover-harms.ts';
 import { mistakesOf } from '../../judge/verdict/mistakes.ts';
 import type { ClientNeed } from '../../model/clients/client-needs.ts';
 import { isInterruption } from '../../model/failovers.ts';
@@ -20,7 +21,6 @@ import { keepaliveParagraphsOf, type Vanishing } from '../outcome/keepalives-in-
 import { serverNameOf } from '../outcome/server-names.ts';
 import { widthOf } from '../text/columns.ts';
 import { shortLockName } from '../text/lock-name.ts';
-import type { FailoverHarm } from './failover-harms.ts';
 import { idFrom, problemOfHarms, type SomeHarms } from './failover-problem.ts';
 import type { ExplainedProblem } from './problem.ts';
 

@@ -85,7 +85,8 @@ export const failoverTableOf = (answer: Answer): FailoverTable => {
         const own = column.find(({ failover }) => failover.failover === id);
         if (!own) return NOT_PLANNED;
         const cell = { ...cellOf(own, answer), run: own.runs[0] };
-        return hasResult(own) ? cell : { ...cell, mark: 'open', text: 'no result' };
+        if (hasResult(own)) return cell;
+        return { ...cell, mark: cell.mark === 'accepted' ? cell.mark : 'open', text: 'no result' };
       }),
     })),
     topics: topics.map((tried) => rowOf(tried, answer)),

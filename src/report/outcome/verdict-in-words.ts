@@ -7,11 +7,14 @@
  * as a bug or a limit.
  */
 
+import { harmsIn, isPlayed } from '../../judge/recovery/failover-harms.ts';
 import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
 import { type FailureClass, failureClassOf, isTooSlow } from '../../judge/verdict/failure-class.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { BROKEN_LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
+import { EXIT } from '../../model/errors.ts';
 import type { CheckName } from '../../model/failures.ts';
+import { counts, HARMS, type Harm } from '../../model/harm.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
 import type { CheckResult, Finding, RunResult, Verdict } from '../../model/verdict.ts';
 import { isCustomLock, serversInWords } from './limits.ts';
@@ -50,6 +53,17 @@ export const VERDICT_COLOURS = {
   'NO OVERLAP SEEN': 'green',
 } as const satisfies Readonly<Record<VerdictWord, Colour>>;
 
+/** The checks of a failover's run can hold although its count or its lock shows a harm. */
+export const harmBesideVerdict = (run: RunResult): Harm | undefined => {
+  const [worst] = run.verdict === 'holds' && isPlayed(run) ? harmsIn(run) : [];
+  return worst && counts(worst.harm) ? worst.harm : undefined;
+};
+
+const WORDS_OF_HARMS: Readonly<Record<number, VerdictWord>> = {
+  [EXIT.violated]: 'NOT SAFE',
+  [EXIT.unavailable]: 'UNAVAILABLE',
+};
+
 /**
  * The verdict as readers see it. Some cases have their own word, so that nobody mistakes them for
  * the usual one.
@@ -61,6 +75,8 @@ export const verdictWord = (run: RunResult): VerdictWord => {
     return 'KNOWN UNSAFE';
   }
   if (isTooSlow(run)) return 'TOO SLOW';
+  const harm = harmBesideVerdict(run);
+  if (harm) return WORDS_OF_HARMS[HARMS[harm].exitCode] ?? 'UNKNOWN';
   // A log from another tool has no faults in it, so it does not show that the lock is safe.
   if (run.verdict === 'holds' && run.lock === '') return 'NO OVERLAP SEEN';
   return VERDICT_WORDS[run.verdict];
@@ -163,6 +179,8 @@ export const verdictInWords = (
   run: RunResult,
 ): { readonly word: VerdictWord; readonly remark: string } => {
   const word = verdictWord(run);
+  const harm = harmBesideVerdict(run);
+  if (harm) return { word, remark: `(${HARMS[harm].word})` };
   if (isUnexpectedFailureOfBrokenLock(run)) {
     return {
       word,

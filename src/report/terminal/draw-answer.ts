@@ -4,7 +4,7 @@
  */
 
 import { EXIT } from '../../model/errors.ts';
-import { type Answer, needsAction } from '../answer/answer.ts';
+import type { Answer } from '../answer/answer.ts';
 import { acceptOffer } from '../answer/problem-in-words.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
@@ -46,7 +46,7 @@ const gapLines = ({ gaps }: Answer, isVerbose: boolean, style: Style): string[] 
 const nextSteps = (answer: Answer, isVerbose: boolean, style: Style): string[] => {
   const { problems, results, recheck } = answer;
   const [first] = problems;
-  const purpose = first && needsAction(first) ? 'The proof and the fix:' : 'The details:';
+  const purpose = first?.state === 'fails' ? 'The proof and the fix:' : 'The details:';
   // Those commands keep the numbers of the last whole answer.
   const hasNumbers = !results.isReplay && !recheck;
   return [

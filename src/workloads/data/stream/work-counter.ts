@@ -8,7 +8,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { hasInvariant } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { PART_PERIOD } from '../../../model/tolerances.ts';
-import type { CountLine, FalseInvariant } from '../../../model/work-count.ts';
+import type { CountLine, FalseInvariant, WorkCount } from '../../../model/work-count.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong } from '../calls/invariants.ts';
 import { awaitLateWork } from '../calls/late-work.ts';
@@ -39,6 +39,7 @@ const SLOW_JOB: Millis = 20_000;
 const CLEAN_UP_LIMIT: Millis = PART_PERIOD + 2_000;
 
 const NOTHING_MOVES = 'no request changes the data by the same step each time';
+const STEP_HAS_CHANGED = 'the requests now store more than they did before the fault';
 const KILLED_AT_WORK = 'the test had to stop an instance that may have had a job';
 
 /** The data at one moment, with its gauges. */
@@ -304,6 +305,16 @@ export class WorkCounter {
     });
   }
 
+  /** @param first the count before any of its gauges was refuted */
+  #uncounted(first: Count | undefined): WorkCount {
+    // A cap or a clean-up explains only too little. Too much may be work that is now repeated.
+    const hadExcess = first?.work.some((gauge) => deviationOfGauge(gauge, first.reading) > 0);
+    const why = this.#whyUncounted ?? (hadExcess ? STEP_HAS_CHANGED : undefined);
+    return why === undefined
+      ? { kind: 'uncounted', why: NOTHING_MOVES, reason: 'nothing-to-count' }
+      : { kind: 'uncounted', why, reason: 'failed' };
+  }
+
   /** Ends the stream, and says what it has left. */
   async count({ onDoubt, isNeedless }: CountOptions = {}): Promise<CountLine> {
     const { options } = this.#bed;
@@ -324,11 +335,7 @@ export class WorkCounter {
     const falseInvariant = brokenInvariant ?? verdict?.brokenPromise;
     return {
       type: 'count',
-      work: verdict?.work ?? {
-        kind: 'uncounted',
-        why: this.#whyUncounted ?? NOTHING_MOVES,
-        reason: this.#whyUncounted === undefined ? 'nothing-to-count' : 'failed',
-      },
+      work: verdict?.work ?? this.#uncounted(first),
       requests,
       ...(this.#checksInvariants && { checksInvariants: true }),
       ...(falseInvariant && { falseInvariant }),

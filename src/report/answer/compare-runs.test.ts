@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunResult } from '../../model/verdict.ts';
+import { runWith } from '../failover.fixture.ts';
 import { check, result } from '../result.fixture.ts';
 import { compareRuns } from './compare-runs.ts';
 
@@ -9,11 +10,11 @@ const STILL: Partial<RunResult> = { verdict: 'unavailable', asExpected: false, e
 const OPEN: Partial<RunResult> = { verdict: 'inconclusive', asExpected: false, exitCode: 3 };
 
 const runs = (all: Readonly<Record<string, Partial<RunResult>>>) => ({
-  runs: Object.entries(all).map(([lock, more]) => result({ lock, ...more })),
+  runs: Object.entries(all).map(([scenario, more]) => result({ scenario, ...more })),
 });
 const lines = (before: Parameters<typeof runs>[0], after: Parameters<typeof runs>[0]): string[] =>
   compareRuns(runs(before), runs(after)).map(
-    ({ kind, lock, counts }) => `${kind} ${lock}${counts ? ' !' : ''}`,
+    ({ kind, scenario, counts }) => `${kind} ${scenario}${counts ? ' !' : ''}`,
   );
 
 it('tells the worst first, and nothing of what is as it was', () => {
@@ -39,6 +40,20 @@ it('a violation of another kind is worse, and one less is better', () => {
 it('what is only accepted now is no better', () => {
   expect(lines({ a: BAD }, { a: {} })).toEqual([]);
   expect(lines({ a: {} }, { a: BAD })).toEqual(['worse a !']);
+});
+
+it('sees lost work, although every check of its run holds', async () => {
+  const good = await runWith('new', 'OK');
+  const work = {
+    kind: 'counted',
+    sent: 9,
+    confirmed: 9,
+    measures: [{ name: 'orders', stored: 7 }],
+  };
+  const lossy = { ...good, recovery: { ...good.recovery, work } } as RunResult;
+  expect(compareRuns({ runs: [good] }, { runs: [lossy] })).toMatchObject([
+    { kind: 'worse', counts: true, after: expect.stringContaining('missing-work') },
+  ]);
 });
 
 it('takes trials together, and says how often', () => {

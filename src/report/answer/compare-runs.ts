@@ -8,9 +8,11 @@ import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { outcomesOf } from '../../judge/verdict/outcomes.ts';
 import { EXIT } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import type { Runs } from '../report.ts';
-import { byScenarioAndLock } from './trials.ts';
-import { verdictWord } from './verdict-in-words.ts';
+import { isCustomLock } from '../outcome/limits.ts';
+import { byScenarioAndLock } from '../outcome/trials.ts';
+import { verdictWord } from '../outcome/verdict-in-words.ts';
+import type { CommandRuns } from '../report.ts';
+import { type Answer, answerOf, needsAction, problemsOfRun } from './answer.ts';
 
 export type RunChangeKind = 'worse' | 'new' | 'gone' | 'better';
 
@@ -48,30 +50,57 @@ const CODES_BY_SEVERITY: readonly number[] = [
   EXIT.violated,
 ];
 
-const outcomeInWords = (runs: readonly RunResult[], unexpected: readonly string[]): string => {
-  const verdicts = [...new Set(runs.map(verdictWord))].join(' or ');
-  const asExpected = runs.filter(({ exitCode }) => exitCode === EXIT.asExpected).length;
-  if (asExpected === runs.length) return `${verdicts}, as expected`;
-  const failure = unexpected.length > 0 ? unexpected.join(' and ') : verdicts;
-  return asExpected === 0 ? failure : `${failure} in ${runs.length - asExpected} of ${runs.length}`;
+/** What one run adds to its command. */
+interface Outcome {
+  readonly word: string;
+  readonly exitCode: number;
+  readonly unexpected: readonly string[];
+  readonly violations: readonly string[];
+}
+
+/** A built-in lock is compared by its expectation, and the user's own code by its problems. */
+const outcomeOf = (run: RunResult, answer: Answer): Outcome => {
+  const word = verdictWord(run);
+  if (!isCustomLock(run)) {
+    const violations = outcomesOf(run);
+    const unexpected = run.exitCode === EXIT.asExpected ? [] : violations;
+    return { word, exitCode: run.exitCode, unexpected, violations };
+  }
+  const problems = problemsOfRun(answer, run).filter(({ state }) => state !== 'note');
+  return {
+    word,
+    exitCode: combineExitCodes(problems.map(({ exitCode }) => exitCode)),
+    unexpected: problems.filter(needsAction).map(({ id }) => id),
+    violations: problems.map(({ id }) => id),
+  };
 };
 
-const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrials> => {
-  const combine = (trials: readonly [RunResult, ...RunResult[]]): CombinedTrials => {
-    const [{ scenario, lock }] = trials;
-    const unexpected = [
-      ...new Set(trials.filter(({ exitCode }) => exitCode !== EXIT.asExpected).flatMap(outcomesOf)),
-    ];
+const trialsInWords = (trials: readonly Outcome[], unexpected: readonly string[]): string => {
+  const verdicts = [...new Set(trials.map(({ word }) => word))].join(' or ');
+  const failed = trials.filter(({ exitCode }) => exitCode !== EXIT.asExpected).length;
+  if (failed === 0) return `${verdicts}, as expected`;
+  const failure = unexpected.length > 0 ? unexpected.join(' and ') : verdicts;
+  return failed === trials.length ? failure : `${failure} in ${failed} of ${trials.length}`;
+};
+
+type Compared = Pick<CommandRuns, 'runs'> & Partial<CommandRuns>;
+
+const combinedTrials = (results: Compared): Map<string, CombinedTrials> => {
+  const answer = answerOf({ skipped: [], ...results });
+  const combine = (runs: readonly [RunResult, ...RunResult[]]): CombinedTrials => {
+    const [{ scenario, lock }] = runs;
+    const trials = runs.map((run) => outcomeOf(run, answer));
+    const unexpected = [...new Set(trials.flatMap((trial) => trial.unexpected))];
     return {
       scenario,
       lock,
       rank: CODES_BY_SEVERITY.indexOf(combineExitCodes(trials.map(({ exitCode }) => exitCode))),
       unexpected,
-      violations: [...new Set(trials.flatMap(outcomesOf))],
-      words: outcomeInWords(trials, unexpected),
+      violations: [...new Set(trials.flatMap(({ violations }) => violations))],
+      words: trialsInWords(trials, unexpected),
     };
   };
-  return new Map([...byScenarioAndLock(runs)].map(([key, trials]) => [key, combine(trials)]));
+  return new Map([...byScenarioAndLock(results.runs)].map(([key, runs]) => [key, combine(runs)]));
 };
 
 /**
@@ -103,7 +132,7 @@ const changeKindOf = (
 const KIND_ORDER: readonly RunChangeKind[] = ['worse', 'new', 'gone', 'better'];
 
 /** The changes that fail the comparison come first, by severity. The others follow by kind. */
-export const compareRuns = (before: Pick<Runs, 'runs'>, after: Pick<Runs, 'runs'>): RunChange[] => {
+export const compareRuns = (before: Compared, after: Compared): RunChange[] => {
   const oldTrials = combinedTrials(before);
   const newTrials = combinedTrials(after);
   const changes = [...new Set([...newTrials.keys(), ...oldTrials.keys()])].flatMap((key) => {
