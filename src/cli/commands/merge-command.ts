@@ -4,6 +4,7 @@
  * runs. It works for `run`, `test` and `hunt`.
  */
 
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -58,10 +59,12 @@ export const merge = async (paths: readonly string[], flags: MergeFlags): Promis
   const { troubles, options, ...merged } = mergeParts(parts);
   const failure = [...found.troubles, ...troubles].join(' ');
   for (const trouble of [...found.troubles, ...troubles]) say(trouble);
+  // The parts have stored their baseline, but `accept` may have added to its file since then.
+  const hasSameFile =
+    (merged.baseline?.file ?? baseline.file) === baseline.file && existsSync(baseline.file);
   const joined = {
     ...merged,
-    // The parts have stored the baseline that they were made with.
-    ...((flags.baseline !== undefined || flags.updateBaseline) && { baseline }),
+    ...((flags.baseline !== undefined || flags.updateBaseline || hasSameFile) && { baseline }),
     unmeasured: unmeasuredLimits(limitsIn(options), merged.runs),
     ...(failure !== '' && { failure }),
   };
