@@ -135,6 +135,14 @@ it('what came out is accepted from then on', async () => {
   expect(said.at(-1)).toMatch(/known\.yaml: 0 new, 1 not needed any more/);
 });
 
+it('the baseline of the working folder needs no option, although the parts lacked it', async () => {
+  for (const index of [1, 2]) write(index);
+  write(3, { asExpected: false, exitCode: 1 });
+  expect((await merged(parts)).code).toBe(1);
+  await merge([parts], { report: [], updateBaseline: true, reason: 'we know' });
+  expect((await merged(parts)).code).toBe(0);
+});
+
 it('an entry of the baseline about another lock is left to its user', async () => {
   const file = join(folder, 'old.yaml');
   writeFileSync(file, '- { scenario: failover, lock: sentinel-2, accepts: any, reason: harmless }');
@@ -152,6 +160,7 @@ it('a limit that no part could measure was not kept', async () => {
     3,
     'No run could measure "recovery.max < 1 s"',
   ]);
+  expect(document.answer.headline).toMatch(/as expected.*\. No run could measure/);
   write(
     2,
     { checks: [{ ...check('liveness', 'pass', '', ''), values: { longestRecoveryMillis: 90 } }] },

@@ -113,6 +113,12 @@ const ofExpectations = ({ runs, skipped, problems, failure }: Facts): string[] =
   return [gaps.length > 0 ? `${summary}, but ${gaps.join(', and ')}` : summary];
 };
 
+/** The results of the runs do not tell of a question that belongs to none of them. */
+const doubtsBesideRuns = ({ problems }: Facts): string[] =>
+  problems
+    .filter(({ state, harm, runs }) => state === 'open' && harm !== 'error' && runs.length === 0)
+    .map(({ title }) => title);
+
 const ONLY_REPEATED = 'Only earlier failures were repeated: run everything for the full answer';
 
 /** It has no final full stop, and may contain names from the user. */
@@ -121,6 +127,8 @@ export const headlineOf = (facts: Facts, isOfCustomLock: boolean): string => {
   if (runs.length === 0 && !test) {
     return failure === undefined ? 'No run was made' : 'No result: the command did not finish';
   }
-  const sentences = isOfCustomLock ? ofCustomLock(facts) : ofExpectations(facts);
+  const sentences = isOfCustomLock
+    ? ofCustomLock(facts)
+    : [...ofExpectations(facts), ...doubtsBesideRuns(facts)];
   return [...sentences, ...(isRepeat ? [ONLY_REPEATED] : [])].join('. ');
 };
