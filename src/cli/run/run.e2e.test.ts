@@ -183,7 +183,7 @@ it('writes the reports that were asked for, and a summary where GitHub wants one
     'tests="1" failures="0" errors="1"',
   );
   expect(readFileSync(summary, 'utf8')).toMatch(
-    /^## ❌ redlock-chaos: `baseline on single`: SAFE, but a failure was expected/,
+    /^## ⚠️ redlock-chaos: baseline on single: SAFE, but a failure was expected/,
   );
   rmSync(dirname(summary), { recursive: true });
   expect(code).toBe(3);
