@@ -59,10 +59,12 @@ export const merge = async (paths: readonly string[], flags: MergeFlags): Promis
   const { troubles, options, ...merged } = mergeParts(parts);
   const failure = [...found.troubles, ...troubles].join(' ');
   for (const trouble of [...found.troubles, ...troubles]) say(trouble);
+  // The parts have stored their baseline, but `accept` may have added to its file since then.
+  const hasSameFile =
+    (merged.baseline?.file ?? baseline.file) === baseline.file && existsSync(baseline.file);
   const joined = {
     ...merged,
-    // A job without a checkout has only the baseline that the parts were made with.
-    ...((existsSync(baseline.file) || flags.updateBaseline) && { baseline }),
+    ...((flags.baseline !== undefined || flags.updateBaseline || hasSameFile) && { baseline }),
     unmeasured: unmeasuredLimits(limitsIn(options), merged.runs),
     ...(failure !== '' && { failure }),
   };
@@ -92,7 +94,7 @@ const HELP: HelpPage = {
         {
           flags: '--baseline <file>',
           description:
-            'Use this baseline. Without it, `merge` uses `redlock-chaos.baseline.yaml` if that exists, and otherwise the baseline with which the parts were made.',
+            'Use this baseline. By default, `merge` reads the one with which the parts were made: from its file if that is here, and otherwise from the parts.',
         },
         ...optionsNamed('updateBaseline', 'reason'),
       ],
