@@ -8,7 +8,15 @@
 import { expect, it } from 'vitest';
 import { answerIn, CELLS } from '../../bench/classic-bugs/table.ts';
 import { redlockChaos } from '../../src/cli/command.fixture.ts';
-import { failuresIn } from '../../src/cli/problems.fixture.ts';
+import type { JsonDocument } from '../../src/report/formats/json.ts';
+
+const BUG = 'residue:wrong-connection';
+
+/** The program is blocked from its first release on, so no restart finds it with a lock. */
+const ANSWERS: Readonly<Record<string, object>> = {
+  program: { code: 2, failing: [BUG] },
+  application: { code: 1, failing: [BUG, 'limit:server-restart'] },
+};
 
 it.concurrent.each(CELLS.filter(({ lock, way }) => lock === 'pooled-unlock' && way !== 'service'))(
   '$lock gets the answer of its row as a $way',
@@ -16,9 +24,8 @@ it.concurrent.each(CELLS.filter(({ lock, way }) => lock === 'pooled-unlock' && w
   async (cell) => {
     const { code, stdout, stderr } = await redlockChaos('test', '--json', ...cell.args);
     expect(answerIn(stdout, Number(code), cell), stderr).toEqual(cell.expected);
-    expect({ code, failures: failuresIn(JSON.parse(stdout)) }, stderr).toEqual({
-      code: 1,
-      failures: ['limit:server-restart', 'residue:wrong-connection'],
-    });
+    const { answer }: JsonDocument = JSON.parse(stdout);
+    const failing = answer.problems.filter(({ state }) => state === 'fails').map(({ id }) => id);
+    expect({ code, failing }, stderr).toEqual(ANSWERS[cell.way]);
   },
 );
