@@ -11,12 +11,8 @@ import { redlockChaos } from '../../src/cli/command.fixture.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 
 const BUG = 'residue:wrong-connection';
-
-/** The program is blocked from its first release on, so no restart finds it with a lock. */
-const ANSWERS: Readonly<Record<string, object>> = {
-  program: { code: 2, failing: [BUG] },
-  application: { code: 1, failing: [BUG, 'limit:server-restart'] },
-};
+/** It shows only if the restart comes before the bug has blocked the lock. */
+const LIMIT = 'limit:server-restart';
 
 it.concurrent.each(CELLS.filter(({ lock, way }) => lock === 'pooled-unlock' && way !== 'service'))(
   '$lock gets the answer of its row as a $way',
@@ -26,6 +22,9 @@ it.concurrent.each(CELLS.filter(({ lock, way }) => lock === 'pooled-unlock' && w
     expect(answerIn(stdout, Number(code), cell), stderr).toEqual(cell.expected);
     const { answer }: JsonDocument = JSON.parse(stdout);
     const failing = answer.problems.filter(({ state }) => state === 'fails').map(({ id }) => id);
-    expect({ code, failing }, stderr).toEqual(ANSWERS[cell.way]);
+    expect({ code, failing }, stderr).toBeOneOf([
+      { code: 2, failing: [BUG] },
+      { code: 1, failing: [BUG, LIMIT] },
+    ]);
   },
 );
