@@ -306,6 +306,12 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         measures: (measures) =>
           list(fields({ name: text, stored: number }))(measures) && (measures as []).length > 0,
         tables: optional(list(text)),
+        example: optional(
+          fields({
+            request: text,
+            parts: list(fields({ table: text, stored: count, usual: count })),
+          }),
+        ),
       })(value),
     requests: count,
     falseInvariant: optional(

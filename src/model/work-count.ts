@@ -3,7 +3,7 @@
  * stored after the failover. It has numbers and names, and none of the user's values.
  */
 
-import { duration } from './phrases.ts';
+import { duration, list, plural } from './phrases.ts';
 import type { Millis } from './time.ts';
 
 /** Something that each piece of work moves by the same step, such as the rows of a table. */
@@ -12,10 +12,34 @@ export interface Measure {
   readonly name: string;
   /** How many pieces of work it shows. */
   readonly stored: number;
+  /**
+   * How many confirmed requests lack it, and how often it was repeated. Both are absent if only the
+   * total is known, as for the jobs of a worker.
+   */
+  readonly missing?: number;
+  readonly repeated?: number;
   /** It is about only one of several requests, which was sent and confirmed this often. */
   readonly of?: Pick<CountedWork, 'sent' | 'confirmed'> & { readonly request: string };
   /** It is a sum beside the rows of the same request, such as a count of views. */
   readonly isOnlySum?: true;
+}
+
+/** The rows that a request has in a table, or those in which a column has its usual value. */
+interface AccountPart {
+  readonly table: string;
+  readonly column?: string;
+  readonly stored: number;
+  readonly usual: number;
+}
+
+/** What one confirmed request has left, beside what the requests before the fault have. */
+export interface RequestAccount {
+  /** Such as `POST /orders`. */
+  readonly request: string;
+  /** These find its line of the history. Absent if the rows may be those of another request. */
+  readonly instance?: string;
+  readonly number?: number;
+  readonly parts: readonly AccountPart[];
 }
 
 export interface CountedWork {
@@ -25,6 +49,8 @@ export interface CountedWork {
   readonly confirmed: number;
   /** There is at least one. The one that is furthest from the confirmed work comes first. */
   readonly measures: readonly Measure[];
+  /** A request for which the first measure is off. */
+  readonly example?: RequestAccount;
   /** How many requests were under way together with another, because the fault had stalled them. */
   readonly overlapping?: number;
   /** How many of the confirmed requests are retries of requests that had failed. */
@@ -77,10 +103,11 @@ export interface CountLine {
 type Bounds = Pick<CountedWork, 'sent' | 'confirmed'>;
 
 /**
- * By how much a measure lies below the confirmed work (negative), or above all that was sent. It is
- * 0 in between, since a request that has failed may or may not have had its effect.
+ * How much of a measure is missing (negative), or else repeated. A bare total may lie anywhere
+ * between the confirmed work and all that was sent, since a failed request may have had its effect.
  */
-export const deviationOf = ({ stored, of }: Measure, all: Bounds): number => {
+export const deviationOf = ({ stored, missing, repeated, of }: Measure, all: Bounds): number => {
+  if (repeated !== undefined) return missing ? -missing : repeated;
   const { sent, confirmed } = of ?? all;
   return Math.min(0, stored - confirmed) + Math.max(0, stored - sent);
 };
@@ -132,5 +159,20 @@ export const countInWords = (work: WorkCount): string => {
   const doubt = mayBeRace ? ', which may be a race, since the fault made requests overlap' : '';
   const wait = deviation < 0 && work.waitedMillis ? ` after ${duration(work.waitedMillis)}` : '';
   const contrast = unlike ? `, but ${unlike.stored} (${unlike.name})` : '';
-  return `${figures} (${name}${of ? `, for ${of.request}` : ''})${wait}${contrast}${doubt}`;
+  const subject = `${name}${of ? `, for ${of.request}` : ''}`;
+  // The rows of failed requests may make up the total.
+  const isHidden = deviation !== 0 && stored >= confirmed && stored <= sent;
+  const hidden = deviation < 0 ? `, and ${-deviation} missing` : `, ${deviation} of them repeated`;
+  return `${figures}${isHidden ? hidden : ''} (${subject})${wait}${contrast}${doubt}`;
+};
+
+/** Such as `request 37 to c1 (POST /orders) was confirmed, and has 2 rows of orders instead of 1`. */
+export const accountInWords = ({ request, instance, number, parts }: RequestAccount): string => {
+  const subject = instance ? `request ${number} to ${instance}` : 'one request';
+  const partInWords = ({ table, column, stored, usual }: AccountPart): string => {
+    if (column) return `an unusual value of ${table}.${column}`;
+    const rows = `${stored === 0 ? 'no row' : plural(stored, 'row')} of ${table}`;
+    return stored === usual ? rows : `${rows} instead of ${usual}`;
+  };
+  return `${subject} (${request}) was confirmed, and has ${list(parts.map(partInWords))}`;
 };

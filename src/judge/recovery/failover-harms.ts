@@ -4,7 +4,7 @@ import { type FailoverName, failoverNameOf } from '../../model/failovers.ts';
 import { byHarm, type Harm, worstHarm } from '../../model/harm.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { miscountOf } from '../../model/work-count.ts';
+import { measuresOff, miscountOf } from '../../model/work-count.ts';
 
 export type FailoverRun = RunResult & { readonly recovery: RecoveryResult };
 
@@ -46,13 +46,17 @@ const ofInstances = (recovery: RecoveryResult, isOutOfTime: boolean): Found => {
   return ['instances', worstHarm(stuck.map(({ harm }) => harm ?? 'outage'))];
 };
 
-/** Totals alone cannot tell repeated work from a log of attempts, or a lost step from a race. */
+/** A bare total cannot tell repeated work from a log of attempts. */
 const ofCount = ({ work, falseInvariant }: RecoveryResult, ifUnconfirmed: Harm): Found => {
   const miscount = miscountOf(work);
   if (!miscount) return undefined;
   const harm = miscount === 'sum-differs' ? 'wrong-data' : miscount;
   if (falseInvariant?.source) return ['count', falseInvariant.isUnconfirmed ? ifUnconfirmed : harm];
-  return ['count', harm === 'lost' || harm === 'not-done' ? harm : 'unanswered'];
+  const isProved =
+    harm === 'lost' ||
+    harm === 'not-done' ||
+    measuresOff(work).some(({ repeated }) => repeated !== undefined);
+  return ['count', isProved ? harm : 'unanswered'];
 };
 
 const ofUncounted = ({ work, outcome }: RecoveryResult): Found =>

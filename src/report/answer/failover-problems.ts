@@ -13,6 +13,7 @@ import { byHarm, counts } from '../../model/harm.ts';
 import { asSentence, list, longDuration, plural } from '../../model/phrases.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
 import {
+  accountInWords,
   countInWords,
   deviationOf,
   type Miscount,
@@ -39,6 +40,10 @@ const countOf = ({ run }: FailoverHarm): string[] => {
   const measure = work?.kind === 'counted' ? work.measures[0] : undefined;
   if (work?.kind !== 'counted' || !measure) return [];
   const missing = -deviationOf(measure, work);
+  if (missing < 0 && measure.repeated !== undefined && !measure.isOnlySum) {
+    const requests = plural((measure.of ?? work).sent, 'request');
+    return [`${failover}: ${plural(-missing, 'repeat')} among ${requests} (${measure.name}).`];
+  }
   // The whole count says that requests have overlapped, which may explain the difference.
   if (missing <= (work.overlapping ?? 0)) return [`${failover}: ${countInWords(work)}.`];
   const { confirmed } = measure.of ?? work;
@@ -46,6 +51,12 @@ const countOf = ({ run }: FailoverHarm): string[] => {
   return [
     `${failover}: ${missing} of ${confirmed} confirmed requests are ${state} (${measure.name}).`,
   ];
+};
+
+const exampleOf = ({ run }: FailoverHarm): string[] => {
+  const { failover, work } = run.recovery;
+  const example = work?.kind === 'counted' && work.example;
+  return example ? [`For example, in ${failover}, ${accountInWords(example)}.`] : [];
 };
 
 const AFTER_RETRIES =
@@ -82,7 +93,7 @@ interface Words {
 const MISCOUNT_ADVICE: Readonly<Partial<Record<Miscount, string>>> = {
   lost: 'Look for code that catches an error of the server, and still answers with a 2xx status. Let the request fail, so that its client tries again. If the work is stored only in Redis, a failover can also forget it, so keep it in your database.',
   repeated:
-    'Look for a client, a loop or a queue that sends a write again after an error, although the first one may have run. Give the write a key with a unique index, in the same transaction. If these rows only record attempts, name the tables of your real work with `count`. If they are your real work, `count` proves the repeat.',
+    'Look for a client, a loop or a queue that sends a write again after an error, although the first one may have run. Give the write a key with a unique index, in the same transaction. If a leader writes these rows, check that it stops once its lock is gone. If they only record attempts, name the tables of your real work with `count`.',
   'not-done':
     'The request has stored its row, but its job has not followed. Look for code that catches an error when it enqueues the job, and for a job that is not retried. A periodic task that enqueues the unfinished rows again mends both. If you have such a task, give it more time with --job-deadline. If the missing rows are only a log, name the tables of your real work with `count`.',
 };
@@ -103,7 +114,7 @@ const wordsOfCount = (alike: SomeHarms, server: string): Words => {
   return {
     id: idFrom(isShort ? 'missing-work' : miscount, server),
     title: `${harm}${measure ? ` (${measure})` : ''} when ${server} fails`,
-    effects: alike.flatMap(countOf),
+    effects: [...alike.flatMap(countOf), ...alike.flatMap(exampleOf).slice(0, 1)],
     advice: falseInvariant ? undefined : advice.join(' '),
   };
 };

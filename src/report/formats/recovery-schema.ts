@@ -15,6 +15,8 @@ const sentAndConfirmed = {
 const measure = z.object({
   name: z.string().describe('such as "rows of orders"'),
   stored: z.number().describe('how many pieces of work it shows'),
+  missing: z.exactOptional(z.number().describe('how many confirmed requests lack it')),
+  repeated: z.exactOptional(z.number().describe('how often it was repeated')),
   of: z.exactOptional(
     z
       .object({ request: z.string(), ...sentAndConfirmed })
@@ -23,12 +25,29 @@ const measure = z.object({
   isOnlySum: z.exactOptional(z.literal(true).describe("a sum beside the request's own rows")),
 });
 
+const requestAccount = z
+  .object({
+    request: z.string(),
+    instance: z.exactOptional(z.string()),
+    number: z.exactOptional(z.number().describe('its place among the requests to that instance')),
+    parts: z.array(
+      z.object({
+        table: z.string(),
+        column: z.exactOptional(z.string().describe('only rows with its usual value are counted')),
+        stored: z.number(),
+        usual: z.number().describe('what each request before the fault has'),
+      }),
+    ),
+  })
+  .describe('the rows of one confirmed request for which the first measure is off');
+
 export const workCount = z
   .union([
     z.object({
       kind: z.literal('counted'),
       ...sentAndConfirmed,
       measures: z.array(measure).describe('the furthest from the confirmed work comes first'),
+      example: z.exactOptional(requestAccount),
       overlapping: z.exactOptional(
         z.number().describe('the requests that the fault has made overlap'),
       ),

@@ -2,8 +2,8 @@
 
 import { type Delivery, forbidsLoss, forbidsRepeat } from '../../../model/delivery.ts';
 import { type CountedWork, countInWords, type FalseInvariant } from '../../../model/work-count.ts';
-import type { Gauge } from './gauges.ts';
-import { countedWorkOf, deviationOfGauge, type Reading } from './measures.ts';
+import type { Count } from './count-work.ts';
+import { type Counted, countedWorkOf, isOff } from './measures.ts';
 import type { Shortfall } from './shortfall.ts';
 
 export interface CountFacts {
@@ -16,17 +16,17 @@ export interface CountFacts {
 }
 
 const brokenPromiseOf = (
-  gauges: readonly Gauge[],
-  reading: Reading,
+  { work, reading }: Count,
   { shortfall, named, delivery }: CountFacts,
 ): FalseInvariant | undefined => {
-  const outputOf = (some: readonly Gauge[]): string => countInWords(countedWorkOf(some, reading));
-  const off = gauges.filter((gauge) => deviationOfGauge(gauge, reading) !== 0);
+  const outputOf = (some: readonly Counted[]): string =>
+    countInWords(countedWorkOf(some, reading.requests));
+  const off = work.filter(isOff);
   if (named && off.length > 0) {
     return { invariant: `--count ${named.join()}`, output: outputOf(off), source: 'count' };
   }
-  const isForbidden = (gauge: Gauge): boolean =>
-    deviationOfGauge(gauge, reading) < 0 ? forbidsLoss(delivery) : forbidsRepeat(delivery);
+  const isForbidden = ({ missing }: Counted): boolean =>
+    missing > 0 ? forbidsLoss(delivery) : forbidsRepeat(delivery);
   const calls = off.filter((gauge) => gauge.kind === 'calls' && isForbidden(gauge));
   if (calls.length > 0) {
     return { invariant: `--delivery ${delivery}`, output: outputOf(calls), isDelivery: true };
@@ -35,16 +35,20 @@ const brokenPromiseOf = (
   return { invariant: 'confirmed work is stored', output: outputOf(off), source: 'confirmation' };
 };
 
-/** @param gauges there is at least one */
-export const verdictOn = (gauges: readonly Gauge[], reading: Reading, facts: CountFacts) => {
-  const { shortfall, overlapping, retried, named } = facts;
+/** @param count it has some work */
+export const verdictOn = (count: Count, facts: CountFacts) => {
+  const { shortfall, overlapping, retried, named, delivery } = facts;
+  const mayRepeatCalls = delivery !== undefined && !forbidsRepeat(delivery);
+  const counts = count.work.map((counted) =>
+    counted.kind === 'calls' && mayRepeatCalls ? { ...counted, repeated: 0 } : counted,
+  );
   const work: CountedWork = {
-    ...countedWorkOf(gauges, reading),
+    ...countedWorkOf(counts, count.reading.requests),
     // No race explains work that was never written.
     ...(overlapping > 0 && shortfall !== 'dropped' && { overlapping }),
     ...(retried > 0 && { retried }),
     ...(shortfall === 'not-done' && { isPartlyStored: true }),
     ...(named && { isNamed: true }),
   };
-  return { work, brokenPromise: brokenPromiseOf(gauges, reading, facts) };
+  return { work, brokenPromise: brokenPromiseOf(count, facts) };
 };

@@ -1,10 +1,12 @@
-/** Reads how the data has changed since the count began, as quantities. */
+/** Reads how the data has changed since the count began, as quantities and as new rows. */
 
-import type { Millis } from '../../../model/time.ts';
+import type { TableChanges } from '../../../model/table-changes.ts';
+import type { Millis, Nanos } from '../../../model/time.ts';
 import { StoreError } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
-import { StateError } from '../serial/compared-data.ts';
+import { type ReadKeys, StateError } from '../serial/compared-data.ts';
 import { tableOfEffects } from '../serial/work-effects.ts';
+import { type Look, type NewRows, RowLog } from './account/row-log.ts';
 import { areEqual, type Quantities, quantitiesOf } from './quantities.ts';
 
 /**
@@ -14,6 +16,15 @@ import { areEqual, type Quantities, quantitiesOf } from './quantities.ts';
 const QUIET: Millis = 200;
 const QUIET_WITH_JOBS: Millis = 1_200;
 export const LOOK_INTERVAL: Millis = 100;
+/** A glance is followed by this many times as long a pause, since a large database is slow to read. */
+const REST_PER_GLANCE = 9;
+const LONGEST_REST: Millis = 3_000;
+
+export interface WatchedData {
+  readonly quantities: Quantities;
+  readonly tables: readonly NewRows[];
+  readonly looks: readonly Look[];
+}
 
 /** For `catch`. Data that cannot be read leaves the work uncounted, and fails no run. */
 export const whyUnreadable = (error: unknown): string => {
@@ -23,7 +34,12 @@ export const whyUnreadable = (error: unknown): string => {
 
 export class DataWatch {
   readonly #bed: DataBed;
-  #readQuantities: (withKeys: boolean) => Promise<Quantities> = async () => new Map();
+  #readRows: (() => Promise<{ changes: TableChanges[]; tables: NewRows[] }>) | undefined;
+  #readCalls: () => TableChanges[] = () => [];
+  #readKeys: ReadKeys = async () => [];
+  readonly #rows = new RowLog();
+  #glance: Promise<void> | undefined;
+  #rest: { readonly from: Nanos; readonly lasts: Millis } = { from: 0, lasts: 0 };
   #isLearning = true;
   #readsKeys = true;
   #hasLateWrites = false;
@@ -36,12 +52,28 @@ export class DataWatch {
     const bed = this.#bed;
     const readChanges = await bed.comparedData.watch();
     const readCalls = bed.workCalls.watch();
-    const readKeys = await bed.comparedData.watchKeys();
-    this.#readQuantities = async (withKeys) => {
-      const tables = [...(await readChanges()), ...tableOfEffects(readCalls())];
-      const keys = (withKeys && (await readKeys())) || [];
-      return quantitiesOf(tables, keys, bed.wallClock());
+    this.#readCalls = () => tableOfEffects(readCalls());
+    this.#readKeys = await bed.comparedData.watchKeys();
+    this.#readRows = async () => {
+      const began = bed.now;
+      const changes = await readChanges();
+      return { changes, tables: this.#rows.see(changes, { began, ended: bed.now }) };
     };
+  }
+
+  /**
+   * Notes which rows are there by now, without making the stream wait. A glance that fails, as
+   * while the database is down, only leaves the rows of several requests to the next one.
+   */
+  glance(): void {
+    const bed = this.#bed;
+    if (!this.#readRows || this.#glance || bed.since(this.#rest.from) < this.#rest.lasts) return;
+    const began = bed.now;
+    this.#glance = Promise.allSettled([this.#readRows()]).then(() => {
+      const lasts = Math.min(REST_PER_GLANCE * bed.since(began), LONGEST_REST);
+      this.#rest = { from: bed.now, lasts };
+      this.#glance = undefined;
+    });
   }
 
   /** A frozen Redis delays each read of the keys, so they are read on only if they count. */
@@ -58,8 +90,20 @@ export class DataWatch {
     return this.#hasLateWrites || bed.workers.length > 0 || bed.instances.some(listens);
   }
 
-  read({ withKeys = false } = {}): Promise<Quantities> {
-    return this.#readQuantities(withKeys || this.#readsKeys);
+  async readAll({ withKeys = false } = {}): Promise<WatchedData> {
+    await this.#glance;
+    const { changes = [], tables = [] } = (await this.#readRows?.()) ?? {};
+    const keys = ((withKeys || this.#readsKeys) && (await this.#readKeys())) || [];
+    const quantities = quantitiesOf(
+      [...changes, ...this.#readCalls()],
+      keys,
+      this.#bed.wallClock(),
+    );
+    return { quantities, tables, looks: this.#rows.looks };
+  }
+
+  async read(options?: { withKeys: boolean }): Promise<Quantities> {
+    return (await this.readAll(options)).quantities;
   }
 
   async awaitRest(): Promise<{ readonly quantities: Quantities; readonly isAtRest: boolean }> {

@@ -14,6 +14,8 @@ export interface Batch {
   readonly accepted: number;
   readonly before: Quantities;
   readonly after: Quantities;
+  /** The data just after the last reply. */
+  readonly atReply: Quantities;
 }
 
 export interface Gauge extends Omit<Quantity, 'amount'> {
@@ -21,11 +23,13 @@ export interface Gauge extends Omit<Quantity, 'amount'> {
   readonly step: number;
   /** The requests that move it. */
   readonly requests: readonly string[];
+  /** It has moved by the time of the reply. */
+  readonly isPrompt?: boolean;
   /**
    * Set for a *late* gauge, which the first requests had not moved yet when the stream began. It is
    * the amount that they have added since.
    */
-  readonly origin?: number;
+  readonly origin?: number | undefined;
 }
 
 const isNear = (one: number, other: number): boolean =>
@@ -48,7 +52,9 @@ const gaugeOf = (id: string, { amount: _, ...quantity }: Quantity, batches: read
   const gauge: Gauge = { ...quantity, id, step, requests };
   // Batches of equal sizes would not tell a request's step from that of the clock.
   const hasTwoSizes = new Set(moving.map(({ accepted }) => accepted)).size > 1;
-  return hasTwoSizes && batches.every((batch) => fitsBatch(gauge, batch)) ? [gauge] : [];
+  if (!hasTwoSizes || !batches.every((batch) => fitsBatch(gauge, batch))) return [];
+  const isPrompt = moving.every((batch) => fitsBatch(gauge, { ...batch, after: batch.atReply }));
+  return [{ ...gauge, isPrompt }];
 };
 
 export const gaugesIn = (batches: readonly Batch[]): Gauge[] => {

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import type { KeyChange, TableChanges, TableRow } from '../../../model/table-changes.ts';
 import { countInWords, miscountOf } from '../../../model/work-count.ts';
 import { verdictOn } from './count-verdict.ts';
-import { type Batch, gaugesIn, lateGaugesIn } from './gauges.ts';
+import { type Count, countWork } from './count-work.ts';
+import { type Batch, type Gauge, gaugesIn, lateGaugesIn } from './gauges.ts';
 import { countedWorkOf } from './measures.ts';
 import { namedTablesAmong } from './named-tables.ts';
 import { type Quantities, quantitiesOf } from './quantities.ts';
@@ -27,28 +28,45 @@ const dataOf = (tables: TableChanges[], keys: KeyChange[] = []) => quantitiesOf(
 
 /** @param after gives the data after so many requests */
 const batchesOf = (after: (count: number) => Quantities): Batch[] => [
-  { request: 'order', accepted: 1, before: after(0), after: after(1) },
-  { request: 'order', accepted: 3, before: after(1), after: after(4) },
+  { request: 'order', accepted: 1, before: after(0), after: after(1), atReply: after(1) },
+  { request: 'order', accepted: 3, before: after(1), after: after(4), atReply: after(4) },
 ];
-const NO_EVIDENCE: WorkEvidence = { writes: [], hasJobs: false, ignored: [], named: undefined };
+const NO_EVIDENCE: WorkEvidence = {
+  writes: [],
+  isWrittenByWorker: () => false,
+  hasJobs: false,
+  ignored: [],
+  named: undefined,
+};
 const workOf = (after: (count: number) => Quantities, evidence: Partial<WorkEvidence> = {}) =>
   workGaugesAmong(gaugesIn(batchesOf(after)), { ...NO_EVIDENCE, ...evidence });
 const namesOf = (...[after, evidence]: Parameters<typeof workOf>): string[] => [
   ...new Set(workOf(after, evidence).map(({ name }) => name)),
 ];
-const tallyOf = (sent: number, confirmed = sent) => new Map([['order', { sent, confirmed }]]);
+
+/** The reading has no rows to tie, so each gauge is judged as a total. */
+const totalsOf = (gauges: Gauge[], after: Quantities, sent: number, confirmed = sent): Count => {
+  const requests = Array.from({ length: sent }, (_, number) => ({
+    name: 'order',
+    instance: 'c1',
+    number,
+    from: number,
+    ...(number < confirmed && { confirmedAt: number + 1 }),
+  }));
+  return countWork(
+    gauges,
+    { requests, before: new Map(), after, tables: [], looks: [], now: NOW, unwritingOf: () => 0 },
+    { workAmong: (all) => workGaugesAmong(all, NO_EVIDENCE), isNamed: false },
+  );
+};
+const storedWorkOf = ({ work, reading }: Count) => countedWorkOf(work, reading.requests);
 
 const countOf = (
   usual: (count: number) => Quantities,
   after: Quantities,
   sent: number,
   confirmed: number,
-) =>
-  countedWorkOf(workOf(usual), {
-    tally: tallyOf(sent, confirmed),
-    before: usual(0),
-    after,
-  });
+) => storedWorkOf(totalsOf(workOf(usual), after, sent, confirmed));
 
 it('counts the rows in a state, which is all that a worker changes, and shows no value', () => {
   const orders = (billed: number, open = 0) =>
@@ -138,7 +156,7 @@ it('calls a sum that is behind no lost work if every row is there', () => {
 it('counts the rows of a job that was slower than the first requests', () => {
   const after = dataOf([table('receipts', rows(69, {})), table('beats', rows(9, {}))]);
   const late = lateGaugesIn(after, [], { request: 'order', inAll: 77, inStream: 69 });
-  const work = countedWorkOf(late, { tally: tallyOf(69), before: new Map(), after });
+  const work = storedWorkOf(totalsOf(late, after, 69));
   expect(countInWords(work)).toBe('69 confirmed, 61 stored (rows of receipts)');
 });
 
@@ -153,9 +171,9 @@ it.for([
   [['receipts'], 50, undefined],
 ] as const)('with --count %j and %i of 50 receipts, breaks: %s', ([named, receipts, source]) => {
   const gauges = workOf((count) => shop(count, count), { named });
-  const reading = { tally: tallyOf(50), before: new Map(), after: shop(50, receipts) };
+  const count = totalsOf(gauges, shop(50, receipts), 50);
   const facts = { shortfall: undefined, overlapping: 0, retried: 0, named, delivery: undefined };
-  expect(verdictOn(gauges, reading, facts).brokenPromise?.source).toBe(source);
+  expect(verdictOn(count, facts).brokenPromise?.source).toBe(source);
 });
 
 it('finds a named table without its schema, and suggests one for a typo', () => {
@@ -185,9 +203,7 @@ it.for<[string, Quantities, Partial<ShortfallEvidence>, string | undefined]>([
   const usual = { seesAllData: true, losesNothing: false, unwritten: 0, instances: 2 };
   expect(
     shortfallOf({
-      work: workOf(withCart),
-      all: gaugesIn(batchesOf(withCart)),
-      reading: { tally: tallyOf(50), before: new Map(), after },
+      ...totalsOf(gaugesIn(batchesOf(withCart)), after, 50),
       isWrittenByWorker: () => false,
       ...usual,
       ...evidence,

@@ -2,70 +2,83 @@
 
 import { grouped } from '../../../model/grouped.ts';
 import { list } from '../../../model/phrases.ts';
-import { sum } from '../../../model/sum.ts';
-import { type CountedWork, deviationOf, type Measure } from '../../../model/work-count.ts';
+import type { Nanos } from '../../../model/time.ts';
+import type { CountedWork, Measure, RequestAccount } from '../../../model/work-count.ts';
 import type { Gauge } from './gauges.ts';
-import { isSum, type Quantities } from './quantities.ts';
+import { isSum } from './quantities.ts';
 
 const MOST_MEASURES = 6;
 
-/** By the name of the request. */
-export type Tally = ReadonlyMap<string, Pick<CountedWork, 'sent' | 'confirmed'>>;
-
-const totalOf = (tally: Tally, requests: readonly string[]) => ({
-  sent: sum(requests.map((name) => tally.get(name)?.sent ?? 0)),
-  confirmed: sum(requests.map((name) => tally.get(name)?.confirmed ?? 0)),
-});
-
-export interface Reading {
-  readonly tally: Tally;
-  /** The data before the tallied requests, and now. */
-  readonly before: Quantities;
-  readonly after: Quantities;
+/** One request of the stream. */
+export interface SentRequest {
+  readonly name: string;
+  readonly instance: string;
+  /** As in its line of the history. */
+  readonly number: number;
+  /** For a retry, this is when its first try began, since that may have stored its rows. */
+  readonly from: Nanos;
+  readonly confirmedAt?: Nanos;
+  /** Set for a retry, to the value of `{job}` that it shares with its first try. */
+  readonly retriedJob?: string | undefined;
 }
 
-/** For how many requests the gauge has moved. */
-const stepsOf = ({ id, step, origin }: Gauge, { before, after }: Reading): number =>
-  Math.round(((after.get(id)?.amount ?? 0) - (origin ?? before.get(id)?.amount ?? 0)) / step);
+/** What a gauge shows after the stream. All three numbers count requests. */
+export interface Counted extends Gauge {
+  readonly stored: number;
+  readonly missing: number;
+  readonly repeated: number;
+  /** Each request was judged by its own rows, and not by a total. */
+  readonly isTied?: true;
+  readonly example?: RequestAccount | undefined;
+}
 
-const measureOf = (gauge: Gauge, reading: Reading): Measure => {
-  const { name, requests } = gauge;
-  const { tally } = reading;
-  return {
-    name,
-    stored: stepsOf(gauge, reading),
-    ...(requests.length < tally.size && {
-      of: { request: list(requests), ...totalOf(tally, requests) },
-    }),
-  };
+export const totalOf = (all: readonly SentRequest[], names?: readonly string[]) => {
+  const requests = all.filter(({ name }) => names?.includes(name) ?? true);
+  const confirmed = requests.filter(({ confirmedAt }) => confirmedAt !== undefined).length;
+  return { sent: requests.length, confirmed };
 };
 
-export const deviationOfGauge = (gauge: Gauge, reading: Reading): number =>
-  deviationOf(measureOf(gauge, reading), totalOf(reading.tally, gauge.requests));
+export const isOff = ({ missing, repeated }: Counted): boolean => missing + repeated > 0;
 
 export const sharesRequest = (one: Gauge, other: Gauge): boolean =>
   one.requests.some((request) => other.requests.includes(request));
 
 /** The columns of a table usually agree with its rows, and then only the first is listed. */
-export const countedWorkOf = (gauges: readonly Gauge[], reading: Reading): CountedWork => {
+export const countedWorkOf = (
+  counts: readonly Counted[],
+  sent: readonly SentRequest[],
+): CountedWork => {
   const isBesideRows = (gauge: Gauge): boolean =>
-    isSum(gauge) && gauges.some((other) => other.kind === 'rows' && sharesRequest(gauge, other));
-  const distanceOf = (gauge: Gauge): number => Math.abs(deviationOfGauge(gauge, reading));
+    isSum(gauge) && counts.some((other) => other.kind === 'rows' && sharesRequest(gauge, other));
+  const measureOf = (counted: Counted): Measure => {
+    const { name, requests, stored, missing, repeated } = counted;
+    const isOfAll = sent.every((request) => requests.includes(request.name));
+    return {
+      name,
+      stored,
+      missing,
+      repeated,
+      ...(!isOfAll && { of: { request: list(requests), ...totalOf(sent, requests) } }),
+      ...(isBesideRows(counted) && { isOnlySum: true }),
+    };
+  };
+  const distanceOf = ({ missing, repeated }: Counted): number => missing + repeated;
   // Work that is off comes before any sum, however far that is off.
-  const rankOf = (gauge: Gauge): number => Number(distanceOf(gauge) > 0 && !isBesideRows(gauge));
-  const sorted = gauges.toSorted(
+  const rankOf = (counted: Counted): number => Number(isOff(counted) && !isBesideRows(counted));
+  const sorted = counts.toSorted(
     (one, other) => rankOf(other) - rankOf(one) || distanceOf(other) - distanceOf(one),
   );
-  const subjectOf = (gauge: Gauge): string =>
-    [gauge.table ?? gauge.name, stepsOf(gauge, reading), gauge.requests].join();
-  const tables = gauges.flatMap((gauge) => (isBesideRows(gauge) ? [] : (gauge.table ?? [])));
+  const subjectOf = (counted: Counted): string =>
+    [counted.table ?? counted.name, counted.stored, distanceOf(counted), counted.requests].join();
+  const tables = counts.flatMap((gauge) => (isBesideRows(gauge) ? [] : (gauge.table ?? [])));
+  const example = sorted[0]?.example;
   return {
     kind: 'counted',
-    ...totalOf(reading.tally, [...reading.tally.keys()]),
-    measures: [...grouped(sorted, subjectOf).values()].slice(0, MOST_MEASURES).map(([gauge]) => ({
-      ...measureOf(gauge, reading),
-      ...(isBesideRows(gauge) && { isOnlySum: true }),
-    })),
+    ...totalOf(sent),
+    measures: [...grouped(sorted, subjectOf).values()]
+      .slice(0, MOST_MEASURES)
+      .map(([counted]) => measureOf(counted)),
     ...(tables.length > 0 && { tables: [...new Set(tables)] }),
+    ...(example && { example }),
   };
 };

@@ -38,6 +38,10 @@ const YEAR_IN_SECONDS = 365 * 86_400;
 const isTime = (value: number, now: number): boolean =>
   [1, 1e3, 1e6, 1e9].some((unit) => Math.abs(value / unit - now / 1e3) < YEAR_IN_SECONDS);
 
+/** A date, or a number that is the present time. */
+export const isMoment = (text: string, now: number): boolean =>
+  /^"?\d{4}-\d\d-\d\d/.test(text) || isTime(Number(text), now);
+
 const numberIn = (text: unknown, now: number): number =>
   NUMBER.test(String(text)) && !isTime(Number(text), now) ? Number(text) : 0;
 

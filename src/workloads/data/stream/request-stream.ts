@@ -12,16 +12,15 @@ import type { Gap } from '../../../model/event.ts';
 import type { LoadLine } from '../../../model/recovery.ts';
 import { NAME_ANOTHER_REQUEST } from '../../../model/refused-addresses.ts';
 import { startLimitOf } from '../../../model/service.ts';
-import { sum } from '../../../model/sum.ts';
 import { every } from '../../../model/ticks.ts';
-import type { Millis } from '../../../model/time.ts';
+import type { Millis, Nanos } from '../../../model/time.ts';
 import { newJobNumber } from '../../../testbed/drivers/service-process.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { isUnavailable, untilAvailable } from '../calls/late-start.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
 import { HOMES } from '../clients/clients.ts';
 import { type CallReply, noReply } from '../clients/reply.ts';
-import type { Tally } from './measures.ts';
+import type { SentRequest } from './measures.ts';
 import { pauseAfterRequest, USUAL_PAUSE } from './pace.ts';
 
 /** A request hangs if it takes this long, and three times as long as it did without a fault. */
@@ -45,6 +44,11 @@ interface Sending {
   readonly job?: string | undefined;
 }
 
+interface StreamSending extends Sending {
+  readonly number: number;
+  readonly from: Nanos;
+}
+
 export class RequestStream implements AsyncDisposable {
   readonly #bed: DataBed;
   readonly #record: (line: LoadLine | Gap) => void;
@@ -54,9 +58,11 @@ export class RequestStream implements AsyncDisposable {
   readonly #unaskedInstances = new Set<string>();
   readonly #sentCounts = new Map<string, number>();
   readonly #openRequests = new Set<Promise<void>>();
-  readonly #tally = new Map<string, { sent: number; confirmed: number }>();
-  /** The first requests of the tally that have failed, and can be retried. */
-  #failed: Sending[] = [];
+  #sent: SentRequest[] = [];
+  /** The first of those that have failed, and can be retried. */
+  #failed: StreamSending[] = [];
+  /** Called after each request of the stream that is confirmed. */
+  onConfirmed = (): void => {};
   /** How many requests have begun while another was still open. */
   overlapping = 0;
   /** How many requests were confirmed so far, also outside the stream. */
@@ -112,9 +118,9 @@ export class RequestStream implements AsyncDisposable {
     return { ...(failure && { failure }), longest };
   }
 
-  /** Starts the stream, or resumes it with a new tally. */
+  /** Starts the stream, or resumes it with a new list of requests. */
   start(): void {
-    for (const { name } of this.#requests) this.#tally.set(name, { sent: 0, confirmed: 0 });
+    this.#sent = [];
     this.overlapping = 0;
     this.#failed = [];
     this.resume();
@@ -126,12 +132,12 @@ export class RequestStream implements AsyncDisposable {
   }
 
   /** What the stream has sent so far. */
-  get tally(): Tally {
-    return structuredClone(this.#tally);
+  get sent(): readonly SentRequest[] {
+    return [...this.#sent];
   }
 
   get sentCount(): number {
-    return sum([...this.#tally.values()].map(({ sent }) => sent));
+    return this.#sent.length;
   }
 
   get hasEnded(): boolean {
@@ -163,7 +169,7 @@ export class RequestStream implements AsyncDisposable {
     let confirmed = 0;
     for (const sending of this.#failed.splice(0)) {
       if (this.#unaskedInstances.has(HOMES[sending.side])) continue;
-      const { outcome } = await this.#sendAndTally(sending);
+      const { outcome } = await this.#sendAndList(sending, sending.job);
       if (outcome === 'accepted') confirmed += 1;
     }
     return confirmed;
@@ -218,11 +224,16 @@ export class RequestStream implements AsyncDisposable {
     return reply;
   }
 
-  async #sendAndTally(sending: Sending): Promise<CallReply> {
-    const counts = this.#tally.get(sending.request.name) ?? { sent: 0, confirmed: 0 };
-    counts.sent += 1;
+  async #sendAndList(sending: StreamSending, retriedJob?: string): Promise<CallReply> {
+    const { request, side, number, from } = sending;
+    const listed = { name: request.name, instance: HOMES[side], number, from, retriedJob };
+    const sent = this.#sent;
+    const index = sent.push(listed) - 1;
     const reply = await this.#send(sending);
-    if (reply.outcome === 'accepted') counts.confirmed += 1;
+    if (reply.outcome === 'accepted') {
+      sent[index] = { ...listed, confirmedAt: this.#bed.now };
+      this.onConfirmed();
+    }
     return reply;
   }
 
@@ -279,9 +290,10 @@ export class RequestStream implements AsyncDisposable {
     const instance = HOMES[side];
     const number = (this.#sentCounts.get(instance) ?? 0) + 1;
     this.#sentCounts.set(instance, number);
-    const sending = { request, side, job: request.isRetrySafe ? newJobNumber() : undefined };
     const from = bed.now;
-    const reply = await this.#sendAndTally(sending);
+    const job = request.isRetrySafe ? newJobNumber() : undefined;
+    const sending = { request, side, job, number, from };
+    const reply = await this.#sendAndList(sending);
     const isToRetry = reply.outcome === 'unknown' && request.isRetrySafe;
     if (isToRetry && this.#failed.length < MOST_RETRIES) this.#failed.push(sending);
     const isEnding = this.#stop.signal.aborted || bed.signal.aborted;

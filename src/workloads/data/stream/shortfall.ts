@@ -4,17 +4,12 @@
  * nothing is, and if no server can have lost it. Anything else is only known to be missing.
  */
 
-import type { Gauge } from './gauges.ts';
-import { deviationOfGauge, type Reading, sharesRequest } from './measures.ts';
+import type { Count } from './count-work.ts';
+import { type Counted, sharesRequest, totalOf } from './measures.ts';
 import { isOfKeys, movedBetween } from './quantities.ts';
 
-export interface ShortfallEvidence {
-  /** The gauges of the work. */
-  readonly work: readonly Gauge[];
-  /** These and all others, such as those of keys. */
-  readonly all: readonly Gauge[];
-  /** It has the keys too. */
-  readonly reading: Reading;
+/** Its reading has the keys too. */
+export interface ShortfallEvidence extends Count {
   /** Whether the test can read every server on which the application may keep a job. */
   readonly seesAllData: boolean;
   /** Whether the failing server cannot have lost a write, or a job on its way to a worker. */
@@ -37,15 +32,15 @@ const hasSurplusOf = (count: number, { all, reading }: ShortfallEvidence): boole
     if (kind !== 'rows' && kind !== 'keys') return false;
     const gauge = all.find((candidate) => candidate.id === id);
     const surplus = gauge
-      ? deviationOfGauge(gauge, reading) * gauge.step
+      ? (gauge.stored - totalOf(reading.requests, gauge.requests).sent) * gauge.step
       : movedBetween(id, reading.before, reading.after);
     return surplus >= count;
   });
 
 /** Undefined unless rows, or their states, are missing. */
 export const shortfallOf = (evidence: ShortfallEvidence): Shortfall | undefined => {
-  const { work, all, reading, instances } = evidence;
-  const missingOf = (gauge: Gauge): number => Math.max(0, -deviationOfGauge(gauge, reading));
+  const { work, all, instances } = evidence;
+  const missingOf = ({ missing }: Counted): number => missing;
   const short = work.find((gauge) => gauge.kind !== 'sum' && !isOfKeys(gauge) && missingOf(gauge));
   if (!short) return undefined;
   const ofRequest = all.filter((gauge) => sharesRequest(gauge, short));

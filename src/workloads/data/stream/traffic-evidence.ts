@@ -1,6 +1,6 @@
 /** Reads from the proxy's record what the count cannot see in the data. */
 
-import { lastingWrites } from '../../../history/call-effects.ts';
+import { lastingWrites, mayWrite } from '../../../history/call-effects.ts';
 import { failingProductOf, failingTopologyOf } from '../../../history/failover/failing-server.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import { keepsAllWrites } from '../../../model/failovers.ts';
@@ -20,13 +20,29 @@ export const tableWritesOf = (bed: DataBed, instances: readonly string[]): Query
   return [...byShape.values()];
 };
 
+export const workersTablesOf = (bed: DataBed): ((table: string) => boolean) => {
+  const tables = new Set(tableWritesOf(bed, bed.workers).flatMap(({ writes = [] }) => writes));
+  return (table) => tables.has(plainName(table));
+};
+
+/** How many of these requests have failed in the present failover before they sent any write. */
+export const unwritingAmong = (bed: DataBed, requests: readonly string[]): number => {
+  const record = bed.run.rollCall.failover;
+  if (!record || record.blindness) return 0;
+  return record.loads.filter(
+    ({ request, outcome, instance, from, at }) =>
+      outcome !== 'accepted' &&
+      requests.includes(request) &&
+      !record.traffic.sentBy(instance, from, at).some(mayWrite),
+  ).length;
+};
+
 export const trafficEvidenceOf = (
   bed: DataBed,
 ): Pick<ShortfallEvidence, 'losesNothing' | 'unwritten' | 'isWrittenByWorker'> => {
   const { begin, rollCall } = bed.run;
   const record = rollCall.failover;
-  const byWorkers = new Set(tableWritesOf(bed, bed.workers).flatMap(({ writes = [] }) => writes));
-  const isWrittenByWorker = (table: string): boolean => byWorkers.has(plainName(table));
+  const isWrittenByWorker = workersTablesOf(bed);
   if (!record || !begin.failover || record.blindness) {
     return { losesNothing: false, unwritten: 0, isWrittenByWorker };
   }

@@ -1,7 +1,7 @@
 /**
  * Counts what a stream of requests has stored across a failover, and checks the user's invariants.
- * Before the stream, a few requests show what each of them moves. Afterwards each of those measures
- * must lie between the confirmed requests and the sent ones.
+ * Before the stream, a few requests show what each of them leaves. Afterwards each confirmed
+ * request must have left that exactly once.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -13,6 +13,7 @@ import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong } from '../calls/invariants.ts';
 import { awaitLateWork } from '../calls/late-work.ts';
 import { verdictOn } from './count-verdict.ts';
+import { type Count, countWork } from './count-work.ts';
 import { DataWatch, LOOK_INTERVAL, whyUnreadable } from './data-watch.ts';
 import {
   type Batch,
@@ -23,12 +24,17 @@ import {
   lateGaugesIn,
   rowGaugeOf,
 } from './gauges.ts';
-import { deviationOfGauge, type Reading } from './measures.ts';
+import { isOff, type SentRequest, totalOf } from './measures.ts';
 import { namedTablesAmong } from './named-tables.ts';
 import { isOfKeys, type Quantities } from './quantities.ts';
 import type { RequestStream } from './request-stream.ts';
 import { type Shortfall, shortfallOf } from './shortfall.ts';
-import { tableWritesOf, trafficEvidenceOf } from './traffic-evidence.ts';
+import {
+  tableWritesOf,
+  trafficEvidenceOf,
+  unwritingAmong,
+  workersTablesOf,
+} from './traffic-evidence.ts';
 import { workGaugesAmong } from './work-gauges.ts';
 
 const BATCH_SIZES = [1, 3];
@@ -41,14 +47,6 @@ const CLEAN_UP_LIMIT: Millis = PART_PERIOD + 2_000;
 const NOTHING_MOVES = 'no request changes the data by the same step each time';
 const STEP_HAS_CHANGED = 'the requests now store more than they did before the fault';
 const KILLED_AT_WORK = 'the test had to stop an instance that may have had a job';
-
-/** The data at one moment, with its gauges. */
-interface Count {
-  readonly reading: Reading;
-  readonly all: readonly Gauge[];
-  /** Those that show the work. */
-  readonly work: readonly Gauge[];
-}
 
 interface CountOptions {
   /** Called before the wait for late work, if an invariant is false by then. */
@@ -98,6 +96,7 @@ export class WorkCounter {
     const bed = this.#bed;
     return workGaugesAmong(gauges, {
       writes: tableWritesOf(bed, bed.instances),
+      isWrittenByWorker: workersTablesOf(bed),
       hasJobs: this.#data.hasJobs,
       ignored: bed.options.ignoredData ?? [],
       named: this.#named,
@@ -108,7 +107,8 @@ export class WorkCounter {
     // A stored fencing token would otherwise grow in even steps too, although it counts no work.
     await this.#bed.testbed.cluster.lockNodes[0]?.server.skipToken?.();
     const accepted = await this.#stream.sendApart(request, size);
-    return { request, accepted, before, after: (await this.#data.awaitRest()).quantities };
+    const atReply = await this.#data.read();
+    return { request, accepted, before, atReply, after: (await this.#data.awaitRest()).quantities };
   }
 
   async #learnGauges(): Promise<void> {
@@ -117,7 +117,7 @@ export class WorkCounter {
     // A later login would spoil a measure that it moves too, such as the rows of an audit log.
     if (await this.#stream.logInAside()) {
       const { quantities: after } = await this.#data.awaitRest();
-      batches.push({ request: 'login', accepted: 0, before: this.#before, after });
+      batches.push({ request: 'login', accepted: 0, before: this.#before, atReply: after, after });
       this.#before = after;
     }
     for (const request of this.#stream.requestNames) {
@@ -130,6 +130,9 @@ export class WorkCounter {
     this.#gauges = gaugesIn(batches);
     await this.#findNamedTables();
     this.#data.endLearning({ readsKeys: this.#workAmong(this.#gauges).some(isOfKeys) });
+    if (this.#gauges.some(({ kind }) => kind === 'rows')) {
+      this.#stream.onConfirmed = () => this.#data.glance();
+    }
   }
 
   /** @throws UsageError if the test cannot count one of them */
@@ -217,46 +220,54 @@ export class WorkCounter {
   async #count(withKeys = false): Promise<Count | undefined> {
     if (this.#whyUncounted !== undefined) return undefined;
     // A request that is confirmed during the read must not count as missing.
-    const { tally, confirmedCount } = this.#stream;
-    const after = await this.#data.read({ withKeys }).catch(this.#leaveUncounted);
-    if (!after) return undefined;
-    const reading = { tally, before: this.#before, after };
-    const all = [...this.#gauges, ...this.#lateGauges(reading, confirmedCount)];
-    return { reading, all, work: this.#workAmong(all) };
+    const { sent: requests, confirmedCount } = this.#stream;
+    const data = await this.#data.readAll({ withKeys }).catch(this.#leaveUncounted);
+    if (!data) return undefined;
+    const { quantities: after, tables, looks } = data;
+    const now = this.#bed.wallClock();
+    const unwritingOf = (names: readonly string[]) => unwritingAmong(this.#bed, names);
+    const holds = ({ id }: Gauge): boolean => !this.#refuted.has(id);
+    return countWork(
+      [...this.#gauges, ...this.#lateGauges(after, requests, confirmedCount).filter(holds)],
+      { requests, before: this.#before, after, tables, looks, now, unwritingOf },
+      {
+        workAmong: (gauges) => this.#workAmong(gauges.filter(holds)),
+        isNamed: this.#named !== undefined,
+      },
+    );
   }
 
   /** With several requests, nothing would show which of them a late row belongs to. */
-  #lateGauges(reading: Reading, confirmedCount: number): Gauge[] {
-    const [only, ...others] = reading.tally;
-    if (!only || others.length > 0) return [];
-    const [request, { confirmed: inStream }] = only;
+  #lateGauges(after: Quantities, sent: readonly SentRequest[], confirmedCount: number): Gauge[] {
+    const [request, ...others] = this.#stream.requestNames;
+    if (request === undefined || others.length > 0) return [];
+    const inStream = totalOf(sent).confirmed;
     const inAll = confirmedCount - (this.#confirmedEarlier ?? 0);
-    const late = lateGaugesIn(reading.after, this.#gauges, { request, inAll, inStream });
+    const late = lateGaugesIn(after, this.#gauges, { request, inAll, inStream });
     const known = [...this.#gauges, ...late];
     // The user has said that each request leaves a row there, however few have come so far.
     const awaited = (this.#named ?? [])
       .filter((name) => !known.some(({ table }) => table === name))
       .map((table) => rowGaugeOf(table, { request, inAll, inStream }));
-    // Too many rows only show that something else fills that table too.
-    const isPlausible = (gauge: Gauge): boolean =>
-      !this.#refuted.has(gauge.id) &&
-      (this.#named !== undefined || deviationOfGauge(gauge, reading) <= 0);
-    return [...late.filter(isPlausible), ...awaited];
+    return [...late, ...awaited];
   }
 
   /**
    * A list may have reached its cap, or a stock its end, and then falls behind without any loss. So
-   * a gauge that is off must show that it still moves by its step.
+   * a gauge that is off must show that it still moves by its step. A row that one request has twice
+   * is a proof by itself.
    */
-  async #refuteGauges({ work, reading }: Count): Promise<void> {
-    const suspects = work.filter((gauge) => deviationOfGauge(gauge, reading) !== 0);
+  async #refuteGauges({ work }: Count): Promise<void> {
+    const suspects = work.filter((counted) =>
+      counted.isTied ? counted.missing > 0 && counted.repeated === 0 : isOff(counted),
+    );
     for (const request of new Set(suspects.flatMap(({ requests }) => requests))) {
       const sent = await this.#sendBatch(request, 2, await this.#data.read());
       const batch = await this.#awaitWorkOf(sent, suspects);
       for (const gauge of suspects) if (!fitsBatch(gauge, batch)) this.#refuted.add(gauge.id);
     }
     await this.#refuteCleanedUp(
-      suspects.filter((one) => !this.#refuted.has(one.id) && deviationOfGauge(one, reading) < 0),
+      suspects.filter((one) => !this.#refuted.has(one.id) && one.missing > 0),
     );
   }
 
@@ -278,14 +289,14 @@ export class WorkCounter {
     const holds = ({ id }: Gauge): boolean => !this.#refuted.has(id);
     const all = count.all.filter(holds);
     // In the next failover on these servers, a late gauge is known from the start.
-    this.#gauges = all.map(({ origin: _, ...gauge }) => gauge);
+    this.#gauges = all.map((gauge) => ({ ...gauge, origin: undefined }));
     return { reading: count.reading, all, work: count.work.filter(holds) };
   }
 
   /** Rows may be stored late by any application, as by one that keeps a failed write in memory. */
   async #awaitMissingWork(isNeedless?: () => boolean): Promise<Millis | undefined> {
     const shortIn = (count: Count | undefined): Gauge[] =>
-      count?.work.filter((gauge) => deviationOfGauge(gauge, count.reading) < 0) ?? [];
+      count?.work.filter(({ missing }) => missing > 0) ?? [];
     const lacksRows = shortIn(await this.#count()).some(({ kind }) => kind === 'rows');
     return awaitLateWork(this.#bed, {
       isAsync: this.#data.hasJobs || lacksRows,
@@ -308,7 +319,7 @@ export class WorkCounter {
   /** @param first the count before any of its gauges was refuted */
   #uncounted(first: Count | undefined): WorkCount {
     // A cap or a clean-up explains only too little. Too much may be work that is now repeated.
-    const hadExcess = first?.work.some((gauge) => deviationOfGauge(gauge, first.reading) > 0);
+    const hadExcess = first?.work.some(({ repeated }) => repeated > 0);
     const why = this.#whyUncounted ?? (hadExcess ? STEP_HAS_CHANGED : undefined);
     return why === undefined
       ? { kind: 'uncounted', why: NOTHING_MOVES, reason: 'nothing-to-count' }
@@ -331,7 +342,7 @@ export class WorkCounter {
     const shortfall = count && waited !== undefined ? this.#shortfallOf(count) : undefined;
     const { delivery } = options;
     const facts = { shortfall, overlapping, retried, named: this.#named, delivery };
-    const verdict = count?.work.length ? verdictOn(count.work, count.reading, facts) : undefined;
+    const verdict = count?.work.length ? verdictOn(count, facts) : undefined;
     const falseInvariant = brokenInvariant ?? verdict?.brokenPromise;
     return {
       type: 'count',

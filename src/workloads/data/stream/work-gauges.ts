@@ -8,11 +8,13 @@ import { coversKey, KEY_PREFIX } from '../../../model/data-names.ts';
 import type { QueryTraits } from '../../../model/query-traits.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { Gauge } from './gauges.ts';
+import { sharesRequest } from './measures.ts';
 import { isOfKeys } from './quantities.ts';
 
 export interface WorkEvidence {
   /** The queries that have written to a table. */
   readonly writes: readonly QueryTraits[];
+  readonly isWrittenByWorker: (table: string) => boolean;
   /** The application has a queue, whose keys would be taken for its work. */
   readonly hasJobs: boolean;
   /** The values of `--ignore`, such as `column:orders.views` or `key:visits:*`. */
@@ -59,10 +61,21 @@ export const workGaugesAmong = (all: readonly Gauge[], evidence: WorkEvidence): 
       ({ kind, table, requests }) =>
         requests.includes(request) && (table !== undefined || (kind === 'calls' && hasJobs)),
     );
+  // The rows of a job show that it is done, so a column such as `enqueued_at` is only bookkeeping.
+  const hasRowsOfJob = (gauge: Gauge): boolean =>
+    gauges.some(
+      (other) =>
+        other.kind === 'rows' &&
+        other.table !== gauge.table &&
+        sharesRequest(gauge, other) &&
+        (!other.isPrompt || evidence.isWrittenByWorker(other.table ?? '')),
+    );
   return gauges.filter((gauge) => {
     // Where each request has its own row, a sum is at best a count of attempts.
     if (gauge.kind === 'sum') return !hasOwnRows(gauge);
-    if (gauge.kind === 'state') return !hasOwnRows(gauge) || !isFixedAtInsert(gauge, evidence);
+    if (gauge.kind === 'state') {
+      return !hasOwnRows(gauge) || !(isFixedAtInsert(gauge, evidence) || hasRowsOfJob(gauge));
+    }
     // A queue's statistics and a session may be behind without any harm.
     return !isOfKeys(gauge) || !gauge.requests.some(showsElsewhere);
   });

@@ -1,0 +1,156 @@
+/**
+ * Judges each request by its piece of work, as Jepsen asks what became of each operation. A
+ * confirmed request has each of its usual rows exactly once. One that has failed owes nothing, but
+ * may not have a row twice either.
+ */
+
+import { sum } from '../../../../model/sum.ts';
+import type { TableRow } from '../../../../model/table-changes.ts';
+import type { Nanos } from '../../../../model/time.ts';
+import type { RequestAccount } from '../../../../model/work-count.ts';
+import type { Gauge } from '../gauges.ts';
+import type { Counted, SentRequest } from '../measures.ts';
+import { isMoment } from '../quantities.ts';
+import type { Entry, Ledger } from './ledgers.ts';
+import type { Look } from './row-log.ts';
+
+export interface AccountFacts {
+  /** All that the stream has sent, in order. */
+  readonly requests: readonly SentRequest[];
+  readonly looks: readonly Look[];
+  /** The gauges that show work. Only they decide whether a piece is complete. */
+  readonly work: readonly Gauge[];
+  /** In milliseconds since 1970. */
+  readonly now: number;
+}
+
+interface Tie {
+  readonly request: SentRequest;
+  /** The pieces that were first seen between its start and the first look after its reply. */
+  readonly candidates: readonly Entry[];
+  entry?: Entry | undefined;
+}
+
+const amountOf = (entry: Entry | undefined, { id }: Gauge): number =>
+  entry?.quantities.get(id)?.amount ?? 0;
+
+/**
+ * Gives each confirmed request a piece. Where several are possible, it gets a complete one, so that
+ * the unfinished piece of a failed request is never taken for work that is owed.
+ */
+const tiesOf = (
+  { first, entries }: Ledger,
+  requests: readonly SentRequest[],
+  looks: readonly Look[],
+  isComplete: (entry: Entry) => boolean,
+): Tie[] => {
+  const dueAt = (confirmedAt: Nanos): Nanos =>
+    (first.isPrompt ? looks.find(({ began }) => began >= confirmedAt)?.ended : undefined) ??
+    Number.POSITIVE_INFINITY;
+  const ties = requests
+    .flatMap((request) => (request.confirmedAt ? { request, at: request.confirmedAt } : []))
+    .sort((one, other) => one.at - other.at)
+    .map(({ request, at }): Tie => {
+      const due = dueAt(at);
+      const candidates = entries.filter(({ seenAt }) => seenAt >= request.from && seenAt <= due);
+      return { request, candidates };
+    });
+  const free = new Set(entries);
+  const assign = (choicesOf: (tie: Tie) => readonly Entry[], accepts = (_: Entry) => true) => {
+    for (const tie of ties) {
+      tie.entry ??= choicesOf(tie).find((entry) => free.has(entry) && accepts(entry));
+      if (tie.entry) free.delete(tie.entry);
+    }
+  };
+  // A service may keep a write aside while its database is down, and store it after its reply.
+  const later = ({ request }: Tie) => entries.filter(({ seenAt }) => seenAt >= request.from);
+  for (const choicesOf of [({ candidates }: Tie) => candidates, later]) {
+    assign(choicesOf, isComplete);
+    assign(choicesOf);
+  }
+  return ties;
+};
+
+/** A logged failure has an error, or another status, where the rows of the sample agree. */
+const usualRowsOf = ({ sample }: Ledger, table: string, now: number) => {
+  const usual = sample.flatMap((piece) => piece.get(table) ?? []);
+  const checks = Object.keys(usual[0] ?? {}).flatMap((column) => {
+    const values = new Set(usual.map((row) => row[column] ?? null));
+    const [only = null] = values;
+    const isConstant = values.size === 1 && (only === null || !isMoment(only, now));
+    if (isConstant) return (row: TableRow) => (row[column] ?? null) === only;
+    return values.has(null) ? [] : (row: TableRow) => row[column] !== null;
+  });
+  return ({ piece }: Entry): number =>
+    piece.get(table)?.filter((row) => checks.every((check) => check(row))).length ?? 0;
+};
+
+/** The most by which the pieces have ever outnumbered the requests that had begun by then. */
+const surplusOf = (entries: readonly Entry[], requests: readonly SentRequest[]): number =>
+  Math.max(
+    0,
+    ...entries.map(
+      ({ seenAt }, index) => index + 1 - requests.filter(({ from }) => from <= seenAt).length,
+    ),
+  );
+
+/** A service may log each try of a request, under the idempotency key that they share. */
+const isOfRetry = ({ piece }: Entry, requests: readonly SentRequest[]): boolean =>
+  requests.some(
+    ({ retriedJob }) => retriedJob && JSON.stringify([...piece.values()]).includes(retriedJob),
+  );
+
+/** @returns a count for each gauge of the ledger */
+export const accountOf = (ledger: Ledger, facts: AccountFacts): Counted[] => {
+  const { first, entries, gauges, loose } = ledger;
+  const requests = facts.requests.filter(({ name }) => first.requests.includes(name));
+  const work = gauges.filter((gauge) => facts.work.includes(gauge));
+  const has = (entry: Entry | undefined, gauge: Gauge) => amountOf(entry, gauge) >= gauge.step;
+  const ties = tiesOf(ledger, requests, facts.looks, (entry) =>
+    work.every((gauge) => has(entry, gauge)),
+  );
+
+  const exampleOf = (gauge: Gauge, tie: Tie): RequestAccount => {
+    const { request, candidates, entry } = tie;
+    const isCertain =
+      first.isPrompt && !loose.has(gauge.table ?? '') && candidates.length === (entry ? 1 : 0);
+    const shown = new Set([first, ...work.filter(({ kind }) => kind === 'rows'), gauge]);
+    const parts = new Map([...shown].map((one) => [one.id, one]));
+    return {
+      request: request.name,
+      ...(isCertain && { instance: request.instance, number: request.number }),
+      parts: [...parts.values()].map((one) => ({
+        table: one.table ?? '',
+        ...(one.column && { column: one.column }),
+        stored: amountOf(entry, one),
+        usual: one.step,
+      })),
+    };
+  };
+
+  const repeatsOf = (gauge: Gauge): { repeated: number; tie?: Tie | undefined } => {
+    if (gauge.kind !== 'rows') return { repeated: 0 };
+    const usualRowsIn = usualRowsOf(ledger, gauge.table ?? '', facts.now);
+    if (gauge.id === first.id) {
+      return { repeated: surplusOf(entries.filter(usualRowsIn), requests) };
+    }
+    const twice = entries.filter(
+      (entry) => usualRowsIn(entry) > gauge.step && !isOfRetry(entry, requests),
+    );
+    return {
+      repeated: sum(twice.map((entry) => Math.ceil(usualRowsIn(entry) / gauge.step) - 1)),
+      tie: ties.find(({ entry }) => entry && twice.includes(entry)),
+    };
+  };
+
+  return gauges.map((gauge) => {
+    const lacking = ties.filter(({ entry }) => !has(entry, gauge));
+    const done = entries.filter((entry) => has(entry, gauge)).length;
+    const missing = loose.has(gauge.table ?? '') ? Math.max(0, ties.length - done) : lacking.length;
+    const { repeated, tie } = repeatsOf(gauge);
+    const shown = missing > 0 ? lacking[0] : tie;
+    const stored = Math.floor(sum(entries.map((entry) => amountOf(entry, gauge))) / gauge.step);
+    const example = shown && exampleOf(gauge, shown);
+    return { ...gauge, stored, missing, repeated, isTied: true, example };
+  });
+};
