@@ -172,7 +172,7 @@ export const accountInWords = ({ request, instance, number, parts }: RequestAcco
   const partInWords = ({ table, column, stored, usual }: AccountPart): string => {
     if (column) return `an unusual value of ${table}.${column}`;
     const rows = `${stored === 0 ? 'no row' : plural(stored, 'row')} of ${table}`;
-    return stored === usual ? rows : `${rows} instead of ${usual}`;
+    return stored === usual || stored === 0 ? rows : `${rows} instead of ${usual}`;
   };
   return `${subject} (${request}) was confirmed, and has ${list(parts.map(partInWords))}`;
 };

@@ -13,7 +13,7 @@ import type { ReadChanges, TableChanges, TableColumns } from '../model/table-cha
 import type { Millis } from '../model/time.ts';
 
 /** Saved data is kept in memory. A store with more rows than this is set up anew for each trial. */
-const MOST_SAVED_ROWS = 200_000;
+export const MOST_SAVED_ROWS = 200_000;
 
 /**
  * The test cannot save this data, or bring it back. The message says what the server has, such as
@@ -104,6 +104,8 @@ export interface RowStore<Saved = unknown> extends Store<Saved> {
 
 export interface SqlStore<Saved = unknown> extends RowStore<Saved> {
   readonly holds: 'tables';
+  /** Tell it which tables the application writes, and the store leaves large other ones out. */
+  readonly bulk: { isWritten: ((table: string) => boolean) | undefined };
   /**
    * The statements that advance the id generators of another server to the values that they have on
    * this one.

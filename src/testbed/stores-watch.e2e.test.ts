@@ -95,6 +95,31 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
       'over 200,000 rows, which the test cannot compare',
     );
   });
+
+  it('leaves a large table alone until the application writes to it', async ({ signal }) => {
+    await using bed = await startStores(database, signal);
+    const numbers = database === 'mysql' ? 'seq_1_to_250000' : 'generate_series(1, 250000)';
+    await bed.query(
+      `create table archive as select * from ${numbers}; create table orders (id int)`,
+    );
+    const written = ['orders'];
+    Object.assign(bed.stores.sql?.bulk ?? {}, {
+      isWritten: (table: string) => written.includes(table),
+    });
+    const saved = await bed.stores.save();
+    const readChanges = await bed.stores.watchRows();
+    await bed.query('insert into orders values (7)');
+    expect(await readChanges()).toMatchObject([{ table: 'orders', added: [{ id: '7' }] }]);
+
+    await bed.stores.restore(saved);
+    expect(await readChanges()).toEqual([]);
+    const [[[, count] = []] = []] =
+      (await bed.stores.sql?.read('select count(*) from archive')) ?? [];
+    expect(Number(count)).toBe(250_000);
+
+    written.push('archive');
+    await expect(readChanges()).rejects.toThrow('over 200,000 rows');
+  });
 });
 
 it('reads the values, partitions and schemas of PostgreSQL', async ({ signal }) => {

@@ -129,9 +129,14 @@ export class Stores implements AsyncDisposable {
   readonly usersDocumentServers: readonly string[];
   readonly #servers: readonly DataServer[];
 
-  /** `shell` must reach the servers directly, so that no fault affects the stores. */
-  constructor(shell: ServerAccess, on: TopologyKind) {
+  /**
+   * @param shell must reach the servers directly, so that no fault affects the stores
+   * @param isWritten whether the application has written to a table. With it, large other tables
+   *   are left out.
+   */
+  constructor(shell: ServerAccess, on: TopologyKind, isWritten?: (table: string) => boolean) {
     this.#servers = dataServersOf(shell, on);
+    for (const { store } of this.#servers.filter(isSql)) store.bulk.isWritten = isWritten;
     this.usersDocumentServers = this.#servers
       .filter(
         ({ name, store }) =>

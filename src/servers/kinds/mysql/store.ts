@@ -6,6 +6,7 @@
 import type { FieldPacket, RowDataPacket } from 'mysql2/promise';
 import type { TableChanges } from '../../../model/table-changes.ts';
 import type { Endpoint } from '../../../model/topology.ts';
+import { BulkTables } from '../../bulk-tables.ts';
 import { changesInOthers, type OtherTables } from '../../other-databases.ts';
 import { type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
@@ -58,6 +59,8 @@ const asBooleanIfMeant = (
 interface Databases<Others> {
   readonly names: DatabaseNames;
   readonly main: DatabaseRows;
+  /** The tables that `main` leaves out. */
+  readonly bulk: ReadonlySet<string>;
   readonly others: Others;
 }
 
@@ -82,6 +85,7 @@ export const mysqlStore = (
   const lockConnection = keptSession(endpoint, database);
   const others = new OtherDatabases(keptSession(endpoint, database));
   const cache = new RowCache();
+  const bulk = new BulkTables();
   // Runs `work` on a new connection, so that it need not wait for a restore, and so that the user's
   // SQL leaves no settings or locks in the kept session.
   const inNewSession = <T>(work: (session: Session) => Promise<T>): Promise<T> =>
@@ -91,21 +95,23 @@ export const mysqlStore = (
     listTables: (session: Session) => Promise<Table[]>,
     readMain: (session: Session, tables: readonly Table[]) => Promise<Main>,
     readOthers: (names: readonly string[]) => Promise<Others>,
-  ): Promise<{ names: DatabaseNames; main: Main; others: Others }> =>
+  ): Promise<Omit<Databases<Others>, 'main'> & { main: Main }> =>
     mainConnection.use(async (session) => {
       const names = await listDatabases(session);
       const readingOthers = readOthers(names.others);
       readingOthers.catch(() => {}); // a failure is thrown below, after the main transaction
-      const tables = await listTables(session);
-      await checkRowCount(session);
+      const all = await listTables(session);
+      await checkRowCount(session, bulk);
+      const tables = all.filter(({ name }) => !bulk.has(name));
       const main = await withSnapshot(session, () => readMain(session, tables));
-      return { names, main, others: await readingOthers };
+      return { names, main, bulk: bulk.names, others: await readingOthers };
     });
   const readRows = async (session: Session, tables: readonly Table[]): Promise<DatabaseRows> =>
     cache.read(session, await checksumsOf(session, tables));
   const readWatched = () => readAll(watchedTablesOf, readRows, (names) => others.read(names));
   return {
     holds: 'tables',
+    bulk,
     async fingerprints() {
       const checksums = await readAll(restorableTablesOf, checksumsOf, (names) =>
         others.fingerprints(names),
@@ -124,7 +130,11 @@ export const mysqlStore = (
     },
     restore: (saved, includes) =>
       mainConnection.use(async (session) => {
-        await restoreRows(session, saved.main, includes, (tables) => readRows(session, tables));
+        bulk.checkUnwritten();
+        // The data may come from a server with other estimates, and a table that it lacks is emptied.
+        const isSaved = (name: string): boolean =>
+          includes(name) && !saved.bulk.has(name) && !bulk.has(name);
+        await restoreRows(session, saved.main, isSaved, (tables) => readRows(session, tables));
         cache.expect(saved.main);
         await others.restore((await listDatabases(session)).others, saved.others, includes);
       }),

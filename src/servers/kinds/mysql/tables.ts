@@ -3,6 +3,8 @@
  * statements. Both the restore between trials and the dump of a setup are made of those statements.
  */
 
+import { sum } from '../../../model/sum.ts';
+import type { BulkTables } from '../../bulk-tables.ts';
 import { checkSize, ID_TABLE } from '../../store.ts';
 import { type Session, SYSTEM_DATABASES } from './session.ts';
 import { quotedName, type TableRows } from './table-rows.ts';
@@ -20,8 +22,8 @@ const TABLES = `select table_name, table_type from information_schema.tables
 const ID_TABLE_NAME = new RegExp(ID_TABLE.name, 'i');
 const WITH_ID_COLUMN = `select table_name from information_schema.columns
   where table_schema = database() and column_name = '${ID_TABLE.column}'`;
-const ROW_ESTIMATE =
-  'select sum(table_rows) from information_schema.tables where table_schema = database()';
+const ROW_ESTIMATES =
+  'select table_name, table_rows from information_schema.tables where table_schema = database()';
 
 /**
  * In characters. The server closes the connection on a statement of over 16 MB, and an old server
@@ -41,8 +43,14 @@ export const tablesOf = async ({ query }: Session): Promise<Table[]> =>
   (await query(TABLES)).map(([name, type]) => ({ name: String(name), type: String(type) }));
 
 /** @throws UnrestorableData if the server estimates that there are too many rows to save */
-export const checkRowCount = async ({ query }: Session): Promise<void> =>
-  checkSize(Number((await query(ROW_ESTIMATE))[0]?.[0]), 'rows');
+export const checkRowCount = async ({ query }: Session, bulk?: BulkTables): Promise<void> => {
+  const sizes = (await query(ROW_ESTIMATES)).map(
+    ([name, rows]) => [String(name), Number(rows)] as const,
+  );
+  bulk?.choose(sizes);
+  bulk?.checkUnwritten();
+  checkSize(sum(sizes.map(([name, rows]) => (bulk?.has(name) ? 0 : rows))), 'rows');
+};
 
 /** Leaves out sequences and Hibernate's id tables, which a restore must never set back. */
 export const withoutIdGenerators = async (
@@ -72,7 +80,7 @@ export const checksumsOf = async (
 ): Promise<Map<string, string>> => {
   if (tables.length === 0) return new Map();
   const sums = await query(`checksum table ${tables.map(({ name }) => quotedName(name)).join()}`);
-  if (sums.some(([, sum]) => sum === null)) {
+  if (sums.some(([, checksum]) => checksum === null)) {
     const [, errno, message] = (await query('show warnings'))[0] ?? [];
     throw Object.assign(new Error(String(message)), { errno });
   }

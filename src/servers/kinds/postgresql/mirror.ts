@@ -9,6 +9,7 @@
  * out.
  */
 
+import { BulkTables } from '../../bulk-tables.ts';
 import { checkSize } from '../../store.ts';
 import { CATALOG_STAMP, type Catalog, readCatalog } from './catalog.ts';
 import { isNextMoment, isSameMoment, MOMENT, type Moment } from './moment.ts';
@@ -27,6 +28,7 @@ export interface Reading {
 const STAMPED_MOMENT = prepared(`select *, ${CATALOG_STAMP} as stamp from (${MOMENT}) moment`);
 
 export class Mirror {
+  readonly bulk = new BulkTables();
   #scanner: TableScanner | undefined;
   #latest: Reading | undefined;
   /** The tables as a transaction of ours has left them, which has ended after `#latest`. */
@@ -41,6 +43,7 @@ export class Mirror {
    * @throws UnrestorableData if there are too many rows, unless `anySize` is set
    */
   at(moment: Moment | undefined, { anySize = false } = {}): Reading | undefined {
+    this.bulk.checkUnwritten();
     if (!this.#latest || !moment) return undefined;
     // If only one transaction has ended, it was ours.
     if (this.#ownWrite && isNextMoment(this.#latest.moment, moment)) {
@@ -71,9 +74,13 @@ export class Mirror {
     const latest = this.#latest;
     const previous = latest?.moment.life === moment.life ? latest : undefined;
     const catalog =
-      previous?.catalog.stamp === stamp ? previous.catalog : await readCatalog(session, stamp);
+      previous?.catalog.stamp === stamp
+        ? previous.catalog
+        : await this.#readCatalog(session, stamp);
     if (this.#scanner?.catalog !== catalog) this.#scanner = new TableScanner(catalog);
     const scans = await this.#scanner.scan(session, previous?.moment);
+    const sizes = scans.map(({ relation, rowCount }) => [relation.name, rowCount] as const);
+    if (this.bulk.choose(sizes)) return this.read(session, { anySize });
     const rowCount = scans.reduce((sum, scan) => sum + scan.rowCount, 0);
     if (!anySize) checkSize(rowCount, 'rows');
 
@@ -89,6 +96,11 @@ export class Mirror {
     });
     this.#latest = { moment, catalog, tables: new Map(await Promise.all(tables)) };
     return this.#latest;
+  }
+
+  async #readCatalog(session: Session, stamp: string): Promise<Catalog> {
+    const catalog = await readCatalog(session, stamp);
+    return { ...catalog, relations: catalog.relations.filter(({ name }) => !this.bulk.has(name)) };
   }
 
   /** Like `read`, but cheaper if nothing has changed, and one round trip dearer otherwise. */

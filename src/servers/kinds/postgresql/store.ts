@@ -101,6 +101,7 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
     });
   return {
     holds: 'tables',
+    bulk: mirror.bulk,
     fingerprints: () => withAllData(fingerprintsOf),
     save: (earlier) => withAllData((session, reading) => saveData(session, reading, earlier)),
     restore: (saved, shouldRestore) =>

@@ -138,7 +138,9 @@ export class DataBed implements AsyncDisposable {
     this.#progress = progress;
     this.warn = onWarning ?? (() => {});
     this.#close = close;
-    this.stores = new Stores(shellOfStores, on);
+    this.stores = new Stores(shellOfStores, on, (table) =>
+      this.comparedData.writtenTables.has(table),
+    );
     this.invariants = new Invariants({
       options: this.options,
       shell,

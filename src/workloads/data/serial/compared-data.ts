@@ -85,6 +85,8 @@ const hasOtherCheck = (options: ServiceOptions): boolean =>
 export class ComparedData {
   /** Whether the output of `--state` has ever been seen to change. */
   hasStateChanged = false;
+  /** The tables that a query of the application has written so far. */
+  readonly writtenTables = new Set<string>();
   readonly #options: ComparedDataOptions;
   readonly #unorderedColumns = new UnorderedColumns();
   /** The databases that the application writes to, although no store reads them. */
@@ -138,6 +140,7 @@ export class ComparedData {
   /** Learns from each of the application's queries how its data has to be compared. */
   see(traits: QueryTraits | undefined): void {
     this.#unorderedColumns.see(traits);
+    for (const table of traits?.writes ?? []) this.writtenTables.add(table);
     if (traits?.unreadDatabase) this.#unreadButWritten.add(traits.unreadDatabase);
   }
 
