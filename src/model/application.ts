@@ -19,6 +19,12 @@ export const USUAL_WORK: Millis = 200;
 export const WORK_LIMIT: Millis = 65_000;
 
 /**
+ * How long a service's confirmed work may be late, unless `--job-deadline` says otherwise. A task
+ * that looks each minute for work that is a minute old needs up to two minutes.
+ */
+export const LATE_WORK_LIMIT: Millis = 2 * WORK_LIMIT;
+
+/**
  * The longest wait for another instance to take over from a dead holder. `ttl`: the lease that the
  * user has stated, or that was measured.
  */

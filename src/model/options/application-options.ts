@@ -311,8 +311,9 @@ export const APPLICATION_OPTIONS = {
   },
   jobDeadline: {
     flags: '--job-deadline <time>',
-    description: 'Wait this long for your queue to try an interrupted job again.',
-    byDefault: '`65s`, or twice the lease if that is longer',
+    description:
+      'Wait this long for your queue to try an interrupted job again, and for a periodic task to do missing work.',
+    byDefault: 'for the queue `65s`, or twice the lease if that is longer; for missing work `130s`',
     groups: { test: 'worker', run: 'application', hunt: 'application' },
     api: text("a time, such as '2m'"),
     stored: 'service',

@@ -1,6 +1,6 @@
 /** Estimates what the trials `lost-write` will cost, for the forecast of a test. */
 
-import { WORK_LIMIT } from '../../../model/application.ts';
+import { LATE_WORK_LIMIT } from '../../../model/application.ts';
 import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import { sum } from '../../../model/sum.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -30,7 +30,7 @@ const costOfRequest = (request: CallProfile, service: DataService): TrialCost =>
     // The trials share a run. But if the data cannot be restored, each trial and sample needs its own.
     starts: restores ? 1 : trials + SAMPLES_OF_ORDER,
     // Usually one of them loses a job, and then waits for it in vain.
-    time: (CALLS_BEFORE_TRIALS + 2 * trials) * callTime + (isAsync ? WORK_LIMIT : 0),
+    time: (CALLS_BEFORE_TRIALS + 2 * trials) * callTime + (isAsync ? LATE_WORK_LIMIT : 0),
   };
 };
 

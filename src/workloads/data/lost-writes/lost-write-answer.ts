@@ -14,7 +14,7 @@ import {
   type SerialAnswer,
   withDifference,
 } from '../serial/serial-answer.ts';
-import { AS_IN_TURN, differs, NO_BUG, pairInWords } from '../serial/serial-words.ts';
+import { AS_IN_TURN, differs, NO_BUG, notDone, pairInWords } from '../serial/serial-words.ts';
 import { type Warning, type WarningText, warningFrom } from '../serial/warning.ts';
 import type { Comparison } from './comparer.ts';
 import { type CountedTables, countedHarmIn } from './counted-harm.ts';
@@ -52,17 +52,11 @@ const warningOn = (
     ? [withDifference(textOf(nameOf(evidence), differenceInWords(mismatch)), evidence, mismatch)]
     : [];
 
-/** Both have one kind, so that a baseline knows the finding whichever it is. */
 const shortfallInWords =
   ({ kind, waited }: Shortfall) =>
   (name: string, what: string): WarningText =>
     kind === 'late'
-      ? {
-          kind: 'lost-work',
-          loss: 'not-done',
-          title: `Confirmed work in ${what} is not done ${duration(waited)} after a failover`,
-          text: `A failover has forgotten the job of ${name}, although the client was told that the request had succeeded. The request has stored a row, but the rest of its work was not done after ${duration(waited)}. The missing work belongs in ${what}. If a periodic task does that work later, give it more time with --job-deadline.`,
-        }
+      ? notDone(name, what, waited)
       : {
           kind: 'lost-work',
           loss: 'lost',

@@ -10,8 +10,10 @@ import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong } from '../calls/invariants.ts';
-import { awaitLateWork } from '../calls/late-work.ts';
+import type { OverdueWork } from '../calls/late-work.ts';
 import { sendsWait } from '../plan/plan-data.ts';
+import { differsOnlyInBookkeeping } from '../serial/bookkeeping.ts';
+import { nameOfMissing, unmadeWritesOf } from '../serial/missing-work.ts';
 import type { Observation, PlayOrder } from '../serial/observation.ts';
 import { withRepeat } from '../serial/repeat-answer.ts';
 import type { Repeat, RepeatCheck } from '../serial/repeat-check.ts';
@@ -89,6 +91,7 @@ export interface LostWriteContext {
   /** Undefined if the serial check is off. */
   readonly check: SerialCheck | undefined;
   readonly repeatCheck: RepeatCheck;
+  readonly overdueWork: OverdueWork;
   readonly playOrder: PlayOrder;
 }
 
@@ -325,13 +328,22 @@ export class LostWriteTrial {
     const lacksWork =
       comparison?.mismatch &&
       tablesLackingWork(comparison.mismatch, loss).length > 0 &&
+      !differsOnlyInBookkeeping(comparison.evidence, comparison.mismatch) &&
       !isSettled?.(comparison);
     return !lacksWork && !(await this.#hasFalseInvariant());
   }
 
   /** Gives missing work the time to be done late. Undefined if nothing is missing in the end. */
-  #awaitWork(isDone: () => Promise<boolean>): Promise<Millis | undefined> {
-    return awaitLateWork(this.#context.bed, { isAsync: this.#request.isAsync, isDone });
+  #awaitWork(round: Round, isDone: () => Promise<boolean>): Promise<Millis | undefined> {
+    const { bed, profile, overdueWork } = this.#context;
+    const since = bed.now;
+    return overdueWork.await(bed, {
+      isAsync: this.#request.isAsync,
+      isDone,
+      nameOfMissing: () =>
+        nameOfMissing(LOST_WRITE, round.made, unmadeWritesOf(bed, round.made, profile)),
+      hasChance: () => round.made.length > 1 || haveWorkersReturned(bed, this.#request, since),
+    });
   }
 
   /**
@@ -346,6 +358,7 @@ export class LostWriteTrial {
     const mayLackOnlyJob = job === 'forgotten' && bed.workers.length > 0 && this.#comparer;
     const lacks = mayLackOnlyJob && (await isComplete()) ? 'job' : 'data';
     const waited = await this.#awaitWork(
+      round,
       lacks === 'job'
         ? async () => hasWorkerTakenJob(bed, call, this.#request, writes)
         : isComplete,
@@ -422,7 +435,7 @@ export class LostWriteTrial {
     // If work is missing already, the data will not become complete.
     if (!earlierHarm.shortfall) {
       const isSettled = (after: Comparison): boolean => surplusIn(after) !== undefined;
-      await this.#awaitWork(() => this.#isDataComplete(round, loss, isSettled));
+      await this.#awaitWork(round, () => this.#isDataComplete(round, loss, isSettled));
     }
     const afterFollowUp = await comparer?.compare(round);
     const harm = { ...earlierHarm, surplus: surplusIn(afterFollowUp) };

@@ -11,6 +11,7 @@ import { memoized } from '../../../model/memoized.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import { differingFacts, within } from '../facts/facts.ts';
+import { differsOnlyInBookkeeping } from './bookkeeping.ts';
 import { hasOnlyMissedCache } from './cache-misses.ts';
 import { columnTraitsOf } from './column-traits.ts';
 import {
@@ -174,7 +175,7 @@ const answerIfExplained = (evidence: Evidence): SerialAnswer => {
  * rightly counts another attempt after a fault. Two requests at once may share one waiting job, or
  * a worker may claim both jobs with one token.
  */
-const isBookkeeping = (
+const isOnlyInQueue = (
   { fault, queues }: Evidence,
   { trial, nearest, tables, hasOtherReplies }: Mismatch,
 ): boolean => {
@@ -187,6 +188,14 @@ const isBookkeeping = (
     tables.every((table) => queues.includes(table)) &&
     (furtherJobs < 0 || (furtherJobs === 0 && mayDiffer))
   );
+};
+
+const warningOnBookkeeping = (evidence: Evidence, mismatch: Mismatch, what: string) => {
+  const names = namesOf(evidence);
+  if (isOnlyInQueue(evidence, mismatch)) return words.inQueue(names, what);
+  return differsOnlyInBookkeeping(evidence, mismatch)
+    ? words.inBookkeeping(names, what)
+    : undefined;
 };
 
 /** The warnings that only a fault can earn. */
@@ -241,7 +250,7 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText |
   if (fault === 'race' && lostStepOfRefusal(evidence)) return undefined;
   const excuse = excuseFor(evidence.trial, reference, fault);
   if (excuse && excuse.kind !== 'added-rows') return words.excused(excuse.kind, names, what);
-  const queueWarning = isBookkeeping(evidence, mismatch) ? words.inQueue(names, what) : undefined;
+  const queueWarning = warningOnBookkeeping(evidence, mismatch, what);
   const faultWarning = fault === 'race' ? undefined : warningOnFault(evidence, mismatch, what);
   // After a fault in web, the fault's warning wins over the queue's: a missing job is then
   // half-done work, and no mere bookkeeping.

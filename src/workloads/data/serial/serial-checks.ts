@@ -6,6 +6,7 @@
 import type { Pair } from '../../../model/app-request.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
+import { OverdueWork } from '../calls/late-work.ts';
 import { ProvedMistakes } from '../races/proved-mistakes.ts';
 import { Lifetimes } from './lifetimes.ts';
 import type { Observation, SerialOrder } from './observation.ts';
@@ -23,6 +24,7 @@ export class SerialChecks {
   readonly playOnFreshServers: PlayOnFreshServers;
   readonly lifetimes = new Lifetimes();
   readonly mistakes = new ProvedMistakes();
+  readonly overdueWork = new OverdueWork();
   readonly #options: ServiceOptions;
   readonly #checks = new Map<string, Map<unknown, SerialCheck>>();
   #repeatCheck: RepeatCheck | undefined;

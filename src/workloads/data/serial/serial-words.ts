@@ -5,9 +5,10 @@
 
 import type { DataFault } from '../../../model/data.ts';
 import { ignoreValueOf, isKeyName } from '../../../model/data-names.ts';
-import { list } from '../../../model/phrases.ts';
+import { duration, list } from '../../../model/phrases.ts';
 import { anInstanceOf } from '../../../model/question.ts';
 import { shellWords } from '../../../model/shell-words.ts';
+import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { ObservedCall } from './observation.ts';
 import { type Irregularity, THE_REPLIES } from './reference.ts';
@@ -97,6 +98,19 @@ export const aroundWorkCall = (name: string, what: string): WarningText => ({
 export const inQueue = (names: readonly string[], what: string): WarningText => ({
   kind: 'queue',
   text: `The jobs of ${pairInWords(names)} can leave other rows in their queue than they do one after the other. That shows in ${what}, and all other data is the same. ${NO_BUG}`,
+});
+
+export const inBookkeeping = (names: readonly string[], what: string): WarningText => ({
+  kind: 'bookkeeping',
+  text: `After a fault, ${pairInWords(names)} can leave another record of its attempts than usual. That shows in ${what}. All rows are there, and all other data is the same. ${NO_BUG}`,
+});
+
+/** It has the kind of lost work, so that a baseline knows the finding whichever of the two it is. */
+export const notDone = (name: string, what: string, waited: Millis): WarningText => ({
+  kind: 'lost-work',
+  loss: 'not-done',
+  title: `Confirmed work in ${what} is not done ${duration(waited)} after a failover`,
+  text: `The client of ${name} was told that the request had succeeded, and the request has stored a row. But the rest of its work was not done ${duration(waited)} after a failover with a lagging replica. The missing work belongs in ${what}. If a periodic task does that work later, give it more time with --job-deadline.`,
 });
 
 const EXCUSED = {

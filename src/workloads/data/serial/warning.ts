@@ -18,6 +18,7 @@ const KINDS = {
   bodies: { title: (what) => `The replies differ in ${what}` },
   keys: { title: (what) => `${what} can be stale in Redis` },
   queue: { title: (what) => `A queue differs in ${what}` },
+  bookkeeping: { title: (what) => `The bookkeeping in ${what} differs`, needsFault: true },
   'deleted-twice': { title: () => 'Both requests succeed in deleting the same thing' },
   'hidden-refusal': { title: () => 'A request leaves out its write, and redirects as usual' },
   interleaved: { title: (what) => `The order of HTTP requests decides ${what}` },

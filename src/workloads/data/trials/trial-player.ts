@@ -28,6 +28,7 @@ import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { OverdueWork } from '../calls/late-work.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import { QueryFailer } from '../code-lines/query-failer.ts';
 import type { Learned } from '../learn/learn-calls.ts';
@@ -35,6 +36,7 @@ import { LostWriteTrial } from '../lost-writes/lost-write-trial.ts';
 import { sendsWait } from '../plan/plan-data.ts';
 import { StateError } from '../serial/compared-data.ts';
 import { backgroundKeysOf } from '../serial/key-rows.ts';
+import { answerOnOverdueWork, awaitMissingWork } from '../serial/missing-work.ts';
 import type { Observation, PlannedCall, PlayOrder, SerialOrder } from '../serial/observation.ts';
 import { withRepeat } from '../serial/repeat-answer.ts';
 import { RepeatCheck } from '../serial/repeat-check.ts';
@@ -104,6 +106,15 @@ const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
   return { result: mayBeMissing ? 'absent' : 'open', why };
 };
 
+/** What the checks need to know about a trial. */
+const subjectOf = (data: ActiveTrial['data']) => ({
+  pair: data.pair ?? ONLY_PAIR,
+  followUp: followUpOf(data),
+  fault: data.fault,
+  worker: data.at?.worker,
+  hitsWork: data.at?.node === WORK_NODE,
+});
+
 const whyUntestedIn = ({ round, whyUntested }: EndedRound): string | undefined => {
   if (round.hasCaughtBackground) return 'the test held back a request of background work';
   if (round.hasPrefetched) return PREFETCHED;
@@ -134,6 +145,7 @@ export class TrialPlayer {
   readonly #nemesis: TrialsOptions;
   readonly #starter: RoundStarter;
   readonly #serialChecks: SerialChecks | undefined;
+  readonly #overdueWork: OverdueWork;
   #repeatCheck: RepeatCheck;
   /** The calls of earlier rounds, on data that is never restored. */
   #earlierCalls: readonly PlannedCall[] = [];
@@ -153,6 +165,7 @@ export class TrialPlayer {
     this.#starter = new RoundStarter(bed, calls, learned, nemesis, shared);
     this.queryFailer = new QueryFailer(bed, this.#starter);
     this.#serialChecks = serialChecks;
+    this.#overdueWork = serialChecks?.overdueWork ?? new OverdueWork();
     this.#repeatCheck =
       this.#starter.isCold && serialChecks
         ? serialChecks.repeatCheckOnFreshServers(learned.profile)
@@ -374,6 +387,7 @@ export class TrialPlayer {
       profile: this.#profile,
       check,
       repeatCheck: this.#repeatCheck,
+      overdueWork: this.#overdueWork,
       playOrder: (order: SerialOrder) => this.#playOrder(step, order),
     };
     return new LostWriteTrial(context, step, data, script).play();
@@ -394,37 +408,59 @@ export class TrialPlayer {
     playing: ActiveTrial,
     tries = TRIES_OF_VARIANT,
   ): Promise<EndedRound | undefined> {
-    const { step, data, script, check } = playing;
-    const bed = this.#bed;
+    const { step, data, script } = playing;
+    const { lateWrites } = this.#starter;
     const round = await this.#starter.start(step, script, data);
     this.#currentRound = round;
-    const beganAt = bed.wallClock();
-    const hasHeldQueryCome = await playScript(script, round);
-    const { lateWrites } = this.#starter;
-    // After a fault, the application may rightly go on to repair its data.
-    if (data.fault === 'race' && round.endedAt !== undefined) lateWrites.watchFrom(round.endedAt);
-    else lateWrites.stopWatching();
-    if (!hasHeldQueryCome) {
+    const beganAt = this.#bed.wallClock();
+    const checks = script.filter((one) => one.do === 'check');
+    const actions = script.filter((one) => one.do !== 'check');
+    if (!(await playScript(actions, round))) {
+      lateWrites.stopWatching();
       const mayCome = tries > 1 && !this.#starter.isCold && hasSentVariant(round.made, data.at);
       return mayCome ? this.#playRound(playing, tries - 1) : undefined;
     }
+    const vainWait = await this.#awaitMissingWork(playing, round);
+    await playScript(checks, round);
+    // After a fault, the application may rightly go on to repair its data.
+    if (data.fault === 'race' && round.endedAt !== undefined) lateWrites.watchFrom(round.endedAt);
+    else lateWrites.stopWatching();
     // The serial check's experiments are slow with jobs, and a false invariant needs none of them.
-    const isDecided = round.failure?.result === 'broken' && bed.workers.length > 0;
-    if (isDecided || round.hasOutlastedTimeout) {
-      return { round, serial: undefined };
-    }
+    const isDecided = round.failure?.result === 'broken' && this.#bed.workers.length > 0;
+    if (isDecided || round.hasOutlastedTimeout) return { round, serial: undefined };
+    const overdue = vainWait && round.race && answerOnOverdueWork(vainWait);
+    if (overdue) return { round, serial: overdue, marks: { lateAfter: vainWait.waited } };
+    const hasWaited = round.failure !== undefined || vainWait !== undefined;
+    return { round, serial: await this.#judge(playing, round, { beganAt, hasWaited }) };
+  }
+
+  /** A probe only narrows down the cause of a confirmed failure, so it does not wait. */
+  async #awaitMissingWork({ data, check }: ActiveTrial, round: Round) {
+    if (data.isProbe || round.hasOutlastedTimeout) return undefined;
+    return await awaitMissingWork(this.#bed, this.#overdueWork, {
+      fault: data.fault,
+      made: round.made,
+      profile: this.#profile,
+      evidenceNow:
+        check &&
+        (async () => check.evidenceOf(subjectOf(data), this.#profile, await round.observe())),
+    });
+  }
+
+  /** @param hasWaited the data has had the time of `--settle` already */
+  async #judge(
+    { step, data, check }: ActiveTrial,
+    round: Round,
+    { beganAt, hasWaited }: { readonly beganAt: number; readonly hasWaited: boolean },
+  ): Promise<SerialAnswer | undefined> {
+    const bed = this.#bed;
     await awaitLateCalls(bed, round, profilesOfTrial(this.#profile, data).held);
-    const trial = { pair: data.pair ?? ONLY_PAIR, followUp: followUpOf(data), fault: data.fault };
-    const hitsWork = data.at?.node === WORK_NODE;
+    const trial = subjectOf(data);
     const play: PlayOrder = (order) => this.#playOrder(step, order);
     const lasted = bed.wallClock() - beganAt;
-    // A failed invariant has waited for `--settle` already.
-    const patience = round.failure ? 0 : bed.invariants.settle;
     const serial = await check?.judge(
       {
         ...trial,
-        hitsWork,
-        worker: data.at?.worker,
         beganAt,
         isProbe: data.isProbe,
         provedHarm: this.#serialChecks?.mistakes.harmShownBy(round, data.cause),
@@ -435,12 +471,13 @@ export class TrialPlayer {
         ),
         isUnfinished: round.made.some(({ isRestless }) => isRestless()),
         observe: () => round.observe(),
-        settle: (passes) => bed.until(passes, patience, SETTLE_INTERVAL),
+        settle: (passes) =>
+          bed.until(passes, hasWaited ? 0 : bed.invariants.settle, SETTLE_INTERVAL),
       },
       this.#profile,
       play,
     );
-    if (!round.race) return { round, serial };
+    if (!round.race) return serial;
 
     // Use the serial check's last observation if there is one, since its experiments may have
     // replaced the data by now.
@@ -448,10 +485,11 @@ export class TrialPlayer {
     const counted = { ...trial, observation, lasted, isCold: this.#starter.isCold };
     // This looks for a call to the work address, such as a charge, that has taken effect twice.
     const repeat = await this.#repeatCheck.judge(counted, play);
-    if (!repeat) return { round, serial };
+    if (!repeat) return serial;
     const hasFailedInvariant = round.failure?.result === 'broken';
+    const { hitsWork } = trial;
     const evidence = { repeat, trial: counted, hitsWork, hasFailedInvariant, options: bed.options };
-    return { round, serial: withRepeat(serial, evidence) };
+    return withRepeat(serial, evidence);
   }
 
   #serialFactsOf(
