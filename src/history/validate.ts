@@ -25,6 +25,7 @@ import {
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { FAILOVER_IDS } from '../model/failovers.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
+import { INTERRUPTION_HARMS } from '../model/interrupted-writes.ts';
 import { JOB_TRIALS } from '../model/job-trials.ts';
 import { LOST_WRITE_HARMS } from '../model/lost-writes.ts';
 import { LOCKING_METHODS, QUERY_USES } from '../model/query-traits.ts';
@@ -457,6 +458,18 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         tables: optional(list(text)),
         waited: optional(number),
       }),
+    ),
+    interruption: optional(
+      fields({
+        promotedAt: optional(number),
+        harm: optional(oneOf(...INTERRUPTION_HARMS)),
+        names: optional(list(text)),
+        waited: optional(number),
+        unblockedAt: optional(number),
+      }),
+    ),
+    leaderChange: optional(
+      fields({ promotedAt: number, grant: optional(count), twin: optional(count) }),
     ),
     pair: optional(list(count)),
     names: optional(list(text)),

@@ -26,6 +26,7 @@ const query = z.strictObject({
   isShared: flag,
   isLocked: flag,
   takesLock: z.enum(LOCKING_METHODS).optional(),
+  releasesLock: flag,
   mayReadToken: flag,
   isFirstOnly: flag,
   touches: names.optional(),
@@ -61,6 +62,7 @@ export const dataTrialSchema = z.strictObject({
   // Stored trials may have it. It is not read, since `recovery.server` of their story says the same.
   replicatedServer: z.string().optional(),
   afterJob: flag,
+  ofLeader: flag,
   followUp: z.enum(FOLLOW_UPS).optional(),
   rounds: z.number().int().min(1).optional(),
   inTurn: z.array(z.string()).optional(),
@@ -115,6 +117,16 @@ const profileOfOneRequest = z.object({
   repeatsWork: flag,
   locks: flag,
   lease: time.optional(),
+  leader: z
+    .object({
+      node: z.string(),
+      shape: z.string(),
+      key: z.string().optional(),
+      lease: time.optional(),
+      isPerRound: flag,
+      write: position,
+    })
+    .optional(),
   sqlServers: z.array(z.string()).optional(),
   whyNoRestore: z.string().optional(),
   whyNoLoop: z.string().optional(),

@@ -6,6 +6,7 @@
 import type { FollowUp, Pair, RequestIdentity, Side } from './app-request.ts';
 import type { Difference } from './duty.ts';
 import type { WorkHarm } from './harm.ts';
+import type { Interruption, LeaderChange, LeaderLock } from './interrupted-writes.ts';
 import type { LostWrites } from './lost-writes.ts';
 import type { LockingMethod } from './query-traits.ts';
 import type { QuestionId } from './question.ts';
@@ -68,6 +69,7 @@ export const DATA_FAULTS = {
   failover: ['failover'],
   deploy: ['deploy'],
   'lost-write': ['failover'],
+  'interrupted-write': ['failover'],
 } as const satisfies Readonly<Record<string, readonly QuestionId[]>>;
 export type DataFault = keyof typeof DATA_FAULTS;
 export const DATA_FAULT_NAMES = Object.keys(DATA_FAULTS) as DataFault[];
@@ -80,7 +82,7 @@ export const replacesPrimary = (fault: string): boolean =>
 
 /** These faults end a call or a job early, and need no second call at the same time. */
 export const interruptsCall = (fault: string): boolean =>
-  fault === 'kill' || fault === 'lost-reply' || fault === 'deploy';
+  fault === 'kill' || fault === 'lost-reply' || fault === 'deploy' || fault === 'interrupted-write';
 
 /**
  * What a query does in its call, which decides the trials that it gets.
@@ -138,6 +140,8 @@ export interface CallQuery {
   readonly isLocked?: true;
   /** The kind of lock that it takes, unless it does so with a script. */
   readonly takesLock?: LockingMethod;
+  /** It releases a lock that the call has taken. */
+  readonly releasesLock?: true;
   /**
    * It reads from the server of the call's lock, after the call has asked for that lock and before
    * it writes its data. So it may fetch a fencing token.
@@ -225,6 +229,8 @@ export interface DataTrial {
   readonly laggingReplica?: string;
   /** In a trial `lost-write`, the primary dies after the request's job, and not while that waits. */
   readonly afterJob?: true;
+  /** A trial `failover` takes away the lock `leader` of the profile, and has no rival request. */
+  readonly ofLeader?: true;
   /** Read it through `followUpOf`, which knows the default of each fault. */
   readonly followUp?: FollowUp;
   /** The trial is played this often, or until an invariant fails. Default: once. */
@@ -330,6 +336,8 @@ export interface CallProfile {
   readonly locks?: true;
   /** The longest time to live of such a lock. */
   readonly lease?: Millis;
+  /** Its work after the reply is done by a background loop that holds this lock. */
+  readonly leader?: LeaderLock;
   /** The servers to which it speaks the protocol of PostgreSQL or MySQL. */
   readonly sqlServers?: readonly string[];
   /** Why `restores` is false, as a clause. A self-driven application has `whyNoLoop` instead. */
@@ -452,6 +460,10 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly names?: readonly [string, string];
   /** Present in a trial `lost-write`, whose rival is the follow-up of its request. */
   readonly lostWrites?: LostWrites;
+  /** Present in a trial `interrupted-write`, whose rival is the follow-up of its request, if any. */
+  readonly interruption?: Interruption;
+  /** Present in a trial `failover` that has taken its lock from a background loop. */
+  readonly leaderChange?: LeaderChange;
   /** The first call has made all its writes. */
   readonly isComplete: boolean;
   readonly cause: RaceCause | 'unknown';

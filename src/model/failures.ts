@@ -710,6 +710,21 @@ export const BREACHES = {
       'A broken connection does not say whether the write took effect. Store an id of the request with the write, under a unique index, and let a retry look for that id first.',
     endsLock: false,
   },
+  'data:repeated-write': {
+    duty: 'keep the data right',
+    title: 'A retry after a failover repeats work that was already stored',
+    advice:
+      'Store an id of the request in the same transaction as its work, under a unique index, and let each retry look for that id first.',
+    endsLock: false,
+  },
+  'data:blocked-lock': {
+    harm: { text: 'a lock stays blocked for ever', kind: 'blocked' },
+    duty: 'keep the data right',
+    title: 'A failover leaves a lock that never expires',
+    advice:
+      'Take the lock and set its expiry in one command: SET key token NX PX milliseconds. A failover can interrupt a request between any two commands, and can keep it from releasing its lock.',
+    endsLock: false,
+  },
   'data:repeated-call': {
     harm: { text: 'a call to the API takes effect twice', kind: 'repeated' },
     duty: 'keep the data right',

@@ -334,6 +334,19 @@ export class Stores implements AsyncDisposable {
     }
   }
 
+  /**
+   * Like `restoreKeys`, for the time after a failover, when a former primary may still be down.
+   * @throws StoreError
+   */
+  async restoreKeysOnPrimaries(saved: SavedData, includes: (key: string) => boolean) {
+    for (const server of (await byPresentRole(this.redis)).filter(isRedis)) {
+      if (!(await server.store.isPrimary())) continue;
+      await withStore(server, 'restoring', (store) =>
+        store.restore(saved.get(server.name), includes),
+      );
+    }
+  }
+
   /** The rows of the databases by which two saved states differ. */
   changesBetween(before: SavedData, after: SavedData): TableChanges[] {
     return this.#servers

@@ -13,6 +13,7 @@ import type { Breach, FindingLabel, ProofLine } from '../../model/duty.ts';
 import type { EventOf } from '../../model/event.ts';
 import { BREACHES, breachClassOf } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { INTERRUPTED_WRITE } from '../../model/interrupted-writes.ts';
 import { isShortfall } from '../../model/lost-writes.ts';
 import { duration, list, span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
@@ -20,6 +21,7 @@ import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { instanceInWords, workerOf } from '../../model/workers.ts';
 import { changeLine } from '../duties/proof.ts';
+import { aimedFailoverLines } from './aimed-failovers.ts';
 import type { DataBreach, Diagnosis, Remark } from './call-mistake.ts';
 import { diagnosisOf, titleOf } from './diagnosis.ts';
 import { causeQueriesOf, idsOfBug } from './finding-id.ts';
@@ -171,7 +173,7 @@ const fateOfHeldInWords = (
   const delay = `delayed by the test for ${span(held.at, releasedAt)}`;
   if (beforeReply && isServerFault(fault)) return `its reply ${delay}`;
   if (fault === 'lost-reply' || beforeReply) return 'the server has carried it out';
-  if (fault === 'kill') return 'it never reaches the server';
+  if (fault === 'kill' || fault === INTERRUPTED_WRITE) return 'it never reaches the server';
   return beforeCommit ? `its commit ${delay}` : delay;
 };
 
@@ -226,16 +228,21 @@ const labelOf = (
         ofRival: lastingWrites(calls.rival),
         names: race.names,
       })
-    : // The title of a forgotten write already says what goes wrong.
-      titleUnderFault(race.lostWrites ? undefined : difference, title ?? BREACHES[name].title)),
+    : // The titles of these trials already say what goes wrong.
+      titleUnderFault(
+        race.lostWrites || race.interruption?.harm ? undefined : difference,
+        title ?? BREACHES[name].title,
+      )),
   // A timestamp matters if the user's own invariant depends on it.
   ...(invariant === SERIAL_CHECK && harmsOnlyTimestamps(difference) && { isOnlyTimestamp: true }),
 });
 
-const linesOfFaults = (race: Race, calls: Interleaving, run: RunState): ProofLine[] =>
-  race.lostWrites
-    ? failoverLines(race, race.lostWrites, calls, run)
+const linesOfFaults = (race: Race, calls: Interleaving, run: RunState): ProofLine[] => {
+  if (race.lostWrites) return failoverLines(race, race.lostWrites, calls, run);
+  return race.interruption || race.leaderChange
+    ? aimedFailoverLines(race, run)
     : faultLines(run, race.from, race.at);
+};
 
 /** Keeps the proof, but makes the finding fail nothing. */
 const asNotice = ({ breach, lines }: Finding, text: string): Finding => ({

@@ -9,6 +9,7 @@ import type { Exchange } from '../../history/traffic.ts';
 import { namesKey } from '../../model/conversation.ts';
 import { interruptsCall } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
+import { aimedFailoverDiagnosisOf } from './aimed-failovers.ts';
 import type { Diagnosis } from './call-mistake.ts';
 import { hasUsualConflict } from './conflict.ts';
 import { haveSameRequest, type Interleaving, nameOf, type Race } from './interleaving.ts';
@@ -143,7 +144,10 @@ export const diagnosisOf = (
   run: RunState,
   harm: readonly string[],
 ): Diagnosis => {
-  if (race.lostWrites) return lostWriteDiagnosisOf(race.lostWrites, calls, run);
+  const ofFailover = race.lostWrites
+    ? lostWriteDiagnosisOf(race.lostWrites, calls, run)
+    : aimedFailoverDiagnosisOf(race, calls, run);
+  if (ofFailover) return ofFailover;
   const { held } = calls;
   const isFaultInWorker = race.home && race.fault !== 'race';
   const repeat = held && isFaultInWorker && repeatedJob(race, calls, held);

@@ -15,7 +15,7 @@ import {
 import type { Difference } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
-import { instanceInWords, workerOf } from '../../model/workers.ts';
+import { instanceInWords, WEB_INSTANCES, workerOf } from '../../model/workers.ts';
 import { jobsOfCalls } from './jobs-of-calls.ts';
 
 /** The record of a trial, with the time `at` which both of its calls had ended. */
@@ -132,13 +132,19 @@ export const interleavingOf = (
     const foreground = new Set(withoutBackground(sent, background));
     return sent.filter((query) => query === held || foreground.has(query));
   };
-  const isOneInstance = firstInstance === race.rival && !race.job;
+  // The work of one request may be done by either web instance, or by both.
+  const isOneRequest = race.leaderChange !== undefined || race.interruption !== undefined;
+  const isOneInstance = firstInstance === race.rival && !race.job && !isOneRequest;
   // A sticky request is accepted by only one instance, so both calls had to go there.
   const isSticky = profile !== undefined && isStickyPair(profile, race.pair);
   const areToldApart = isSticky && (race.hasRivalEnded === true || race.keptOut === 'blocked');
   const splitWebQueries = (): Pick<Interleaving, 'first' | 'rival'> => {
     const ofFirst = queriesOf(firstInstance, race.from);
     if (race.job) return { first: ofFirst, rival: [] };
+    if (isOneRequest) {
+      const others = WEB_INSTANCES.filter((instance) => instance !== firstInstance);
+      return { first: ofFirst, rival: others.flatMap((other) => queriesOf(other, race.from)) };
+    }
     if (isOneInstance) {
       return held && (race.keptOut === undefined || areToldApart)
         ? splitByTime(ofFirst, held, race)

@@ -6,6 +6,7 @@
 
 import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../../model/data.ts';
 import { checkOf } from '../../model/failures.ts';
+import { INTERRUPTED_WRITE } from '../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
@@ -39,16 +40,19 @@ const hasHeld = (facts: DataFaultFacts | undefined): boolean =>
 const isInapplicable = ({ trials, skipped }: DataFaultFacts): boolean =>
   trials === 0 && skipped !== undefined;
 
+const failoverTrialsOfWrites = (faults: DataFacts['faults'] = {}): DataFaultFacts[] =>
+  [LOST_WRITE, INTERRUPTED_WRITE].flatMap((fault) => faults[fault] ?? []);
+
 /**
- * A failover may lose a lock, and it may forget a write. An application need have only one of these
- * to lose, and then the trials of that one answer alone.
+ * A failover may lose a lock, and it may forget or interrupt a write. If an application has no lock
+ * or no such write, the trials of the others answer alone.
  */
 const applicableToFailover = ({ faults, showsNoLock }: DataFacts): DataFaultFacts[] => {
-  const { failover: ofLock, [LOST_WRITE]: ofWrites } = faults;
-  if (!ofWrites || isInapplicable(ofWrites)) return ofLock ? [ofLock] : [];
-  if (!ofLock) return [ofWrites];
+  const { failover: ofLock } = faults;
+  const ofWrites = failoverTrialsOfWrites(faults).filter((trials) => !isInapplicable(trials));
+  if (!ofLock) return ofWrites;
   const hasNoLock = isInapplicable(ofLock) && (showsNoLock || ofLock.isMoot);
-  return hasNoLock ? [ofWrites] : [ofLock, ofWrites];
+  return hasNoLock && ofWrites.length > 0 ? ofWrites : [ofLock, ...ofWrites];
 };
 
 /**
@@ -66,11 +70,9 @@ export const dataTrialsOf = (
   return first && more.reduce(sumOfTrials, first);
 };
 
-/** Whether a failover might forget a write of the application, and its trials have no answer yet. */
-export const hasOpenLostWrites = (data: DataFacts | undefined): boolean => {
-  const trials = data?.faults[LOST_WRITE];
-  return trials !== undefined && trialsLeftIn(trials) > 0;
-};
+/** Whether a failover might forget or interrupt a write, and its trials have no answer yet. */
+export const hasOpenLostWrites = (data: DataFacts | undefined): boolean =>
+  failoverTrialsOfWrites(data?.faults).some((trials) => trialsLeftIn(trials) > 0);
 
 /** Whether the serial check was unable to compare the results in every trial that passed. */
 const areAllUnjudged = (data: DataFacts | undefined, question: QuestionId | undefined): boolean => {
@@ -203,6 +205,7 @@ export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
   // `requests` counts the queries of one request to the service. It is 0 if there were no trials.
   if (data.requests === 0)
     return recording ? recorded : ['The data was checked after each scenario.'];
+  const interrupted = data.faults[INTERRUPTED_WRITE]?.held ?? 0;
   const unrelated = recording?.pairs.unrelated ?? pairs?.skipped;
   const shared = recording
     ? 'data that the other uses, apart from writes that come with any request'
@@ -212,6 +215,11 @@ export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
     : '';
   return [
     `A trial delays${isRacesOnly ? '' : ' or interrupts'} the work at one of its queries. Then the test ${checksInWords(data)}.`,
+    ...(interrupted > 0
+      ? [
+          `The test broke the connection at ${plural(interrupted, 'moment')} around the writes of a request, as a failover does, and found no harm there.`,
+        ]
+      : []),
     ...recorded,
     ...(pairs ? [`The test raced ${plural(pairs.raced, 'pair')} of requests${skipped}.`] : []),
   ];

@@ -11,6 +11,7 @@ import {
 } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { counts, HARMS } from '../../model/harm.ts';
+import { INTERRUPTED_WRITE } from '../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { kindNameOf, whyLeftOut } from '../../model/situation-names.ts';
 import type { SubjectWords } from '../../model/subject.ts';
@@ -107,6 +108,9 @@ const workOf = (runs: readonly FailoverRun[], { data }: TestFacts): Outcome => {
     if (held > 0 && held === trials)
       return { result: 'passed', text: 'none is lost if the replica lags' };
     const [uncounted] = works.filter((work) => work.kind === 'uncounted');
+    const interrupted = data?.faults[INTERRUPTED_WRITE];
+    if (!uncounted && data?.serial && interrupted?.held && interrupted.held === interrupted.trials)
+      return { result: 'passed', text: 'stored once if a write is interrupted' };
     return untested(uncounted ? `not counted, since ${uncounted.why}` : 'not counted');
   }
   const names = [

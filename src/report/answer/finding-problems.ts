@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import { HARMS, type Harm } from '../../model/harm.ts';
+import { INTERRUPTED_WRITE } from '../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { asClause, asSentence } from '../../model/phrases.ts';
@@ -14,17 +15,19 @@ import { findingsAmong, type JoinedFinding } from './findings.ts';
 import { type ExplainedProblem, harmOfProblem, type Offer, plainProblem } from './problem.ts';
 
 const MAX_PAIRS = 6;
+/** The only bug of these trials that harms no data. */
+const BLOCKED_LOCK = 'data:blocked-lock';
 
 /** @param racesOnlyAim the races are played only to find the places for the chosen faults */
-const harmOf = ({ level, breach, fault }: Occurrence, racesOnlyAim: boolean): Harm => {
-  if (level === 'bug') return 'wrong-data';
+const harmOf = ({ id, level, breach }: Occurrence, racesOnlyAim: boolean): Harm => {
+  if (level === 'bug') return breach.name === BLOCKED_LOCK ? 'blocked' : 'wrong-data';
   if (level === 'warning') return breach.label?.harm ?? 'warning';
-  return racesOnlyAim && fault === undefined ? 'none' : 'seen-once';
+  return racesOnlyAim && id.startsWith('race') ? 'none' : 'seen-once';
 };
 
 const requestsInWords = ({ breach, title, fault, pairs: all }: JoinedFinding): string[] => {
-  // A failover that forgets writes meets one request, which races with no other.
-  const isOfOne = fault === LOST_WRITE;
+  // These faults meet one request, which races with no other.
+  const isOfOne = fault === LOST_WRITE || fault === INTERRUPTED_WRITE;
   const [first, ...others] = all.map((pair) =>
     isOfOne ? pair.replace(/ with itself$/, '') : pair,
   );
@@ -32,7 +35,8 @@ const requestsInWords = ({ breach, title, fault, pairs: all }: JoinedFinding): s
   const shown = hiddenCount > 1 ? [...others.slice(0, MAX_PAIRS), `${hiddenCount} more`] : others;
   // A breach has a title of its own, which names its requests and may say more about the cause.
   const titleAddsNothing = breach.title?.toLowerCase().endsWith(title.toLowerCase()) ?? true;
-  const label = isOfOne ? `Request: ${first}, if the replica lags` : `Requests: ${first}`;
+  const condition = fault === LOST_WRITE ? ', if the replica lags' : '';
+  const label = isOfOne ? `Request: ${first}${condition}` : `Requests: ${first}`;
   const requests = first && titleAddsNothing ? label : breach.title;
   const more = others.length > 0 ? ` It also shows in: ${shown.join('; ')}.` : '';
   return requests ? [`${requests}.${more}`] : [];
@@ -49,6 +53,7 @@ const offersOf = ({ id, level, pairs }: JoinedFinding): Offer[] => [
 const TOPICS: Readonly<Record<string, 'lock' | 'work'>> = {
   failover: 'lock',
   [LOST_WRITE]: 'work',
+  [INTERRUPTED_WRITE]: 'work',
 };
 
 const problemOf = (
@@ -68,6 +73,7 @@ const problemOf = (
   }));
   const { word } = HARMS[harmOfProblem({ sightings })];
   const isLimit = breach.label?.harm && fault === LOST_WRITE;
+  const isBlock = breach.name === BLOCKED_LOCK;
   const [proving] = runOf(finding.folder);
   return {
     id,
@@ -75,9 +81,12 @@ const problemOf = (
     name: level === 'bug' ? breach.name : undefined,
     cause: level === 'bug' ? 'bug' : (isLimit && 'limit') || undefined,
     title,
-    news: level === 'bug' ? `Your data can go wrong: ${asClause(title)}` : undefined,
+    news:
+      level === 'bug'
+        ? `${isBlock ? 'Your service can stop' : 'Your data can go wrong'}: ${asClause(title)}`
+        : undefined,
     inShort: fault === LOST_WRITE ? `${word} if the replica lags` : undefined,
-    topic: fault && TOPICS[fault],
+    topic: isBlock ? 'lock' : fault && TOPICS[fault],
     sightings,
     effects: [
       ...(level === 'seen-once' ? ['It was seen once, and is not confirmed.'] : []),

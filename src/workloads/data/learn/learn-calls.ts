@@ -19,6 +19,7 @@ import {
   prepareAnew,
   restoreState,
 } from '../calls/prepared-state.ts';
+import { leaderLockIn } from '../leaders/learn-leader-lock.ts';
 import { AS_IN_TURN } from '../serial/serial-words.ts';
 import { checkEffects } from './check-effects.ts';
 import { accessOf } from './data-access.ts';
@@ -175,6 +176,16 @@ export const withJobs = (
   return profiles.map((profile) => withQueues(profile, evidence));
 };
 
+const withLeaders = (bed: DataBed, profiles: readonly CallProfile[]): CallProfile[] => {
+  const sent = bed.instances
+    .flatMap((instance) => bed.sentBy(instance, 0))
+    .sort((one, other) => one.line - other.line);
+  return profiles.map((profile) => {
+    const leader = leaderLockIn(sent, profile, (query) => !bed.isConnectionClosed(query));
+    return { ...profile, ...(leader && { leader }) };
+  });
+};
+
 /**
  * Records that the serial check holds so far, and warns about mistyped values of `--ignore`. Call
  * it when every request has been sent, since the requests may create tables.
@@ -225,7 +236,7 @@ export const learnCalls = async (
       : profile,
   );
   return {
-    profile: joinedProfiles(withJobs(learning, profiles)),
+    profile: joinedProfiles(withLeaders(bed, withJobs(learning, profiles))),
     saved: restorable,
     states: [...learning.states.values()],
   };

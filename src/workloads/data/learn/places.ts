@@ -82,12 +82,15 @@ const purposesIn = (
 const lockFactsIn = (queries: readonly Exchange[], certain: readonly Exchange[]) => {
   const locks = locksIn(queries);
   const tokenReads = tokenReadsIn(certain);
-  return (query: Exchange): Pick<CallQuery, 'isLocked' | 'takesLock' | 'mayReadToken'> => {
+  return (
+    query: Exchange,
+  ): Pick<CallQuery, 'isLocked' | 'takesLock' | 'releasesLock' | 'mayReadToken'> => {
     const { takesLock } = query.traits;
     const isAcquire = locks.some(({ acquire }) => acquire === query);
     return {
       ...(locks.some((lock) => isUnderLock(query, lock)) && { isLocked: true }),
       ...(isAcquire && takesLock && { takesLock }),
+      ...(locks.some(({ release }) => release === query) && { releasesLock: true }),
       ...(tokenReads.includes(query) && { mayReadToken: true }),
     };
   };

@@ -13,9 +13,10 @@ import {
 } from '../../../model/data.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { instancesOf } from '../../../model/roles.ts';
-import type { Story } from '../../../model/scenario.ts';
+import type { Servers, Story } from '../../../model/scenario.ts';
 import { type TopologyKind, topologiesLike } from '../../../model/topology.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { type AppServer, type FailingServer, mentionOf } from '../../../testbed/app-servers.ts';
@@ -26,6 +27,8 @@ import type { StoredTrial } from '../trials/script.ts';
 export interface DataStep extends PlannedTrial {
   /** Set if the server that fails over gets its replica only for this trial. */
   readonly failing?: FailingServer;
+  /** The settings with which the servers must start, unless they follow from the fault. */
+  readonly servers?: Servers;
 }
 
 export interface DataCase extends DataStep {
@@ -52,6 +55,10 @@ export const isPairSearch = ({ name }: DataCase): boolean => name === PAIR_SEARC
 const needsOf = (fault: string | undefined) =>
   fault === LOST_WRITE ? 'replicas' : lockLossNamed(fault)?.needs;
 
+/** Whether the trial replaces a primary. A trial `interrupted-write` may only close a connection. */
+export const failsOver = ({ data, fault }: PlannedTrial['trial']): boolean =>
+  data?.fault === INTERRUPTED_WRITE ? fault !== undefined : needsOf(data?.fault) === 'replicas';
+
 /** One of the two replicas under Sentinel. */
 const LAGGING_REPLICA = 'redis-7';
 /** Sentinel prefers the replica with the lowest priority, whatever it has received. */
@@ -73,7 +80,8 @@ const laggingReplicaOf = (
 const serversOfCases = (cases: readonly DataStep[]): Pick<Story, 'servers'> => {
   const [replica] = cases.flatMap(({ trial }) => trial.data?.laggingReplica ?? []);
   if (replica) return { servers: { nodes: { [replica]: PREFERRED } } };
-  const [servers] = cases.flatMap(({ trial: { data, fault }, failing }) => {
+  const [servers] = cases.flatMap(({ trial: { data, fault }, failing, servers: stated }) => {
+    if (stated) return stated;
     const topology = failing?.failingTopology;
     if (!data || !topology || typeof fault !== 'object') return [];
     return serverFailureOn(data.fault, topology, fault)?.servers ?? [];
@@ -86,9 +94,7 @@ const serversOfCases = (cases: readonly DataStep[]): Pick<Story, 'servers'> => {
  * kind, if there is such a topology.
  */
 export const topologyOfCases = (cases: readonly DataStep[], { on }: DataService): TopologyKind => {
-  const needsReplicas = cases.some(
-    ({ trial, failing }) => !failing && needsOf(trial.data?.fault) === 'replicas',
-  );
+  const needsReplicas = cases.some(({ trial, failing }) => !failing && failsOver(trial));
   // The list has the full topology first and the smallest last, as in `['etcd', 'etcd-single']`.
   return topologiesLike(on).at(needsReplicas ? 0 : -1) as TopologyKind;
 };
@@ -125,7 +131,17 @@ export const slugOf = ({ shape, followedBy = shape }: CallQuery): string =>
 
 /** A query's number in its call makes the name unique, as in `race-at-3-update-stock`. */
 const nameOf = (
-  { fault, at, beforeCommit, beforeReply, oneInstance, jobDeadline, afterJob, followUp }: DataTrial,
+  {
+    fault,
+    at,
+    beforeCommit,
+    beforeReply,
+    oneInstance,
+    jobDeadline,
+    afterJob,
+    ofLeader,
+    followUp,
+  }: DataTrial,
   { requests: places }: CallProfile,
   { server }: FailingServer = {},
 ): string =>
@@ -138,6 +154,7 @@ const nameOf = (
     beforeReply && 'before-its-reply',
     server && `of-${slugOfText(server)}`,
     afterJob && 'after-its-job',
+    ofLeader && 'of-its-leader',
     followUp === 'new' && 'with-a-new-request',
     oneInstance && 'in-one-instance',
   ]

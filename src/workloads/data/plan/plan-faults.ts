@@ -21,11 +21,17 @@ import {
   RACE_FIRST,
   type RaceLine,
 } from '../../../model/data.ts';
+import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { wellPast } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { DataService } from '../data-service.ts';
+import {
+  MOST_MOMENTS,
+  planInterruptedWrites,
+} from '../interrupted-writes/plan-interrupted-writes.ts';
+import { leaderLossesOf } from '../leaders/plan-leader-loss.ts';
 import { lossAtGrant, lossesBeforeToken } from './early-losses.ts';
 import { type FaultTargets, injectionsOf } from './fault-specs.ts';
 import { checkAfter, likeliestFirst } from './guarded-writes.ts';
@@ -57,6 +63,7 @@ const MOST_PLACES: Readonly<Record<DataFault, number>> = {
   [LOST_WRITE]: 0,
   pause: 24,
   kill: 24,
+  [INTERRUPTED_WRITE]: MOST_MOMENTS,
   'lost-reply': 12,
   delay: 6,
   cut: 4,
@@ -322,7 +329,8 @@ const interruptionPolicy = (fault: DataFault): AimPolicy => {
  * only at the last, since it differs from a delay only in stopping the call's heartbeats too.
  */
 const AIM_POLICIES: Readonly<Record<DataFault, AimPolicy>> = {
-  // These two have planners of their own.
+  // These have planners of their own.
+  [INTERRUPTED_WRITE]: { usual: () => [] },
   race: { usual: () => [] },
   [LOST_WRITE]: { usual: () => [] },
   pause: {
@@ -366,7 +374,7 @@ const whyNoAim = (fault: DataFault, hasRace: boolean): string => {
     : 'the trials of two requests at once gave no result';
 };
 
-export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
+const planAtPlaces = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
   const { profile, hasRace, takeover } = planning;
   const skip = (reason: string): FaultPlan => ({ cases: [], skipped: reason });
   const { usual, despiteRace } = AIM_POLICIES[fault];
@@ -389,6 +397,26 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
   if (!mustOutlastLock || takeover.kind === 'after') return plan;
   if (takeover.kind === 'never') return skip(whyNoTakeover(profile));
   return { ...plan, skipped: failedMeasurementInWords(takeover.cause) };
+};
+
+/**
+ * While the write of a leader is held, the next job waits for that leader, as if the request had a
+ * lock. So a request without one gets only the trial that takes the leader's lock away.
+ */
+const planFailover = (planning: FaultPlanning): FaultPlan => {
+  const { profile, service, worker, isMixedPair, onlyAt } = planning;
+  const plan = planAtPlaces('failover', planning);
+  const ofLeader = isMixedPair || onlyAt ? [] : leaderLossesOf(profile, service, worker);
+  if (ofLeader.length === 0) return plan;
+  return profile.locks && hasTrials(plan)
+    ? { ...plan, cases: [...ofLeader, ...plan.cases] }
+    : { cases: ofLeader };
+};
+
+export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
+  if (fault === 'failover') return planFailover(planning);
+  if (fault !== INTERRUPTED_WRITE) return planAtPlaces(fault, planning);
+  return planInterruptedWrites(planning.profile, planning.service);
 };
 
 /**

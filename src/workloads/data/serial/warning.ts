@@ -32,6 +32,10 @@ const KINDS = {
   },
   'forgotten-key': { title: (what) => `A failover forgets a write to ${what}`, needsFault: true },
   'after-failover': { title: (what) => `A failover changes ${what}`, needsFault: true },
+  'no-expiry': {
+    title: (what) => `A broken connection leaves ${what} without an expiry`,
+    needsFault: true,
+  },
   'around-call': {
     title: (what) => `A fault at a call to the API changes ${what}`,
     needsFault: true,

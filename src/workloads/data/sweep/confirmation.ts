@@ -8,6 +8,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { isServerFault } from '../../../model/data.ts';
 import { findingOf } from '../../../search/search.ts';
 import { callOn } from '../calls/calls.ts';
+import type { DataService } from '../data-service.ts';
+import {
+  standsInForFailover,
+  withRealFailover,
+} from '../interrupted-writes/plan-interrupted-writes.ts';
 import { FIRST_CALLERS } from '../learn/learn-request.ts';
 import { type DataCase, faultControlOf, inTurnOf } from '../plan/plan-data.ts';
 import { REPLIES } from '../serial/difference.ts';
@@ -31,6 +36,7 @@ export interface Confirmed {
 }
 
 interface ConfirmationOptions {
+  readonly service: DataService;
   readonly sightings: Sightings;
   /** Replaces the outcome of a trial. */
   readonly record: (dataCase: DataCase, outcome: TrialOutcome) => void;
@@ -77,7 +83,9 @@ export class Confirmation {
    */
   async control(): Promise<'passes' | 'fails' | undefined> {
     const { blamed, bug, failure } = this.#suspicion;
-    if (!isServerFault(blamed.trial.data.fault)) return 'passes';
+    const { fault, ofLeader } = blamed.trial.data;
+    // The trial of a leader counts only work that two instances have done, which no server can cause.
+    if (!isServerFault(fault) || ofLeader) return 'passes';
     const control = await this.#batch.playAgain(faultControlOf(blamed));
     if (control.result === 'holds') return 'passes';
     if (control.result === 'broken') {
@@ -115,6 +123,7 @@ export class Confirmation {
       ...(failure.isRestoreInDoubt && { isAlone: true, isCold: true }),
     };
     await this.#keepSighting();
+    if (standsInForFailover(blamed)) return this.#failInRealFailover(blamed);
     const { rounds, ...data } = blamed.trial.data;
     const dataCase = rounds
       ? { ...blamed, trial: { ...blamed.trial, data: { ...data, rounds: ROUNDS_OF_REPEAT } } }
@@ -128,6 +137,30 @@ export class Confirmation {
     // A repeat may break the data in another way. The proof is then that of the first failure.
     const failures = [...this.waived.failures, ...(repeat.bug === bug ? [repeat] : [])];
     return { dataCase, failures, controls, harm: repeat.harm };
+  }
+
+  /**
+   * A closed connection has only shown which moment matters. A real failover at that moment decides,
+   * also if it passes, since it has waited longer for the service to make up for the fault.
+   */
+  async #failInRealFailover(blamed: DataCase): Promise<Confirmed | undefined> {
+    const { service, record, sightings, signal } = this.#options;
+    const dataCase = withRealFailover(blamed, service);
+    let why = 'the test has ended';
+    for (let attempt = 0; attempt < REPEATS && !signal.aborted; attempt += 1) {
+      const repeat = await this.#batch.playAgain(dataCase);
+      if (repeat.result === 'holds') {
+        record(blamed, repeat);
+        sightings.dismiss(blamed.name);
+        return undefined;
+      }
+      if (repeat.result === 'broken' && repeat.bug === this.#suspicion.bug) {
+        return { dataCase, failures: [repeat], controls: [], harm: repeat.harm };
+      }
+      why =
+        repeat.result === 'broken' ? `it went wrong in another way (${repeat.bug})` : repeat.why;
+    }
+    return this.#leaveOpen(`a real failover at the same moment did not confirm it: ${why}`);
   }
 
   /**

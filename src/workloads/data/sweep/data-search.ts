@@ -2,6 +2,7 @@
 
 import { addAbortListener } from 'node:events';
 import type { CallProfile } from '../../../model/data.ts';
+import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import type { Occurrence } from '../../../model/occurrence.ts';
 import { joinedSerialFacts, NO_SERIAL_FACTS, type SeenOnce } from '../../../model/test-facts.ts';
@@ -63,6 +64,8 @@ const subjectOf = ({ trial: { data } }: DataCase, isRace: boolean): string =>
  */
 const subjectOfBug = (bug: string, blamed: DataCase): string => {
   const subject = subjectOf(blamed, bug === 'data:race');
+  // Only a real failover may prove such a bug, even if another fault has shown it before.
+  if (blamed.trial.data.fault === INTERRUPTED_WRITE) return `${subject} in a failover`;
   const isAfterCrash = bug === 'data:repeated-call' && blamed.trial.data.fault === 'kill';
   return isAfterCrash ? `${subject} after a crash` : subject;
 };
@@ -244,8 +247,9 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   #confirmationOf(suspicion: DataSuspicion, batch: PlayedBatch): Confirmation {
-    const { signal } = this.#options;
+    const { service, signal } = this.#options;
     return new Confirmation(suspicion, batch, {
+      service,
       sightings: this.#sightings,
       record: (dataCase, outcome) => this.#record(dataCase, outcome),
       signal,

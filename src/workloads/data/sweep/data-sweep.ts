@@ -17,6 +17,7 @@ import {
   profilesIn,
 } from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
+import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
 import { LOST_WRITE, NO_LOCK_TO_BLAME } from '../../../model/lost-writes.ts';
 import type { PlannedWork } from '../../../model/planned-work.ts';
 import { isChosen, type QuestionId } from '../../../model/question.ts';
@@ -176,7 +177,9 @@ export class DataSweep {
       rules: this.#rules,
       takeovers: [...this.#takeovers.values()],
       doubt: this.#latestDoubt,
-      showsLock: this.#areRacesCutShort ? profilesIn(profile).some(takesOwnLock) : this.showsLock,
+      showsLock:
+        profilesIn(profile).some(({ leader }) => leader) ||
+        (this.#areRacesCutShort ? profilesIn(profile).some(takesOwnLock) : this.showsLock),
     });
   }
 
@@ -349,20 +352,27 @@ export class DataSweep {
    */
   async planFaults(): Promise<QuestionId[]> {
     // A fault of a server takes the lock away, so it need not outlast one.
-    if (!this.#faults.every(isServerFault)) await this.#measureTakeovers();
+    const needsNoTakeover = (fault: DataFault) =>
+      isServerFault(fault) || fault === INTERRUPTED_WRITE;
+    if (!this.#faults.every(needsNoTakeover)) await this.#measureTakeovers();
     // The faults stay unplanned, so that the report counts them as not tested.
     if (this.#options.signal.aborted) return [];
     // Kills answer their question only if each lock was taken over. Correct data says nothing about
     // a lock that stays with its dead holder.
     const isTakenOver = [...this.#takeovers.values()].every(({ kind }) => kind === 'after');
-    const answered = this.#faultsBeforeDeploys.flatMap((fault) => {
-      const isPlanned = workersAmong(this.#pairs)
-        .map((worker) => this.#planFault({ fault, worker }))
-        .every(Boolean);
-      return isPlanned && (fault !== 'kill' || isTakenOver) ? DATA_FAULTS[fault] : [];
-    });
+    const answered = this.#faultsBeforeDeploys
+      .filter((fault) => fault !== INTERRUPTED_WRITE)
+      .flatMap((fault) => {
+        const isPlanned = workersAmong(this.#pairs)
+          .map((worker) => this.#planFault({ fault, worker }))
+          .every(Boolean);
+        return isPlanned && (fault !== 'kill' || isTakenOver) ? DATA_FAULTS[fault] : [];
+      });
+    const interruptsWrites =
+      this.#faults.includes(INTERRUPTED_WRITE) &&
+      this.#planFault({ fault: INTERRUPTED_WRITE, worker: undefined });
     // Those trials take no lock away, so a service with a lock still needs its scenario.
-    const isFailoverAnswered = this.#planLostWrites() && !this.showsLock;
+    const isFailoverAnswered = (this.#planLostWrites() || interruptsWrites) && !this.showsLock;
     return isFailoverAnswered ? [...new Set([...answered, 'failover' as const])] : answered;
   }
 
@@ -482,7 +492,8 @@ export class DataSweep {
    */
   async #loseMarkersFirst(): Promise<void> {
     const pairs = this.#selfPairs.filter(
-      ({ showsLease, tally }) => !showsLease && tally.casesToRun('failover').length > 0,
+      ({ showsLease, tally, profile }) =>
+        !showsLease && !profile.leader && tally.casesToRun('failover').length > 0,
     );
     const cases = pairs.flatMap(({ tally }) => tally.casesToRun(LOST_WRITE));
     if (cases.length > 0) await this.#tryAll(cases, { mostRuns: mostRunsFor('faults') });
@@ -493,6 +504,10 @@ export class DataSweep {
 
   /** Call it after `planFaults`. */
   async injectFaults(): Promise<void> {
+    // The run of the races is still up, and would have to make way for the failovers that follow.
+    if (!this.#faults.includes('lost-reply')) {
+      await this.#inject([INTERRUPTED_WRITE], { isLast: false });
+    }
     await this.#loseMarkersFirst();
     const leading = this.#leadingFaults;
     const remaining = this.#faults.filter((fault) => !leading.includes(fault));

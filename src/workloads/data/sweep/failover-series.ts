@@ -15,11 +15,12 @@ import type { TrialOutcome } from '../trials/trial-outcome.ts';
 export const inFailoverSeries = (dataCase: DataCase, { on }: DataService): DataCase => {
   const { isAlone: _, ...shared } = dataCase;
   const { isCold, failing, trial } = dataCase;
-  const { fault, pair, laggingReplica } = trial.data;
+  const { fault, pair, laggingReplica, ofLeader } = trial.data;
   // The preference of the sentinels for a lagging replica holds for one failover only.
   const canShare =
     replacesPrimary(fault) &&
     !isCold &&
+    !ofLeader &&
     laggingReplica === undefined &&
     isReplicaSet(failing?.failingTopology ?? on);
   // The first trial `lost-write` of a request takes the samples for all others, and other runs use

@@ -9,7 +9,7 @@
 
 import { askedBy } from '../../../model/asked-by.ts';
 import { MOST_PROXY_BYTES_OF_DATA } from '../../../model/conversation.ts';
-import { CALLS_IN_TURN, type CallProfile, replacesPrimary } from '../../../model/data.ts';
+import { CALLS_IN_TURN, type CallProfile } from '../../../model/data.ts';
 import { BlindProxyError, TooLateError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
@@ -21,7 +21,13 @@ import type { FailedQuery, QueryToFail } from '../code-lines/query-failer.ts';
 import { type DataService, withProfile } from '../data-service.ts';
 import type { DirectedRun, Director } from '../data-stage.ts';
 import { dataWorkload } from '../data-workload.ts';
-import { type DataCase, LEARNING, storyOfCases, topologyOfCases } from '../plan/plan-data.ts';
+import {
+  type DataCase,
+  failsOver,
+  LEARNING,
+  storyOfCases,
+  topologyOfCases,
+} from '../plan/plan-data.ts';
 import type { Observation, SerialOrder } from '../serial/observation.ts';
 import type { SharedByRuns } from '../trials/round-starter.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
@@ -187,7 +193,7 @@ export class LiveRun {
 
   /** A trial that spoils the run ends it. */
   async play(dataCase: DataCase): Promise<PlayedTrial> {
-    this.#hasFailedOver ||= replacesPrimary(dataCase.trial.data.fault);
+    this.#hasFailedOver ||= failsOver(dataCase.trial);
     const played = await this.#playOnce(dataCase);
     // Data may age at any moment, and an experiment on a cause gets no further try from the search.
     return 'hasAged' in played ? this.#playOnce(dataCase) : played;

@@ -97,7 +97,7 @@ export class Occurrences {
   #entriesAbout({ bug, id, race }: SeenHarm): BaselineEntry[] {
     return this.#acceptance.entries
       .filter((entry) => isIn(entry, pairOf(race?.names)))
-      .filter(({ harm = 'wrong-data' }) => harm === 'wrong-data')
+      .filter(({ harm = 'wrong-data' }) => harm === 'wrong-data' || harm === 'blocked')
       .filter(({ problem = '' }) => (bug === RACE ? problem.startsWith('race') : problem === id));
   }
 

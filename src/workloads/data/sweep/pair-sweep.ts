@@ -13,6 +13,7 @@ import {
   type JobFate,
   profilesOfTrial,
 } from '../../../model/data.ts';
+import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { pairOf } from '../../../model/occurrence.ts';
 import { rolesOf } from '../../../model/roles.ts';
@@ -78,7 +79,10 @@ export class PairSweep {
     const workers = rolesOf(service.source).filter(({ name }) =>
       places.some(({ worker }) => worker === name),
     );
-    const faultsOfWorker = faults.filter((fault) => fault !== LOST_WRITE);
+    // These faults hit a server, and one plan covers a request together with its jobs.
+    const faultsOfWorker = faults.filter(
+      (fault) => fault !== LOST_WRITE && fault !== INTERRUPTED_WRITE,
+    );
     this.tallies = new Map<string | undefined, DataTally>([
       [undefined, this.tally],
       ...workers.map(

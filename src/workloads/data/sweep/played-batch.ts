@@ -1,8 +1,7 @@
 /** What a batch of trials leaves behind, with the runs on which its failures can be repeated. */
 
-import { replacesPrimary } from '../../../model/data.ts';
 import type { Suspicion } from '../../../search/search.ts';
-import { alone, type DataCase } from '../plan/plan-data.ts';
+import { alone, type DataCase, failsOver } from '../plan/plan-data.ts';
 import type { LiveRun, PlayedTrial } from './live-run.ts';
 
 export type Failure = Extract<PlayedTrial, { readonly result: 'broken' }>;
@@ -45,7 +44,7 @@ export class PlayedBatch {
   async runFor(dataCase: DataCase): Promise<LiveRun> {
     const latest = this.runs.at(-1) as LiveRun;
     // An earlier failover must have no part in the repeat or the control of another.
-    const wanted = replacesPrimary(dataCase.trial.data.fault) ? alone(dataCase) : dataCase;
+    const wanted = failsOver(dataCase.trial) ? alone(dataCase) : dataCase;
     if (latest.canPlay(wanted)) return latest;
     await latest.close();
     const run = await this.#takeRun(wanted);

@@ -10,6 +10,7 @@ import type { AimableFault } from '../../../faults/fault.ts';
 import { effectOf, lastingWrites } from '../../../history/call-effects.ts';
 import { doesWorkOf, hasSucceeded, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
+import type { FollowUp } from '../../../model/app-request.ts';
 import {
   type CallProfile,
   type CallQuery,
@@ -101,6 +102,8 @@ export class Round implements Actions {
   rivalPlaces: CallQuery[] = [];
   /** A trial `lost-write` sets this before the step `check`. */
   lostWrites: LostWrites | undefined;
+  /** So does a trial that aims a failover at one write. */
+  aimedFailover: Pick<RaceLine, 'interruption' | 'leaderChange'> | undefined;
   /** When its calls had ended. */
   endedAt: Nanos | undefined;
   /** The invariant that did not hold at the end, if any. */
@@ -144,9 +147,14 @@ export class Round implements Actions {
 
   /** For how long the query was held back. Undefined if none was, or if it still is. */
   get holdTime(): Millis | undefined {
-    const query = this.#context.bed.run.traffic.exchange(this.#held?.query.id);
+    const query = this.heldQuery;
     const releasedAt = this.#releasedAt;
     return query && releasedAt !== undefined ? nanosToMillis(releasedAt - query.at) : undefined;
+  }
+
+  /** Undefined until a query has been held back. */
+  get heldQuery(): Exchange | undefined {
+    return this.#context.bed.run.traffic.exchange(this.#held?.query.id);
   }
 
   get #latest(): AppCall {
@@ -170,6 +178,12 @@ export class Round implements Actions {
     const hasSentBefore = this.made.some(({ side }) => side === call.side);
     const followUp = hasSentBefore ? followUpOf(this.#trial) : undefined;
     this.made.push(await this.#context.calls.begin(this.#step, call, { ignored, followUp }));
+  }
+
+  /** Lets the client of the first call send again, when nothing is held back any more. */
+  async followUp(instance: string, followUp: FollowUp): Promise<void> {
+    const call = { instance, side: this.#latest.side };
+    this.made.push(await this.#context.calls.begin(this.#step, call, { followUp }));
   }
 
   #repeatLatest(): Promise<void> {
@@ -480,6 +494,7 @@ export class Round implements Actions {
       ...this.#rival?.facts,
       ...(this.#rivalHold?.record && { rivalHeld: this.#rivalHold.record }),
       ...(this.lostWrites && { lostWrites: this.lostWrites }),
+      ...this.aimedFailover,
       ...(this.#hasRivalEnded && { hasRivalEnded: true }),
       isComplete: !this.#isKilled && doesWorkOf(profile.first, first.signatures()),
       cause: 'unknown',
@@ -550,6 +565,8 @@ export class Round implements Actions {
 
   /** Why correct data would prove nothing after this round. */
   get whyVacuous(): string | undefined {
+    // These trials check their own witness.
+    if (this.aimedFailover) return undefined;
     if (this.#rival?.hasMissedItsChance && !interruptsCall(this.#trial.fault)) return MISSED_CHANCE;
     const needsRival = this.race !== undefined && this.#context.rivalProfile.first.length > 0;
     // In a deploy, the released commit may take effect after its instance has ended, so that it has

@@ -20,6 +20,7 @@ import {
   isServerFault,
 } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
 import { LOST_WRITE, replicationCutOf } from '../../../model/lost-writes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
@@ -292,8 +293,9 @@ const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
       .map((call, index) => ({ ...call, side: sides[index] ?? call.side }));
     return [...callsInTurn(calls), CHECK_CONTROL];
   }
-  // This is what that trial is compared with. Its own steps depend on what it sees on the way.
-  if (fault === LOST_WRITE) return callsInTurn(REQUEST_AND_FOLLOW_UP);
+  // This is what these trials are compared with. Their own steps depend on what they see on the way.
+  if (fault === LOST_WRITE || fault === INTERRUPTED_WRITE || trial.ofLeader)
+    return callsInTurn(REQUEST_AND_FOLLOW_UP);
   if (!at) return fault === 'race' ? plainRace(trial) : faultBetweenCalls(trial);
   if (fault === 'kill') return kill(trial, at);
   if (fault === 'lost-reply') return lostReply(trial, at);

@@ -17,10 +17,10 @@ import {
   followUpOf,
   profilesOfTrial,
   type RaceLine,
-  replacesPrimary,
   SERIAL_CHECK,
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
+import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { pairOf } from '../../../model/occurrence.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
@@ -31,9 +31,11 @@ import type { DataBed } from '../calls/data-bed.ts';
 import { OverdueWork } from '../calls/late-work.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import { QueryFailer } from '../code-lines/query-failer.ts';
+import { InterruptedWriteTrial } from '../interrupted-writes/interrupted-write-trial.ts';
+import { LeaderTrial } from '../leaders/leader-trial.ts';
 import type { Learned } from '../learn/learn-calls.ts';
 import { LostWriteTrial } from '../lost-writes/lost-write-trial.ts';
-import { sendsWait } from '../plan/plan-data.ts';
+import { failsOver, sendsWait } from '../plan/plan-data.ts';
 import { StateError } from '../serial/compared-data.ts';
 import { backgroundKeysOf } from '../serial/key-rows.ts';
 import { answerOnOverdueWork, awaitMissingWork } from '../serial/missing-work.ts';
@@ -82,6 +84,7 @@ const GIVEN_UP = 'the service gave the held query up, since the hold outlasted i
 
 interface ActiveTrial {
   readonly step: string;
+  readonly trial: StoredTrial;
   readonly data: StoredTrial['data'] & Pick<RoundTrial, 'outlastsNoTimeout'>;
   readonly script: Script;
   /** Undefined if the serial check is off, or the trial is itself a serial order. */
@@ -246,10 +249,9 @@ export class TrialPlayer {
       await check?.prepare(requests, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
       );
-      const outcome = await this.#playRounds({ step, data, script, check });
+      const outcome = await this.#playRounds({ step, trial, data, script, check });
       // A further check would restore the data, for which the servers must first be made whole.
-      const canCheckAgain =
-        !replacesPrimary(data.fault) && !(hasFault && outcome.result === 'broken');
+      const canCheckAgain = !failsOver(trial) && !(hasFault && outcome.result === 'broken');
       const hasAged =
         canCheckAgain &&
         (await replayChecks?.checkTrial(
@@ -393,6 +395,22 @@ export class TrialPlayer {
     return new LostWriteTrial(context, step, data, script).play();
   }
 
+  #playAimedFailover({ step, trial, check }: ActiveTrial, round: Round) {
+    const starter = this.#starter;
+    // After a fault, the application may rightly go on to repair its data.
+    starter.lateWrites.stopWatching();
+    const context = {
+      bed: this.#bed,
+      starter,
+      nemesis: this.#nemesis,
+      profile: this.#profile,
+      check,
+      step,
+      trial,
+    };
+    return new (trial.data.ofLeader ? LeaderTrial : InterruptedWriteTrial)(context).play(round);
+  }
+
   #recordSerialAnswer({ step, data }: ActiveTrial, ended: EndedRound): void {
     // A control with calls in turn is a serial order itself.
     const isSerialOrder = data.inTurn && this.#bed.options.verifySerial;
@@ -408,17 +426,28 @@ export class TrialPlayer {
     playing: ActiveTrial,
     tries = TRIES_OF_VARIANT,
   ): Promise<EndedRound | undefined> {
-    const { step, data, script } = playing;
-    const { lateWrites } = this.#starter;
+    const { step, trial, data, script } = playing;
     const round = await this.#starter.start(step, script, data);
     this.#currentRound = round;
+    const isAimedFailover = data.fault === INTERRUPTED_WRITE || data.ofLeader;
+    const ended = await (isAimedFailover
+      ? this.#playAimedFailover(playing, round)
+      : this.#playScript(playing, round));
+    const canPlayAgain =
+      tries > 1 && !this.#starter.isCold && !(isAimedFailover && failsOver(trial));
+    const mayCome = !ended && canPlayAgain && hasSentVariant(round.made, data.at);
+    return mayCome ? this.#playRound(playing, tries - 1) : ended;
+  }
+
+  async #playScript(playing: ActiveTrial, round: Round): Promise<EndedRound | undefined> {
+    const { data, script } = playing;
+    const { lateWrites } = this.#starter;
     const beganAt = this.#bed.wallClock();
     const checks = script.filter((one) => one.do === 'check');
     const actions = script.filter((one) => one.do !== 'check');
     if (!(await playScript(actions, round))) {
       lateWrites.stopWatching();
-      const mayCome = tries > 1 && !this.#starter.isCold && hasSentVariant(round.made, data.at);
-      return mayCome ? this.#playRound(playing, tries - 1) : undefined;
+      return undefined;
     }
     const vainWait = await this.#awaitMissingWork(playing, round);
     await playScript(checks, round);

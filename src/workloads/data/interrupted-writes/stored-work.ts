@@ -1,0 +1,106 @@
+/**
+ * Compares what one request has stored with what it usually stores. A fault may rightly leave much
+ * that no serial order has, such as the row of a failed attempt, a gap in ids or a count of tries.
+ * So only two differences count here: usual work that is there too often, and usual work that is
+ * not there.
+ */
+
+import { coversKey, isKeyName } from '../../../model/data-names.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
+import { type RowChange, tablesOf, textOfChange } from '../facts/row-changes.ts';
+import { type Mismatch, type Result, shapesOf } from '../serial/comparison.ts';
+import type { ObservedWrite } from '../serial/observation.ts';
+
+/** The data of a trial beside the serial orders. */
+export interface StoredWork {
+  readonly mismatch: Pick<Mismatch, 'trial' | 'tables'>;
+  /** The results of the request alone, and of the request with its retry. */
+  readonly samples: readonly Result[];
+  /** The tables in which workers look for jobs, and count their tries. */
+  readonly queues: readonly string[];
+}
+
+const writesOf = ({ calls }: Result): ObservedWrite[] => calls.flatMap(({ writes }) => writes);
+
+const changesIn = ({ changes }: Result, table: string): RowChange[] =>
+  changes.filter((change) => change.table === table);
+
+const ofSingleRequests = (samples: readonly Result[]): Result[] =>
+  samples.filter(({ calls }) => calls.length === 1);
+
+/** Whether a table of the serial check is among these tables or keys of a query. */
+export const isAmong = (table: string, names: readonly string[]): boolean =>
+  names.some((name) =>
+    isKeyName(table) ? coversKey(table, name) : table.split('.').includes(name),
+  );
+
+/** A write to an unknown table may have hit any. */
+const mayChange = ({ table: written }: ObservedWrite, table: string): boolean =>
+  written === undefined || isAmong(table, [written]);
+
+/** The tables that the request changes. The calls to an API have rules of their own. */
+export const usualTablesOf = (samples: readonly Result[]): string[] =>
+  tablesOf(ofSingleRequests(samples).flatMap(({ changes }) => changes)).filter(
+    (table) => table !== WORK_NODE,
+  );
+
+/** The usual tables that only the work after the reply writes. */
+export const jobTablesOf = (samples: readonly Result[]): string[] => {
+  const writes = ofSingleRequests(samples).flatMap(writesOf);
+  return usualTablesOf(samples).filter(
+    (table) =>
+      writes.some((write) => write.isOfJob && mayChange(write, table)) &&
+      !writes.some((write) => !write.isOfJob && isAmong(table, [write.table ?? ''])),
+  );
+};
+
+/**
+ * The tables in which the work is there more often than after so many requests. Both the queries
+ * and the data must show that: a write has taken effect too often, and its table has too many rows
+ * that look like the usual ones, or a row that requests share has another value.
+ */
+export const repeatedTablesIn = (
+  { mismatch: { trial, tables }, samples, queues }: StoredWork,
+  requests: number,
+): string[] => {
+  const allowed = samples.filter(({ calls }) => calls.length <= requests);
+  const exceedsUsual = (countIn: (result: Result) => number): boolean =>
+    countIn(trial) > Math.max(0, ...allowed.map(countIn));
+  const usualShapes = shapesOf(allowed.flatMap(writesOf));
+  const repeatedWrites = writesOf(trial).filter(
+    ({ shape }) =>
+      usualShapes.includes(shape) &&
+      exceedsUsual((result) => shapesOf(writesOf(result)).filter((one) => one === shape).length),
+  );
+  const isRepeatedIn = (table: string): boolean => {
+    const usual = samples.flatMap((sample) => changesIn(sample, table));
+    const usualTexts = new Set(usual.map(textOfChange));
+    const countUsualRows = (result: Result): number =>
+      changesIn(result, table).filter((row) => usualTexts.has(textOfChange(row))).length;
+    if (exceedsUsual(countUsualRows)) return true;
+    // A counter or a list in Redis is one key, which is new if the data of `--setup` lacks it.
+    const isShared = ({ kind }: RowChange): boolean => kind === 'changed' || isKeyName(table);
+    const allowedTexts = allowed.flatMap((sample) => changesIn(sample, table)).map(textOfChange);
+    return (
+      !queues.includes(table) &&
+      usual.some(isShared) &&
+      changesIn(trial, table).some(
+        (row) => isShared(row) && !allowedTexts.includes(textOfChange(row)),
+      )
+    );
+  };
+  return usualTablesOf(samples).filter(
+    (table) =>
+      tables.includes(table) &&
+      repeatedWrites.some((write) => mayChange(write, table)) &&
+      isRepeatedIn(table),
+  );
+};
+
+/** The tables in which the trial has changed fewer rows than the request ever does. */
+export const missingTablesIn = ({ mismatch: { trial }, samples }: StoredWork): string[] =>
+  usualTablesOf(samples).filter((table) =>
+    ofSingleRequests(samples).every(
+      (sample) => changesIn(trial, table).length < changesIn(sample, table).length,
+    ),
+  );
