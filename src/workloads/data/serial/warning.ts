@@ -18,6 +18,7 @@ const KINDS = {
   bodies: { title: (what) => `The replies differ in ${what}` },
   keys: { title: (what) => `${what} can be stale in Redis` },
   queue: { title: (what) => `A queue differs in ${what}` },
+  bookkeeping: { title: (what) => `The bookkeeping in ${what} differs`, needsFault: true },
   'deleted-twice': { title: () => 'Both requests succeed in deleting the same thing' },
   'hidden-refusal': { title: () => 'A request leaves out its write, and redirects as usual' },
   interleaved: { title: (what) => `The order of HTTP requests decides ${what}` },
@@ -31,6 +32,10 @@ const KINDS = {
   },
   'forgotten-key': { title: (what) => `A failover forgets a write to ${what}`, needsFault: true },
   'after-failover': { title: (what) => `A failover changes ${what}`, needsFault: true },
+  'no-expiry': {
+    title: (what) => `A broken connection leaves ${what} without an expiry`,
+    needsFault: true,
+  },
   'around-call': {
     title: (what) => `A fault at a call to the API changes ${what}`,
     needsFault: true,

@@ -17,10 +17,10 @@ import {
   followUpOf,
   profilesOfTrial,
   type RaceLine,
-  replacesPrimary,
   SERIAL_CHECK,
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
+import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { pairOf } from '../../../model/occurrence.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
@@ -28,13 +28,17 @@ import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { OverdueWork } from '../calls/late-work.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import { QueryFailer } from '../code-lines/query-failer.ts';
+import { InterruptedWriteTrial } from '../interrupted-writes/interrupted-write-trial.ts';
+import { LeaderTrial } from '../leaders/leader-trial.ts';
 import type { Learned } from '../learn/learn-calls.ts';
 import { LostWriteTrial } from '../lost-writes/lost-write-trial.ts';
-import { sendsWait } from '../plan/plan-data.ts';
+import { failsOver, sendsWait } from '../plan/plan-data.ts';
 import { StateError } from '../serial/compared-data.ts';
 import { backgroundKeysOf } from '../serial/key-rows.ts';
+import { answerOnOverdueWork, awaitMissingWork } from '../serial/missing-work.ts';
 import type { Observation, PlannedCall, PlayOrder, SerialOrder } from '../serial/observation.ts';
 import { withRepeat } from '../serial/repeat-answer.ts';
 import { RepeatCheck } from '../serial/repeat-check.ts';
@@ -80,6 +84,7 @@ const GIVEN_UP = 'the service gave the held query up, since the hold outlasted i
 
 interface ActiveTrial {
   readonly step: string;
+  readonly trial: StoredTrial;
   readonly data: StoredTrial['data'] & Pick<RoundTrial, 'outlastsNoTimeout'>;
   readonly script: Script;
   /** Undefined if the serial check is off, or the trial is itself a serial order. */
@@ -103,6 +108,15 @@ const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
   const why = `the request sent no ${at?.followedBy ?? at?.shape}`;
   return { result: mayBeMissing ? 'absent' : 'open', why };
 };
+
+/** What the checks need to know about a trial. */
+const subjectOf = (data: ActiveTrial['data']) => ({
+  pair: data.pair ?? ONLY_PAIR,
+  followUp: followUpOf(data),
+  fault: data.fault,
+  worker: data.at?.worker,
+  hitsWork: data.at?.node === WORK_NODE,
+});
 
 const whyUntestedIn = ({ round, whyUntested }: EndedRound): string | undefined => {
   if (round.hasCaughtBackground) return 'the test held back a request of background work';
@@ -134,6 +148,7 @@ export class TrialPlayer {
   readonly #nemesis: TrialsOptions;
   readonly #starter: RoundStarter;
   readonly #serialChecks: SerialChecks | undefined;
+  readonly #overdueWork: OverdueWork;
   #repeatCheck: RepeatCheck;
   /** The calls of earlier rounds, on data that is never restored. */
   #earlierCalls: readonly PlannedCall[] = [];
@@ -153,6 +168,7 @@ export class TrialPlayer {
     this.#starter = new RoundStarter(bed, calls, learned, nemesis, shared);
     this.queryFailer = new QueryFailer(bed, this.#starter);
     this.#serialChecks = serialChecks;
+    this.#overdueWork = serialChecks?.overdueWork ?? new OverdueWork();
     this.#repeatCheck =
       this.#starter.isCold && serialChecks
         ? serialChecks.repeatCheckOnFreshServers(learned.profile)
@@ -233,10 +249,9 @@ export class TrialPlayer {
       await check?.prepare(requests, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
       );
-      const outcome = await this.#playRounds({ step, data, script, check });
+      const outcome = await this.#playRounds({ step, trial, data, script, check });
       // A further check would restore the data, for which the servers must first be made whole.
-      const canCheckAgain =
-        !replacesPrimary(data.fault) && !(hasFault && outcome.result === 'broken');
+      const canCheckAgain = !failsOver(trial) && !(hasFault && outcome.result === 'broken');
       const hasAged =
         canCheckAgain &&
         (await replayChecks?.checkTrial(
@@ -374,9 +389,26 @@ export class TrialPlayer {
       profile: this.#profile,
       check,
       repeatCheck: this.#repeatCheck,
+      overdueWork: this.#overdueWork,
       playOrder: (order: SerialOrder) => this.#playOrder(step, order),
     };
     return new LostWriteTrial(context, step, data, script).play();
+  }
+
+  #playAimedFailover({ step, trial, check }: ActiveTrial, round: Round) {
+    const starter = this.#starter;
+    // After a fault, the application may rightly go on to repair its data.
+    starter.lateWrites.stopWatching();
+    const context = {
+      bed: this.#bed,
+      starter,
+      nemesis: this.#nemesis,
+      profile: this.#profile,
+      check,
+      step,
+      trial,
+    };
+    return new (trial.data.ofLeader ? LeaderTrial : InterruptedWriteTrial)(context).play(round);
   }
 
   #recordSerialAnswer({ step, data }: ActiveTrial, ended: EndedRound): void {
@@ -394,37 +426,70 @@ export class TrialPlayer {
     playing: ActiveTrial,
     tries = TRIES_OF_VARIANT,
   ): Promise<EndedRound | undefined> {
-    const { step, data, script, check } = playing;
-    const bed = this.#bed;
+    const { step, trial, data, script } = playing;
     const round = await this.#starter.start(step, script, data);
     this.#currentRound = round;
-    const beganAt = bed.wallClock();
-    const hasHeldQueryCome = await playScript(script, round);
+    const isAimedFailover = data.fault === INTERRUPTED_WRITE || data.ofLeader;
+    const ended = await (isAimedFailover
+      ? this.#playAimedFailover(playing, round)
+      : this.#playScript(playing, round));
+    const canPlayAgain =
+      tries > 1 && !this.#starter.isCold && !(isAimedFailover && failsOver(trial));
+    const mayCome = !ended && canPlayAgain && hasSentVariant(round.made, data.at);
+    return mayCome ? this.#playRound(playing, tries - 1) : ended;
+  }
+
+  async #playScript(playing: ActiveTrial, round: Round): Promise<EndedRound | undefined> {
+    const { data, script } = playing;
     const { lateWrites } = this.#starter;
+    const beganAt = this.#bed.wallClock();
+    const checks = script.filter((one) => one.do === 'check');
+    const actions = script.filter((one) => one.do !== 'check');
+    if (!(await playScript(actions, round))) {
+      lateWrites.stopWatching();
+      return undefined;
+    }
+    const vainWait = await this.#awaitMissingWork(playing, round);
+    await playScript(checks, round);
     // After a fault, the application may rightly go on to repair its data.
     if (data.fault === 'race' && round.endedAt !== undefined) lateWrites.watchFrom(round.endedAt);
     else lateWrites.stopWatching();
-    if (!hasHeldQueryCome) {
-      const mayCome = tries > 1 && !this.#starter.isCold && hasSentVariant(round.made, data.at);
-      return mayCome ? this.#playRound(playing, tries - 1) : undefined;
-    }
     // The serial check's experiments are slow with jobs, and a false invariant needs none of them.
-    const isDecided = round.failure?.result === 'broken' && bed.workers.length > 0;
-    if (isDecided || round.hasOutlastedTimeout) {
-      return { round, serial: undefined };
-    }
+    const isDecided = round.failure?.result === 'broken' && this.#bed.workers.length > 0;
+    if (isDecided || round.hasOutlastedTimeout) return { round, serial: undefined };
+    const overdue = vainWait && round.race && answerOnOverdueWork(vainWait);
+    if (overdue) return { round, serial: overdue, marks: { lateAfter: vainWait.waited } };
+    const hasWaited = round.failure !== undefined || vainWait !== undefined;
+    return { round, serial: await this.#judge(playing, round, { beganAt, hasWaited }) };
+  }
+
+  /** A probe only narrows down the cause of a confirmed failure, so it does not wait. */
+  async #awaitMissingWork({ data, check }: ActiveTrial, round: Round) {
+    if (data.isProbe || round.hasOutlastedTimeout) return undefined;
+    return await awaitMissingWork(this.#bed, this.#overdueWork, {
+      fault: data.fault,
+      made: round.made,
+      profile: this.#profile,
+      evidenceNow:
+        check &&
+        (async () => check.evidenceOf(subjectOf(data), this.#profile, await round.observe())),
+    });
+  }
+
+  /** @param hasWaited the data has had the time of `--settle` already */
+  async #judge(
+    { step, data, check }: ActiveTrial,
+    round: Round,
+    { beganAt, hasWaited }: { readonly beganAt: number; readonly hasWaited: boolean },
+  ): Promise<SerialAnswer | undefined> {
+    const bed = this.#bed;
     await awaitLateCalls(bed, round, profilesOfTrial(this.#profile, data).held);
-    const trial = { pair: data.pair ?? ONLY_PAIR, followUp: followUpOf(data), fault: data.fault };
-    const hitsWork = data.at?.node === WORK_NODE;
+    const trial = subjectOf(data);
     const play: PlayOrder = (order) => this.#playOrder(step, order);
     const lasted = bed.wallClock() - beganAt;
-    // A failed invariant has waited for `--settle` already.
-    const patience = round.failure ? 0 : bed.invariants.settle;
     const serial = await check?.judge(
       {
         ...trial,
-        hitsWork,
-        worker: data.at?.worker,
         beganAt,
         isProbe: data.isProbe,
         provedHarm: this.#serialChecks?.mistakes.harmShownBy(round, data.cause),
@@ -435,12 +500,13 @@ export class TrialPlayer {
         ),
         isUnfinished: round.made.some(({ isRestless }) => isRestless()),
         observe: () => round.observe(),
-        settle: (passes) => bed.until(passes, patience, SETTLE_INTERVAL),
+        settle: (passes) =>
+          bed.until(passes, hasWaited ? 0 : bed.invariants.settle, SETTLE_INTERVAL),
       },
       this.#profile,
       play,
     );
-    if (!round.race) return { round, serial };
+    if (!round.race) return serial;
 
     // Use the serial check's last observation if there is one, since its experiments may have
     // replaced the data by now.
@@ -448,10 +514,11 @@ export class TrialPlayer {
     const counted = { ...trial, observation, lasted, isCold: this.#starter.isCold };
     // This looks for a call to the work address, such as a charge, that has taken effect twice.
     const repeat = await this.#repeatCheck.judge(counted, play);
-    if (!repeat) return { round, serial };
+    if (!repeat) return serial;
     const hasFailedInvariant = round.failure?.result === 'broken';
+    const { hitsWork } = trial;
     const evidence = { repeat, trial: counted, hitsWork, hasFailedInvariant, options: bed.options };
-    return { round, serial: withRepeat(serial, evidence) };
+    return withRepeat(serial, evidence);
   }
 
   #serialFactsOf(
