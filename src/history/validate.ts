@@ -26,7 +26,7 @@ import { expectationSchema, referenceSchema } from '../model/expectation-schema.
 import { FAILOVER_IDS } from '../model/failovers.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
 import { JOB_TRIALS } from '../model/job-trials.ts';
-import { LOST_WRITE_HARMS } from '../model/lost-writes.ts';
+import { LOSS_WITNESSES, LOST_WRITE_HARMS } from '../model/lost-writes.ts';
 import { LOCKING_METHODS, QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { CONTROL_RESULTS } from '../model/recovery.ts';
@@ -456,6 +456,8 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         harm: optional(oneOf(...LOST_WRITE_HARMS)),
         tables: optional(list(text)),
         waited: optional(number),
+        followedUpAt: optional(number),
+        witness: optional(fields({ kind: oneOf(...LOSS_WITNESSES), query: optional(count) })),
       }),
     ),
     pair: optional(list(count)),

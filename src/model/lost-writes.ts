@@ -22,6 +22,24 @@ export type LostWriteHarm = (typeof LOST_WRITE_HARMS)[number];
 export const isShortfall = (harm: LostWriteHarm | undefined): harm is 'missing' | 'late' =>
   harm === 'missing' || harm === 'late';
 
+/**
+ * What shows that a trial could have failed. `query` is the id of the query that shows it best.
+ * - `followed-up`: the follow-up was the first to meet the missing keys, and ended without an error.
+ * - `repaired`: the same, but the application had put a key back whose loss does harm.
+ * - `not-confirmed`: the request has not succeeded while the replica lagged.
+ * - `nothing-written`: it has succeeded without a write to that server, as it does without a lag.
+ */
+export interface LossWitness {
+  readonly kind: (typeof LOSS_WITNESSES)[number];
+  readonly query?: number;
+}
+export const LOSS_WITNESSES = [
+  'followed-up',
+  'repaired',
+  'not-confirmed',
+  'nothing-written',
+] as const;
+
 /** What such a trial has seen. */
 export interface LostWrites {
   /** The ids of the writes that the old primary has confirmed while the replication was cut. */
@@ -38,6 +56,10 @@ export interface LostWrites {
   readonly followUp?: FollowUp;
   /** How long the test has waited for the missing work. */
   readonly waited?: Millis;
+  /** When the try of the follow-up began that was judged. The test has undone any earlier one. */
+  readonly followedUpAt?: Nanos;
+  /** Absent if correct data would prove nothing, and in the runs of older versions. */
+  readonly witness?: LossWitness;
 }
 
 /** The patterns of the forgotten keys that no check has judged. */

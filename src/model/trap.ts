@@ -158,8 +158,8 @@ export interface Poller {
 export interface ProxyControl {
   switchConnections(nodes: readonly string[], state: ConnectionState): Promise<ConnectionChange>;
   /**
-   * Silences only the connections on which a worker fetches jobs: those whose last query is a
-   * blocking read, and those of the `pollers`. The state `open` closes them.
+   * Silences only the connections on which a worker fetches jobs: those whose last or next query
+   * is a blocking read, and those of the `pollers`. The state `open` closes them.
    * @returns how many it has silenced at once
    */
   silenceJobFetches(nodes: readonly string[], pollers: readonly Poller[]): Promise<number>;

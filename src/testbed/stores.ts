@@ -311,23 +311,25 @@ export class Stores implements AsyncDisposable {
   }
 
   /**
-   * Like `save`, but only for Redis.
+   * Like `save`, but only for the primaries of Redis, so it works while a former primary is down.
    * @throws StoreError
    */
   async saveKeys(): Promise<SavedData> {
-    const saved = (await byPresentRole(this.redis)).map(
-      async (server) =>
-        [server.name, await withStore(server, 'saving', (store) => store.save())] as const,
-    );
-    return new Map(await Promise.all(saved));
+    const saved = new Map<string, unknown>();
+    for (const server of this.redis) {
+      if (!(await server.store.isPrimary())) continue;
+      saved.set(server.name, await withStore(server, 'saving', (store) => store.save()));
+    }
+    return saved;
   }
 
   /**
    * Like `restore`, but leaves the tables alone, whose names may equal those of keys.
+   * @param saved a result of `saveKeys`, since which no primary has changed
    * @throws StoreError
    */
   async restoreKeys(saved: SavedData, includes: (key: string) => boolean): Promise<void> {
-    for (const server of await byPresentRole(this.redis)) {
+    for (const server of this.redis.filter(({ name }) => saved.has(name))) {
       await withStore(server, 'restoring', (store) =>
         store.restore(saved.get(server.name), includes),
       );

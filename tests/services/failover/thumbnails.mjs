@@ -31,7 +31,10 @@ const work = async () => {
   const [, id] = (await redis.brpop('jobs', 1)) ?? [];
   if (!id) return;
   const token = randomUUID();
-  while (!(await redis.set('lock:resizer', token, 'PX', 20_000, 'NX'))) await sleep(100);
+  if (!(await redis.set('lock:resizer', token, 'PX', 20_000, 'NX'))) {
+    await redis.lpush('jobs', id);
+    return sleep(500);
+  }
   await sql('INSERT INTO thumbnails VALUES ($1) ON CONFLICT DO NOTHING', id);
   await redis.eval(UNLOCK, 1, 'lock:resizer', token);
 };

@@ -7,6 +7,7 @@
 import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
 import type { ClientTraffic } from '../../../model/client-traffic.ts';
+import { isBlockingRead } from '../../../model/conversation.ts';
 import { within } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import { type Clock, clockFrom, type Millis } from '../../../model/time.ts';
@@ -26,7 +27,7 @@ import type { CommandSign } from './command-sign.ts';
 import { Listener } from './listener.ts';
 import { LockKeys } from './lock-keys.ts';
 import type { FromProxy, ProxyCall, ProxyCalls, ProxyPlan, Route } from './messages.ts';
-import type { KeyWatch, KindProxy, OpenKindProxy, ProxiedServer } from './protocol.ts';
+import type { KeyWatch, KindProxy, OpenKindProxy, ProxiedServer, Query } from './protocol.ts';
 import { ProxiedConnection } from './proxied-connection.ts';
 import { ProxyLog } from './proxy-log.ts';
 import { Traps } from './traps.ts';
@@ -154,10 +155,7 @@ class ProxyHost implements ProxyCalls {
       newId: () => ++this.#lastIds.query,
       answers: this.#answers,
       traps: this.#traps,
-      goesSilentAt: ({ shape }) =>
-        this.#silencedPollers
-          .get(route.node)
-          ?.some(({ instance, polls }) => instance === route.by && polls.includes(shape)) === true,
+      goesSilentAt: (query) => this.#isSilencedFetch(route, query),
       onTlsSign: (sign) => this.#onTlsSign(connection, sign),
       onGone: () => {
         this.#connections.delete(connection);
@@ -242,6 +240,16 @@ class ProxyHost implements ProxyCalls {
       listener.packets.reappear();
       await listener.accept();
     }
+  }
+
+  /** A worker may rest between two blocking reads, or send the next one on a new connection. */
+  #isSilencedFetch({ node, by }: { node: string; by: string }, query: Query): boolean {
+    const pollers = this.#silencedPollers.get(node);
+    if (!pollers) return false;
+    return (
+      isBlockingRead(query) ||
+      pollers.some(({ instance, polls }) => instance === by && polls.includes(query.shape))
+    );
   }
 
   async silenceJobFetches(nodes: readonly string[], pollers: readonly Poller[]): Promise<number> {

@@ -1,15 +1,15 @@
 /** Plays the client of the trial `lost-write`, which waits for its reply and then follows it up. */
 
-import { lastingWrites, targetOf } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { CallProfile, CallQuery } from '../../../model/data.ts';
+import type { CallProfile } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import { type AppCall, quietTimeOf } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
-import type { CallReply } from '../clients/reply.ts';
-import type { PlannedCall } from '../serial/observation.ts';
 import type { Round } from '../trials/round.ts';
-import { type IsReplicated, replicatedIn } from './forgotten.ts';
+import { REQUEST_AND_FOLLOW_UP } from '../trials/script.ts';
+import { type Forgotten, familiesSpentBy } from './forgotten.ts';
+import { familyOfKey, isOnAny } from './forgotten-keys.ts';
+import type { Try } from './witness.ts';
 
 /** A request may wait for a replica, or for a new primary, until a timeout of its own has passed. */
 const REPLY_LIMIT: Millis = 12_000;
@@ -19,75 +19,11 @@ const RETRY_PAUSE: Millis = 500;
 
 const hasReturned = (call: AppCall): boolean => call.returned() !== undefined;
 
-/**
- * Whether the call has written anything that a failover cannot forget.
- * @param except tables that do not count
- */
-export const hasChangedData = (
-  call: AppCall,
-  isReplicated: IsReplicated,
-  except: readonly string[] = [],
-): boolean =>
-  lastingWrites(call.queries()).some(
-    (write) => !isReplicated(write) && !except.includes(targetOf(write) ?? ''),
-  );
-
-/**
- * Whether the call has stopped short of its usual writes, although it has sent no `WAIT`, and none
- * of its queries to the lagging server has failed. A rate limit or an expired login does that, and
- * then there was nothing to forget.
- */
-export const hasStoppedForOtherReason = (
-  queries: readonly Exchange[],
-  { requests: places }: CallProfile,
-  isReplicated: IsReplicated,
-): boolean => {
-  const hasMetLag = queries
-    .filter(isReplicated)
-    .some(({ shape, reply }) => shape.startsWith('WAIT') || !reply || reply.error !== undefined);
-  const isMissing = (place: CallQuery): boolean =>
-    !place.worker && place.writes === true && !queries.some(({ shape }) => shape === place.shape);
-  return !hasMetLag && places.some(isMissing);
-};
-
-/**
- * Whether a `WAIT` for one replica got none. If only one of two replicas is cut off, the other should
- * have confirmed the write. It was too slow, as on a busy machine, so the refusal proves nothing.
- */
-export const hasMissedOtherReplica = (queries: readonly Exchange[]): boolean =>
-  queries.some(({ replicas, reply }) => replicas === 1 && reply?.replicas === 0);
-
-/**
- * Whether one of these writes has lost its reply, and was sent again on another connection. Sentinel
- * causes that when it closes the connections to its new primary. The first copy may have used up the
- * forgotten number, which the client then never gets.
- */
-export const hasResentWrite = (queries: readonly Exchange[], shapes: readonly string[]): boolean =>
-  queries.some(
-    ({ shape, reply, connection, at }) =>
-      shapes.includes(shape) &&
-      !reply &&
-      queries.some(
-        (copy) => copy.shape === shape && copy.at > at && copy.connection !== connection,
-      ),
-  );
-
-interface Try {
-  readonly outcome: CallReply['outcome'] | undefined;
-  readonly queries: readonly Exchange[];
-}
-
-/**
- * Whether this try has made one of these writes, and has then failed, as at a `WAIT` that got no
- * replica or lost its connection. It may have used up the forgotten number too.
- */
-export const hasFailedAfterWrite = (
-  { outcome, queries }: Try,
-  shapes: readonly string[],
-): boolean => {
-  const hasFailed = outcome === 'refused' ? hasMissedOtherReplica(queries) : outcome !== 'accepted';
-  return hasFailed && queries.some(({ shape, reply }) => shapes.includes(shape) && !reply?.error);
-};
+/** What the call has sent so far. A later call to the same instance does not add to it. */
+export const tryOf = (call: AppCall): Try => ({
+  reply: call.returned()?.reply,
+  queries: call.possibleQueries(),
+});
 
 export const awaitOrGiveUp = async (bed: DataBed, call: AppCall): Promise<void> => {
   if (await bed.until(() => hasReturned(call), REPLY_LIMIT)) return;
@@ -120,31 +56,48 @@ export const awaitConfirmation = async (
 };
 
 interface FollowUpOptions {
-  readonly call: PlannedCall;
-  /** A try that has failed after writing only to these tables is repeated. */
-  readonly tablesOfAttempts: readonly string[];
+  readonly forgotten: Pick<Forgotten, 'writes' | 'blamed'>;
   readonly beforeEachTry: () => Promise<void>;
+  readonly isToBeJudged: (attempt: Try) => Promise<boolean>;
+}
+
+export interface FollowUps {
+  /** The last try. */
+  readonly judged: Try;
+  /** The queries of the earlier ones whose keys the test has put back. */
+  readonly undone: readonly Exchange[];
 }
 
 /**
- * Sends the follow-up until it no longer fails, or until a failed try has changed the data.
- * @returns false if every try has failed without any effect
+ * Sends the follow-up until a try can be judged, or the time is up. An instance often fails once or
+ * twice after a failover, and such a try may have claimed the forgotten key or drawn the forgotten
+ * number. That would hide the loss from the next try, so the test puts those keys back.
  */
-export const sendFollowUp = (
+export const sendFollowUp = async (
   bed: DataBed,
   round: Round,
-  options: FollowUpOptions,
-): Promise<boolean> => {
-  const hasArrived = async (): Promise<boolean> => {
-    await options.beforeEachTry();
-    await round.start(options.call);
+  { forgotten, beforeEachTry, isToBeJudged }: FollowUpOptions,
+): Promise<FollowUps> => {
+  const undone: Exchange[] = [];
+  for (const began = bed.now; ; await round.wait(RETRY_PAUSE)) {
+    const saved = forgotten.blamed.length > 0 ? await bed.stores.saveKeys() : undefined;
+    await beforeEachTry();
+    await round.start(REQUEST_AND_FOLLOW_UP[1]);
     const call = round.made.at(-1) as AppCall;
     await awaitOrGiveUp(bed, call);
     await round.finish();
-    return (
-      call.returned()?.reply.outcome !== 'unknown' ||
-      hasChangedData(call, replicatedIn(bed), options.tablesOfAttempts)
+    await bed.testbed.proxy.catchUp();
+    const judged = tryOf(call);
+    if ((await isToBeJudged(judged)) || bed.since(began) > RETRY_LIMIT) return { judged, undone };
+
+    const spent = familiesSpentBy(
+      judged.queries,
+      bed.queriesOf(bed.instances, call.from),
+      forgotten,
     );
-  };
-  return bed.until(hasArrived, RETRY_LIMIT, RETRY_PAUSE);
+    undone.push(...judged.queries.filter((query) => isOnAny(query, spent)));
+    if (saved && spent.length > 0) {
+      await bed.stores.restoreKeys(saved, (key) => spent.includes(familyOfKey(key)));
+    }
+  }
 };

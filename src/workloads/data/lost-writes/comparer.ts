@@ -30,6 +30,16 @@ export interface Blame {
   readonly series: Result | undefined;
 }
 
+/** What the rehearsal has shown. `blamed` is empty if undoing the keys does no harm. */
+export interface Rehearsed extends Blame {
+  readonly changesKeys: boolean;
+  readonly showsBug: boolean;
+  /** How the follow-up has ended when all keys were undone, such as `201`. */
+  readonly reply: string | undefined;
+  /** The blamed families that it has read or written then. */
+  readonly decidingKeysMet: readonly string[];
+}
+
 export class Comparer {
   readonly #check: SerialCheck;
   readonly #requests: LostWriteRequests;

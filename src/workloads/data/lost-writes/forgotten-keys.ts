@@ -33,6 +33,9 @@ export const keysOfWrite = ({ keys = [], changes }: Exchange): string[] => [
 
 export const familiesOfWrite = (write: Exchange): string[] => keysOfWrite(write).map(familyOfKey);
 
+export const isOnAny = (query: Exchange, families: readonly string[]): boolean =>
+  familiesOfWrite(query).some((family) => families.includes(family));
+
 /** The families that these writes have left changed. A lock that was released is not among them. */
 export const familiesChangedBy = (
   writes: readonly Exchange[],

@@ -1,7 +1,7 @@
 /** Describes what the old primary had confirmed when it died, for the comparison and the history. */
 
-import { lastingWrites } from '../../../history/call-effects.ts';
-import { usesRows } from '../../../history/call-queries.ts';
+import { lastingWrites, targetOf } from '../../../history/call-effects.ts';
+import { deletesKeys, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import { coversKey } from '../../../model/data-names.ts';
@@ -9,7 +9,13 @@ import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { SHORT_LIFE } from '../stream/quantities.ts';
 import type { Blame } from './comparer.ts';
-import { familiesOfWrite, familyOfKey, type KeyFamily, keysOfWrite } from './forgotten-keys.ts';
+import {
+  familiesOfWrite,
+  familyOfKey,
+  isOnAny,
+  type KeyFamily,
+  keysOfWrite,
+} from './forgotten-keys.ts';
 import type { Loss } from './harm.ts';
 
 /** Whether a query went to the server whose replica lags, since only that can forget a write. */
@@ -25,18 +31,25 @@ export interface Forgotten extends Blame {
   readonly writes: readonly Exchange[];
   readonly families: readonly KeyFamily[];
   readonly isConfirmed: boolean;
-  /** The request was refused or has failed, and the lag was not the reason. */
-  readonly isRefusedAnyway: boolean;
-  /** The request was refused because the replica that was not cut off has lagged too. */
-  readonly hasOtherReplicaLagged: boolean;
   /**
-   * Undefined unless the request has enqueued a job that was to wait for the failover. It has `escaped`
-   * if it was done by then.
+   * What became of the job that was to wait for the failover. It has `escaped` if it was done by then,
+   * and is `not-enqueued` if the request has written nothing. Undefined if there is no such job.
    */
-  readonly job: 'forgotten' | 'escaped' | undefined;
-  /** The request was confirmed, but the relay that usually enqueues its job has not done so. */
-  readonly isRelayStalled: boolean;
+  readonly job: 'forgotten' | 'escaped' | 'not-enqueued' | undefined;
 }
+
+/**
+ * Whether these queries have written anything that a failover cannot forget.
+ * @param except tables that do not count
+ */
+export const hasChangedData = (
+  queries: readonly Exchange[],
+  isReplicated: IsReplicated,
+  except: readonly string[] = [],
+): boolean =>
+  lastingWrites(queries).some(
+    (write) => !isReplicated(write) && !except.includes(targetOf(write) ?? ''),
+  );
 
 export const replicatedWritesOf = (call: AppCall, isReplicated: IsReplicated): Exchange[] =>
   lastingWrites(call.possibleQueries()).filter(
@@ -70,3 +83,40 @@ export const decidingWriteOf = ({ writes, blamed }: Forgotten): Exchange | undef
   if (!family || others.length > 0) return undefined;
   return writes.find((write) => familiesOfWrite(write).includes(family.name));
 };
+
+type LostKeys = Pick<Forgotten, 'writes' | 'blamed'>;
+
+export const isUsualWrite = ({ shape }: Exchange, { writes }: Pick<Forgotten, 'writes'>): boolean =>
+  writes.some((write) => write.shape === shape);
+
+export const blamedNamesOf = ({ blamed }: LostKeys): string[] => blamed.map(({ name }) => name);
+
+/** The writes with which the application puts a key back, as by seeding a counter from its rows. */
+export const repairsAmong = (queries: readonly Exchange[], forgotten: LostKeys): Exchange[] =>
+  lastingWrites(queries).filter(
+    (write) =>
+      isOnAny(write, blamedNamesOf(forgotten)) &&
+      !isUsualWrite(write, forgotten) &&
+      !deletesKeys(write),
+  );
+
+/**
+ * The blamed families in which a try has claimed a key or drawn a number. One that the application
+ * has repaired meanwhile is left out, since putting it back would undo that repair too. What the try
+ * writes there after its claim, such as a mark of its failure, is no repair.
+ * @param meanwhile what all instances have sent since the try began
+ */
+export const familiesSpentBy = (
+  ofTry: readonly Exchange[],
+  meanwhile: readonly Exchange[],
+  forgotten: LostKeys,
+): string[] =>
+  blamedNamesOf(forgotten).filter((family) => {
+    const claim = ofTry.find((query) => isOnAny(query, [family]) && isUsualWrite(query, forgotten));
+    return (
+      claim !== undefined &&
+      !repairsAmong(meanwhile, forgotten).some(
+        (write) => isOnAny(write, [family]) && (write.by !== claim.by || write.line < claim.line),
+      )
+    );
+  });

@@ -23,22 +23,14 @@ import type { Round } from '../trials/round.ts';
 import type { RoundStarter } from '../trials/round-starter.ts';
 import { REQUEST_AND_FOLLOW_UP, type Script, type StoredTrial } from '../trials/script.ts';
 import type { FailoverMarks } from '../trials/trial-outcome.ts';
-import {
-  awaitConfirmation,
-  awaitOrGiveUp,
-  hasChangedData,
-  hasFailedAfterWrite,
-  hasMissedOtherReplica,
-  hasResentWrite,
-  hasStoppedForOtherReason,
-  sendFollowUp,
-} from './client.ts';
-import { type Blame, Comparer, type Comparison, type LostWriteRequests } from './comparer.ts';
+import { awaitConfirmation, awaitOrGiveUp, type FollowUps, sendFollowUp, tryOf } from './client.ts';
+import { Comparer, type Comparison, type LostWriteRequests, type Rehearsed } from './comparer.ts';
 import type { CountedTables } from './counted-harm.ts';
 import { tablesOfAttempts } from './effects.ts';
 import {
   decidingWriteOf,
   type Forgotten,
+  hasChangedData,
   type IsReplicated,
   lossOf,
   replicatedIn,
@@ -62,25 +54,22 @@ import {
 } from './lost-write-answer.ts';
 import { Rehearsal } from './rehearsal.ts';
 import { isBug, type Surplus } from './surplus.ts';
+import {
+  hasArrived,
+  hasMetLoss,
+  type PlayedTrial,
+  type Setting,
+  type Try,
+  witnessOf,
+} from './witness.ts';
 import { enqueuesJob, hasWorkerTakenJob, haveWorkersReturned, pollersAmong } from './workers.ts';
 
-const JOB_WAS_DONE = 'the test could not keep the job waiting until the primary had died';
-const RELAY_IS_STALLED =
-  'no job was enqueued while the test kept the workers from fetching jobs, so there was nothing to forget';
+export { REFUSED_ANYWAY } from './witness.ts';
+
 const WORKERS_ARE_AWAY =
   'no worker came back after the failover, so its job may only be waiting; see the situation recovery';
-export const REFUSED_ANYWAY =
-  'the request was refused before its writes, as by a rate limit, so there was nothing to forget';
-const BOTH_REPLICAS_LAGGED =
-  'the replica that was not cut off did not confirm the WAIT in time, so there was nothing to forget';
-const OTHER_REPLICA_WON =
-  'the sentinels promoted the replica that was not cut off, so nothing was forgotten';
-const WRITTEN_IN_VAIN =
-  'the request after the failover had to repeat a write, and the first copy may have hidden the loss';
-const RETRY_FAILED = 'the request kept failing after the failover; see the situation recovery';
 
-const NO_BLAME: Blame = { blamed: [], series: undefined };
-const [FIRST_CALL, FOLLOW_UP] = REQUEST_AND_FOLLOW_UP;
+const [FIRST_CALL] = REQUEST_AND_FOLLOW_UP;
 
 export interface LostWriteContext {
   readonly bed: DataBed;
@@ -110,47 +99,13 @@ interface Aftermath {
   /** Both are undefined if the serial check is off. */
   readonly afterFailover: Comparison | undefined;
   readonly afterFollowUp?: Comparison | undefined;
-  readonly hasFollowUpFailed?: boolean;
+  readonly followUps?: FollowUps;
 }
 
 interface RepeatedCall {
   readonly repeat: Repeat;
   readonly observation: Observation;
 }
-
-const whyUntested = (forgotten: Forgotten, aftermath: Aftermath): string | undefined => {
-  if (aftermath.harm.shortfall || aftermath.harm.jobMissingFor !== undefined) return undefined;
-  if (forgotten.isRelayStalled) return RELAY_IS_STALLED;
-  if (forgotten.isRefusedAnyway) return REFUSED_ANYWAY;
-  if (forgotten.hasOtherReplicaLagged) return BOTH_REPLICAS_LAGGED;
-  if (aftermath.hasFollowUpFailed) return RETRY_FAILED;
-  return forgotten.job === 'escaped' ? JOB_WAS_DONE : undefined;
-};
-
-/** Why a follow-up that has done no harm may only have been lucky. */
-const whyLossIsHidden = (
-  round: Round,
-  { successors }: LaggingFailover,
-  { writes, isConfirmed, series }: Forgotten,
-  { harm, afterFollowUp }: Aftermath,
-  { laggingReplica }: StoredTrial['data'],
-): string | undefined => {
-  if (!isConfirmed || !afterFollowUp || harm.surplus || harm.shortfall) return undefined;
-  if (laggingReplica !== undefined && !successors.includes(laggingReplica))
-    return OTHER_REPLICA_WON;
-  const tries = round.made.slice(1).map((call) => ({
-    outcome: call.returned()?.reply.outcome,
-    queries: call.queries().filter(({ node }) => successors.includes(node)),
-  }));
-  const shapes = writes.map(({ shape }) => shape);
-  const queries = tries.flatMap((one) => one.queries);
-  // Other services may always fail once after a harmless write, such as that of a session.
-  const mayUseUpLoss = laggingReplica !== undefined || series !== undefined;
-  const isInVain =
-    hasResentWrite(queries, shapes) ||
-    (mayUseUpLoss && tries.some((one) => hasFailedAfterWrite(one, shapes)));
-  return isInVain ? WRITTEN_IN_VAIN : undefined;
-};
 
 /** The one harm that the proof is about. */
 const mainHarmOf = (
@@ -189,6 +144,7 @@ export class LostWriteTrial {
   readonly #request: CallProfile;
   /** Undefined if the serial check is off. */
   readonly #comparer: Comparer | undefined;
+  #rehearsed: Rehearsed | undefined;
 
   /** @param script the same requests without a failover */
   constructor(context: LostWriteContext, step: string, trial: StoredTrial['data'], script: Script) {
@@ -206,24 +162,58 @@ export class LostWriteTrial {
   async play(): Promise<LostWriteRound> {
     const { bed, starter, nemesis } = this.#context;
     await this.#takeSamples();
-    const blame = await this.#rehearse();
+    this.#rehearsed = await this.#rehearse();
 
     const round = await starter.start(this.#step, this.#script, this.#trial);
     const failover = new LaggingFailover(bed, nemesis, this.#step);
-    const forgotten = await this.#confirmWhileReplicaLags(round, failover, blame);
+    const forgotten = await this.#confirmWhileReplicaLags(round, failover);
     await failover.replacePrimariesOf(forgotten.writes.map(({ node }) => node));
     starter.calls.resume();
     const aftermath = await this.#examineNewPrimary(round, failover, forgotten);
     if (!aftermath) return { round, serial: undefined, whyUntested: WORKERS_ARE_AWAY };
-    const conclusion = await this.#conclude(round, forgotten, aftermath);
-    const why =
-      whyUntested(forgotten, aftermath) ??
-      whyLossIsHidden(round, failover, forgotten, aftermath, this.#trial);
-    const marks = {
-      ...conclusion.marks,
-      ...(forgotten.writes.length === 0 && { hadNothingToForget: true as const }),
+    const repeated = await this.#repeatedCallIn(round, forgotten);
+    const witness = witnessOf(await this.#played(round, failover, forgotten, aftermath, repeated));
+    round.lostWrites = {
+      ...this.#lostWritesOf(round, forgotten, aftermath, repeated),
+      ...(witness.kind !== 'none' && { witness }),
     };
-    return { round, serial: conclusion.serial, marks, whyUntested: why };
+    const { serial, marks } = await this.#conclude(round, forgotten, aftermath, repeated);
+    return {
+      round,
+      serial,
+      marks: { ...marks, ...(forgotten.writes.length === 0 && { hadNothingToForget: true }) },
+      whyUntested: witness.kind === 'none' ? witness.why : undefined,
+    };
+  }
+
+  #settingOf(forgotten: Forgotten): Setting {
+    return { forgotten, rehearsed: this.#rehearsed, isReplicated: this.#isReplicated };
+  }
+
+  async #played(
+    round: Round,
+    { successors }: LaggingFailover,
+    forgotten: Forgotten,
+    { harm, followUps, promotedAt }: Aftermath,
+    repeated: RepeatedCall | undefined,
+  ): Promise<PlayedTrial> {
+    const { bed } = this.#context;
+    const request = round.made[0] as AppCall;
+    const { reply, queries } = tryOf(request);
+    return {
+      ...this.#settingOf(forgotten),
+      request: { reply, queries: queries.filter(({ at }) => at < promotedAt) },
+      places: this.#request.requests,
+      laggingReplica: this.#trial.laggingReplica,
+      successors,
+      followUp: followUps?.judged,
+      onSuccessor: bed
+        .queriesOf(bed.instances, request.from)
+        .filter((query) => successors.includes(query.node) && !followUps?.undone.includes(query)),
+      hasHarm:
+        [harm.shortfall, harm.surplus, harm.jobMissingFor, repeated].some(Boolean) ||
+        (await this.#hasFalseInvariant()),
+    };
   }
 
   /** Either follow-up is judged by what both usually do. */
@@ -242,10 +232,10 @@ export class LostWriteTrial {
     }
   }
 
-  #rehearse(): Promise<Blame> {
+  async #rehearse(): Promise<Rehearsed | undefined> {
     const { bed, starter, repeatCheck } = this.#context;
-    if (starter.isCold || bed.stores.redisServers.length === 0) return Promise.resolve(NO_BLAME);
-    return new Rehearsal({
+    if (starter.isCold || bed.stores.redisServers.length === 0) return undefined;
+    return await new Rehearsal({
       bed,
       comparer: this.#comparer,
       startRound: () => starter.start(`${this.#step}-serial`, this.#script, this.#trial),
@@ -273,11 +263,8 @@ export class LostWriteTrial {
     return replicatedIn(this.#context.bed);
   }
 
-  async #confirmWhileReplicaLags(
-    round: Round,
-    failover: LaggingFailover,
-    { blamed, series }: Blame,
-  ): Promise<Forgotten> {
+  async #confirmWhileReplicaLags(round: Round, failover: LaggingFailover): Promise<Forgotten> {
+    const { blamed = [], series } = this.#rehearsed ?? {};
     const { bed } = this.#context;
     const request = this.#request;
     const { laggingReplica, afterJob } = this.#trial;
@@ -302,20 +289,20 @@ export class LostWriteTrial {
     // The rehearsal's own keys may have had other values and lifetimes.
     const deciding = families.filter(({ name }) => blamed.some((family) => family.name === name));
     const isConfirmed = call.returned()?.reply.outcome === 'accepted';
-    const job = doesWorkOf(request.first, call.signatures()) ? 'escaped' : 'forgotten';
     return {
       writes,
       families,
       blamed: deciding.length > 0 ? deciding : families,
       series,
       isConfirmed,
-      isRefusedAnyway:
-        !isConfirmed && hasStoppedForOtherReason(call.queries(), request, this.#isReplicated),
-      hasOtherReplicaLagged:
-        !isConfirmed && laggingReplica !== undefined && hasMissedOtherReplica(call.queries()),
-      isRelayStalled: holdsJob && isConfirmed && writes.length === 0,
-      job: holdsJob && enqueuesJob(bed, writes, request) ? job : undefined,
+      job: holdsJob ? this.#fateOfJob(call, writes) : undefined,
     };
+  }
+
+  #fateOfJob(call: AppCall, writes: Forgotten['writes']): Forgotten['job'] {
+    if (writes.length === 0) return 'not-enqueued';
+    if (!enqueuesJob(this.#context.bed, writes, this.#request)) return undefined;
+    return doesWorkOf(this.#request.first, call.signatures()) ? 'escaped' : 'forgotten';
   }
 
   /** @param isSettled whether waiting can no longer change the verdict */
@@ -376,7 +363,7 @@ export class LostWriteTrial {
     const isStored =
       comparison && this.#comparer
         ? hasStoredWork(comparison.evidence.trial, this.#comparer.usual, loss)
-        : hasChangedData(call, this.#isReplicated, [WORK_NODE]);
+        : hasChangedData(call.queries(), this.#isReplicated, [WORK_NODE]);
     const mayFollow = this.#request.isAsync && isStored && !tables.some(loss.hasForgotten);
     return { kind: mayFollow ? 'late' : 'missing', tables, waited };
   }
@@ -410,7 +397,7 @@ export class LostWriteTrial {
     // A client that has its confirmation need not try again, so a retry must not mend an invariant.
     const hasBrokenInvariant = shortfall !== undefined && (await this.#hasFalseInvariant());
     const needsRetry =
-      this.#requests.followUp === 'retry' && hasChangedData(call, this.#isReplicated);
+      this.#requests.followUp === 'retry' && hasChangedData(call.queries(), this.#isReplicated);
     if (hasBrokenInvariant || !(isConfirmed || needsRetry)) return seen;
     if (sendsWait(request)) await failover.restartFormerPrimaries();
     return { ...seen, ...(await this.#followUp(round, forgotten, loss, harm)) };
@@ -419,19 +406,32 @@ export class LostWriteTrial {
   async #followUp(round: Round, forgotten: Forgotten, loss: Loss, earlierHarm: Harm) {
     const comparer = this.#comparer;
     let before: Comparison | undefined;
-    const hasArrived = await sendFollowUp(this.#context.bed, round, {
-      call: FOLLOW_UP,
-      tablesOfAttempts: comparer ? tablesOfAttempts(comparer.usual) : [],
-      beforeEachTry: async () => {
-        before = await comparer?.compare(round);
-      },
-    });
-    const hasExpired = this.#hasExpired(round, forgotten);
     const surplusIn = (after: Comparison | undefined): Surplus | undefined => {
       if (!comparer || !before || !after?.mismatch || !forgotten.isConfirmed) return undefined;
       const surplus = gravestSurplusIn(comparer.evidenceOfFollowUp(before, after, loss, forgotten));
-      return surplus && hasExpired ? { ...surplus, doubt: 'expired' } : surplus;
+      return surplus && this.#hasExpired(round, forgotten)
+        ? { ...surplus, doubt: 'expired' }
+        : surplus;
     };
+    const isToBeJudged = async (attempt: Try): Promise<boolean> => {
+      if (!forgotten.isConfirmed || earlierHarm.shortfall) {
+        const attempts = comparer ? tablesOfAttempts(comparer.usual) : [];
+        return hasArrived(attempt, this.#isReplicated, attempts);
+      }
+      // A try may do its harm, and fail afterwards.
+      return (
+        hasMetLoss(attempt, this.#settingOf(forgotten)) ||
+        surplusIn(await comparer?.compare(round)) !== undefined ||
+        (await this.#repeatedCallIn(round, forgotten)) !== undefined
+      );
+    };
+    const followUps = await sendFollowUp(this.#context.bed, round, {
+      forgotten,
+      beforeEachTry: async () => {
+        before = await comparer?.compare(round);
+      },
+      isToBeJudged,
+    });
     // If work is missing already, the data will not become complete.
     if (!earlierHarm.shortfall) {
       const isSettled = (after: Comparison): boolean => surplusIn(after) !== undefined;
@@ -439,7 +439,7 @@ export class LostWriteTrial {
     }
     const afterFollowUp = await comparer?.compare(round);
     const harm = { ...earlierHarm, surplus: surplusIn(afterFollowUp) };
-    return { afterFollowUp, harm, hasFollowUpFailed: !hasArrived };
+    return { afterFollowUp, harm, followUps };
   }
 
   /** A key that has expired before the follow-up would not have prevented a repeat anyway. */
@@ -448,28 +448,35 @@ export class LostWriteTrial {
     return blamed.length > 0 && blamed.every(({ lifetime }) => lifetime < lasted);
   }
 
-  /** Writes the trial into the history, and checks the invariants a last time. */
-  async #conclude(
-    round: Round,
+  #lostWritesOf(
+    { made }: Round,
     forgotten: Forgotten,
-    aftermath: Aftermath,
-  ): Promise<Pick<LostWriteRound, 'serial' | 'marks'>> {
-    const { writes, families, isConfirmed } = forgotten;
-    const { promotedAt, harm, afterFailover, afterFollowUp } = aftermath;
-    const { followUp } = this.#requests;
-    const repeated = await this.#repeatedCallIn(round, forgotten);
+    { promotedAt, harm, followUps }: Aftermath,
+    repeated: RepeatedCall | undefined,
+  ): LostWrites {
     const mainHarm = mainHarmOf(harm, repeated);
     // The rehearsal undoes keys after the job is done, so it says nothing about a lost job.
     const deciding = isShortfall(mainHarm.harm) ? undefined : decidingWriteOf(forgotten);
-    round.lostWrites = {
-      writes: writes.map(({ id }) => id),
+    return {
+      writes: forgotten.writes.map(({ id }) => id),
       ...(deciding && { deciding: deciding.id }),
-      isConfirmed,
+      isConfirmed: forgotten.isConfirmed,
       promotedAt,
-      followUp,
+      followUp: this.#requests.followUp,
+      ...(followUps && { followedUpAt: (made.at(-1) as AppCall).from }),
       ...mainHarm,
       ...(harm.shortfall && { waited: harm.shortfall.waited }),
     };
+  }
+
+  /** Writes the trial into the history, and checks the invariants a last time. */
+  async #conclude(
+    round: Round,
+    { families, isConfirmed }: Forgotten,
+    { harm, afterFailover, afterFollowUp }: Aftermath,
+    repeated: RepeatedCall | undefined,
+  ): Promise<Pick<LostWriteRound, 'serial' | 'marks'>> {
+    const { followUp } = this.#requests;
     // What a failed request leaves behind is judged in the trial in which its client retries.
     const isJudged = isConfirmed || followUp === 'retry';
     if (isJudged && this.#suitsInvariants) await round.check('trial');
@@ -503,7 +510,12 @@ export class LostWriteTrial {
 
   async #repeatedCallIn(round: Round, forgotten: Forgotten): Promise<RepeatedCall | undefined> {
     if (this.#hasExpired(round, forgotten)) return undefined;
-    const observation = await round.observe();
+    const { workCalls = [], ...observed } = await round.observe();
+    // The test can put a key back after a try that has failed, but cannot take back its calls.
+    const [, firstTry, ...laterTries] = round.made;
+    const isUndone = (at: Nanos): boolean =>
+      at >= (firstTry?.from ?? at) && at < (laterTries.at(-1)?.from ?? 0);
+    const observation = { ...observed, workCalls: workCalls.filter(({ at }) => !isUndone(at)) };
     const repeat = this.#context.repeatCheck.repeatIn(
       this.#requests,
       REQUEST_AND_FOLLOW_UP,

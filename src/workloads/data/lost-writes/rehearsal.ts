@@ -9,10 +9,12 @@ import type { DataBed } from '../calls/data-bed.ts';
 import type { Result } from '../serial/comparison.ts';
 import type { Round } from '../trials/round.ts';
 import { REQUEST_AND_FOLLOW_UP } from '../trials/script.ts';
-import type { Blame, Comparer } from './comparer.ts';
+import { tryOf } from './client.ts';
+import type { Comparer, Rehearsed } from './comparer.ts';
 import { replicatedIn, replicatedWritesOf } from './forgotten.ts';
 import {
   familiesChangedBy,
+  familiesOfWrite,
   familyOfKey,
   findDecidingFamilies,
   GRAVITY,
@@ -20,6 +22,7 @@ import {
 } from './forgotten-keys.ts';
 import { type Loss, surplusesIn } from './harm.ts';
 import { isBug, type Surplus } from './surplus.ts';
+import type { Try } from './witness.ts';
 
 /** Enough requests for a flag, or a turn among a few workers, to come round again. */
 const SERIES_LENGTH = 8;
@@ -37,6 +40,11 @@ interface RehearsalOptions {
   readonly failsOtherCheck: (round: Round) => Promise<boolean>;
 }
 
+interface Experiment {
+  readonly gravity: number;
+  readonly followUp: Try;
+}
+
 export class Rehearsal {
   readonly #options: RehearsalOptions;
   #series: Result | undefined;
@@ -45,11 +53,23 @@ export class Rehearsal {
     this.#options = options;
   }
 
-  /** `blamed` is empty if no experiment has singled out any keys. */
-  async play(): Promise<Blame> {
+  async play(): Promise<Rehearsed> {
     const { families } = await this.#sendRequest();
-    const blamed = await findDecidingFamilies(families, (undone) => this.#gravityWithout(undone));
-    return { blamed, series: this.#series };
+    let withoutAll: Experiment | undefined;
+    const blamed = await findDecidingFamilies(families, async (undone) => {
+      const experiment = await this.#experimentWithout(undone);
+      withoutAll ??= experiment;
+      return experiment.gravity;
+    });
+    const met = withoutAll?.followUp.queries.flatMap(familiesOfWrite) ?? [];
+    return {
+      blamed,
+      series: this.#series,
+      changesKeys: families.length > 0,
+      showsBug: withoutAll?.gravity === GRAVITY.bug,
+      reply: withoutAll?.followUp.reply?.inShort,
+      decidingKeysMet: blamed.map(({ name }) => name).filter((name) => met.includes(name)),
+    };
   }
 
   /** Sends the request on restored data, and returns the keys that it has changed. */
@@ -73,7 +93,7 @@ export class Rehearsal {
     return (await comparer.compare(round)).evidence.trial;
   }
 
-  async #gravityWithout(undone: readonly KeyFamily[]): Promise<number> {
+  async #experimentWithout(undone: readonly KeyFamily[]): Promise<Experiment> {
     const { bed, comparer, failsOtherCheck } = this.#options;
     const { round, saved } = await this.#sendRequest();
     const names = undone.map(({ name }) => name);
@@ -81,9 +101,11 @@ export class Rehearsal {
     const before = await comparer?.compare(round);
     await round.start(FOLLOW_UP);
     await round.finish();
+    const followUp = tryOf(round.made[1] as AppCall);
     const after = await comparer?.compare(round);
     const hasFailed = await failsOtherCheck(round);
-    if (!comparer || !before || !after) return hasFailed ? GRAVITY.bug : GRAVITY.none;
+    if (!comparer || !before || !after)
+      return { followUp, gravity: hasFailed ? GRAVITY.bug : GRAVITY.none };
 
     const surpluses = (): Surplus[] =>
       surplusesIn(
@@ -94,7 +116,7 @@ export class Rehearsal {
       );
     if (surpluses().some(({ kind }) => kind === 'number'))
       this.#series ??= await this.#playSeries(comparer);
-    if (hasFailed || surpluses().some(isBug)) return GRAVITY.bug;
-    return surpluses().length > 0 ? GRAVITY.warning : GRAVITY.none;
+    if (hasFailed || surpluses().some(isBug)) return { followUp, gravity: GRAVITY.bug };
+    return { followUp, gravity: surpluses().length > 0 ? GRAVITY.warning : GRAVITY.none };
   }
 }

@@ -20,7 +20,10 @@ const sentToReplicated = (bed: DataBed, instance: string, from: Nanos): Exchange
 const blockingReadsOf = (bed: DataBed, instance: string): Exchange[] =>
   sentToReplicated(bed, instance, 0).filter(isBlockingRead);
 
-/** The workers that manage a queue on such a server, and never wait for a job in a blocking read. */
+/**
+ * The workers that take jobs from a queue on such a server, and never wait for one in a blocking read.
+ * A relay that finds its work in a database only fills that queue.
+ */
 export const pollersAmong = (
   bed: DataBed,
   { requests: places, jobPolls = [] }: CallProfile,
@@ -29,7 +32,10 @@ export const pollersAmong = (
     const isOwn = (query: Pick<CallQuery, 'node' | 'worker'>): boolean =>
       replicatedIn(bed)(query) && query.worker === bed.workerOf(instance);
     const polls = jobPolls.filter(isOwn).map(({ shape }) => shape);
-    const usesQueue = polls.length > 0 || places.some((place) => place.isQueue && isOwn(place));
+    const hasKnownPolls = jobPolls.some(({ worker }) => worker === bed.workerOf(instance));
+    const usesQueue = hasKnownPolls
+      ? polls.length > 0
+      : places.some((place) => place.isQueue && isOwn(place));
     return usesQueue && blockingReadsOf(bed, instance).length === 0 ? { instance, polls } : [];
   });
 

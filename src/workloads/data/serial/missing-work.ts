@@ -45,24 +45,34 @@ const dataWritesOf = ({ requests: places, sqlServers = [] }: CallProfile): CallQ
     return !isFirstOnly && (role === 'statement' || role === 'write' || isData);
   });
 
-/**
- * The usual writes of these calls that no instance has made. A call owes none if it has failed or was
- * refused before it wrote any data.
- */
+/** A call that has failed or was refused before it wrote any data owes none. */
+const owesWork = (
+  call: AppCall,
+  made: readonly AppCall[],
+  usual: readonly CallQuery[],
+): boolean => {
+  if (call.returned()?.reply.outcome === 'accepted') return true;
+  const next = made.find(({ instance, from }) => instance === call.instance && from > call.from);
+  const own = call
+    .sent()
+    .filter(({ by, at }) => by === call.instance && !(next && at >= next.from));
+  return lastingWrites(own).some(({ shape }) => usual.some((place) => shapeOf(place) === shape));
+};
+
+/** The usual writes of these calls that no instance has made. */
 export const unmadeWritesOf = (
-  bed: DataBed,
+  bed: Pick<DataBed, 'queriesOf' | 'instances' | 'now'>,
   made: readonly AppCall[],
   profile: CallProfile,
 ): CallQuery[] => {
-  const owed = made.flatMap((call, index) => {
-    const usual = dataWritesOf(requestOf(profile, call));
-    const next = made.slice(index + 1).find(({ instance }) => instance === call.instance);
-    const own = call
-      .sent()
-      .filter(({ by, at }) => by === call.instance && at < (next?.from ?? bed.now));
-    const hasBegun = (): boolean =>
-      lastingWrites(own).some(({ shape }) => usual.some((place) => shapeOf(place) === shape));
-    return call.returned()?.reply.outcome === 'accepted' || hasBegun() ? usual : [];
+  const owing = made.filter((call) => owesWork(call, made, dataWritesOf(requestOf(profile, call))));
+  const owed = owing.flatMap((call) => {
+    const request = requestOf(profile, call);
+    const isFirst = owing.find(({ requestIndex }) => requestIndex === call.requestIndex) === call;
+    // A further call may rightly write less, as when it finds a row that the first has added.
+    const isRepeated = (place: CallQuery): boolean =>
+      request.second.some((signature) => signature.endsWith(` ${shapeOf(place)}: done`));
+    return dataWritesOf(request).filter((place) => isFirst || isRepeated(place));
   });
   const written = lastingWrites(bed.queriesOf(bed.instances, made[0]?.from ?? bed.now));
   return without<Pick<CallQuery, 'shape'>>(owed, written, shapeOf) as CallQuery[];
@@ -110,6 +120,12 @@ const wouldFail = (evidence: Evidence): boolean => {
   return !warning || (warning.kind === 'queue' && replacesPrimary(evidence.fault));
 };
 
+/** A rival that tries again may be accepted more often than the serial orders have been so far. */
+const hasSamples = ({ trial, reference }: Evidence): boolean => {
+  const accepted = trial.calls.filter(({ outcome }) => outcome === 'accepted').length;
+  return reference.serial.some(({ calls }) => calls.length >= accepted);
+};
+
 interface PlayedCalls {
   readonly fault: DataFault;
   readonly made: readonly AppCall[];
@@ -122,7 +138,6 @@ interface PlayedCalls {
 export interface VainWait {
   readonly waited: Millis;
   readonly unmade: readonly CallQuery[];
-  readonly evidence: Evidence | undefined;
 }
 
 /** @returns undefined if no work is missing in the end */
@@ -133,11 +148,11 @@ export const awaitMissingWork = async (
 ): Promise<VainWait | undefined> => {
   if (!made.some((call) => requestOf(profile, call).isAsync)) return undefined;
   let unmade: CallQuery[] = [];
-  let evidence: Evidence | undefined;
   const isDone = async (): Promise<boolean> => {
     unmade = unmadeWritesOf(bed, made, profile);
     if (unmade.length === 0) return true;
-    evidence = await evidenceNow?.();
+    const evidence = await evidenceNow?.();
+    if (evidence && !hasSamples(evidence)) return false;
     if (evidence && shareOfDifference(evidence, unmade) === 'none') return true;
     if (evidence && wouldFail(evidence)) return false;
     return failureAmong(await bed.invariants.ask())?.result !== 'broken';
@@ -147,21 +162,20 @@ export const awaitMissingWork = async (
     isDone,
     nameOfMissing: () => nameOfMissing(fault, made, unmade),
   });
-  return waited === undefined ? undefined : { waited, unmade, evidence };
+  return waited === undefined ? undefined : { waited, unmade };
 };
 
 /**
  * A failover that takes a lock away also forgets the jobs that were enqueued meanwhile. If the data
- * lacks only their writes, the lock is not to blame. Undefined in any other case.
+ * lacks only their writes, the lock is not to blame. Undefined if anything else differs.
  */
-export const answerOnOverdueWork = ({
-  waited,
-  unmade,
-  evidence,
-}: VainWait): SerialAnswer | undefined => {
-  const mismatch = evidence && mismatchIn(evidence);
-  if (!mismatch || !replacesPrimary(evidence.fault) || !wouldFail(evidence)) return undefined;
-  if (shareOfDifference(evidence, unmade) !== 'all') return undefined;
+export const answerOnForgottenJobs = (
+  { waited, unmade }: VainWait,
+  evidence: Evidence,
+): SerialAnswer | undefined => {
+  const mismatch = mismatchIn(evidence);
+  if (!mismatch || !wouldFail(evidence) || shareOfDifference(evidence, unmade) !== 'all')
+    return undefined;
   const name = pairInWords(evidence.requests.map((request) => request.name));
   const text = notDone(name, differenceInWords(mismatch), waited);
   return {

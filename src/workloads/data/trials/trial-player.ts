@@ -23,6 +23,7 @@ import {
 import { TooLateError } from '../../../model/errors.ts';
 import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { pairOf } from '../../../model/occurrence.ts';
+import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
@@ -36,12 +37,13 @@ import { LostWriteTrial } from '../lost-writes/lost-write-trial.ts';
 import { sendsWait } from '../plan/plan-data.ts';
 import { StateError } from '../serial/compared-data.ts';
 import { backgroundKeysOf } from '../serial/key-rows.ts';
-import { answerOnOverdueWork, awaitMissingWork } from '../serial/missing-work.ts';
+import { answerOnForgottenJobs, awaitMissingWork, type VainWait } from '../serial/missing-work.ts';
 import type { Observation, PlannedCall, PlayOrder, SerialOrder } from '../serial/observation.ts';
+import { withoutRepeatedRefusals } from '../serial/orders.ts';
 import { withRepeat } from '../serial/repeat-answer.ts';
 import { RepeatCheck } from '../serial/repeat-check.ts';
 import type { SerialAnswer } from '../serial/serial-answer.ts';
-import { SerialCheck } from '../serial/serial-check.ts';
+import { type EndedTrial, SerialCheck } from '../serial/serial-check.ts';
 import type { SerialChecks } from '../serial/serial-checks.ts';
 import { AS_IN_TURN, strayWrite } from '../serial/serial-words.ts';
 import { plannedCallsOf, playScript } from './interpreter.ts';
@@ -428,10 +430,31 @@ export class TrialPlayer {
     // The serial check's experiments are slow with jobs, and a false invariant needs none of them.
     const isDecided = round.failure?.result === 'broken' && this.#bed.workers.length > 0;
     if (isDecided || round.hasOutlastedTimeout) return { round, serial: undefined };
-    const overdue = vainWait && round.race && answerOnOverdueWork(vainWait);
-    if (overdue) return { round, serial: overdue, marks: { lateAfter: vainWait.waited } };
-    const hasWaited = round.failure !== undefined || vainWait !== undefined;
-    return { round, serial: await this.#judge(playing, round, { beganAt, hasWaited }) };
+    if (vainWait) return this.#judgeOverdue(playing, round, { beganAt, vainWait });
+    // A failed invariant has waited for `--settle` already.
+    const patience = round.failure ? 0 : this.#bed.invariants.settle;
+    const observe = () => round.observe();
+    return { round, serial: await this.#judge(playing, round, { beganAt, patience, observe }) };
+  }
+
+  async #judgeOverdue(
+    playing: ActiveTrial,
+    round: Round,
+    { beganAt, vainWait }: { readonly beganAt: number; readonly vainWait: VainWait },
+  ): Promise<EndedRound> {
+    const { step, data, check } = playing;
+    // Further serial orders replace the data.
+    const observation = await round.observe();
+    if (check && round.race && replacesPrimary(data.fault)) {
+      const trial = subjectOf(data);
+      const calls = withoutRepeatedRefusals(observation.calls);
+      await check.prepare(trial, calls, this.#profile, (order) => this.#playOrder(step, order));
+      const evidence = check.evidenceOf(trial, this.#profile, observation);
+      const serial = answerOnForgottenJobs(vainWait, evidence);
+      if (serial) return { round, serial, marks: { lateAfter: vainWait.waited } };
+    }
+    const observe = async () => observation;
+    return { round, serial: await this.#judge(playing, round, { beganAt, patience: 0, observe }) };
   }
 
   /** A probe only narrows down the cause of a confirmed failure, so it does not wait. */
@@ -447,11 +470,10 @@ export class TrialPlayer {
     });
   }
 
-  /** @param hasWaited the data has had the time of `--settle` already */
   async #judge(
     { step, data, check }: ActiveTrial,
     round: Round,
-    { beganAt, hasWaited }: { readonly beganAt: number; readonly hasWaited: boolean },
+    { beganAt, patience, observe }: Pick<EndedTrial, 'beganAt' | 'observe'> & { patience: Millis },
   ): Promise<SerialAnswer | undefined> {
     const bed = this.#bed;
     await awaitLateCalls(bed, round, profilesOfTrial(this.#profile, data).held);
@@ -470,9 +492,8 @@ export class TrialPlayer {
           profilesOfTrial(this.#profile, data),
         ),
         isUnfinished: round.made.some(({ isRestless }) => isRestless()),
-        observe: () => round.observe(),
-        settle: (passes) =>
-          bed.until(passes, hasWaited ? 0 : bed.invariants.settle, SETTLE_INTERVAL),
+        observe,
+        settle: (passes) => bed.until(passes, patience, SETTLE_INTERVAL),
       },
       this.#profile,
       play,
