@@ -17,6 +17,7 @@ import {
   followUpOf,
   profilesOfTrial,
   type RaceLine,
+  replacesPrimary,
   SERIAL_CHECK,
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
