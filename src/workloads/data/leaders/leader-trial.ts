@@ -1,4 +1,4 @@
-/** Plays the trial that takes its lock from a background loop. The README has its steps. */
+/** Plays the trial that takes its lock from a background loop. */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
