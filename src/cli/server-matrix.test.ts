@@ -24,8 +24,9 @@ import {
   planLostWrites,
   serversThatMayLag,
 } from '../workloads/data/lost-writes/plan-lost-writes.ts';
+import type { FaultPlan } from '../workloads/data/plan/fault-plan.ts';
 import { storyOfCases, topologyOfCases } from '../workloads/data/plan/plan-data.ts';
-import { type FaultPlan, planFault } from '../workloads/data/plan/plan-faults.ts';
+import { planFault } from '../workloads/data/plan/plan-faults.ts';
 import { place, profileOf, serviceOn } from '../workloads/data/service.fixture.ts';
 import { chooseFailovers } from '../workloads/recovery/choose-failovers.ts';
 

@@ -27,7 +27,7 @@ import { FAILOVER_IDS } from '../model/failovers.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
 import { INTERRUPTION_HARMS } from '../model/interrupted-writes.ts';
 import { JOB_TRIALS } from '../model/job-trials.ts';
-import { LOSS_WITNESSES, LOST_WRITE_HARMS } from '../model/lost-writes.ts';
+import { LOST_WRITE_HARMS } from '../model/lost-writes.ts';
 import { LOCKING_METHODS, QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { CONTROL_RESULTS } from '../model/recovery.ts';
@@ -35,6 +35,7 @@ import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
 import { FAILING_TOPOLOGIES, PRODUCTS } from '../model/topology.ts';
 import { ROUNDS } from '../model/trial.ts';
+import { WITNESS_NAMES } from '../model/witness.ts';
 import { UNCOUNTED_REASONS } from '../model/work-count.ts';
 
 type FieldTest = (value: unknown) => boolean;
@@ -464,7 +465,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         tables: optional(list(text)),
         waited: optional(number),
         followedUpAt: optional(number),
-        witness: optional(fields({ kind: oneOf(...LOSS_WITNESSES), query: optional(count) })),
+        witness: optional(fields({ kind: oneOf(...WITNESS_NAMES), query: optional(count) })),
       }),
     ),
     interruption: optional(

@@ -6,6 +6,7 @@
 import type { FollowUp } from './app-request.ts';
 import type { FaultSpec } from './fault-kinds.ts';
 import type { Millis, Nanos } from './time.ts';
+import type { Witness } from './witness.ts';
 
 export const LOST_WRITE = 'lost-write';
 
@@ -22,23 +23,11 @@ export type LostWriteHarm = (typeof LOST_WRITE_HARMS)[number];
 export const isShortfall = (harm: LostWriteHarm | undefined): harm is 'missing' | 'late' =>
   harm === 'missing' || harm === 'late';
 
-/**
- * What shows that a trial could have failed. `query` is the id of the query that shows it best.
- * - `followed-up`: the follow-up was the first to meet the missing keys, and ended without an error.
- * - `repaired`: the same, but the application had put a key back whose loss does harm.
- * - `not-confirmed`: the request has not succeeded while the replica lagged.
- * - `nothing-written`: it has succeeded without a write to that server, as it does without a lag.
- */
+/** What shows that a trial could have failed. `query` is the id of the query that shows it best. */
 export interface LossWitness {
-  readonly kind: (typeof LOSS_WITNESSES)[number];
+  readonly kind: Witness;
   readonly query?: number;
 }
-export const LOSS_WITNESSES = [
-  'followed-up',
-  'repaired',
-  'not-confirmed',
-  'nothing-written',
-] as const;
 
 /** What such a trial has seen. */
 export interface LostWrites {
@@ -74,6 +63,7 @@ export interface FailoverFacts {
   /** In how many trials confirmed work was not done, and the longest wait for it. */
   readonly late?: { readonly trials: number; readonly after: Millis };
   readonly forgottenKeys?: ForgottenKeys;
+  readonly witnesses?: readonly Witness[];
 }
 
 export const joinedFailoverFacts = (parts: readonly FailoverFacts[]): FailoverFacts => {
@@ -81,7 +71,9 @@ export const joinedFailoverFacts = (parts: readonly FailoverFacts[]): FailoverFa
   const namesOf = (kind: keyof ForgottenKeys): string[] =>
     [...new Set(parts.flatMap(({ forgottenKeys }) => forgottenKeys?.[kind] ?? []))].sort();
   const families = namesOf('families');
+  const witnesses = [...new Set(parts.flatMap((part) => part.witnesses ?? []))].sort();
   return {
+    ...(witnesses.length > 0 && { witnesses }),
     ...(late.length > 0 && {
       late: {
         trials: late.reduce((sum, { trials }) => sum + trials, 0),

@@ -315,39 +315,31 @@ export class Stores implements AsyncDisposable {
     );
   }
 
+  /** A former primary may be down, so only the present ones are asked. */
+  async #redisPrimaries(): Promise<DataServer[]> {
+    const servers = (await byPresentRole(this.redis)).filter(isRedis);
+    const arePrimary = await Promise.all(servers.map(({ store }) => store.isPrimary()));
+    return servers.filter((_, index) => arePrimary[index]);
+  }
+
   /**
-   * Like `save`, but only for the primaries of Redis, so it works while a former primary is down.
+   * Like `save`, but only for Redis.
    * @throws StoreError
    */
   async saveKeys(): Promise<SavedData> {
-    const saved = new Map<string, unknown>();
-    for (const server of this.redis) {
-      if (!(await server.store.isPrimary())) continue;
-      saved.set(server.name, await withStore(server, 'saving', (store) => store.save()));
-    }
-    return saved;
+    const saved = (await this.#redisPrimaries()).map(
+      async (server) =>
+        [server.name, await withStore(server, 'saving', (store) => store.save())] as const,
+    );
+    return new Map(await Promise.all(saved));
   }
 
   /**
    * Like `restore`, but leaves the tables alone, whose names may equal those of keys.
-   * @param saved a result of `saveKeys`, since which no primary has changed
    * @throws StoreError
    */
   async restoreKeys(saved: SavedData, includes: (key: string) => boolean): Promise<void> {
-    for (const server of this.redis.filter(({ name }) => saved.has(name))) {
-      await withStore(server, 'restoring', (store) =>
-        store.restore(saved.get(server.name), includes),
-      );
-    }
-  }
-
-  /**
-   * Like `restoreKeys`, for the time after a failover, when a former primary may still be down.
-   * @throws StoreError
-   */
-  async restoreKeysOnPrimaries(saved: SavedData, includes: (key: string) => boolean) {
-    for (const server of (await byPresentRole(this.redis)).filter(isRedis)) {
-      if (!(await server.store.isPrimary())) continue;
+    for (const server of await this.#redisPrimaries()) {
       await withStore(server, 'restoring', (store) =>
         store.restore(saved.get(server.name), includes),
       );

@@ -101,9 +101,16 @@ const remedyOf = (
   return hasStoredRows ? remedyOfLoss : `${remedyOfLoss} ${waitForAll(harm)}`;
 };
 
-/** Work was found missing before the follow-up, which therefore has no part in that proof. */
-const queriesInProof = ({ harm, promotedAt }: LostWrites, calls: Interleaving): Exchange[] =>
-  bothCalls(calls).filter(({ at }) => !isShortfall(harm) || at < promotedAt);
+/**
+ * Work was found missing before the follow-up, which therefore has no part in that proof. Nor has a
+ * try of the follow-up that the test has undone.
+ */
+const queriesInProof = (lostWrites: LostWrites, calls: Interleaving): Exchange[] => {
+  const { harm, promotedAt, followedUpAt = promotedAt } = lostWrites;
+  return bothCalls(calls).filter(
+    ({ at }) => at < promotedAt || (!isShortfall(harm) && at >= followedUpAt),
+  );
+};
 
 /**
  * A request may rightly make some writes again, such as that to an audit log. If no write names a

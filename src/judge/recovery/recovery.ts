@@ -2,6 +2,10 @@
 
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { laggardsIn } from '../../history/failover/laggards.ts';
+import {
+  commandOnSilentServer,
+  needsUnansweredCommand,
+} from '../../history/failover/unanswered.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
@@ -71,6 +75,9 @@ const failureOf = (stuck: Stuck, run: RunState): Omit<JudgedRecovery, 'instances
 const MAYBE_IDLE =
   'that is above the limit, but the instance may only have been waiting for its next request or job';
 
+const NOTHING_UNANSWERED =
+  'no instance had a query or a connection on the server when it went silent, so none could hang';
+
 const NEEDS_REPLICA =
   'it sends WAIT, and refuses work while the new primary has no replica, so the test restored the replica and did not count that time';
 
@@ -134,6 +141,8 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
     const text = [unprovedInWords(laggard, names, run), ...crashesInWords(instances)].join('; ');
     return { outcome: 'open', text, instances };
   }
+  if (needsUnansweredCommand(record) && !commandOnSilentServer(run, record))
+    return openRecovery(NOTHING_UNANSWERED);
   const success = successOf(instances, record, run);
   if (success.outcome !== 'recovered') return { ...success, instances };
   const abandoned = success.isSlow && abandonedLockIn(run, record);

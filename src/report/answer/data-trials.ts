@@ -20,6 +20,7 @@ import {
   trialsLeftIn,
 } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { WITNESSES } from '../../model/witness.ts';
 import { recordingInWords } from './recording-in-words.ts';
 
 export const faultsOf = (question: QuestionId | undefined): DataFault[] =>
@@ -206,6 +207,9 @@ export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
   if (data.requests === 0)
     return recording ? recorded : ['The data was checked after each scenario.'];
   const interrupted = data.faults[INTERRUPTED_WRITE]?.held ?? 0;
+  const witnesses = [data.faults.failover, data.faults[LOST_WRITE]].flatMap(
+    (trials) => trials?.witnesses ?? [],
+  );
   const unrelated = recording?.pairs.unrelated ?? pairs?.skipped;
   const shared = recording
     ? 'data that the other uses, apart from writes that come with any request'
@@ -220,6 +224,7 @@ export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
           `The test broke the connection at ${plural(interrupted, 'moment')} around the writes of a request, as a failover does, and found no harm there.`,
         ]
       : []),
+    ...witnesses.map((witness) => `A failover that passed counts, because ${WITNESSES[witness]}.`),
     ...recorded,
     ...(pairs ? [`The test raced ${plural(pairs.raced, 'pair')} of requests${skipped}.`] : []),
   ];

@@ -27,6 +27,7 @@ import { SUBJECTS, type Subject } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { PRODUCTS, type TopologyKind } from '../../model/topology.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
+import { WITNESS_NAMES } from '../../model/witness.ts';
 import { DOCUMENT_VERSION, type Runs } from '../report.ts';
 import type { JsonDocument, SituationOutcome } from './json.ts';
 import { recheckSchema } from './recheck-schema.ts';
@@ -61,6 +62,9 @@ const dataFaults = z.record(
       z
         .object({ trials: count, after: z.number() })
         .describe('those in which confirmed work was not done, and the longest wait for it in ms'),
+    ),
+    witnesses: z.exactOptional(
+      z.array(z.enum(WITNESS_NAMES)).describe('what shows that the trials could have failed'),
     ),
     forgottenKeys: z.exactOptional(
       z.object({

@@ -23,6 +23,8 @@ import type { Roster } from './roster.ts';
 const NEXT_READ_LIMIT: Millis = 1_500;
 /** The blocking read is held meanwhile, so this must stay below the timeouts of most clients. */
 const NEXT_COMMAND_LIMIT: Millis = 700;
+/** A regular command comes at least every 5 s, and later on a busy machine. */
+const FIRST_COMMAND_LIMIT: Millis = 10_000;
 /**
  * The kinds of failover that drop a held command, each with its place in the order of the locks. A
  * fault can meet one hold in each instance, so further locks are left to further kinds.
@@ -81,10 +83,10 @@ export class Meeting implements AsyncDisposable {
     const workers = pairs
       .filter(({ peers }) => !releases.some(({ instance }) => peers.includes(instance)))
       .flatMap(({ waiter, peers }) => peers.find((name) => name !== waiter) ?? []);
-    await this.#hold(
-      workers.flatMap((name) => this.#commandOfWork(name) ?? []),
-      NEXT_COMMAND_LIMIT,
-    );
+    const commands = workers.flatMap((name) => this.#commandOfWork(name) ?? []);
+    // While nothing is held, no timeout runs, so the first command may take as long as it needs.
+    const isHolding = waits.length + releases.length > 0;
+    await this.#hold(commands, NEXT_COMMAND_LIMIT, isHolding ? 0 : FIRST_COMMAND_LIMIT);
   }
 
   /**
@@ -144,7 +146,8 @@ export class Meeting implements AsyncDisposable {
     return mostFrequent && { instance, shape: mostFrequent[0] };
   }
 
-  async #hold(targets: readonly Target[], limit: Millis): Promise<void> {
+  /** @param firstLimit how long it waits for the first command, before `limit` begins */
+  async #hold(targets: readonly Target[], limit: Millis, firstLimit: Millis = 0): Promise<void> {
     const { proxy, signal } = this.#options;
     const spec = { nodes: this.#nodes, topics: TOPICS, count: 1 };
     const traps = await Promise.all(
@@ -153,8 +156,11 @@ export class Meeting implements AsyncDisposable {
       ),
     );
     this.#traps.push(...traps);
-    const allSprung = Promise.all(traps.map(({ sprung }) => sprung));
-    await within(limit, 'the commands', allSprung, signal).catch(() => signal.throwIfAborted());
+    const sprung = traps.map((trap) => trap.sprung);
+    const waitFor = (commands: Promise<unknown>, time: Millis) =>
+      within(time, 'the commands', commands, signal).catch(() => signal.throwIfAborted());
+    if (traps.length > 0) await waitFor(Promise.race(sprung), firstLimit);
+    await waitFor(Promise.all(sprung), limit);
   }
 
   async #awaitWaiters(waits: readonly Target[]): Promise<void> {

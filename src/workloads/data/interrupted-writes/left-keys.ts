@@ -89,6 +89,6 @@ export class LeftKeys {
 
   async remove(keys: readonly string[]): Promise<void> {
     if (!this.#start || keys.length === 0) return;
-    await this.#bed.stores.restoreKeysOnPrimaries(this.#start.saved, (key) => keys.includes(key));
+    await this.#bed.stores.restoreKeys(this.#start.saved, (key) => keys.includes(key));
   }
 }

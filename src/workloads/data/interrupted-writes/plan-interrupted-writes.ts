@@ -6,8 +6,8 @@ import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { type AppServer, mentionOf, serverAt } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
+import type { FaultPlan } from '../plan/fault-plan.ts';
 import { caseOf, type DataCase, effectsIn } from '../plan/plan-data.ts';
-import type { FaultPlan } from '../plan/plan-faults.ts';
 
 export const MOST_MOMENTS = 24;
 /** If the data cannot be restored, each moment needs fresh servers and instances. */

@@ -7,8 +7,8 @@ import { ARRANGEMENTS } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { serverAt } from '../../../testbed/app-servers.ts';
 import type { DataService } from '../data-service.ts';
+import type { FaultPlan } from '../plan/fault-plan.ts';
 import { caseOf, touchesAny } from '../plan/plan-data.ts';
-import type { FaultPlan } from '../plan/plan-faults.ts';
 import type { IsReplicated } from './forgotten.ts';
 
 type Trial = DataTrial & { readonly fault: typeof LOST_WRITE };

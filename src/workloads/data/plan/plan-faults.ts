@@ -33,6 +33,7 @@ import {
 } from '../interrupted-writes/plan-interrupted-writes.ts';
 import { leaderLossesOf } from '../leaders/plan-leader-loss.ts';
 import { lossAtGrant, lossesBeforeToken } from './early-losses.ts';
+import type { FaultPlan } from './fault-plan.ts';
 import { type FaultTargets, injectionsOf } from './fault-specs.ts';
 import { checkAfter, likeliestFirst } from './guarded-writes.ts';
 import {
@@ -118,24 +119,6 @@ export type Takeover = (
   /** Set if a dead instance's claim on the work, such as a row, still stood after this time. */
   readonly claimKeptFor?: Millis;
 };
-
-export interface FaultPlan {
-  /** The trials that the fault needs for an answer. There are none if it does not apply. */
-  readonly cases: readonly DataCase[];
-  /**
-   * Why the fault is not tried. If the plan has cases all the same, they count as trials without an
-   * answer.
-   */
-  readonly skipped?: string;
-  /** The skipped fault has nothing to test. */
-  readonly isMoot?: true;
-  /** Why the fault is left out on one server, although another gets it. */
-  readonly untried?: string;
-  /** How many places do not get the fault, because there are too many. */
-  readonly leftOut?: number;
-  /** See `LOCK_LOSING_FAULTS`. */
-  readonly isMain?: boolean;
-}
 
 export const hasTrials = ({ cases, skipped }: FaultPlan): boolean =>
   cases.length > 0 && skipped === undefined;

@@ -8,13 +8,20 @@
  * unique number or the outcome of a contest differs from request to request.
  */
 
+import type { DataFault } from '../../../model/data.ts';
 import { isKeyName } from '../../../model/data-names.ts';
 import { without } from '../../../model/without.ts';
 import { differingFacts } from '../facts/facts.ts';
 import { NOW } from '../facts/readings.ts';
 import { type RowChange, textOfChange } from '../facts/row-changes.ts';
 import type { Mismatch, Result } from './comparison.ts';
-import type { Evidence } from './serial-answer.ts';
+import type { Reference } from './reference.ts';
+
+interface Setting {
+  readonly reference: Reference;
+  /** The tables in which a worker looks for jobs. */
+  readonly queues: readonly string[];
+}
 
 type Value = string | null | undefined;
 
@@ -39,7 +46,7 @@ const hasResultBeside = (table: string, { calls, changes }: Result): boolean =>
 
 const isBookkeepingIn = (
   table: string,
-  { reference, queues }: Pick<Evidence, 'reference' | 'queues'>,
+  { reference, queues }: Setting,
   { trial, nearest }: Mismatch,
 ): boolean => {
   const usualRows = newRowsOf(nearest, table);
@@ -72,7 +79,7 @@ const isBookkeepingIn = (
 
 /** Whether a fault has left all rows and replies as usual, apart from such columns. */
 export const differsOnlyInBookkeeping = (
-  evidence: Pick<Evidence, 'fault' | 'reference' | 'queues'>,
+  evidence: Setting & { readonly fault: DataFault },
   mismatch: Mismatch,
 ): boolean => {
   const { trial, nearest, tables, hasOtherReplies } = mismatch;

@@ -29,11 +29,11 @@ import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
 import { withProfile } from '../data-service.ts';
 import { serversThatMayLag } from '../lost-writes/plan-lost-writes.ts';
+import type { FaultPlan } from '../plan/fault-plan.ts';
 import { mayLoseLockInFailover } from '../plan/fault-specs.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
 import { type DataCase, isPairSearch, PAIR_SEARCH, topologyOfCases } from '../plan/plan-data.ts';
 import {
-  type FaultPlan,
   hasTrials,
   injectedFaultsOf,
   type SafePlace,

@@ -3,7 +3,7 @@
  * fault, and what the search decided about their failures.
  */
 
-import { type DataFault, type DataTrial, RACE_FIRST } from '../../../model/data.ts';
+import { type DataFault, type DataTrial, RACE_FIRST, type RaceLine } from '../../../model/data.ts';
 import {
   type FailoverFacts,
   joinedFailoverFacts,
@@ -13,10 +13,11 @@ import {
 import { valuesOf } from '../../../model/options/table.ts';
 import { DATA_PREFIX, type DataFacts, type DataFaultFacts } from '../../../model/test-facts.ts';
 import { without } from '../../../model/without.ts';
+import type { Witness } from '../../../model/witness.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import type { Decision } from '../../../search/search.ts';
+import type { FaultPlan } from '../plan/fault-plan.ts';
 import type { DataCase } from '../plan/plan-data.ts';
-import type { FaultPlan } from '../plan/plan-faults.ts';
 import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { DataSuspicion } from './played-batch.ts';
@@ -26,6 +27,13 @@ const DESTROYS_DATA = {
   skipped: 'this fault destroys data on its server, whatever your code does',
 };
 const WITHOUT_LOCK = { skipped: NO_LOCK_TO_BLAME, isMoot: true } as const;
+
+const witnessIn = (race: RaceLine): Witness | undefined => {
+  if (race.lostWrites) return race.lostWrites.witness?.kind;
+  if (race.leaderChange) return race.leaderChange.grant === undefined ? undefined : 'new-leader';
+  if (race.fault !== 'failover') return undefined;
+  return race.enteredAfter === undefined ? race.keptOut && 'kept-out' : 'got-in';
+};
 
 export class DataTally {
   readonly #outcomes: ReadonlyMap<string, TrialOutcome>;
@@ -203,8 +211,10 @@ export class DataTally {
   #failoverFactsOf(trial: string): FailoverFacts {
     const outcome = this.#outcomes.get(trial);
     if (outcome?.result !== 'holds') return {};
-    const { lateAfter, forgottenKeys } = outcome;
+    const { lateAfter, forgottenKeys, race } = outcome;
+    const witness = race && witnessIn(race);
     return {
+      ...(witness && { witnesses: [witness] }),
       ...(lateAfter !== undefined && { late: { trials: 1, after: lateAfter } }),
       ...(forgottenKeys && { forgottenKeys }),
     };

@@ -22,10 +22,10 @@ import { type DataFaultFacts, trialsLeftIn } from '../../../model/test-facts.ts'
 import type { ShardPart } from '../../../search/planned-trial.ts';
 import { serverAt } from '../../../testbed/app-servers.ts';
 import { planLostWrites } from '../lost-writes/plan-lost-writes.ts';
+import type { FaultPlan } from '../plan/fault-plan.ts';
 import { aimedAtPair, pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
 import {
-  type FaultPlan,
   type FaultPlanning,
   hasTrials,
   isLeased,

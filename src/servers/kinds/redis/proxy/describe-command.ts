@@ -197,10 +197,15 @@ export const parseCommand = (words: readonly string[]): ParsedCommand => {
 
 /**
  * What may be recorded of a reply whose values must stay hidden. Numbers are allowed if one of the
- * keys is the lock's own or is named after it, as `orders:queue` is after `orders`.
+ * keys is the lock's own or is named after it, as `orders:queue` is after `orders`. The number of
+ * `SETNX` only says whether it has set its key, as the nil of `SET NX` does.
  */
-const limitedDisclosure = (relevantKeys: readonly string[], lockKeys: LockKeys): Disclosure =>
-  relevantKeys.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
+const limitedDisclosure = (
+  name: string,
+  keys: readonly string[],
+  lockKeys: LockKeys,
+): Disclosure =>
+  name === 'SETNX' || keys.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
 
 /**
  * Describes a command. `lockKeys` knows which keys concern the lock, and which of those certainly
@@ -236,7 +241,7 @@ export const describeCommand = (
   }
   // The arguments of a script, or of a command that we do not know, could be any data.
   const showsValues = keys && !isScript && keys.every((key) => lockKeys.showsValueOf(key));
-  const disclosure = showsValues ? 'values' : limitedDisclosure(relevantKeys, lockKeys);
+  const disclosure = showsValues ? 'values' : limitedDisclosure(name, relevantKeys, lockKeys);
   return {
     name,
     shape,

@@ -134,6 +134,11 @@ export const accountOf = (ledger: Ledger, facts: AccountFacts): Counted[] => {
     if (gauge.id === first.id) {
       return { repeated: surplusOf(entries.filter(usualRowsIn), requests) };
     }
+    // A table that has logged a failed attempt gets a row for each attempt, also if that succeeds.
+    const logsAttempts = entries.some(
+      (entry) => amountOf(entry, gauge) > Math.max(gauge.step, usualRowsIn(entry)),
+    );
+    if (logsAttempts) return { repeated: 0 };
     const twice = entries.filter(
       (entry) => usualRowsIn(entry) > gauge.step && !isOfRetry(entry, requests),
     );
