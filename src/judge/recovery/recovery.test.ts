@@ -416,3 +416,23 @@ describe('a limit of 10 s', () => {
     },
   );
 });
+
+it.for([
+  ['a query without a reply', true, 'recovered'],
+  ['nothing', false, 'open'],
+] as const)('judges a freeze that has met %s', async ([, hasQuery, outcome]) => {
+  let connections = 0;
+  const connectsAnew =
+    (node: string): Act =>
+    (history, instance) => {
+      const client = `${++connections}`;
+      serves(node, 201, { client })(history, instance);
+      history.close(instance, node, client);
+    };
+  const subject = { ...SERVICE, failover: 'frozen' } as const;
+  const history = play(new FailoverHistory(subject), 3, connectsAnew('old'));
+  if (hasQuery) serves('old', 500, { reply: null })(history, 'c1');
+  history.failOver('pause');
+  const { recovery } = await play(history, 3, connectsAnew('new')).judge();
+  expect(recovery?.outcome).toBe(outcome);
+});

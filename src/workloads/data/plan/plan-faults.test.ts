@@ -29,7 +29,10 @@ const namesFor = (fault: DataFault, planning: FaultPlanning): string[] =>
 const firstTrialOf = (fault: DataFault, planning: FaultPlanning) =>
   planFault(fault, planning).cases[0]?.trial.data;
 const faultsTriedWith = (planning: FaultPlanning): DataFault[] =>
-  injectedFaultsOf(SERVICE).filter((fault) => planFault(fault, planning).skipped === undefined);
+  injectedFaultsOf(SERVICE)
+    // Its moments depend on the writes alone, and not on a lock or a race.
+    .filter((fault) => fault !== 'interrupted-write')
+    .filter((fault) => planFault(fault, planning).skipped === undefined);
 
 it('kills a call before each effect, and before the first write to a cache after one', () => {
   expect(namesFor('kill', UNLOCKED)).toEqual([

@@ -133,7 +133,8 @@ describe('races with a time limit', () => {
   });
 
   it('give up a race that is under way then', async () => {
-    const { facts, trialsOf } = await sweepWith(() => ENDLESS, { only: ['failover'] }, race(50));
+    const play: Play = ({ fault }) => (fault === 'race' ? ENDLESS : HOLDS);
+    const { facts, trialsOf } = await sweepWith(play, { only: ['failover'] }, race(50));
     expect(trialsOf('race')).toHaveLength(1);
     expect(facts.faults['race']).toMatchObject({ held: 0, skipped: 'too slow' });
     expect(facts.doubt).toBeUndefined();

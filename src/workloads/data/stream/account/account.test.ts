@@ -147,6 +147,7 @@ it('accepts an order that the service stores long after its reply', () => {
 
 it.for([
   [['timeout', 'timeout', null], undefined],
+  [[null, 'timeout', null], undefined],
   [[null, null], 'repeated'],
 ] as const)('judges the logged attempts with the errors %j as %s', ([errors, miscount]) => {
   const tried = (all: readonly (string | null)[]) => (id: string) => ({

@@ -1,0 +1,78 @@
+// Three routes that go wrong only if a failover comes at one exact write. REMEDY makes them correct.
+import { randomUUID } from 'node:crypto';
+import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import pg from 'pg';
+import { connect, report } from './client.mjs';
+
+const { REMEDY, DATABASE_URL, REDIS_URL, PORT } = process.env;
+const [, , role] = process.argv;
+
+const pool = new pg.Pool({ connectionString: DATABASE_URL }).on('error', report);
+const sql = (text, ...values) => pool.query(text, values);
+
+if (role === 'migrate') {
+  const unique = REMEDY ? 'UNIQUE' : '';
+  await pool.query(`
+    CREATE TABLE tickets (request uuid ${unique});
+    CREATE TABLE calls (id serial PRIMARY KEY, is_billed boolean DEFAULT false);
+    CREATE TABLE fees (call_id int ${unique} REFERENCES calls)`);
+  process.exit();
+}
+
+const redis = REDIS_URL && connect('sends-once');
+const addTicket = (id) => sql('INSERT INTO tickets VALUES ($1) ON CONFLICT DO NOTHING', id);
+
+const takeLock = async () => {
+  if (REMEDY) return redis.set('lock:desk', '1', 'EX', 2, 'NX');
+  return (await redis.setnx('lock:desk', '1')) && redis.expire('lock:desk', 2);
+};
+
+const routes = {
+  async '/retried'() {
+    const id = randomUUID();
+    for (let tries = 0; tries < 40; tries += 1) {
+      if (await addTicket(id).catch(report)) return 201;
+      await sleep(200);
+    }
+    return 503;
+  },
+
+  async '/locked'() {
+    if (!(await takeLock())) return 409;
+    await addTicket(randomUUID());
+    await redis.del('lock:desk');
+    return 201;
+  },
+
+  async '/calls'() {
+    await sql('INSERT INTO calls DEFAULT VALUES');
+    return 201;
+  },
+};
+
+const bill = async () => {
+  for (const { id } of (await sql('SELECT id FROM calls WHERE NOT is_billed')).rows) {
+    await sql('INSERT INTO fees VALUES ($1) ON CONFLICT DO NOTHING', id);
+    await sql('UPDATE calls SET is_billed = true WHERE id = $1', id);
+  }
+};
+
+const isElected = async () => {
+  const client = new pg.Client(DATABASE_URL).on('error', report);
+  await client.connect();
+  const { rows } = await client.query('SELECT pg_try_advisory_lock(7) AS is_mine');
+  if (!rows[0].is_mine) await client.end();
+  return rows[0].is_mine;
+};
+
+createServer(async (request, response) => {
+  const status = await routes[request.url](request).catch((error) => report(error) ?? 500);
+  response.writeHead(status).end();
+}).listen(PORT, '127.0.0.1');
+
+// A leader never notices that its connection has gone, and its lock with it.
+if (role === 'leader') {
+  while (!(await isElected().catch(report))) await sleep(300);
+  for (; ; await sleep(300)) await bill().catch(report);
+}
