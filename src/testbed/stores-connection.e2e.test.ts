@@ -8,6 +8,7 @@ import type { Cluster } from '../servers/cluster.ts';
 import { PostgresClient } from '../servers/kinds/postgresql/client.ts';
 import { postgresClients } from '../servers/kinds/postgresql/clients.ts';
 import type { PostgresServer } from '../servers/kinds/postgresql/server.ts';
+import { keptSession } from '../servers/kinds/postgresql/store-connection.ts';
 import { startStores } from './stores.fixture.ts';
 import { Stores } from './stores.ts';
 
@@ -47,6 +48,7 @@ const openStores = (cluster: Cluster, on: TopologyKind) =>
     const address = { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) };
     return {
       stores: open(new Stores({ servers, variables }, on)),
+      address,
       connect: () => open(new PostgresClient(address)),
       [Symbol.asyncDispose]: close,
     };
@@ -66,6 +68,19 @@ it('restores a promoted standby, although the old primary still answers', async 
     await bed.stores.restore(saved);
 
     expect(await standby.value('select n from t')).toBe(1);
+  });
+});
+
+it('gives up a read that is under way when the server freezes', async () => {
+  await withCluster('local', { topologies: ['postgresql'], apart: [] }, async (cluster) => {
+    await using bed = await openStores(cluster, 'postgresql');
+    const primary = cluster.serversFor('c1').nodes[0]?.name ?? '';
+    using kept = keptSession({ endpoint: bed.address, database: 'postgres', hasStandby: true });
+    const read = kept.use(async (session) => {
+      await cluster.runtime.pause(primary, 'stop');
+      return session.query('select 1');
+    });
+    await expect(read).rejects.toThrow('Connection terminated');
   });
 });
 

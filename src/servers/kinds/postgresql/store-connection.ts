@@ -1,6 +1,8 @@
 /** Opens the connections through which a store reaches its PostgreSQL database. */
 
+import type { Socket } from 'node:net';
 import type { Client } from 'pg';
+import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { KeptConnection } from '../../kept-connection.ts';
 import { STATEMENT_LIMIT } from '../../store.ts';
@@ -37,12 +39,22 @@ export const databaseOf = async (target: StoreTarget): Promise<string> => {
   return database;
 };
 
+/** A frozen server does not enforce its `statement_timeout`, so a read would wait for ever. */
+const SILENCE_LIMIT: Millis = STATEMENT_LIMIT + 5_000;
+
+/** Closes the connection once it has been silent for this long. 0 means never. */
+export const giveUpAfter = (silence: Millis, { connection }: Client): void => {
+  const socket = connection.stream as Socket;
+  socket.removeAllListeners('timeout').setTimeout(silence, () => socket.destroy());
+};
+
 const connect = async (target: StoreTarget): Promise<Client> => {
   const client = await newClient(target.endpoint, 'redlock-chaos', {
     database: await databaseOf(target),
     connectionTimeoutMillis: STATEMENT_LIMIT,
   });
   await client.connect();
+  giveUpAfter(SILENCE_LIMIT, client);
   return client;
 };
 

@@ -18,7 +18,7 @@ import { OtherDatabases } from './other-databases.ts';
 import { indirectNames, MANAGING_EXTENSIONS, USERS_RELATIONS } from './relations.ts';
 import { restoreSavedData, type SavedData } from './restore.ts';
 import { Session } from './session.ts';
-import { databaseOf, keptSession, type StoreTarget, withNewClient } from './store-connection.ts';
+import { databaseOf, giveUpAfter, keptSession, type StoreTarget, withNewClient } from './store-connection.ts';
 import { changesBetween, checksumOf, columnsIn, totalRowCountOf } from './table-state.ts';
 import { TRANSACTION_SETTINGS, withSnapshot } from './transaction.ts';
 
@@ -92,6 +92,8 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
     });
   const load = (statements: readonly string[]): Promise<void> =>
     inTransaction(async (client) => {
+      // The server answers only after the last statement.
+      giveUpAfter(0, client);
       await client.query([...statements, 'commit'].join(';\n'));
     });
   const readTables = () =>
@@ -153,6 +155,7 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
         const [extension] = await session.query<{ name: string }>(MANAGING_EXTENSIONS);
         if (extension) throw new UnrestorableData(`the extension ${extension.name}`);
         await others.checkUnused(session);
+        giveUpAfter(0, client);
         const dump = await dumpDatabase(target.endpoint, await databaseOf(target));
         return [dump, ...(await storedSettingsOf(session))];
       }),
