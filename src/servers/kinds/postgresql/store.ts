@@ -18,7 +18,13 @@ import { OtherDatabases } from './other-databases.ts';
 import { indirectNames, MANAGING_EXTENSIONS, USERS_RELATIONS } from './relations.ts';
 import { restoreSavedData, type SavedData } from './restore.ts';
 import { Session } from './session.ts';
-import { databaseOf, giveUpAfter, keptSession, type StoreTarget, withNewClient } from './store-connection.ts';
+import {
+  databaseOf,
+  giveUpAfter,
+  keptSession,
+  type StoreTarget,
+  withNewClient,
+} from './store-connection.ts';
 import { changesBetween, checksumOf, columnsIn, totalRowCountOf } from './table-state.ts';
 import { TRANSACTION_SETTINGS, withSnapshot } from './transaction.ts';
 

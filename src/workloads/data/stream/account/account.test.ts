@@ -182,6 +182,17 @@ const keyed = (count: number) => (id: string) => ({
   visits: Array<TableRow>(count).fill({ key: `key-90000${id}` }),
 });
 
+it('misses no row if a sequence skips, and so stops agreeing with a gapless number', () => {
+  const numbered = (skipped: number) => (id: string) => ({
+    orders: [{ id: `${Number(id) + skipped}` }],
+    invoices: [{ number: id }],
+  });
+  const afterFailover = { leaves: numbered(32) };
+  const work = countOf({ usual: numbered(0) }, [OK, afterFailover, afterFailover]);
+  expect(work.measures).toMatchObject([{ stored: 3 }, { stored: 3 }]);
+  expect(miscountOf(work)).toBeUndefined();
+});
+
 it('ties rows by a token, and lets each try of a retried request be logged', () => {
   const twice = { leaves: keyed(2) };
   expect(countOf({ usual: keyed(1) }, [FAILED, twice]).example).toMatchObject({ number: 2 });

@@ -43,6 +43,15 @@ const refersTo = (from: NewRows, column: string, to: NewRows, key: string): bool
   from.references?.[column] === to.table && isKeyOf(to, key);
 
 /**
+ * An invoice's number may equal the id of its log entry by chance. A failover shows that, since it
+ * makes a sequence skip some values.
+ */
+const namesOnlyKnownRows = (from: NewRows, column: string, to: NewRows, key: string): boolean => {
+  const ids = new Set([null, ...to.rows.map(({ values }) => values[key])]);
+  return from.rows.every(({ values }) => ids.has(values[column]));
+};
+
+/**
  * @param known a table whose rows the pieces have already
  * @param now in milliseconds since 1970
  */
@@ -65,7 +74,11 @@ export const linksBetween = (
         areTokens ||
         refersTo(known, column, other, otherColumn) ||
         refersTo(other, otherColumn, known, column);
-      const isLoose = !isFirm && isKeyOf(known, column) && !isKeyOf(other, otherColumn);
+      const isLoose =
+        !isFirm &&
+        isKeyOf(known, column) &&
+        !isKeyOf(other, otherColumn) &&
+        namesOnlyKnownRows(other, otherColumn, known, column);
       if (!isFirm && !isLoose) return [];
       const byValue = grouped(other.rows, (row) => row.values[otherColumn]);
       const rowsOf = (piece: Piece): TableRow[] =>
