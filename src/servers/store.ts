@@ -9,6 +9,7 @@
  * the same block, and their duplicate keys would hide the races that the test looks for.
  */
 
+import type { Socket } from 'node:net';
 import type { ReadChanges, TableChanges, TableColumns } from '../model/table-changes.ts';
 import type { Millis } from '../model/time.ts';
 
@@ -132,3 +133,11 @@ export interface SqlStore<Saved = unknown> extends RowStore<Saved> {
 
 /** How long one statement may take, or wait for a lock of the application. */
 export const STATEMENT_LIMIT: Millis = 10_000;
+
+/**
+ * A frozen server enforces no timeout, and a client's own one leaves the later statements of that
+ * connection waiting. Only the end of the socket fails them all.
+ */
+export const closeWhenSilent = (socket: Socket): void => {
+  socket.setTimeout(STATEMENT_LIMIT + 2_000, () => socket.destroy(new Error('it does not answer')));
+};

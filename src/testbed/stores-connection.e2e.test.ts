@@ -5,11 +5,14 @@ import { openTogether } from '../model/open-together.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import { withCluster } from '../servers/cluster.fixture.ts';
 import type { Cluster } from '../servers/cluster.ts';
+import { keptSession as keptMysqlSession } from '../servers/kinds/mysql/session.ts';
+import { withSnapshot as withMysqlSnapshot } from '../servers/kinds/mysql/transaction.ts';
 import { PostgresClient } from '../servers/kinds/postgresql/client.ts';
 import { postgresClients } from '../servers/kinds/postgresql/clients.ts';
 import type { PostgresServer } from '../servers/kinds/postgresql/server.ts';
 import { keptSession } from '../servers/kinds/postgresql/store-connection.ts';
-import { startStores } from './stores.fixture.ts';
+import { withSnapshot } from '../servers/kinds/postgresql/transaction.ts';
+import { startServersAndStores, startStores } from './stores.fixture.ts';
 import { Stores } from './stores.ts';
 
 const PATIENCE = { timeout: 30_000 };
@@ -48,7 +51,6 @@ const openStores = (cluster: Cluster, on: TopologyKind) =>
     const address = { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) };
     return {
       stores: open(new Stores({ servers, variables }, on)),
-      address,
       connect: () => open(new PostgresClient(address)),
       [Symbol.asyncDispose]: close,
     };
@@ -71,17 +73,22 @@ it('restores a promoted standby, although the old primary still answers', async 
   });
 });
 
-it('gives up a read that is under way when the server freezes', async () => {
-  await withCluster('local', { topologies: ['postgresql'], apart: [] }, async (cluster) => {
-    await using bed = await openStores(cluster, 'postgresql');
-    const primary = cluster.serversFor('c1').nodes[0]?.name ?? '';
-    using kept = keptSession({ endpoint: bed.address, database: 'postgres', hasStandby: true });
-    const read = kept.use(async (session) => {
-      await cluster.runtime.pause(primary, 'stop');
-      return session.query('select 1');
-    });
-    await expect(read).rejects.toThrow('Connection terminated');
-  });
+it('gives up a read that is under way when PostgreSQL freezes', async ({ signal }) => {
+  await using bed = await startServersAndStores('postgresql', signal);
+  using kept = keptSession({ endpoint: bed.data, database: 'postgres', hasStandby: false });
+  const read = kept.use((session) =>
+    withSnapshot(session, () => bed.freeze().then(() => session.query('select 1'))),
+  );
+  await expect(read).rejects.toThrow('does not answer');
+});
+
+it('gives up a read that is under way when MySQL freezes', async ({ signal }) => {
+  await using bed = await startServersAndStores('mysql', signal);
+  using kept = keptMysqlSession({ ...bed.data, username: 'app' }, 'app');
+  const read = kept.use((session) =>
+    withMysqlSnapshot(session, () => bed.freeze().then(() => session.query('select 1'))),
+  );
+  await expect(read).rejects.toThrow('inactivity timeout');
 });
 
 it('follows each promotion, and has a synchronous standby for the next', async () => {

@@ -57,7 +57,8 @@ export const startServersAndStores = (
     const data = servers.data as Address;
     const variables = databaseVariables(database, data.host, String(data.port));
     const stores = open(new Stores({ servers, variables }, 'single'));
-    return { stores, servers, data, redis, [Symbol.asyncDispose]: close };
+    const freeze = () => runtime.pause(node.name);
+    return { stores, servers, data, redis, freeze, [Symbol.asyncDispose]: close };
   });
 
 /** Also connects a session of the application to the SQL database. */

@@ -63,10 +63,12 @@ const groupOf = ({ shape, text, traits }: Command): string => {
 
 /** @param index which of its keys or channels is meant */
 export const sightingOfKey = (command: Command, index = 0): Sighting => {
-  const { shape, families, keys } = command;
+  const { shape, families, keys, traits } = command;
+  // The shape of an INSERT changes with the number of its rows, and a job inserts as many as are due.
+  const isInsert = traits?.verb === 'INSERT' && traits.target !== undefined;
   return {
     kind: 'command',
-    id: `${shape} #${families?.[index] ?? ''}`,
+    id: `${isInsert ? groupOf(command) : shape} #${families?.[index] ?? ''}`,
     group: groupOf(command),
     family: families?.[index],
     key: families?.[index] ? keys?.[index] : undefined,

@@ -49,6 +49,23 @@ const playOn = async (history: FailoverHistory, acts: Act[], seconds = 40) =>
 const ORDERS = serves('views:7');
 const SCHEDULE = every(5, 'ZRANGEBYSCORE', 'schedule:1');
 
+it('takes batches of another size for the same INSERT', async () => {
+  const traits = { use: 'write', verb: 'INSERT', target: 'invoices' } as const;
+  const inserts =
+    (digest: string): Act =>
+    (history, instance, node) =>
+      history.command(instance, node, {
+        shape: `INSERT invoices ${digest}`,
+        traits,
+        client: 'job',
+      });
+  const recovery = await playOn(failedOver([ORDERS, inserts('0879cc')]), [
+    ORDERS,
+    inserts('c90021'),
+  ]);
+  expect(recovery?.outcome).toBe('recovered');
+});
+
 describe('a part that stays away is named', () => {
   it.each([
     ['the same command on other keys', [serves('hits:7', 'views:7')], 'INCR hits:*'],

@@ -65,12 +65,22 @@ const stoppedPartInWords = (laggard: Laggard): string | undefined => {
   return CLAUSES.flatMap((clauseOf) => stopped.flatMap((one) => clauseOf(one) || []))[0];
 };
 
+/** A worker may go on with its jobs, and only miss the messages that cancel one. */
+const lacksOnlySubscriptions = (laggard: Laggard): boolean => {
+  const isSubscription = ({ kind }: Sighting): boolean => kind === 'subscription';
+  const missing = missingPartsOf(laggard);
+  const { parts } = laggard.comeback.routine;
+  return missing.length > 0 && missing.every(isSubscription) && !parts.every(isSubscription);
+};
+
 /** It has no words if the test knows no part of its work. */
 export const stoppedWorkOf = (laggard: Laggard): Pick<InstanceRecovery, 'stoppedWork' | 'harm'> => {
   const hanging = hangingRequestOf(laggard)?.request;
   if (hanging) return { stoppedWork: `some requests to ${hanging.request} hang`, harm: 'hanging' };
   const { loads, failed } = recentRequestsOf(laggard);
-  const harm = failed.length < loads.length && ({ harm: 'partly-stuck' } as const);
+  const stillWorks =
+    loads.length > 0 ? failed.length < loads.length : lacksOnlySubscriptions(laggard);
+  const harm = stillWorks && ({ harm: 'partly-stuck' } as const);
   if (failed.length > 0) return { stoppedWork: failedRequestsInWords(loads, failed), ...harm };
   const part = stoppedPartInWords(laggard);
   const stoppedWork = part && loads.length > 0 ? `its requests succeed, but ${part}` : part;

@@ -3,10 +3,11 @@
  * application's data. Values arrive as text wherever a JavaScript type would lose a part of them.
  */
 
+import type { Socket } from 'node:net';
 import type { Connection } from 'mysql2/promise';
 import type { Endpoint } from '../../../model/topology.ts';
 import { KeptConnection } from '../../kept-connection.ts';
-import { STATEMENT_LIMIT } from '../../store.ts';
+import { closeWhenSilent, STATEMENT_LIMIT } from '../../store.ts';
 
 export interface Session {
   readonly connection: Connection;
@@ -60,6 +61,8 @@ export const logIn = async (
 const openSession = async (endpoint: Endpoint, database: string | undefined): Promise<Session> => {
   const connection = await logIn(endpoint, database);
   connection.on('error', () => {}); // every query reports its own failure
+  // The package's types leave out its socket.
+  closeWhenSilent((connection as unknown as { connection: { stream: Socket } }).connection.stream);
   const query = async (sql: string): Promise<unknown[][]> =>
     (await connection.query({ sql, timeout: STATEMENT_LIMIT }))[0] as unknown[][];
   if (database === undefined) {

@@ -2,10 +2,9 @@
 
 import type { Socket } from 'node:net';
 import type { Client } from 'pg';
-import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { KeptConnection } from '../../kept-connection.ts';
-import { STATEMENT_LIMIT } from '../../store.ts';
+import { closeWhenSilent, STATEMENT_LIMIT } from '../../store.ts';
 import { newClient } from './client.ts';
 import { MOMENT, type Moment } from './moment.ts';
 import { Session } from './session.ts';
@@ -39,14 +38,7 @@ export const databaseOf = async (target: StoreTarget): Promise<string> => {
   return database;
 };
 
-/** A frozen server does not enforce its `statement_timeout`, so a read would wait for ever. */
-const SILENCE_LIMIT: Millis = STATEMENT_LIMIT + 5_000;
-
-/** Closes the connection once it has been silent for this long. 0 means never. */
-export const giveUpAfter = (silence: Millis, { connection }: Client): void => {
-  const socket = connection.stream as Socket;
-  socket.removeAllListeners('timeout').setTimeout(silence, () => socket.destroy());
-};
+export const socketOf = ({ connection }: Client): Socket => connection.stream as Socket;
 
 const connect = async (target: StoreTarget): Promise<Client> => {
   const client = await newClient(target.endpoint, 'redlock-chaos', {
@@ -54,7 +46,7 @@ const connect = async (target: StoreTarget): Promise<Client> => {
     connectionTimeoutMillis: STATEMENT_LIMIT,
   });
   await client.connect();
-  giveUpAfter(SILENCE_LIMIT, client);
+  closeWhenSilent(socketOf(client));
   return client;
 };
 

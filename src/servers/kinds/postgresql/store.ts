@@ -20,9 +20,9 @@ import { restoreSavedData, type SavedData } from './restore.ts';
 import { Session } from './session.ts';
 import {
   databaseOf,
-  giveUpAfter,
   keptSession,
   type StoreTarget,
+  socketOf,
   withNewClient,
 } from './store-connection.ts';
 import { changesBetween, checksumOf, columnsIn, totalRowCountOf } from './table-state.ts';
@@ -99,7 +99,7 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
   const load = (statements: readonly string[]): Promise<void> =>
     inTransaction(async (client) => {
       // The server answers only after the last statement.
-      giveUpAfter(0, client);
+      socketOf(client).setTimeout(0);
       await client.query([...statements, 'commit'].join(';\n'));
     });
   const readTables = () =>
@@ -161,7 +161,7 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
         const [extension] = await session.query<{ name: string }>(MANAGING_EXTENSIONS);
         if (extension) throw new UnrestorableData(`the extension ${extension.name}`);
         await others.checkUnused(session);
-        giveUpAfter(0, client);
+        socketOf(client).setTimeout(0);
         const dump = await dumpDatabase(target.endpoint, await databaseOf(target));
         return [dump, ...(await storedSettingsOf(session))];
       }),
