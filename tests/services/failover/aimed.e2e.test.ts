@@ -61,6 +61,23 @@ it('passes two leaders that a unique index stops, and says why that counts', LIM
   });
 });
 
+it('finds a counter that goes back, although a missing one is seeded', LIMIT, async () => {
+  expect(await answerOf('lockers.mjs', 'web', ...BOTH, '--request', 'POST /lockers')).toMatchObject(
+    {
+      code: 1,
+      bugs: ['data:lost-write'],
+    },
+  );
+});
+
+it('passes a counter that is seeded after each reconnection', LIMIT, async () => {
+  const seeded = ['--request', 'POST /lockers', '--env', 'REMEDY=seed'];
+  expect(await answerOf('lockers.mjs', 'web', ...BOTH, ...seeded)).toMatchObject({
+    code: 0,
+    faults: { 'lost-write': { witnesses: ['repaired'] } },
+  });
+});
+
 it('finds a second refund although the first retries fail after their claim', LIMIT, async () => {
   const refund = ['--request', 'POST /refunds', '--header', 'Idempotency-Key: {job}'];
   expect(await answerOf('lockers.mjs', 'web', ...BOTH, ...refund)).toMatchObject({

@@ -47,7 +47,7 @@ const routes = {
   },
 
   async '/lockers'() {
-    if (needsSeed) await seedCounter();
+    if (needsSeed || !(await redis.exists('last-locker'))) await seedCounter();
     const number = await redis.incr('last-locker');
     failAtFirst();
     await sql('INSERT INTO lockers VALUES ($1)', number);

@@ -33,6 +33,8 @@ export interface Blame {
 /** What the rehearsal has shown. `blamed` is empty if undoing the keys does no harm. */
 export interface Rehearsed extends Blame {
   readonly changesKeys: boolean;
+  /** The request has created a counter that never expires. */
+  readonly createsCounter: boolean;
   readonly showsBug: boolean;
   /** How the follow-up has ended when all keys were undone, such as `201`. */
   readonly reply: string | undefined;

@@ -14,6 +14,8 @@ export interface KeyFamily {
   readonly name: string;
   /** The longest time to live among them. It is infinite if one never expires. */
   readonly lifetime: Millis;
+  /** None of them was there before the request. */
+  readonly isCreated: boolean;
   /** The request has only deleted them. */
   readonly isRemoved: boolean;
   /** It has lowered a number that was stored before, such as a stock. */
@@ -49,6 +51,7 @@ export const familiesChangedBy = (
       lifetime: Math.max(
         ...alike.map(({ before, after }) => (after ?? before)?.ttl ?? Number.POSITIVE_INFINITY),
       ),
+      isCreated: alike.every(({ before }) => before === undefined),
       isRemoved: alike.every(({ after }) => after === undefined),
       isLowered: alike.some(({ before, after }) => Number(after?.value) < Number(before?.value)),
       keys: alike.map(({ key }) => key),

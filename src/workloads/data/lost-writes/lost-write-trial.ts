@@ -145,6 +145,8 @@ export class LostWriteTrial {
   /** Undefined if the serial check is off. */
   readonly #comparer: Comparer | undefined;
   #rehearsed: Rehearsed | undefined;
+  /** Each round begins with an earlier request, which the replica has. */
+  #hasEarlierRequest = false;
 
   /** @param script the same requests without a failover */
   constructor(context: LostWriteContext, step: string, trial: StoredTrial['data'], script: Script) {
@@ -164,7 +166,7 @@ export class LostWriteTrial {
     await this.#takeSamples();
     this.#rehearsed = await this.#rehearse();
 
-    const round = await starter.start(this.#step, this.#script, this.#trial);
+    const round = await this.#startRound(this.#step);
     const failover = new LaggingFailover(bed, nemesis, this.#step);
     const forgotten = await this.#confirmWhileReplicaLags(round, failover);
     await failover.replacePrimariesOf(forgotten.writes.map(({ node }) => node));
@@ -232,13 +234,34 @@ export class LostWriteTrial {
     }
   }
 
+  #startRound(step: string): Promise<Round> {
+    const { starter } = this.#context;
+    return this.#hasEarlierRequest
+      ? starter.startAfter(FIRST_CALL, step, this.#script, this.#trial)
+      : starter.start(step, this.#script, this.#trial);
+  }
+
+  /**
+   * A service may seed a missing counter from its rows. That repairs the loss of the very first
+   * number, but not a counter that has only gone back, as any in production would.
+   */
   async #rehearse(): Promise<Rehearsed | undefined> {
-    const { bed, starter, repeatCheck } = this.#context;
+    const { bed, starter } = this.#context;
     if (starter.isCold || bed.stores.redisServers.length === 0) return undefined;
-    return await new Rehearsal({
+    const onFreshData = await this.#playRehearsal();
+    if (onFreshData.showsBug || !onFreshData.createsCounter) return onFreshData;
+    this.#hasEarlierRequest = true;
+    const later = await this.#playRehearsal();
+    this.#hasEarlierRequest = later.showsBug;
+    return later.showsBug ? later : onFreshData;
+  }
+
+  #playRehearsal(): Promise<Rehearsed> {
+    const { bed, repeatCheck } = this.#context;
+    return new Rehearsal({
       bed,
       comparer: this.#comparer,
-      startRound: () => starter.start(`${this.#step}-serial`, this.#script, this.#trial),
+      startRound: () => this.#startRound(`${this.#step}-serial`),
       failsOtherCheck: async (round) =>
         repeatCheck.repeatIn(this.#requests, REQUEST_AND_FOLLOW_UP, await round.observe()) !==
           undefined ||
@@ -249,6 +272,7 @@ export class LostWriteTrial {
 
   /** An invariant may rely on the user's fixed key, as in "there is at most one payment". */
   get #suitsInvariants(): boolean {
+    if (this.#hasEarlierRequest) return false;
     return this.#requests.followUp === 'retry' || this.#request.identity === 'job';
   }
 

@@ -21,6 +21,7 @@ import {
   type KeyFamily,
 } from './forgotten-keys.ts';
 import { type Loss, surplusesIn } from './harm.ts';
+import { isCounter } from './shared-numbers.ts';
 import { isBug, type Surplus } from './surplus.ts';
 import type { Try } from './witness.ts';
 
@@ -61,11 +62,19 @@ export class Rehearsal {
       withoutAll ??= experiment;
       return experiment.gravity;
     });
+    const usual = this.#options.comparer?.usual;
     const met = withoutAll?.followUp.queries.flatMap(familiesOfWrite) ?? [];
     return {
       blamed,
       series: this.#series,
       changesKeys: families.length > 0,
+      createsCounter: families.some(
+        (family) =>
+          family.isCreated &&
+          !Number.isFinite(family.lifetime) &&
+          usual &&
+          isCounter(family, usual),
+      ),
       showsBug: withoutAll?.gravity === GRAVITY.bug,
       reply: withoutAll?.followUp.reply?.inShort,
       decidingKeysMet: blamed.map(({ name }) => name).filter((name) => met.includes(name)),

@@ -25,6 +25,7 @@ import type { Learned } from '../learn/learn-calls.ts';
 import { type RaceTrace, traceOf } from '../races/trace.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { Lifetimes } from '../serial/lifetimes.ts';
+import type { PlannedCall } from '../serial/observation.ts';
 import type { SerialChecks } from '../serial/serial-checks.ts';
 import { plannedCallsOf } from './interpreter.ts';
 import { LateWrites } from './late-writes.ts';
@@ -184,6 +185,19 @@ export class RoundStarter {
       await this.#prepare({ step, pair, homes, waitsFor });
     }
     this.lateWrites.report(this.#profile);
+    return await this.#buildRound(step, trial);
+  }
+
+  /** Like `start`, but the data also has the work of an earlier request, as that of production has. */
+  async startAfter(
+    call: PlannedCall,
+    step: string,
+    script: Script,
+    trial: RoundTrial,
+  ): Promise<Round> {
+    const earlier = await this.start(step, script, trial);
+    earlier.made.push(await this.calls.begin(step, call, { followUp: 'new' }));
+    await earlier.finish();
     return await this.#buildRound(step, trial);
   }
 
