@@ -85,8 +85,9 @@ export const precautionAgainst = (
       : undefined;
   }
   if (symptom.kind === 'stays-on-former-primary') return 'no-readonly-reconnect';
-  const hasSilence = laggard.frozenNodes.length > 0 || keepsSilentConnection(laggard);
-  return hasSilence ? 'no-reply-timeout' : undefined;
+  // An instance that has closed all its old connections, and uses new ones, has its timeouts.
+  const mayWaitForFrozen = laggard.frozenNodes.length > 0 && symptom.kind !== 'idle';
+  return mayWaitForFrozen || keepsSilentConnection(laggard) ? 'no-reply-timeout' : undefined;
 };
 
 const hangingAmong = (laggards: readonly Laggard[]): Stuck | undefined => {

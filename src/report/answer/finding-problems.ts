@@ -114,16 +114,26 @@ const problemSeenOnce = ({ why, folder, ...seen }: SeenOnce): ExplainedProblem =
     ],
   );
 
+/** A failover that takes a lock away forgets the waiting jobs too, as the trial of a lost write does. */
+const repeatsLostWrite = (one: Occurrence, all: readonly Occurrence[]): boolean =>
+  one.fault === 'failover' &&
+  one.level === 'warning' &&
+  one.breach.label?.harm !== undefined &&
+  all.some(
+    ({ fault, pair, breach }) => fault === LOST_WRITE && pair === one.pair && breach.label?.harm,
+  );
+
 export const findingProblemsOf = (
   occurrences: readonly Occurrence[],
   results: Pick<CommandRuns, 'runs' | 'test'>,
 ): ExplainedProblem[] => [
-  ...findingsAmong(occurrences).map((finding) =>
-    problemOf(
-      finding,
-      occurrences.filter(({ id }) => id === finding.id),
-      results,
-    ),
+  ...findingsAmong(occurrences.filter((one) => !repeatsLostWrite(one, occurrences))).map(
+    (finding) =>
+      problemOf(
+        finding,
+        occurrences.filter(({ id }) => id === finding.id),
+        results,
+      ),
   ),
   ...(results.test?.data?.seenOnce ?? [])
     .filter(({ folder }) => !occurrences.some((one) => one.folder === basename(folder)))

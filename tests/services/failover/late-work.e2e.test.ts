@@ -28,7 +28,7 @@ it('waits for a sweeper, and does not blame the attempts that it counts', LIMIT,
   expect(await answerOf('--env', 'SWEEP_AFTER=12')).toMatchObject({
     code: 0,
     problems: [],
-    faults: { 'lost-write': { held: 1 }, failover: { held: 1 } },
+    faults: { 'lost-write': { held: 1 }, failover: { trials: 2, held: 2 } },
   });
 });
 

@@ -32,9 +32,9 @@ const failAtFirst = () => {
   throw new Error('timeout');
 };
 
-const seedCounter = async () => {
+const seedCounter = async (...condition) => {
   const { rows } = await sql('SELECT coalesce(max(number), 0) AS highest FROM lockers');
-  await redis.set('last-locker', rows[0].highest);
+  await redis.set('last-locker', rows[0].highest, ...condition);
   needsSeed = false;
 };
 
@@ -47,7 +47,8 @@ const routes = {
   },
 
   async '/lockers'() {
-    if (needsSeed || !(await redis.exists('last-locker'))) await seedCounter();
+    if (needsSeed) await seedCounter();
+    if (!(await redis.exists('last-locker'))) await seedCounter('NX');
     const number = await redis.incr('last-locker');
     failAtFirst();
     await sql('INSERT INTO lockers VALUES ($1)', number);
