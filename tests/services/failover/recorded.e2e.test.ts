@@ -74,7 +74,13 @@ it.concurrent('finishes the lost-write trial of a request that works only once',
   const options = ['--only', 'failover', '--route', 'POST /payments'];
   const { code, answer, data, said } = await testGuestbook('redis', '/payments', options);
   expect(data.doubt, said).toBeUndefined();
-  // Only Redis has the payment.
-  expect(answer.problems, said).toMatchObject([{ state: 'fails', harm: 'lost', cause: 'limit' }]);
+  // The client sends an INCR again if its reply is lost, and only Redis has the payment.
+  expect(
+    answer.problems.filter(({ state }) => state !== 'note'),
+    said,
+  ).toMatchObject([
+    { state: 'fails', harm: 'wrong-data', cause: 'bug' },
+    { state: 'fails', harm: 'lost', cause: 'limit' },
+  ]);
   expect(code).toBe(1);
 });
