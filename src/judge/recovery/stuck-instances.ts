@@ -86,7 +86,8 @@ export const precautionAgainst = (
   }
   if (symptom.kind === 'stays-on-former-primary') return 'no-readonly-reconnect';
   // An instance that has closed all its old connections, and uses new ones, has its timeouts.
-  const mayWaitForFrozen = laggard.frozenNodes.length > 0 && symptom.kind !== 'idle';
+  const hasMovedOn = symptom.kind === 'idle' || symptom.kind === 'lost-subscription';
+  const mayWaitForFrozen = laggard.frozenNodes.length > 0 && !hasMovedOn;
   return mayWaitForFrozen || keepsSilentConnection(laggard) ? 'no-reply-timeout' : undefined;
 };
 

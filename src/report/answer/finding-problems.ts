@@ -56,6 +56,12 @@ const TOPICS: Readonly<Record<string, 'lock' | 'work'>> = {
   [INTERRUPTED_WRITE]: 'work',
 };
 
+const topicOf = ({ breach, fault }: JoinedFinding): 'lock' | 'work' | undefined => {
+  if (breach.name === BLOCKED_LOCK) return 'lock';
+  const topic = fault && TOPICS[fault];
+  return topic && breach.label?.harm ? 'work' : topic;
+};
+
 const problemOf = (
   finding: JoinedFinding,
   occurrences: readonly Occurrence[],
@@ -86,7 +92,7 @@ const problemOf = (
         ? `${isBlock ? 'Your service can stop' : 'Your data can go wrong'}: ${asClause(title)}`
         : undefined,
     inShort: fault === LOST_WRITE ? `${word} if the replica lags` : undefined,
-    topic: isBlock ? 'lock' : fault && TOPICS[fault],
+    topic: topicOf(finding),
     sightings,
     effects: [
       ...(level === 'seen-once' ? ['It was seen once, and is not confirmed.'] : []),

@@ -5,6 +5,7 @@ import { EXIT, isSignalCode } from '../../model/errors.ts';
 import { failoverCaseOf } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { asSentence, list, plural } from '../../model/phrases.ts';
+import { isOnlyFailovers } from '../../model/question.ts';
 import { kindNameOf, whyLeftOut } from '../../model/situation-names.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import { sum } from '../../model/sum.ts';
@@ -16,7 +17,7 @@ import {
 } from '../../model/test-facts.ts';
 import { cellNameOf, serverNameOf } from '../outcome/server-names.ts';
 import type { CommandRuns } from '../report.ts';
-import { whyUnjudged } from './data-trials.ts';
+import { dataTrialsOf, whyUnjudged } from './data-trials.ts';
 import { idFrom } from './failover-problem.ts';
 import type { TriedFailover } from './failovers.ts';
 import { firstNames } from './first-names.ts';
@@ -199,7 +200,9 @@ export const openQuestionsOf = (
       : tried.situations.map((row) =>
           hasResult(row) || row.result === 'cut-short' ? row : { ...row, text: NO_FIT },
         );
-  const unjudged = whyUnjudged(test.data);
+  // A race that only aims the failovers decides nothing.
+  const onlyAims = isOnlyFailovers(test.only) && !dataTrialsOf(test.data, 'failover')?.unjudged;
+  const unjudged = onlyAims ? [] : whyUnjudged(test.data);
   const unreplayed = brokenReplaysInWords(test.data?.recording);
   return [
     ...workLeft(ofTest, failovers, subject),

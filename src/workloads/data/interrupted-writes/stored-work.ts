@@ -10,7 +10,6 @@ import { WORK_NODE } from '../../../model/work-route.ts';
 import { type RowChange, tablesOf, textOfChange } from '../facts/row-changes.ts';
 import { type Mismatch, type Result, shapesOf } from '../serial/comparison.ts';
 import type { ObservedWrite } from '../serial/observation.ts';
-import { isReplyTable } from '../serial/reply-rows.ts';
 
 /** The data of a trial beside the serial orders. */
 export interface StoredWork {
@@ -42,7 +41,7 @@ const mayChange = ({ table: written }: ObservedWrite, table: string): boolean =>
 /** The tables that the request changes. The calls to an API have rules of their own. */
 export const usualTablesOf = (samples: readonly Result[]): string[] =>
   tablesOf(ofSingleRequests(samples).flatMap(({ changes }) => changes)).filter(
-    (table) => table !== WORK_NODE && !isReplyTable(table),
+    (table) => table !== WORK_NODE,
   );
 
 /** The usual tables that only the work after the reply writes. */

@@ -4,6 +4,7 @@ import { ONLY_PAIR } from '../../../model/app-request.ts';
 import { type CallProfile, followUpOf } from '../../../model/data.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { within } from '../facts/facts.ts';
 import type { Mismatch } from '../serial/comparison.ts';
 import { harmOf } from '../serial/difference.ts';
 import {
@@ -54,7 +55,8 @@ export const readWork = async (
   const evidence = check.evidenceOf(requests, profile, await round.observe());
   const mismatch = mismatchIn(evidence);
   const { reference, queues } = evidence;
-  return mismatch && { mismatch, evidence, samples: reference.serial, queues };
+  const samples = reference.serial.map((sample) => within(sample, reference.isData));
+  return mismatch && { mismatch, evidence, samples, queues };
 };
 
 export const passOf = ({ check }: AimedTrialContext): SerialAnswer | undefined =>

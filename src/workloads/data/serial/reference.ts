@@ -198,6 +198,24 @@ const nameOfColumn = ({ table, column }: { table: string; column: string }): str
 
 const isSerial = ({ order }: SampleResult): boolean => !order.turns && !order.lateJob;
 
+/**
+ * Whether a periodic task keeps a summary in this table, such as the revenue of the day. No request
+ * writes it before its reply, and two requests change no more of its rows than one does. If it
+ * varies with the moment of that task, it must not keep the other tables from being judged.
+ */
+const isRollUp = (table: string, samples: readonly Result[]): boolean => {
+  const mostRowsIn = (some: readonly Result[]): number =>
+    Math.max(0, ...some.map(({ changes }) => changes.filter((row) => row.table === table).length));
+  const ownWrites = samples
+    .flatMap(({ calls }) => calls.flatMap(({ writes }) => writes))
+    .filter(({ isOfJob }) => !isOfJob);
+  return (
+    ownWrites.every((write) => write.table && !table.split('.').includes(write.table)) &&
+    mostRowsIn(samples) <=
+      Math.max(1, mostRowsIn(samples.filter(({ calls }) => calls.length === 1)))
+  );
+};
+
 export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): Reference => {
   const refusals = refusalsLearnedFrom(
     rawSamples.flatMap(({ observation, isMirrored }) => (isMirrored ? [] : observation)),
@@ -237,14 +255,19 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
   ].flatMap(irregularitiesIn);
   // Irregular keys and reply bodies are not compared. Keys come and go for many reasons, and must
   // not keep the rest of the data from being judged.
+  const rollUps = irregularities
+    .map(({ what }) => what)
+    .filter((what) => agreement.varying.some(({ table }) => table === what))
+    .filter((table) => !isKeyName(table) && isData(table) && isRollUp(table, results));
   const tablesLeftOut = irregularities
     .filter(({ what, oddSamples }) => !isData(what) || (isKeyName(what) && oddSamples > 1))
-    .map(({ what }) => what);
+    .map(({ what }) => what)
+    .concat(rollUps);
   const isCompared = (table: string): boolean => !tablesLeftOut.includes(table);
   const compared = results.map((sample) => within(sample, isCompared));
   const serial = compared.filter(isSerial);
   const varying = agreement.varying
-    .filter(({ table }) => !isReplyTable(table) && isCompared(table))
+    .filter(({ table }) => !isReplyTable(table) && (isCompared(table) || rollUps.includes(table)))
     .map(nameOfColumn);
   const keysLeftOut = [
     ...repeats.flat().flatMap((repeat) => repeat.keysLeftOut),

@@ -110,7 +110,7 @@ export const notDone = (name: string, what: string, waited: Millis): WarningText
   kind: 'lost-work',
   loss: 'not-done',
   title: `Confirmed work in ${what} is not done ${duration(waited)} after a failover`,
-  text: `The client of ${name} was told that the request had succeeded, and the request has stored a row. But the rest of its work was not done ${duration(waited)} after a failover with a lagging replica. The missing work belongs in ${what}. If a periodic task does that work later, give it more time with --job-deadline.`,
+  text: `The client of ${name} was told that the request had succeeded, and the request has stored a row. But the rest of its work was not done ${duration(waited)} after a failover. The missing work belongs in ${what}. If a periodic task does that work later, give it more time with --job-deadline.`,
 });
 
 const EXCUSED = {
