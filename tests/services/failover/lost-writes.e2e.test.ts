@@ -79,6 +79,7 @@ it('calls the job of a stored row unfinished, and not lost', LIMIT, async () => 
   expect(trials).toEqual({
     ...{ trials: 1, held: 1, warned: 1, late: { trials: 1, after: 3_000 } },
     untried: expect.stringContaining('lagging-standby'),
+    witnesses: ['followed-up'],
   });
   expect(code).toBe(1);
 });

@@ -76,7 +76,7 @@ it.concurrent('finishes the lost-write trial of a request that works only once',
   expect(data.doubt, said).toBeUndefined();
   // The client sends an INCR again if its reply is lost, and only Redis has the payment.
   expect(
-    answer.problems.filter(({ state }) => state !== 'note'),
+    answer.problems.filter(({ state }: { state: string }) => state !== 'note'),
     said,
   ).toMatchObject([
     { state: 'fails', harm: 'wrong-data', cause: 'bug' },

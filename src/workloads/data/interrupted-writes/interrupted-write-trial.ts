@@ -22,6 +22,7 @@ import { Client, type Patience } from './client.ts';
 import { LeftKeys } from './left-keys.ts';
 import {
   isAmong,
+  isConfirmedWithout,
   jobTablesOf,
   missingTablesIn,
   repeatedTablesIn,
@@ -206,6 +207,8 @@ export class InterruptedWriteTrial {
     // A status that no usual request gets, such as 202, may promise less.
     if (mismatch.trial.calls[0]?.outcome !== 'accepted') return false;
     const tables = missingTablesIn(reading);
+    // If no request can be told from its retry, a throttle may be what keeps a second one from that.
+    if (!this.#request.identity && isConfirmedWithout(tables, samples)) return false;
     return (
       this.#isMainWork(tables, reading) ||
       jobTablesOf(samples).some((table) => tables.includes(table))

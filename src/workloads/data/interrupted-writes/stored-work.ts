@@ -104,3 +104,14 @@ export const missingTablesIn = ({ mismatch: { trial }, samples }: StoredWork): s
       (sample) => changesIn(trial, table).length < changesIn(sample, table).length,
     ),
   );
+
+/** Whether a second request is confirmed too, and changes nothing in these tables. */
+export const isConfirmedWithout = (
+  tables: readonly string[],
+  samples: readonly Result[],
+): boolean =>
+  samples.some(({ calls }) => {
+    const { outcome, writes = [] } = calls[1] ?? {};
+    const mayHaveWritten = tables.some((table) => writes.some((write) => mayChange(write, table)));
+    return outcome === 'accepted' && !mayHaveWritten;
+  });

@@ -17,6 +17,7 @@ export type Act = readonly [number, ...RowChange[]];
 export const familyOf = (name: string, lifetime = Number.POSITIVE_INFINITY): KeyFamily => ({
   name,
   lifetime,
+  isCreated: false,
   isRemoved: false,
   isLowered: false,
   keys: [name],

@@ -75,3 +75,14 @@ it('sees no change in a row of which a trial has only renewed the time', () => {
   expect(resultOf(observed({ seen })).changes).toEqual([]);
   expect(resultOf(observed({ seen, code: 'b' })).changes[0]?.values).toEqual({ code: 'b' });
 });
+
+it.each([
+  ['a periodic task', [], []],
+  ['the request', [{ shape: 'UPDATE users', table: 'users' }], ['users']],
+])('knows whether a summary that %s writes puts the samples in doubt', (_, writes, irregular) => {
+  const samples = newSamples();
+  const calls = CALLS.map((call) => ({ ...call, writes }));
+  const summaries = [observed({ code: 'x' }, calls), observed({ code: 'y' }, calls)];
+  samples.add({ pair: HTTP, calls }, [...summaries, { calls, changes: [] }]);
+  expect(samples.referenceOf(HTTP).irregularities.map(({ what }) => what)).toEqual(irregular);
+});

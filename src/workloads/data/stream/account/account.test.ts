@@ -6,6 +6,7 @@ import type { Gauge } from '../gauges.ts';
 import { countedWorkOf, type SentRequest } from '../measures.ts';
 import { quantitiesOf } from '../quantities.ts';
 import { workGaugesAmong } from '../work-gauges.ts';
+import { accountOf } from './account.ts';
 import { RowLog } from './row-log.ts';
 
 const NOW = Date.UTC(2030, 0, 2);
@@ -135,6 +136,38 @@ it('finds a second order, unless it may be the late write of an earlier failed r
   const twice = { leaves: () => ({ orders: [{}, {}] }) };
   expect(miscountOf(countOf(shop, [twice, FAILED, OK]))).toBe('repeated');
   expect(miscountOf(countOf(shop, [FAILED, twice, OK]))).toBeUndefined();
+});
+
+it('gives each request a row, although an earlier one could have taken the complete piece', () => {
+  const piece = (seenAt: number, invoices: number) => ({
+    piece: new Map(),
+    seenAt,
+    quantities: new Map([
+      ['orders', { amount: 1 }],
+      ['invoices', { amount: invoices }],
+    ]),
+  });
+  const gauges = ['orders', 'invoices'].map((id) => ({
+    id,
+    step: 1,
+    requests: ['POST'],
+    isPrompt: true,
+  }));
+  const ledger = {
+    first: gauges[0],
+    gauges,
+    loose: new Set(),
+    entries: [piece(5, 0), piece(20, 1)],
+  };
+  const requests = [
+    { name: 'POST', from: 1, confirmedAt: 15 },
+    { name: 'POST', from: 10, confirmedAt: 16 },
+  ];
+  const facts = { requests, looks: [{ began: 19, ended: 20 }], work: gauges, now: NOW };
+  expect(accountOf(ledger as never, facts as never)).toMatchObject([
+    { missing: 0 },
+    { missing: 1 },
+  ]);
 });
 
 it('accepts an order that the service stores long after its reply', () => {

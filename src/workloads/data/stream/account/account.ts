@@ -27,12 +27,32 @@ export interface AccountFacts {
 interface Tie {
   readonly request: SentRequest;
   /** The pieces that were first seen between its start and the first look after its reply. */
-  readonly candidates: readonly Entry[];
+  readonly candidates: ReadonlySet<Entry>;
   entry?: Entry | undefined;
 }
 
 const amountOf = (entry: Entry | undefined, { id }: Gauge): number =>
   entry?.quantities.get(id)?.amount ?? 0;
+
+/**
+ * Ties as many requests as possible, and prefers the earlier pieces. A request gives its piece up
+ * for a new one if that lets another request have one too (Kuhn's algorithm).
+ */
+const match = (
+  entries: readonly Entry[],
+  ties: readonly Tie[],
+  fits: (tie: Tie, entry: Entry) => boolean,
+): void => {
+  const place = (entry: Entry, asked: Set<Tie>): boolean => {
+    const fitting = ties.filter((tie) => !asked.has(tie) && fits(tie, entry));
+    for (const tie of fitting) asked.add(tie);
+    const taker =
+      fitting.find((tie) => !tie.entry) ?? fitting.find((tie) => place(tie.entry as Entry, asked));
+    if (taker) taker.entry = entry;
+    return taker !== undefined;
+  };
+  for (const entry of entries) place(entry, new Set());
+};
 
 /**
  * Gives each confirmed request a piece. Where several are possible, it gets a complete one, so that
@@ -53,21 +73,20 @@ const tiesOf = (
     .map(({ request, at }): Tie => {
       const due = dueAt(at);
       const candidates = entries.filter(({ seenAt }) => seenAt >= request.from && seenAt <= due);
-      return { request, candidates };
+      return { request, candidates: new Set(candidates) };
     });
-  const free = new Set(entries);
-  const assign = (choicesOf: (tie: Tie) => readonly Entry[], accepts = (_: Entry) => true) => {
-    for (const tie of ties) {
-      tie.entry ??= choicesOf(tie).find((entry) => free.has(entry) && accepts(entry));
-      if (tie.entry) free.delete(tie.entry);
-    }
-  };
+  const completeFirst = [
+    ...entries.filter(isComplete),
+    ...entries.filter((one) => !isComplete(one)),
+  ];
+  match(completeFirst, ties, ({ candidates }, entry) => candidates.has(entry));
   // A service may keep a write aside while its database is down, and store it after its reply.
-  const later = ({ request }: Tie) => entries.filter(({ seenAt }) => seenAt >= request.from);
-  for (const choicesOf of [({ candidates }: Tie) => candidates, later]) {
-    assign(choicesOf, isComplete);
-    assign(choicesOf);
-  }
+  const tied = new Set(ties.map(({ entry }) => entry));
+  match(
+    completeFirst.filter((entry) => !tied.has(entry)),
+    ties.filter(({ entry }) => !entry),
+    ({ request }, { seenAt }) => seenAt >= request.from,
+  );
   return ties;
 };
 
@@ -113,7 +132,7 @@ export const accountOf = (ledger: Ledger, facts: AccountFacts): Counted[] => {
   const exampleOf = (gauge: Gauge, tie: Tie): RequestAccount => {
     const { request, candidates, entry } = tie;
     const isCertain =
-      first.isPrompt && !loose.has(gauge.table ?? '') && candidates.length === (entry ? 1 : 0);
+      first.isPrompt && !loose.has(gauge.table ?? '') && candidates.size === (entry ? 1 : 0);
     const shown = new Set([first, ...work.filter(({ kind }) => kind === 'rows'), gauge]);
     const parts = new Map([...shown].map((one) => [one.id, one]));
     return {
