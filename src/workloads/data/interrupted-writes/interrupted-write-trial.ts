@@ -7,6 +7,7 @@ import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../mode
 import { KEY_PREFIX } from '../../../model/data-names.ts';
 import type { Interruption } from '../../../model/interrupted-writes.ts';
 import { duration, list } from '../../../model/phrases.ts';
+import { timeIn } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { VICTIM } from '../../../model/trial.ts';
@@ -41,6 +42,8 @@ import {
 /** Sentinel needs about ten seconds to make a restarted primary a replica. */
 const ERRORS_AFTER_FAILOVER: Millis = 40_000;
 const ERRORS_AFTER_CLOSE: Millis = 10_000;
+/** Most queues try a failed job again within this time, which spares the trial a real failover. */
+const JOB_AFTER_CLOSE: Millis = 35_000;
 const LOOK_INTERVAL: Millis = 200;
 
 const RETRY_FAILED = 'the request kept failing after the fault; see the situation recovery';
@@ -80,12 +83,16 @@ export class InterruptedWriteTrial {
   }
 
   /**
-   * A closed connection only finds the moments that matter, so it gets no more than `--settle`. The
-   * real failover that follows a failure waits for the whole deadline.
+   * A closed connection only finds the moments that matter, so it gets a short wait. The real
+   * failover that follows a failure waits for the whole deadline.
    */
-  get #patience(): Patience {
+  #patienceFor(isOfJob = false): Patience {
     const { bed } = this.#context;
-    const { settle } = bed.invariants;
+    const forJob = Math.min(
+      JOB_AFTER_CLOSE,
+      timeIn('--job-deadline', bed.options.jobDeadline) ?? Infinity,
+    );
+    const settle = Math.max(bed.invariants.settle, isOfJob ? forJob : 0);
     if (this.#isRealFailover) {
       return {
         withErrors: ERRORS_AFTER_FAILOVER,
@@ -116,7 +123,7 @@ export class InterruptedWriteTrial {
     if (failover && sendsWait(this.#request)) await failover.restartFormerPrimaries();
     starter.calls.resume();
     const profile = this.#request;
-    const client = new Client({ bed, round, profile, keys, patience: this.#patience });
+    const client = new Client({ bed, round, profile, keys, patience: this.#patienceFor() });
     return { call, query, client, keys, isOfJob, promotion };
   }
 
@@ -131,7 +138,7 @@ export class InterruptedWriteTrial {
 
     const { interruption } = harm ?? this.#doubtfulRepeat?.harm ?? {};
     round.aimedFailover = { interruption: { ...cut.promotion, ...interruption } };
-    // A job that was cut short may be redone much later, and only `recovery` waits for that.
+    // The test has waited for the rows of an interrupted job, but not for the rest of its work.
     const checksInvariants = seen === undefined && !cut.isOfJob;
     if (checksInvariants) await this.#awaitInvariants();
     await (checksInvariants ? round.check('trial') : round.end('trial'));
@@ -153,7 +160,7 @@ export class InterruptedWriteTrial {
   async #awaitInvariants(): Promise<void> {
     const { invariants } = this.#context.bed;
     if (!this.#isRealFailover) return;
-    await this.#patience.awaitLate(async () => !failureAmong(await invariants.ask()));
+    await this.#patienceFor().awaitLate(async () => !failureAmong(await invariants.ask()));
   }
 
   async #harmOfRequest(round: Round, cut: CutRequest): Promise<Harm | undefined> {
@@ -175,11 +182,11 @@ export class InterruptedWriteTrial {
       reading = await readWork(this.#context, round);
     }
     if (reading && hasRepeat()) return this.#harmOfRepeat(reading, cut);
-    const isOwed = !cut.isOfJob && cut.call.returned()?.reply.outcome === 'accepted';
+    const isOwed = cut.call.returned()?.reply.outcome === 'accepted';
     if (!reading || !isOwed || !lacksWork()) return undefined;
 
     const lacksMainWork = (): boolean => reading !== undefined && this.#lacksMainWork(reading);
-    const waited = await this.#patience.awaitLate(until(() => !lacksMainWork()));
+    const waited = await this.#patienceFor(cut.isOfJob).awaitLate(until(() => !lacksMainWork()));
     if (!reading || !lacksWork()) return undefined;
     const names = missingTablesIn(reading);
     if (waited === undefined) return this.#warn(reading, 'missing', names);

@@ -88,7 +88,8 @@ export class LeaderTrial {
 
   /** Sends a request, and holds back the write of whichever instance does its work. */
   async #holdWork(round: Round, scope: 'connection' | 'machine'): Promise<boolean> {
-    const hold = { at: this.#at, holds: 'request', scope } as const;
+    // A statement that finds its work itself must have run, or it would see the other one's result.
+    const hold = { at: this.#at, holds: 'commit', scope } as const;
     for (let tries = 0; tries < MOST_REQUESTS; tries += 1) {
       if ((await round.startHeld({ instance: VICTIM, side: 1 }, hold)) !== undefined) return true;
       if (lastingWrites((round.made.at(-1) as AppCall).queries()).length > 0) return false;
