@@ -26,3 +26,9 @@ export const leaderLossesOf = (
   const dataCase = caseOf({ fault: 'failover', at, ofLeader: true }, profile, KILL_PRIMARY, server);
   return [{ ...dataCase, ...(leader.key === undefined && { servers: { synchronous: true } }) }];
 };
+
+/** A lock that no failover can take away leaves no question open. */
+export const canLoseLeader = (profile: CallProfile, service: DataService): boolean => {
+  const worker = profile.leader && profile.requests[profile.leader.write]?.worker;
+  return leaderLossesOf(profile, service, worker).length > 0;
+};

@@ -28,6 +28,7 @@ import type { Millis } from '../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
 import { withProfile } from '../data-service.ts';
+import { canLoseLeader } from '../leaders/plan-leader-loss.ts';
 import { serversThatMayLag } from '../lost-writes/plan-lost-writes.ts';
 import type { FaultPlan } from '../plan/fault-plan.ts';
 import { mayLoseLockInFailover } from '../plan/fault-specs.ts';
@@ -178,7 +179,7 @@ export class DataSweep {
       takeovers: [...this.#takeovers.values()],
       doubt: this.#latestDoubt,
       showsLock:
-        profilesIn(profile).some(({ leader }) => leader) ||
+        profilesIn(profile).some((request) => canLoseLeader(request, service)) ||
         (this.#areRacesCutShort ? profilesIn(profile).some(takesOwnLock) : this.showsLock),
     });
   }
