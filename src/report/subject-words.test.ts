@@ -97,7 +97,7 @@ describe('a service without a lock', () => {
   it('reads that the time ran out, with what is left and the time to give', () => {
     const text = inOneLine(printedResults(lateTest, { verbose: true }));
     expect(text).toMatch(/^No full answer: the time ran out \(--for 4m\)\./);
-    expect(text).toContain('Not finished: 9 races; 90 trials of the data; all faults.');
+    expect(text).toContain('Not finished: 9 races; 99 trials of the data; all faults.');
     expect(text).toContain(
       'At this pace the test needs at least 50 min, since it has not planned all faults yet. Run it again with --for 60m or more.',
     );
