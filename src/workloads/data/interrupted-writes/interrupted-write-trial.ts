@@ -214,7 +214,8 @@ export class InterruptedWriteTrial {
     // A status that no usual request gets, such as 202, may promise less.
     if (mismatch.trial.calls[0]?.outcome !== 'accepted') return false;
     const tables = missingTablesIn(reading);
-    // If no request can be told from its retry, a throttle may be what keeps a second one from that.
+    // A throttle confirms a second request without writing, so its confirmation promises no row.
+    // Only a request with an idempotency key or `{job}` lets the test rule a throttle out.
     if (!this.#request.identity && isConfirmedWithout(tables, samples)) return false;
     return (
       this.#isMainWork(tables, reading) ||

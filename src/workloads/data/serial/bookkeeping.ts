@@ -1,7 +1,7 @@
 /**
- * Tells the columns in which an application records its attempts from those that are its work. After
- * a fault, a job may rightly have been tried twice, have kept an error, or have been done before its
- * relay could mark it as published.
+ * Recognises bookkeeping columns, such as `attempts`, `last_error` and `published_at`. They may
+ * rightly differ after a fault, because a job may have been tried twice, or may have been done before
+ * the relay of an outbox could mark it as published.
  *
  * No name decides that. Such a column is in a row that the request has added, and has the same value
  * in each such row of the serial orders. A sum or a counter is in a row that requests share, and a
