@@ -1,6 +1,7 @@
 /**
  * The part of `test` that tests the lock. After the preflight, the scenarios that fit are chosen,
- * and run beside the sweep. They begin on the preflight's forecast, if it makes one.
+ * and run beside the sweep. They begin on the preflight's forecast, if it makes one. The recovery
+ * waits for the preflight's result, since its runs cannot be taken back.
  */
 
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
@@ -30,8 +31,10 @@ export interface LockTestSettings {
   readonly signal: AbortSignal;
 }
 
+const workloadOfLock = (lock: CustomLock) => workloadOf(customLockDefinition(lock));
+
 export const testLock = async (settings: LockTestSettings, test: TestContext): Promise<void> => {
-  const { source, scenarios, signal } = settings;
+  const { source, scenarios, recovery, signal } = settings;
   const { context, scheduler } = test;
   const { flags } = context;
   const chosen = await chooseScenarios({ ...flags, hasCustomLock: true }, scenarios);
@@ -41,7 +44,9 @@ export const testLock = async (settings: LockTestSettings, test: TestContext): P
       signal.throwIfAborted();
       // One job at a time leaves no room beside the preflight.
       const forecastListener = flags.jobs === 1 ? undefined : onForecast;
-      return await preflightOf(source, chosen.scenarios, context, signal, forecastListener);
+      const lock = await preflightOf(source, chosen.scenarios, context, signal, forecastListener);
+      if (flags.infra !== 'external') recovery.begin(workloadOfLock(lock), lock.on);
+      return lock;
     },
     (lock, start) =>
       runAfterPreflight(
@@ -62,11 +67,6 @@ const runAfterPreflight = async (
 ): Promise<void> => {
   const { context, scheduler } = test;
   const { flags, record, say } = context;
-  const workload = workloadOf(customLockDefinition(customLock));
-  // A forecast can be wrong only about the lease, which the recovery does not need. Servers that
-  // the user runs need consent first, and are used by one run at a time, so there it comes last.
-  const isExternal = flags.infra === 'external';
-  if (!isExternal) recovery.begin(workload, customLock.on);
   const forgetPlan = record.beforePlan();
   try {
     const { lock, selection } = await chooseTestRuns(
@@ -87,7 +87,12 @@ const runAfterPreflight = async (
     const longWaits = prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length;
     scheduler.setLimits(concurrencyOf(flags)(prepared.deployment.mode, longWaits));
     await makeTestRuns(prepared, { ...start, lock, retries }, test);
-    if (isExternal) recovery.begin(workload, customLock.on, { deployment: prepared.deployment });
+    // Servers that the user runs need consent first, and are used by one run at a time, so there
+    // the recovery comes last. Their preflight makes no forecast.
+    if (flags.infra === 'external') {
+      const { deployment } = prepared;
+      recovery.begin(workloadOfLock(customLock), customLock.on, { deployment });
+    }
   } finally {
     if (!(await start.forecastConfirmed)) forgetPlan();
   }
