@@ -24,7 +24,7 @@ import {
 import type { Finding } from '../../model/verdict.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import { serverFreezes } from '../checkers/hold-ups.ts';
-import { isOneKey } from '../checkers/overlap/overlap-class.ts';
+import { isOneKey, mayHaveForgotten } from '../checkers/overlap/overlap-class.ts';
 import type { Facts, KeyTheft } from './facts.ts';
 import { type Failover, failoverBetween } from './failover.ts';
 import { emptyReadingDuringLease, grantedOn, type Holder, holderOf } from './holder.ts';
@@ -212,7 +212,7 @@ const causeWithGrants = (
 ): CauseWithGrants => {
   if (overlapClass === 'expired-grant') return { kind: 'expired-grant' };
   const { earlier, later } = holders;
-  const { token, releaseInvokedAt = Number.POSITIVE_INFINITY, releaseConfirmedAt } = earlier.grant;
+  const { releaseInvokedAt = Number.POSITIVE_INFINITY, releaseConfirmedAt } = earlier.grant;
   const releasedWhileInside =
     Number.isFinite(releaseConfirmedAt) &&
     releaseInvokedAt < Math.min(earlier.leaseEnd, later.grant.okAt);
@@ -220,17 +220,21 @@ const causeWithGrants = (
   if (overlapClass === 'overrun') return overrunOf(holders, facts);
   if (overlapClass !== 'chained' && overlapClass !== 'split-brain') return { kind: 'undetermined' };
   const deletion = deletionOf(holders, facts);
-  // Equal tokens are named as the cause only if nothing else explains the overlap.
-  const isExplained = deletion !== undefined || wasKeyLostByFault(holders) || hasMinority(holders);
-  if (token !== '' && token === later.grant.token && !isExplained) {
-    return {
-      kind: isOneKey(earlier.hold, earlier.grant, later.grant, facts.run)
-        ? 'one-key'
-        : 'same-token',
-    };
-  }
+  const ofEqualTokens = deletion ? undefined : causeOfEqualTokens(holders, facts);
+  if (ofEqualTokens) return ofEqualTokens;
   const theft = overlapClass === 'chained' ? (deletion ?? otherTheftOf(holders, facts)) : undefined;
   return theft ? { kind: 'stolen-key', theft } : splitBrainOf(holders, facts);
+};
+
+/** Equal tokens are named as the cause only if nothing else explains the overlap, or can. */
+const causeOfEqualTokens = (holders: Holders, { run }: Facts): CauseWithGrants | undefined => {
+  const { hold, grant: earlier } = holders.earlier;
+  const later = holders.later.grant;
+  if (earlier.token === '' || earlier.token !== later.token) return undefined;
+  if (wasKeyLostByFault(holders) || hasMinority(holders)) return undefined;
+  if (isOneKey(hold, earlier, later, run)) return { kind: 'one-key' };
+  const mayHaveLostKey = mayHaveForgotten(earlier.invokeLine, later.okLine, run);
+  return mayHaveLostKey ? undefined : { kind: 'same-token' };
 };
 
 const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {

@@ -6,13 +6,13 @@
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
-import { hasKey } from '../../history/key-readings.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import { ASSUMED_LEASE, renewalInterval } from '../../model/tolerances.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import type { Facts } from './facts.ts';
+import { ownKeyTestOf } from './own-key.ts';
 
 /** When the attempt that led to this hold began, as far as is known. */
 export const attemptedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos =>
@@ -84,9 +84,10 @@ const hasSurvivedRestart = (
   ) {
     return false;
   }
+  const showsKey = ownKeyTestOf(grant, facts.run);
   return facts.run.readings
     .within(grant.key, healAt, NEVER)
-    .some((reading) => hasKey(reading, node, grant.token));
+    .some((reading) => showsKey(reading, node));
 };
 
 /** The holds that may have been granted the lock first. */

@@ -6,11 +6,11 @@
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import { hasKey } from '../../history/key-readings.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from './facts.ts';
 import { grantedOn, type Holder } from './holder.ts';
+import { ownKeyTestOf } from './own-key.ts';
 
 export interface Failover {
   readonly kind: 'failover';
@@ -56,9 +56,10 @@ export const failoverBetween = (
     return { ...servers, how: 'first-stale' };
   }
   // If the new primary had the key, the failover did not cause the overlap.
-  const { key, start, token } = earlier.grant;
+  const { key, start } = earlier.grant;
+  const showsEarlierKey = ownKeyTestOf(earlier.grant, facts.run);
   const readingsOfKey = facts.run.readings.within(key, start, laterGrantAt);
-  if (readingsOfKey.some((reading) => hasKey(reading, second, token))) return undefined;
+  if (readingsOfKey.some((reading) => showsEarlierKey(reading, second))) return undefined;
   return {
     ...servers,
     how:
@@ -75,8 +76,8 @@ export const deposingFault = (
   holder: Holder,
   until: Nanos,
   { faults }: Facts,
-): FaultSpan | undefined =>
-  faults.findLast(({ kind, nodes, injectAt, healAt }) => {
+): FaultSpan | undefined => {
+  const deposing = faults.filter(({ kind, nodes, injectAt, healAt }) => {
     const { deposesPrimary, handsOver } = effectsOf(kind);
     return (
       (deposesPrimary || handsOver) &&
@@ -85,3 +86,10 @@ export const deposingFault = (
       healAt > grantedOn(primary, holder)
     );
   });
+  const last = deposing.at(-1);
+  // An operator's promotion may only be the answer to an outage.
+  const outage = deposing.findLast(
+    ({ kind, healAt }) => effectsOf(kind).deposesPrimary && healAt > (last?.injectAt ?? 0),
+  );
+  return outage ?? last;
+};

@@ -13,6 +13,7 @@ import { NEVER } from '../../history/time-span.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
 import type { Facts } from './facts.ts';
+import { type KeyTest, ownKeyTestOf } from './own-key.ts';
 
 export interface Holder {
   readonly hold: Hold;
@@ -42,18 +43,24 @@ export const holderOf = (hold: Hold, grant: Grant, leaseEnd: Nanos, facts: Facts
   return { hold, grant, leaseEnd, nodes, votes: votesOf(grant, [...nodes.keys()], facts) };
 };
 
-const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<string, Nanos> => {
+const nodesOf = (grant: Grant, { run }: Facts): Map<string, Nanos> => {
+  const { key, token, okAt, answers } = grant;
   const granted = answers.filter(({ said }) => said === 'granted');
   if (granted.length > 0) return new Map(granted.map(({ node, at }) => [node, at]));
-  const seenSince = new Map<string, Nanos>();
   const isTokenUnknown = token === '';
-  if (isTokenUnknown) return seenSince;
-  for (const reading of run.readings.within(key, okAt, NEVER)) {
-    for (const node of Object.keys(reading.nodes)) {
-      if (hasKey(reading, node, token) && !seenSince.has(node)) seenSince.set(node, reading.from);
+  if (isTokenUnknown) return new Map();
+  const seenSince = (showsKey: KeyTest): Map<string, Nanos> => {
+    const times = new Map<string, Nanos>();
+    for (const reading of run.readings.within(key, okAt, NEVER)) {
+      for (const node of Object.keys(reading.nodes)) {
+        if (showsKey(reading, node) && !times.has(node)) times.set(node, reading.from);
+      }
     }
-  }
-  return seenSince;
+    return times;
+  };
+  const certain = seenSince(ownKeyTestOf(grant, run));
+  // A holder without any node counts as one that never had a key, which needs proof.
+  return certain.size > 0 ? certain : seenSince((reading, node) => hasKey(reading, node, token));
 };
 
 /** Only recorded answers can prove a minority, since readings may be incomplete. */

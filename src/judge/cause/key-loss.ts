@@ -7,7 +7,6 @@
  */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseEndWith } from '../../history/holds.ts';
-import { hasKey } from '../../history/key-readings.ts';
 import { isRedis } from '../../history/quorum.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -15,6 +14,7 @@ import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from './facts.ts';
 import { grantedOn, type Holder } from './holder.ts';
+import { ownKeyTestOf } from './own-key.ts';
 import { type Removal, removalsOf } from './removals.ts';
 
 /**
@@ -195,10 +195,11 @@ const removalEventsOf = ({
 
 /** The last time before `until` at which the node certainly had the key. */
 const lastSeen = (node: string, holder: Holder, until: Nanos, { run }: Facts): Nanos => {
-  const { key, token } = holder.grant;
+  const showsKey = ownKeyTestOf(holder.grant, run);
   const grantedAt = grantedOn(node, holder);
   return (
-    run.readings.within(key, grantedAt, until).findLast((reading) => hasKey(reading, node, token))
-      ?.from ?? grantedAt
+    run.readings
+      .within(holder.grant.key, grantedAt, until)
+      .findLast((reading) => showsKey(reading, node))?.from ?? grantedAt
   );
 };

@@ -259,7 +259,7 @@ const hasSessionEnded = (
  * frozen forgets nothing, though its sessions may end. Where replicas can take over, any fault may
  * lose a key.
  */
-const mayHaveForgotten = (
+export const mayHaveForgotten = (
   fromLine: number,
   toLine: number,
   { faults, servers }: RunState,
