@@ -95,6 +95,13 @@ export const lastWrite = (entry: Entry, before: Nanos): Change =>
 export const endedWithoutQuery = ({ ended }: Entry): boolean =>
   ended !== undefined && ended.by === undefined;
 
+/** A waiter in a queue has the lock only once the entries before its own have ended. */
+export const grantedAt = ({ created, from }: Entry, entries: readonly Entry[]): Nanos => {
+  const isAhead = (other: Entry): boolean =>
+    other.created.key === created.key && other.created.line < created.line;
+  return created.queued ? Math.max(from, ...entries.filter(isAhead).map(({ to }) => to)) : from;
+};
+
 export const storesOf = (entries: readonly Entry[]): Set<string> =>
   new Set(entries.map(({ node }) => node));
 

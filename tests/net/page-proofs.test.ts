@@ -63,6 +63,56 @@ it('says who held the lock in a trial, and that its first holder went on without
   ]);
 });
 
+const barsOf = ({ lanes }: Picture, lane: string) =>
+  (lanes.find(({ name }) => name === lane)?.bars ?? []).map(([kind, from, to, holder]) => ({
+    kind,
+    from,
+    to,
+    holder,
+  }));
+
+it.each(['redis-1', 'redis-2', 'redis-3', 'redis-4', 'redis-5'])(
+  "draws a paused holder's key on %s for its whole lease",
+  async (server) => {
+    const picture = pictureIn(await pageOf('built-in/pause-holder.redlock'));
+    const [first] = barsOf(picture, server);
+    const expiredAt = barsOf(picture, 'c1').find(({ kind }) => kind === 'past-lease')?.from;
+    expect(first).toMatchObject({ kind: 'key', holder: 'c1' });
+    // The holder counts its lease from an earlier moment than the server does.
+    expect(first?.to).toBeGreaterThanOrEqual(Number(expiredAt));
+    expect(first?.to).toBeLessThanOrEqual(Number(picture.overlaps[0]?.from));
+  },
+);
+
+it('draws the key of a failover on the old primary, and not on the replica that lacked it', async () => {
+  const picture = pictureIn(await pageOf('built-in/failover.reentrant'));
+  const holdersOn = (server: string) => barsOf(picture, server).map(({ holder }) => holder);
+  // The servers' lanes follow those of the faults and the contenders.
+  const [primary = '', ...replicas] = picture.lanes.slice(-3).map(({ name }) => name);
+  const lostKey = barsOf(picture, primary).findLast(
+    ({ from }) => from < Number(picture.overlaps[0]?.from),
+  );
+  for (const replica of replicas) {
+    expect(holdersOn(replica)).toEqual(expect.arrayContaining([expect.stringMatching(/^c\d$/)]));
+    expect(holdersOn(replica)).not.toContain('');
+    const whilePrimaryHadIt = barsOf(picture, replica).filter(
+      ({ from, to }) => from < Number(lostKey?.to) && to > Number(lostKey?.from),
+    );
+    expect(whilePrimaryHadIt).toEqual([]);
+  }
+});
+
+it('gives a consensus cluster one lane, in which a waiter does not have the key', async () => {
+  const bars = barsOf(pictureIn(await pageOf('built-in/pause-holder.etcd-queue')), 'the cluster');
+  expect(bars.length).toBeGreaterThan(2);
+  expect(bars.filter(({ from }, index) => from < (bars[index - 1]?.to ?? from))).toEqual([]);
+});
+
+it('draws the readings of a history without changes, and does not pass them off as exact', async () => {
+  const picture = pictureIn(await pageOf('before-the-tap/pause-holder.redlock'));
+  expect(barsOf(picture, 'redis-1')[0]).toMatchObject({ kind: 'seen-key', holder: 'c1' });
+});
+
 it('says who held a lock whose holders overlapped', async () => {
   const holds = holdsIn(await pageOf('built-in/pause-holder.single'));
   expect(holds[0]).toMatch(/^c\d held the lock .*it expired\. It went on without the lock/);

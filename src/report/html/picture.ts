@@ -2,8 +2,11 @@
  * Converts a run's timeline to a picture. Bars are tuples with rounded times, because a run can
  * have very many.
  */
+import { STORE } from '../../history/entries.ts';
+import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { NemesisMark } from '../timeline/nemesis-marks.ts';
+import type { NodeKey } from '../timeline/node-keys.ts';
 import type { ContenderPause } from '../timeline/pauses.ts';
 import type { SegmentKind } from '../timeline/segments.ts';
 import type { KeyTimeline, Timeline } from '../timeline/timeline.ts';
@@ -13,14 +16,16 @@ type PictureTime = number;
 
 /**
  * What a bar shows: a phase of waiting for or holding the lock, a pause of the process, a fault, or
- * (`key`) the time in which a server stored the lock's key. A trial of the data also has requests
- * and queries, of which one may be `delayed` by the test, and one the `deciding` write.
+ * the time in which a server stored the lock's key (`key`), or at least was seen with it
+ * (`seen-key`). A trial of the data also has requests and queries, of which one may be `delayed` by
+ * the test, and one the `deciding` write.
  */
 export type BarKind =
   | SegmentKind
   | ContenderPause
   | NemesisMark['kind']
   | 'key'
+  | 'seen-key'
   | 'request'
   | 'query'
   | 'delayed'
@@ -91,46 +96,58 @@ export const faultLanes = (
   return lanes.map((bars, index) => ({ name: index === 0 ? 'faults' : '', bars }));
 };
 
+const BAR_OF_SOURCE = { changes: 'key', readings: 'seen-key' } as const;
+
 /**
  * The lanes for one lock key. Each process gets one with its waits, holds and pauses. Each server
  * gets a lane that shows whose key it stored at each time.
  */
 const lanesOf = (
-  { key, lanes, nodes: storedKeys }: KeyTimeline,
+  { key, lanes }: KeyTimeline,
+  nodeKeys: readonly NodeKey[],
   pictureTime: (moment: Nanos) => PictureTime,
   hasSeveralKeys: boolean,
 ): PictureLane[] => {
-  // The key comes first, because the page cuts off the beginning of a long name.
-  const nameOf = (party: string): string => (hasSeveralKeys ? `${key}: ${party}` : party);
-  const contenders = lanes.map(({ contender, segments, pauses }) => ({
-    name: nameOf(contender),
+  const lane = (party: string, bars: readonly Bar[]): PictureLane => ({
+    // The key comes first, because the page cuts off the beginning of a long name.
+    name: hasSeveralKeys ? `${key}: ${party}` : party,
     key,
-    bars: byTime(
-      [...segments, ...pauses].map(
-        ({ kind, from, to }) => [kind, pictureTime(from), pictureTime(to)] as const,
-      ),
+    bars: byTime(bars),
+  });
+  const contenders = lanes.map(({ contender, segments, pauses }) =>
+    lane(
+      contender,
+      [...segments, ...pauses].map(({ kind, from, to }) => [
+        kind,
+        pictureTime(from),
+        pictureTime(to),
+      ]),
     ),
-  }));
-  const serverNames = [...new Set(storedKeys.map(({ node }) => node))].sort((first, second) =>
-    first.localeCompare(second, 'en', { numeric: true }),
   );
-  const serverLanes = serverNames.map((name) => ({
-    name: nameOf(name),
-    key,
-    bars: byTime(
-      storedKeys.flatMap(({ node, contender = '', from, to }) =>
-        node === name ? [['key', pictureTime(from), pictureTime(to), contender] as const] : [],
+  const servers = [...grouped(nodeKeys, ({ node }) => node)]
+    .toSorted(([first], [second]) => first.localeCompare(second, 'en', { numeric: true }))
+    .map(([node, stored]) =>
+      lane(
+        node === STORE ? 'the cluster' : node,
+        stored.map(({ source, from, to, contender = '' }) => [
+          BAR_OF_SOURCE[source],
+          pictureTime(from),
+          pictureTime(to),
+          contender,
+        ]),
       ),
-    ),
-  }));
-  return [...contenders, ...serverLanes];
+    );
+  return [...contenders, ...servers];
 };
 
 export const pictureOf = (
   { zero, from, to, keys, nemesis: faults }: Timeline,
+  nodeKeysOf: (key: string) => readonly NodeKey[],
   shows: Picture['shows'],
 ): Picture => {
   const pictureTime = pictureTimeFrom(zero);
+  const shownKeysOf = (key: string): NodeKey[] =>
+    nodeKeysOf(key).filter((stored) => stored.to >= from && stored.from <= to);
   // Only a segment of waiting that ended in a grant has `granted`.
   const waits = keys.flatMap(({ lanes }) =>
     lanes.flatMap(({ segments }) =>
@@ -147,7 +164,7 @@ export const pictureOf = (
     to: pictureTime(to),
     lanes: [
       ...faultLanes(faults, pictureTime, pictureTime(to) - pictureTime(from)),
-      ...keys.flatMap((key) => lanesOf(key, pictureTime, keys.length > 1)),
+      ...keys.flatMap((one) => lanesOf(one, shownKeysOf(one.key), pictureTime, keys.length > 1)),
     ],
     overlaps: keys.flatMap(({ key, overlaps }) =>
       overlaps.map((span) => ({

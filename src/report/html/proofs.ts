@@ -7,12 +7,10 @@
 import type { Finding, RunResult } from '../../model/verdict.ts';
 import type { Reported } from '../report.ts';
 import { type FindingTimeline, findingTimelineOf } from '../timeline/finding-timeline.ts';
+import { MAX_EVENTS } from '../timeline/read-run.ts';
 import { differenceHtml } from './difference.ts';
 import { holdsHtml } from './holds.ts';
 import { sequenceDiagram } from './sequence-diagram.ts';
-
-/** A longer history takes too long to read again, and its proofs are shown without their holds. */
-const MAX_EVENTS = 500_000;
 
 export class Proofs {
   readonly #historyOf: Reported['historyOf'];

@@ -81,7 +81,6 @@ const cropTo = (timeline: Timeline, shown: DrawnSpan): Timeline => {
         pauses: within(lane.pauses),
       })),
       overlaps: within(key.overlaps),
-      nodes: within(key.nodes),
     })),
     nemesis: within(timeline.nemesis),
   };

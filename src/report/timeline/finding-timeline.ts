@@ -6,8 +6,7 @@
 
 import { doneAt } from '../../history/call-effects.ts';
 import { isWork } from '../../history/call-queries.ts';
-import { HistoryReader } from '../../history/read-history.ts';
-import { RunState } from '../../history/run-state.ts';
+import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
@@ -15,6 +14,7 @@ import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { instanceInWords } from '../../model/workers.ts';
 import { type NemesisMark, NemesisMarks } from './nemesis-marks.ts';
+import { readRun } from './read-run.ts';
 import { holdsAround, holdsInTrial, type ShownHold } from './shown-holds.ts';
 import { workloadStart } from './timeline.ts';
 
@@ -64,21 +64,15 @@ interface ParsedHistory {
 const LANDMARKS: readonly HistoryEvent['type'][] = ['call', 'call-profile', 'race', 'verify'];
 
 const readHistory = async (bytes: AsyncIterable<Uint8Array>): Promise<ParsedHistory> => {
-  let run = new RunState();
-  let end: Nanos = 0;
   let hasWorkloadBegun = false;
   const faults = new NemesisMarks();
   const landmarks: ParsedHistory['landmarks'][number][] = [];
-  await new HistoryReader(bytes).read((event, line) => {
-    if (event.type === 'begin') run = new RunState(event);
-    run.observe(event, line);
+  const run = await readRun(bytes, (event, line) => {
     faults.observe(event, line);
-    end = Math.max(end, event.at);
     const beginsWorkload = !hasWorkloadBegun && (event.type === 'invoke' || event.type === 'enter');
     hasWorkloadBegun ||= beginsWorkload;
     if (beginsWorkload || LANDMARKS.includes(event.type)) landmarks.push({ ...event, line });
   });
-  run.entries.finish(end);
   return { run, faults, landmarks };
 };
 

@@ -1,56 +1,91 @@
 /**
- * Works out, for the HTML timeline, whose lock key each node stored, and when. The test reads the
- * key on every server, and logs `observed` events. If two successive readings have the same value,
- * the key is assumed to have stayed in between.
+ * Works out, for the HTML timeline, whose key each server stored, and when. The recorded changes
+ * say that exactly. Some servers cannot be watched, and older histories have no changes, so the
+ * readings of the key fill in whatever the changes do not show.
  */
-import type { Grant } from '../../history/holds.ts';
+import { type Entry, grantedAt, STORE } from '../../history/entries.ts';
 import { isStored } from '../../history/key-readings.ts';
-import type { HistoryEvent } from '../../model/event.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { NEVER, type TimeSpan } from '../../history/time-span.ts';
+import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 
-export interface NodeKey {
+export interface NodeKey extends TimeSpan {
+  /** The server, or `STORE` if the servers keep one shared store by consensus. */
   readonly node: string;
-  readonly key: string;
-  /** The process whose successful acquire wrote this value. Absent if none did. */
-  readonly contender?: string;
-  readonly from: Nanos;
-  readonly to: Nanos;
+  /** Undefined if the history does not say whose it is. */
+  readonly contender: string | undefined;
+  /**
+   * - `changes`: the key was there for this time.
+   * - `readings`: it was there at both ends of this time, and may have been there for longer.
+   */
+  readonly source: 'changes' | 'readings';
 }
 
-export const nodeKeysIn = (
-  events: readonly HistoryEvent[],
-  grants: readonly Grant[],
-): NodeKey[] => {
-  // A grant's token is the value that it wrote into the key.
-  const owners = new Map(grants.map(({ token, contender }) => [token, contender]));
-  const sightings: {
-    readonly node: string;
-    readonly key: string;
-    readonly value: string;
-    readonly from: Nanos;
-    to: Nanos;
-  }[] = [];
-  /** The current sighting for each server and key. */
-  const latest = new Map<string, (typeof sightings)[number]>();
-  // Each reading was taken between `from` and `at`.
-  for (const { key, from, at, nodes } of events.filter((event) => event.type === 'observed')) {
-    for (const [node, stored] of Object.entries(nodes)) {
-      const id = `${node} ${key}`;
-      const last = latest.get(id);
-      if (!isStored(stored)) {
-        // The server had no such key, or did not answer.
-        latest.delete(id);
-      } else if (last?.value === stored.value) {
-        last.to = at;
+/** Names the contender that has written this content. Several may write the same one. */
+type AuthorOf = (content: string) => string | undefined;
+
+/** A field of a hash, or a member of a set, tells its holder by its name. */
+const contentOf = ({ created: { entry = '', value = '' } }: Entry): string => entry + value;
+
+const authorsOf = (key: string, { holds, entries }: RunState): AuthorOf => {
+  const writes = [
+    ...holds.grants
+      .filter((grant) => grant.key === key)
+      .map(({ token, contender }) => ({ content: token, author: contender })),
+    ...entries
+      .ofKey(key, 0, NEVER)
+      .map((entry) => ({ content: contentOf(entry), author: entry.owner })),
+  ].filter(({ content, author }) => content !== '' && author !== undefined);
+  const writesByContent = grouped(writes, ({ content }) => content);
+  return (content) => {
+    const [first, ...others] = writesByContent.get(content) ?? [];
+    return others.every(({ author }) => author === first?.author) ? first?.author : undefined;
+  };
+};
+
+const fromChanges = (key: string, authorOf: AuthorOf, { entries }: RunState): NodeKey[] => {
+  const onReplicas = entries.stores.flatMap((node) => entries.copiesOn(node, key, 0, NEVER));
+  return [...new Set([...entries.ofKey(key, 0, NEVER), ...onReplicas])].flatMap((entry) => {
+    const { node, owner: contender = authorOf(contentOf(entry)), to } = entry;
+    const from = grantedAt(entry, entries.ofKey(key, entry.from));
+    // A waiter that has left the queue before its turn never had the lock.
+    return from > to ? [] : { node, contender, from, to, source: 'changes' };
+  });
+};
+
+const fromReadings = (key: string, authorOf: AuthorOf, run: RunState): NodeKey[] => {
+  const isShownByChanges = (node: string, { from, to }: TimeSpan): boolean =>
+    [...run.entries.ofKey(key, from, to), ...run.entries.copiesOn(node, key, from, to)].some(
+      (entry) => entry.node === node,
+    );
+  // A consensus cluster has one lane, and the readings of its members would only repeat that.
+  const isOneStore = run.entries.stores.includes(STORE) && run.entries.all.length > 0;
+  const sightings: { node: string; value: string; from: Nanos; to: Nanos }[] = [];
+  const latestByNode = new Map<string, (typeof sightings)[number]>();
+  for (const reading of isOneStore ? [] : run.readings.within(key, 0, NEVER)) {
+    for (const [node, stored] of Object.entries(reading.nodes)) {
+      const latest = latestByNode.get(node);
+      if (!isStored(stored) || isShownByChanges(node, reading)) {
+        latestByNode.delete(node);
+      } else if (latest?.value === stored.value) {
+        latest.to = reading.to;
       } else {
-        const sighting = { node, key, value: stored.value, from, to: at };
+        const sighting = { node, value: stored.value, from: reading.from, to: reading.to };
         sightings.push(sighting);
-        latest.set(id, sighting);
+        latestByNode.set(node, sighting);
       }
     }
   }
-  return sightings.map(({ value, ...sighting }) => {
-    const contender = owners.get(value);
-    return { ...sighting, ...(contender !== undefined && { contender }) };
-  });
+  return sightings.map(({ value, ...seen }) => ({
+    ...seen,
+    contender: authorOf(value),
+    source: 'readings',
+  }));
+};
+
+/** @param run has read the whole history, including the proxy's lines */
+export const nodeKeysOf = (key: string, run: RunState): NodeKey[] => {
+  const authorOf = authorsOf(key, run);
+  return [...fromChanges(key, authorOf, run), ...fromReadings(key, authorOf, run)];
 };

@@ -6,7 +6,7 @@
 
 import { doneAt } from '../../history/call-effects.ts';
 import { type CallLock, locksIn } from '../../history/call-queries.ts';
-import type { Entry } from '../../history/entries.ts';
+import { type Entry, grantedAt } from '../../history/entries.ts';
 import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
@@ -60,13 +60,6 @@ const endOfKey = ({ ended, owner }: Entry): ShownHold['end'] => {
   if (ended?.what === 'expired') return 'expired';
   if (ended?.by === undefined) return 'unknown';
   return ended.by === owner ? 'regular' : 'taken';
-};
-
-/** A waiter in a queue has the lock only once the entries before its own have ended. */
-const grantedAt = ({ created, from }: Entry, entries: readonly Entry[]): Nanos => {
-  const isAhead = (other: Entry): boolean =>
-    other.created.key === created.key && other.created.line < created.line;
-  return created.queued ? Math.max(from, ...entries.filter(isAhead).map(({ to }) => to)) : from;
 };
 
 /**

@@ -11,7 +11,6 @@ import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 import { type NemesisMark, NemesisMarks } from './nemesis-marks.ts';
-import { type NodeKey, nodeKeysIn } from './node-keys.ts';
 import { type OverlapSpan, overlapSpanOf } from './overlap-spans.ts';
 import { type Pause, pausesIn } from './pauses.ts';
 import { type Segment, segmentsOf } from './segments.ts';
@@ -29,8 +28,6 @@ export interface KeyTimeline {
   readonly lanes: readonly TimelineLane[];
   /** They are found by the order of events, never by timestamps. */
   readonly overlaps: readonly OverlapSpan[];
-  /** The owner of the key on each node. */
-  readonly nodes: readonly NodeKey[];
 }
 
 export interface Timeline {
@@ -124,7 +121,6 @@ export const buildTimeline = (
   const paused = grouped(pausesIn(shownEvents, to), ({ contender }) => contender);
   const overlapSpans = overlapping.map((pair) => overlapSpanOf(...pair, to));
   const overlaps = grouped(overlapSpans, ({ key }) => key);
-  const nodes = grouped(nodeKeysIn(shownEvents, run.holds.grants), ({ key }) => key);
   // A self-driven program gets a new contender name for each job, so its names are not known in
   // advance.
   const { isSelfDriven } = run.subject;
@@ -159,7 +155,6 @@ export const buildTimeline = (
       key,
       lanes: lanesOf([...activitiesOfKey]),
       overlaps: overlaps.get(key) ?? [],
-      nodes: nodes.get(key) ?? [],
     })),
     // A window leaves out the faults that had ended before it.
     nemesis: nemesis.conclude(to).filter((mark) => before.length === 0 || mark.to >= from),

@@ -24,6 +24,8 @@ export const colorOfBar = (kind: BarKind): string => colorOf(FAULT_MARK_COLORS[k
 type Meanings = Readonly<Partial<Record<BarKind | 'overlap', string>>>;
 
 const OF_ANY_RUN: Meanings = {
+  key: 'the server has the key',
+  'seen-key': 'the server was seen with the key, and may have had it for longer',
   gate: 'is held back by the test',
   stopped: 'is paused',
   blocked: 'has its event loop blocked',
@@ -39,7 +41,6 @@ export const MEANINGS: Readonly<Record<Picture['shows'], Meanings>> = {
     'past-lease': 'works on after its lease has ended',
     indeterminate: 'may be dead already',
     kept: 'is kept in the critical section by the test',
-    key: 'the server has the key',
     ...OF_ANY_RUN,
   },
   work: {

@@ -15,7 +15,7 @@ const MIN_BAR_WIDTH = 1;
 /** The write that does the harm has no duration, but is drawn wider so that it stands out. */
 const DECIDING_WRITE_WIDTH = 3;
 /** These kinds of bar are drawn first, below the others. */
-const BACKGROUND_KINDS = ['gate', 'waiting', 'key', 'span'];
+const BACKGROUND_KINDS = ['gate', 'waiting', 'key', 'seen-key', 'span'];
 
 /**
  * A bar that is only a line gets a label beside it if it is of these kinds. The other kinds occur
@@ -48,8 +48,9 @@ const barInWords = (
   { shows }: Picture,
 ): string => {
   const keySuffix = lane.key ? ` (${lane.key})` : '';
-  if (kind === 'key') {
-    return `${lane.name} has the key of ${label || 'an unknown holder'} from ${periodInWords(from, to)}${keySuffix}`;
+  if (kind === 'key' || kind === 'seen-key') {
+    const verb = kind === 'key' ? 'has' : 'was seen with';
+    return `${lane.name} ${verb} the key of ${label || 'an unknown holder'} from ${periodInWords(from, to)}${keySuffix}`;
   }
   if (label !== undefined) return `${label}, from ${periodInWords(from, to)}`;
   return `${lane.name} ${MEANINGS[shows][kind] ?? kind} from ${periodInWords(from, to)}${keySuffix}`;
