@@ -20,6 +20,7 @@ const leaderWith = (takeover: Takeover): CustomLock => ({
   on: 'etcd',
   traits: {
     key: '',
+    word: '',
     extends: false,
     sameValue: false,
     fenced: false,
