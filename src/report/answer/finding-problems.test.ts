@@ -111,3 +111,14 @@ it.each([
   const { exitCode, topics } = answerOf(testWith([missing]));
   expect([exitCode, topics[0]?.text]).toEqual([1, text]);
 });
+
+it('says a cause only once, although the title adds its harm', () => {
+  const stale = occurrence(
+    'fault-1',
+    'It writes too late, and stock goes wrong',
+    'buy with itself',
+  );
+  const breach = { ...stale.breach, title: 'buy: it writes too late' };
+  const [problem] = answerOf(testWith([{ ...stale, breach }])).problems;
+  expect(problem?.effects.at(-1)).toBe('Requests: buy with itself.');
+});

@@ -34,7 +34,9 @@ const requestsInWords = ({ breach, title, fault, pairs: all }: JoinedFinding): s
   const hiddenCount = others.length - MAX_PAIRS;
   const shown = hiddenCount > 1 ? [...others.slice(0, MAX_PAIRS), `${hiddenCount} more`] : others;
   // A breach has a title of its own, which names its requests and may say more about the cause.
-  const titleAddsNothing = breach.title?.toLowerCase().endsWith(title.toLowerCase()) ?? true;
+  const cause = breach.title?.replace(/^.*?: /, '').toLowerCase() ?? '';
+  const titleAddsNothing =
+    title.toLowerCase().includes(cause) || cause.endsWith(title.toLowerCase());
   const condition = fault === LOST_WRITE ? ', if the replica lags' : '';
   const label = isOfOne ? `Request: ${first}${condition}` : `Requests: ${first}`;
   const requests = first && titleAddsNothing ? label : breach.title;
