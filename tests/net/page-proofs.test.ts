@@ -63,6 +63,30 @@ it('says who held the lock in a trial, and that its first holder went on without
   ]);
 });
 
+/** For each holder, the frames around the times in which another one was at work too. */
+const framesIn = (page: string): string[][] =>
+  (/<div class="holds">.*?<\/ul>/.exec(page)?.[0].match(/<li>.*?<\/li>/g) ?? []).map(
+    (item) => item.match(/<i class="both"[^>]*>/g) ?? [],
+  );
+
+it.each([
+  ['that sends its release late', 'mended/data-stale-holder-on-mysql'],
+  ['that sends no release', 'mended/data-late-token'],
+  ['whose advisory lock has ended with its connection', 'mended/data-advisory-lock-in-restart'],
+  ['whose key a failover has lost', 'built-in/failover.sentinel'],
+])('lets the bar of a holder %s overlap that of the next', async (_, name) => {
+  const [first, second] = framesIn(await pageOf(name));
+  expect(first).toHaveLength(1);
+  expect(second).toEqual(first);
+});
+
+it.each([
+  ['have locked different keys', 'mended/data-different-keys'],
+  ['were killed before the next one came', 'mended/data-missing-job'],
+])('marks no overlap of holders that %s', async (_, name) => {
+  expect(framesIn(await pageOf(name))).toEqual([[], []]);
+});
+
 const barsOf = ({ lanes }: Picture, lane: string) =>
   (lanes.find(({ name }) => name === lane)?.bars ?? []).map(([kind, from, to, holder]) => ({
     kind,

@@ -38,7 +38,14 @@ export const trialPictureOf = (
         bar('holding', hold.from, hold.to, `holds ${key} for ${span(hold.from, hold.to)}`),
         ...(workedUntil === undefined
           ? []
-          : [bar('past-lease', hold.to, workedUntil, 'goes on without the lock')]),
+          : [
+              bar(
+                'past-lease',
+                hold.to,
+                workedUntil,
+                hold.end === 'unknown' ? 'goes on' : 'goes on without the lock',
+              ),
+            ]),
       ]);
   const lanesOfInstances = instances.flatMap(({ name, requests, queries }) => [
     ...lane(

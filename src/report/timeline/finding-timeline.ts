@@ -10,12 +10,13 @@ import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
+import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { instanceInWords } from '../../model/workers.ts';
 import { type NemesisMark, NemesisMarks } from './nemesis-marks.ts';
 import { readRun } from './read-run.ts';
-import { holdsAround, holdsInTrial, type ShownHold } from './shown-holds.ts';
+import { holdsAround, holdsInTrial, type ShownHold, type TrialOfHolds } from './shown-holds.ts';
 import { workloadStart } from './timeline.ts';
 
 /** A request to the service, or a query to a server from its sending to its reply. */
@@ -103,7 +104,7 @@ const requestsOf = (calls: readonly EventOf<'call'>[], until: Nanos): TrialSpan[
 const trialOf = (
   finding: Finding,
   { run, faults, landmarks }: ParsedHistory,
-): TrialTimeline | undefined => {
+): { readonly trial: TrialTimeline; readonly ofHolds: TrialOfHolds } | undefined => {
   const check = landmarks.find(({ line }) => line === finding.lines.at(-1));
   if (check?.type !== 'verify') return undefined;
   const earlier = landmarks.filter(({ line }) => line < check.line);
@@ -125,27 +126,32 @@ const trialOf = (
     // The delayed query lasts at least until the test let it, or its reply, go on.
     to: Math.min(to, Math.max(doneAt(query), query === delayed ? (race?.releasedAt ?? 0) : 0)),
   });
+  const requests = new Map(
+    [...grouped(calls, ({ copy }) => copy)].map(([instance, own]) => [
+      instance,
+      requestsOf(own, to),
+    ]),
+  );
   const instances = run.begin.contenders.map((instance) => ({
     name: nameOf(instance),
-    requests: requestsOf(
-      calls.filter(({ copy: caller }) => caller === instance),
-      to,
-    ),
+    requests: requests.get(instance) ?? [],
     queries: run.traffic
       .sentBy(instance, from, to)
       .filter((query) => query === delayed || isWork(query))
       .map(queryOf),
   }));
-  return {
+  const trial = {
     from,
     to,
-    instances: instances.filter(({ requests, queries }) => requests.length + queries.length > 0),
+    instances: instances.filter((one) => one.requests.length + one.queries.length > 0),
     faults: faults
       .conclude(to)
       .filter((mark) => mark.from >= from && mark.from <= to)
       .map((mark) => ({ ...mark, label: mark.label.replace(/\bc\d+\b/, nameOf) })),
     ...(race && delayed && { delayed: { line: delayed.line, label: labelOfDelayed(race) } }),
   };
+  const answeredLate = race?.beforeReply ? delayed : undefined;
+  return { trial, ofHolds: { from, to, requests, answeredLate } };
 };
 
 /** The time that the finding and its proof cover. Undefined if they name none. */
@@ -166,14 +172,15 @@ export const findingTimelineOf = async (
   const history = await readHistory(bytes);
   const { run, landmarks } = history;
   const zero = (finding.breach ?? finding.evidence)?.zero;
-  const trial = run.subject.kind === 'data' && trialOf(finding, history);
-  if (!trial) {
+  const found = run.subject.kind === 'data' && trialOf(finding, history);
+  if (!found) {
     const window = windowOf(finding);
     const holds = window ? holdsAround(finding, window, run) : [];
     return { zero: zero ?? workloadStart(landmarks), holds: inOrder(holds) };
   }
+  const { trial, ofHolds } = found;
   const profile = landmarks.findLast((event) => event.type === 'call-profile')?.profile;
-  const holds = holdsInTrial(trial, profile, run).map((hold) => ({
+  const holds = holdsInTrial(ofHolds, profile, run).map((hold) => ({
     ...hold,
     holder: instanceInWords(run.subject.roles, hold.holder),
   }));

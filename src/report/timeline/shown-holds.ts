@@ -5,13 +5,13 @@
  */
 
 import { doneAt } from '../../history/call-effects.ts';
-import { type CallLock, locksIn } from '../../history/call-queries.ts';
+import { type CallLock, isWork, locksIn } from '../../history/call-queries.ts';
 import { type Entry, grantedAt } from '../../history/entries.ts';
 import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { TimeSpan } from '../../history/time-span.ts';
+import { NEVER, type TimeSpan } from '../../history/time-span.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import { type CallProfile, profilesIn } from '../../model/data.ts';
-import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { witnessOfWork } from '../../model/run-subject.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -32,8 +32,16 @@ export interface ShownHold extends TimeSpan {
    * - `unknown`: it lasted at least until `to`.
    */
   readonly end: 'regular' | 'expired' | 'taken' | 'disconnected' | 'unknown';
-  /** Set if the holder went on working after its lock had ended. */
+  /** Set if the holder went on working after `to`. */
   readonly workedUntil?: Nanos;
+}
+
+/** What the holds of a trial of the data depend on. */
+export interface TrialOfHolds extends TimeSpan {
+  /** By instance. A worker has none. */
+  readonly requests: ReadonlyMap<string, readonly TimeSpan[]>;
+  /** The query that its server has carried out at once, while the test held back the reply. */
+  readonly answeredLate: Exchange | undefined;
 }
 
 /** How many of an instance's latest queries are searched for the keys that it locks. */
@@ -118,9 +126,13 @@ export const holdsAround = (finding: Finding, window: TimeSpan, run: RunState): 
 };
 
 /** An advisory lock ends with its release, its transaction or its connection. */
-const holdOfAdvisoryLock = (lock: CallLock, until: Nanos, { traffic }: RunState): ShownHold => {
+const holdOfAdvisoryLock = (
+  lock: CallLock,
+  { to: until, answeredLate }: TrialOfHolds,
+  { traffic }: RunState,
+): ShownHold => {
   const { by: holder, connection, traits, line } = lock.acquire;
-  const from = doneAt(lock.acquire);
+  const from = lock.acquire === answeredLate ? lock.acquire.at : doneAt(lock.acquire);
   const endOfTransaction =
     traits.takesLock === 'transaction'
       ? traffic
@@ -149,33 +161,56 @@ const mayTakeLock = (profile: CallProfile): boolean =>
       locks || queries.every(({ role: purpose }) => purpose === undefined),
   );
 
+/**
+ * When a holder has finished the work for which it took the lock: with its release, or else with
+ * the last query of that request. A holder that has lost its lock need not know that.
+ */
+const endOfWork = (
+  { holder, key, from }: ShownHold,
+  locks: readonly CallLock[],
+  { requests }: TrialOfHolds,
+  { traffic, turns }: RunState,
+): Nanos => {
+  const { release } =
+    locks.findLast(
+      ({ acquire, key: name }) => acquire.by === holder && name === key && acquire.at <= from,
+    ) ?? {};
+  const request = requests.get(holder)?.find((span) => touches(span, { from, to: from }));
+  // A restarted instance has the name of the killed one, but none of its work.
+  const diedAt = turns.firstDeathAfter(holder, from)?.at ?? NEVER;
+  const until = Math.min(release?.at ?? request?.to ?? from, diedAt);
+  const last = traffic
+    .sentBy(holder, from, until)
+    .findLast((query) => query === release || isWork(query));
+  if (!last) return from;
+  return last === release ? last.at : doneAt(last);
+};
+
 /** The locks that the instances took in a trial of the data. */
 export const holdsInTrial = (
-  window: TimeSpan,
+  trial: TrialOfHolds,
   profile: CallProfile | undefined,
   run: RunState,
 ): ShownHold[] => {
   if (profile && !mayTakeLock(profile)) return [];
   const locksSince = (from: Nanos): CallLock[] =>
     run.begin.contenders.flatMap((instance) =>
-      locksIn(run.traffic.sentBy(instance, from, window.to).slice(-QUERIES_SEARCHED)),
+      locksIn(run.traffic.sentBy(instance, from, trial.to).slice(-QUERIES_SEARCHED)),
     );
-  const locks = locksSince(window.from);
+  const locks = locksSince(trial.from);
   // A lock is recognised by its release, which a killed holder never sends. So the earlier trials
   // are searched for its key too.
   const keys = new Set([...locks, ...locksSince(0)].map(({ key }) => key));
   const entries = run.entries.all.filter(
-    ({ created, from }) => keys.has(created.key) && touches({ from, to: from }, window),
+    ({ created, from }) => keys.has(created.key) && touches({ from, to: from }, trial),
   );
-  const locksByHolder = grouped(locks, ({ acquire }) => acquire.by);
-  const ofKeys = holdsOfKeys(entries, window.to).map((hold) => {
-    // A holder that sends its release after it has lost the lock has worked until then.
-    const release = locksByHolder.get(hold.holder)?.find(({ key }) => key === hold.key)?.release;
-    const hasLostLock = hold.end === 'expired' || hold.end === 'taken';
-    return hasLostLock && release && release.at > hold.to
-      ? { ...hold, workedUntil: release.at }
-      : hold;
-  });
   const advisory = locks.filter(({ key }) => key === undefined);
-  return [...ofKeys, ...advisory.map((lock) => holdOfAdvisoryLock(lock, window.to, run))];
+  const holds = [
+    ...holdsOfKeys(entries, trial.to),
+    ...advisory.map((lock) => holdOfAdvisoryLock(lock, trial, run)),
+  ];
+  return holds.map((hold) => {
+    const workedUntil = hold.end === 'regular' ? hold.to : endOfWork(hold, locks, trial, run);
+    return workedUntil > hold.to ? { ...hold, workedUntil } : hold;
+  });
 };
