@@ -1,4 +1,4 @@
-/** What bin/quickstart says on a machine without Docker. Scripts take the place of its programs. */
+/** What bin/quickstart says and does, mostly on a machine without Docker. Scripts take the place of its programs. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -60,4 +60,15 @@ it.each([
 it('starts the run if nothing is missing', () => {
   const result = quickstart({ unshare: '', 'redis-server': '' });
   expect(result).toMatchObject({ status: 0, stdout: 'run\n' });
+});
+
+it('asks only for the images of Redis and Toxiproxy, also where it has to build them', () => {
+  const node = 'case "$*" in dist/*images*) shift; echo "$*"; [ "$2" = build ] ;; esac';
+  const programs = { node, 'redis-server': '', 'toxiproxy-server': '' };
+  const { status, stderr } = quickstart(programs, '--infra', 'docker');
+  expect(stderr.match(/^images .*/gm)).toEqual([
+    'images pull redis toxiproxy',
+    'images build redis toxiproxy',
+  ]);
+  expect(status).toBe(0);
 });

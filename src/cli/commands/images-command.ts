@@ -11,7 +11,7 @@ import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { RELAY_IMAGE } from '../../servers/runtime/docker/application/engine-access.ts';
 import { buildImages } from '../../servers/runtime/docker/build-images.ts';
 import { connectEngine } from '../../servers/runtime/docker/engine.ts';
-import { chooseImage } from '../../servers/runtime/docker/images.ts';
+import { chooseImage, imagesNamed, shortNameOf } from '../../servers/runtime/docker/images.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
@@ -22,24 +22,44 @@ const SHORT_ID_LENGTH = 19;
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-const pull = async (flags: { topologyFile?: string }): Promise<void> => {
-  const { services } = readComposeFile(flags.topologyFile ?? composePath());
-  const docker = await connectEngine();
-  // Few runs need the images of these servers, so failing to pull one is not an error.
-  const optionalKinds = KINDS.flatMap((kind) => (kind.image.optional ? kind.roles : []));
-  const kindByImage = new Map(
-    Object.values(services).map(({ image, labels }) => [image, labels['redlock-chaos.role']]),
+interface Image {
+  readonly name: string;
+  /** As the compose file writes it. */
+  readonly template: string;
+  /** Set if few runs need the image. It names those. */
+  readonly onlyFor?: string;
+}
+
+const imagesIn = (composeFile: string): Image[] => {
+  const optionalRoles: readonly string[] = KINDS.flatMap(({ image, roles }) =>
+    image.optional ? roles : [],
   );
-  for (const [image, nodeKind] of [...kindByImage, [RELAY_IMAGE, 'relay'] as const]) {
+  const roleByTemplate = new Map(
+    Object.values(readComposeFile(composeFile).services).map(({ image, labels }) => [
+      image,
+      labels['redlock-chaos.role'],
+    ]),
+  );
+  return [
+    ...[...roleByTemplate].map(([template, role = '']) => ({
+      template,
+      ...(optionalRoles.includes(role) && { onlyFor: 'locks on these servers' }),
+    })),
+    { template: RELAY_IMAGE, onlyFor: 'tests of your own containers' },
+  ].map((image) => ({ ...image, name: shortNameOf(image.template) }));
+};
+
+const pull = async (names: readonly string[], flags: { topologyFile?: string }): Promise<void> => {
+  const images = imagesNamed(imagesIn(flags.topologyFile ?? composePath()), names);
+  const docker = await connectEngine();
+  for (const { template, onlyFor } of images) {
     try {
       // This pulls the image, unless it is here already or `images build` has made a substitute.
-      const { name, id } = await chooseImage(docker, image, say);
+      const { name, id } = await chooseImage(docker, template, say);
       say(`${name}  ${id.slice(0, SHORT_ID_LENGTH)}`);
     } catch (error) {
-      const isRelay = image === RELAY_IMAGE;
-      if (!isRelay && !optionalKinds.some((optionalKind) => optionalKind === nodeKind)) throw error;
-      const users = isRelay ? 'tests of your own containers' : 'locks on these servers';
-      say(`Skipped: ${messageOf(error)}. Only ${users} need this image.`);
+      if (onlyFor === undefined || names.length > 0) throw error;
+      say(`Skipped: ${messageOf(error)}. Only ${onlyFor} need this image.`);
     }
   }
 };
@@ -68,7 +88,9 @@ const BUILD_HELP: HelpPage = {
 
 export const addImagesCommand = (program: Command): void => {
   const images = withHelpPage(program.command('images'), HELP);
-  withHelpPage(images.command('pull'), PULL_HELP).action(pull);
+  withHelpPage(images.command('pull'), PULL_HELP)
+    .argument('[names...]', 'Download only these images, such as `redis` or `toxiproxy`.')
+    .action(pull);
   withHelpPage(images.command('build'), BUILD_HELP)
     .argument('[names...]', 'Build only these images, such as `redis` or `toxiproxy`.')
     .action(async (names: readonly string[]) => {

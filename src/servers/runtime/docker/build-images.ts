@@ -24,7 +24,7 @@ import { versionOf } from '../program-version.ts';
 import { findProgram } from '../programs.ts';
 import { makeTempFolder } from '../temp-folder.ts';
 import { call, callUnlessGone } from './call.ts';
-import { imageId, ownRepository } from './images.ts';
+import { imageId, imagesNamed, ownRepository } from './images.ts';
 import { followToEnd } from './progress-lines.ts';
 
 const execute = promisify(execFile);
@@ -228,23 +228,6 @@ const build = async (docker: Docker, recipe: ImageRecipe): Promise<string> => {
   return name;
 };
 
-/**
- * The recipes of these names, or all recipes if no name is given.
- * @throws UsageError for an unknown name
- */
-const recipesNamed = (
-  recipes: readonly ImageRecipe[],
-  names: readonly string[],
-): readonly ImageRecipe[] => {
-  const unknownName = names.find((wanted) => !recipes.some(({ name }) => name === wanted));
-  if (unknownName !== undefined) {
-    throw new UsageError(`no image is called "${unknownName}"`, {
-      hint: `There are: ${recipes.map(({ name }) => name).join(', ')}.`,
-    });
-  }
-  return names.length === 0 ? recipes : recipes.filter(({ name }) => names.includes(name));
-};
-
 interface BuildOptions {
   /** The recipes of all servers. Those of Toxiproxy and Node.js are added here. */
   readonly recipes: readonly ImageRecipe[];
@@ -262,7 +245,7 @@ export const buildImages = async (
   { recipes, names }: BuildOptions,
   say: (line: string) => void,
 ): Promise<void> => {
-  const wanted = recipesNamed([...recipes, TOXIPROXY, NODE], names);
+  const wanted = imagesNamed([...recipes, TOXIPROXY, NODE], names);
   await checkPlatform(docker);
   const buildable: ImageRecipe[] = [];
   for (const recipe of wanted) {

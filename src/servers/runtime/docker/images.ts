@@ -6,7 +6,7 @@
  */
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import { InfrastructureError, messageOf } from '../../../model/errors.ts';
+import { InfrastructureError, messageOf, UsageError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import { interpolate, userValue } from '../compose/interpolate.ts';
 import type { ServicePlan } from '../plan.ts';
@@ -36,6 +36,27 @@ export interface ChosenImage {
 /** `registry:5000/some/redis:7@sha256:…` → `redis`. */
 const baseNameOf = (name: string): string =>
   /([^/:@]+)(?::[^/@]*)?(?:@.*)?$/.exec(name)?.[1] ?? name;
+
+/** What users call an image, whichever one they have put in its place: `${IMAGE:-redis:7}` → `redis`. */
+export const shortNameOf = (template: string): string =>
+  baseNameOf(template.replace(/^\$\{\w+:?-(.*)\}$/, '$1'));
+
+/**
+ * The images of these names, or all if no name is given.
+ * @throws UsageError for an unknown name
+ */
+export const imagesNamed = <Image extends { readonly name: string }>(
+  images: readonly Image[],
+  names: readonly string[],
+): readonly Image[] => {
+  const unknownName = names.find((wanted) => !images.some(({ name }) => name === wanted));
+  if (unknownName !== undefined) {
+    throw new UsageError(`no image is called "${unknownName}"`, {
+      hint: `There are: ${images.map(({ name }) => name).join(', ')}.`,
+    });
+  }
+  return names.length === 0 ? images : images.filter(({ name }) => names.includes(name));
+};
 
 const hasVariableSetByUser = (template: string): boolean =>
   [...template.matchAll(/\$\{([A-Za-z_]\w*)/g)].some(([, variable = '']) =>
