@@ -50,11 +50,12 @@ import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
 import { type Judgement, judge } from './verdict/judge.ts';
 import { mistakesAmong } from './verdict/mistakes.ts';
+import { RedlockNodes } from './verdict/redlock-nodes.ts';
 import { withoutRefutableFindings } from './verdict/refutable-findings.ts';
 
 export interface Judged
   extends Omit<Judgement, 'failures'>,
-    Pick<RunResult, 'mistakes' | 'subject' | 'recovery' | 'seenAtEnd'>,
+    Pick<RunResult, 'mistakes' | 'subject' | 'recovery' | 'seenAtEnd' | 'redlockNodes'>,
     Explanation,
     Remedy {
   /** Undefined if the file does not start with `begin`. */
@@ -91,7 +92,9 @@ const observersOf = (begin: Begin | undefined) => {
   const inconclusiveReasons = new InconclusiveReasons(run);
   const blindSpot = new BlindSpot(run);
   const evidence = new Evidence(run);
+  const redlockNodes = new RedlockNodes(run);
   for (const { on } of [
+    redlockNodes,
     blindSpot,
     evidence,
     facts.ungrantedEntries,
@@ -104,7 +107,16 @@ const observersOf = (begin: Begin | undefined) => {
   const checkers = begin
     ? checkersOf(run).map((checker) => new GuardedChecker(checker, dispatcher))
     : [];
-  return { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot, evidence };
+  return {
+    dispatcher,
+    checkers,
+    facts,
+    passFacts,
+    inconclusiveReasons,
+    blindSpot,
+    evidence,
+    redlockNodes,
+  };
 };
 
 /** `expectation` overrides the one in the history. The history is read once, line by line. */
@@ -221,6 +233,7 @@ export const checkHistory = async (
     ],
   };
   return {
+    ...observers.redlockNodes.conclude(),
     ...seenAtEndOf(facts.run, endAt, reader.damage),
     ...(begin && { begin, subject: subjectOfHistory(facts.run.subject, profile) }),
     ...withLockAndJobs(result, isWhole ? wholeRun?.conclude(reader.count) : undefined, publish),

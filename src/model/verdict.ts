@@ -245,6 +245,8 @@ export interface RunResult {
   readonly witness?: Witness;
   /** The lock was not found on its servers, so only its behaviour was judged. */
   readonly lockNotFound?: true;
+  /** How many independent Redis nodes the lock had, if it is a Redlock. */
+  readonly redlockNodes?: number;
   readonly verdict: Verdict;
   /** In words: `holds`, `violated: mutual-exclusion:split-brain`, … */
   readonly expected: string;

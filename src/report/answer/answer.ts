@@ -11,6 +11,7 @@ import { type BaselineEntry, PROBLEM_STATES } from '../../model/problem.ts';
 import type { RecheckOutcome } from '../../model/recheck.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { fewRedlockNodesIn } from '../outcome/few-redlock-nodes.ts';
 import { allServersInWords, isCustomLock } from '../outcome/limits.ts';
 import type { CommandRuns } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
@@ -119,19 +120,22 @@ export const answerOf = (results: CommandRuns): Answer => {
   const failoverRow = situations.questions.find(({ name }) => name === 'failover');
   // A command that an error has ended exits with the code of that error, whatever it had found.
   const ending = problems.filter(({ id }) => id === 'failure');
+  const headline =
+    recheck?.headline ?? headlineOf({ ...results, ...tried, subject, problems }, isOfCustomLock);
+  const fewNodes = fewRedlockNodesIn(runs);
+  const gaps = recheck ? [{ text: recheck.gap }] : gapsOf(results, tried, subject);
   return {
     results,
     subject,
     ...(lock && { lock }),
     servers: allServersInWords(runs),
     exitCode: combineExitCodes((ending.length > 0 ? ending : problems).map((it) => it.exitCode)),
-    headline:
-      recheck?.headline ?? headlineOf({ ...results, ...tried, subject, problems }, isOfCustomLock),
+    headline: fewNodes ? `${fewNodes.warning}. ${headline}` : headline,
     problems,
     situations,
     failovers: failoversOf(results, all),
     topics: recheck ? [] : topicsOf(results, failoverRow, { subject, problems: all }),
-    gaps: recheck ? [{ text: recheck.gap }] : gapsOf(results, tried, subject),
+    gaps: fewNodes ? [{ text: fewNodes.gap }, ...gaps] : gaps,
     method: recheck?.method ?? methodOf(results),
     obsolete,
     recheck: recheck?.outcome,

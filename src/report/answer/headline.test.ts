@@ -117,3 +117,11 @@ describe('a test with an invariant', () => {
     expect(answerOf(results).headline).toBe(`No bugs found. ${words}`);
   });
 });
+
+it('begins with a Redlock that had too few nodes in all of its runs', () => {
+  const onOneNode = { ...LIMIT, redlockNodes: 1 };
+  expect(headline([onOneNode, SAFE])).toMatch(
+    /^Your Redlock had only one independent Redis node .*three\. Work can run twice/,
+  );
+  expect(headline([onOneNode, { ...SAFE, redlockNodes: 3 }])).not.toContain('Redlock');
+});

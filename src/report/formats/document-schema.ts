@@ -698,6 +698,9 @@ const runSchema: z.ZodType<RunResult> = z.looseObject({
   seenAtEnd: z.exactOptional(
     z.string().describe('for how long no instance had worked when the run broke off'),
   ),
+  redlockNodes: z.exactOptional(
+    z.int().describe('how many independent Redis nodes the lock had, if it is a Redlock'),
+  ),
   lockNotFound: z.exactOptional(
     z
       .literal(true)

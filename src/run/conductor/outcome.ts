@@ -74,6 +74,7 @@ export const judgedOutcome = (judged: Judged) =>
     ...(judged.seenAtEnd !== undefined && { seenAtEnd: judged.seenAtEnd }),
     ...(judged.subject && { subject: judged.subject }),
     ...(judged.begin && evidenceFieldsOf(runSubjectOf(judged.begin))),
+    ...(judged.redlockNodes !== undefined && { redlockNodes: judged.redlockNodes }),
     verdict: judged.verdict,
     expected: judged.expected,
     asExpected: judged.asExpected,
