@@ -1,6 +1,6 @@
 /**
- * Builds a worker of `bench/workers/` against one version of a library, which comes from its
- * registry.
+ * Builds a worker of `starters/libraries/` or `bench/workers/` against one version of a library,
+ * which comes from its registry.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -9,9 +9,12 @@ import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { basename, extname, join, parse } from 'node:path';
 import { z } from 'zod';
+import { adapted, type Packages } from '../../src/cli/init/locks/adaptations.ts';
 import { shellWords } from '../../src/model/shell-words.ts';
 
 const WORKERS = join(import.meta.dirname, '..', 'workers');
+/** The programs that `init` writes. */
+const SHIPPED = join(import.meta.dirname, '..', '..', 'starters', 'libraries');
 export const CACHE = join(homedir(), '.cache', 'redlock-chaos', 'bench');
 
 /** Old libraries need old runtimes, which come from conda-forge. */
@@ -22,7 +25,7 @@ const OLD_RUNTIMES = {
 } as const;
 
 export const recipeSchema = z.strictObject({
-  /** Files of `bench/workers/<language>/`. The first is the program. */
+  /** Files of a language's folder in `starters/libraries/` or `bench/workers/`. The first is the program. */
   sources: z.tuple([z.string()], z.string()),
   /** A crate's features follow its name: `tokio+macros`. */
   package: z.string(),
@@ -230,8 +233,26 @@ const languageOf = (source: string): Language => {
 };
 
 /** Where a source file of a recipe is in the repository. */
-export const sourcePath = (source: string): string =>
-  join(WORKERS, languageOf(source).folder, source);
+export const sourcePath = (source: string): string => {
+  const { folder } = languageOf(source);
+  const own = join(WORKERS, folder, source);
+  return existsSync(own) ? own : join(SHIPPED, folder, source);
+};
+
+/** `init` knows a package without its group in Maven, and without its extras in pip. */
+const packagesAmong = (pins: Build['packages']): Packages => {
+  const versions = new Map(
+    pins.map(([name, version]) => [name.replace(/^.*:|\[.*/g, ''), version]),
+  );
+  return { has: (name) => versions.has(name), versionOf: (name) => versions.get(name) };
+};
+
+/** A shipped program is adapted to the packages, as `init` would adapt it. */
+const textOf = (source: string, pins: Build['packages']): string => {
+  const path = sourcePath(source);
+  const text = readFileSync(path, 'utf8');
+  return path.startsWith(SHIPPED) ? adapted(text, packagesAmong(pins)) : text;
+};
 
 /**
  * Programs with the same packages share one folder, so that those are installed once.
@@ -241,12 +262,10 @@ export const buildWorker = (recipe: Recipe, version: string, text?: string): Wor
   const [program] = recipe.sources;
   const language = languageOf(program);
   const sources: Recipe['sources'] = [...recipe.sources, ...language.protocol];
-  const texts = sources.map((source) =>
-    source === program && text !== undefined
-      ? text
-      : readFileSync(join(WORKERS, language.folder, source), 'utf8'),
-  );
   const packages = [[recipe.package, version] as const, ...Object.entries(recipe.with)];
+  const texts = sources.map((source) =>
+    source === program && text !== undefined ? text : textOf(source, packages),
+  );
   const installed = digestOf([packages, recipe.runtime]);
   const digest = digestOf([installed, texts]);
   const folder = join(

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { LIBRARIES, programOf } from '../../src/cli/init/locks/libraries.ts';
 import { type Recipe, recipeSchema } from '../harness/build-worker.ts';
 
 /** What the library's source and documentation say of a find. */
@@ -17,24 +18,21 @@ const rowSchema = z.strictObject({
   on: z.string(),
   /** The worker's argument. */
   variant: z.string().optional(),
-  /** Replaces the worker's program, whose sources it may use. */
+  /** A program of `bench/workers/` for a use that `init` has none for. It may use the usual sources. */
   program: z.string().optional(),
   setting: z.string().optional(),
   /** By cause. The page names only these finds. */
   examined: z.record(z.string(), examinationSchema).default({}),
 });
 
-const librarySchema = z.strictObject({
+const librarySchema = recipeSchema.omit({ sources: true }).extend({
   name: z.string(),
-  title: z.string(),
-  language: z.string(),
   version: z.string(),
-  worker: recipeSchema,
   usage: z.string(),
   rows: z.array(rowSchema),
 });
 
-export type Library = Omit<z.output<typeof librarySchema>, 'rows' | 'worker'>;
+export type Library = Readonly<Record<'name' | 'title' | 'language' | 'version' | 'usage', string>>;
 
 export interface Row extends Omit<z.output<typeof rowSchema>, 'program'> {
   readonly name: string;
@@ -54,17 +52,27 @@ const groupOf = (variant: string | undefined) => {
   return variant === 'threads' ? 'threads' : 'recommended';
 };
 
+const rowsOf = ({ name, version, usage, rows, ...packages }: z.output<typeof librarySchema>) => {
+  const known = LIBRARIES.find((library) => library.name === name);
+  if (!known) throw new Error(`libraries.yaml: \`init\` knows no library ${name}`);
+  const { title, language, variants } = known;
+  return rows.map(({ program, ...row }): Row => {
+    const { files } = programOf(
+      known,
+      variants?.find((variant) => variant.name === row.variant),
+    );
+    return {
+      ...row,
+      name: [name, row.on, row.variant].filter(Boolean).join('-'),
+      group: groupOf(row.variant),
+      library: { name, title, language, version, usage },
+      worker: { ...packages, sources: program === undefined ? [...files] : [program, ...files] },
+    };
+  });
+};
+
 export const readRows = (): Row[] =>
   z
     .array(librarySchema)
     .parse(parse(readFileSync(join(import.meta.dirname, 'libraries.yaml'), 'utf8')))
-    .flatMap(({ rows, worker, ...library }) =>
-      rows.map(({ program, ...row }) => ({
-        ...row,
-        name: [library.name, row.on, row.variant].filter(Boolean).join('-'),
-        group: groupOf(row.variant),
-        library,
-        worker:
-          program === undefined ? worker : { ...worker, sources: [program, ...worker.sources] },
-      })),
-    );
+    .flatMap(rowsOf);

@@ -1,10 +1,9 @@
 # The libraries of docs/results/other-software.md. A row without a `setting` uses the library as its README first shows it.
+# Each name is that of a library in src/cli/init/locks/libraries.ts, which has its program.
 # List a find under `examined` only after reading this version's source and documentation, and give it a section in docs/results/other-software.md.
 - name: redis-py
-  title: redis-py
-  language: Python
   version: "8.2.1"
-  worker: { sources: [redis_py_worker.py, redis_client.py], package: redis }
+  package: redis
   usage: "`with client.lock(name, timeout=…)`"
   rows:
     - { on: single }
@@ -16,10 +15,8 @@
       }
 
 - name: redis-py-asyncio
-  title: redis-py (asyncio)
-  language: Python
   version: "8.2.1"
-  worker: { sources: [redis_py_asyncio_worker.py, redis_client.py], package: redis }
+  package: redis
   usage: "`async with client.lock(name, timeout=…)`"
   rows:
     - { on: single }
@@ -37,15 +34,9 @@
       }
 
 - name: python-redis-lock
-  title: python-redis-lock
-  language: Python
   version: "4.0.1"
-  worker:
-    {
-      sources: [python_redis_lock_worker.py, redis_client.py],
-      package: python-redis-lock,
-      with: { redis: "8.2.1" },
-    }
+  package: python-redis-lock
+  with: { redis: "8.2.1" }
   usage: "`with Lock(client, name, expire=…)`"
   rows:
     - { on: single }
@@ -58,11 +49,9 @@
           { is: bug, section: python-redis-lock-one-error-ends-the-renewal }
 
 - name: pottery
-  title: pottery
-  language: Python
   version: "3.0.1"
-  worker:
-    { sources: [pottery_worker.py, redis_client.py], package: pottery, with: { redis: "8.2.1" } }
+  package: pottery
+  with: { redis: "8.2.1" }
   usage: "`with Redlock(key=…, masters=…, auto_release_time=…)`"
   # Under Sentinel, the primary is its only master.
   rows:
@@ -73,21 +62,17 @@
       setting: "`socket_timeout`, a high `num_extensions`, and a thread that calls `extend()` and stops the work if that fails"
 
 - name: kazoo
-  title: kazoo
-  language: Python
   version: "2.11.0"
-  worker: { sources: [kazoo_worker.py], package: kazoo }
+  package: kazoo
   usage: "`with client.Lock(path)`"
   rows:
     - { on: zookeeper-single }
     - { on: zookeeper-single, variant: listening, setting: a state listener that stops the work }
 
 - name: redlock
-  title: redlock
-  language: JavaScript
   version: "5.0.0-beta.2"
-  worker:
-    { sources: [redlock.mjs, ioredis-clients.mjs], package: redlock, with: { ioredis: "5.11.1" } }
+  package: redlock
+  with: { ioredis: "5.11.1" }
   usage: "`acquire()` and `release()`"
   # Its README describes this beta. The last stable release is 4.2.0.
   rows:
@@ -103,15 +88,9 @@
         "continuity:minority-renewal": { is: bug, section: redlock-the-signal-aborts-late-or-never }
 
 - name: sesamecare-redlock
-  title: "@sesamecare-oss/redlock"
-  language: JavaScript
   version: "1.4.0"
-  worker:
-    {
-      sources: [redlock.mjs, ioredis-clients.mjs],
-      package: "@sesamecare-oss/redlock",
-      with: { ioredis: "5.11.1" },
-    }
+  package: "@sesamecare-oss/redlock"
+  with: { ioredis: "5.11.1" }
   usage: "`acquire()` and `release()`"
   rows:
     - on: independent
@@ -126,30 +105,18 @@
         "continuity:minority-renewal": { is: bug, section: redlock-the-signal-aborts-late-or-never }
 
 - name: redis-semaphore
-  title: redis-semaphore
-  language: JavaScript
   version: "5.8.0"
-  worker:
-    {
-      sources: [redis-semaphore.mjs, ioredis-clients.mjs],
-      package: redis-semaphore,
-      with: { ioredis: "5.11.1" },
-    }
+  package: redis-semaphore
+  with: { ioredis: "5.11.1" }
   usage: "`Mutex` with `onLockLost`"
   rows:
     - { on: single }
     - { on: independent, setting: "`RedlockMutex` in place of `Mutex`" }
 
 - name: redlock-universal
-  title: redlock-universal
-  language: JavaScript
   version: "0.8.5"
-  worker:
-    {
-      sources: [redlock-universal.mjs, ioredis-clients.mjs],
-      package: redlock-universal,
-      with: { ioredis: "5.11.1" },
-    }
+  package: redlock-universal
+  with: { ioredis: "5.11.1" }
   usage: "`createRedlock()`, `acquire()` and `release()`"
   rows:
     - on: independent
@@ -164,10 +131,9 @@
           { is: bug, section: redlock-universal-using-renews-after-it-has-returned }
 
 - name: node-etcd3
-  title: etcd3
-  language: JavaScript
   version: "1.1.2"
-  worker: { sources: [etcd3.mjs], package: etcd3, with: { "@grpc/grpc-js": "1.14.7" } }
+  package: etcd3
+  with: { "@grpc/grpc-js": "1.14.7" }
   usage: "`client.lock(name).do(…)`"
   rows:
     - { on: etcd-single }
@@ -178,15 +144,9 @@
         "liveness:lost-wake-up": { is: bug, section: etcd3-a-candidate-waits-for-its-own-key }
 
 - name: redsync
-  title: redsync
-  language: Go
   version: v4.18.1
-  worker:
-    {
-      sources: [redsync.go, redsync-pool-v9.go],
-      package: github.com/go-redsync/redsync/v4,
-      with: { github.com/redis/go-redis/v9: v9.24.1 },
-    }
+  package: github.com/go-redsync/redsync/v4
+  with: { github.com/redis/go-redis/v9: v9.24.1 }
   usage: "`Lock()` and `Unlock()`"
   rows:
     - on: independent
@@ -200,15 +160,9 @@
       }
 
 - name: redislock
-  title: bsm/redislock
-  language: Go
   version: v0.10.0
-  worker:
-    {
-      sources: [redislock.go],
-      package: github.com/bsm/redislock,
-      with: { github.com/redis/go-redis/v9: v9.24.1 },
-    }
+  package: github.com/bsm/redislock
+  with: { github.com/redis/go-redis/v9: v9.24.1 }
   usage: "`Obtain()` and `Release()`"
   rows:
     - { on: single }
@@ -219,10 +173,8 @@
       }
 
 - name: rueidislock
-  title: rueidislock
-  language: Go
   version: v1.0.80
-  worker: { sources: [rueidislock.go], package: github.com/redis/rueidis }
+  package: github.com/redis/rueidis
   usage: "`WithContext()` with `KeyMajority: 1`; the work stops when the context ends"
   rows:
     - on: single
@@ -233,20 +185,16 @@
           { is: bug, section: rueidislock-withcontext-waits-for-a-free-lock }
 
 - name: etcd-concurrency
-  title: etcd `concurrency`
-  language: Go
   version: v3.7.5
-  worker: { sources: [etcd.go, etcd-imports-new.go], package: go.etcd.io/etcd/client/v3 }
+  package: go.etcd.io/etcd/client/v3
   usage: "`Mutex`, with a session for each turn"
   rows:
     - { on: etcd-single }
     - { on: etcd-single, variant: listening, setting: work that stops at `session.Done()` }
 
 - name: go-zookeeper
-  title: go-zookeeper
-  language: Go
   version: v1.0.4
-  worker: { sources: [zookeeper.go], package: github.com/go-zookeeper/zk }
+  package: github.com/go-zookeeper/zk
   usage: "`Lock()`, and `Unlock()` until it succeeds"
   rows:
     - { on: zookeeper-single }
@@ -257,20 +205,16 @@
         "residue:abandoned-entry": { is: bug, section: go-zookeeper-a-failed-lock-leaves-its-node }
 
 - name: consul-api
-  title: Consul's API
-  language: Go
   version: v1.34.5
-  worker: { sources: [consul.go], package: github.com/hashicorp/consul/api }
+  package: github.com/hashicorp/consul/api
   usage: "`LockOpts()` with a lock delay of 1 s; the work stops when the channel closes"
   # This is the newest release that builds with Go 1.26.8.
   rows:
     - { on: consul-single }
 
 - name: client-go
-  title: client-go
-  language: Go
   version: v0.37.4
-  worker: { sources: [client-go.go], package: k8s.io/client-go }
+  package: k8s.io/client-go
   usage: "`leaderelection` with `ReleaseOnCancel`; the work stops when the context ends"
   # This is the newest release that builds with Go 1.26.8. Its documentation says that it does not guarantee a single leader.
   rows:
@@ -279,15 +223,9 @@
         "false-extension": { is: limit, section: client-go-a-paused-leader-leads-again }
 
 - name: redisson
-  title: Redisson
-  language: Java
   version: "4.8.0"
-  worker:
-    {
-      sources: [RedissonWorker.java],
-      package: "org.redisson:redisson",
-      with: { "org.slf4j:slf4j-simple": "2.0.17" },
-    }
+  package: "org.redisson:redisson"
+  with: { "org.slf4j:slf4j-simple": "2.0.17" }
   usage: "`RLock.lock()`, with its watchdog"
   rows:
     - { on: single }
@@ -297,25 +235,19 @@
     - {
         on: single,
         variant: fenced,
-        program: RedissonFencedWorker.java,
         setting: "`RFencedLock`, and a resource that checks its token",
       }
     - on: single
       variant: threads
+      program: RedissonThreadsWorker.java
       setting: two threads that may be interrupted
       examined:
         "residue:still-renewed": { is: bug, section: redisson-an-interrupted-lock-keeps-its-grant }
 
 - name: curator
-  title: Curator
-  language: Java
   version: "5.9.0"
-  worker:
-    {
-      sources: [CuratorWorker.java],
-      package: "org.apache.curator:curator-recipes",
-      with: { "org.slf4j:slf4j-simple": "1.7.36" },
-    }
+  package: "org.apache.curator:curator-recipes"
+  with: { "org.slf4j:slf4j-simple": "1.7.36" }
   usage: "`InterProcessMutex`"
   rows:
     - { on: zookeeper-single }
@@ -324,118 +256,83 @@
         variant: listening,
         setting: a `ConnectionStateListener` that stops the work,
       }
-    - { on: zookeeper-single, variant: threads, setting: two threads that may be interrupted }
+    - on: zookeeper-single
+      variant: threads
+      program: CuratorThreadsWorker.java
+      setting: two threads that may be interrupted
 
 - name: shedlock
-  title: ShedLock
-  language: Java
   version: "7.10.1"
-  worker:
-    sources: [ShedLockWorker.java]
-    package: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"
-    with: { "org.postgresql:postgresql": "42.7.8", "org.slf4j:slf4j-simple": "2.0.17" }
+  package: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"
+  with: { "org.postgresql:postgresql": "42.7.8", "org.slf4j:slf4j-simple": "2.0.17" }
   usage: "`JdbcTemplateLockProvider` with `usingDbTime()`, and `withLockedByValue()` to [give each contender its own name](#shedlock-contenders-on-one-host-share-a-name)"
   # Its `KeepAliveLockProvider` renews only leases of 30 s or more, and was not run.
   rows:
     - { on: postgresql-single }
 
 - name: spring-integration
-  title: Spring Integration
-  language: Java
   version: "7.2.1"
-  worker:
-    sources: [SpringWorker.java]
-    package: "org.springframework.integration:spring-integration-redis"
-    with: { "io.lettuce:lettuce-core": "7.8.0.RELEASE" }
+  package: "org.springframework.integration:spring-integration-redis"
+  with: { "io.lettuce:lettuce-core": "7.8.0.RELEASE" }
   usage: "`RedisLockRegistry`, through Lettuce"
   rows:
     - { on: single }
     - on: single
       variant: renewing
-      program: SpringRenewingWorker.java
       setting: "`setRenewalTaskScheduler()`"
       examined:
         "residue:still-renewed":
           { is: bug, section: spring-integration-renewal-outlives-a-failed-release }
 
 - name: rslock
-  title: rslock
-  language: Rust
   version: "0.10.0"
-  worker:
-    {
-      sources: [rslock.rs],
-      package: rslock+tokio-comp,
-      with: { tokio+macros+rt-multi-thread: "1.55.0" },
-    }
+  package: rslock+tokio-comp
+  with: { tokio+macros+rt-multi-thread: "1.55.0" }
   usage: "`LockManager::lock()` and `unlock()`"
   rows:
     - { on: independent }
 
 - name: spring-integration-jdbc
-  title: Spring Integration JDBC
-  language: Java
   version: "7.2.1"
-  worker:
-    sources: [SpringJdbcWorker.java]
-    package: "org.springframework.integration:spring-integration-jdbc"
-    with:
-      {
-        "org.postgresql:postgresql": "42.7.8",
-        "com.zaxxer:HikariCP": "6.3.0",
-        "org.slf4j:slf4j-simple": "2.0.17",
-      }
+  package: "org.springframework.integration:spring-integration-jdbc"
+  with:
+    {
+      "org.postgresql:postgresql": "42.7.8",
+      "com.zaxxer:HikariCP": "6.3.0",
+      "org.slf4j:slf4j-simple": "2.0.17",
+    }
   usage: "`JdbcLockRegistry` with `lock()` and `unlock()`"
   rows:
     - { on: postgresql-single }
 
 - name: pals
-  title: PALs
-  language: Python
   version: "0.4.0"
-  worker:
-    {
-      sources: [pals_worker.py],
-      package: PALs,
-      with: { SQLAlchemy: "2.1.10", "psycopg[binary]": "3.3.11" },
-    }
+  package: PALs
+  with: { SQLAlchemy: "2.1.10", "psycopg[binary]": "3.3.11" }
   usage: "`with locker.lock(name)`"
   rows:
     - { on: postgresql-single }
 
 - name: sqlalchemy-dlock
-  title: sqlalchemy-dlock
-  language: Python
   version: "0.9.0"
-  worker:
-    {
-      sources: [sqlalchemy_dlock_worker.py],
-      package: sqlalchemy-dlock,
-      with: { SQLAlchemy: "2.1.10", psycopg2-binary: "2.9.10" },
-    }
+  package: sqlalchemy-dlock
+  with: { SQLAlchemy: "2.1.10", psycopg2-binary: "2.9.10" }
   usage: "`with engine.connect() as connection, create_sadlock(connection, name)`"
   rows:
     - { on: postgresql-single }
 
 - name: advisory-lock
-  title: advisory-lock
-  language: JavaScript
   version: "2.0.0"
-  worker: { sources: [advisory-lock.mjs], package: advisory-lock, with: { pg: "8.23.1" } }
+  package: advisory-lock
+  with: { pg: "8.23.1" }
   usage: "`mutex.withLock(…)`"
   rows:
     - { on: postgresql-single }
 
 - name: goose
-  title: goose
-  language: Go
   version: "v3.30.2"
-  worker:
-    {
-      sources: [goose.go],
-      package: github.com/pressly/goose/v3,
-      with: { github.com/jackc/pgx/v5: v5.13.0 },
-    }
+  package: github.com/pressly/goose/v3
+  with: { github.com/jackc/pgx/v5: v5.13.0 }
   usage: "`NewPostgresSessionLocker`, which tries once a second here"
   rows:
     - { on: postgresql-single }

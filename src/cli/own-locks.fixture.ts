@@ -66,7 +66,7 @@ export const ownLock = (language: StarterName): StarterLock => {
     consul: ['--', pathIn(language, 'worker.sh')],
     cluster: ['--', 'python3', pathIn(language, 'worker.py')],
     postgres: ['--', 'python3', pathIn(language, 'worker.py')],
-    zookeeper: ['--', 'python3', pathIn(language, 'worker.py')],
+    zookeeper: ['--', 'python3', pathIn(language, 'kazoo_worker.py')],
     go: ['--', pathIn(language, 'worker')],
     etcd: ['--', pathIn(language, 'worker')],
     'leader-election': ['--', pathIn(language, 'worker')],

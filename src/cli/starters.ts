@@ -83,11 +83,12 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     run: program('python worker.py', 'postgresql'),
   },
   zookeeper: {
-    files: ['worker.py'],
+    folder: 'libraries/python',
+    files: ['kazoo_worker.py', 'protocol.py'],
     group: 'server',
     summary: "ZooKeeper, in Python with kazoo's lock",
     prepare: 'pip install kazoo',
-    run: program('python worker.py', 'zookeeper'),
+    run: program('python kazoo_worker.py', 'zookeeper'),
   },
   consul: {
     files: ['worker.sh'],

@@ -26,6 +26,7 @@ export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
   'bin/': ['tests/package/', 'tests/check/'],
   'packaging/': ['tests/package/'],
   'chaos/': SCENARIOS,
+  'starters/libraries/': ['src/cli/init/locks/'],
   'starters/': [...CUSTOM_LOCKS, 'tests/services/wallet/'],
   'src/cli/api/': ['tests/test-suite/'],
   'src/cli/init/': ['tests/services/compose/small-project.'],

@@ -6,6 +6,7 @@
 import {
   COMMAND,
   COMMAND_LINE_ONLY,
+  LOCK_TEST,
   SOURCES,
 } from '../../src/cli/configuration/configuration-keys.ts';
 import { sourceKeyOf } from '../../src/cli/configuration/log-sources.ts';
@@ -91,11 +92,13 @@ show-values: true`,
       ],
     ],
   ),
-  'Two keys are not options:',
+  'These keys are not options:',
   tableOf(['key', 'meaning'], {
     [COMMAND]:
       'The command that starts your program, which follows `--` on the command line. If an argument needs quotes, write a list of words, such as `[python, worker.py]`.',
     [SOURCES]: 'The [log messages of your programs](#keys-of-a-log-source), for `check`.',
+    [LOCK_TEST]:
+      'The options that [test your lock library](../guides/init.md#a-lock-library-in-a-service), if the rest of the file tests a service. Indent them below this key.',
   }),
   '### Keys of a request',
   '`requests` is a list, or a map from names to requests. Each request is a text as in `--request`, or a map that has either `send` or `command`. A `--request` or `--load` on the command line replaces all requests of the file.',

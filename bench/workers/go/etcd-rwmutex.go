@@ -5,14 +5,16 @@ import (
 	"os"
 	"strings"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/concurrency"
 	recipe "go.etcd.io/etcd/client/v3/experimental/recipes"
 )
 
 func main() {
 	isReader = os.Getenv("LOCK_SHARED") != ""
-	client := must(newClient(config{Endpoints: strings.Split(os.Getenv("ETCD_ENDPOINTS"), ",")}))
+	client := must(clientv3.New(clientv3.Config{Endpoints: strings.Split(os.Getenv("ETCD_ENDPOINTS"), ",")}))
 	serve(func() error {
-		session, err := newSession(client, withTTL(int(lease.Seconds())))
+		session, err := concurrency.NewSession(client, concurrency.WithTTL(int(lease.Seconds())))
 		if err != nil {
 			return err
 		}

@@ -27,9 +27,9 @@ import { type HuntTally, NOTHING_TRIED } from '../../workloads/lock/hunt/tally.t
 import { contractOf } from '../../workloads/lock/planning/for-contract.ts';
 import { lockOn } from '../../workloads/lock/planning/plan-lock-run.ts';
 import { Sweep, type SweepProgress } from '../../workloads/lock/sweep/sweep.ts';
+import { configurationFor } from '../configuration/choose-subject.ts';
 import { configurationNotices } from '../configuration/configuration-notices.ts';
 import { checkCopiedAddresses } from '../configuration/copied-addresses.ts';
-import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { contractIn } from '../contract-options.ts';
 import { loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
@@ -59,6 +59,7 @@ import { seedIn } from '../selection/cells.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
 import { shardOptionsOf } from '../selection/shard-options.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
+import { buildProgram } from './build-program.ts';
 
 /** The one lock to hunt: the user's own program or module, or else a built-in lock. */
 const lockFor = async (
@@ -240,7 +241,7 @@ export const addHuntCommand = (
         const isBugName = CAUSES.some(({ breach }) => breach === name);
         if (!isBugName) oneOf('--ignore', CAUSE_NAMES)(name);
       }
-      const configuration = readConfiguration(scenarios);
+      const configuration = configurationFor({ flags: typed, command }, scenarios);
       const configured = withConfiguration({ flags: typed, command }, configuration);
       for (const notice of configurationNotices('hunt', configuration, configured, typed))
         say(notice);
@@ -249,6 +250,7 @@ export const addHuntCommand = (
         withSecretsKnown(withDefaults(configured.flags), configured.command),
         configuration.flags,
       );
+      buildProgram(flags);
       return onHuntBed(
         flags,
         (context) => selectSample(configured.command, context),

@@ -65,7 +65,7 @@ const startersIn = (group: string): Choice[] =>
 const HELP: HelpPage = {
   summary: 'Write a configuration for your project, or an example to start from.',
   description: [
-    'Look at the project in this folder, and write the options for its test into `redlock-chaos.yaml`. This recognises a compose file, a Procfile, Django, Rails, Spring Boot and Node.js. For any other application, it marks the line that you must fill in. It runs none of your code, and overwrites no file.',
+    'Look at the project in this folder, and write the options for its test into `redlock-chaos.yaml`. This recognises a compose file, a Procfile, Django, Rails, Spring Boot and Node.js. For any other application, it marks the line that you must fill in. For a lock library such as redlock, redis-py, redsync or Redisson, it also writes a small program that tests it. It runs none of your code, and overwrites no file.',
     'If you name a starter, you get a small example program instead, and the commands that test it.',
   ],
   examples: [

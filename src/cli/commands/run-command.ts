@@ -12,9 +12,9 @@ import { OPTIONS } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
+import { configurationFor } from '../configuration/choose-subject.ts';
 import { configurationNotices } from '../configuration/configuration-notices.ts';
 import { checkCopiedAddresses } from '../configuration/copied-addresses.ts';
-import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { withChoices } from '../help/options-of-table.ts';
 import { runHelp } from '../help/run-help.ts';
@@ -29,6 +29,7 @@ import { serverOptionOf } from '../selection/replay.ts';
 import { withOptionsOfRun, withStoredOptions } from '../stored-runs/replay-options.ts';
 import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { watchRuns } from '../watch/watch-runs.ts';
+import { buildProgram } from './build-program.ts';
 import { becomesTest, OPTIONS_OF_TEST, testFailover } from './failover-of-service.ts';
 
 /** Commands that accept a program after `--`. */
@@ -101,7 +102,7 @@ export const addRunCommand = (
     // A repeat may find nothing to do, and each round of `--watch` is a command of its own.
     const isNewRun = !isRepeat && !watch;
     if (isNewRun) markUnfinished();
-    const configuration = readConfiguration(scenarios);
+    const configuration = configurationFor({ flags, command, isLastFailed: lastFailed }, scenarios);
     if (becomesTest({ flags, command }, configuration, isNewRun)) {
       return testFailover({ flags, command }, configuration, scenarios);
     }
@@ -128,6 +129,7 @@ export const addRunCommand = (
     const effective = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
     const completeFlags = withStoredOptions(withDefaults(effective.flags), configuration.flags);
     const knownFlags = withSecretsKnown(completeFlags, effective.command);
+    buildProgram(configured.flags);
     await runAll(knownFlags, scenarios, commandMask.revealed(effective.command)).catch((error) => {
       const hasRequestsButNoLoad = configuration.ofTest?.request && !effective.flags.load;
       throw hasRequestsButNoLoad && !isRepeat ? withUnsentRequests(error) : error;

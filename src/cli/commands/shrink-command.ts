@@ -13,7 +13,7 @@ import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { huntCauseOf, type Scope } from '../../workloads/lock/hunt/cause.ts';
 import { withLockOptions } from '../../workloads/lock/hunt/hunter.ts';
 import { type Failure, investigate } from '../../workloads/lock/hunt/investigate.ts';
-import { readConfiguration } from '../configuration/read-configuration.ts';
+import { configurationFor } from '../configuration/choose-subject.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
@@ -27,6 +27,7 @@ import { selectReplay, serverOptionOf } from '../selection/replay.ts';
 import { storedRunFolder } from '../stored-runs/last-command.ts';
 import { withOptionsOfRun, withStoredOptions } from '../stored-runs/replay-options.ts';
 import { storedRun } from '../stored-runs/stored-run.ts';
+import { buildProgram } from './build-program.ts';
 
 /**
  * The story of a run, made fit for any lock: it drops `needs`, the features that a lock must have
@@ -97,7 +98,7 @@ export const addShrinkCommand = (program: Command, scenarios: readonly Scenario[
           hint: 'Name a run that was not safe, or unavailable.',
         });
       }
-      const configuration = readConfiguration(scenarios);
+      const configuration = configurationFor({ flags: { replay: folder }, command: [] }, scenarios);
       // The run's own options are reused. The configuration only supplies what a run does not
       // store, such as the option that names the user's servers.
       const configured = withConfiguration(
@@ -109,6 +110,7 @@ export const addShrinkCommand = (program: Command, scenarios: readonly Scenario[
         withSecretsKnown(withDefaults(configured.flags), configured.command),
         configuration.flags,
       );
+      buildProgram(flags);
       await onHuntBed(
         flags,
         () => selectReplay(folder, flags),

@@ -9,9 +9,10 @@ import { UsageError } from '../../model/errors.ts';
 import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
+import { configurationFor } from '../configuration/choose-subject.ts';
 import { configurationNotices } from '../configuration/configuration-notices.ts';
 import { checkCopiedAddresses } from '../configuration/copied-addresses.ts';
-import { type Configuration, readConfiguration } from '../configuration/read-configuration.ts';
+import type { Configuration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { testHelp } from '../help/test-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
@@ -26,6 +27,7 @@ import { withStoredOptions } from '../stored-runs/replay-options.ts';
 import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { withEarlierTest, withRulesOfRecheck } from '../test-command/recheck.ts';
 import { testAll } from '../test-command/test-all.ts';
+import { buildProgram } from './build-program.ts';
 
 /** @param command the user's program, which followed `--` */
 export const addTestCommand = (
@@ -44,7 +46,8 @@ export const addTestCommand = (
         hint: strayWordHint(strayWord, typed),
       });
     }
-    await runTestCommand(typed, readConfiguration(scenarios), scenarios, command);
+    const configuration = configurationFor({ flags: typed, command }, scenarios);
+    await runTestCommand(typed, configuration, scenarios, command);
   });
 };
 
@@ -88,6 +91,7 @@ export const runTestCommand = async (
     say(notice);
   checkCopiedAddresses(used.flags, commandLine.flags);
   const completeFlags = withStoredOptions({ ...withDefaults(usedFlags), scenario }, flags);
+  buildProgram(completeFlags);
   process.exitCode = await testAll(
     withSecretsKnown(completeFlags, configured.command),
     scenarios,

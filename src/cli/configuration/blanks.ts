@@ -1,22 +1,23 @@
-/** Refuses a configuration in which `init` has left a value for the user to fill in. */
+/** Finds the values that `init` has left for the user to fill in. */
 import { type Document, isPair, type LineCounter, visit } from 'yaml';
 import { UsageError } from '../../model/errors.ts';
 
 /** No shell accepts this as a command. */
 export const BLANK = '<fill in>';
 
-/** @throws UsageError naming the line of the first blank */
-export const checkNoBlank = (document: Document, file: string, lines: LineCounter): void =>
+/** For each top-level key that has a blank, the error that names the line of its first. */
+export const blanksIn = (document: Document, file: string, lines: LineCounter) => {
+  const errors = new Map<string, UsageError>();
   visit(document, {
     Scalar: (_, { value, range }, path) => {
-      if (value !== BLANK) return;
+      const keys = path.filter(isPair).map(({ key }) => String(key));
+      const [topKey = ''] = keys;
+      if (value !== BLANK || errors.has(topKey)) return;
       const { line } = lines.linePos(range?.[0] ?? 0);
-      const name = path
-        .filter(isPair)
-        .map(({ key }) => String(key))
-        .join('.');
-      throw new UsageError(`${file}, line ${line}: ${name} is not filled in yet`, {
-        hint: `Replace ${BLANK}, as the comment above it explains.`,
-      });
+      const message = `${file}, line ${line}: ${keys.join('.')} is not filled in yet`;
+      const hint = `Replace ${BLANK}, as the comment above it explains.`;
+      errors.set(topKey, new UsageError(message, { hint }));
     },
   });
+  return errors;
+};

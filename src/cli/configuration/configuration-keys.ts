@@ -9,6 +9,8 @@ import { flagOf, OPTIONS, type OptionName, optionsWhere } from '../../model/opti
 export const COMMAND = 'command';
 /** The key for the log messages of the user's programs, which only `check` reads. */
 export const SOURCES = 'sources';
+/** The key for the options that test the lock library of a project that is also a service. */
+export const LOCK_TEST = 'lock-test';
 
 /** The key of an option in the file, such as `verify-sql`. */
 export const keyOf = (name: OptionName): string => flagOf(name).slice(2);

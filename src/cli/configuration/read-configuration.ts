@@ -26,7 +26,7 @@ import { checkedPattern, readRequests } from '../requests/read-requests.ts';
 import { withNames } from '../requests/request-names.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
 import { checkSkippedNames } from '../test-command/choose-situations.ts';
-import { checkNoBlank } from './blanks.ts';
+import { blanksIn } from './blanks.ts';
 import {
   COMMAND,
   COMMAND_LINE_ONLY,
@@ -34,6 +34,7 @@ import {
   formOf,
   keyOf,
   keysOf,
+  LOCK_TEST,
   optionOfKey,
   SOURCES,
 } from './configuration-keys.ts';
@@ -62,6 +63,8 @@ interface Entry {
   readonly name: string;
   readonly value: unknown;
   readonly place: string;
+  /** Set if the value has a blank, which matters only to a command that needs this option. */
+  readonly blank?: UsageError | undefined;
 }
 
 /** Matches a line with a placeholder such as `{port}` that no quote precedes. */
@@ -102,7 +105,7 @@ const entriesOfFile = (file: string, source: string): Entry[] => {
       hint: 'Write one on each line, such as `on: sentinel`.',
     });
   }
-  checkNoBlank(document, file, lines);
+  const blanks = blanksIn(document, file, lines);
   checkNotMisread(document, { file, source, lines });
   convertBodies(document, source, file);
   // YAML reads a value such as `{port}` as a map. This turns it back into text, in the document.
@@ -111,7 +114,7 @@ const entriesOfFile = (file: string, source: string): Entry[] => {
   return contents.items.map(({ key }) => {
     const name = String(key);
     const line = isScalar(key) && key.range ? lines.linePos(key.range[0]).line : 1;
-    return { name, value: values[name], place: `${file}, line ${line}` };
+    return { name, value: values[name], place: `${file}, line ${line}`, blank: blanks.get(name) };
   });
 };
 
@@ -290,7 +293,9 @@ const configurationOf = (
   scenarios: readonly Scenario[],
 ): Configuration => {
   let configuration: Configuration = { flags: {}, command: [] };
-  const entries = allEntries.filter(({ name }) => name !== SOURCES);
+  const entries = allEntries.filter(({ name }) => name !== SOURCES && name !== LOCK_TEST);
+  const blank = entries.find((entry) => entry.blank)?.blank;
+  if (blank) throw blank;
   const hasScenarioFile = entries.some(
     ({ name, value }) => name === 'scenario' && textsOf(name, value).some(isScenarioFile),
   );
@@ -323,6 +328,28 @@ const configurationOf = (
 export const readConfiguration = (scenarios: readonly Scenario[]): Configuration =>
   readEntries((entries) => configurationOf(entries, scenarios));
 
+/**
+ * The options under the key `lock-test`, which take nothing from the rest of the file.
+ * @throws UsageError naming the file, the place in it, and what is wrong there
+ */
+export const readLockTest = (scenarios: readonly Scenario[]): Configuration | undefined =>
+  readEntries((entries) => {
+    const section = entries.find(({ name }) => name === LOCK_TEST);
+    if (!section) return undefined;
+    if (!isRecord(section.value) || !(COMMAND in section.value)) {
+      throw new UsageError(`${section.place}: ${LOCK_TEST} names no program`, {
+        hint: 'Indent its options below it, such as `command: python worker.py`.',
+      });
+    }
+    const place = `${section.place}, under ${LOCK_TEST}`;
+    const options = Object.entries(section.value).map(([name, value]) => ({ name, value, place }));
+    return configurationOf(options, scenarios);
+  });
+
+/** The top-level keys of the configuration. */
+export const configuredKeys = (): string[] =>
+  readEntries((entries) => entries.map(({ name }) => name));
+
 /** @throws UsageError naming the file, the place in it, and what is wrong there */
 export const readLogSources = (): LogSource[] =>
   readEntries((entries) => {
@@ -347,7 +374,12 @@ const unknownOption = (name: string): UsageError => {
   if (COMMAND_LINE_ONLY.includes(name)) {
     return new UsageError(`--${name} is for the command line alone`);
   }
-  const suggestion = similarName(name, [COMMAND, SOURCES, ...CONFIGURABLE.flatMap(keysOf)]);
+  const suggestion = similarName(name, [
+    COMMAND,
+    SOURCES,
+    LOCK_TEST,
+    ...CONFIGURABLE.flatMap(keysOf),
+  ]);
   return new UsageError(`there is no option "${name}"`, {
     hint:
       suggestion === undefined

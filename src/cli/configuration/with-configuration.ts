@@ -38,14 +38,20 @@ const flagsForRepeat = (
   configured: Flags,
   neededServerOption: () => ServerOption | undefined,
 ): Flags => {
-  const { env, yes } = configured;
+  const { env, yes, build } = configured;
   const option =
     namesOwnServers(configured) && !namesOwnServers(typed) ? neededServerOption() : undefined;
   const servers = option && configured[option] && { [option]: configured[option] };
   // The `setup` command prepares the configured `server`, so it comes along with it.
   const setup = option === 'server' &&
     configured.setup !== undefined && { setup: configured.setup };
-  return { ...(env && { env }), ...servers, ...setup, ...(yes && { yes }) };
+  return {
+    ...(env && { env }),
+    ...servers,
+    ...setup,
+    ...(yes && { yes }),
+    ...(build && { build }),
+  };
 };
 
 /**
@@ -85,7 +91,7 @@ const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void =
     if (remaining.ignore) remaining.ignore = remaining.ignore.filter((name) => !namesData(name));
   }
   if (!namesSubject(typed)) return;
-  for (const option of ['lock', 'process', 'service'] as const) delete remaining[option];
+  for (const option of ['lock', 'process', 'service', 'build'] as const) delete remaining[option];
 };
 
 /**

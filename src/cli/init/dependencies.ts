@@ -73,13 +73,14 @@ export const librariesIn = (files: ProjectFiles): string[] => {
 
 export const serversIn = (files: ProjectFiles): Servers => serversAmong(librariesIn(files));
 
-const NODE_SERVER =
-  /^(express|fastify|koa|hono|restify|@hapi\/hapi|@(nestjs|adonisjs)\/core|@prisma\/client)$/;
+export const NODE_SERVER =
+  /^(express|fastify|koa|hono|restify|@hapi\/hapi|@(nestjs|adonisjs)\/core)$/;
 
 /** Whether its `package.json` is that of a service, and not that of a frontend or of tools. */
 export const isNodeService = (files: ProjectFiles): boolean =>
   [...packageSectionIn(files, 'dependencies').keys()].some(
-    (name) => NODE_SERVER.test(name) || hasAnyServer(serversAmong([name])),
+    (name) =>
+      NODE_SERVER.test(name) || name === '@prisma/client' || hasAnyServer(serversAmong([name])),
   );
 
 export const isSpringBoot = (files: ProjectFiles): boolean =>

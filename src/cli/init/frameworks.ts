@@ -12,6 +12,7 @@ import {
   hasAnyServer,
   isNodeService,
   isSpringBoot,
+  NODE_SERVER,
   type Servers,
 } from './dependencies.ts';
 import { managePyIn, type Python } from './migrations.ts';
@@ -200,6 +201,32 @@ const prismaDirectUrl = (files: ProjectFiles, servers: Servers): Framework['env'
 /** These hand the application to a daemon, where the test can neither start it twice nor end it. */
 const DAEMON = /\b(pm2|forever) start\b/;
 
+const LISTENS = /\.listen\(|\bcreate(Secure)?Server\b|\bserve\(|\bport\b.*\bPORT\b|\.PORT\b/;
+const SOURCE_DEPTH = 3;
+
+/**
+ * Whether the script that a command starts is a worker. A command such as `next start` names no
+ * script of the project, and is taken for a web server.
+ */
+const isWorker = (command: string, files: ProjectFiles): boolean => {
+  const isScript = (path: string): boolean => /\.[cm]?[jt]s$/.test(path);
+  const scripts = command.split(/\s+/).filter(isScript).map(files.read).filter(Boolean);
+  if (scripts.some((text) => LISTENS.test(text))) return false;
+  if (WORKER_COMMAND.test(command)) return true;
+  return (
+    scripts.length > 0 &&
+    !dependenciesIn(files).some((name) => NODE_SERVER.test(name)) &&
+    !files.list(SOURCE_DEPTH).some((path) => isScript(path) && LISTENS.test(files.read(path)))
+  );
+};
+
+/** @param start the command that starts the application */
+const processesOf = (start: string, worker: string | undefined, files: ProjectFiles) => {
+  if (worker !== undefined && worker !== start) return { web: start, worker };
+  const isOneProgram = partsOf(start, files.locate('.')).length <= 1;
+  return isOneProgram && isWorker(start, files) ? { worker: start } : { web: start };
+};
+
 const node: Recogniser = (files, servers) => {
   if (!files.has('package.json')) return undefined;
   // Beside another language, a package.json without a server is that of the assets.
@@ -231,7 +258,7 @@ const node: Recogniser = (files, servers) => {
   const [, queue] = Object.entries(NODE_QUEUES).find(([name]) => libraries.includes(name)) ?? [];
   return {
     name: queue ? `Node.js with ${queue}` : 'Node.js',
-    processes: { web, ...(worker && { worker }) },
+    processes: processesOf(web, worker || undefined, files),
     env: prismaDirectUrl(files, servers),
     isSurelyService: isNodeService(files),
     isNode: true,

@@ -1,18 +1,23 @@
 /**
  * `redlock-chaos init` without an argument: looks at the project in the working folder, and writes
- * a `redlock-chaos.yaml` for it. What it cannot find out, it leaves as a blank to fill in.
+ * a `redlock-chaos.yaml` for it, and a program for its lock library. What it cannot find out, it leaves as a blank to fill in.
  * Nothing of the project is run, and none of its files is changed.
  */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 import { readJson } from '../../model/user-file.ts';
-import { filesInFolder } from '../../testbed/project-files.ts';
+import { filesInFolder, type ProjectFiles } from '../../testbed/project-files.ts';
 import { CONFIGURATION_FILES } from '../configuration/read-configuration.ts';
 import { withClient } from './clients/choose-client.ts';
 import { projectPaths } from './clients/client-files.ts';
+import { proposeLockTest } from './locks/propose-lock-test.ts';
+import { lockTestAlone, lockTestBeside, type Written } from './locks/with-lock-test.ts';
 import { configurationText, FILE, proposalInWords } from './proposal.ts';
 import { proposeApplication } from './propose-application.ts';
+import { hasKnownCommands } from './propose-processes.ts';
+import { mayBeService } from './unknown-framework.ts';
 
 const checkNotConfigured = (): void => {
   const hint =
@@ -27,6 +32,28 @@ const checkNotConfigured = (): void => {
   }
 };
 
+const propose = (project: ProjectFiles, paths: readonly string[]): Written => {
+  const service = withClient(proposeApplication(project));
+  const lockTest = proposeLockTest(project, paths);
+  if (!lockTest) {
+    return { files: { [FILE]: configurationText(service) }, message: proposalInWords(service) };
+  }
+  const isService =
+    service.settings.some(({ key }) => key === 'stack') ||
+    hasKnownCommands(project) ||
+    mayBeService(project.within(dirname(lockTest.folder)));
+  return isService ? lockTestBeside(service, lockTest) : lockTestAlone(lockTest);
+};
+
+const writeNewFile = (path: string, text: string): void => {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text, { flag: 'wx' });
+  } catch (cause) {
+    throw new InfrastructureError(`cannot write ${path}: ${messageOf(cause)}`, { cause });
+  }
+};
+
 /**
  * Writes the configuration.
  * @returns the text for the user
@@ -35,16 +62,13 @@ const checkNotConfigured = (): void => {
 export const initProject = (): string => {
   checkNotConfigured();
   // A file here would only stand in the way of a starter.
-  if (projectPaths().length === 0) {
+  const paths = projectPaths();
+  if (paths.length === 0) {
     throw new UsageError('this folder has no project', {
       hint: "Run `init` in your project's folder, or get an example with `init checkout`.",
     });
   }
-  const proposal = withClient(proposeApplication(filesInFolder('.')));
-  try {
-    writeFileSync(FILE, configurationText(proposal), { flag: 'wx' });
-  } catch (cause) {
-    throw new InfrastructureError(`cannot write ${FILE}: ${messageOf(cause)}`, { cause });
-  }
-  return proposalInWords(proposal);
+  const { files, message } = propose(filesInFolder('.'), paths);
+  for (const [path, text] of Object.entries(files)) writeNewFile(path, text);
+  return message;
 };

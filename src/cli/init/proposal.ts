@@ -35,6 +35,8 @@ export interface Proposal {
   /** The servers whose data the test cannot restore, which rules out a recording. */
   readonly unrestorable?: readonly string[];
   readonly failover?: Failover;
+  /** No process of the application serves requests. */
+  readonly isOnlyWorker?: boolean;
 }
 
 export const canRecord = ({ unrestorable = [] }: Proposal): boolean => unrestorable.length === 0;
@@ -87,7 +89,13 @@ const yamlOf = (content: object): string => {
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 };
 
-const settingText = ({ key, value, comment, isExample, exampleEntries = {} }: Setting): string => {
+export const settingText = ({
+  key,
+  value,
+  comment,
+  isExample,
+  exampleEntries = {},
+}: Setting): string => {
   const text = yamlOf({ [key]: value });
   const examples = Object.entries(exampleEntries).map(([name, entry]) =>
     commented(yamlOf({ [name]: entry })).replace(/^(?=.)/gm, '  '),
@@ -98,13 +106,14 @@ const settingText = ({ key, value, comment, isExample, exampleEntries = {} }: Se
 const clientIn = (settings: readonly Setting[]): Setting | undefined =>
   settings.find(({ key }) => key === CLIENT.key);
 
+export const HEADING =
+  '# The options of `redlock-chaos test`. Any other option can be added here, without its dashes.\n';
+
 export const configurationText = (proposal: Proposal): string => {
   const { settings } = proposal;
-  const examples = canRecord(proposal) && !clientIn(settings) ? [CLIENT, REQUEST] : [REQUEST];
-  return [
-    '# The options of `redlock-chaos test`. Any other option can be added here, without its dashes.\n',
-    ...[...settings, ...examples].map(settingText),
-  ].join('\n');
+  const drivers = canRecord(proposal) && !clientIn(settings) ? [CLIENT, REQUEST] : [REQUEST];
+  const examples = proposal.isOnlyWorker ? [] : drivers;
+  return [HEADING, ...[...settings, ...examples].map(settingText)].join('\n');
 };
 
 const blanksInWords = (proposal: Proposal): string[] => {
@@ -126,12 +135,19 @@ const STEP_WITHOUT_CLIENT = `click through your application while the test recor
 
 Or ${STEP_WITH_REQUEST}`;
 
-const hasClient = ({ settings }: Proposal): boolean => {
+export const hasClient = ({ settings }: Proposal): boolean => {
   const client = clientIn(settings);
   return client !== undefined && !client.isExample;
 };
 
-const nextStepOf = (proposal: Proposal): string => {
+const stepOfWorker = (options: string): string =>
+  `let your worker request $WORK_URL/KEY in the place of its real work, so that the test sees each job, and run:
+
+  npx redlock-chaos test${options}
+`;
+
+const nextStepOf = (proposal: Proposal, options: string): string => {
+  if (proposal.isOnlyWorker) return stepOfWorker(options);
   if (!canRecord(proposal)) return STEP_WITH_REQUEST;
   return hasClient(proposal) ? STEP_WITH_CLIENT : STEP_WITHOUT_CLIENT;
 };
@@ -144,21 +160,24 @@ const failoverInWords = ({ promoted, interrupted }: Failover): string => {
   return actions.join(', and ') || 'tests a failover';
 };
 
-const failoverStepOf = (proposal: Proposal): string => {
+const failoverStepOf = (proposal: Proposal, options: string): string => {
   const { failover = { promoted: [], interrupted: [] } } = proposal;
-  const command = `This command ${failoverInWords(failover)}:\n\n  npx redlock-chaos run --scenario failover\n`;
-  if (hasClient(proposal)) return command;
+  const command = `This command ${failoverInWords(failover)}:\n\n  npx redlock-chaos run --scenario failover${options}\n`;
+  if (hasClient(proposal) || proposal.isOnlyWorker) return command;
   const lines = configurationText(proposal).split('\n');
   const line = lines.findIndex((text) => text.startsWith(`# ${REQUEST.key}:`)) + 1;
   return `For a failover, write one request into line ${line}, and remove its #. Choose one that changes data each time, and gives your worker a job if you have one. ${command}`;
 };
 
-export const proposalInWords = (proposal: Proposal): string => {
+/** @param nextStep continues a sentence that begins with "Now" */
+export const stepsInWords = (todo: readonly string[], nextStep: string): string =>
+  todo.length === 0
+    ? `Now ${nextStep}`
+    : `Before the first test:\n${todo.map((step) => `- ${step}\n`).join('')}\nThen ${nextStep}`;
+
+/** @param options what a command needs to test this application, with a space before it */
+export const proposalInWords = (proposal: Proposal, options = ''): string => {
   const todo = [...blanksInWords(proposal), ...proposal.todo];
-  const nextStep = nextStepOf(proposal);
-  const rest =
-    todo.length === 0
-      ? `Now ${nextStep}`
-      : `Before the first test:\n${todo.map((step) => `- ${step}\n`).join('')}\nThen ${nextStep}`;
-  return `${proposal.findings.join('\n')}\n\nWrote ${FILE}. ${rest}\n${failoverStepOf(proposal)}`;
+  const rest = stepsInWords(todo, nextStepOf(proposal, options));
+  return `${proposal.findings.join('\n')}\n\nWrote ${FILE}. ${rest}\n${failoverStepOf(proposal, options)}`;
 };

@@ -8,6 +8,7 @@ import { posix } from 'node:path';
 import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
 import { commandToCopyExample } from '../../servers/runtime/stack/env-files.ts';
+import { WORKER_WORD } from '../../servers/runtime/stack/purposes.ts';
 import { parseProcfile } from '../../testbed/procfile.ts';
 import type { ProjectFiles } from '../../testbed/project-files.ts';
 import { BLANK } from '../configuration/blanks.ts';
@@ -79,6 +80,9 @@ const proposeSetup = (
   });
 };
 
+const areWorkers = (names: readonly string[]): boolean =>
+  names.length > 0 && names.every((name) => WORKER_WORD.test(name));
+
 /**
  * A command with a foreign address becomes a comment. In place of the first there is a blank, since
  * the next process would otherwise get the requests.
@@ -95,7 +99,10 @@ const processesSetting = (entries: readonly (readonly [string, string])[]) => {
   });
   const examples = roles.flatMap(({ name, foreign }) => (foreign ? [[name, foreign.shown]] : []));
   const reasons = roles.flatMap(({ foreign }) => foreign?.reason ?? []);
-  const comment = `The test starts two instances of each. ${roles[0]?.name} gets the requests, and must listen on $PORT.`;
+  const listener = areWorkers(roles.map(({ name }) => name))
+    ? ''
+    : ` ${roles[0]?.name} gets the requests, and must listen on $PORT.`;
+  const comment = `The test starts two instances of each.${listener}`;
   return {
     setting: {
       key: 'processes',
@@ -220,6 +227,7 @@ export const proposeProcesses = (project: ProjectFiles): Proposal => {
     todo: proposals.flatMap(({ todo }) => todo),
     pageChanges: proposals.flatMap(({ pageChanges = [] }) => pageChanges),
     failover: failoverOf(servers),
+    isOnlyWorker: areWorkers(Object.keys(processes)),
     unrestorable: proposals.flatMap(({ unrestorable = [] }) => unrestorable),
   };
 };

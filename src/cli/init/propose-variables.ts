@@ -23,7 +23,8 @@ import { redisAddressesIn, redisValues } from './variables/redis-variables.ts';
 import { sentinelValues } from './variables/sentinel-variables.ts';
 import { sqlValues } from './variables/sql-variables.ts';
 
-interface VariablesProposal extends Required<Omit<Proposal, 'unrestorable' | 'failover'>> {
+interface VariablesProposal
+  extends Required<Pick<Proposal, 'findings' | 'settings' | 'todo' | 'pageChanges'>> {
   readonly env: Variables;
 }
 

@@ -8,6 +8,14 @@ import type { Proposal } from './proposal.ts';
 
 const QUEUE = /^(celery|rq|arq|saq|taskiq|dramatiq|huey|sidekiq|resque|asynq|horizon|bull(mq)?)$/;
 
+const WEB_FRAMEWORK =
+  /^(express|fastify|koa|hono|flask|fastapi|django|starlette|aiohttp|sanic|tornado|gunicorn|uvicorn|gin|echo|chi|fiber|mux|axum|actix-web|rocket|quarkus|micronaut|javalin|ktor|dropwizard)$/;
+
+/** Whether an application whose command is unknown shows signs of a web server or of a queue. */
+export const mayBeService = (files: ProjectFiles): boolean =>
+  dependenciesIn(files).some((name) => WEB_FRAMEWORK.test(name) || QUEUE.test(name)) ||
+  files.list(2).some((path) => path.endsWith('.go') && files.read(path).includes('ListenAndServe'));
+
 /** These are only examples, since the module or the option for the port is the project's choice. */
 const exampleFor = (files: ProjectFiles): string => {
   const { prefix } = localPython(files);

@@ -251,6 +251,26 @@ export const SERVERS_OPTIONS = {
     stored: 'source',
     changesVerdict: false,
   },
+  build: {
+    flags: '--build <command>',
+    description:
+      "Run this shell command once before the test, to compile your program: `'go build -o worker .'`. It runs as it would in your shell, outside the guard.",
+    groups: { test: 'program', run: 'lock', hunt: 'servers' },
+    inFile: 'code',
+    stored: 'never',
+    changesVerdict: false,
+  },
+  subject: {
+    flags: '--subject <name>',
+    description:
+      'If the configuration has the key `lock-test` beside the options of your service, choose what to test: `lock` or `service`.',
+    byDefault: '`service` if it has a request or a client, and otherwise `lock`',
+    parse: oneOf('--subject', ['lock', 'service'] as const),
+    groups: { test: 'program', run: 'lock', hunt: 'servers' },
+    inFile: false,
+    stored: 'never',
+    changesVerdict: true,
+  },
   setup: {
     flags: '--setup <command>',
     description:

@@ -7,7 +7,7 @@ buggy: "v3.3.27+incompatible"
 # The fix came with 3.5, which also changed the import paths.
 fixed: "v3.7.5"
 worker:
-  sources: [etcd.go, etcd-imports-old.go]
+  sources: [etcd.go]
   package: github.com/coreos/etcd
   with:
     github.com/gogo/protobuf: "v1.3.2"
@@ -20,5 +20,5 @@ worker:
     github.com/google/uuid: "v1.6.0"
     go.uber.org/zap: "v1.28.0"
 fixedWorker:
-  sources: [etcd.go, etcd-imports-new.go]
+  sources: [etcd.go]
   package: go.etcd.io/etcd/client/v3

@@ -5,8 +5,7 @@ causes: [residue:no-expiry]
 on: single
 buggy: "2.10.6"
 fixed: "3.0.0"
-variants: [class]
 worker:
-  sources: [redis_py_worker.py, redis_client.py]
+  sources: [redis_py_class_worker.py, redis_client.py]
   package: redis
   runtime: python-3.6

@@ -5,9 +5,8 @@ causes: [grant:no-grant]
 on: single
 buggy: "3.10.5"
 fixed: "3.10.6"
-variants: [threads]
 worker:
-  sources: [RedissonWorker.java]
+  sources: [RedissonThreadsWorker.java, RedissonWorker.java]
   package: org.redisson:redisson
   with:
     org.slf4j:slf4j-api: "1.7.36"

@@ -7,7 +7,7 @@ buggy: "v4.12.0"
 fixed: "v4.12.1"
 variants: [renewing]
 worker:
-  sources: [redsync.go, redsync-pool-v8.go]
+  sources: [redsync.go, pool-go-redis.go]
   package: github.com/go-redsync/redsync/v4
   with:
     github.com/go-redis/redis/v8: "v8.11.5"

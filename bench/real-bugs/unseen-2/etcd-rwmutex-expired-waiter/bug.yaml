@@ -6,5 +6,5 @@ on: etcd-single
 buggy: "v3.7.5"
 options: [--read-write]
 worker:
-  sources: [etcd-rwmutex.go, etcd-imports-new.go]
+  sources: [etcd-rwmutex.go]
   package: go.etcd.io/etcd/client/v3

@@ -5,9 +5,8 @@ causes: [residue:abandoned-entry]
 on: zookeeper-single
 buggy: "2.6.0"
 fixed: "2.7.0"
-variants: [threads]
 worker:
-  sources: [CuratorWorker.java]
+  sources: [CuratorThreadsWorker.java, CuratorWorker.java]
   package: org.apache.curator:curator-recipes
   with:
     org.slf4j:slf4j-api: "1.7.36"

@@ -5,9 +5,8 @@ causes: [liveness:lost-wake-up]
 on: single
 buggy: "3.27.2"
 fixed: "3.28.0"
-variants: [async]
 worker:
-  sources: [RedissonWorker.java]
+  sources: [RedissonAsyncWorker.java, RedissonWorker.java]
   package: org.redisson:redisson
   with:
     org.slf4j:slf4j-api: "1.7.36"
