@@ -73,6 +73,7 @@ it.each([
   ['that sends its release late', 'mended/data-stale-holder-on-mysql'],
   ['that sends no release', 'mended/data-late-token'],
   ['whose advisory lock has ended with its connection', 'mended/data-advisory-lock-in-restart'],
+  ['whose server was killed', 'custom/shop-loses-lock-in-failover'],
   ['whose key a failover has lost', 'built-in/failover.sentinel'],
 ])('lets the bar of a holder %s overlap that of the next', async (_, name) => {
   const [first, second] = framesIn(await pageOf(name));

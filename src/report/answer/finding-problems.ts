@@ -33,7 +33,8 @@ const requestsInWords = ({ breach, title, fault, pairs: all }: JoinedFinding): s
   );
   const hiddenCount = others.length - MAX_PAIRS;
   const shown = hiddenCount > 1 ? [...others.slice(0, MAX_PAIRS), `${hiddenCount} more`] : others;
-  // A breach has a title of its own, which names its requests and may say more about the cause.
+  // A breach has a title of its own, which names its requests and then its cause. The finding's
+  // title may add the harm to that cause, or leave out a part of it.
   const cause = breach.title?.replace(/^.*?: /, '').toLowerCase() ?? '';
   const titleAddsNothing =
     title.toLowerCase().includes(cause) || cause.endsWith(title.toLowerCase());

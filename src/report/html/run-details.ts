@@ -15,7 +15,7 @@ import { findingBehind } from '../outcome/finding-behind.ts';
 import { replayCommand, triesOf } from '../outcome/run-in-words.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
-import { nodeKeysOf } from '../timeline/node-keys.ts';
+import { nodeKeysIn } from '../timeline/node-keys.ts';
 import { MAX_EVENTS, readRun } from '../timeline/read-run.ts';
 import { timelineOf } from '../timeline/read-timeline.ts';
 import { holdsHtml } from './holds.ts';
@@ -191,12 +191,8 @@ const timelineOfScenario = async (
     if (run.recovery) return timelineOfStream(run);
     return { html: whyNoTimeline('the history was removed, or no instance began to work') };
   }
-  const whole = run.events > MAX_EVENTS ? undefined : await readRun(historyOf(run));
-  const picture = pictureOf(
-    timeline,
-    (key) => (whole ? nodeKeysOf(key, whole) : []),
-    run.witness ? 'work' : 'lock',
-  );
+  const nodeKeysOf = run.events > MAX_EVENTS ? () => [] : nodeKeysIn(await readRun(historyOf(run)));
+  const picture = pictureOf(timeline, nodeKeysOf, run.witness ? 'work' : 'lock');
   return { html: figureOf(picture), axis: { zero: timeline.zero, until: NEVER } };
 };
 

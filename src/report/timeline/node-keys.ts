@@ -4,6 +4,7 @@
  * readings of the key fill in whatever the changes do not show.
  */
 import { type Entry, grantedAt, STORE } from '../../history/entries.ts';
+import type { Grant } from '../../history/holds.ts';
 import { isStored } from '../../history/key-readings.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
@@ -28,14 +29,10 @@ type AuthorOf = (content: string) => string | undefined;
 /** A field of a hash, or a member of a set, tells its holder by its name. */
 const contentOf = ({ created: { entry = '', value = '' } }: Entry): string => entry + value;
 
-const authorsOf = (key: string, { holds, entries }: RunState): AuthorOf => {
+const authorsOf = (grants: readonly Grant[], entries: readonly Entry[]): AuthorOf => {
   const writes = [
-    ...holds.grants
-      .filter((grant) => grant.key === key)
-      .map(({ token, contender }) => ({ content: token, author: contender })),
-    ...entries
-      .ofKey(key, 0, NEVER)
-      .map((entry) => ({ content: contentOf(entry), author: entry.owner })),
+    ...grants.map(({ token, contender }) => ({ content: token, author: contender })),
+    ...entries.map((entry) => ({ content: contentOf(entry), author: entry.owner })),
   ].filter(({ content, author }) => content !== '' && author !== undefined);
   const writesByContent = grouped(writes, ({ content }) => content);
   return (content) => {
@@ -85,7 +82,10 @@ const fromReadings = (key: string, authorOf: AuthorOf, run: RunState): NodeKey[]
 };
 
 /** @param run has read the whole history, including the proxy's lines */
-export const nodeKeysOf = (key: string, run: RunState): NodeKey[] => {
-  const authorOf = authorsOf(key, run);
-  return [...fromChanges(key, authorOf, run), ...fromReadings(key, authorOf, run)];
+export const nodeKeysIn = (run: RunState): ((key: string) => NodeKey[]) => {
+  const grantsByKey = grouped(run.holds.grants, ({ key }) => key);
+  return (key) => {
+    const authorOf = authorsOf(grantsByKey.get(key) ?? [], run.entries.ofKey(key, 0, NEVER));
+    return [...fromChanges(key, authorOf, run), ...fromReadings(key, authorOf, run)];
+  };
 };

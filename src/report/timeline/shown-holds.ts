@@ -178,7 +178,9 @@ const endOfWork = (
   const request = requests.get(holder)?.find((span) => touches(span, { from, to: from }));
   // A restarted instance has the name of the killed one, but none of its work.
   const diedAt = turns.firstDeathAfter(holder, from)?.at ?? NEVER;
-  const until = Math.min(release?.at ?? request?.to ?? from, diedAt);
+  const ends = [release?.at, request?.to].filter((end) => end !== undefined);
+  if (ends.length === 0) return from;
+  const until = Math.min(...ends, diedAt);
   const last = traffic
     .sentBy(holder, from, until)
     .findLast((query) => query === release || isWork(query));
