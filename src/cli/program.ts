@@ -34,7 +34,7 @@ const HELP: HelpPage = {
       lines: ['run --scenario failover'],
     },
     {
-      purpose: 'Or try every fault, and look for races too:',
+      purpose: 'Or look for races too, and try more kinds of fault:',
       lines: ["test --request 'POST /orders'"],
     },
   ],

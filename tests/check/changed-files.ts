@@ -18,7 +18,7 @@ export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
   'README.md': ['tests/documentation/readme.'],
   'docs/start/install.md': ['tests/package/package-managers.'],
   'docs/start/': GUIDES,
-  'docs/guides/ci.md': ['tests/documentation/jobs.'],
+  'docs/guides/ci.md': ['tests/documentation/jobs.', 'tests/documentation/nightly-jobs.'],
   'docs/guides/in-a-test-suite.md': [
     'tests/documentation/test-suite.',
     'tests/documentation/jest.',

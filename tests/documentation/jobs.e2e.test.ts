@@ -10,7 +10,6 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { RunningCommand } from '../../src/cli/command.fixture.ts';
 import { expectRuns } from '../../src/cli/expect-run.fixture.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { JOBS, startJob, upload } from './jobs.fixture.ts';
@@ -57,39 +56,28 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-it('four parts are one night, whichever system has made them', async () => {
+it('four parts are one night', async () => {
   const parts = join(folder, 'parts');
   const page = join(folder, 'page.md');
-  const shortened = {
-    files: FILES,
-    instead: {
-      'test --lock ./lock.mjs':
-        'run ./shop.yaml --infra local --baseline known.yaml --folders failed',
-      '/reports/': 'reports/',
-    },
+  const instead = {
+    'test --allow-unguarded':
+      'run ./shop.yaml --infra local --baseline known.yaml --folders failed',
   };
-  const onGitHub = (part: string) => ({
-    ...shortened,
-    context: { 'matrix.part': part, 'github.run_id': 'night' },
-  });
-  const machines = [
-    [JOBS.github.part, onGitHub('1')],
-    [JOBS.github.part, onGitHub('2')],
-    [
-      JOBS.gitlab.part,
-      { ...shortened, env: { CI_NODE_INDEX: '3', CI_NODE_TOTAL: '4', CI_PIPELINE_ID: 'night' } },
-    ],
-    [JOBS.kubernetes.part, { ...shortened, env: { JOB_COMPLETION_INDEX: '3', JOB: 'night' } }],
-  ] as const;
-  const commands = machines.map(([job, machine]) => startJob(job, machine));
+  const commands = ['1', '2', '3', '4'].map((part) =>
+    startJob(JOBS.shared.part, {
+      files: FILES,
+      instead,
+      context: { 'matrix.part': part, 'github.run_id': 'night' },
+    }),
+  );
   try {
     const each = await Promise.all(commands.map(({ finished }) => finished));
-    for (const [at, [job]] of machines.entries()) {
-      upload(job, commands[at] as RunningCommand, join(parts, `${at + 1}`));
+    for (const [at, command] of commands.entries()) {
+      upload(JOBS.shared.part, command, join(parts, `${at + 1}`));
     }
 
     const here = { 'merge parts': `merge ${parts} --baseline known.yaml --report json=runs.json` };
-    using told = startJob(JOBS.github.report, {
+    using told = startJob(JOBS.shared.report, {
       env: { GITHUB_STEP_SUMMARY: page },
       files: FILES,
       instead: here,
@@ -135,9 +123,9 @@ it('four parts are one night, whichever system has made them', async () => {
     );
 
     const accepting = {
-      'merge reports .redlock-chaos': `merge ${parts} --baseline known.yaml --update-baseline --reason 'nobody pays yet'`,
+      'merge parts': `merge ${parts} --baseline known.yaml --update-baseline --reason 'nobody pays yet'`,
     };
-    using accepts = startJob(JOBS.gitlab.report, { files: FILES, instead: accepting });
+    using accepts = startJob(JOBS.shared.report, { files: FILES, instead: accepting });
     expect(await accepts.finished).toMatchObject({
       code: 0,
       stderr: expect.stringContaining('1 new, 1 not needed any more, 1 kept'),

@@ -32,11 +32,6 @@ interface GitLabJob {
   readonly script: readonly string[];
   readonly artifacts: { readonly paths?: readonly string[] };
 }
-interface KubernetesJob {
-  readonly template: {
-    readonly spec: { readonly containers: readonly { readonly command: readonly string[] }[] };
-  };
-}
 
 const ofGitHub = ({ steps }: GitHubJob): Job => ({
   steps: steps.flatMap((step) =>
@@ -54,17 +49,10 @@ const ofGitLab = ({ script, artifacts }: GitLabJob): Job => ({
   keeps: artifacts.paths ?? [],
 });
 
-const ofKubernetes = ({ template }: KubernetesJob): Job => ({
-  steps: template.spec.containers.map(({ command }) => ({ script: command.at(-1) ?? '' })),
-  keeps: ['reports'],
-});
-
 /** Whichever system's. */
 interface Example {
   readonly jobs?: Readonly<Record<string, GitHubJob>>;
-  readonly locks?: GitLabJob;
-  readonly report?: GitLabJob;
-  readonly spec?: KubernetesJob;
+  readonly chaos?: GitLabJob;
 }
 
 const examples: readonly Example[] = examplesIn('docs/guides/ci.md', 'yaml').map((example) =>
@@ -85,14 +73,19 @@ const jobOf = (example: Example, name: string): Job => {
   return ofGitHub(job);
 };
 
-const github = exampleWith(({ jobs }) => jobs?.['report']);
-const gitlab = exampleWith(({ report }) => report);
+const jobOfGuide = (name: string): Job =>
+  jobOf(
+    exampleWith(({ jobs }) => jobs?.[name]),
+    name,
+  );
+
 const workflow: Example = parse(readFileSync(join(ROOT, '.github/workflows/nightly.yml'), 'utf8'));
 
 export const JOBS = {
-  github: { part: jobOf(github, 'locks'), report: jobOf(github, 'report') },
-  gitlab: { part: ofGitLab(gitlab.locks), report: ofGitLab(gitlab.report) },
-  kubernetes: { part: ofKubernetes(exampleWith(({ spec }) => spec).spec) },
+  lock: jobOfGuide('lock'),
+  service: jobOfGuide('service'),
+  gitlab: ofGitLab(exampleWith(({ chaos }) => chaos).chaos),
+  shared: { part: jobOfGuide('parts'), report: jobOfGuide('report') },
   nightly: { part: jobOf(workflow, 'scenarios'), report: jobOf(workflow, 'report') },
 } as const;
 

@@ -21,7 +21,7 @@ const OVERVIEW: HelpOverview = {
       lines: ["test --stack compose.yml --client 'npx playwright test'"],
     },
     {
-      purpose: 'Test a lock under every fault:',
+      purpose: 'Test a lock under pauses, cuts and failovers:',
       lines: ['test --on sentinel -- python worker.py'],
     },
   ],
