@@ -11,6 +11,7 @@ const NOT_THE_PRODUCT =
 /** Below `src`, such a name belongs to a package, as in `com/example`. */
 const EXAMPLE = /^(?:(?!src\/)[^/]+\/)*(examples?|samples?|demos?|docs?)\//;
 const COMMENT_LINE = /^[ \t]*(#|\/\/|\*).*/gm;
+const NAMES_LOCK = /(?<![bc])lock|mutex/i;
 
 interface Source {
   readonly path: string;
@@ -72,8 +73,11 @@ const find = (
   const module = evidence && moduleOf(evidence, manifests);
   if (!evidence || !module) return undefined;
   // The lock is often made in one file, and used in others that do not import the library.
-  const related = sources.filter(({ text }) => /lock|mutex/i.test(text));
-  const variant = variants?.find(({ sign }) => related.some(({ text }) => sign.test(text)));
+  const related = [
+    ...[...users, ...importers].map(({ text }) => text),
+    ...sources.flatMap(({ text }) => text.split('\n').filter((line) => NAMES_LOCK.test(line))),
+  ];
+  const variant = variants?.find(({ sign }) => related.some((text) => sign.test(text)));
   return { library, variant, evidence, module };
 };
 

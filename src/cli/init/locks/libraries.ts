@@ -13,7 +13,7 @@ type Sign = Pick<RegExp, 'test'>;
 export interface Variant {
   /** The program's argument, unless the variant has a program of its own. */
   readonly name: string;
-  /** Shows in a source file that uses the lock. */
+  /** Shows in a source file that uses the lock, or in any line that names a lock. */
   readonly sign: Sign;
   readonly program?: string;
   readonly on?: TopologyKind;
@@ -59,10 +59,9 @@ const inGo = (module: string, imports = new RegExp(`"${module}["/]`)) =>
 const inJava = (name: string, ...packages: readonly [string, ...string[]]) =>
   ({ language: 'Java', packages, imports: new RegExp(`^import ${name}\\.`, 'm') }) as const;
 
-/** Other objects have a method `lock` too, so its file must also hint at Redis or at a lease. */
-const callsRedisLock = (text: string): boolean =>
-  /\bredis(\.asyncio)?\.lock\b/.test(text) ||
-  (/\.lock\(\s*[^\s)]/.test(text) && /redis|cache|\.lock\([^\n]*\btimeout=/i.test(text));
+/** Other objects have a method `lock` too, so the receiver's name or an argument must fit. */
+const REDIS_LOCK =
+  /\bredis(\.asyncio)?\.lock\b|(\br|(redis|rds|cache|client|conn)\w*(\([^()]*\)|\[[^\]]*\])?)\.lock\(|(?<!\bself)\.lock\([^)]*\b(blocking_)?timeout=/i;
 const ASYNCIO_LOCK = /\bredis\.asyncio\b|\bfrom redis import .*\basyncio\b|\basync with .*\.lock\(/;
 
 const REDIS_PY = {
@@ -71,7 +70,10 @@ const REDIS_PY = {
   on: 'managed',
   knowsSentinel: true,
 } as const;
-const RENEWS_IN_PYTHON: Variant = { name: 'renewing', sign: /\.reacquire\b|lock\w*\.extend\b/i };
+const RENEWS_IN_PYTHON: Variant = {
+  name: 'renewing',
+  sign: /\.reacquire\b|(\b|_|red)lock\.extend\b/i,
+};
 const USING: Variant = { name: 'using', sign: /\.using\b/ };
 const GO_REDIS = ['github.com/redis/go-redis/v9', 'github.com/go-redis/redis/v8'] as const;
 const PSYCOPG = ['psycopg2-binary', 'psycopg2', 'psycopg'] as const;
@@ -168,7 +170,7 @@ export const LIBRARIES: readonly Library[] = [
     name: 'redis-py',
     title: 'redis-py',
     ...REDIS_PY,
-    locks: { test: (text) => callsRedisLock(text) && !ASYNCIO_LOCK.test(text) },
+    locks: { test: (text) => REDIS_LOCK.test(text) && !ASYNCIO_LOCK.test(text) },
     files: ['redis_py_worker.py', 'redis_client.py'],
     variants: [RENEWS_IN_PYTHON],
   },
@@ -176,7 +178,7 @@ export const LIBRARIES: readonly Library[] = [
     name: 'redis-py-asyncio',
     title: 'redis-py (asyncio)',
     ...REDIS_PY,
-    locks: { test: (text) => callsRedisLock(text) && ASYNCIO_LOCK.test(text) },
+    locks: { test: (text) => REDIS_LOCK.test(text) && ASYNCIO_LOCK.test(text) },
     files: ['redis_py_asyncio_worker.py', 'redis_client.py'],
     variants: [RENEWS_IN_PYTHON],
   },
@@ -185,7 +187,10 @@ export const LIBRARIES: readonly Library[] = [
     title: 'kazoo',
     ...inPython('kazoo'),
     // The locks of `threading` and `asyncio` take no argument.
-    locks: /\.Lock\(\s*[^\s)]|\bkazoo\.recipe\.lock\b/,
+    locks: {
+      test: (text) =>
+        /kazoo|zookeeper|zk/i.test(text) && /\.Lock\(\s*[^\s)]|\bkazoo\.recipe\.lock\b/.test(text),
+    },
     on: 'zookeeper',
     files: ['kazoo_worker.py'],
     variants: [{ name: 'listening', sign: /\.add_listener\b/ }],

@@ -85,6 +85,12 @@ it.each<[string, Files, string, string]>([
     'managed',
   ],
   [
+    'redis-py beside a list that is extended',
+    { ...PYTHON, 'a.py': 'get_redis().lock(name)\nblock.extend(rows)' },
+    'python3 lock-test/redis_py_worker.py',
+    'managed',
+  ],
+  [
     'redis-py for asyncio, under Sentinel',
     { ...PYTHON, 'a.py': 'redis = sentinel.master_for("a")\nasync with redis.lock(name):' },
     'python3 lock-test/redis_py_asyncio_worker.py',
@@ -124,6 +130,7 @@ it.each<[string, Files, string, string]>([
 it.each<[string, Files]>([
   ['redis-py as a cache', { ...PYTHON, 'a.py': 'redis.get("a")\n# redis.lock("a")\nx.lock()' }],
   ['the lock of a file beside redis-py', { ...PYTHON, 'a.py': 'portalocker.lock(file)' }],
+  ['a method of the project', { ...PYTHON, 'a.py': 'redis.set(a)\nself.lock(a, timeout=5)' }],
   ['a lock in a test', { ...PYTHON, 'tests/a.py': 'redis.lock("a")' }],
   ['a lock in an example', { 'examples/a/package.json': packageJson({}, 'redlock') }],
   ['kazoo with a lock of threading', { 'requirements.txt': 'kazoo', 'a.py': 'threading.Lock()' }],
@@ -180,6 +187,7 @@ it('builds a module of Maven together with its siblings', () => {
 it('names a client that is missing, and a library that it leaves out', () => {
   const { text } = initIn({ 'package.json': packageJson({}, 'redlock', 'advisory-lock') });
   expect(text).toContain('connects through ioredis');
+  expect(text).toContain('Install your dependencies');
   expect(text).toContain('Also found advisory-lock');
 });
 

@@ -94,7 +94,7 @@ export const proposeLockTest = (
     folder: freeFolderIn(files),
     program: adapted(sources[0], packages),
   };
-  const { command, build, files: further } = toolchain.launch(place);
+  const { command, build, files: further, todo = [] } = toolchain.launch(place);
   const folder = posix.join(module, place.folder);
   const texts = [...sources, ...further]
     .map((name) => adapted(name, packages))
@@ -128,7 +128,7 @@ export const proposeLockTest = (
       servers.replace('\n', ' '),
       ...(others.length > 0 ? [`Also found ${otherTitles}, which this test leaves out.`] : []),
     ],
-    todo: missingClient(found, packages),
+    todo: [...missingClient(found, packages), ...todo],
     canFailOver: on !== 'kubernetes',
   };
 };

@@ -34,6 +34,8 @@ export interface Launch {
   readonly build?: string;
   /** The files of `starters/libraries/` that the program needs in this place. */
   readonly files: readonly string[];
+  /** What the user must do first, since the project's packages may not be installed. */
+  readonly todo?: readonly string[];
 }
 
 export interface Toolchain {
@@ -64,7 +66,12 @@ const withOuterFolders =
 const launchNode = (place: Place): Launch => {
   // With Yarn's Plug'n'Play, there is no node_modules for Node.js to search.
   const node = nearestOf(place.files, ['.pnp.cjs']) ? ['yarn', 'node'] : ['node'];
-  return { command: [...node, pathOf(place, place.program)], files: ['protocol.mjs'] };
+  const isInstalled = nearestOf(place.files, ['node_modules', '.pnp.cjs']) !== undefined;
+  return {
+    command: [...node, pathOf(place, place.program)],
+    files: ['protocol.mjs'],
+    todo: isInstalled ? [] : ['Install your dependencies on this machine, as with `npm install`.'],
+  };
 };
 
 const launchPython = (place: Place): Launch => {
@@ -79,7 +86,8 @@ const launchPython = (place: Place): Launch => {
   const words = prefix.endsWith('/')
     ? [posix.join(module, prefix, python)]
     : `${prefix}${python}`.split(' ');
-  return { command: [...words, pathOf(place, place.program)], files };
+  const todo = prefix ? [] : ['Activate the environment in which `python3` has your packages.'];
+  return { command: [...words, pathOf(place, place.program)], files, todo };
 };
 
 const launchGo = (place: Place): Launch => {
