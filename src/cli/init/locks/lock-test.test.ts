@@ -203,7 +203,7 @@ const SERVICE = {
 
 it('tests the lock of a service until the service has a request', () => {
   const lockTest = initIn(SERVICE);
-  expect(lockTest).toMatchObject({ on: 'independent', baseline: 'lock-test/baseline.yaml' });
+  expect(lockTest.on).toBe('independent');
   expect(lockTest.data).toBeUndefined();
   const service = { process: { web: 'node app.js' }, on: 'managed', data: 'postgresql' };
   expect(chosen({ subject: 'service' }).flags).toEqual(service);

@@ -1,6 +1,5 @@
 /** Joins the test of a lock library with that of the service, in the file and in the message. */
 import { posix } from 'node:path';
-import { BASELINE_VERSION } from '../../baseline/migrate-baseline.ts';
 import { LOCK_TEST } from '../../configuration/configuration-keys.ts';
 import {
   configurationText,
@@ -9,7 +8,6 @@ import {
   hasClient,
   type Proposal,
   proposalInWords,
-  type Setting,
   settingText,
   stepsInWords,
 } from '../proposal.ts';
@@ -44,13 +42,8 @@ export const lockTestAlone = (lockTest: LockTest): Written => {
 };
 
 export const lockTestBeside = (service: Proposal, lockTest: LockTest): Written => {
-  const { folder, settings, findings, todo } = lockTest;
-  const baseline = {
-    key: 'baseline',
-    value: posix.join(folder, 'baseline.yaml'),
-    comment: 'A problem that you accept for the library still fails the test of your service.',
-  } satisfies Setting;
-  const section = [...settings, baseline]
+  const { settings, findings, todo } = lockTest;
+  const section = settings
     .map(settingText)
     .join('')
     .replace(/^(?=.)/gm, '  ');
@@ -66,7 +59,6 @@ export const lockTestBeside = (service: Proposal, lockTest: LockTest): Written =
   return {
     files: {
       ...filesOf(lockTest),
-      [baseline.value]: `version: ${BASELINE_VERSION}\naccepted: []\n`,
       [FILE]: `${configurationText(service)}\n${SECTION_HEADING}${section}`,
     },
     message: [
