@@ -13,8 +13,10 @@ import crashWhileAcquiring from './crash-while-acquiring.ts';
 import cutOffHolder from './cut-off-holder.ts';
 import deploy from './deploy.ts';
 import eventLoopBlock from './event-loop-block.ts';
+import eviction from './eviction.ts';
 import failover from './failover.ts';
 import failoverMinReplicas from './failover-min-replicas.ts';
+import failoverRenewing from './failover-renewing.ts';
 import failoverWait from './failover-wait.ts';
 import fencedHolder from './fenced-holder.ts';
 import frozenPrimary from './frozen-primary.ts';
@@ -44,6 +46,7 @@ import reachableQuorum from './reachable-quorum.ts';
 import retryStorm from './retry-storm.ts';
 import rollingRestart from './rolling-restart.ts';
 import splitBrain from './split-brain.ts';
+import startWhileDown from './start-while-down.ts';
 import waiterDies from './waiter-dies.ts';
 import workFails from './work-fails.ts';
 
@@ -60,6 +63,7 @@ export const SCENARIOS: readonly Scenario[] = [
   rollingRestart,
   minorityExtend,
   failover,
+  failoverRenewing,
   failoverWait,
   failoverMinReplicas,
   plannedFailover,
@@ -67,6 +71,7 @@ export const SCENARIOS: readonly Scenario[] = [
   splitBrain,
   frozenPrimary,
   inTurn,
+  startWhileDown,
   killHolder,
   deploy,
   workFails,
@@ -77,6 +82,7 @@ export const SCENARIOS: readonly Scenario[] = [
   impatientWaiter,
   waiterDies,
   pauseNode,
+  eviction,
   clockJump,
   clockSkew,
   lateAnswers,

@@ -70,7 +70,7 @@ export default [
     name: 'clock-jump',
     sentence: 'The clock of one node jumps forward, and the holder has a bare majority.',
     story:
-      'A holds the lock on nodes 1, 2 and 3. The wall clock of node 3 jumps a minute forward, so the key expires there. ' +
+      'A holds the lock on nodes 1, 2 and 3. The wall clock of node 3 jumps a minute forward, as in a step of NTP, so the key expires there. ' +
       'B gets nodes 3, 4 and 5. On one Redis, and for a lease on PostgreSQL, the jump alone is enough. ' +
       'etcd, ZooKeeper and Consul use a monotonic clock.',
     sources,

@@ -40,6 +40,11 @@ const bareMajority: readonly Step[] = [
     inject: { kind: 'refuse', nodes: ['redis-4', 'redis-5'], from: 'c1' },
   },
 ];
+const otherMajority: Step = {
+  name: 'far',
+  when: { on: 'previous' },
+  inject: { kind: 'refuse', nodes: ['redis-1', 'redis-2'], from: 'c2' },
+};
 const a: Step = { name: 'a', when: { on: 'previous' }, let: ['c1'] };
 const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
 /** The other contender makes a few attempts while c1 holds the lock. */
@@ -91,6 +96,10 @@ const oneVote: Scenario['broken'] = [
     expect: violates('mutual-exclusion:split-brain', 'one node that never had the key is enough'),
   },
 ];
+
+const losesOnlyCounter: Scenario['expect'] = {
+  'redlock-fenced': holds('the last write is that of its counter, so the node keeps the key'),
+};
 
 const forgets = 'a node that granted the lock restarted without the key';
 /** With `appendfsync everysec` a write is on the disk after a second. */
@@ -181,6 +190,7 @@ const diskLost: Story = lostIn({
       'fencing',
     ),
   ),
+  needs: ['module'],
   workload: { ...workload, roles: { ...workload.roles, c2: { connects: 'late' } } },
 });
 
@@ -254,6 +264,28 @@ export default [
     ],
   }),
   defineScenario({
+    name: 'fenced-crash-restart',
+    sentence: 'A node restarts without its counter, and two holders get the same fencing token.',
+    story:
+      'A reaches nodes 1, 2 and 3, and B reaches nodes 3, 4 and 5. A gets the lock and a fencing token. ' +
+      'Node 3 restarts empty, so none of the nodes of B knows of either. B gets the lock and the same token. ' +
+      'The resource cannot tell the two holders apart, and an update is lost.',
+    sources,
+    locks: ['redlock-fenced'],
+    stories: {
+      independent: lostIn({
+        ...story(
+          [...bareMajority, otherMajority, a, crash, back, b],
+          violates(
+            ['mutual-exclusion:split-brain', 'fencing', 'ledger'],
+            'a counter in Redis is lost together with the lock',
+          ),
+        ),
+        workload: { ...workload, fenced: true },
+      }),
+    },
+  }),
+  defineScenario({
     name: 'crash-restart-delayed',
     sentence: 'The crashed node stays down for longer than the lease.',
     story:
@@ -310,6 +342,7 @@ export default [
         story(afterAWhile('last set'), violates('mutual-exclusion:split-brain', forgets), everysec),
       ),
     },
+    expect: losesOnlyCounter,
     broken: oneVote,
   }),
   defineScenario({
@@ -329,6 +362,7 @@ export default [
         ),
       ),
     },
+    expect: losesOnlyCounter,
     broken: oneVote,
   }),
   defineScenario({

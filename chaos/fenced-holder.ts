@@ -20,16 +20,18 @@ export default defineScenario({
   sentence:
     'A holder is stopped for longer than its lease, and the resource checks fencing tokens.',
   story:
-    'A enters and is stopped. Its lease expires, and B enters with a higher token and reads. ' +
+    'A enters and is stopped, as by a GC pause. Its lease expires, and B enters with a higher token and reads. ' +
     'A continues, and writes the value that it computed earlier. ' +
     'There are still two holders, but the resource has seen the higher token and rejects the write. The data is safe.',
   sources: [
     'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#making-the-lock-safe-with-fencing',
   ],
-  locks: ['single-fenced'],
+  locks: ['single-fenced', 'redlock-fenced'],
   stories: {
     ...wherever(['sole-server'], story),
     ...wherever(['sole-server', 'connection-locks'], fenced(stoppedOnPostgresql)),
+    // With one attempt, a slow machine must not look like a node that does not answer.
+    independent: { ...story, options: { nodeTimeout: '300' } },
     etcd: story,
     // Otherwise the holder may learn of the loss as soon as it continues, and write nothing.
     'zookeeper-single': { ...fenced(stoppedOnZookeeper), options: { lost: 'stay' } },

@@ -40,13 +40,13 @@ export default defineScenario({
   story:
     'All instances have released the lock, and the servers are restarted, as for an update. ' +
     'Then the instances ask for the lock again. ' +
-    'They must reconnect and reload their scripts, and must not rely on a counter that Redis has lost.',
+    'They must reconnect and reload their scripts, and must not take fencing tokens from a counter that Redis has lost.',
   sources: ['https://github.com/leandromoreira/redlock-rb/issues/148'],
-  locks: ['single', 'single-fenced', 'redlock'],
+  locks: ['single', 'single-fenced', 'redlock', 'redlock-fenced'],
   stories: {
     ...wherever(['sole-server'], story(6_000, 15_000)),
     single: { ...story(3_000), expectOf: counts },
-    independent: story(3_000),
+    independent: { ...story(3_000), expectOf: counts },
     'etcd-single': story(3_000),
     'postgresql-single': story(3_000),
     other: story(3_000, 15_000),

@@ -27,6 +27,7 @@ const story: Story = {
       name: 'b',
       when: { on: 'event', type: 'enter', by: 'c1' },
       detain: { gate: 'exit', until: 'exit of c2', atMost: 4_000 },
+      leftOut: 'ignore-validity delays each reply by half a lease, and this lock needs several',
       let: ['c2'],
     },
     { name: 'both', when: { on: 'event', type: 'exit', by: 'c1' }, let: [] },

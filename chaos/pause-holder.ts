@@ -60,7 +60,7 @@ export default defineScenario({
   name: 'pause-holder',
   sentence: 'A holder is stopped for longer than its lease, and then continues.',
   story:
-    'A enters and is stopped, as by a garbage collection. Its lease expires, and B enters. ' +
+    'A enters and is stopped with SIGSTOP, as by a GC pause or a suspended machine. Its lease expires, and B enters. ' +
     'A continues, and writes the value that it computed earlier. ' +
     "No lock with a lease survives this by itself: the resource must reject A's write. " +
     'A PostgreSQL session lasts as long as its connection, and keeps B out.',

@@ -18,6 +18,7 @@ export default defineScenario({
   locks: ['sentinel'],
   stories: {
     sentinel: {
+      needs: ['module'],
       // c1 has one attempt, with a long timeout: a slow machine must not look like a primary that
       // does not answer.
       options: { timeout: '20000' },

@@ -14,6 +14,7 @@ export default defineScenario({
   locks: ['redlock'],
   stories: {
     independent: {
+      needs: ['module'],
       workload: {
         contenders: 2,
         ttl: 4_000,

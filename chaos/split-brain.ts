@@ -48,6 +48,7 @@ const demotion: Step = {
 };
 
 const story = (steps: readonly Step[], expect: Story['expect'], servers?: Servers): Story => ({
+  needs: ['module'],
   ...(servers && { servers }),
   options: { timeout: '60000' },
   workload: {

@@ -13,6 +13,7 @@ export type {
   Behaviour as Role,
   ContenderSettings as Workload,
   FaultSpec,
+  NodeSelector,
   Recovery,
   Scenario,
   Servers,

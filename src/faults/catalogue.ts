@@ -11,6 +11,7 @@ import { cancel } from './cancel.ts';
 import { cut } from './cut.ts';
 import { cutReplication } from './cut-replication.ts';
 import { cutSentinels } from './cut-sentinels.ts';
+import { evict } from './evict.ts';
 import { failStatement } from './fail-statement.ts';
 import { failWork } from './fail-work.ts';
 import type { CheckedFault, Fault } from './fault.ts';
@@ -54,6 +55,7 @@ export const FAULTS: readonly Fault[] = [
   throttle,
   slowDisk,
   stepClock,
+  evict,
   // replication and Sentinel
   cutReplication,
   cutSentinels,

@@ -19,6 +19,7 @@ import { rewrittenLeaseEndOf } from './held-key.ts';
 import { type Hold, type HoldChange, Holds } from './holds.ts';
 import { inferTurns } from './inferred/infer-turns.ts';
 import { KeyReadings } from './key-readings.ts';
+import { LateStarts } from './late-starts.ts';
 import type { LockModel } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
 import { type AcquireWait, PendingAcquires } from './pending-acquires.ts';
@@ -48,6 +49,7 @@ export class RunState implements RunDescription {
   /** The jobs of an application. Empty unless the contenders are self-driven. */
   readonly work: WorkRecord;
   readonly rounds = new Rounds();
+  readonly lateStarts = new LateStarts();
   readonly traffic: Traffic;
   readonly entries: Entries;
   readonly readings = new KeyReadings();
@@ -113,6 +115,7 @@ export class RunState implements RunDescription {
     }
     if (this.#provokes(event)) this.provokedLine = Math.min(this.provokedLine, line);
     this.turns.see(event, line);
+    this.lateStarts.see(event, line);
     this.stallWaits.see(event);
     this.rollCall.see(event, line);
     if (this.#mayHaveJobs) this.work.see(event, line);

@@ -226,6 +226,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   kept: fields({ op: count, key: text }),
   'late-report': fields({ key: text, said: oneOf('lost', 'renewed') }),
   discovery: fields({}),
+  launch: fields({}),
   submit: fields({ job: text }),
   offer: fields({ job: text, state: oneOf('begun', 'failed') }),
   rerun: fields({ code: optional(count) }),

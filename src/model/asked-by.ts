@@ -15,10 +15,11 @@ import {
   hasTrials,
   isLongWork,
   longestHold,
+  type Scenario,
   type Step,
   type Story,
 } from './scenario.ts';
-import { ARRANGEMENTS, type TopologyKind } from './topology.ts';
+import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from './topology.ts';
 import type { Trial } from './trial.ts';
 
 /** The fault of one step, with the facts that the rules need. */
@@ -61,13 +62,15 @@ const stepsWithOpenHold = (steps: readonly Step[]): Step[] =>
 
 /**
  * How long these steps take. A step `on: 'previous'` begins `plus` milliseconds after the step
- * before it. Any other wait, or a wait of a whole lease (`ttl`), counts as infinite.
+ * before it. Any other wait, or one that depends on the lease, counts as infinite.
  */
 const durationOfSteps = (steps: readonly Step[]): number =>
   steps.reduce(
     (sum, { when }) =>
       sum +
-      (when.on === 'previous' && when.plus !== 'ttl' ? (when.plus ?? 0) : Number.POSITIVE_INFINITY),
+      (when.on === 'previous' && typeof when.plus !== 'string'
+        ? (when.plus ?? 0)
+        : Number.POSITIVE_INFINITY),
     0,
   );
 
@@ -231,6 +234,12 @@ export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined
   }
   return undefined;
 };
+
+/** The question of the scenario's first story that asks one. */
+export const askedByScenario = ({ stories }: Scenario): Asked | undefined =>
+  TOPOLOGY_KINDS.flatMap(
+    (topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? [],
+  )[0];
 
 /**
  * The situation that all trials of a scenario test, or undefined if they differ. A trial without a

@@ -161,6 +161,8 @@ export interface LockTraits
   readonly waitsForReplicas?: true;
   /** It sends WAITAOF, so that its key is on a disk before it enters. */
   readonly waitsForDisk?: true;
+  /** Its Redis has a `maxmemory-policy` that evicts keys. */
+  readonly mayBeEvicted?: true;
   /** How many independent servers it uses, if it uses fewer than it is given. */
   readonly servers?: number;
   /**

@@ -375,6 +375,11 @@ interface Discovery {
   readonly type: 'discovery';
 }
 
+/** An instance that its scenario starts late begins to connect, or its program is started. */
+interface Launch {
+  readonly type: 'launch';
+}
+
 /** `--load` has submitted this job, and has ended with code 0. */
 export interface Submit {
   readonly type: 'submit';
@@ -713,6 +718,7 @@ export type Body =
   | Kept
   | Rerun
   | Discovery
+  | Launch
   | Submit
   | Offer
   | Standstill

@@ -616,6 +616,14 @@ export const BREACHES = {
       `Catch the error of each server by itself, count it as a refusal, and go on to the next one, also in the release. ${quorum} grants of the ${count} servers are enough.`,
     endsLock: false,
   },
+  'liveness:no-start': {
+    harm: { text: 'a new instance cannot work during an outage', kind: 'blocked' },
+    duty: 'wake up',
+    title: 'An instance cannot start while one of its servers is down',
+    advice:
+      'Give the client every address, and let it go on to the next one if a connection fails. Do not wait for all servers at the start.',
+    endsLock: false,
+  },
   'liveness:no-notification': {
     harm: { text: 'a waiting instance never takes over', kind: 'blocked' },
     duty: 'wake up',

@@ -13,6 +13,8 @@ export interface FaultEffects {
   readonly losesKeys?: true;
   /** The node's wall clock is stepped, and stepped back by the healing. */
   readonly movesNodeClock?: true;
+  /** The node drops its keys with an expiry, and goes on running. */
+  readonly evictsKeys?: true;
   /** If the node is the primary, the other servers lose it and promote another. */
   readonly deposesPrimary?: true;
   /** The primary hands over to another server in an orderly way. */
@@ -100,6 +102,7 @@ const EFFECTS = {
   throttle: {},
   'slow-disk': {},
   'step-clock': { movesNodeClock: true },
+  evict: { evictsKeys: true },
   'cut-replication': { cutsReplication: true },
   'cut-sentinels': { deposesPrimary: true, demotesPrimary: 'lost its sentinels' },
   'isolate-primary': {
@@ -136,3 +139,9 @@ export const isFaultKind = (kind: string): kind is FaultKind => Object.hasOwn(EF
 
 /** A history may name a kind that this version does not know. It has no known effects. */
 export const effectsOf = (kind: string): FaultEffects => (isFaultKind(kind) ? EFFECTS[kind] : {});
+
+/** Whether a server can lose a key in this fault, although the key's lease is still running. */
+export const canEndLeases = (kind: string): boolean => {
+  const { losesKeys, movesNodeClock, evictsKeys } = effectsOf(kind);
+  return Boolean(losesKeys ?? movesNodeClock ?? evictsKeys);
+};

@@ -122,13 +122,17 @@ export const askerNames = (workload: Pick<ContenderSettings, 'contenders' | 'rol
  */
 export type NodeSelector = string | readonly string[];
 
+const LEASES = { ttl: 1, 'half-ttl': 0.5 } as const;
+/** A time in milliseconds, or one that depends on the lease of the run. */
+export type Delay = Millis | keyof typeof LEASES;
+
 /** A moment in the history. Counting starts when the preceding step is done. */
 export type Trigger =
   /**
    * When the preceding step has taken effect, plus a delay. After a delay of `ttl`, every lease
    * granted before has ended.
    */
-  | { readonly on: 'previous'; readonly plus?: Millis | 'ttl' }
+  | { readonly on: 'previous'; readonly plus?: Delay }
   /**
    * The `count`-th line of this type, optionally only those of one contender or about one key. `f`
    * is the operation of `ok`, `fail`, `info`, `done` and `invoke` lines, by default acquire.
@@ -189,8 +193,9 @@ export interface Detain {
   readonly gate: Extract<GateName, 'exit'>;
   /**
    * It stays until any other contender has left, until a named one has, or until the step is done.
+   * With `time-up`, it stays for all of `atMost`, even beside another holder.
    */
-  readonly until: 'another-exit' | `exit of ${string}` | 'done';
+  readonly until: 'another-exit' | `exit of ${string}` | 'done' | 'time-up';
   /**
    * The holder leaves by itself after this time. It must be less than the lease, or the holder
    * overruns that.
@@ -231,8 +236,8 @@ export type Action =
 /** The default for a step's `limit`. */
 export const DEFAULT_LIMIT: Millis = 10_000;
 
-export const inMillis = (time: Millis | 'ttl', ttl: Millis): Millis =>
-  time === 'ttl' ? ttl : time;
+export const inMillis = (time: Delay, ttl: Millis): Millis =>
+  typeof time === 'number' ? time : Math.round(LEASES[time] * ttl);
 
 export type Step = {
   readonly name: string;
@@ -348,10 +353,18 @@ export const LOCK_KINDS = ['fenced', 'lease', 'session'] as const;
 export type LockKind = (typeof LOCK_KINDS)[number];
 
 /**
- * What only some locks do: `gives-up` waiting, has a `queue` on the servers, sends `WAIT`, or keeps
- * its lease going by `renewal`.
+ * What only some locks do: `gives-up` waiting, has a `queue` on the servers, sends `WAIT`, keeps
+ * its lease going by `renewal`, or is on a Redis whose policy allows the `eviction` of keys. A
+ * `module` connects at the moment that a story chooses, whereas a program first has to start.
  */
-export const LOCK_FEATURES = ['gives-up', 'queue', 'WAIT', 'renewal'] as const;
+export const LOCK_FEATURES = [
+  'gives-up',
+  'queue',
+  'WAIT',
+  'renewal',
+  'eviction',
+  'module',
+] as const;
 export type LockFeature = (typeof LOCK_FEATURES)[number];
 
 /** What happens on one kind of topology. */

@@ -66,6 +66,8 @@ export const BUSY_DELAY: Nanos = millisToNanos(1_500);
  * Servers may show or end a lease this late, since they elect leaders and count in whole seconds.
  */
 export const SERVER_DELAY: Nanos = millisToNanos(2_000);
+/** A client that starts may wait this long for a dead server, before it tries the next. */
+export const CONNECT_TIMEOUT: Nanos = millisToNanos(10_000);
 /** A waiter may sleep this long between two attempts. */
 export const BACKOFF: Nanos = millisToNanos(5_000);
 /**

@@ -99,6 +99,8 @@ export interface Server extends Connection {
   /** The CPU time it has used since it started. */
   cpuTime?(): Promise<Millis>;
   readonly persistence?: Persistence;
+  /** Undefined for a server of the user. */
+  readonly eviction?: Eviction | undefined;
   /**
    * Simulates power loss by removing data from the disk. The server must be dead.
    * @returns what was lost, in words for a report
@@ -167,6 +169,13 @@ export interface Persistence {
   write(): Promise<void>;
   /** Whether it is flushing data to the disk now. */
   isSyncing(): Promise<boolean>;
+}
+
+export interface Eviction {
+  /** Whether its policy lets it evict keys when its memory is full. */
+  isEnabled(): Promise<boolean>;
+  /** Makes it evict each key that has an expiry, and returns how many it has evicted. */
+  evictExpiringKeys(): Promise<number>;
 }
 
 export interface Replication {

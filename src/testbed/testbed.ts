@@ -15,6 +15,7 @@ import type { LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { withDataServer } from '../servers/data-server.ts';
 import type { CommandSupport } from '../servers/kinds/redis/command-support.ts';
+import { mayEvictKeys } from '../servers/kinds/redis/eviction.ts';
 import { refusingServerOf } from '../servers/kinds/redis/refusal-words.ts';
 import type { ProxyOptions, QueryProxy } from '../servers/links/proxy/proxy.ts';
 import { openProxy, startProxyThread } from '../servers/open-proxy.ts';
@@ -292,6 +293,7 @@ export class Testbed implements AsyncDisposable {
       const parts = { cluster, resources, containers, dockerGuard, guard };
       await runUserSetup(options, parts);
       const commandSupport = options.commandSupport ?? options.pool?.commandSupport;
+      if (options.commandSupport) options.commandSupport.mayEvictKeys = await mayEvictKeys(cluster);
       const redis = refusingServerOf(cluster, servers);
       const proxy = await openProxy(cluster, servers, {
         ...options.proxy,

@@ -6,6 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
+import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { expectationInWords } from '../judge/verdict/expectation-in-words.ts';
 import type { Application } from '../model/application.ts';
 import type { DataFault } from '../model/data.ts';
@@ -65,7 +66,11 @@ it('plans the stories of a measured application as pinned', async () => {
     name,
     ...Object.entries(APPLICATION_STORIES).flatMap(([scenario, build]) =>
       linesOf(scenario, (on) => {
-        const story = build(application, on);
+        const story = build(
+          application,
+          on,
+          SCENARIOS.find((one) => one.name === scenario)?.stories[on],
+        );
         if (!story || !('steps' in story)) return story && 'refused';
         const steps = story.steps.map(stepInWords).join(' ');
         return `${steps} = ${expectationInWords(story.expect)} ${digestOf(story)}`;

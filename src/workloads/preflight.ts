@@ -39,8 +39,14 @@ export const preflightOnKnownServers = (
   const { onForecast } = options;
   return makeFirstRun({ ...options, commandSupport }, async (settings) => {
     const { waitsForDisk } = settings;
-    const completed = (lock: CustomLock): CustomLock =>
-      waitsForDisk ? { ...lock, traits: { ...lock.traits, waitsForDisk } } : lock;
+    const completed = (lock: CustomLock): CustomLock => ({
+      ...lock,
+      traits: {
+        ...lock.traits,
+        ...(waitsForDisk && { waitsForDisk }),
+        ...(commandSupport.mayEvictKeys && { mayBeEvicted: true }),
+      },
+    });
     return completed(
       await observeOnKnownServers(source, on, {
         ...options,

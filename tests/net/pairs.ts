@@ -18,10 +18,13 @@ export const nameOf = ({ scenario, lock }: Pair): string => `built-in/${scenario
 /** A lock that promises more than a mutex is recorded only in these. */
 const FOR_EVERY_PROMISE = ['baseline', 'pause-holder', 'failover', 'holder-power-loss'];
 
-/** Only a run shows that these do not fit: their locks never expire. */
-const SKIPPED_IN_RUN = ['late-release', 'delayed-release'].flatMap((scenario) =>
-  ['postgres-row', 'postgres-session'].map((lock) => `built-in/${scenario}.${lock}`),
-);
+/** Only a run shows that these do not fit: their locks never expire, or need several replies. */
+const SKIPPED_IN_RUN = [
+  ...['late-release', 'delayed-release'].flatMap((scenario) =>
+    ['postgres-row', 'postgres-session'].map((lock) => `built-in/${scenario}.${lock}`),
+  ),
+  'built-in/ignore-validity.redlock-fenced',
+];
 
 /**
  * Each scenario with the locks that it names, and with every other sound lock that fits, unless

@@ -52,6 +52,8 @@ const CORRECTED = [
   // In both, an instance has quit and left its key, which then kept every other instance out.
   '0103-0939-recovery-quorum-lost-.-singleton-old-439a',
   '0103-0939-recovery-rolling-restart-.-singleton-old-439a',
+  // No instance had a connection to the server that went silent, so its pass had no witness.
+  '0104-2058-recovery-silent-data-python-shop.py-908e',
 ];
 
 describe.each(releases)('the runs of release %s', async (release) => {

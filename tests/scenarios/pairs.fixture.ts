@@ -82,6 +82,7 @@ export const MECHANISMS = [
   'crash-restart on redlock',
   'fenced-holder on single-fenced',
   'clock-jump on single',
+  'eviction on single',
 ];
 
 /** The reference locks that promise more than a mutex. */

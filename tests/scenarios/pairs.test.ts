@@ -72,5 +72,6 @@ it('has a known-broken lock in each scenario that has built-in locks', () => {
     SCENARIOS.filter(({ locks, broken = [] }) => locks.length > 0 && broken.length === 0).map(
       ({ name }) => name,
     ),
-  ).toEqual([]);
+    // Its correct lock must already fail every check that a broken one could.
+  ).toEqual(['fenced-crash-restart']);
 });

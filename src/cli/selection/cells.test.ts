@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../../chaos/catalogue.ts';
+import type { LockTraits } from '../../model/custom-lock.ts';
 import { InfrastructureError, type RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { DEFAULTS, type RunFlags } from '../run-flags.ts';
@@ -129,7 +130,7 @@ describe('a pair that turns out unfit after planning', () => {
     [{ scenario: ['all'], lock: ['single', 'etcd'] }, 'etcd', false],
     [{ scenario: ['all'], lock: ['etcd'] }, 'etcd', true],
     [{ scenario: ['baseline'] }, 'redlock', true],
-    [{ scenario: ['baseline'] }, 'always-granted', false],
+    [{ scenario: ['all'] }, 'always-granted', false],
   ])('%j without the lock %s: fatal is %s', async (flags, missing, fatal) => {
     expect(await isFatal(flags, ({ lock }) => lock === missing)).toBe(fatal);
   });
@@ -181,4 +182,52 @@ it('refuses wrong names in a file only if the command uses one, and then lists t
       expect.stringMatching(/^\.\/mine\.yaml:5:47: nodes: /),
     ],
   });
+});
+
+it('runs the locks that are broken on purpose only with `all`', async () => {
+  const locksOfFailover = async (scenario: string): Promise<string[]> =>
+    (await cellsOf({ ...DEFAULTS, scenario: [scenario] }, SCENARIOS)).cells
+      .filter(({ plan }) => plan.scenario.name === 'failover')
+      .map(({ plan }) => plan.workload.name);
+  expect(await locksOfFailover('failover')).toEqual(['sentinel', 'redlock']);
+  expect(await locksOfFailover('all')).toContain('always-granted');
+});
+
+describe('a lock of the user', () => {
+  const scenariosFor = async (traits: Partial<LockTraits>, flags: Partial<RunFlags>) => {
+    const lock = customLockDefinition({
+      source: { kind: 'program', command: ['worker'] },
+      on: 'sentinel',
+      traits: {
+        word: 'lock',
+        extends: false,
+        key: 'lock',
+        sameValue: false,
+        fenced: false,
+        ...traits,
+      },
+    });
+    const { cells } = await cellsOf({ ...DEFAULTS, ...flags }, SCENARIOS, [async () => lock]);
+    return cells.map(({ plan }) => plan.scenario.name);
+  };
+
+  it.each([
+    [{ renews: true }, {}, ['failover', 'failover-renewing']],
+    [{}, {}, ['failover']],
+    [{ renews: true }, { skip: ['failover-renewing'] }, ['failover']],
+    [{ renews: true }, { threshold: ['wait.p99 < 500 ms'] }, ['failover']],
+  ] as const)('with %j and %j gets %j for `failover`', async (traits, flags, expected) => {
+    expect(await scenariosFor(traits, { ...flags, scenario: ['failover'] })).toEqual(expected);
+  });
+
+  it('meets an eviction only on request, or if its Redis evicts keys', async () => {
+    expect(await scenariosFor({}, { scenario: ['all'] })).not.toContain('eviction');
+    expect(await scenariosFor({}, { scenario: ['all', 'eviction'] })).toContain('eviction');
+    expect(await scenariosFor({ mayBeEvicted: true }, { scenario: ['all'] })).toContain('eviction');
+  });
+});
+
+it('never makes a running Redis of the user evict keys', async () => {
+  const flags = { infra: 'external', ownRedis: ['redis://127.0.0.1:1'] } as const;
+  await expect(select('eviction', 'single', flags)).rejects.toThrow(/acts on a server itself/);
 });

@@ -19,7 +19,7 @@ import { OWN_SERVERS_HINT } from '../../workloads/lock/planning/choose-story.ts'
 import { UnsupportedFaultError } from '../../workloads/lock/planning/fit/fit.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { ALL, type RunFlags, trialsOf } from '../run-flags.ts';
-import { chooseScenarios } from './choose-scenarios.ts';
+import { chooseScenarios, sequelsOf } from './choose-scenarios.ts';
 import { type Cell, overridesOf, type Selection, seedOf, withExpectation } from './selection.ts';
 import {
   fatalError,
@@ -71,7 +71,7 @@ const locksToPair = (
   scenario: Scenario,
   { named, namedLocks }: PlanningContext,
 ): LockDefinition[] =>
-  (namedLocks ?? defaultLocksOf(scenario).map(builtInLock)).filter((lock) => {
+  (namedLocks ?? defaultLocksOf(scenario, named).map(builtInLock)).filter((lock) => {
     if (!lock.customLock || named.includes(scenario)) return true;
     const hasStepsForServers = lock.topologies.some((kind) => scenario.stories[kind]);
     // Some scenarios have separate steps for a whole application that is tested as it is.
@@ -136,7 +136,8 @@ export const cellsOf = async (
     findByName('scenario', name, [...catalogue, ...scenarios]);
   }
   const customLocks: LockDefinition[] = [];
-  for (const preflight of preflights) customLocks.push(await preflight(scenarios));
+  const sequels = sequelsOf(scenarios, { ...flags, hasCustomLock }, catalogue);
+  for (const preflight of preflights) customLocks.push(await preflight([...scenarios, ...sequels]));
   const usersServers = usersServersIn(flags, customLocks[0]?.customLock?.source);
   checkWorkApplies(flags, customLocks);
   const namedLocks = hasCustomLock ? customLocks : builtInLocksIn(flags);
@@ -154,9 +155,9 @@ export const cellsOf = async (
     overrides,
     seed,
   };
-  const pairs = scenarios.flatMap((scenario) =>
-    locksToPair(scenario, context).map((lock) => planPair(scenario, lock, context)),
-  );
+  const pairsOf = (scenario: Scenario) =>
+    locksToPair(scenario, context).map((lock) => planPair(scenario, lock, context));
+  const pairs = scenarios.flatMap(pairsOf);
   const cells = pairs.filter((pair) => 'plan' in pair);
   const skipped = pairs.filter((pair) => 'error' in pair);
   if (cells.length === 0 && named.length === 0) {
@@ -174,7 +175,8 @@ export const cellsOf = async (
   const error = fatalError(maySkipInPlanning(requestedPairs), cells.map(pairOf), skipped);
   if (error) throw error;
   return {
-    cells,
+    // Nobody has asked for a sequel, so one that does not fit the lock is not listed as skipped.
+    cells: [...cells, ...sequels.flatMap(pairsOf).filter((pair) => 'plan' in pair)],
     skipped,
     maySkip: maySkipAfterPlanning(requestedPairs),
     infra: flags.infra,
@@ -216,13 +218,17 @@ const builtInLock = (name: string): LockDefinition => findByName('lock', name, L
 const builtInLocksIn = ({ lock, on }: RunFlags): LockDefinition[] | undefined =>
   on === 'managed' ? (lock ?? [on]).map(builtInLock).map(onManaged) : lock?.map(builtInLock);
 
-/**
- * The names of a scenario's default locks: the correct ones, and the broken ones that it must
- * catch.
- */
-const defaultLocksOf = ({ locks, broken = [] }: Scenario): string[] => [
+/** The names of a scenario's correct locks, and of the broken ones that it must catch. */
+const locksOf = ({ locks, broken = [] }: Scenario): string[] => [
   ...new Set([...locks, ...broken.map(({ lock }) => lock)]),
 ];
+
+/**
+ * Whoever names a built-in scenario wants to see how real locks fare. Locks that are broken on
+ * purpose only test the checks, so they run with `all`, and for the user's own file.
+ */
+const defaultLocksOf = (scenario: Scenario, named: readonly Scenario[]): readonly string[] =>
+  named.includes(scenario) && !scenario.isFromFile ? scenario.locks : locksOf(scenario);
 
 /**
  * Looks up each lock that the scenario names, only to see that it exists.
@@ -231,11 +237,11 @@ const defaultLocksOf = ({ locks, broken = [] }: Scenario): string[] => [
  * @throws UsageError if the scenario has no locks, or names an unknown lock
  */
 const checkDefaultLocks = (scenario: Scenario, fileError: UsageError | undefined): void => {
-  if (defaultLocksOf(scenario).length === 0) {
+  if (locksOf(scenario).length === 0) {
     throw new UsageError(`${scenario.name} has no built-in lock`, { hint: OWN_SERVERS_HINT });
   }
   try {
-    for (const name of [...defaultLocksOf(scenario), ...Object.keys(scenario.expect ?? {})]) {
+    for (const name of [...locksOf(scenario), ...Object.keys(scenario.expect ?? {})]) {
       builtInLock(name);
     }
   } catch (error) {

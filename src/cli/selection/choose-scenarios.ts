@@ -78,6 +78,26 @@ export const chooseScenarios = async (
   return { scenarios, named, wrongNames };
 };
 
+/**
+ * The scenarios that the user's own lock gets beside the chosen ones. Every lock on a primary loses
+ * its key in `failover`, which hides the lock's own bugs, so `failover-renewing` follows it.
+ * Options that describe the outcome or the work are meant for the named scenario alone.
+ */
+export const sequelsOf = (
+  chosen: readonly Scenario[],
+  flags: Pick<RunFlags, 'skip' | 'expect' | 'threshold' | 'work'> & NamingFlags,
+  catalogue: readonly Scenario[],
+): Scenario[] => {
+  const { hasCustomLock, skip = [], expect, threshold, work } = flags;
+  const isChosen = (name: string): boolean =>
+    chosen.some((scenario) => scenario.name === name && !scenario.isFromFile);
+  if (!hasCustomLock || !isChosen('failover') || (expect ?? threshold ?? work) !== undefined)
+    return [];
+  return catalogue.filter(
+    ({ name }) => name === 'failover-renewing' && !isChosen(name) && !skip.includes(name),
+  );
+};
+
 const combineErrors = (errors: readonly UsageError[]): UsageError => {
   const [first] = errors;
   if (first && errors.length === 1) return first;

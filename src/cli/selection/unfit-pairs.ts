@@ -6,13 +6,12 @@
  * runs.
  */
 
-import { askedBy } from '../../model/asked-by.ts';
+import { askedByScenario } from '../../model/asked-by.ts';
 import { type RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { askedByJobTrial } from '../../model/job-trials.ts';
 import { UnfitError } from '../../model/objection.ts';
 import { bugOfRepeatedStall } from '../../model/repeated-stall.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { SkippedRun } from '../../report/report.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
@@ -51,17 +50,11 @@ export const unfitPairOf = (
   error: new UsageError(failure),
 });
 
-export const skippedRunOf = ({
-  scenario: { name, stories },
-  lock,
-  error,
-}: UnfitPair): SkippedRun => {
+export const skippedRunOf = ({ scenario, lock, error }: UnfitPair): SkippedRun => {
+  const { name } = scenario;
   const { message, hint } = error;
-  // The report lists the scenario's situation as untested. `asked` has that situation, from the
-  // first story that tests one.
-  const [asked = askedByJobTrial(name)] = TOPOLOGY_KINDS.flatMap(
-    (topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? [],
-  );
+  // The report lists the scenario's situation as untested.
+  const asked = askedByScenario(scenario) ?? askedByJobTrial(name);
   return {
     scenario: name,
     lock,

@@ -7,7 +7,7 @@
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
 import { NEVER } from '../../history/time-span.ts';
-import { effectsOf } from '../../model/fault-kinds.ts';
+import { canEndLeases, effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import { ASSUMED_LEASE, renewalInterval } from '../../model/tolerances.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
@@ -19,12 +19,12 @@ export const attemptedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos =>
   grant?.start ?? keylessSince ?? enterAt;
 
 /**
- * Restarts, changes of the primary and steps of a clock can end any lock, however short they are.
+ * Restarts, evictions, changes of the primary and steps of a clock can end any lock, however short
+ * they are.
  */
 const changesServersOrClocks = ({ kind }: FaultSpan): boolean => {
-  const { losesKeys, deposesPrimary, handsOver, movesNodeClock, movesContenderClock } =
-    effectsOf(kind);
-  return [losesKeys, deposesPrimary, handsOver, movesNodeClock, movesContenderClock].includes(true);
+  const { deposesPrimary, handsOver, movesContenderClock } = effectsOf(kind);
+  return [canEndLeases(kind), deposesPrimary, handsOver, movesContenderClock].includes(true);
 };
 
 /**

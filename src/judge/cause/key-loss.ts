@@ -21,13 +21,14 @@ import { type Removal, removalsOf } from './removals.ts';
  * - `restarted`: the node restarted without the key.
  * - `stepped`, `reset`: the key expired because a fault moved the node's wall clock, or moved it
  *   back.
+ * - `evicted`: a fault brought the node over its memory limit.
  * - `replaced`: another server was the primary meanwhile, and this one took over its keys.
  * - `missed`: the key expired because an extension had missed the node.
  * - `gone`: no fault explains the loss.
  */
 export interface KeyLoss {
   readonly node: string;
-  readonly how: 'restarted' | 'stepped' | 'reset' | 'replaced' | 'missed' | 'gone';
+  readonly how: 'restarted' | 'stepped' | 'reset' | 'evicted' | 'replaced' | 'missed' | 'gone';
   readonly at: Nanos;
   /** The key was gone after the restart, but a query may have removed it. */
   readonly isPresumed?: boolean;
@@ -185,6 +186,9 @@ const removalEventsOf = ({
   // while reports give the time of the kill.
   if (effectsOf(kind).losesKeys) {
     return [{ how: 'restarted', from: healAt, to: healAt, reportedAt: injectAt }];
+  }
+  if (effectsOf(kind).evictsKeys) {
+    return [{ how: 'evicted', from: injectAt, to: provedAt, reportedAt: injectAt }];
   }
   if (!effectsOf(kind).movesNodeClock) return [];
   return [

@@ -9,7 +9,7 @@
 
 import type { Hold } from '../../history/holds.ts';
 import { hasOneHolder } from '../../model/contract.ts';
-import { effectsOf } from '../../model/fault-kinds.ts';
+import { canEndLeases, effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isOverlap, type Overlap } from '../checkers/hold-findings.ts';
@@ -90,9 +90,9 @@ const mayHaveLostAHolder = (
   if (!areNodesKnown && promotions.some(({ at }) => at < entering.enterAt)) return true;
   const since = Math.min(...(crowd?.pairs.map((pair) => pair.inside) ?? [inside]).map(attemptedAt));
   return faults.some(({ kind, injectAt, healedAt }) => {
-    const { losesKeys, deposesPrimary, handsOver, movesNodeClock } = effectsOf(kind);
+    const { deposesPrimary, handsOver } = effectsOf(kind);
     return (
-      (losesKeys || deposesPrimary || handsOver || movesNodeClock) &&
+      (canEndLeases(kind) || deposesPrimary || handsOver) &&
       injectAt <= entering.enterAt &&
       healedAt >= since
     );

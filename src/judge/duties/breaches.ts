@@ -23,8 +23,10 @@ import { keepIt } from './keep.ts';
 import { letGo } from './let-go.ts';
 import { lossesIn } from './losses.ts';
 import { type Accusation, findingOf } from './proof.ts';
+import { renewAfterFailover } from './renew-after-failover.ts';
 import { keepThroughShutdown } from './shutdown.ts';
 import { stallsIn } from './stalls.ts';
+import { startWithoutServer } from './start-up.ts';
 import { stepDownInTime } from './step-down.ts';
 import { touchOnlyYourOwn } from './touch-own.ts';
 import { useMajority } from './unused-majority.ts';
@@ -64,6 +66,7 @@ const recordedDuties = (run: RunState): DutyResults[] => {
     touchOnlyYourOwn(run),
     heedRefusal(run, losses),
     keepIt(run, losses.watched),
+    renewAfterFailover(run),
     connectionLeak ? [connectionLeak] : letGo(run, stalls),
     wakeUp(run, stalls),
     useMajority(run),
@@ -78,7 +81,13 @@ const recordedDuties = (run: RunState): DutyResults[] => {
 export const breachesIn = (run: RunState): Finding[] => {
   const tiers = [
     // Bugs that the test provoked on purpose, so that their cause is known.
-    [keepNamesApart(run), takeOverInTime(run), keepThroughShutdown(run), letGoAfterFailure(run)],
+    [
+      keepNamesApart(run),
+      takeOverInTime(run),
+      keepThroughShutdown(run),
+      letGoAfterFailure(run),
+      startWithoutServer(run),
+    ],
     recordedDuties(run),
     // Bugs that are inferred from behaviour, where the servers' record shows no query at fault.
     [sharedSession(run), stayHealthy(run), stepDownInTime(run)],

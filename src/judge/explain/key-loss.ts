@@ -60,6 +60,7 @@ export const describeKeyLosses = (
   const lossesBy = (how: KeyLoss['how']): readonly KeyLoss[] =>
     losses.filter((loss) => loss.how === how);
   const missed = lossesBy('missed');
+  const evicted = lossesBy('evicted');
   const gone = lossesBy('gone');
   const restarted = lossesBy('restarted').filter(({ isPresumed }) => !isPresumed);
   const presumed = losses.filter(({ isPresumed }) => isPresumed);
@@ -81,6 +82,11 @@ export const describeKeyLosses = (
   for (const how of ['stepped', 'reset'] as const) {
     const moved = lossesBy(how);
     if (moved.length > 0) sentences.push(describeMovedClocks(moved, how, contender, narrator));
+  }
+  if (evicted.length > 0) {
+    sentences.push(
+      `${describeNodesByTime(evicted, 'ran out of memory', narrator)}, and evicted ${contender}'s key. Only the maxmemory-policy noeviction prevents that.`,
+    );
   }
   for (const { node, at } of lossesBy('replaced')) {
     sentences.push(

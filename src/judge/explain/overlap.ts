@@ -11,7 +11,7 @@ import { lastRenewalOf } from '../../history/held-key.ts';
 import { lapseOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { EventOf } from '../../model/event.ts';
-import { effectsOf } from '../../model/fault-kinds.ts';
+import { canEndLeases, effectsOf } from '../../model/fault-kinds.ts';
 import { duration, list, span } from '../../model/phrases.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { nearlyAll } from '../../model/tolerances.ts';
@@ -429,13 +429,8 @@ const describeUngranted = (entry: UngrantedEntry): string => {
  * Whether a server can lose a grant in this fault. A server that only freezes or is cut off keeps
  * what it granted, unless another can take its place. A consensus cluster always keeps it.
  */
-const mayLoseGrants = ({ kind }: FaultSpan, { servers }: RunState): boolean => {
-  const { losesKeys, movesNodeClock } = effectsOf(kind);
-  return (
-    !servers.isReplicatedQuorum &&
-    (servers.needs === 'primary' || losesKeys === true || movesNodeClock === true)
-  );
-};
+const mayLoseGrants = ({ kind }: FaultSpan, { servers }: RunState): boolean =>
+  !servers.isReplicatedQuorum && (servers.needs === 'primary' || canEndLeases(kind));
 
 /** What may have become of the key of a contender that was acquiring from `from` to `to`. */
 const describeMissingKey = (

@@ -19,8 +19,8 @@ import { oncePerPeriod, oncePerPeriodReleased } from './redis/promises/once-per-
 import { readWrite, readWriteBlindWriter } from './redis/promises/read-write.ts';
 import { reentrant, reentrantInnerRelease } from './redis/promises/reentrant.ts';
 import { BROKEN_SEMAPHORES, semaphore } from './redis/promises/semaphore.ts';
-import { redlock, redlockReacquire } from './redis/redlock.ts';
-import { sentinel } from './redis/sentinel.ts';
+import { redlock, redlockFenced, redlockReacquire } from './redis/redlock.ts';
+import { sentinel, sentinelAbandonedRenewal } from './redis/sentinel.ts';
 import { managed, single } from './redis/single.ts';
 import { BROKEN_ZOOKEEPER, zookeeper } from './zookeeper/zookeeper.ts';
 import { zookeeperPlainDelete } from './zookeeper/zookeeper-one-node.ts';
@@ -33,6 +33,7 @@ export const SOUND_LOCKS: readonly LockDefinition[] = [
   cluster,
   clusterFenced,
   redlock,
+  redlockFenced,
   redlockReacquire,
   etcd,
   etcdQueue,
@@ -53,6 +54,7 @@ export const BROKEN_LOCKS: readonly LockDefinition[] = [
   alwaysGranted,
   ...BROKEN_REDLOCKS,
   ...BROKEN_SINGLES,
+  sentinelAbandonedRenewal,
   ...BROKEN_ETCD,
   postgresSessionReconnected,
   postgresOwner,

@@ -1,6 +1,6 @@
 /** The advice for failures that no lock of this kind can avoid. */
 
-import { isReplicatedQuorum } from '../../history/quorum.ts';
+import { isRedis, isReplicatedQuorum } from '../../history/quorum.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
 import { arrangementOf } from '../../model/topology.ts';
@@ -16,6 +16,10 @@ const isConsensus = ({ topology }: RunResult): boolean =>
 /** No choice of server can prevent an overrun. */
 const isOverrun = ({ checks }: RunResult): boolean => decisiveOverlap(checks)?.class === 'overrun';
 
+const hasRepeatedTokens = (result: RunResult): boolean =>
+  isRedis(result) &&
+  result.checks.some(({ name, verdict }) => name === 'fencing' && verdict === 'fail');
+
 /**
  * The advice for these unsafe runs, or undefined if there are none. It also suggests a consensus
  * system where that would help.
@@ -24,6 +28,9 @@ export const fencingAdvice = (unsafe: readonly RunResult[]): string | undefined 
   if (unsafe.length === 0) return undefined;
   if (!wordsOfRuns(unsafe).hasLock) {
     return 'To make it harmless that work runs twice, use an idempotency key.';
+  }
+  if (unsafe.every(hasRepeatedTokens)) {
+    return 'The fencing tokens have failed too. Take them from a server that does not forget them, such as etcd, ZooKeeper or PostgreSQL.';
   }
   const alternative =
     unsafe.some(isConsensus) || unsafe.every(isOverrun) ? '' : ', or a lock on a consensus system';

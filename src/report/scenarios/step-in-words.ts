@@ -137,7 +137,7 @@ export const progressOfStep = (step: Step): string => {
       if (when.plus === undefined) return activityOf(step);
       return when.plus === 'ttl'
         ? 'waiting for the lease to end'
-        : `waiting for ${timeInWords(when.plus)}`;
+        : `waiting for ${ttlOrTime(when.plus)}`;
     case 'event':
       return `waiting until ${eventInWords(when)}${(when.count ?? 1) === 1 ? '' : ` for the ${ordinal(when.count ?? 1)} time`}`;
     case 'gate':
@@ -184,7 +184,9 @@ const detainEndInWords = (until: Detain['until']): string => {
 };
 
 const detainInWords = ({ until, atMost }: Detain): string =>
-  `; the holder is kept inside until ${detainEndInWords(until)}, at most ${timeInWords(atMost)}`;
+  until === 'time-up'
+    ? `; the holder is kept inside for ${timeInWords(atMost)}`
+    : `; the holder is kept inside until ${detainEndInWords(until)}, at most ${timeInWords(atMost)}`;
 
 /**
  * The whole step in one line. The step begins after `atLatest` even without its trigger.

@@ -2,7 +2,7 @@
  * Formats the durations and ranges of a scenario's definition. They are shown exactly, unlike
  * measured times, which are rounded.
  */
-import type { Range } from '../../model/scenario.ts';
+import type { Delay, Range } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 
 const inBestUnit = (time: Millis): readonly [number: number, unit: string] =>
@@ -12,8 +12,8 @@ const inBestUnit = (time: Millis): readonly [number: number, unit: string] =>
 export const timeInWords = (time: Millis): string => inBestUnit(time).join(' ');
 
 /** A scenario may give a duration as `ttl`, which means the length of the lock's lease. */
-export const ttlOrTime = (time: Millis | 'ttl'): string =>
-  time === 'ttl' ? 'one ttl' : timeInWords(time);
+export const ttlOrTime = (time: Delay): string =>
+  typeof time === 'number' ? timeInWords(time) : { ttl: 'one ttl', 'half-ttl': 'half a ttl' }[time];
 
 /** `80 to 160 ms`, `0 ms to 1.5 s`, `40 ms`. */
 export const rangeInWords = ([min, max]: Range): string => {

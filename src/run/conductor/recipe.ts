@@ -155,6 +155,7 @@ const storedTraits = z.object({
   queues: z.literal(true).optional(),
   waitsForReplicas: z.literal(true).optional(),
   waitsForDisk: z.literal(true).optional(),
+  mayBeEvicted: z.literal(true).optional(),
   servers: z.number().int().positive().optional(),
   confined: z.literal(true).optional(),
   jobDuration: z.number().nonnegative().optional(),

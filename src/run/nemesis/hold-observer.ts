@@ -17,7 +17,6 @@ import {
   isContenderName,
 } from '../../model/scenario.ts';
 
-/** What a detention waits for: `another-exit`, `exit of c2`, or the end of its step (`done`). */
 type DetainedUntil = Detain['until'];
 
 interface ObservedHold {
@@ -201,7 +200,7 @@ export class HoldObserver {
     if (hold === undefined) return false;
     return (
       hold.end !== undefined ||
-      includesAwaited(hold.exits, until) ||
+      (until !== 'time-up' && includesAwaited(hold.exits, until)) ||
       this.#areAllOthersOutOfAttempts
     );
   }

@@ -1,4 +1,4 @@
-/** Finds scenarios and locks by name, and suggests similar names. */
+/** Finds scenarios and locks by their name, or by the words that describe them. */
 import { closest, distance } from 'fastest-levenshtein';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -9,8 +9,30 @@ export const similarName = (name: string, all: readonly string[]): string | unde
   return distance(name, nearest) <= Math.max(2, nearest.length / 3) ? nearest : undefined;
 };
 
-/** @throws UsageError that suggests a similar name */
-export const findByName = <T extends { readonly name: string }>(
+interface Described {
+  readonly name: string;
+  readonly sentence?: string;
+  readonly story?: string;
+  readonly sources?: readonly string[];
+}
+
+const wordsIn = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+
+/** Those whose description has each word of the query, or a longer form of it. */
+export const findByWords = <T extends Described>(query: string, all: readonly T[]): T[] => {
+  const wanted = wordsIn(query);
+  return all.filter(({ name, sentence, story, sources = [] }) => {
+    const words = wordsIn([name, sentence, story, ...sources].join(' '));
+    return (
+      wanted.length > 0 && wanted.every((start) => words.some((word) => word.startsWith(start)))
+    );
+  });
+};
+
+const MOST_SUGGESTIONS = 3;
+
+/** @throws UsageError that suggests a similar name, or those that the word describes */
+export const findByName = <T extends Described>(
   kind: string,
   name: string,
   all: readonly T[],
@@ -21,7 +43,13 @@ export const findByName = <T extends { readonly name: string }>(
     name,
     all.map((candidate) => candidate.name),
   );
-  const similarHint = similar === undefined ? '' : `Did you mean ${similar}? `;
+  const suggestions =
+    similar ??
+    findByWords(name, all)
+      .slice(0, MOST_SUGGESTIONS)
+      .map((candidate) => candidate.name)
+      .join(' or ');
+  const similarHint = suggestions === '' ? '' : `Did you mean ${suggestions}? `;
   const lockHint =
     kind === 'scenario' && LOCKS.some((lock) => lock.name === name)
       ? `It is a lock: --lock ${name}. `

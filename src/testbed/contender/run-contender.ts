@@ -29,6 +29,8 @@ import type { Run } from './run.ts';
 import { runService } from './run-service.ts';
 
 const RECONNECT_INTERVAL: Millis = 50;
+/** Each attempt starts the user's program again, which costs much more than a connection. */
+const RESTART_INTERVAL: Millis = 1_000;
 /**
  * After this many incarnations, a custom lock starts at most STARTS_EACH_LEASE times during one
  * lease. A program may keep ending while its server is down, and must not use up its incarnations.
@@ -70,6 +72,7 @@ export const runContender = async (original: Assignment, run: Run): Promise<void
       rerun: (code) => run.record({ type: 'rerun', ...(code !== undefined && { code }) }),
       onJob: (job, state) =>
         run.record(state === 'confirmed' ? { type: 'submit', job } : { type: 'offer', job, state }),
+      onLaunch: () => run.record({ type: 'launch' }),
       onDiscovery: () => run.record({ type: 'discovery' }),
       started: run.started,
       stop: run.stop.signal,
@@ -115,6 +118,7 @@ const runLoops = async (
   if (late) {
     ready();
     await first.gates.pass('acquire');
+    run.record({ type: 'launch' });
   }
   if (customLock && assignment.incarnation > QUICK_STARTS) {
     await pause(workload.ttl / STARTS_EACH_LEASE, run.stop.signal).catch(() => {});
@@ -204,7 +208,7 @@ const connectLock = async (assignment: Assignment, { host }: Run, clock: Clock):
 const connectWithRetries = async (
   connect: () => Promise<Lock>,
   { recorder }: Asker,
-  { stop }: Run,
+  { stop, host }: Run,
 ): Promise<Lock | undefined> => {
   let reported: string | undefined;
   while (!stop.signal.aborted) {
@@ -214,7 +218,7 @@ const connectWithRetries = async (
       const message = messageOf(error);
       if (message !== reported) recorder.record({ type: 'error', message });
       reported = message;
-      await pause(RECONNECT_INTERVAL, stop.signal).catch(() => {});
+      await pause(host ? RESTART_INTERVAL : RECONNECT_INTERVAL, stop.signal).catch(() => {});
     }
   }
   return undefined;

@@ -39,6 +39,8 @@ export interface ServiceContext extends LoadContext {
   readonly rerun: (code: number | undefined) => void;
   /** Reports that the service has asked a Redis Sentinel where the primary is. */
   readonly onDiscovery: () => void;
+  /** An instance that the scenario starts late is about to start. */
+  readonly onLaunch: () => void;
 }
 
 /**
@@ -163,6 +165,7 @@ export const runService = async (
   // opens.
   const isHeldBackByProxy = steeringOf(customLock.traits) === 'gates';
   if (startsLate || (worksWithoutLoad && !isHeldBackByProxy)) await gates.pass('acquire');
+  if (startsLate) context.onLaunch();
   // `started` resolves when the scenario begins. If the work is rare, or done only once, the
   // scenario would miss it after an earlier start.
   if (worksWithoutLoad && application && startsWithStory(application)) await started;

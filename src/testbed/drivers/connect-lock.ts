@@ -28,7 +28,7 @@ import { awaitFreedKey, skipsWarmUp, startWarm } from './warm-up.ts';
 
 /** The wait for the servers at the start of a run, when all of them are up. */
 const CONNECT_LIMIT: Millis = 5_000;
-/** A restarted contender may find servers cut off by a fault, and must not wait long for them. */
+/** A late or restarted contender may find servers hit by a fault, and must not wait for them. */
 const RECONNECT_LIMIT: Millis = 100;
 /** A holder waits for the lookup of its key, so a silent server gets only this long. */
 const LOOKUP_LIMIT: Millis = 100;
@@ -86,7 +86,9 @@ const openLookups = async (
   const linkedLookup = open(
     new KeyLookup(linkedServers, { ...options, limit: clients.answerLimit }),
   );
-  const limit = contender.incarnation === 1 ? CONNECT_LIMIT : RECONNECT_LIMIT;
+  const { name, incarnation, workload } = contender;
+  const startsDuringRun = incarnation > 1 || workload.roles?.[name]?.connects === 'late';
+  const limit = startsDuringRun ? RECONNECT_LIMIT : CONNECT_LIMIT;
   await Promise.all([lookup.connected(limit), linkedLookup.connected(limit)]);
   return { lookup, linkedLookup };
 };

@@ -36,6 +36,8 @@ export const skipsWarmUp = (
       lock.traits?.keepsLock ||
       // This contender locks another name, which must not be used before the scenario does.
       workload.roles?.[name]?.otherName ||
+      // It starts during a fault, and its first attempt is what the scenario tests.
+      workload.roles?.[name]?.connects === 'late' ||
       // The scenario asks for a cold start. If the test cannot read the servers, the lock is warmed
       // up anyway, since only a grant shows that they are ready.
       (workload.cold && isVisibleOnServers(lock)),

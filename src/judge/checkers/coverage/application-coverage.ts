@@ -13,7 +13,7 @@ import type { Hold } from '../../../history/holds.ts';
 import { isRedis } from '../../../history/quorum.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Turn } from '../../../history/turns.ts';
-import { effectsOf } from '../../../model/fault-kinds.ts';
+import { canEndLeases, effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { keyInProse, span } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
@@ -218,12 +218,9 @@ export class ApplicationCoverage implements CoverageRule {
    */
   #hasLeftFirst(hold: Hold): boolean {
     const { faults, holds } = this.#run;
-    const effects = faults.all
-      .filter((fault) => faultMeetsHold(fault, hold))
-      .map(({ kind }) => effectsOf(kind));
+    const kinds = faults.all.filter((fault) => faultMeetsHold(fault, hold)).map(({ kind }) => kind);
     const rivalHadHeadStart =
-      effects.some(({ stallsHolder }) => stallsHolder) &&
-      effects.some((effect) => effect.losesKeys || effect.movesNodeClock);
+      kinds.some((kind) => effectsOf(kind).stallsHolder) && kinds.some(canEndLeases);
     const next = holds.all.find(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt);
     return (
       rivalHadHeadStart &&

@@ -5,12 +5,19 @@
  *
  * This class chooses the rule that fits the kind of run, and turns its assessment into a result.
  */
+import { hasFailedToStart, idleStartsIn } from '../../../history/idle-starts.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CompleteCheckResult } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { ApplicationCoverage } from './application-coverage.ts';
-import { type CoverageRule, type FaultCoverage, gapAt, mustMeet } from './coverage-rule.ts';
+import {
+  type CoverageRule,
+  type FaultCoverage,
+  gapAt,
+  hasCheckFailed,
+  mustMeet,
+} from './coverage-rule.ts';
 import { LockCoverage } from './lock-coverage.ts';
 import { PeriodCoverage } from './period-coverage.ts';
 import { WorkCoverage } from './work-coverage.ts';
@@ -23,6 +30,15 @@ const ruleFor = (run: RunState): CoverageRule => {
   }
   return subject.isSelfDriven ? new WorkCoverage(run) : new LockCoverage(run);
 };
+
+/** An instance that has not worked during an outage is no pass, even if no rule can blame it. */
+const unprovedStartsIn = (run: RunState, before: readonly CheckResult[]): string[] =>
+  idleStartsIn(run)
+    .filter((idleStart) => !hasFailedToStart(idleStart, run) && !hasCheckFailed(before, 'liveness'))
+    .map(
+      ({ start, outage }) =>
+        `${start.process} did not get the lock before "${outage.words}" was undone, and its start may only have been slow.`,
+    );
 
 export class Coverage implements Checker {
   readonly name = 'coverage';
@@ -41,8 +57,9 @@ export class Coverage implements Checker {
     const {
       measured,
       values: { grants, attempts, contended, ...otherValues },
-      gaps,
+      gaps: gapsOfRule,
     } = this.#rule.assess(faults, before);
+    const gaps = [...gapsOfRule, ...unprovedStartsIn(this.#run, before)];
     const injected = this.#run.faults.all.length;
     return {
       name: this.name,

@@ -9,7 +9,7 @@
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
-import { effectsOf } from '../../../model/fault-kinds.ts';
+import { canEndLeases, effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { list } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
@@ -77,10 +77,10 @@ export class FaultOnWork {
   ) {
     this.#isOutage = isOutage;
     this.fault = fault;
-    const { movesNodeClock, silencesNode, losesKeys } = effectsOf(fault.kind);
+    const { movesNodeClock, evictsKeys, silencesNode } = effectsOf(fault.kind);
     this.#harmsOnlyExistingLocks =
-      movesNodeClock === true || (silencesNode !== undefined && !hasEnoughServers);
-    const mayLoseKeys = this.#harmsOnlyExistingLocks && (movesNodeClock ?? losesKeys) === true;
+      (movesNodeClock ?? evictsKeys) === true || (silencesNode !== undefined && !hasEnoughServers);
+    const mayLoseKeys = this.#harmsOnlyExistingLocks && canEndLeases(fault.kind);
     this.#mayLoseUnseen = isUnwatched && mayLoseKeys;
     this.#needsRival = needsRival && mayLoseKeys;
     this.#silencesServer = silencesNode !== undefined;

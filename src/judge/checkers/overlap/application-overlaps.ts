@@ -11,7 +11,7 @@ import { leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
-import { effectsOf } from '../../../model/fault-kinds.ts';
+import { canEndLeases, effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
@@ -125,7 +125,7 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
   const { session, renews, earliestExpiry } = run.lock;
   const mayBeTakenAway = run.faults
     .between(earlier.enterLine, later.enterLine)
-    .some(({ kind }) => effectsOf(kind).losesKeys || effectsOf(kind).movesNodeClock);
+    .some(({ kind }) => canEndLeases(kind));
   const age = later.enterAt - earliestGrantOf(earlier, run);
   const mayHaveEnded =
     session !== undefined &&

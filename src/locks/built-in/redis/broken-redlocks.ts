@@ -33,6 +33,9 @@ export const BROKEN_REDLOCKS: readonly LockDefinition[] = [
     'the majority is counted over the nodes that could be reached at the start',
     { nodes: 'reachable' },
   ),
+  broken('redlock-connects-to-all', 'it starts only if it can connect to every node', {
+    nodes: 'all connected',
+  }),
   broken('redlock-unchecked', 'nobody looks whether time is left after the quorum', {
     validity: 'unchecked',
   }),

@@ -7,10 +7,9 @@
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import { cluster, connectCluster } from './cluster.ts';
 import { onePrimaryLock } from './one-primary.ts';
+import { counterOf } from './quorum-counter.ts';
 import type { RedisNode } from './redis-node.ts';
 import { connectSingle, single } from './single.ts';
-
-const counterOf = (key: string): string => `${key}:fence`;
 
 const fencedByCounter = (
   lock: LockDefinition,

@@ -127,6 +127,16 @@ export class RedisNode {
     return { answer, fencing };
   }
 
+  /** Reads a counter. It is 0 if it does not exist, or if the server does not answer. */
+  async count(counter: string): Promise<number> {
+    let value = 0;
+    await this.#ask(async () => {
+      value = Number(await this.#redis.get(counter));
+      return '1';
+    });
+    return value;
+  }
+
   /**
    * Loads the script for `setByScript`. The server forgets it when it restarts.
    * @returns its SHA

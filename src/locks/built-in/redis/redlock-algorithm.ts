@@ -22,6 +22,7 @@ import type {
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { choiceOption, numberOption } from '../options.ts';
 import { connectCluster } from './cluster.ts';
+import { counterOf, nextToken } from './quorum-counter.ts';
 import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 
 export interface RedlockRules {
@@ -29,9 +30,9 @@ export interface RedlockRules {
   readonly quorum: (nodes: number) => number;
   /**
    * The nodes in use: all that are configured, or only the ones that were reachable at the start.
-   * `one cluster`: a Redis Cluster as the only node.
+   * `all connected`: it starts only when it reaches each of them. `one cluster`: a Redis Cluster as the only node.
    */
-  readonly nodes: 'configured' | 'reachable' | 'one cluster';
+  readonly nodes: 'configured' | 'reachable' | 'all connected' | 'one cluster';
   /**
    * The clock with which the lock checks that some of the lease is left once a quorum has granted
    * it. `unchecked` skips that check.
@@ -48,6 +49,8 @@ export interface RedlockRules {
   readonly extension: 'compared' | 'blind' | 'reacquiring';
   /** The number of nodes that must extend the lock. Published: the same as for a grant. */
   readonly extendedBy?: number;
+  /** Each grant comes with a fencing token, which the published algorithm does not have. */
+  readonly isFenced?: true;
 }
 
 export const PUBLISHED_RULES: RedlockRules = {
@@ -102,7 +105,7 @@ const connectNodes = async (
   const reached = await reachedWithin(REACHABLE_LIMIT);
   if (rules.nodes !== 'reachable') {
     // A minority may be down at the start. ioredis connects to it later.
-    const quorum = rules.quorum(nodes.length);
+    const quorum = rules.nodes === 'all connected' ? nodes.length : rules.quorum(nodes.length);
     if (reached.length >= quorum || (await reachedWithin(QUORUM_LIMIT)).length >= quorum) {
       return nodes;
     }
@@ -143,16 +146,29 @@ class Redlock implements Lock {
     const answers = await this.#askNodes(this.#nodes, (node) => node.set(key, token, ttl));
     const grants = count(answers, 'granted');
     const needed = this.#rules.quorum(this.#nodes.length);
-    if (grants >= needed && lease.timeLeft() > 0) {
-      return { outcome: 'granted', token, start: lease.start, ...lease.reportedEnd, answers };
+    const { isFenced } = this.#rules;
+    // The token comes before the check of the lease. Otherwise a holder that is paused in between
+    // would get a higher token than its successor.
+    const fencing =
+      isFenced && grants >= needed ? await nextToken(this.#nodes, key, needed) : undefined;
+    const reason =
+      (grants < needed && `${grants} of ${this.#nodes.length} granted, ${needed} needed`) ||
+      (isFenced && !fencing && 'no majority has stored its fencing token') ||
+      (lease.timeLeft() <= 0 && 'no validity left after the quorum');
+    if (!reason) {
+      const { start, reportedEnd } = lease;
+      return {
+        outcome: 'granted',
+        token,
+        start,
+        ...reportedEnd,
+        ...(fencing && { fencing }),
+        answers,
+      };
     }
     await this.#askNodes(this.#nodesToRollBack(answers), (node) =>
       this.#rollBack(node, key, token),
     );
-    const reason =
-      grants >= needed
-        ? 'no validity left after the quorum'
-        : `${grants} of ${this.#nodes.length} granted, ${needed} needed`;
     return { outcome: 'refused', reason, answers };
   }
 
@@ -270,6 +286,7 @@ export const defineRedlock = (
   // With a shorter ttl, the allowance for drift would use up the whole lease.
   leastTtl: (options) => DRIFT_CONSTANT / (1 - OPTIONS.driftFactor.read(options)),
   keys: (resource) => [`lock:${resource}`],
+  ...(differences.isFenced && { fenced: true, permanentKeys: (key) => [counterOf(key)] }),
   async connect(context) {
     const rules = { ...PUBLISHED_RULES, ...differences };
     const nodes = await connectNodes(rules, context, OPTIONS.nodeTimeout.read(context.options));

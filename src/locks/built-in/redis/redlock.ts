@@ -1,6 +1,6 @@
 /**
- * Defines the two sound Redlocks among the built-in locks: the algorithm as it is published, and a
- * variant whose extension sets missing keys again.
+ * Defines the sound Redlocks among the built-in locks: the algorithm as it is published, a variant
+ * with fencing tokens, and one whose extension sets missing keys again.
  */
 
 import { defineRedlock } from './redlock-algorithm.ts';
@@ -10,6 +10,15 @@ export const redlock = defineRedlock({
   sentence:
     'Redlock as published, on independent Redis: a majority of grants, time left after the quorum, release on all.',
 });
+
+export const redlockFenced = defineRedlock(
+  {
+    name: 'redlock-fenced',
+    sentence:
+      'As redlock, and each grant comes with a fencing token: the next number of a counter that a majority of the nodes stores.',
+  },
+  { isFenced: true },
+);
 
 export const redlockReacquire = defineRedlock(
   {

@@ -10,6 +10,7 @@ import { UsageError } from '../../../model/errors.ts';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { choiceOption, countOption, numberOption } from '../options.ts';
+import { withMistake } from '../with-mistake.ts';
 import { type GrantValidator, onePrimaryLock } from './one-primary.ts';
 import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 
@@ -89,3 +90,21 @@ export const sentinel: LockDefinition = {
     return onePrimaryLock(node, context, { checkGrant: replicationCheck(node, context) });
   },
 };
+
+export const sentinelAbandonedRenewal = withMistake(sentinel, 'A lock under Sentinel')(
+  'sentinel-abandoned-renewal',
+  'it sends no renewal after one has failed',
+  async (context) => {
+    const lock = await sentinel.connect(context);
+    let abandonedToken: string | undefined;
+    return {
+      ...lock,
+      [Symbol.asyncDispose]: lock[Symbol.asyncDispose],
+      async extend(key, token) {
+        const outcome = token === abandonedToken ? undefined : await lock.extend?.(key, token);
+        if (outcome?.outcome !== 'done') abandonedToken = token;
+        return outcome ?? { outcome: 'refused', reason: 'it has stopped renewing', answers: [] };
+      },
+    };
+  },
+);

@@ -3,7 +3,7 @@
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { frozenNodesAt } from '../../../history/failover/symptom.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { effectsOf } from '../../../model/fault-kinds.ts';
+import { canEndLeases, effectsOf } from '../../../model/fault-kinds.ts';
 
 /**
  * The lasting faults that may keep a healthy instance from working, such as a partition.
@@ -11,9 +11,8 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
  */
 export const hindrancesIn = ({ faults }: RunState) =>
   faults.lasting.filter(({ kind }) => {
-    const { killsContender, losesKeys, cutsReplication, movesNodeClock, handsOver } =
-      effectsOf(kind);
-    return !(killsContender || losesKeys || cutsReplication || movesNodeClock || handsOver);
+    const { killsContender, cutsReplication, handsOver } = effectsOf(kind);
+    return !(killsContender || canEndLeases(kind) || cutsReplication || handsOver);
   });
 
 /**

@@ -163,9 +163,9 @@ const trigger = z
       .strictObject({
         on: z.literal('previous'),
         plus: z
-          .union([millis, z.literal('ttl')])
+          .union([millis, z.enum(['ttl', 'half-ttl'])])
           .optional()
-          .describe('A delay in milliseconds, or one lease (ttl).'),
+          .describe('A delay in milliseconds, one lease (ttl), or half of one (half-ttl).'),
       })
       .describe('When the previous step is proved.'),
     z
@@ -227,13 +227,16 @@ const detain = z.strictObject({
   gate: z.literal('exit'),
   until: z
     .union([
-      z.enum(['another-exit', 'done']),
+      z.enum(['another-exit', 'done', 'time-up']),
       z
         .string()
-        .regex(/^exit of c[1-9]\d*(?:\/[2-9])?$/, 'expected another-exit, exit of c2, or done'),
+        .regex(
+          /^exit of c[1-9]\d*(?:\/[2-9])?$/,
+          'expected another-exit, exit of c2, done or time-up',
+        ),
     ])
     .describe(
-      'Until another contender has left (another-exit), a certain one has (exit of c2), or this step is done.',
+      'Until another contender has left (another-exit), a certain one has (exit of c2), this step is done, or all of atMost has passed (time-up).',
     ),
   atMost: millis.describe('Milliseconds. Less than the lease, or the holder overruns it.'),
 });

@@ -17,6 +17,8 @@ export class CommandSupport {
   readonly #refusals = new Map<string, CommandRefusal>();
   readonly #replaced = new Set<string>();
   #server: RefusingServer = { version: undefined, isBuiltIn: false };
+  /** One of its servers has a `maxmemory-policy` that evicts keys. */
+  mayEvictKeys = false;
   /** Called when the program sends WAITAOF to a built-in server that knows it. */
   onWaitForDisk: (() => void) | undefined;
 

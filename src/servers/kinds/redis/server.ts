@@ -28,6 +28,7 @@ import {
 } from '../../server.ts';
 import { loseLastWrites } from './append-only-file.ts';
 import { RedisConnection } from './connection.ts';
+import { evictionOf } from './eviction.ts';
 import { RedisKeyEvents } from './key-events.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
@@ -137,6 +138,10 @@ export class RedisServer extends RedisConnection implements Server {
     return async (key) => {
       for (const { db } of await this.#databases()) await this.#read(db, 'DEL', key);
     };
+  }
+
+  get eviction(): Server['eviction'] {
+    return this.#isExternal ? undefined : evictionOf(this);
   }
 
   async #observeIn(db: number, key: string): Promise<ObservedKey> {

@@ -48,7 +48,7 @@ export class ApplicationDetention implements Detainer {
     if (event.type !== 'enter') return;
     this.#inside.set(event.writer, event);
     for (const [holder, { enter, timers, until }] of this.#detained) {
-      if (enter.key === event.key && until !== 'done') {
+      if (enter.key === event.key && until !== 'done' && until !== 'time-up') {
         timers.push(setTimeout(() => this.release(holder), OVERLAP_TIME));
       }
     }

@@ -143,7 +143,12 @@ const lateRenewalsOf = (application: Application, on: TopologyKind) =>
   );
 
 it('lets the rival ask before the holder renews, where the servers lose the lock', () => {
-  expect(lateRenewalsOf(QUEUE, 'sentinel')).toEqual(['crash-restart', 'failover', 'clock-jump']);
+  expect(lateRenewalsOf(QUEUE, 'sentinel')).toEqual([
+    'crash-restart',
+    'failover',
+    'eviction',
+    'clock-jump',
+  ]);
   expect(lateRenewalsOf(QUEUE, 'postgresql')).toEqual(['failover', 'clock-jump']);
   expect([...lateRenewalsOf(QUEUE, 'etcd'), ...lateRenewalsOf(QUEUE, 'other')]).toEqual([]);
 });

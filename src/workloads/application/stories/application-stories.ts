@@ -27,7 +27,7 @@ import {
 import type { Objection } from '../../../model/objection.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
 import { longWorkOf, patienceOf } from '../../../model/takeover-waits.ts';
-import type { TopologyKind } from '../../../model/topology.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import {
   type AroundFault,
   after,
@@ -51,7 +51,9 @@ import {
 } from './application-steps.ts';
 import { deployStory } from './deploy-story.ts';
 import { failingWorkStory } from './failing-work-story.ts';
+import { lateStartStory } from './late-start-story.ts';
 import { outageStory } from './outage-story.ts';
+import { renewingStory } from './renewing-story.ts';
 import { waiterStory } from './waiter-story.ts';
 
 /**
@@ -62,6 +64,8 @@ import { waiterStory } from './waiter-story.ts';
 type StoryBuilder = (
   application: Application,
   topology: TopologyKind,
+  /** The scenario's story for a lock that takes orders, if it has one for these servers. */
+  usualStory?: Story,
 ) => Story | Objection | undefined;
 
 /**
@@ -515,6 +519,19 @@ const clockJump: StoryBuilder = (application, topology) => {
   });
 };
 
+const eviction: StoryBuilder = (application, topology) => {
+  if (!hasAbility(topology, 'redis')) return undefined;
+  const nodesIfNoPrimary = topology === 'independent' ? 'majority' : 'all';
+  const nodes = hasAbility(topology, 'succession') ? 'primary' : nodesIfNoPrimary;
+  const expect = mayViolate('mutual-exclusion', 'Redis evicts the key while its lease is running');
+  const story = faultOnServers(
+    application,
+    { name: 'full', inject: { kind: 'evict', nodes } },
+    { expect, ...headStartFor(expect, topology) },
+  );
+  return 'why' in story ? story : { ...story, needs: ['eviction'] };
+};
+
 /**
  * Moves the clocks of the holder's rivals ahead. They are not set back during the story, since a
  * scheduler stands still after its clock has gone back.
@@ -561,6 +578,10 @@ export const APPLICATION_STORIES: Readonly<Record<string, StoryBuilder>> = {
   'crash-restart': crashRestart,
   'idle-restart': outageStory,
   failover,
+  'failover-renewing': renewingStory,
+  'start-while-down': lateStartStory,
+  'start-while-others-down': lateStartStory,
+  eviction,
   'each-in-turn': eachInTurn,
   'clock-jump': clockJump,
   'clock-skew': clockSkew,

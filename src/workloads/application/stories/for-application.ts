@@ -40,7 +40,7 @@ const NEEDS_PROGRAM: Objection = {
  * since it starts sooner.
  */
 const ownStoryOf = (
-  { name }: Scenario,
+  { name, stories }: Scenario,
   lock: LockDefinition,
 ): ApplicationStory | Objection | undefined => {
   // Undefined if the lock is not a measured application.
@@ -51,7 +51,7 @@ const ownStoryOf = (
     name === 'late-turn' && lock.customLock ? waiterStoryOfReadLock(lock.customLock) : undefined;
   for (const topology of lock.topologies.toReversed()) {
     const story = application
-      ? (APPLICATION_STORIES[name]?.(application, topology) ??
+      ? (APPLICATION_STORIES[name]?.(application, topology, stories[topology]) ??
         slowInstanceStory(name, application) ??
         unansweredWorkStory(name, application) ??
         waitingJobStory(name, application, topology) ??
@@ -111,7 +111,8 @@ export const planOwnStory = (
   const { topology, story: base } = ownStory;
   const lock = lockOn(topology, definition);
   const { externalServers } = overrides;
-  checkServers(scenario.name, { story: base, topology, lock, externalServers });
+  const isNamed = overrides.chosen === 'by-name';
+  checkServers(scenario.name, { story: base, topology, lock, externalServers, isNamed });
   const { contract } = lock;
   const forThisLock: Story = {
     // For a story with `inTurn`, `withTurns` repeats the steps for each of the user's servers, and

@@ -12,6 +12,7 @@ import { suitableForLock, supportedByAskers } from './lock.ts';
 import { needsMetByCustomLock } from './needs.ts';
 import type { Candidate, Rule } from './rule.ts';
 import {
+  possibleInProduction,
   possibleOnUsersServers,
   possibleWithServerCount,
   safeOnExternalServers,
@@ -21,6 +22,7 @@ const RULES = [
   safeOnExternalServers,
   possibleWithServerCount,
   possibleOnUsersServers,
+  possibleInProduction,
   suitableForContract,
   needsMetByCustomLock,
   suitableForLock,
@@ -41,7 +43,11 @@ export const checkFit = (scenario: string, candidate: Candidate): void =>
  * @throws UnfitError with the first objection
  */
 export const checkServers = (scenario: string, candidate: Candidate): void =>
-  check([possibleOnUsersServers, safeOnExternalServers, objectionOfServers], scenario, candidate);
+  check(
+    [possibleOnUsersServers, safeOnExternalServers, possibleInProduction, objectionOfServers],
+    scenario,
+    candidate,
+  );
 
 const check = (rules: readonly Rule[], scenario: string, candidate: Candidate): void => {
   for (const rule of rules) {

@@ -305,10 +305,15 @@ const PROCESS_NEEDS: readonly Need[] = [
     reason: MAY_EXIT,
   },
   {
-    appliesTo: ({ workload }) =>
-      Object.values(workload.roles ?? {}).some(({ connects }) => connects === 'late'),
+    appliesTo: declares('module'),
     isMetBy: (lock) => lock.isInProcess,
     reason: 'has a contender that connects late, and a program connects by itself',
+  },
+  {
+    appliesTo: ({ workload }) =>
+      Object.values(workload.roles ?? {}).some(({ connects }) => connects === 'late'),
+    isMetBy: (lock) => lock.steering === 'orders',
+    reason: 'starts an instance late, and must decide when that asks for the lock',
   },
   {
     appliesTo: (story) => faultInProcess(story) !== undefined,

@@ -106,3 +106,14 @@ export const possibleOnUsersServers: Rule = ({ story, lock, topology }) => {
   }
   return undefined;
 };
+
+/** By default Redis evicts nothing, so most users' locks never meet an eviction. */
+export const possibleInProduction: Rule = ({ story, lock: { customLock }, isNamed, isReplay }) => {
+  const isWanted = !customLock || isNamed || isReplay || customLock.traits.mayBeEvicted;
+  if (isWanted || !story.needs?.includes('eviction')) return undefined;
+  return {
+    why: 'needs a Redis whose maxmemory-policy evicts keys',
+    inShort: 'needs a Redis that evicts keys; if yours does, use --scenario all,eviction',
+    hint: 'If your Redis in production does that, name this scenario too: --scenario all,eviction.',
+  };
+};

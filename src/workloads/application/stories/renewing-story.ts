@@ -1,0 +1,40 @@
+/** The story of `failover-renewing` for an application: its holder works on through the failover. */
+
+import type { Application } from '../../../model/application.ts';
+import { holds } from '../../../model/expectation.ts';
+import type { Objection } from '../../../model/objection.ts';
+import type { Step, Story } from '../../../model/scenario.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+import { awaitsPromotion } from '../../../run/planning/story-steps.ts';
+import { onHolder, STEP_SLACK, storyOf, whyCannotHold } from './application-steps.ts';
+
+export const renewingStory = (
+  application: Application,
+  _: TopologyKind,
+  usualStory: Story | undefined,
+): Story | Objection | undefined => {
+  if (!usualStory) return undefined;
+  const { renews, lease, period } = application;
+  if (!renews || lease === undefined || period !== undefined) {
+    return { why: 'needs a lock that renews its lease, and none was seen' };
+  }
+  const { steps: usualSteps, workload, servers, coverage } = usualStory;
+  const holdTime = Math.round(((usualSteps[0]?.detain?.atMost ?? 0) * lease) / workload.ttl);
+  const steps: Step[] = [
+    {
+      ...onHolder(application, 'inside', holdTime),
+      detain: { gate: 'exit', until: 'time-up', atMost: holdTime },
+      let: [],
+    },
+    ...usualSteps.filter((step) => 'inject' in step || awaitsPromotion(step)),
+    { name: 'watched', when: { on: 'previous', plus: 'ttl' }, limit: STEP_SLACK, let: [] },
+  ];
+  const expect = holds('the servers still have the lock, and there is time to renew it');
+  return (
+    whyCannotHold(application, holdTime) ?? {
+      ...storyOf(application, { steps, expect, unhealed: true }),
+      ...(servers && { servers }),
+      coverage,
+    }
+  );
+};
