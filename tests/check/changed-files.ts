@@ -16,6 +16,8 @@ const GUIDES = ['tests/documentation/guides.', 'tests/documentation/compose-guid
  */
 export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
   'README.md': ['tests/documentation/readme.'],
+  'docs/start/fail-over-a-shop.md': ['tests/documentation/readme.'],
+  'docs/concepts/redlock-debate.md': ['tests/documentation/debate.'],
   'docs/start/install.md': ['tests/package/package-managers.'],
   'docs/start/': GUIDES,
   'docs/guides/ci.md': ['tests/documentation/jobs.', 'tests/documentation/nightly-jobs.'],

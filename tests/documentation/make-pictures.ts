@@ -1,7 +1,7 @@
 /**
  * `npm run pictures`: makes the pictures in docs/pictures from runs of its own. `failover` gives
  * the terminal's report and the page of one run. The starter `checkout` gives the page of a test
- * and the README's answer, and the guide for a web service gives the finding of a race. Needs
+ * and the answer of a failover, and the guide for a web service gives the finding of a race. Needs
  * `script`, chromium, curl, PostgreSQL, and a `python` with the packages redis, psycopg and flask.
  */
 import { execFileSync, spawnSync } from 'node:child_process';

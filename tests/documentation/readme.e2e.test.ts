@@ -1,4 +1,4 @@
-/** The README's commands, in one shell in a fresh clone, lead to the results that it shows. */
+/** The commands of the README and of the shop, in a fresh clone, lead to the results they show. */
 // @module-tag long
 // @module-tag outside
 import { it } from 'vitest';
@@ -12,7 +12,10 @@ it.runIf(registryAnswers)(
   async ({ expect, signal }) => {
     const clone = temporaryFolder();
     cloneTo(clone);
-    const [quickstart] = await expectStepsToWork(stepsOf(WALKTHROUGHS.readme), { clone, signal });
+    const [quickstart] = await expectStepsToWork(
+      [...stepsOf('README.md'), ...stepsOf(WALKTHROUGHS.shop)],
+      { clone, signal },
+    );
     expect(quickstart).toMatch(/^ overlap +!/m);
   },
 );

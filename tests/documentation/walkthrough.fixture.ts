@@ -1,5 +1,5 @@
 /**
- * Turns the example of the README or of a guide into the commands that its reader would type, each
+ * Turns the example of a guide, or the README's, into the commands that its reader would type, each
  * with what the page says will happen. CONTRIBUTING.md lists what each kind of block means.
  */
 import { readFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { STARTERS } from '../../src/cli/starters.ts';
 import { type CodeBlock, codeBlocksOf, ROOT, textOf } from './pages.fixture.ts';
 
 export const WALKTHROUGHS = {
-  readme: 'README.md',
+  shop: 'docs/start/fail-over-a-shop.md',
   lock: 'docs/start/test-a-lock.md',
   webService: 'docs/start/test-a-web-service.md',
   worker: 'docs/start/test-a-worker.md',
@@ -80,8 +80,8 @@ const fileSteps = ({ introduction, language, content }: CodeBlock, files: Files)
   return [];
 };
 
-/** The section on the reader's own project, whose commands need that project. */
-const OWN_PROJECT = /^## Test your own.*?(?=^## |(?!.))/ms;
+/** The sections on the reader's own project, whose commands need that project. */
+const OWN_PROJECT = /^## (Test|Fail over) your own.*?(?=^## |(?!.))/gms;
 const BENCHMARK = /^<!-- results:.*?^<!-- end of results -->/gms;
 
 export const stepsOf = (path: string): Step[] => {

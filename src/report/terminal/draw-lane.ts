@@ -58,7 +58,12 @@ export const drawLane = ({ segments, pauses }: TimelineLane, scale: Scale): stri
   return [row.toString(), below.toString()].filter((text, index) => index === 0 || text !== '');
 };
 
-const LEGEND = ['. waiting', '[=] holding', '~ past its lease', '? not certain'];
+const SEGMENT_LEGEND: Readonly<Record<SegmentKind, string>> = {
+  waiting: '. waiting',
+  holding: '[=] holding',
+  'past-lease': '~ past its lease',
+  indeterminate: '? not certain',
+};
 const PAUSE_LEGEND: Readonly<Record<ContenderPause, string>> = {
   gate: ': held back by the test',
   kept: ': below a holder: kept inside by the test',
@@ -66,9 +71,11 @@ const PAUSE_LEGEND: Readonly<Record<ContenderPause, string>> = {
   blocked: '# event loop blocked',
 };
 
-/** Explains the usual marks, and the rarer ones that occur. */
+/** Explains the marks that occur. */
 export const legendOf = (lanes: readonly TimelineLane[], scale: Scale): string[] => [
-  ...LEGEND,
+  ...Object.entries(SEGMENT_LEGEND).flatMap(([kind, meaning]) =>
+    lanes.some(({ segments }) => segments.some((segment) => segment.kind === kind)) ? meaning : [],
+  ),
   ...(lanes.some(({ segments }) => segments.some((segment) => isBrief(segment, scale)))
     ? ['| holding briefly']
     : []),

@@ -128,7 +128,7 @@ describe('the report of a failover', () => {
        faults        <----------- cut primary > replicas ----------->
                            x kill redis-6        ^ promoted redis-7
        overlap                                    !!!!!!!!!!!!!!!!!
-                . waiting   [=] holding   ~ past its lease   ? not certain
+                . waiting   [=] holding
 
        CHECKS
        ✗ mutual-exclusion  split-brain 1, overrun 0           two holders for 1.6 s
@@ -174,8 +174,7 @@ describe('the report of a failover', () => {
                      x kill redis-6
                                 ^ promoted redis-7
        overlap                   !!!!!!!!!
-                . waiting   [=] holding   ~ past its lease
-                ? not certain
+                . waiting   [=] holding
 
        CHECKS
        x mutual-exclusion  split-brain 1, overrun 0: two holders
