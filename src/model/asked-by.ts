@@ -127,6 +127,7 @@ const replacesPrimary = ({ steps, inTurn }: Story): boolean =>
  * faults of later rules to prepare for those of earlier ones.
  */
 const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
+  ['eviction', ({ effects }) => effects.evictsKeys && 'full'],
   // A jump of a server's clock is the full test. A jump of a contender's clock alone is mild.
   [
     'clock-jump',

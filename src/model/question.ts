@@ -18,6 +18,7 @@ export const QUESTIONS = {
   'clock-jump': 'a clock jumps',
   deploy: 'a deploy stops the holder',
   'work-fails': 'the work fails',
+  eviction: 'Redis evicts keys',
 } as const;
 
 export type QuestionId = keyof typeof QUESTIONS;

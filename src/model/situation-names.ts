@@ -54,6 +54,7 @@ export const ALSO_SCENARIOS: readonly string[] = [
   'clock-jump',
   'deploy',
   'work-fails',
+  'eviction',
 ];
 
 /** As in `failover/all`, which always means the whole situation. */

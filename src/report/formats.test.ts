@@ -59,7 +59,7 @@ describe.each(['verbose', 'html', 'markdown', 'junit', 'github'])('%s', (format)
 it.each(['answer', 'html', 'markdown', 'json'])('has all situations in %s', async (format) => {
   const text = await wordsOf(format, runOf([LIMIT, SAFE]));
   // The test does the work under this lock itself, so that cannot fail.
-  const { 'work-fails': _, ...applicable } = QUESTIONS;
+  const { 'work-fails': _, eviction: __, ...applicable } = QUESTIONS;
   for (const words of [...Object.values(applicable), 'Not tested', 'needs --on sentinel']) {
     expect(text).toContain(words);
   }

@@ -223,6 +223,7 @@ describe('a lock of the user', () => {
   it('meets an eviction only on request, or if its Redis evicts keys', async () => {
     expect(await scenariosFor({}, { scenario: ['all'] })).not.toContain('eviction');
     expect(await scenariosFor({}, { scenario: ['all', 'eviction'] })).toContain('eviction');
+    expect(await scenariosFor({}, { require: ['eviction'] })).toContain('eviction');
     expect(await scenariosFor({ mayBeEvicted: true }, { scenario: ['all'] })).toContain('eviction');
   });
 });

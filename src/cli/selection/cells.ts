@@ -13,6 +13,7 @@ import { newSeed } from '../../model/random.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
+import { filesInFolder } from '../../testbed/project-files.ts';
 import { hasApplicationStory } from '../../workloads/application/stories/for-application.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { OWN_SERVERS_HINT } from '../../workloads/lock/planning/choose-story.ts';
@@ -20,6 +21,7 @@ import { UnsupportedFaultError } from '../../workloads/lock/planning/fit/fit.ts'
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { ALL, type RunFlags, trialsOf } from '../run-flags.ts';
 import { chooseScenarios, sequelsOf } from './choose-scenarios.ts';
+import { evictsKeys } from './project-eviction.ts';
 import { type Cell, overridesOf, type Selection, seedOf, withExpectation } from './selection.ts';
 import {
   fatalError,
@@ -110,6 +112,14 @@ const planPair = (
   }
 };
 
+/** The Redis of `--stack` runs in the test, so the preflight reads the policy from that server. */
+const evictionOverride = ({ scenario = [], only = [], require = [], stack }: RunFlags) => {
+  const isNamed = [...scenario, ...only, ...require].includes('eviction');
+  return isNamed || (!stack && evictsKeys(filesInFolder('.')))
+    ? { wantsEviction: true as const }
+    : {};
+};
+
 /**
  * `preflights` has one function for each custom lock.
  * @throws UsageError for a wrong name, if nothing can run, or if a named file cannot run
@@ -145,7 +155,7 @@ export const cellsOf = async (
     for (const scenario of named) checkDefaultLocks(scenario, fileErrorsByScenario.get(scenario));
   }
 
-  const overrides = overridesOf(flags, usersServers);
+  const overrides = { ...overridesOf(flags, usersServers), ...evictionOverride(flags) };
   const context = {
     flags,
     catalogue,

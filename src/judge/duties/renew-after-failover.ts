@@ -8,7 +8,7 @@ import type { Promotion } from '../../history/server-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
 import { span } from '../../model/phrases.ts';
-import { BUSY_DELAY, nearlyAll } from '../../model/tolerances.ts';
+import { BUSY_DELAY, renewalInterval } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
@@ -62,13 +62,15 @@ const unrenewedAfter = (
 ): Accusation | undefined => {
   const { node, at } = promotion;
   const { process, asker, key } = turn;
-  const { lease, renews } = run.lock;
+  const { renews, session, lease = session } = run.lock;
   const expiry = expiryAfter(promotion, turn, run);
   if (!expiry || lease === undefined || !renews || turn.isExtendedOnDemand) return undefined;
   const timeToRenew = expiry.at - at - run.pauses.timePausedWithProxy(process, at, expiry.at);
   const wasHindered = run.faults.disturbing(process, 'links', at, expiry.at).length > 0;
-  // Every lock that renews does so within one lease, so the holder must have worked for that long.
-  const hasWorkedOn = workedOnAfter(turn, at, run) > nearlyAll(lease);
+  // A lock that still renews would have tried twice by then, and could have told its holder.
+  const hasWorkedOn =
+    workedOnAfter(turn, at, run) > 2 * renewalInterval(lease) &&
+    workedOnAfter(turn, expiry.at, run) > BUSY_DELAY;
   if (timeToRenew < BUSY_DELAY || wasHindered || !hasWorkedOn) return undefined;
   const inTime = run.traffic
     .lockQueriesOf(process, at, expiry.earliestAt)

@@ -36,8 +36,8 @@ const headline = (...command: Parameters<typeof runOf>): string =>
 
 it.each<[string, RunResult[]]>([
   ['No bugs found', [passed('baseline'), NO_MAJORITY]],
-  ['No bugs found. Your lock survives the 9 tested situations', SURVIVALS.slice(1)],
-  ['No bugs found. Your lock survives all 10 tested situations', SURVIVALS],
+  ['No bugs found. Your lock survives the 10 tested situations', SURVIVALS.slice(1)],
+  ['No bugs found. Your lock survives all 11 tested situations', SURVIVALS],
   ['Nothing new has gone wrong. You have accepted 2 problems', [accepted(BUG), accepted(LIMIT)]],
   [`${NOT_SAFE}. 1 bug fails the test`, [BUG, SAFE]],
   [`${NOT_SAFE}. 2 problems fail the test`, [BUG, UNEXPLAINED]],

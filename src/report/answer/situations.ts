@@ -219,7 +219,8 @@ export const situationsOf = (
   const context = { ...results, runs, data: test?.data, subject, problems, blame };
   const questions = QUESTION_IDS.map((id) => ({ id, row: rowOf(id, context) }));
   const applies = ({ id, row }: (typeof questions)[number]): boolean =>
-    !subject.inapplicable.includes(id) ||
+    // By default Redis evicts nothing, so most users would not miss that row.
+    (!subject.inapplicable.includes(id) && id !== 'eviction') ||
     test?.only?.includes(id) === true ||
     row.runs.length > 0 ||
     row.result === 'passed' ||

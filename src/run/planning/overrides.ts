@@ -22,6 +22,8 @@ export interface Overrides {
    * if the scenario is not built in.
    */
   readonly chosen?: 'by-name' | 'with-all';
+  /** The user has asked for an eviction, or their project's Redis has a policy for it. */
+  readonly wantsEviction?: true;
   readonly contenders?: number;
   readonly ttl?: Millis;
   /** How long each holder works. */

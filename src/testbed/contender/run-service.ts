@@ -31,6 +31,7 @@ const SLOW_RERUN_PAUSE = 2_000;
  */
 const QUICK_INCARNATIONS = 20;
 const SLOW_RESTART_PAUSE = 1_000;
+const LATE_RESTART_PAUSE = 2_000;
 
 export interface ServiceContext extends LoadContext {
   /** Reports that the run may begin. */
@@ -166,6 +167,10 @@ export const runService = async (
   const isHeldBackByProxy = steeringOf(customLock.traits) === 'gates';
   if (startsLate || (worksWithoutLoad && !isHeldBackByProxy)) await gates.pass('acquire');
   if (startsLate) context.onLaunch();
+  // It may fail to start for as long as a fault lasts, and must not use up its incarnations.
+  if (startsLate && assignment.incarnation > 1) {
+    await pause(Math.max(LATE_RESTART_PAUSE, assignment.workload.ttl / 10), stop).catch(() => {});
+  }
   // `started` resolves when the scenario begins. If the work is rare, or done only once, the
   // scenario would miss it after an earlier start.
   if (worksWithoutLoad && application && startsWithStory(application)) await started;

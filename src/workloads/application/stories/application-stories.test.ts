@@ -27,9 +27,12 @@ const storiesOf = (application: Application, on: TopologyKind) =>
 
 const questionsOf = (application: Application, on: TopologyKind): Set<string> =>
   new Set(
-    storiesOf(application, on).flatMap(({ story }) =>
-      [askedBy(story, on) ?? []].flat().flatMap((one) => (one.mild ? [] : one.question)),
-    ),
+    // An eviction is played only on request.
+    storiesOf(application, on)
+      .filter(({ name }) => name !== 'eviction')
+      .flatMap(({ story }) =>
+        [askedBy(story, on) ?? []].flat().flatMap((one) => (one.mild ? [] : one.question)),
+      ),
   );
 
 it.each(['sentinel', 'postgresql', 'etcd', 'independent'] as const)(

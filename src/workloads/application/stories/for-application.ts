@@ -110,9 +110,8 @@ export const planOwnStory = (
   if (!ownStory) return undefined;
   const { topology, story: base } = ownStory;
   const lock = lockOn(topology, definition);
-  const { externalServers } = overrides;
-  const isNamed = overrides.chosen === 'by-name';
-  checkServers(scenario.name, { story: base, topology, lock, externalServers, isNamed });
+  const { externalServers, wantsEviction } = overrides;
+  checkServers(scenario.name, { story: base, topology, lock, externalServers, wantsEviction });
   const { contract } = lock;
   const forThisLock: Story = {
     // For a story with `inTurn`, `withTurns` repeats the steps for each of the user's servers, and

@@ -16,11 +16,12 @@ export const lateStartStory = (
   usualStory: Story | undefined,
 ): Story | Objection | undefined => {
   if (!usualStory) return undefined;
-  const { handsOver, jobs, worksOnce, period, takeoverLimit } = application;
+  const { handsOver, jobs, worksOnce, period, lease = 0, interval } = application;
   if (!(handsOver || jobs) || worksOnce || period !== undefined) {
     return { why: 'needs work that keeps coming, and that any instance can take' };
   }
-  const atLatest = takeoverLimit + STEP_SLACK;
+  // The lock of the killed instance may last for one more lease.
+  const atLatest = lease + 2 * interval + STEP_SLACK;
   const workOf = (by: string, count = 1) =>
     ({ when: { on: 'event', type: 'exit', by, count }, atLatest, limit: atLatest }) as const;
   const outage = usualStory.steps.filter((step) => 'inject' in step || 'await' in step);

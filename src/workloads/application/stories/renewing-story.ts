@@ -1,5 +1,6 @@
 /** The story of `failover-renewing` for an application: its holder works on through the failover. */
 
+import { FAILOVER_TIME } from '../../../faults/server-failures/lock-losses.ts';
 import type { Application } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { Objection } from '../../../model/objection.ts';
@@ -18,12 +19,13 @@ export const renewingStory = (
   if (!renews || lease === undefined || period !== undefined) {
     return { why: 'needs a lock that renews its lease, and none was seen' };
   }
-  const { steps: usualSteps, workload, servers, coverage } = usualStory;
-  const holdTime = Math.round(((usualSteps[0]?.detain?.atMost ?? 0) * lease) / workload.ttl);
+  const { steps: usualSteps, servers, coverage } = usualStory;
+  // The holder leaves with the last step: after the outage, the promotion, and one more lease.
+  const holdTime = Math.round(1.5 * lease) + FAILOVER_TIME;
   const steps: Step[] = [
     {
       ...onHolder(application, 'inside', holdTime),
-      detain: { gate: 'exit', until: 'time-up', atMost: holdTime },
+      detain: { gate: 'exit', until: 'time-up', atMost: holdTime + STEP_SLACK },
       let: [],
     },
     ...usualSteps.filter((step) => 'inject' in step || awaitsPromotion(step)),

@@ -80,7 +80,7 @@ export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions):
     contract,
     externalServers,
     holdTime,
-    isNamed: overrides.chosen === 'by-name',
+    wantsEviction: overrides.wantsEviction,
     isReplay: isReplay(overrides),
   });
 

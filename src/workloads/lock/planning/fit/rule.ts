@@ -21,8 +21,7 @@ export interface Candidate {
   readonly externalServers?: number | undefined;
   /** How long `--work` has each holder work. */
   readonly holdTime?: Millis | undefined;
-  /** The user has asked for this scenario by its name. */
-  readonly isNamed?: boolean;
+  readonly wantsEviction?: true | undefined;
   /** The story comes from a stored run, and was adapted to the lock then. */
   readonly isReplay?: boolean;
 }

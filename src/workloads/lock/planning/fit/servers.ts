@@ -108,12 +108,17 @@ export const possibleOnUsersServers: Rule = ({ story, lock, topology }) => {
 };
 
 /** By default Redis evicts nothing, so most users' locks never meet an eviction. */
-export const possibleInProduction: Rule = ({ story, lock: { customLock }, isNamed, isReplay }) => {
-  const isWanted = !customLock || isNamed || isReplay || customLock.traits.mayBeEvicted;
+export const possibleInProduction: Rule = ({
+  story,
+  lock: { customLock },
+  wantsEviction,
+  isReplay,
+}) => {
+  const isWanted = !customLock || wantsEviction || isReplay || customLock.traits.mayBeEvicted;
   if (isWanted || !story.needs?.includes('eviction')) return undefined;
   return {
     why: 'needs a Redis whose maxmemory-policy evicts keys',
-    inShort: 'needs a Redis that evicts keys; if yours does, use --scenario all,eviction',
-    hint: 'If your Redis in production does that, name this scenario too: --scenario all,eviction.',
+    inShort: 'played only with --only eviction or --require eviction',
+    hint: 'If your Redis in production does that, name this scenario, or give `test` the option --require eviction.',
   };
 };
