@@ -67,7 +67,7 @@ it('four parts are one night', async () => {
     startJob(JOBS.shared.part, {
       files: FILES,
       instead,
-      context: { 'matrix.part': part, 'github.run_id': 'night' },
+      context: { 'matrix.part': part },
     }),
   );
   try {
