@@ -28,7 +28,7 @@ const filesOf = ({ folder, files }: LockTest) =>
   Object.fromEntries(Object.entries(files).map(([name, text]) => [posix.join(folder, name), text]));
 
 const nextStepOf = ({ canFailOver }: LockTest, options: string): string => {
-  const test = `all faults, which takes some minutes:\n\n  npx redlock-chaos test${options}\n`;
+  const test = `pauses, restarts and other faults, which takes some minutes:\n\n  npx redlock-chaos test${options}\n`;
   if (!canFailOver) return `test the lock under ${test}`;
   return `test the lock in a failover:\n\n  npx redlock-chaos run --scenario failover${options}\n\nOr test it under ${test}`;
 };
