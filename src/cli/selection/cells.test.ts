@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../../chaos/catalogue.ts';
 import type { LockTraits } from '../../model/custom-lock.ts';
 import { InfrastructureError, type RedlockChaosError, UsageError } from '../../model/errors.ts';
+import type { TopologyKind } from '../../model/topology.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { DEFAULTS, type RunFlags } from '../run-flags.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
@@ -194,10 +195,14 @@ it('runs the locks that are broken on purpose only with `all`', async () => {
 });
 
 describe('a lock of the user', () => {
-  const scenariosFor = async (traits: Partial<LockTraits>, flags: Partial<RunFlags>) => {
+  const scenariosFor = async (
+    traits: Partial<LockTraits>,
+    flags: Partial<RunFlags>,
+    on: TopologyKind = 'sentinel',
+  ) => {
     const lock = customLockDefinition({
       source: { kind: 'program', command: ['worker'] },
-      on: 'sentinel',
+      on,
       traits: {
         word: 'lock',
         extends: false,
@@ -218,6 +223,15 @@ describe('a lock of the user', () => {
     [{ renews: true }, { threshold: ['wait.p99 < 500 ms'] }, ['failover']],
   ] as const)('with %j and %j gets %j for `failover`', async (traits, flags, expected) => {
     expect(await scenariosFor(traits, { ...flags, scenario: ['failover'] })).toEqual(expected);
+  });
+
+  it('must work while a minority is down, if that is the failover of its servers', async () => {
+    const flags = { scenario: ['failover'] };
+    expect(await scenariosFor({}, flags, 'independent')).toEqual([
+      'failover',
+      'node-crash-minority',
+    ]);
+    expect(await scenariosFor({}, flags, 'etcd')).toEqual(['failover']);
   });
 
   it('meets an eviction only on request, or if its Redis evicts keys', async () => {

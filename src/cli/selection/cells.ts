@@ -113,12 +113,19 @@ const planPair = (
 };
 
 /** The Redis of `--stack` runs in the test, so the preflight reads the policy from that server. */
-const evictionOverride = ({ scenario = [], only = [], require = [], stack }: RunFlags) => {
+const evictionOverride = (
+  { scenario = [], only = [], require = [], stack }: RunFlags,
+  customLocks: readonly LockDefinition[],
+) => {
+  if (customLocks.length === 0) return {};
   const isNamed = [...scenario, ...only, ...require].includes('eviction');
   return isNamed || (!stack && evictsKeys(filesInFolder('.')))
     ? { wantsEviction: true as const }
     : {};
 };
+
+const isOfFailover = (pair: Cell | UnfitPair): pair is Cell =>
+  'plan' in pair && pair.plan.workload.traitsIn(pair.plan).asked?.question === 'failover';
 
 /**
  * `preflights` has one function for each custom lock.
@@ -155,7 +162,10 @@ export const cellsOf = async (
     for (const scenario of named) checkDefaultLocks(scenario, fileErrorsByScenario.get(scenario));
   }
 
-  const overrides = { ...overridesOf(flags, usersServers), ...evictionOverride(flags) };
+  const overrides = {
+    ...overridesOf(flags, usersServers),
+    ...evictionOverride(flags, customLocks),
+  };
   const context = {
     flags,
     catalogue,
@@ -186,7 +196,7 @@ export const cellsOf = async (
   if (error) throw error;
   return {
     // Nobody has asked for a sequel, so one that does not fit the lock is not listed as skipped.
-    cells: [...cells, ...sequels.flatMap(pairsOf).filter((pair) => 'plan' in pair)],
+    cells: [...cells, ...sequels.flatMap(pairsOf).filter(isOfFailover)],
     skipped,
     maySkip: maySkipAfterPlanning(requestedPairs),
     infra: flags.infra,

@@ -79,9 +79,14 @@ export const chooseScenarios = async (
 };
 
 /**
- * The scenarios that the user's own lock gets beside the chosen ones. Every lock on a primary loses
- * its key in `failover`, which hides the lock's own bugs, so `failover-renewing` follows it.
- * Options that describe the outcome or the work are meant for the named scenario alone.
+ * `failover` alone would hide a lock's own bugs. Every lock on a primary loses its key there, and a
+ * Redlock need not work again before its nodes are back.
+ */
+const SEQUELS = ['failover-renewing', 'node-crash-minority'];
+
+/**
+ * The scenarios that the user's own lock gets beside `failover`. Options that describe the outcome
+ * or the work are meant for the named scenario alone.
  */
 export const sequelsOf = (
   chosen: readonly Scenario[],
@@ -94,7 +99,7 @@ export const sequelsOf = (
   if (!hasCustomLock || !isChosen('failover') || (expect ?? threshold ?? work) !== undefined)
     return [];
   return catalogue.filter(
-    ({ name }) => name === 'failover-renewing' && !isChosen(name) && !skip.includes(name),
+    ({ name }) => SEQUELS.includes(name) && !isChosen(name) && !skip.includes(name),
   );
 };
 

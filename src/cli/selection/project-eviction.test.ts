@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
+import { composePath } from '../../servers/runtime/package-root.ts';
 import { filesInFolder } from '../../testbed/project-files.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { evictsKeys } from './project-eviction.ts';
@@ -8,6 +10,10 @@ useWorkingFolder();
 
 const CACHE = 'cache: { image: redis:7, command: [redis-server, --maxmemory-policy, allkeys-lru] }';
 const WITH_FILE = "r: { image: valkey/valkey, volumes: ['./redis.conf:/etc/redis.conf:ro'] }";
+
+it("reads a file with many aliases, such as this package's own", () => {
+  expect(evictsKeys(filesInFolder(dirname(composePath())))).toBe(false);
+});
 
 it.each([
   [CACHE, '', true],

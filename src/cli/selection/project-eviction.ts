@@ -4,8 +4,8 @@
  */
 
 import { posix } from 'node:path';
-import { parseDocument } from 'yaml';
 import { isRecord } from '../../model/is-record.ts';
+import { readComposeText } from '../../servers/runtime/compose/file.ts';
 import type { ProjectFiles } from '../../testbed/project-files.ts';
 
 const COMPOSE_FILE = /(^|\/)(docker-)?compose[\w.-]*\.ya?ml$/;
@@ -15,12 +15,15 @@ const EVICTING_POLICY = /^[^#\n]*maxmemory.policy\W+(volatile|allkeys)-/im;
 const MOUNTED_SETTINGS = /(?<=")[^":]+\.conf(?=[":])/g;
 
 const redisServicesIn = (text: string): unknown[] => {
-  // A file with a mistake is not used by the test, so it is no reason to refuse the command.
-  const document = parseDocument(text, { merge: true });
-  const services: unknown = document.errors.length === 0 && document.toJS()?.services;
-  return Object.values(isRecord(services) ? services : {}).filter(
-    (service) => isRecord(service) && REDIS_IMAGE.test(String(service['image'])),
-  );
+  try {
+    const { services } = readComposeText(text) as { readonly services: object };
+    return Object.values(services).filter(
+      (service) => isRecord(service) && REDIS_IMAGE.test(String(service['image'])),
+    );
+  } catch {
+    // The test does not use this file, so a mistake in it is no reason to refuse the command.
+    return [];
+  }
 };
 
 /** Every Redis of a file must evict, since a project may have one for its cache and one for locks. */
