@@ -256,7 +256,7 @@ const gapsOfRun = ({ runs, isReplay }: CommandRuns, rows: readonly Tried[]): Gap
   const isOfOneScenario = new Set(runs.map(({ scenario }) => scenario)).size === 1;
   if (!isOfOneScenario || open.length === 0) return untestedSituations(open);
   return [
-    `${open.length} of the ${plural(rows.length, 'situation')} (run all scenarios for the full answer)`,
+    `${open.length} of the ${plural(rows.length, 'situation')} (\`npx redlock-chaos test\` tries them)`,
     runs[0]?.scenario === 'failover' && PLAY_RECOVERY,
   ];
 };

@@ -101,7 +101,7 @@ describe('the command that accepts problems', () => {
 
 it('says after a single run that it is not the full answer', () => {
   const after = (run: RunResult, more = {}): string => afterRun([run], more);
-  expect(after(passed('baseline'))).toContain('9 of the 9 situations (run all scenarios');
+  expect(after(passed('baseline'))).toContain('9 of the 9 situations (`npx redlock-chaos test');
   expect(after(SAFE)).toContain('8 of the 9 situations');
   expect(after(SAFE, { isReplay: true })).toContain('run your `test` command again');
   expect(after(SAFE, { isRepeat: true })).toContain('Only earlier failures were repeated');

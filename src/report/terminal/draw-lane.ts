@@ -17,7 +17,7 @@ const SEGMENT_MARKS: Readonly<Record<SegmentKind, string>> = {
 };
 const PAUSE_MARKS: Readonly<Record<ContenderPause, string>> = {
   gate: ':',
-  kept: ':',
+  kept: '_',
   stopped: 'z',
   blocked: '#',
 };
@@ -49,7 +49,11 @@ export const drawLane = ({ segments, pauses }: TimelineLane, scale: Scale): stri
   const row = new TerminalRow(scale.columns);
   const below = new TerminalRow(scale.columns);
   drawSegments(row, segments, 'waiting', scale);
-  for (const { kind, from, to } of pauses) {
+  // A holder that the test keeps at work may be paused too, which matters more.
+  const keptFirst = pauses.toSorted(
+    (a, b) => Number(b.kind === 'kept') - Number(a.kind === 'kept'),
+  );
+  for (const { kind, from, to } of keptFirst) {
     // Being held back before an attempt is a kind of waiting, so it goes on the main row.
     const target = kind === 'gate' ? row : below;
     target.fill(scale.at(from), scale.at(to), PAUSE_MARKS[kind]);
@@ -65,8 +69,8 @@ const SEGMENT_LEGEND: Readonly<Record<SegmentKind, string>> = {
   indeterminate: '? not certain',
 };
 const PAUSE_LEGEND: Readonly<Record<ContenderPause, string>> = {
-  gate: ': held back by the test',
-  kept: ': below a holder: kept inside by the test',
+  gate: ': kept from asking by the test',
+  kept: '_ kept at work by the test',
   stopped: 'z not running',
   blocked: '# event loop blocked',
 };
