@@ -61,7 +61,10 @@ const portToHost = async (): Promise<MessagePort> => {
 export const openProxy = async (
   cluster: Cluster,
   plan: ClusterPlan,
-  options: Omit<ProxyOptions, 'links' | 'servers'>,
+  {
+    refusesWhileDead,
+    ...options
+  }: Omit<ProxyOptions, 'links' | 'servers'> & { readonly refusesWhileDead?: boolean },
 ): Promise<QueryProxy> => {
   const known = knownServersOf(plan);
   const isInStack = (name: string): boolean =>
@@ -84,7 +87,7 @@ export const openProxy = async (
       ...(admin && { admin: { ...admin, ...login } }),
     };
   });
-  if (options.keys.mode === 'recovery') {
+  if (refusesWhileDead) {
     for (const link of cluster.links) link.refuseWhileDead();
     servers.push(...cluster.withRole('sentinel').map(({ name, role }) => ({ name, role })));
   }

@@ -52,7 +52,10 @@ export interface TestbedOptions
   /**
    * The options of the proxy. Its `contenders` lists every contender of the run, started or not.
    */
-  readonly proxy: Pick<ProxyOptions, 'contenders' | 'keys' | 'mostBytes'>;
+  readonly proxy: Pick<ProxyOptions, 'contenders' | 'keys' | 'mostBytes'> & {
+    /** A dead server refuses connections. Otherwise its link accepts them, and closes them. */
+    readonly refusesWhileDead?: boolean;
+  };
   /**
    * Called if the proxy fails, if an instance turns out to be out of the reach of faults, or if a
    * command of the user is kept away from their containers or databases.
@@ -299,7 +302,7 @@ export class Testbed implements AsyncDisposable {
         ...options.proxy,
         onFailure: options.onFailure,
         onRefusals: (refusals) => {
-          if (options.proxy.keys.mode === 'recovery') contenders.setRefusals(refusals);
+          if (options.proxy.refusesWhileDead) contenders.setRefusals(refusals);
         },
         onCommandSign: (sign) => commandSupport?.add(sign, redis),
         onLocalhost: resources?.needsLocalhost,
@@ -328,7 +331,7 @@ export class Testbed implements AsyncDisposable {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => ({
       ...this.proxy.proxied(name, linksFor(name)),
-      ...(this.#options.proxy.keys.mode === 'recovery' && { refusesWhileDead: true }),
+      ...(this.#options.proxy.refusesWhileDead && { refusesWhileDead: true }),
     });
     // The next run may reuse a contender's process, unless its clock was replaced or it has run a
     // user's lock. A module would stay loaded, with all that it remembers.

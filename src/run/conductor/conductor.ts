@@ -55,6 +55,7 @@ import { type LockTask, Testbed } from '../../testbed/testbed.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import { planServers } from '../planning/cluster-requirements.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
+import { startsDuringOutage } from '../planning/story-steps.ts';
 import type { KeyNames, WorkloadKeys, WorkloadRun } from '../workload.ts';
 import { beginLineOf } from './begin-line.ts';
 import type { Chain } from './chain/chain.ts';
@@ -487,6 +488,8 @@ export class Conductor implements Disposable {
       proxy: {
         contenders,
         keys: this.#keys.proxied,
+        // These runs test how a client connects, and many treat a refusal unlike a closed connection.
+        refusesWhileDead: this.#keys.proxied.mode === 'recovery' || startsDuringOutage(story),
         mostBytes: this.#keys.proxied.mode === 'data' ? MOST_PROXY_BYTES_OF_DATA : undefined,
       },
       onFailure: (error) => this.#earlyEnd.abort(error),

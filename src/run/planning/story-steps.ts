@@ -113,3 +113,8 @@ export const nodesNamedIn = ({ steps }: Pick<Story, 'steps'>): string[] =>
 
 export const onlyAwaitsExit = (step: Step): boolean =>
   'let' in step && step.let.length === 0 && waitsFor(step, 'exit');
+
+/** Whether an instance may start while a server is dead. */
+export const startsDuringOutage = (story: Story): boolean =>
+  hasFault(story, 'losesKeys') &&
+  Object.values(story.workload.roles ?? {}).some(({ connects }) => connects === 'late');
