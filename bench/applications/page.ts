@@ -5,6 +5,9 @@ import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';
 import { newestWholeSeries, type Result } from '../harness/results.ts';
 import type { Application } from './applications.ts';
 
+/** An eviction is played only on request. */
+const SITUATIONS = QUESTION_IDS.filter((id) => id !== 'eviction');
+
 const bugsCell = ({ fix = 'not examined' }: Application, { finds, error }: Result): string => {
   if (error !== undefined) return 'no answer';
   const bugs = code(finds.map(({ cause }) => cause).filter((cause) => !(cause in PRECAUTIONS)));
@@ -15,7 +18,7 @@ const cellsOf = (application: Application, result: Result): string[] => [
   application.title,
   application.kind,
   bugsCell(application, result),
-  ...QUESTION_IDS.map((question) => result.answers?.[question]?.replace('-', ' ') ?? 'no answer'),
+  ...SITUATIONS.map((question) => result.answers?.[question]?.replace('-', ' ') ?? 'no answer'),
   String(result.exitCode),
   String(Math.round(result.took / 1_000)),
 ];
@@ -35,7 +38,7 @@ export const renderResults = (
   });
   return paragraphs(
     table(
-      ['application', 'kind', 'bugs', ...QUESTION_IDS, 'exit code', 'seconds'],
+      ['application', 'kind', 'bugs', ...SITUATIONS, 'exit code', 'seconds'],
       rows.map(({ cells }) => cells),
     ),
     methodOf(rows.map(({ result }) => result)),

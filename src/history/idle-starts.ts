@@ -33,7 +33,12 @@ export const idleStartsIn = (run: RunState): IdleStart[] =>
       start.at,
       ...holds.map(({ exited }) => (exited?.at ?? end) + (exited?.how === 'died' ? leftLease : 0)),
     );
-    if (end - freeAt < CONNECT_TIMEOUT) return [];
+    // If others ask in vain too, the start is not to blame, and the check `liveness` decides.
+    const hasRivals = run.turns.all.some(
+      ({ process, from, to }) =>
+        process !== start.process && from < end && to > end - CONNECT_TIMEOUT,
+    );
+    if (hasRivals || end - freeAt < CONNECT_TIMEOUT) return [];
     return {
       start,
       outage,

@@ -15,11 +15,12 @@ import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from '.
 /** The change by which the holder's key expired on the new primary, which had it from the old one. */
 const expiryAfter = ({ node, at }: Promotion, turn: HeldTurn, { entries }: RunState) => {
   const [own] = entries.ofTurn(turn, turn.entered.at);
-  const ended =
-    own &&
-    entries.copiesOn(node, own.key, at).find(({ created }) => created.entry === own.created.entry)
-      ?.ended;
-  return ended?.what === 'expired' ? ended : undefined;
+  if (!own) return undefined;
+  // A promotion closes the watch's connection, and the next watch lists the key again.
+  return entries
+    .copiesOn(node, own.key, at, turn.exited?.at ?? entries.end)
+    .find(({ created, ended }) => created.entry === own.created.entry && ended?.what === 'expired')
+    ?.ended;
 };
 
 /** What the holder did in place of a renewal. Undefined if it tried, and was only too late. */
@@ -67,9 +68,12 @@ const unrenewedAfter = (
   if (!expiry || lease === undefined || !renews || turn.isExtendedOnDemand) return undefined;
   const timeToRenew = expiry.at - at - run.pauses.timePausedWithProxy(process, at, expiry.at);
   const wasHindered = run.faults.disturbing(process, 'links', at, expiry.at).length > 0;
-  // A lock that still renews would have tried twice by then, and could have told its holder.
+  // A lock that still renews would have tried twice by then, and could have told its holder. On a
+  // busy machine a process has many short pauses, which only delay a timer.
+  const interval = renewalInterval(lease);
   const hasWorkedOn =
-    workedOnAfter(turn, at, run) > 2 * renewalInterval(lease) &&
+    (turn.exited?.at ?? run.entries.end) - at > 2 * interval &&
+    workedOnAfter(turn, at, run) > interval &&
     workedOnAfter(turn, expiry.at, run) > BUSY_DELAY;
   if (timeToRenew < BUSY_DELAY || wasHindered || !hasWorkedOn) return undefined;
   const inTime = run.traffic

@@ -128,7 +128,7 @@ describe('a lane', () => {
       columns(below, /z/).every((column) => /[=~\]]/.test(row(lines, 'c1')[column] ?? '')),
     ).toBe(true);
     expect(row(lines, 'c2')).toMatch(/c2 +\.+:+/);
-    for (const words of ['z not running', ': held back by the test']) {
+    for (const words of ['z not running', ': kept from asking by the test']) {
       expect(lines.join('\n')).toContain(words);
     }
   });

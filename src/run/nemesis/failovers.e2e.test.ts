@@ -151,6 +151,7 @@ const check = async (
     origin,
     contenders: ['c1'],
     keys: KEYS,
+    refusesWhileDead: true,
     onRefusals: applyRefusals,
     onWrite: () => history.watch.look(),
     onFailure: assert.ifError,
