@@ -26,13 +26,13 @@ const renewedThrough = (ttl: number, failure: readonly Step[], why: string): Sto
     {
       name: 'inside',
       when: { on: 'event', type: 'enter', by: 'c1' },
-      detain: { gate: 'exit', until: 'time-up', atMost: 1.6 * ttl },
+      detain: { gate: 'exit', until: 'time-up', atMost: 1.7 * ttl },
       let: ['c2'],
     },
     ...failure,
     // A client that stays with the old primary hinders c2 as much as the holder.
     { name: 'newcomer', when: { on: 'previous' }, let: ['c3'] },
-    { name: 'leaves', when: { on: 'event', type: 'exit' }, atLatest: 1.6 * ttl, limit, let: [] },
+    { name: 'leaves', when: { on: 'event', type: 'exit' }, atLatest: 1.7 * ttl, limit, let: [] },
   ],
   recovery: { grants: 2, within: 20_000 },
   coverage: { faultsMeetLiveLock: ['down'] },
@@ -42,8 +42,8 @@ const renewedThrough = (ttl: number, failure: readonly Step[], why: string): Sto
 const promotion: Step = { name: 'promotion', when: { on: 'previous' }, await: 'promotion', limit };
 
 /**
- * Most locks renew after a third of their lease. So an outage of half a lease meets one renewal,
- * and leaves time for the next. A lease of 30 s makes it outlast the retries of a usual client.
+ * The outage meets one renewal, and leaves time for the next. A lease of 30 s lets it outlast the
+ * retries of a usual client.
  */
 const replicated: Story = {
   ...renewedThrough(
@@ -57,13 +57,13 @@ const replicated: Story = {
       },
       {
         name: 'takeover',
-        when: { on: 'previous', plus: 'half-ttl' },
+        when: { on: 'previous', plus: 'renewal' },
         inject: { kind: 'planned-failover' },
         limit,
       },
       promotion,
     ],
-    'the new primary has the key, and half of the lease is left to renew it',
+    'the new primary has the key, and there is time left to renew it',
   ),
   // The story chooses the moment of the promotion, so the servers must not.
   servers: { promoteAfter: 600_000 },
@@ -83,7 +83,7 @@ export default defineScenario({
   sentence:
     'The primary goes down under a holder that renews its lease, and its replica has the key.',
   story:
-    'A holds the lock and renews its lease. The primary shuts down, and half a lease later a replica that has the key takes over. ' +
+    'A holds the lock and renews its lease. The primary shuts down, and once a renewal is overdue, a replica that has the key takes over. ' +
     'A works for one more lease, while B asks for the lock. ' +
     'A lock that gives up after one failed renewal, or never finds the new primary, lets B in. ' +
     'Redlock: two of the five nodes are killed. etcd and ZooKeeper: the leader is killed.',

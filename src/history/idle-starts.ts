@@ -53,3 +53,15 @@ export const hasFailedToStart = ({ witness, idleFor }: IdleStart, { turns }: Run
   const usualStart = turns.held[0]?.entered.at ?? 0;
   return witness !== undefined && idleFor > CONNECT_TIMEOUT + usualStart;
 };
+
+/** Whether an instance has started while a server was down, and got the lock before its return. */
+export const hasStartedInOutage = ({ lateStarts, faults, turns }: RunState): boolean =>
+  lateStarts.all.some(({ process, line }) =>
+    faults
+      .between(line, line)
+      .some(
+        ({ kind, healAt }) =>
+          effectsOf(kind).losesKeys &&
+          turns.held.some((turn) => turn.process === process && turn.entered.at < healAt),
+      ),
+  );

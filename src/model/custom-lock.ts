@@ -143,6 +143,8 @@ export interface LockTraits
   readonly sharesLinks?: true;
   /** It renews its lease or its session during a hold. */
   readonly renews?: true;
+  /** The share of its lease after which it was seen to renew that. */
+  readonly renewsAfter?: number;
   /** It was measured to end when its holder's connection closes. It may have a lease too. */
   readonly endsWithConnection?: true;
   /** How long its lock stays blocked after its session has ended. */

@@ -122,9 +122,8 @@ export const askerNames = (workload: Pick<ContenderSettings, 'contenders' | 'rol
  */
 export type NodeSelector = string | readonly string[];
 
-const LEASES = { ttl: 1, 'half-ttl': 0.5 } as const;
-/** A time in milliseconds, or one that depends on the lease of the run. */
-export type Delay = Millis | keyof typeof LEASES;
+/** `ttl` is one lease, and `renewal` lasts until a new holder's first renewal is overdue. */
+export type Delay = Millis | 'ttl' | 'renewal';
 
 /** A moment in the history. Counting starts when the preceding step is done. */
 export type Trigger =
@@ -236,8 +235,26 @@ export type Action =
 /** The default for a step's `limit`. */
 export const DEFAULT_LIMIT: Millis = 10_000;
 
-export const inMillis = (time: Delay, ttl: Millis): Millis =>
-  typeof time === 'number' ? time : Math.round(LEASES[time] * ttl);
+/** This outlasts the retries of a usual client. */
+const LONGEST_OVERDUE: Millis = 4_500;
+/** A shutdown and a promotion add about this much to an outage. */
+const HANDOVER_TIME: Millis = 1_500;
+
+/**
+ * The length of an outage that meets a new holder's first renewal, and leaves it two thirds of the
+ * remaining lease to try again.
+ * @param renewsAfter the share of its lease after which it renews
+ */
+export const untilRenewalIsOverdue = (ttl: Millis, renewsAfter = 1 / 3): Millis => {
+  const dueAt = renewsAfter * ttl;
+  const overdue = Math.min(LONGEST_OVERDUE, (ttl - dueAt) / 3 - HANDOVER_TIME);
+  return Math.max(0, Math.round(dueAt + overdue));
+};
+
+export const inMillis = (time: Delay, ttl: Millis): Millis => {
+  if (time === 'renewal') return untilRenewalIsOverdue(ttl);
+  return time === 'ttl' ? ttl : time;
+};
 
 export type Step = {
   readonly name: string;

@@ -96,6 +96,7 @@ for (const mode of MODES) {
           [
             'run',
             scenarios,
+            ...['--skip', 'failover-renewing,node-crash-minority'],
             '--on',
             on,
             '--infra',

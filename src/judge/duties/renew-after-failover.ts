@@ -43,7 +43,13 @@ const diagnosisOf = (
   }
   const leftAt = exited?.at ?? entries.end;
   const queries = traffic.lockQueriesOf(process, at, leftAt + BUSY_DELAY);
-  if (queries.some((query) => query.node === node && query.at < leftAt)) return undefined;
+  // A script may name the key only among its arguments, and is then not recorded as a lock query.
+  const mayHaveTried = traffic
+    .sentBy(process, at, leftAt)
+    .some(
+      (query) => query.node === node && (query.topic === 'lock' || query.traits.use === 'unknown'),
+    );
+  if (mayHaveTried) return undefined;
   const silence = `${process} sent ${node} no renewal in the ${span(at, leftAt)} after the failover`;
   // A release that arrives at once shows that the client knew the way to the new primary.
   return queries.some((query) => query.node === node)

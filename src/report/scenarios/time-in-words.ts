@@ -13,7 +13,9 @@ export const timeInWords = (time: Millis): string => inBestUnit(time).join(' ');
 
 /** A scenario may give a duration as `ttl`, which means the length of the lock's lease. */
 export const ttlOrTime = (time: Delay): string =>
-  typeof time === 'number' ? timeInWords(time) : { ttl: 'one ttl', 'half-ttl': 'half a ttl' }[time];
+  typeof time === 'number'
+    ? timeInWords(time)
+    : { ttl: 'one ttl', renewal: 'the time of one renewal' }[time];
 
 /** `80 to 160 ms`, `0 ms to 1.5 s`, `40 ms`. */
 export const rangeInWords = ([min, max]: Range): string => {

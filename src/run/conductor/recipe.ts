@@ -147,6 +147,7 @@ const storedTraits = z.object({
   serverNames: z.array(z.string()).optional(),
   sharesLinks: z.literal(true).optional(),
   renews: z.literal(true).optional(),
+  renewsAfter: z.number().optional(),
   staysWhenFree: z.literal(true).optional(),
   contract: contractSchema.optional(),
   sameValue: z.boolean(),

@@ -5,7 +5,11 @@
  *
  * This class chooses the rule that fits the kind of run, and turns its assessment into a result.
  */
-import { hasFailedToStart, idleStartsIn } from '../../../history/idle-starts.ts';
+import {
+  hasFailedToStart,
+  hasStartedInOutage,
+  idleStartsIn,
+} from '../../../history/idle-starts.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CompleteCheckResult } from '../../../model/verdict.ts';
@@ -59,7 +63,9 @@ export class Coverage implements Checker {
       values: { grants, attempts, contended, ...otherValues },
       gaps: gapsOfRule,
     } = this.#rule.assess(faults, before);
-    const gaps = [...gapsOfRule, ...unprovedStartsIn(this.#run, before)];
+    // A scenario that is only about a start needs no contention, which a job queue never has.
+    const isProvedByStart = faults.required === 0 && hasStartedInOutage(this.#run);
+    const gaps = [...(isProvedByStart ? [] : gapsOfRule), ...unprovedStartsIn(this.#run, before)];
     const injected = this.#run.faults.all.length;
     return {
       name: this.name,

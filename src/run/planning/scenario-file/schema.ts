@@ -163,9 +163,11 @@ const trigger = z
       .strictObject({
         on: z.literal('previous'),
         plus: z
-          .union([millis, z.enum(['ttl', 'half-ttl'])])
+          .union([millis, z.enum(['ttl', 'renewal'])])
           .optional()
-          .describe('A delay in milliseconds, one lease (ttl), or half of one (half-ttl).'),
+          .describe(
+            'A delay in milliseconds, one lease (ttl), or until a renewal is overdue (renewal).',
+          ),
       })
       .describe('When the previous step is proved.'),
     z

@@ -15,10 +15,12 @@ export const renewingStory = (
   usualStory: Story | undefined,
 ): Story | Objection | undefined => {
   if (!usualStory) return undefined;
-  const { renews, lease, period } = application;
+  const { renews, lease, period, isLeaseSeen } = application;
   if (!renews || lease === undefined || period !== undefined) {
     return { why: 'needs a lock that renews its lease, and none was seen' };
   }
+  // A lease that was timed by a takeover may be twice the real one, and end during the outage.
+  if (!isLeaseSeen) return { why: 'needs the exact lease, and the servers did not show it' };
   const { steps: usualSteps, servers, coverage } = usualStory;
   // The holder leaves with the last step: after the outage, the promotion, and one more lease.
   const holdTime = Math.round(1.5 * lease) + FAILOVER_TIME;

@@ -19,6 +19,7 @@ import {
   type Step,
   type Story,
   type Trigger,
+  untilRenewalIsOverdue,
 } from '../../../model/scenario.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF } from '../../../model/tolerances.ts';
@@ -66,7 +67,7 @@ export const forCustomLock = (
     lock.leaseInValue && lock.renewal === 'by-itself' && scenario === 'long-work';
   let story = needsDoubleWork ? withDoubleWork(original) : original;
   story = withLease(story, leaseOf(original, customLock, requested), lock.delay);
-  story = forRenewal(story, lock);
+  story = withMeasuredRenewal(forRenewal(story, lock), customLock.traits.renewsAfter);
   story = withTolerantSteps(story, lock, scenario);
   story = adaptSteps(story, lock);
   return expectedToHold({ ...story, recovery: recoveryOf(story, lock) });
@@ -187,6 +188,17 @@ const forRenewal = (
       : behaviour,
   );
 };
+
+/** Locks renew after anything from a tenth to four fifths of their lease. */
+const withMeasuredRenewal = (story: Story, renewsAfter: number | undefined): Story =>
+  mapSteps(story, (step) =>
+    step.when.on === 'previous' && step.when.plus === 'renewal'
+      ? {
+          ...step,
+          when: { on: 'previous', plus: untilRenewalIsOverdue(story.workload.ttl, renewsAfter) },
+        }
+      : step,
+  );
 
 /** After a lease has ended, the next contender enters within this time. */
 const TAKEOVER_LIMIT: Millis = 3_000;

@@ -20,10 +20,11 @@ import { handTo, isLeaseRenewed, LONGEST_LEASE, measureEnd } from './lease-exper
 import { mayReadValue } from './lease-in-value.ts';
 import { changedKeys, keyOfLock } from './observed-keys.ts';
 import { type PreflightBed, SECOND_INSTANCE } from './preflight-bed.ts';
+import { renewalTimeIn } from './renewal-time.ts';
 import type { Keys } from './server-inspector.ts';
 
 /** `leaseInValue` marks a hidden lease. */
-type LeaseTraits = Pick<LockTraits, 'ownTtl' | 'leaseInValue' | 'renews' | 'delay'>;
+type LeaseTraits = Pick<LockTraits, 'ownTtl' | 'leaseInValue' | 'renews' | 'renewsAfter' | 'delay'>;
 
 /** How long the preflight waits for a hidden lease to end. */
 const HIDDEN_LEASE_LIMIT: Millis = 2 * PREFLIGHT_TTL + 1_000;
@@ -136,6 +137,7 @@ const experimentOnLease = async (
     inValue: leaseInValue && length,
     step: clientsOf(on)?.leaseStep ?? 1,
   });
+  const renewalTime = renewalTimeIn(bed.events, SECOND_INSTANCE, holderKey);
   // A time to live that is longer than the requested lease may only be there to remove abandoned
   // keys. If waiters read the key's value, the real lease may be in there.
   const limit = PREFLIGHT_TTL + nanosToMillis(SERVER_DELAY);
@@ -148,7 +150,7 @@ const experimentOnLease = async (
   const hiddenLease = mayHaveShorterHiddenLease ? await hiddenLeaseOf(bed, lock, limit) : {};
   // The measurement overrules the time to live only if it found exactly the requested lease.
   return {
-    ...(renews && { renews }),
+    ...(renews && { renews, ...renewalTime }),
     ...(fixedLease(hiddenLease) === PREFLIGHT_TTL && hiddenLease),
   };
 };
