@@ -3,6 +3,7 @@
 import type { RunState } from '../run-state.ts';
 import { NEVER } from '../time-span.ts';
 import type { Exchange } from '../traffic.ts';
+import { isDataCommand, keepsSession } from './commands.ts';
 import type { FailoverRecord } from './failover-record.ts';
 import { hasCommandParts } from './routine.ts';
 import { frozenNodesAt, isSilent } from './symptom.ts';
@@ -16,7 +17,8 @@ export const needsUnansweredCommand = ({ begin, subject }: FailoverRecord): bool
 
 /**
  * A command that the failed server has left unanswered, or else the last one on a connection that
- * was still open to it. A client that connects anew for each request may have neither.
+ * was still open to it. A client that connects anew for each request may have neither. The
+ * heartbeat of a session counts, because a service that only stays registered sends nothing else.
  */
 export const commandOnSilentServer = (
   run: RunState,
@@ -24,7 +26,10 @@ export const commandOnSilentServer = (
 ): Exchange | undefined => {
   const frozenNodes = frozenNodesAt(record.readyAt, run.faults.all);
   const commands = [...record.comebacks.keys()]
-    .flatMap((name) => record.commandsOf(name, 0, NEVER))
+    .flatMap((name) => record.traffic.sentBy(name, 0, NEVER))
+    .filter(
+      (command) => isDataCommand(command, record.begin) || keepsSession(command, record.begin),
+    )
     .filter((command) => isSilent(command, { record, frozenNodes }));
   return (
     commands.find(({ reply, at }) => !reply && at >= record.calm.to) ??

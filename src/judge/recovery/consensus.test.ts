@@ -175,3 +175,17 @@ describe('a leader that exits during the failover', () => {
     expect((await quitting(9, 30)).recovery?.instances[0]?.crashError).toBeUndefined();
   });
 });
+
+it('passes a service whose only command on a silent connection is a heartbeat', async () => {
+  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD, failover: 'silent' }, 5_000);
+  const stayRegistered = (node: string) => (instance: string) => {
+    renew(history, instance, node);
+    history.request(instance, 200);
+  };
+  history.ephemeralKeys(REGISTRATIONS, BOTH);
+  history.during(8, stayRegistered('old'));
+  history.failOver('silence-connections');
+  history.command('c1', 'old', { shape: 'LeaseKeepAlive', topic: 'heartbeat', reply: null });
+  history.during(4, stayRegistered('other'));
+  expect((await history.judge()).recovery).toMatchObject({ outcome: 'recovered' });
+});
