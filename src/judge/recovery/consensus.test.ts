@@ -184,7 +184,7 @@ it('passes a service whose only command on a silent connection is a heartbeat', 
   };
   history.ephemeralKeys(REGISTRATIONS, BOTH);
   history.during(8, stayRegistered('old'));
-  history.failOver('silence-connections');
+  history.interrupt('silence-connections');
   history.command('c1', 'old', { shape: 'LeaseKeepAlive', topic: 'heartbeat', reply: null });
   history.during(4, stayRegistered('other'));
   expect((await history.judge()).recovery).toMatchObject({ outcome: 'recovered' });
