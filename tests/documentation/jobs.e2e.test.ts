@@ -77,14 +77,14 @@ it('four parts are one night', async () => {
     }
 
     const here = { 'merge parts': `merge ${parts} --baseline known.yaml --report json=runs.json` };
-    using told = startJob(JOBS.shared.report, {
+    using reportJob = startJob(JOBS.shared.report, {
       env: { GITHUB_STEP_SUMMARY: page },
       files: FILES,
       instead: here,
     });
-    const { code, stdout } = await told.finished;
+    const { code, stdout } = await reportJob.finished;
     const { runs, failure, answer } = JSON.parse(
-      readFileSync(join(told.folder, 'runs.json'), 'utf8'),
+      readFileSync(join(reportJob.folder, 'runs.json'), 'utf8'),
     ) as JsonDocument;
     expectRuns(runs, [
       { scenario: 'orders', lock: 'single', verdict: 'holds', exitCode: 0 },
@@ -115,7 +115,7 @@ it('four parts are one night', async () => {
     expect(each.map((part) => part.code).sort()).toEqual([0, 0, 0, 1]);
     expect(code).toBe(1);
     expect(stdout).toMatch(/^::error title=payments on single-unrenewed%3A NOT SAFE .*::.*\n$/);
-    expect(readFileSync(join(told.folder, 'junit.xml'), 'utf8')).toContain(
+    expect(readFileSync(join(reportJob.folder, 'junit.xml'), 'utf8')).toContain(
       'tests="5" failures="1" errors="0" skipped="1"',
     );
     expect(readFileSync(page, 'utf8')).toMatch(

@@ -31,7 +31,7 @@ export const findByWords = <T extends Described>(query: string, all: readonly T[
 
 const MOST_SUGGESTIONS = 3;
 
-/** @throws UsageError that suggests a similar name, or those that the word describes */
+/** @throws UsageError that suggests a similar name, or the names whose description has the word */
 export const findByName = <T extends Described>(
   kind: string,
   name: string,
