@@ -59,8 +59,8 @@ const MAIN_PAGE = 'docs/results/other-software.md';
 /** By the name of a section, or else by that of its benchmark, with which it begins. */
 const OTHER_PAGES: Readonly<Record<string, string>> = {
   performance: 'docs/results/performance.md',
-  lesson: 'docs/results/defences.md',
-  'lost-writes': 'docs/results/defences.md',
+  lesson: 'docs/concepts/which-lock.md',
+  'lost-writes': 'docs/concepts/which-lock.md',
   applications: 'bench/applications.md',
   production: 'bench/real-bugs/README.md',
   'production -- list-5': MAIN_PAGE,

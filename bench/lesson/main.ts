@@ -1,6 +1,6 @@
 /**
  * `npm run bench:lesson`: tests the wallet of each cell, and writes the tables into
- * `docs/results/defences.md`. If a cell differs from its true answer, it says how, and exits with
+ * `docs/concepts/which-lock.md`. If a cell differs from its true answer, it says how, and exits with
  * 1.
  */
 import { shellWords } from '../../src/model/shell-words.ts';

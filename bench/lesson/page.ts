@@ -1,4 +1,4 @@
-/** The tables of the wallet in `docs/results/defences.md`. Each cell shows its newest result. */
+/** The tables of the wallet in `docs/concepts/which-lock.md`. Each cell shows its newest result. */
 import { join } from 'node:path';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';
 import { type FindResult, type Result, resultsAmong, storedIn } from '../harness/results.ts';

@@ -1,4 +1,4 @@
-// Judges lock histories by Porcupine. Reads histories (docs/reference/history-format.md) from standard input, one after another, and prints a
+// Judges lock histories by Porcupine. Reads histories (src/history/FORMAT.md) from standard input, one after another, and prints a
 // line of JSON for each: how many operations, is there an order of them in which a mutex would answer so, and how long it took.
 package main
 

@@ -1,6 +1,6 @@
 /**
  * The types of the lines of a history. The judge reads nothing else. This is a stored format, and
- * `docs/reference/history-format.md` refers users to these declarations.
+ * `src/history/FORMAT.md` refers users to these declarations.
  *
  * The writers are the contenders, the conductor, the nemesis and the proxy, whose lines are in
  * conversation.ts. A typical turn of a contender is `invoke` and `ok` of an acquire, `enter`,
