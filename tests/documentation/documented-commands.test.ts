@@ -12,7 +12,7 @@ import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { main } from '../../src/cli/main.ts';
@@ -237,7 +237,7 @@ it.each(COMMANDS)('%s', async (documented) => {
   }
   // These need the configuration of a project, which their page has written.
   if (
-    /chaos (?:test(?: --allow-unguarded| --(?:for|seed) \S+| --shard .*\}\}\/4| --report \S+)*|run --scenario failover(?: --on managed| --only \S+)?)$/.test(
+    /chaos (?:test(?: --allow-unguarded| --(?:for|seed) \S+| --shard .*\}\}\/4| --report \S+)*|run --scenario failover(?: --on managed| --(?:only|recover-within) \S+)?)$/.test(
       documented,
     )
   ) {
@@ -249,6 +249,8 @@ it.each(COMMANDS)('%s', async (documented) => {
   // These commands vary the options that `init wallet` has written.
   if (documented.includes('--env DEFENCE=')) {
     cpSync(join(ROOT, 'starters/wallet'), '.', { recursive: true });
+    // An import of another page's `lock.mjs` would resolve to this file.
+    onTestFinished(() => rmSync('lock.mts'));
   }
   await expectAccepted(words);
 });

@@ -1,13 +1,30 @@
-/** The tests for jest in docs/guides/in-a-test-suite.md. jest comes from the registry. */
+/** The API works in jest, as docs/guides/in-a-test-suite.md says. jest comes from the registry. */
 // @module-tag nightly
 // @module-tag long
 // @module-tag outside
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { INSTALL_LIMIT, npmInstall } from '../package/installed.fixture.ts';
-import { makeTestProject, patientExamples } from './test-suite.fixture.ts';
+import { makeTestProject } from './test-suite.fixture.ts';
 
-const [example = ''] = patientExamples('js');
+const example = `import { startServers, testLock } from 'redlock-chaos';
+import { startShop } from './shop.mjs';
+
+const limit = 280_000;
+
+test('our lock survives a failover', async () => {
+  await testLock({ module: './lock.mjs', on: 'sentinel' }).survives('failover', { signal: AbortSignal.timeout(limit) });
+}, limit);
+
+test('orders are not shipped twice', async () => {
+  const servers = await startServers('sentinel', { signal: AbortSignal.timeout(limit) });
+  const shop = await startShop({ redis: servers.options });
+  await servers.cutReplication();
+  await servers.kill('primary');
+  await servers.promoted();
+  expect(await shop.shipments('order-1')).toHaveLength(1);
+  await servers.stop();
+}, limit);`;
 
 it('find a lock that fails, and that orders are shipped once', {
   timeout: INSTALL_LIMIT,

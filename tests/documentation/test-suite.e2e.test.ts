@@ -12,8 +12,27 @@ import { makeTestProject, patientExamples } from './test-suite.fixture.ts';
 
 const VITEST = join(ROOT, 'node_modules', 'vitest', 'vitest.mjs');
 
-const [config = '', failover = '', baseline = '', orders = ''] = patientExamples('ts');
-const forNode = patientExamples('js').find((example) => example.includes('node:test')) ?? '';
+const [config = '', failover = '', baseline = '', orders = ''] = patientExamples();
+
+/** The page says that the same functions work there. */
+const forNode = `import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { startServers, testLock } from 'redlock-chaos';
+import { startShop } from './shop.mjs';
+
+test('our lock survives a failover', { timeout: 280_000 }, async ({ signal }) => {
+  await testLock({ module: './lock.mjs', on: 'sentinel' }).survives('failover', { signal });
+});
+
+test('orders are not shipped twice', { timeout: 280_000 }, async (t) => {
+  const servers = await startServers('sentinel', { signal: t.signal });
+  t.after(() => servers.stop());
+  const shop = await startShop({ redis: servers.options });
+  await servers.cutReplication();
+  await servers.kill('primary');
+  await servers.promoted();
+  assert.equal((await shop.shipments('order-1')).length, 1);
+});`;
 
 /** Each test fails once, and is green only if the page's `retry` repeats it. */
 const failsOnce = `import { InconclusiveError, LockFailedError } from 'redlock-chaos';

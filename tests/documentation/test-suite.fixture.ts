@@ -10,11 +10,9 @@ import { examplesIn, ROOT } from './pages.fixture.ts';
 
 const HERE = new URL('.', import.meta.url).pathname;
 
-/**
- * The page's examples in one language. They have a minute each, which a busy machine may exceed.
- */
-export const patientExamples = (language: string): string[] =>
-  examplesIn('docs/guides/in-a-test-suite.md', language).map((example) =>
+/** The page's examples for vitest. They have a minute each, which a busy machine may exceed. */
+export const patientExamples = (): string[] =>
+  examplesIn('docs/guides/in-a-test-suite.md', 'ts').map((example) =>
     example.replaceAll('60_000', '280_000'),
   );
 

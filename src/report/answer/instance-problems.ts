@@ -211,7 +211,7 @@ const bugInWords = ({ run, lack }: Symptom): string[] =>
     !lack && name === 'liveness:hung-instance' ? `${title}.` : [],
   );
 
-/** docs/start/test-a-failover.md has the sources. */
+/** docs/reference/servers.md has the sources. */
 const SQL_PROVIDERS =
   'After a demotion, Cloud SQL closes such a connection, but Aurora can leave you with one.';
 const PROVIDERS: Readonly<Partial<Record<Product, string>>> = {
