@@ -2,21 +2,24 @@
 import { expect, expectTypeOf, it } from 'vitest';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import type { SourceOptions } from '../model/custom-lock.ts';
-import { type OptionWith, optionsWhere } from '../model/options/table.ts';
+import { type OptionWith, optionsOf } from '../model/options/table.ts';
 import type { ServiceOptions } from '../model/service.ts';
 import type { LockToTest, SurvivesOptions, TestOptions } from './api/test-lock.ts';
 import { createProgram } from './program.ts';
 
-it.each(['test', 'run', 'hunt'] as const)('%s has exactly its options of the table', (name) => {
-  const command = createProgram(SCENARIOS).commands.find((one) => one.name() === name);
-  const names = command?.options.map((option) => option.attributeName());
-  // `run --scenario failover` also takes those of `test`.
-  const commands = name === 'run' ? (['run', 'test'] as const) : [name];
-  // `--help-all` only prints, as `--help` does.
-  expect(new Set(names?.filter((option) => option !== 'helpAll'))).toEqual(
-    new Set(optionsWhere(({ groups }) => commands.some((one) => groups[one]))),
-  );
-});
+it.each(['test', 'run', 'hunt', 'shrink'] as const)(
+  '%s has exactly its options of the table',
+  (name) => {
+    const command = createProgram(SCENARIOS).commands.find((one) => one.name() === name);
+    const names = command?.options.map((option) => option.attributeName());
+    // `run --scenario failover` also takes those of `test`.
+    const commands = name === 'run' ? (['run', 'test'] as const) : [name];
+    // `--help-all` only prints, as `--help` does.
+    expect(new Set(names?.filter((option) => option !== 'helpAll'))).toEqual(
+      new Set(commands.flatMap(optionsOf)),
+    );
+  },
+);
 
 // The compiler checks the two tests below, in `npm run lint`.
 it('documents each option of the API in its public types, and no other', () => {

@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
+import { type OptionEntry, TOPICS } from '../model/options/option.ts';
+import { OPTIONS, optionsOf } from '../model/options/table.ts';
 import { splitProgram } from './commands/run-command.ts';
 import { completedCommands } from './completion/completed-command.ts';
 import { wholeHelpOf } from './help/help.fixture.ts';
@@ -72,44 +74,57 @@ it('--help names the failover in its first paragraph', () => {
   expect(firstParagraph).toContain('failover');
 });
 
-it('test --help fits on two screens, has three examples, and leads to all options', () => {
-  const help = helpOf(commandCalled('test'));
-  expect(help.trimEnd().split('\n').length).toBeLessThanOrEqual(2 * 24);
-  expect(examplesIn(help)).toHaveLength(3);
-  expect(help).toContain('test --help-all');
+it.each(['redlock-chaos', 'init', 'run', 'test'])(
+  'the help of %s has the first commands',
+  (name) => {
+    const help = helpOf(commandCalled(name)).replaceAll(/\s+/g, ' ');
+    const commands = help.match(/npx redlock-chaos (?:init|run --scenario \w+|\w+)/g);
+    expect([...new Set(commands)].slice(0, 2)).toEqual([
+      'npx redlock-chaos init',
+      'npx redlock-chaos run --scenario failover',
+    ]);
+  },
+);
+
+describe.each(['run', 'test'])('%s', (name) => {
+  it('has a --help of one screen, with twelve options at most, which leads to the others', () => {
+    const help = helpOf(commandCalled(name));
+    expect(help.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+    const shown = help.match(/(?<=^ {2}(?:-\w, )?)--[\w-]+/gm) ?? [];
+    expect(shown.length).toBeLessThanOrEqual(12);
+    expect(commandCalled(name).options.map(({ long }) => long)).toEqual(
+      expect.arrayContaining(shown),
+    );
+    expect(help).toContain(`${name} --help-all`);
+  });
+
+  it('has a --help-all that shows every option under its topic', () => {
+    const help = wholeHelpOf(commandCalled(name));
+    const sections = help.split(/^(?=[A-Z].*:\n)/m);
+    const isShown = ({ flags, topic }: OptionEntry): boolean =>
+      sections.some(
+        (text) => text.startsWith(`${TOPICS[topic]}:`) && text.includes(`\n  ${flags}\n`),
+      );
+    const entries = optionsOf(name as 'run' | 'test').map((option) => OPTIONS[option]);
+    expect(entries.filter((entry) => !isShown(entry))).toEqual([]);
+  });
 });
 
 describe('test --help-all', () => {
   const test = commandCalled('test');
-  const visible = test.options.filter(({ hidden }) => !hidden);
 
-  it('shows every option, in a group', () => {
-    const help = wholeHelpOf(test);
-    const isShown = ({ flags, helpGroupHeading }: (typeof visible)[number]): boolean =>
-      helpGroupHeading !== undefined && help.includes(`\n  ${flags}\n`);
-    expect(visible.filter((option) => !isShown(option))).toEqual([]);
+  it('names the options that the configuration file refuses', () => {
+    expect(wholeHelpOf(test).replaceAll('\n', ' ')).toContain(
+      'except for --subject, --record and --recheck.',
+    );
   });
 
   it('lacks only the options of `run` that select runs or judge them one by one', () => {
     const known = commandCalled('run').options;
     const lacking = known.filter(({ long }) => !test.options.some((own) => own.long === long));
     expect(lacking.map(({ long }) => long).join(' ')).toBe(
-      '--scenario --replay --last-failed --watch --trials --until-violation --keep --accept --expect --threshold --budget --earlier',
+      '--scenario --keep --accept --expect --threshold --replay --last-failed --watch --trials --until-violation --budget --earlier',
     );
-  });
-
-  it('gives each group an example that uses one of its options', () => {
-    const headings = [...new Set(visible.map(({ helpGroupHeading }) => helpGroupHeading))];
-    const examples = examplesIn(wholeHelpOf(test));
-    expect(examples).toHaveLength(headings.length);
-    const unillustrated = headings.filter(
-      (heading, index) =>
-        !visible.some(
-          ({ long, helpGroupHeading }) =>
-            helpGroupHeading === heading && examples[index]?.includes(`${long} `),
-        ),
-    );
-    expect(unillustrated).toEqual([]);
   });
 
   it('keeps its examples whole in a narrow terminal', () => {

@@ -34,11 +34,11 @@ const HELP: HelpPage = {
       lines: ['run --scenario failover'],
     },
     {
-      purpose: 'Or look for races too, and try more kinds of fault:',
-      lines: ["test --request 'POST /orders'"],
+      purpose: 'Then look for races, and try other faults:',
+      lines: ['test'],
     },
   ],
-  closing: ['Each command has its own help, with examples: `npx redlock-chaos test --help`'],
+  closing: ['Each command has its own help, with examples: `npx redlock-chaos run --help`'],
 };
 
 /** `command` is the user's program, which follows `--` on the command line. */
@@ -53,10 +53,10 @@ export const createProgram = (
 
   program.commandsGroup('Everyday commands:');
   addInitCommand(program);
+  addRunCommand(program, scenarios, command);
   addTestCommand(program, scenarios, command);
   addReportCommand(program);
   addAcceptCommand(program);
-  addRunCommand(program, scenarios, command);
 
   program.commandsGroup('Look deeper into a lock:');
   addListCommand(program, scenarios);

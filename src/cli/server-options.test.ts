@@ -29,12 +29,26 @@ it('needs no --infra with --own-redis', () => {
   expect(withDefaults(parsed('run', '--own-redis', 'redis://h')).infra).toBe('external');
 });
 
-it.each(['run', 'hunt'])(
-  'begins the help of %s with five options, and leaves no option outside a group',
-  (name) => {
-    const [, first = ''] =
-      /Most used:\n(.*?)\n\n/s.exec(commandCalled(name).helpInformation()) ?? [];
-    expect(first.match(/^ {2}-/gm)).toHaveLength(5);
-    expect(commandCalled(name).helpInformation()).not.toMatch(/^Options:/m);
-  },
-);
+it.each([
+  ['redis', 'managed'],
+  ['ElastiCache', 'managed'],
+  ['redlock', 'independent'],
+  ['redis-cluster', 'cluster'],
+  ['postgres', 'postgresql'],
+  ['pgbouncer', 'postgresql-pooled'],
+])('takes --on %s for %s', (name, on) => {
+  for (const command of ['run', 'test', 'hunt', 'up']) {
+    expect(parsed(command, '--on', name)).toEqual({ on });
+  }
+});
+
+it.each([
+  ['test', 'valkey', /Write --on redis --redis-version valkey:9/],
+  ['test', 'rds', /Write --on postgresql or --on mysql/],
+  ['test', 'constructor', /not known\. One of: single, sentinel/],
+  ['up', 'mariadb', /not known\. One of: single, .*kubernetes\.$/],
+])('refuses %s --on %s, and names the choices', (command, name, message) => {
+  expect(() => parsed(command, '--on', name)).toThrow(
+    expect.objectContaining({ exitCode: 64, sentence: expect.stringMatching(message) }),
+  );
+});

@@ -10,9 +10,11 @@ it.each([
   ['1m 30s', 90_000],
   ['1m5ms', 60_005],
   ['1H30M', 5_400_000],
+  ['5 minutes', 300_000],
+  ['1w1d', 691_200_000],
 ])('reads %s', (text, millis) => expect(millisIn(text)).toBe(millis));
 
-it.each(['', ' ', '10', 's', '1m30', '30s1m', '1s1s', '-1s', '1,5s', '1e3s', '1d', '1000000s'])(
+it.each(['', ' ', '10', 's', '1m30', '30s1m', '1s1s', '-1s', '1,5s', '1e3s', '1mo', '1000000000s'])(
   'does not read "%s"',
   (text) => expect(millisIn(text)).toBeUndefined(),
 );

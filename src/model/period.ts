@@ -5,6 +5,7 @@
  */
 
 import { UsageError } from './errors.ts';
+import { millisIn } from './length-of-time.ts';
 import type { Millis } from './time.ts';
 
 const MINUTE = 60_000;
@@ -34,33 +35,28 @@ interface Unit {
   readonly cycle: number;
 }
 
-const UNITS: Readonly<Record<string, Unit>> = {
-  s: { length: 1_000, word: 'second', cycle: 60 },
-  m: { length: MINUTE, word: 'minute', cycle: 60 },
-  h: { length: HOUR, word: 'hour', cycle: 24 },
-  d: { length: DAY, word: 'day', cycle: 1 },
-  w: { length: 7 * DAY, word: 'week', cycle: 1 },
-};
-
-/** An optional count and a unit, in its short or long form. */
-const PERIOD =
-  /^(\d*)\s*(s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:rs?|ours?)?|d(?:ays?)?|w(?:eeks?)?)$/i;
+const UNITS: readonly Unit[] = [
+  { length: 7 * DAY, word: 'week', cycle: 1 },
+  { length: DAY, word: 'day', cycle: 1 },
+  { length: HOUR, word: 'hour', cycle: 24 },
+  { length: MINUTE, word: 'minute', cycle: 60 },
+  { length: 1_000, word: 'second', cycle: 60 },
+];
 
 /**
- * Parses a period such as `1d` or `15m`.
+ * Parses a period such as `1d` or `15m`. A unit alone, such as `day`, means one of it.
  * @throws UsageError if it is unreadable, or does not fit the calendar, as `7m` does not
  */
 export const parsePeriod = (typed: string): Period => {
-  const [, count = '1', unitName = ''] = PERIOD.exec(typed.trim()) ?? [];
-  const unit = UNITS[unitName.charAt(0).toLowerCase()];
-  const number = Number(count || 1);
-  if (!unit || number < 1 || unit.cycle % number !== 0) {
+  const length = millisIn(typed.trim().replace(/^(?=[a-z]+$)/i, '1')) ?? 0;
+  const unit = UNITS.find((candidate) => length % candidate.length === 0);
+  if (!unit || length === 0 || unit.cycle % (length / unit.length) !== 0) {
     throw new UsageError(`--once-per ${typed}: no part of the calendar`, {
       hint: 'Such as 10s, 1m, 15m, 1h, 1d or 1w.',
     });
   }
-  const { length, word } = unit;
-  return { length: number * length, words: number === 1 ? word : `${number}-${word} period` };
+  const number = length / unit.length;
+  return { length, words: number === 1 ? unit.word : `${number}-${unit.word} period` };
 };
 
 /** 1970 began on a Thursday, and weeks begin on Monday. */

@@ -6,8 +6,7 @@
 import type { AppRequest } from './app-request.ts';
 import type { ApplicationTraits } from './application.ts';
 import type { Delivery } from './delivery.ts';
-import { UsageError } from './errors.ts';
-import { millisIn } from './length-of-time.ts';
+import { parseTime, type TimeLimits } from './length-of-time.ts';
 import type { Millis } from './time.ts';
 
 /**
@@ -219,15 +218,12 @@ export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolea
 /** The file in a folder of logs that has everything that this instance prints. */
 export const serviceOutputOf = (instance: string): string => `${instance}.out`;
 
+/** The limits of `--job-deadline` and `--grace`, which a run stores as text. */
+export const JOB_TIME: TimeLimits = { least: 1_000, most: 1_800_000 };
+
 /**
- * Parses the value of `--job-deadline` or `--grace`, such as `30s`.
+ * Parses the value of one of those two options, such as `30s`.
  * @throws UsageError if it is unreadable or out of range
  */
-export const timeIn = (option: string, text: string | undefined): Millis | undefined => {
-  if (text === undefined) return undefined;
-  const time = millisIn(text) ?? 0;
-  if (time >= 1_000 && time <= 1_800_000) return time;
-  throw new UsageError(`${option} ${text}: not a time between 1s and 30m`, {
-    hint: `Such as ${option} 30s.`,
-  });
-};
+export const timeIn = (option: string, text: string | undefined): Millis | undefined =>
+  text === undefined ? undefined : parseTime(option, text, JOB_TIME);

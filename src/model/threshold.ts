@@ -4,13 +4,15 @@
  */
 
 import { UsageError } from './errors.ts';
+import { millisIn } from './length-of-time.ts';
 
-/** The units of limits, each with its factor to the unit in which limits are compared. */
-const UNITS = {
-  time: { ms: 1, s: 1_000 },
-  share: { '%': 1 },
-  rate: { '/s': 1 },
-} as const satisfies Readonly<Record<string, Readonly<Record<string, number>>>>;
+const numberBefore = (unit: string) => (text: string) => {
+  const [, number, rest] = /^(\d+(?:\.\d+)?)\s*(.*)$/.exec(text) ?? [];
+  return rest === unit ? Number(number) : undefined;
+};
+
+/** Each reads a limit of its dimension, and returns undefined for any other text. */
+const READERS = { time: millisIn, share: numberBefore('%'), rate: numberBefore('/s') };
 
 /** What can be limited: times in milliseconds, a share in percent, a rate per second. */
 export const METRICS = {
@@ -34,7 +36,7 @@ export const METRICS = {
    * Until a holder that had lost the lock was notified. If it never was, every limit is exceeded.
    */
   'lost.max': 'time',
-} as const satisfies Readonly<Record<string, keyof typeof UNITS>>;
+} as const satisfies Readonly<Record<string, keyof typeof READERS>>;
 export type Metric = keyof typeof METRICS;
 
 export interface Threshold {
@@ -46,18 +48,17 @@ export interface Threshold {
   readonly limit: number;
 }
 
-const FORM = /^([a-z][\w.]*)\s*([<>])\s*(\d+(?:\.\d+)?)\s*(ms|s|%|\/s)$/;
+const FORM = /^([a-z][\w.]*)\s*([<>])\s*(.*)$/;
 
 const isMetric = (name: string): name is Metric => Object.hasOwn(METRICS, name);
 
 const read = (text: string): Threshold | undefined => {
-  const [, metric = '', sign, number, unit = ''] = FORM.exec(text.trim()) ?? [];
+  const [, metric = '', sign, value = ''] = FORM.exec(text.trim()) ?? [];
   if (!isMetric(metric)) return undefined;
-  const units: Readonly<Record<string, number>> = UNITS[METRICS[metric]];
-  const factor = units[unit];
-  return factor === undefined
+  const limit = READERS[METRICS[metric]](value);
+  return limit === undefined
     ? undefined
-    : { text: text.trim(), metric, below: sign === '<', limit: Number(number) * factor };
+    : { text: text.trim(), metric, below: sign === '<', limit };
 };
 
 export const isThreshold = (text: string): boolean => read(text) !== undefined;

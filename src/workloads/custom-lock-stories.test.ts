@@ -215,7 +215,7 @@ describe('work that takes longer than the lease', () => {
     const messageFor = (customLock: CustomLock, work?: number, ttl?: number) =>
       comparedLeaseInWords([plan('long-work', customLock)], work, ttl);
     expect(messageFor(program(), 30_000)).toMatch(
-      /^python worker\.py takes its lease from LOCK_TTL_MS, which is 3\.0 s in long-work\. .*--ttl 60000/,
+      /^python worker\.py takes its lease from LOCK_TTL_MS, which is 3\.0 s in long-work\. .*--ttl 60s/,
     );
     expect([
       messageFor(program()),

@@ -7,6 +7,10 @@ it('the reference is current: else `npm run docs`', () => {
   expect(textOf(REFERENCE_PAGE)).toBe(renderReferencePage());
 });
 
+it('the reference has at most 5,000 words', () => {
+  expect(renderReferencePage().trim().split(/\s+/).length).toBeLessThanOrEqual(5_000);
+});
+
 /** The files that build the environment of the user's programs and commands. */
 const SETS_VARIABLES =
   /\/(contender-context|start-driver|start-service|clients|kind|data-server|preparation)\.ts$/;

@@ -4,30 +4,14 @@
  */
 import type { Command } from 'commander';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
-import { CONFIGURABLE, keysOf } from '../../src/cli/configuration/configuration-keys.ts';
-import {
-  commandOfExample,
-  type Example,
-  type HelpGroup,
-  type HelpPage,
-} from '../../src/cli/help/help-page.ts';
+import type { HelpPage } from '../../src/cli/help/help-page.ts';
 import { PageHelp } from '../../src/cli/help/page-help.ts';
 import { createProgram } from '../../src/cli/program.ts';
-import type { OptionSpec } from '../../src/model/options/option.ts';
-import { flagOf, OPTIONS, type OptionName } from '../../src/model/options/table.ts';
-import { code, fenced, table } from './markdown.ts';
+import { type OptionSpec, TOPICS, type Topic } from '../../src/model/options/option.ts';
+import { code, codes, table } from './markdown.ts';
 import { CONFIGURATION, EXIT_CODES, PLACEHOLDERS, VARIABLES } from './reference-sections.ts';
 
 export const REFERENCE_PAGE = 'docs/reference/commands.md';
-
-const OF_RUN = CONFIGURABLE.filter((name) => OPTIONS[name].groups.run);
-
-/** The commands that take their options from the configuration file, and those options. */
-const READ_BY: Readonly<Record<string, readonly OptionName[]>> = {
-  test: CONFIGURABLE,
-  run: OF_RUN,
-  hunt: OF_RUN,
-};
 
 const pageOf = (command: Command): HelpPage => {
   const help = command.createHelp();
@@ -35,75 +19,77 @@ const pageOf = (command: Command): HelpPage => {
   throw new Error(`the command ${command.name()} has no help page`);
 };
 
-const exampleBlocks = (example: Example): string[] => [
-  example.purpose,
-  fenced('sh', commandOfExample(example)),
-];
-
-const keysInWords = ({ flags }: OptionSpec, configurable: readonly OptionName[]): string =>
-  configurable
-    .filter((name) => flags.split(' ').includes(flagOf(name)))
-    .flatMap(keysOf)
-    .map(code)
-    .join(' or ');
-
-const optionTable = ({ options }: HelpGroup, configurable?: readonly OptionName[]): string =>
-  table(
-    ['option', 'meaning', 'default', ...(configurable ? ['key in the file'] : [])],
-    options.map((spec) => {
-      return [
-        code(spec.flags),
-        spec.description,
-        spec.byDefault ?? '',
-        ...(configurable ? [keysInWords(spec, configurable)] : []),
-      ];
-    }),
+/** Each command by what follows `redlock-chaos`, such as `images pull`. */
+const commandsBelow = (parent: Command, prefix = ''): [name: string, command: Command][] =>
+  parent.commands.flatMap((command) =>
+    command.commands.length > 0
+      ? commandsBelow(command, `${command.name()} `)
+      : [[prefix + command.name(), command]],
   );
 
-/** `name` is what follows `redlock-chaos`, such as `images pull`. */
-const commandBlocks = (command: Command, name = command.name()): string[] => {
-  const { description, examples = [], choices = {}, groups = [] } = pageOf(command);
-  const argumentRows = command.registeredArguments.map((argument) => [
-    code(argument.name()),
-    argument.description,
+const COMMANDS = commandsBelow(createProgram(SCENARIOS));
+
+const usageOf = (name: string, command: Command): string =>
+  `${name} ${command.usage().replace(/ ?\[options\] ?/, ' ')}`.replaceAll(/ +/g, ' ').trim();
+
+const startersOf = (init: Command): string[] =>
+  Object.entries(pageOf(init).choices ?? {}).map(
+    ([title, rows]) => `- ${title}: ${codes(rows.map(([name]) => name))}`,
+  );
+
+/** An option that commands describe alike is one row. Only the table's options have a topic. */
+interface Row {
+  readonly spec: OptionSpec & { readonly topic?: Topic };
+  readonly commands: string[];
+}
+
+const optionRows = (): Row[] => {
+  const rows = new Map<string, Row>();
+  for (const [name, command] of COMMANDS) {
+    for (const spec of pageOf(command).groups?.flatMap(({ options }) => options) ?? []) {
+      const key = `${spec.flags} ${spec.description}`;
+      rows.set(key, { spec, commands: [...(rows.get(key)?.commands ?? []), name] });
+    }
+  }
+  return [...rows.values()];
+};
+
+const optionTable = (rows: readonly Row[]): string =>
+  table(
+    ['option', 'commands', 'meaning'],
+    rows.map(({ spec: { flags, repeats, description, byDefault }, commands }) => [
+      code(repeats ? `${flags}...` : flags),
+      commands.join(', '),
+      byDefault === undefined ? description : `${description} Default: ${byDefault}.`,
+    ]),
+  );
+
+const optionSections = (): string[] => {
+  const rows = optionRows();
+  const titles = [...Object.entries(TOPICS), [undefined, 'Options of other commands']];
+  return titles.flatMap(([topic, title]) => [
+    `### ${title}`,
+    optionTable(rows.filter(({ spec }) => spec.topic === topic)),
   ]);
-  return [
-    `${name.includes(' ') ? '###' : '##'} ${code(name)}`,
-    fenced('text', `redlock-chaos ${name} ${command.usage()}`),
-    ...description,
-    ...examples.flatMap(exampleBlocks),
-    ...(argumentRows.length > 0 ? [table(['argument', 'meaning'], argumentRows)] : []),
-    ...Object.entries(choices).flatMap(([title, rows]) => [
-      `### ${title}`,
-      table(
-        ['name', 'what it is'],
-        rows.map(([choice, meaning]) => [code(choice), meaning]),
-      ),
-    ]),
-    ...groups.flatMap((group) => [
-      ...(groups.length > 1 ? [`### ${group.title}`] : []),
-      ...(group.introduction === undefined ? [] : [group.introduction]),
-      optionTable(group, READ_BY[name]),
-      ...(group.example ? exampleBlocks(group.example) : []),
-    ]),
-    ...command.commands.flatMap((inner) => commandBlocks(inner, `${name} ${inner.name()}`)),
-  ];
 };
 
 export const renderReferencePage = (): string => {
-  const { commands } = createProgram(SCENARIOS);
   const blocks = [
-    '# Reference',
-    '<!-- Generated by `npm run docs`. To change a text, change it in src/cli or tests/documentation. -->',
-    'This page lists every command and option, [the keys of the configuration file](#the-configuration-file), [the environment variables](#environment-variables) and [placeholders](#placeholders) that your program gets, and [the exit codes](#exit-codes). Each command also explains itself with `--help`. For `test`, that shows only the everyday options, and `--help-all` shows the others too.',
+    '# Commands and options',
+    '<!-- Generated by `npm run docs`. -->',
+    'In a new project, begin with `npx redlock-chaos init`, and then `npx redlock-chaos run --scenario failover`.',
+    '## Commands',
+    'Each command explains itself with `--help`, which also has examples.',
     table(
       ['command', 'what it does'],
-      commands.map((command) => [
-        `[${code(command.name())}](#${command.name()})`,
-        command.summary(),
-      ]),
+      COMMANDS.map(([name, command]) => [code(usageOf(name, command)), command.summary()]),
     ),
-    ...commands.flatMap((command) => commandBlocks(command)),
+    '### Starters',
+    '`init` with one of these names writes a small example. `init --help` describes each.',
+    COMMANDS.flatMap(([name, command]) => (name === 'init' ? startersOf(command) : [])).join('\n'),
+    '## Options',
+    'You can repeat an option that ends in `...`, and put commas between names. A time needs a unit, as in `500ms`, `90s` or `1h30m`. `--on` takes [these servers](#the-addresses-of-the-servers). `run --scenario failover` also takes the options of `test`.',
+    ...optionSections(),
     ...CONFIGURATION,
     ...VARIABLES,
     ...PLACEHOLDERS,

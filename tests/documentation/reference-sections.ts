@@ -3,24 +3,21 @@
  * the list in the product that it explains, so a new key, server or exit code cannot be left out of
  * it.
  */
+import { COMMAND_LINE_ONLY, keyOf } from '../../src/cli/configuration/configuration-keys.ts';
 import {
-  COMMAND,
-  COMMAND_LINE_ONLY,
-  LOCK_TEST,
-  SOURCES,
-} from '../../src/cli/configuration/configuration-keys.ts';
-import { sourceKeyOf } from '../../src/cli/configuration/log-sources.ts';
-import type { REQUEST_FIELDS } from '../../src/cli/requests/read-requests.ts';
-import { type MessageKind, SOURCE_KINDS } from '../../src/logs/sources/log-source.ts';
+  KEYS_OF_REQUEST,
+  KEYS_OF_SOURCE,
+  OTHER_KEYS,
+} from '../../src/cli/configuration/key-meanings.ts';
 import { EXIT } from '../../src/model/errors.ts';
-import { ON_CHOICES } from '../../src/model/options/server-options.ts';
-import { flagOf, optionsWhere } from '../../src/model/options/table.ts';
+import { ON_CHOICES, synonymsOf } from '../../src/model/options/server-options.ts';
+import { OPTIONS, optionsWhere } from '../../src/model/options/table.ts';
 import { databaseVariables } from '../../src/servers/data-server.ts';
 import { readComposeFile } from '../../src/servers/runtime/compose/file.ts';
 import { RELAY_IMAGE } from '../../src/servers/runtime/docker/application/engine-access.ts';
 import { composePath } from '../../src/servers/runtime/package-root.ts';
 import { INHERITED_NAMES } from '../../src/testbed/environment.ts';
-import { code, codes, fenced, table } from './markdown.ts';
+import { codes, fenced, table } from './markdown.ts';
 
 const tableOf = (head: readonly string[], meanings: Readonly<Record<string, string>>): string =>
   table(
@@ -28,203 +25,139 @@ const tableOf = (head: readonly string[], meanings: Readonly<Record<string, stri
     Object.entries(meanings).map(([names, meaning]) => [codes(names.split(', ')), meaning]),
   );
 
-const REQUEST_KEYS: Record<(typeof REQUEST_FIELDS)[number], string> = {
-  send: 'The method, the path and any body, as in `--request`. A request that is only a text is short for this key.',
-  command:
-    "A shell command to run in place of `send`, such as a job or a gRPC client. It gets the variables of one instance, and `{listen}` is that instance's port.",
-  name: 'What reports call the request. By default that is its method and path, or the start of its command.',
-  headers:
-    'The headers of this request. They replace those of the same name under the top-level key `headers`.',
-  body: 'The body. A text is sent as it is, and a map or a list is sent as JSON. A text such as `"@order.json"` sends that file.',
-  prepare:
-    'A shell command that runs before this request and is not raced, such as a login. Unlike the top-level `prepare`, it runs once for each of the two clients, with `$SIDE` set to 1 or 2.',
-  'refused-if': 'Like `--refused-if`, but only for this request.',
-};
-
-const MESSAGES: Record<MessageKind, string> = {
-  enter: 'The message with which a worker says that it has got the lock.',
-  exit: 'The message with which it says that it has released the lock.',
-  holds: 'A message that only the holder logs, such as a heartbeat.',
-  outside: 'A message which shows that the worker does not have the lock.',
-  exitIfHeld: 'A message that ends a hold, but that workers without the lock log too.',
-  failed: 'The message of a failed job. The next start of that job counts as a retry.',
-  refused: 'The message that the worker asked for the lock and did not get it.',
-  ignore: 'A message of this program that says nothing about the lock.',
-};
+const PLURALS = Object.values(OPTIONS).flatMap(({ plural }) => plural ?? []);
+const MERGED = optionsWhere(({ mergesByName }) => mergesByName).map(keyOf);
 
 export const CONFIGURATION = [
   '## The configuration file',
-  'You can keep your options in `redlock-chaos.yaml` (or `.yml`) in the working folder, or under the key `redlock-chaos` in `package.json`. Then `npx redlock-chaos test` needs no arguments.',
-  `An option on the command line replaces the same option in the file. The exceptions are ${codes(optionsWhere(({ mergesByName }) => mergesByName).map(flagOf))}, which are merged by name, so \`--env DEBUG=1\` keeps the other variables of the file. \`--process\` and \`--service\` say what to test, and so they replace all those of the file. A typed option can also make other keys obsolete, as \`--on\` does with \`server\`. The command then names each key, or entry of a list, that it has left out. If \`--on\` and \`--data\` exchange the two servers of the file, the placeholders in the file keep their servers.`,
+  'Keep your options in `redlock-chaos.yaml`, or under the key `redlock-chaos` in `package.json`. The first line lets your editor complete and check the keys with [their schema](../configuration.schema.json).',
   fenced(
     'yaml',
-    `command: python app.py
-on: postgresql-single
-setup: python app.py migrate
+    `# yaml-language-server: $schema=./node_modules/redlock-chaos/docs/configuration.schema.json
+command: python app.py
+on: postgresql
 env:
   PAYMENTS_URL: '{work}'
-  API_KEY:
-headers:
-  Authorization: Bearer \${TOKEN}
+  API_KEY: # from your shell
 requests:
   - POST /orders/7/cancel
-  - name: pay by card
-    send: POST /orders/7/pay
-    body: { method: card, cents: 1250 }
+  - send: POST /orders/7/pay
+    body: { cents: 1250 }
 show-values: true`,
   ),
-  `Each option of [\`test\`](#test) and [\`run\`](#run) is a key, without its dashes. The exceptions are ${codes(COMMAND_LINE_ONLY.map((key) => `--${key}`))}, which work only on the command line. Each command ignores the keys that it has no option for, except that \`test\` also runs your own scenario files from \`scenario\`.`,
-  table(
-    ['the option', 'in the file'],
-    [
-      ['takes no value', 'Write `true`, as in `show-values: true`.'],
-      [
-        'can be repeated, or takes several names',
-        'Write a list, as in `skip: [deploy, failover]`.',
-      ],
-      [
-        'takes `name=value`',
-        'Write a map. Under `env`, a name without a value passes on the variable of your shell, as `API_KEY` does above.',
-      ],
-      [
-        'has a value that begins with `{`, `[` or `!`, or contains `: ` or ` #`',
-        'Put the value in quotes, because YAML would read it as something else.',
-      ],
-    ],
-  ),
-  'These keys are not options:',
-  tableOf(['key', 'meaning'], {
-    [COMMAND]:
-      'The command that starts your program, which follows `--` on the command line. If an argument needs quotes, write a list of words, such as `[python, worker.py]`.',
-    [SOURCES]: 'The [log messages of your programs](#keys-of-a-log-source), for `check`.',
-    [LOCK_TEST]:
-      'The options that [test your lock library](../guides/init.md#a-lock-library-in-a-service), if the rest of the file tests a service. Indent them below this key.',
-  }),
+  `Each option of \`test\` and \`run\` is a key, except for ${codes(COMMAND_LINE_ONLY.map((key) => `--${key}`))}. Write a list to repeat an option, and a map for \`name=value\`. The plurals ${codes(PLURALS)} work too. Quote a value that begins with \`{\`, \`[\` or \`!\`, or contains \`: \` or \` #\`.`,
+  `An option on the command line replaces its key, but ${codes(MERGED)} are merged by name. These keys are not options:`,
+  tableOf(['key', 'meaning'], OTHER_KEYS),
   '### Keys of a request',
-  '`requests` is a list, or a map from names to requests. Each request is a text as in `--request`, or a map that has either `send` or `command`. A `--request` or `--load` on the command line replaces all requests of the file.',
-  tableOf(['key', 'meaning'], REQUEST_KEYS),
+  '`requests` is a list, or a map from names to requests. Each request is a text as in `--request`, or has these keys:',
+  tableOf(['key', 'meaning'], KEYS_OF_REQUEST),
   '### Keys of a log source',
-  '`sources` maps the name of a program to its log messages. Each message is a template such as `node {who} takes over {key}`, or a list of templates. A source needs at least `enter` or `holds`.',
-  tableOf(['key', 'meaning'], {
-    kind: `What the program has, which is one of ${codes(SOURCE_KINDS)}. The default is \`lock\`.`,
-    ...Object.fromEntries(
-      Object.entries(MESSAGES).map(([kind, text]) => [sourceKeyOf(kind), text]),
-    ),
-  }),
+  'Each message is a template such as `node {who} takes over {key}`, or a list of them. A source needs `enter` or `holds`.',
+  tableOf(['key', 'meaning'], KEYS_OF_SOURCE),
 ];
 
-const POSTGRESQL = Object.keys(databaseVariables('postgresql', '', ''));
+const POSTGRESQL = codes(Object.keys(databaseVariables('postgresql', '', '')));
+const variablesOf = (database: 'mysql' | 'mongodb'): string =>
+  codes(Object.keys(databaseVariables(database, '', '')));
 
 const SERVERS: Record<
   Exclude<(typeof ON_CHOICES)[number], 'other' | 'mysql-pair'>,
-  readonly [starts: string, variables: readonly string[]]
+  readonly [starts: string, variables: string]
 > = {
-  single: ['one Redis', ['REDIS_URL']],
+  single: ['one Redis', '`REDIS_URL`'],
   sentinel: [
     'three Redis and three sentinels',
-    ['REDIS_URL', 'REDIS_SENTINELS', 'REDIS_SENTINEL_NAME'],
+    '`REDIS_URL`, `REDIS_SENTINELS`, `REDIS_SENTINEL_NAME`',
   ],
-  independent: ['up to five Redis, for Redlock', ['REDIS_URLS']],
-  managed: ['a Redis primary and a replica behind one address that moves', ['REDIS_URL']],
-  cluster: ['a Redis Cluster', ['REDIS_URL', 'REDIS_URLS']],
-  etcd: ['three members of etcd', ['ETCD_ENDPOINTS']],
-  'etcd-single': ['one etcd', ['ETCD_ENDPOINTS']],
-  postgresql: ['a PostgreSQL primary and its standby', POSTGRESQL],
-  'postgresql-single': ['one PostgreSQL', POSTGRESQL],
-  'postgresql-pooled': ['one PostgreSQL behind PgBouncer in transaction mode', POSTGRESQL],
-  zookeeper: ['three ZooKeeper servers', ['ZOOKEEPER_CONNECT']],
-  'zookeeper-single': ['one ZooKeeper', ['ZOOKEEPER_CONNECT']],
-  consul: ['three Consul servers', ['CONSUL_HTTP_ADDR']],
-  'consul-single': ['one Consul', ['CONSUL_HTTP_ADDR']],
-  kubernetes: ['one API server of Kubernetes, without controllers', ['KUBECONFIG']],
-  mysql: ['one MariaDB', Object.keys(databaseVariables('mysql', '', ''))],
-  mongodb: ['one MongoDB, as a replica set', Object.keys(databaseVariables('mongodb', '', ''))],
+  independent: ['up to five Redis', '`REDIS_URLS`'],
+  managed: ['a Redis primary and a replica behind one address', '`REDIS_URL`'],
+  cluster: ['a Redis Cluster', '`REDIS_URL`, `REDIS_URLS`'],
+  etcd: ['three members', '`ETCD_ENDPOINTS`'],
+  'etcd-single': ['one member', '`ETCD_ENDPOINTS`'],
+  postgresql: ['a primary and its standby', POSTGRESQL],
+  'postgresql-single': ['one server', 'the same'],
+  'postgresql-pooled': ['one server behind PgBouncer in transaction mode', 'the same'],
+  zookeeper: ['three servers', '`ZOOKEEPER_CONNECT`'],
+  'zookeeper-single': ['one server', '`ZOOKEEPER_CONNECT`'],
+  consul: ['three servers', '`CONSUL_HTTP_ADDR`'],
+  'consul-single': ['one server', '`CONSUL_HTTP_ADDR`'],
+  kubernetes: ['an API server without controllers', '`KUBECONFIG`'],
+  mysql: ['MariaDB', variablesOf('mysql')],
+  mongodb: ['a replica set of one', variablesOf('mongodb')],
 };
 
 /** An image is written as `${NAME:-default}`. */
-const imageRows = (): string[][] => {
+const imageVariables = (): string[] => {
   const services = Object.values(readComposeFile(composePath()).services);
-  return [...new Set([...services.map(({ image }) => image), RELAY_IMAGE])]
-    .toSorted()
-    .map((image) => (/^\$\{(\w+):-(.+)\}$/.exec(image) ?? []).slice(1).map(code));
+  const images = new Set([...services.map(({ image }) => image), RELAY_IMAGE]);
+  return [...images].flatMap((image) => /^\$\{(\w+):-/.exec(image)?.[1] ?? []).toSorted();
 };
 
 export const VARIABLES = [
   '## Environment variables',
   '### The addresses of the servers',
-  'Your program finds the servers of `--on` in these variables. A list of addresses has commas between them. `--data postgresql` and `--data mysql` add the variables of that database.',
+  'A list of addresses has commas between them. `--data` adds the variables of its database.',
   table(
     ['`--on`', 'starts', 'variables'],
     ON_CHOICES.flatMap((on) =>
       on === 'other' || on === 'mysql-pair'
         ? []
-        : [[code(on), SERVERS[on][0], codes(SERVERS[on][1])]],
+        : [[codes([on, ...synonymsOf(on)]), ...SERVERS[on]]],
     ),
   ),
   '### Other variables that your program gets',
   tableOf(['variable', 'value'], {
-    PORT: 'A free port on which this instance must listen. It is set if the test sends requests, unless a single program gets `{listen}` in another way than in a URL.',
-    WORK_URL:
-      'An HTTP address of the test. An application requests `$WORK_URL/KEY` in place of its real work, so that the test sees that work and decides how long it takes.',
-    CONTENDER: 'The name of this instance: `c1`, `c2` and so on.',
+    PORT: 'The port on which this instance must listen for requests.',
+    WORK_URL: 'The address of the mock API.',
+    CONTENDER: 'The name of this instance, such as `c1`.',
     LOCK_KEY: 'A name for the lock.',
-    LOCK_TTL_MS: 'The lease that the test would like the lock to have, in milliseconds.',
-    LOCK_PERMITS: 'The value of `--permits`.',
-    LOCK_SHARED: 'Set to `1` if this instance should take a read-write lock as a reader.',
-    LOCK_REENTRANT: 'Set to `1` if the program should take a reentrant lock twice.',
-    LOCK_PERIOD_MS: 'The period of `--once-per`, in milliseconds.',
-    TIMER_OFFSET_MS: 'With `--once-per`, the milliseconds by which this instance delays its timer.',
-    REDLOCK_CHAOS_EVENTS:
-      'The path of a file to which a worker can append a line when a job begins and ends, if it does not use `WORK_URL`.',
-    DOCKER_HOST:
-      'A proxy in front of your Docker engine, which keeps Docker commands away from your own containers and volumes.',
-    SIDE: "In a request's own `prepare` and `command`, which of the two clients it runs for: `1` or `2`.",
-    COOKIES:
-      "In a preparation and in a request's `command`, the path of a cookie file in curl's format. The test sends the cookies that a preparation leaves there.",
+    'LOCK_TTL_MS, LOCK_PERMITS, LOCK_PERIOD_MS':
+      'The values of `--ttl`, `--permits` and `--once-per`.',
+    'LOCK_SHARED, LOCK_REENTRANT':
+      '`1` if this instance should take the lock as a reader, or twice.',
+    TIMER_OFFSET_MS: 'With `--once-per`, the delay of its timer.',
+    REDLOCK_CHAOS_EVENTS: 'A file to which a worker can append the beginning and end of each job.',
+    DOCKER_HOST: 'A proxy that protects your own containers and volumes.',
+    SIDE: "In a request's `prepare` and `command`, the client: `1` or `2`.",
+    COOKIES: "In the same commands, a cookie file in curl's format, whose cookies the test sends.",
   }),
-  `So that no secret and no production address reaches your program by accident, it inherits only these variables from your shell: ${codes(INHERITED_NAMES)}. Pass any other with \`--env\`.`,
+  `Your program inherits only these variables from your shell: ${codes(INHERITED_NAMES)}.`,
   '### Variables that redlock-chaos reads',
   tableOf(['variable', 'meaning'], {
     REDLOCK_CHAOS_NODES:
-      'The addresses for `--infra external`, in place of `--own-redis`. This keeps a password off the command line.',
+      'The addresses for `--infra external`, which keeps a password off the command line.',
     REDLOCK_CHAOS_GUARD:
-      'Set it to `off` to run your commands without [the guard](../concepts/your-data.md#where-no-guard-can-run).',
-    REDLOCK_CHAOS_PROGRESS: 'Set it to `steps` to log every step of each run.',
-    DOCKER_HOST: 'The Docker engine to use, as for `docker` itself.',
-    GITHUB_STEP_SUMMARY: 'If GitHub Actions sets it, the result is added to the job summary.',
-    NO_COLOR: 'Turns colours off.',
-    XDG_CACHE_HOME: 'Where downloaded programs are kept. The default is `~/.cache`.',
+      '`off` runs your commands without [the guard](../concepts/your-data.md#where-no-guard-can-run).',
+    REDLOCK_CHAOS_PROGRESS: '`steps` logs every step of each run.',
+    GITHUB_STEP_SUMMARY: 'The result is added to this file.',
+    'DOCKER_HOST, NO_COLOR, XDG_CACHE_HOME': 'These have their usual meanings.',
+    [imageVariables().join(', ')]: 'These replace the Docker images.',
   }),
-  'These variables replace the Docker images that the test uses:',
-  table(['variable', 'default'], imageRows()),
 ];
 
 export const PLACEHOLDERS = [
   '## Placeholders',
-  'The test fills in these placeholders for each instance. They work in the command of your program, in your shell commands such as `--load`, in the values of `--env`, and in a file that you pass as `--env CONFIG=@config.yml`. Other braces stay as they are, and so do `${name}`, `#{name}`, `%{name}` and `{{name}}`. But if a name in braces stands where an address belongs, and the test has no such server, the command exits with 64 before it starts anything. Examples are `DB={data}` without `--data`, and `redis://{cache}`. To pass such a value on unchanged, set the variable in your shell, and give `--env` only its name.',
+  'The test fills these in for each instance: in your commands, in the values of `--env`, and in a file that you pass as `--env CONFIG=@config.yml`.',
   tableOf(['placeholder', 'value'], {
     '{listen}, {listen2}, {listen3}': 'Free ports of this instance. Requests go to `{listen}`.',
     '{server}, {host}, {port}': 'The address of the server. `{server}` is `host:port`.',
     '{NAME}, {NAME.host}, {NAME.port}':
-      'The address of the server of that name, such as `etcd-2` or `sentinel-1`, a named `--server`, or a service of `--stack`.',
-    '{data}, {data.host}, {data.port}': 'The address of the database of `--data`.',
-    '{work}': 'The same address as `WORK_URL`.',
-    '{folder}': 'An empty folder of this instance, which survives its restarts.',
+      'The address of a named server, such as `etcd-2`, `data` for `--data`, or a service of `--stack`.',
+    '{work}': 'The address of the mock API.',
+    '{folder}': 'An empty folder, which survives restarts.',
   }),
   "These work in a request's path, headers and body:",
   tableOf(['placeholder', 'value'], {
     '${NAME}':
-      'A value or a cookie from a preparation, or else a variable of your environment or of the instance. `${order.id}` reaches into a JSON object that the preparation has printed.',
+      'A value or cookie from `prepare`, or else an environment variable. `${order.id}` reaches into JSON.',
     '{job}': 'A new number for each request, which its retry keeps. It works in `--load` too.',
   }),
-  'These work in a command that starts a server, in `--server` or `--data`:',
+  'These work in a command that starts a server. `{NAME.peer-port}` and the like refer to another `--server`.',
   tableOf(['placeholder', 'value'], {
     '{host}, {port}': 'Where the server must listen.',
     '{folder}': 'A folder for its data.',
     '{peer-port}': 'A port on which it can talk to other servers.',
     '{announce}': 'The address that it should announce to its clients.',
-    '{NAME.host}, {NAME.port}, {NAME.peer-port}, {NAME.announce}':
-      'The same for another `--server`, by its name.',
   }),
 ];
 
@@ -234,11 +167,10 @@ const EXIT_MEANINGS: Record<keyof typeof EXIT, string> = {
   unavailable: 'The test has proved a stall, such as a stuck instance.',
   inconclusive: 'There is no full answer.',
   infrastructure: 'A server, the machine or redlock-chaos itself failed.',
-  usage:
-    'Your command, your configuration or your program has a mistake that prevents the test. For example, the setup fails, or the program crashes or never listens before any fault.',
-  sighup: 'The command was stopped by SIGHUP.',
-  sigint: 'The command was stopped by SIGINT, as with Ctrl-C.',
-  sigterm: 'The command was stopped by SIGTERM.',
+  usage: 'Your command, your configuration or your program has a mistake that prevents the test.',
+  sighup: 'SIGHUP stopped the command.',
+  sigint: 'SIGINT stopped the command.',
+  sigterm: 'SIGTERM stopped the command.',
 };
 
 export const EXIT_CODES = [
@@ -250,5 +182,5 @@ export const EXIT_CODES = [
       EXIT_MEANINGS[name as keyof typeof EXIT],
     ]),
   ),
-  '[Verdicts](../concepts/verdicts.md#states-and-exit-codes) says which problem has which of the codes 0 to 3, and which code comes first.',
+  '[Verdicts](../concepts/verdicts.md#states-and-exit-codes) says which problem has which code.',
 ];

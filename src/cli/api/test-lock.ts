@@ -6,7 +6,7 @@
 import type { ContractFlags } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { ApiMethod } from '../../model/options/option.ts';
-import { isNames } from '../../model/options/rules.ts';
+import { isNames, type OptionRule } from '../../model/options/rules.ts';
 import { ONLY_OF_TEST, OPTIONS } from '../../model/options/table.ts';
 import { hasInvariant } from '../../model/service.ts';
 import type { SituationName } from '../../model/situation-names.ts';
@@ -21,12 +21,15 @@ import { callerOf, findModule } from './find-module.ts';
 import type { LockTestAnswer, LockTestOrder } from './lock-test.ts';
 import type { CatalogueName, ScenarioName } from './scenario-name.ts';
 
+/** A number of milliseconds, or a text with a unit, such as `'10s'`. */
+type Duration = Millis | string;
+
 /**
  * The inherited options describe a service (such as `load`, `key` and `call`), and what the lock
  * promises (such as `permits`).
  */
 interface LockOptions
-  extends Omit<ServiceFlags, 'verifySerial' | 'showValues' | 'record'>,
+  extends Omit<ServiceFlags, 'verifySerial' | 'showValues' | 'record' | 'settle' | 'startTimeout'>,
     ContractFlags {
   /** Another name for `request`. */
   readonly requests?: WrittenRequests;
@@ -36,14 +39,18 @@ interface LockOptions
   readonly verifySerial?: boolean;
   /** Reports and run folders may contain the values of rows. */
   readonly showValues?: boolean;
-  /** The lease to ask for, in milliseconds. Default: the scenario's. */
-  readonly ttl?: Millis;
+  /** How long the data may take to become right after a reply. Default: 3 s. */
+  readonly settle?: Duration;
+  /** How long an instance may take to start. Default: 5 minutes. */
+  readonly startTimeout?: Duration;
+  /** The lease to ask for. Default: the scenario's. */
+  readonly ttl?: Duration;
   /** Environment variables for the lock, besides those with the addresses of its servers. */
   readonly env?: Readonly<Record<string, string>>;
   /** A shell command that prepares the servers of each run, such as a migration. */
   readonly setup?: string;
-  /** How long the setup may take, in milliseconds. Default: 10 minutes. */
-  readonly setupTimeout?: Millis;
+  /** How long the setup may take. Default: 10 minutes. */
+  readonly setupTimeout?: Duration;
   /** A server for the data, beside those of the lock: `postgresql`, `mysql`, `mongodb`, `redis`, or a start command. */
   readonly data?: string;
   /**
@@ -117,10 +124,10 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
    * `'failover'` means the scenario of that name, and `'failover/all'` the whole situation.
    */
   readonly skip?: readonly (SituationName | (string & {}))[];
-  /** Fails unless each instance works again within so many milliseconds after a failover. */
-  readonly recoverWithin?: number;
-  /** For how many milliseconds a server is away in `recovery/long-outage`. Default: 90,000. */
-  readonly outage?: number;
+  /** Fails unless each instance works again within this time after a failover. */
+  readonly recoverWithin?: Duration;
+  /** How long a server is away in `recovery/long-outage`. Default: 90 s. */
+  readonly outage?: Duration;
   /**
    * Known bugs that do not fail the test, such as `['release:foreign-delete']`, and data that the
    * serial check leaves out, such as `['column:orders.views']`.
@@ -135,8 +142,8 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
   readonly reason?: string;
   /** A warning about your data fails the test too, unless the baseline accepts it. */
   readonly failOnWarnings?: boolean;
-  /** The time limit in milliseconds. Default: 10 minutes. */
-  readonly for?: Millis;
+  /** The time limit. Default: 10 minutes. */
+  readonly for?: Duration;
 }
 
 export interface LockTest {
@@ -161,15 +168,26 @@ export interface LockTest {
   ): Promise<readonly RunResult[]>;
 }
 
+/** Lets a rule for milliseconds take text too, which `asFlags` then parses. */
+const orTimeAsText = ([expected, isValid]: OptionRule): OptionRule =>
+  isValid('10s')
+    ? [expected, isValid]
+    : [
+        `${expected}, or a time such as '10s'`,
+        (value) => typeof value === 'string' || isValid(value),
+      ];
+
 /**
  * The rules that validate the options of `method`, or without a method those of `testLock` itself.
  * The table of options has each rule under `api`.
  */
 const optionRulesOf = <Options>(method?: ApiMethod) =>
   Object.fromEntries(
-    Object.entries(OPTIONS).flatMap(([name, { api, apiMethods, plural }]) => {
+    Object.entries(OPTIONS).flatMap(([name, { api, apiMethods, plural, parse }]) => {
       const isAccepted = method ? apiMethods?.includes(method) : !apiMethods;
-      return api && isAccepted ? [name, plural ?? name].map((key) => [key, api]) : [];
+      if (!api || !isAccepted) return [];
+      const rule = parse?.form?.kind === 'time' ? orTimeAsText(api) : api;
+      return [name, plural ?? name].map((key) => [key, rule]);
     }),
   ) as OptionRules<Options>;
 
@@ -199,16 +217,18 @@ const checkScenarios = (scenarios: unknown, options: unknown): void => {
 
 type Flags = Omit<LockTestOrder, 'lock'>;
 
-/** The options as the command line has them: without plural names, and without `false`. */
+/** The options as the command line has them: with parsed times, and without plurals or `false`. */
 const asFlags = (options: Readonly<Record<string, unknown>>): Flags =>
   Object.fromEntries(
-    Object.entries(OPTIONS).flatMap(([name, { plural }]) => {
+    Object.entries(OPTIONS).flatMap(([name, { plural, parse }]) => {
       const valueUnderPlural = plural === undefined ? undefined : options[plural];
       if (valueUnderPlural !== undefined && options[name] !== undefined) {
         throw new UsageError(`testLock: give ${name} or ${plural}, not both`);
       }
       const value = options[name] ?? valueUnderPlural;
-      return value === undefined || value === false ? [] : [[name, value]];
+      if (value === undefined || value === false) return [];
+      const isTimeAsText = typeof value === 'string' && parse?.form?.kind === 'time';
+      return [[name, isTimeAsText ? parse(value, undefined as never) : value]];
     }),
   );
 
@@ -218,7 +238,10 @@ const asFlags = (options: Readonly<Record<string, unknown>>): Flags =>
  */
 const flagsForSurvives = (flags: Flags): Flags => {
   const isSettleOnlyForSerialCheck = asksForSerialCheck(flags) && !hasInvariant(flags);
-  const ignored = [...ONLY_OF_TEST, ...(isSettleOnlyForSerialCheck ? ['settle'] : [])];
+  const ignored: readonly string[] = [
+    ...ONLY_OF_TEST,
+    ...(isSettleOnlyForSerialCheck ? ['settle'] : []),
+  ];
   return Object.fromEntries(Object.entries(flags).filter(([name]) => !ignored.includes(name)));
 };
 

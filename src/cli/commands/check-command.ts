@@ -16,13 +16,8 @@ import { timeZone } from '../../logs/time/time-zone.ts';
 import { UsageError } from '../../model/errors.ts';
 import { NOTHING_VIOLATED } from '../../model/expectation.ts';
 import { HARMS } from '../../model/harm.ts';
-import {
-  clockError,
-  lengthOfTime,
-  offering,
-  RUN_FOLDERS,
-  repeated,
-} from '../../model/options/parsers.ts';
+import { parseTime } from '../../model/length-of-time.ts';
+import { lengthOfTime, offering, RUN_FOLDERS, repeated } from '../../model/options/parsers.ts';
 import { OPTIONS } from '../../model/options/table.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import { parsePeriod } from '../../model/period.ts';
@@ -220,24 +215,16 @@ const HELP: HelpPage = {
   groups: [
     {
       title: 'How to read the logs',
+      introduction:
+        "A message is a template such as `'BEGIN job {key}'`, a field such as `event=acquired`, or a regular expression.",
       options: [
-        {
-          flags: '--enter <message>',
-          description:
-            "Take this message to mean that a worker has got the lock. Give a template such as `'BEGIN job {key}'`, a field such as `event=acquired`, or a regular expression. You can repeat this option.",
-          parse: repeated,
-        },
-        {
-          flags: '--exit <message>',
-          description:
-            'Take this message to mean that a worker has released the lock. You can repeat this option.',
-          parse: repeated,
-        },
+        ...optionsNamed('enter', 'exit'),
         {
           flags: '--holds <message>',
           description:
-            'Take this message, such as a heartbeat, to mean that a worker still has the lock. You can repeat this option.',
+            'Take this message, such as a heartbeat, to mean that a worker still has the lock.',
           parse: repeated,
+          repeats: true,
         },
         {
           flags: '--who <field>',
@@ -255,9 +242,9 @@ const HELP: HelpPage = {
         {
           flags: '--clock-error <time>',
           description:
-            'Allow for clocks that differ by this much, and prove no overlap that is shorter. Give `0ms` if all logs come from one machine.',
+            'Allow for clocks that differ by this much. Give `0ms` for the logs of one machine.',
           byDefault: '`50ms`',
-          parse: clockError,
+          parse: (text) => millisToNanos(parseTime('--clock-error', text, { least: 0 })),
         },
         {
           flags: '--zone <name>',
@@ -271,8 +258,7 @@ const HELP: HelpPage = {
       options: [
         {
           flags: '--once-per <period>',
-          description:
-            'Also report a job that ran twice in one period of this length, such as `1m`, `1h` or `1d`.',
+          description: 'Also report a job that ran twice in one period of this length.',
           parse: parsePeriod,
         },
         {
@@ -282,7 +268,7 @@ const HELP: HelpPage = {
         {
           flags: '--ttl <time>',
           description:
-            'State how long a lease lasts, such as `30s`, so that the report can tell an expired lease from a lock that was granted twice.',
+            'State how long a lease lasts, so that the report can recognise an expired one.',
           parse: lengthOfTime('--ttl'),
         },
         OPTIONS.expect,

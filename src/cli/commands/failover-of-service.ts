@@ -5,7 +5,7 @@
  */
 
 import { UsageError } from '../../model/errors.ts';
-import { flagOf, optionsWhere } from '../../model/options/table.ts';
+import { flagOf, ONLY_OF_TEST, optionsWhere } from '../../model/options/table.ts';
 import { list } from '../../model/phrases.ts';
 import { FAILOVER_SITUATIONS } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -19,9 +19,6 @@ interface Typed {
   readonly flags: Partial<RunFlags>;
   readonly command: readonly string[];
 }
-
-/** `run` takes these only for this command, so its help does not list them. */
-export const OPTIONS_OF_TEST = optionsWhere(({ groups }) => groups.test && !groups.run);
 
 /** With `--load`, or with another lock or program, the scenario itself can run. */
 const isOfWebService = (typed: Typed, configuration: Configuration): boolean => {
@@ -45,7 +42,7 @@ export const becomesTest = (
 ): boolean => {
   const { scenario } = { ...configuration.flags, ...typed.flags };
   const isFailover = isNewRun && scenario?.join() === 'failover';
-  const ofTest = OPTIONS_OF_TEST.find((name) => name in typed.flags);
+  const ofTest = ONLY_OF_TEST.find((name) => name in typed.flags);
   if (ofTest === undefined) return isFailover && isOfWebService(typed, configuration);
   if (isFailover) return true;
   throw new UsageError(`${flagOf(ofTest)} is an option of test`, {
@@ -62,7 +59,9 @@ export const testFailover = (
   }: Configuration,
   scenarios: readonly Scenario[],
 ): Promise<void> => {
-  const unusable = optionsWhere(({ groups }) => !groups.test).find((name) => name in typed);
+  const unusable = optionsWhere(({ commands }) => !commands.includes('test')).find(
+    (name) => name in typed,
+  );
   if (unusable !== undefined) {
     throw new UsageError(`${flagOf(unusable)} does not apply to the failover of a web service`, {
       hint: 'Leave it out. Here this command does what `test --only failover,recovery` does.',

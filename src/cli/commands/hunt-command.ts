@@ -35,11 +35,10 @@ import { contractIn } from '../contract-options.ts';
 import { loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import type { HelpPage } from '../help/help-page.ts';
-import { CAUSE_NAMES, optionsIn } from '../help/options-of-table.ts';
-import { applicationGroupOf, promisesGroupOf } from '../help/run-help.ts';
+import { CAUSE_NAMES, groupsOf } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { handBack } from '../hunt/hand-back.ts';
-import { BED_GROUPS, type HuntBed, onHuntBed } from '../hunt/hunt-bed.ts';
+import { type HuntBed, onHuntBed } from '../hunt/hunt-bed.ts';
 import {
   exitCodeOfHunt,
   overallInWords,
@@ -217,13 +216,7 @@ const HELP: HelpPage = {
       lines: ['hunt --for 30m --on sentinel -- python worker.py'],
     },
   ],
-  groups: [
-    { title: 'Most used', options: optionsIn('hunt', 'common') },
-    { title: 'What to look for', options: optionsIn('hunt', 'search') },
-    applicationGroupOf('hunt'),
-    promisesGroupOf('hunt'),
-    ...BED_GROUPS,
-  ],
+  groups: groupsOf('hunt'),
 };
 
 /** @param command the user's program, which is everything after `--` */

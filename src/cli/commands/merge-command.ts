@@ -93,8 +93,7 @@ const HELP: HelpPage = {
         ...optionsNamed('report'),
         {
           flags: '--baseline <file>',
-          description:
-            'Use this baseline. By default, `merge` reads the one with which the parts were made: from its file if that is here, and otherwise from the parts.',
+          description: 'Use this baseline, and not the one with which the parts were made.',
         },
         ...optionsNamed('updateBaseline', 'reason'),
       ],

@@ -8,7 +8,7 @@ import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
 import type { names } from '../../model/options/parsers.ts';
-import { OPTIONS } from '../../model/options/table.ts';
+import { ONLY_OF_TEST, OPTIONS } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
@@ -30,7 +30,7 @@ import { withOptionsOfRun, withStoredOptions } from '../stored-runs/replay-optio
 import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { watchRuns } from '../watch/watch-runs.ts';
 import { buildProgram } from './build-program.ts';
-import { becomesTest, OPTIONS_OF_TEST, testFailover } from './failover-of-service.ts';
+import { becomesTest, testFailover } from './failover-of-service.ts';
 
 /** Commands that accept a program after `--`. */
 const WITH_PROGRAM = ['run', 'test', 'hunt'];
@@ -93,7 +93,8 @@ export const addRunCommand = (
       'These are short for `--scenario`.',
       withChoices(OPTIONS.scenario, scenarios).parse as typeof names,
     );
-  for (const spec of OPTIONS_OF_TEST.map((name) => OPTIONS[name])) {
+  // Only `run --scenario failover` takes these, so the help does not list them.
+  for (const spec of ONLY_OF_TEST.map((name) => OPTIONS[name])) {
     runCommand.addOption(commanderOptionOf({ ...spec, ...spec.variants?.test }).hideHelp());
   }
   runCommand.action(async (positionalScenarios: readonly string[], _: unknown, run: Command) => {

@@ -16,10 +16,10 @@ import { type Failure, investigate } from '../../workloads/lock/hunt/investigate
 import { configurationFor } from '../configuration/choose-subject.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import type { HelpPage } from '../help/help-page.ts';
-import { optionsNamed } from '../help/options-of-table.ts';
+import { groupsOf } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { handBack } from '../hunt/hand-back.ts';
-import { BED_GROUPS, type HuntBed, onHuntBed } from '../hunt/hunt-bed.ts';
+import { type HuntBed, onHuntBed } from '../hunt/hunt-bed.ts';
 import { exitCodeOf, findAsData, frequencyInWords } from '../hunt/hunt-report.ts';
 import { withSecretsKnown } from '../private-flags.ts';
 import { type RunFlags, withDefaults } from '../run-flags.ts';
@@ -77,7 +77,7 @@ const HELP: HelpPage = {
   description: [
     'Take a run in which a lock failed, and remove faults from it for as long as it fails in the same way. The result is a small scenario file, which is easier to understand and to put into a bug report.',
   ],
-  groups: [{ title: 'Most used', options: optionsNamed('for', 'env') }, ...BED_GROUPS],
+  groups: groupsOf('shrink'),
 };
 
 export const addShrinkCommand = (program: Command, scenarios: readonly Scenario[]): void => {

@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
-import { optionsWhere, valuesOf } from '../../model/options/table.ts';
+import { optionsOf, valuesOf } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { configurationFor } from '../configuration/choose-subject.ts';
@@ -66,10 +66,7 @@ export const runTestCommand = async (
     updateBaseline: _,
     reason: __,
     ...sharedFlags
-  } = valuesOf(
-    flags,
-    optionsWhere(({ groups }) => groups.test),
-  );
+  } = valuesOf(flags, optionsOf('test'));
   // The configured baseline may be meant for `run` alone. So a test ignores the configured
   // `update-baseline` and `reason`, and does not stop if the baseline is missing.
   const hasBaseline = baseline !== undefined && (typed.updateBaseline || existsSync(baseline));

@@ -8,8 +8,7 @@
 
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
-import { oneOf } from '../../model/options/parsers.ts';
-import { CUSTOM_LOCK_SERVERS, serversInWords } from '../../model/options/server-options.ts';
+import { CUSTOM_LOCK_SERVERS, serversAmong } from '../../model/options/server-options.ts';
 import { OPTIONS } from '../../model/options/table.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import type { Address, LockServers, TopologyKind } from '../../model/topology.ts';
@@ -28,6 +27,7 @@ import {
 } from '../../testbed/choose-mode.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
+import { serversInWords } from '../help/topic-introductions.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { listenForInterrupt } from '../run/interrupt.ts';
 import type { ServersDescription, StartOrder } from '../server-host/protocol.ts';
@@ -222,12 +222,13 @@ const HELP: HelpPage = {
   groups: [
     {
       title: 'Options',
+      introduction: serversInWords(CUSTOM_LOCK_SERVERS),
       options: [
         {
           flags: '--on <servers>',
-          description: `Start these servers. The choices are ${serversInWords(CUSTOM_LOCK_SERVERS)}.`,
+          description: 'Start these servers.',
           byDefault: 'several independent Redis, and Redis with Sentinel',
-          parse: oneOf('--on', CUSTOM_LOCK_SERVERS),
+          parse: serversAmong(CUSTOM_LOCK_SERVERS),
         },
         {
           flags: '--json',

@@ -21,7 +21,8 @@ export const keyOf = (name: OptionName): string => flagOf(name).slice(2);
 export const COMMAND_LINE_ONLY = optionsWhere(({ inFile }) => inFile === false).map(keyOf);
 
 export const CONFIGURABLE = optionsWhere(
-  ({ groups, inFile }) => inFile !== false && (groups.run ?? groups.test),
+  ({ commands, inFile }) =>
+    inFile !== false && (commands.includes('run') || commands.includes('test')),
 );
 
 /**

@@ -3,7 +3,7 @@
  * command ends up with, so a new rule for dropping a key needs no message of its own.
  */
 import { existsSync } from 'node:fs';
-import { OPTIONS, type OptionName } from '../../model/options/table.ts';
+import { hasOption, type OptionName } from '../../model/options/table.ts';
 import { list } from '../../model/phrases.ts';
 import { undecodableLines } from '../../model/text-encoding.ts';
 import { readUserBytes, readUserText } from '../../model/user-file.ts';
@@ -34,7 +34,7 @@ const listNotices = (
   typed: Configuration['flags'],
 ): string[] => {
   const configured = command === 'test' ? { ...flags, ...ofTest } : flags;
-  return LISTS.filter((name) => OPTIONS[name].groups[command] && !typed[name]).flatMap((name) => {
+  return LISTS.filter((name) => hasOption(command, name) && !typed[name]).flatMap((name) => {
     const kept: readonly string[] | undefined = used.flags[name];
     const lost = configured[name]?.filter((entry) => kept && !kept.includes(entry)) ?? [];
     return lost.length === 0
@@ -51,7 +51,7 @@ export const configurationNotices = (
 ): string[] => {
   const names = Object.keys({ ...configured.flags, ...configured.ofTest }) as OptionName[];
   const unused = names.filter((name) => used.flags[name] === undefined);
-  const foreign = unused.filter((name) => !OPTIONS[name].groups[command]);
+  const foreign = unused.filter((name) => !hasOption(command, name));
   const { baseline } = configured.flags;
   const missing: OptionName[] = unused.filter(
     (name) => name === 'baseline' && !existsSync(baseline ?? ''),

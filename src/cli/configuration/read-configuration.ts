@@ -203,6 +203,9 @@ const parsedValue = (optionName: OptionName, { name, value }: Entry): unknown =>
   const texts = textsOf(name, value).map((item) =>
     name === 'env' ? withoutSelfReference(item) : item,
   );
+  if (texts.length > 1 && !OPTIONS[optionName].repeats) {
+    throw new UsageError(`--${name}: it takes one value, not ${texts.length}`);
+  }
   const [text = ''] = texts;
   const option = commanderOptionOf(OPTIONS[optionName]);
   // In commander, `required` and `optional` describe the option's value. A switch has neither.
@@ -215,13 +218,7 @@ const parsedValue = (optionName: OptionName, { name, value }: Entry): unknown =>
   if (texts.every((item) => item === '')) throw new UsageError(`--${name}: it has no value`);
   const parse = (item: string, before: unknown): unknown =>
     option.parseArg ? option.parseArg(item, before) : item;
-  const parsed = texts.reduce<unknown>((before, item) => parse(item, before), undefined);
-  // The parser of a repeatable option collects a list or a map. Any other keeps only the last
-  // value.
-  if (texts.length > 1 && typeof parsed !== 'object') {
-    throw new UsageError(`--${name}: it takes one value, not ${texts.length}`);
-  }
-  return parsed;
+  return texts.reduce<unknown>((before, item) => parse(item, before), undefined);
 };
 
 /**
@@ -383,7 +380,7 @@ const unknownOption = (name: string): UsageError => {
   return new UsageError(`there is no option "${name}"`, {
     hint:
       suggestion === undefined
-        ? '`npx redlock-chaos test --help-all` lists the options.'
+        ? '`npx redlock-chaos test --help-all` and `run --help-all` list the options.'
         : `Did you mean ${suggestion}?`,
   });
 };

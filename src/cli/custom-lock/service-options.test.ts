@@ -19,7 +19,6 @@ it.each<[Partial<RunFlags>, string[], string]>([
   [{ load: ' ' }, ['shop'], 'names no command'],
   [{ key: '*:*' }, ['shop'], 'a pattern with one *'],
   [{ delivery: 'exactly-once', oncePer: '5s' }, ['shop'], 'a key recurs'],
-  [{ jobDeadline: '30' }, ['shop'], '--job-deadline 30: not a time'],
   [{ load: 'curl -s shop/{job}' }, ['shop'], 'even if the job is rejected'],
   [{ callKey: 'body.id' }, ['shop'], '--call-key needs --call'],
 ])('refuses %j', (flags, command, message) => {

@@ -6,7 +6,7 @@ import { UsageError } from '../../model/errors.ts';
 import { flagOf, optionsStoredIn, SERVICE_FLAGS, valuesOf } from '../../model/options/table.ts';
 import { hasPlaceholder, placeholderNamesIn } from '../../model/placeholder.ts';
 import type { Role } from '../../model/roles.ts';
-import { LISTEN, type ServiceOptions, timeIn } from '../../model/service.ts';
+import { LISTEN, type ServiceOptions } from '../../model/service.ts';
 import { templateTextsOf } from '../../testbed/drivers/placeholders.ts';
 import { checkFreePorts } from '../../testbed/placeholder-checks.ts';
 import { templatesWithPort } from '../../testbed/request-port.ts';
@@ -36,10 +36,7 @@ const UNPIPED_CURL = /^\s*curl\s[^|]*$/;
 const CURL_FAIL_FLAG = /\s(?:--fail|-[a-zA-Z]*f)/;
 
 const checkJobOptions = (flags: RunFlags): void => {
-  const { delivery, jobDeadline, grace, oncePer, leader } = flags;
-  // These two calls only check that the times can be parsed.
-  timeIn('--job-deadline', jobDeadline);
-  timeIn('--grace', grace);
+  const { delivery, oncePer, leader } = flags;
   // `--delivery` treats each key as one job, and checks how often that job is done.
   if (delivery && (oncePer || leader)) {
     throw new UsageError(

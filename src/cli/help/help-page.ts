@@ -20,9 +20,9 @@ export type Choice = readonly [name: string, meaning: string];
 
 export interface HelpGroup {
   readonly title: string;
-  readonly introduction?: string;
+  readonly introduction?: string | undefined;
   readonly options: readonly OptionSpec[];
-  readonly example?: Example;
+  readonly example?: Example | undefined;
 }
 
 /** What `--help` shows of a command with many options. `--help-all` then shows its whole page. */

@@ -3,13 +3,21 @@
  * scenario, lock, report or cause, those names are added to its description and to Tab completion.
  */
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
-import type { OptionGroups, OptionSpec } from '../../model/options/option.ts';
+import {
+  type OptionSpec,
+  type TableCommand,
+  TOPICS,
+  type Topic,
+} from '../../model/options/option.ts';
 import { anyText, offering } from '../../model/options/parsers.ts';
-import { OPTIONS, type OptionName, optionsWhere } from '../../model/options/table.ts';
+import { flagOf, OPTIONS, type OptionName, optionsOf } from '../../model/options/table.ts';
+import { list } from '../../model/phrases.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { REPORTS } from '../../report/catalogue.ts';
 import { CAUSES } from '../../workloads/lock/hunt/cause.ts';
 import { ALL } from '../run-flags.ts';
+import type { HelpGroup } from './help-page.ts';
+import { INTRODUCTIONS } from './topic-introductions.ts';
 
 export const CAUSE_NAMES = [...new Set(CAUSES.map(({ name }) => name))];
 
@@ -21,7 +29,7 @@ export const withChoices = (spec: OptionSpec, scenarios: readonly Scenario[] = [
     reports: Object.keys(REPORTS),
     causes: CAUSE_NAMES,
   }[spec.choices];
-  const ownValues = spec.parse && 'values' in spec.parse ? (spec.parse.values as string[]) : [];
+  const ownValues = spec.parse?.values ?? [];
   const listed = choices.map((name) => `\`${name}\``).join(', ');
   return {
     ...spec,
@@ -30,16 +38,26 @@ export const withChoices = (spec: OptionSpec, scenarios: readonly Scenario[] = [
   };
 };
 
-/** One group of a command's help. `scenarios` are needed only if an option names some. */
-export const optionsIn = <Command extends keyof OptionGroups>(
-  command: Command,
-  group: OptionGroups[Command],
-  scenarios?: readonly Scenario[],
-): OptionSpec[] =>
-  optionsWhere(({ groups }) => groups[command] === group)
-    .map((name) => OPTIONS[name])
-    .map((entry) => withChoices({ ...entry, ...entry.variants?.[command] }, scenarios));
+/** A command's options by their topics. `scenarios` are needed only if an option names some. */
+export const groupsOf = (command: TableCommand, scenarios?: readonly Scenario[]): HelpGroup[] =>
+  (Object.keys(TOPICS) as Topic[])
+    .map((topic) => ({
+      title: TOPICS[topic],
+      introduction: INTRODUCTIONS[topic]?.[command],
+      options: optionsOf(command)
+        .map((name) => OPTIONS[name])
+        .filter((entry) => entry.topic === topic)
+        .map((entry) => withChoices({ ...entry, ...entry.variants?.[command] }, scenarios)),
+    }))
+    .filter(({ options }) => options.length > 0);
 
-/** For commands such as `report`, which have no groups in the table and borrow a few options. */
+/** Says which of a command's options the configuration file can set. */
+export const configurationInWords = (command: TableCommand): string => {
+  const exceptions = optionsOf(command).filter((name) => OPTIONS[name].inFile === false);
+  const flags = list(exceptions.map((name) => `\`${flagOf(name)}\``));
+  return `You can also set these options in \`redlock-chaos.yaml\`, without their dashes, except for ${flags}.`;
+};
+
+/** For commands such as `report`, which borrow a few options of the table. */
 export const optionsNamed = (...names: readonly OptionName[]): OptionSpec[] =>
   names.map((name) => withChoices(OPTIONS[name]));

@@ -4,7 +4,11 @@ import type { OptionSpec } from '../../model/options/option.ts';
 import type { HelpPage } from './help-page.ts';
 import { PageHelp } from './page-help.ts';
 
-export const commanderOptionOf = ({ flags, description, byDefault, parse }: OptionSpec): Option => {
+export const commanderOptionOf = (spec: OptionSpec): Option => {
+  const { flags, byDefault, parse, repeats } = spec;
+  const description = repeats
+    ? `${spec.description} You can repeat this option.`
+    : spec.description;
   // A real default would look like a typed value, and override the configuration file. So
   // commander gets only the description of the default, for the help.
   const option = new Option(flags, description).default(undefined, byDefault);

@@ -90,8 +90,7 @@ const optionsFor = (
   const { source } = program;
   const service = serviceOptionsOf(source);
   const hasTestOnlyOption =
-    service.requests !== undefined ||
-    Object.keys(service).some((key) => ONLY_OF_TEST.includes(key));
+    service.requests !== undefined || ONLY_OF_TEST.some((name) => name in service);
   const hasSecretVariable = Boolean(storedOptions?.withheldEnv?.length);
   if (hasTestOnlyOption || hasSecretVariable) return undefined;
   const options = [

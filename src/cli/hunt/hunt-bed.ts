@@ -9,8 +9,6 @@ import { type Millis, nanosToMillis } from '../../model/time.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import type { Admit } from '../../search/run-batches.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
-import type { HelpGroup } from '../help/help-page.ts';
-import { optionsIn } from '../help/options-of-table.ts';
 import { withRefusals } from '../run/after-refusals.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { CommandContext } from '../run/run-context.ts';
@@ -20,12 +18,6 @@ import type { Cell, Selection } from '../selection/selection.ts';
 
 const DEFAULT_TIME: Millis = 600_000;
 const LONGEST_TIME: Millis = 7 * 24 * 3_600_000;
-
-/** The last groups in the help of both commands. */
-export const BED_GROUPS: readonly HelpGroup[] = [
-  { title: 'The servers', options: optionsIn('hunt', 'servers') },
-  { title: 'Speed and output', options: optionsIn('hunt', 'output') },
-];
 
 /**
  * The value of `--for`, which `test` has too.

@@ -56,7 +56,7 @@ export interface LastCommand extends Pick<z.output<typeof schema>, 'command' | '
 
 /** Only `run` can repeat a command, so the options that it lacks are not stored. */
 const REPEATED_OPTIONS = optionsWhere(
-  ({ groups, stored }) => groups.run && stored !== 'never' && stored !== 'redacted',
+  ({ commands, stored }) => commands.includes('run') && stored !== 'never' && stored !== 'redacted',
 );
 
 interface CommandRecord extends CommandRuns {

@@ -4,6 +4,7 @@
  */
 
 import { UsageError } from '../../model/errors.ts';
+import { millisIn } from '../../model/length-of-time.ts';
 import type { LockOption } from '../../model/lock.ts';
 
 /**
@@ -11,17 +12,25 @@ import type { LockOption } from '../../model/lock.ts';
  */
 const MAX_VALUE = 1_000_000_000;
 
+const numberIn = (text: string): number => (text.trim() === '' ? Number.NaN : Number(text));
+
+interface NumberForm {
+  /** NaN for a text of another form. */
+  readonly parse: (text: string) => number;
+  readonly wanted: string;
+}
+
 const optionOf = (
   name: string,
   fallback: number,
   meaning: string,
-  { fits, wanted }: { readonly fits: (value: number) => boolean; readonly wanted: string },
+  { parse, wanted }: NumberForm,
 ): LockOption<number> => ({
   meaning: `${meaning} (${fallback})`,
   read({ [name]: text }) {
     if (text === undefined) return fallback;
-    const value = text.trim() === '' ? Number.NaN : Number(text);
-    if (!(value >= 0 && value <= MAX_VALUE && fits(value))) {
+    const value = parse(text);
+    if (!(value >= 0 && value <= MAX_VALUE)) {
       throw new UsageError(`lock option ${name}=${text}: not ${wanted}`, {
         hint: `Give ${wanted} up to ${MAX_VALUE}, such as ${name}=${fallback}.`,
       });
@@ -31,10 +40,20 @@ const optionOf = (
 });
 
 export const numberOption = (name: string, fallback: number, meaning: string): LockOption<number> =>
-  optionOf(name, fallback, meaning, { fits: () => true, wanted: 'a number' });
+  optionOf(name, fallback, meaning, { parse: numberIn, wanted: 'a number' });
+
+/** Takes a length of time such as `2s`, or a number of milliseconds. */
+export const timeOption = (name: string, fallback: number, meaning: string): LockOption<number> =>
+  optionOf(name, fallback, meaning, {
+    parse: (text) => millisIn(text) ?? numberIn(text),
+    wanted: 'a time with its unit, or a number of milliseconds',
+  });
 
 export const countOption = (name: string, fallback: number, meaning: string): LockOption<number> =>
-  optionOf(name, fallback, meaning, { fits: Number.isInteger, wanted: 'a whole number' });
+  optionOf(name, fallback, meaning, {
+    parse: (text) => (Number.isInteger(numberIn(text)) ? Number(text) : Number.NaN),
+    wanted: 'a whole number',
+  });
 
 /** The first choice is the default. */
 export const choiceOption = <T extends string>(

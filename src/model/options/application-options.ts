@@ -3,18 +3,21 @@
  * data, its processes, and how the test sees its jobs and its work.
  */
 
+import { LONGEST_SETTLE } from '../data.ts';
 import { DELIVERIES } from '../delivery.ts';
 import { UsageError } from '../errors.ts';
 import { FINDING_ID } from '../occurrence.ts';
+import { JOB_TIME } from '../service.ts';
 import { shellWords } from '../shell-words.ts';
 import type { OptionTable } from './option.ts';
 import {
+  lengthOfTime,
   loadCommands,
   names,
   oneOf,
   repeated,
-  settleTime,
   tableNames,
+  timeAsWritten,
   timeout,
   wholeNumber,
 } from './parsers.ts';
@@ -74,8 +77,9 @@ export const APPLICATION_OPTIONS = {
   client: {
     flags: '--client <command>',
     description:
-      "Run this shell command, such as `'npx playwright test'`, record the HTTP requests that it sends, and race each request that changes data. The command finds the address of your application in the variable `BASE_URL`, or where you write `{url}`.",
-    groups: { test: 'requests' },
+      "Record the HTTP requests of this shell command, such as `'npx playwright test'`, and race them. It finds your application at `$BASE_URL` or `{url}`.",
+    topic: 'requests',
+    commands: ['test'],
     api: COMMAND,
     inFile: 'code',
     stored: 'service',
@@ -84,8 +88,9 @@ export const APPLICATION_OPTIONS = {
   record: {
     flags: '--record',
     description:
-      'Print an address at which you can click through your application. When you press Enter, the test races those of your requests that changed data.',
-    groups: { test: 'requests' },
+      'Record your requests while you click through your application, and then race them.',
+    topic: 'requests',
+    commands: ['test'],
     inFile: false,
     stored: 'requests',
     changesVerdict: true,
@@ -93,9 +98,11 @@ export const APPLICATION_OPTIONS = {
   route: {
     flags: '--route <pattern>',
     description:
-      "Race only the recorded requests that match this pattern, such as `'/orders/*'` or `'POST /orders/{id}/pay'`. You can repeat this option.",
+      "Race only the recorded requests that match this pattern, such as `'POST /orders/*'`.",
     parse: repeated,
-    groups: { test: 'requests' },
+    repeats: true,
+    topic: 'requests',
+    commands: ['test'],
     api: ['a list of routes', isNames],
     inFile: 'code',
     needs: ['recording'],
@@ -104,10 +111,11 @@ export const APPLICATION_OPTIONS = {
   },
   skipRoute: {
     flags: '--skip-route <pattern>',
-    description:
-      "Leave out the recorded requests that match this pattern, such as `'POST /login'` or `'GET *'`. You can repeat this option.",
+    description: 'Leave out the recorded requests that match this pattern.',
     parse: repeated,
-    groups: { test: 'requests' },
+    repeats: true,
+    topic: 'requests',
+    commands: ['test'],
     api: ['a list of routes', isNames],
     inFile: 'code',
     needs: ['recording'],
@@ -116,11 +124,11 @@ export const APPLICATION_OPTIONS = {
   },
   recordPort: {
     flags: '--record-port <port>',
-    description:
-      'Record on this port of localhost, for a client or a front end that expects your application at a fixed address.',
+    description: 'Record on this port of localhost.',
     byDefault: 'a free port',
     parse: wholeNumber('--record-port'),
-    groups: { test: 'requests' },
+    topic: 'requests',
+    commands: ['test'],
     api: wholeNumberFrom(1),
     needs: ['recording'],
     stored: 'service',
@@ -129,9 +137,11 @@ export const APPLICATION_OPTIONS = {
   request: {
     flags: '--request <request>',
     description:
-      'Send this HTTP request, and race it against itself and the other requests. Write its method, its path and any body, as in `\'POST /orders {"item": 7}\'`. The body `@order.json` sends that file. Repeat the option for each request that changes the same data.',
+      'Send this HTTP request, such as `\'POST /orders {"item": 7}\'`. The body `@order.json` sends that file.',
     parse: repeated,
-    groups: { test: 'requests' },
+    repeats: true,
+    topic: 'requests',
+    commands: ['test'],
     api: textOrStructure(
       "a request such as 'POST /orders/7/pay', or a list or an object of requests",
     ),
@@ -143,9 +153,11 @@ export const APPLICATION_OPTIONS = {
   header: {
     flags: '--header <header>',
     description:
-      "Add this header to every request. Write a secret as a variable of your environment, as in `'Authorization: Bearer ${TOKEN}'`, so that it is not stored with the run. You can repeat this option.",
+      "Add this header to every request. Write a secret as a variable, as in `'Authorization: Bearer ${TOKEN}'`, so that it is not stored.",
     parse: repeated,
-    groups: { test: 'requests' },
+    repeats: true,
+    topic: 'requests',
+    commands: ['test'],
     api: textOrStructure("an object such as { Accept: 'text/html' }, or a list of headers"),
     inFile: 'named code',
     plural: 'headers',
@@ -157,8 +169,9 @@ export const APPLICATION_OPTIONS = {
   prepare: {
     flags: '--prepare <command>',
     description:
-      'Run this shell command before the races, for example to log in or to create an order. If it prints `id=7` or a JSON object with that field, a request can use the value as `${id}`.',
-    groups: { test: 'requests' },
+      'Run this shell command before the races, for example to log in. If it prints `id=7`, a request can use `${id}`.',
+    topic: 'requests',
+    commands: ['test'],
     api: COMMAND,
     inFile: 'code',
     needs: ['request', 'data check'],
@@ -168,8 +181,9 @@ export const APPLICATION_OPTIONS = {
   refusedIf: {
     flags: '--refused-if <regex>',
     description:
-      'Count a reply as a refusal if its body or its `Location` header matches this regular expression. You need this if your service refuses with a status below 400, as GraphQL does.',
-    groups: { test: 'requests' },
+      'Count a reply as a refusal if its body or its `Location` header matches this regular expression.',
+    topic: 'requests',
+    commands: ['test'],
     api: text('the text of a regular expression'),
     inFile: 'code',
     needs: ['request', 'data check'],
@@ -179,9 +193,11 @@ export const APPLICATION_OPTIONS = {
   load: {
     flags: '--load <command>',
     description:
-      "Run this shell command again and again to give an instance something to do, such as sending it a request or submitting a job. `{listen}` is the port of that instance, as in `'curl -sf -X POST http://127.0.0.1:{listen}/orders'`. You can repeat this option to race several commands in a test of the data.",
+      'Run this shell command again and again to give work to the instance on the port `{listen}`.',
     parse: loadCommands,
-    groups: { test: 'requests', run: 'application', hunt: 'application' },
+    repeats: true,
+    topic: 'requests',
+    commands: ['test', 'run', 'hunt'],
     api: ['a shell command, or a list of them', (value) => isNames([value].flat())],
     inFile: 'code',
     stored: 'requests',
@@ -190,8 +206,9 @@ export const APPLICATION_OPTIONS = {
   verifySerial: {
     flags: '--verify-serial',
     description:
-      'Check that two commands of `--load` end at once as they do one after the other. With `--request`, this check is always on.',
-    groups: { test: 'requests' },
+      'Check that concurrent commands of `--load` end as consecutive ones do. Requests always get this check.',
+    topic: 'data',
+    commands: ['test'],
     api: BOOLEAN,
     needs: ['request'],
     stored: 'service',
@@ -200,10 +217,11 @@ export const APPLICATION_OPTIONS = {
   count: {
     flags: '--count <tables>',
     description:
-      'Count the work of your requests only in these tables, with commas between them. It is then a bug if a failover loses or repeats any of it, or if it is not done within `--job-deadline`.',
-    byDefault: 'the test chooses the tables, and has no full answer if they have too many rows',
+      'Count the work of your requests only in these tables. Work that a failover loses or repeats there is a bug.',
     parse: tableNames,
-    groups: { test: 'data', run: 'data' },
+    repeats: true,
+    topic: 'data',
+    commands: ['test', 'run'],
     api: ["a list of tables, such as ['orders', 'receipts']", isNames],
     needs: ['request'],
     stored: 'service',
@@ -211,11 +229,11 @@ export const APPLICATION_OPTIONS = {
   },
   health: {
     flags: '--health <path>',
-    description:
-      'Say whether your health check at this path, such as `/health`, notices an instance that is stuck after a failover.',
-    byDefault: 'the health check of each container, if it has one',
+    description: 'Report whether the health check at this path notices a stuck instance.',
+    byDefault: "the container's health check",
     parse: healthPath,
-    groups: { test: 'program', run: 'application' },
+    topic: 'program',
+    commands: ['test', 'run'],
     api: ["a path, such as '/health'", isPath],
     needs: ['request'],
     isReplacedInReplay: true,
@@ -225,9 +243,11 @@ export const APPLICATION_OPTIONS = {
   verifySql: {
     flags: '--verify-sql <query>',
     description:
-      'Check an invariant with this SQL query. It must return one row, whose first column is true as long as the data is right. You can repeat this option.',
+      'Check an invariant with this SQL query, which must return true as long as the data is right.',
     parse: repeated,
-    groups: { test: 'data', run: 'data' },
+    repeats: true,
+    topic: 'data',
+    commands: ['test', 'run'],
     api: ['a list of queries', isNames],
     inFile: 'code',
     stored: 'service',
@@ -235,10 +255,11 @@ export const APPLICATION_OPTIONS = {
   },
   verify: {
     flags: '--verify <command>',
-    description:
-      'Check an invariant with this shell command. It must exit with 0 as long as the data is right. You can repeat this option.',
+    description: 'Check an invariant with this shell command, which must exit with 0.',
     parse: repeated,
-    groups: { test: 'data', run: 'data' },
+    repeats: true,
+    topic: 'data',
+    commands: ['test', 'run'],
     api: ['a list of shell commands', isNames],
     inFile: 'code',
     stored: 'service',
@@ -247,8 +268,9 @@ export const APPLICATION_OPTIONS = {
   state: {
     flags: '--state <command>',
     description:
-      'Compare the JSON that this shell command prints, as well as the rows of your database. Use it for data in a store that the test cannot read, or to make a difference in a Redis cache a bug. For a MongoDB that your own command or compose file starts, it takes the place of the documents.',
-    groups: { test: 'data' },
+      'Also compare the JSON that this shell command prints, for data that the test cannot read itself.',
+    topic: 'data',
+    commands: ['test'],
     api: COMMAND,
     inFile: 'code',
     needs: ['request'],
@@ -257,11 +279,11 @@ export const APPLICATION_OPTIONS = {
   },
   settle: {
     flags: '--settle <time>',
-    description:
-      'Give the data this much time to become right after a reply, for example while a background job finishes the work.',
+    description: 'Give the data this much time to become right after a reply.',
     byDefault: '`3s`',
-    parse: settleTime,
-    groups: { test: 'data', run: 'data' },
+    parse: lengthOfTime('--settle', { least: 0, most: LONGEST_SETTLE }),
+    topic: 'data',
+    commands: ['test', 'run'],
     api: wholeNumberFrom(0),
     needs: ['data check'],
     stored: 'service',
@@ -269,9 +291,9 @@ export const APPLICATION_OPTIONS = {
   },
   racesOnly: {
     flags: '--races-only',
-    description:
-      'Try only the races, and inject no faults, for example to check each pull request. The test then passes if its races do.',
-    groups: { test: 'data' },
+    description: 'Try only the races, and inject no faults.',
+    topic: 'choice',
+    commands: ['test'],
     api: BOOLEAN,
     apiMethods: ['test'],
     needs: ['data check'],
@@ -280,10 +302,10 @@ export const APPLICATION_OPTIONS = {
   },
   recheck: {
     flags: '--recheck <finding>',
-    description:
-      'Check your fix for a finding of an earlier test, such as `race-7f3a`. The test searches the requests of that finding again, and says whether it is fixed, remains, or has been replaced by another.',
+    description: 'Check your fix for this finding of an earlier test, such as `race-7f3a`.',
     parse: findingId,
-    groups: { test: 'data' },
+    topic: 'repeat',
+    commands: ['test'],
     inFile: false,
     needs: ['data check'],
     stored: 'never',
@@ -291,9 +313,9 @@ export const APPLICATION_OPTIONS = {
   },
   showValues: {
     flags: '--show-values',
-    description:
-      'Show the values of rows, and the session ids in the names of keys, in reports. They are hidden otherwise, because your data may be private.',
-    groups: { test: 'data' },
+    description: 'Show the values of rows and session ids, which reports otherwise hide.',
+    topic: 'output',
+    commands: ['test'],
     api: BOOLEAN,
     needs: ['data check'],
     stored: 'service',
@@ -302,9 +324,11 @@ export const APPLICATION_OPTIONS = {
   process: {
     flags: '--process <name=command>',
     description:
-      "Start this process of your application, such as `'worker=node worker.js'`. Repeat the option for each process, and name no program after `--`. The process called `web`, or else the first one, gets the requests.",
+      "Start this process of your application, such as `'worker=node worker.js'`. The one called `web`, or else the first, gets the requests.",
     parse: processIn,
-    groups: { test: 'worker', run: 'processes' },
+    repeats: true,
+    topic: 'program',
+    commands: ['test', 'run'],
     inFile: 'named code',
     plural: 'processes',
     stored: 'recipe',
@@ -312,11 +336,12 @@ export const APPLICATION_OPTIONS = {
   },
   service: {
     flags: '--service <name[:port]>',
-    description:
-      'Test this service of the compose file in its own containers. You can repeat this option, and the first service gets the requests.',
-    byDefault: 'the services that the compose file builds',
+    description: 'Test this service of the compose file. The first one gets the requests.',
+    byDefault: 'the services that the file builds',
     parse: names,
-    groups: { test: 'compose', run: 'processes' },
+    repeats: true,
+    topic: 'program',
+    commands: ['test', 'run'],
     plural: 'services',
     stored: 'recipe',
     changesVerdict: true,
@@ -324,29 +349,32 @@ export const APPLICATION_OPTIONS = {
   delivery: {
     flags: '--delivery <promise>',
     description:
-      'State how often each job must be done: `at-least-once`, `at-most-once` or `exactly-once`. A lost or repeated job fails the test unless this promise allows it. To let the test submit the jobs, put `{job}` into `--load`, where it becomes a new number each time.',
+      'State how often each job must be done: `at-least-once`, `at-most-once` or `exactly-once`.',
     parse: oneOf('--delivery', DELIVERIES),
-    groups: { test: 'worker', run: 'application', hunt: 'application' },
+    topic: 'jobs',
+    commands: ['test', 'run', 'hunt'],
     api: oneOfRule(DELIVERIES),
     stored: 'service',
     changesVerdict: true,
   },
   jobDeadline: {
     flags: '--job-deadline <time>',
-    description:
-      'Wait this long for your queue to try an interrupted job again, and for a periodic task to do missing work.',
-    byDefault: 'for the queue `65s`, or twice the lease if that is longer; for missing work `130s`',
-    groups: { test: 'worker', run: 'application', hunt: 'application' },
+    description: 'Wait this long for an interrupted job to be done.',
+    byDefault: "`65s` or twice the lease for a queue's retry, and `130s` for missing work",
+    parse: timeAsWritten('--job-deadline', JOB_TIME),
+    topic: 'jobs',
+    commands: ['test', 'run', 'hunt'],
     api: text("a time, such as '2m'"),
     stored: 'service',
     changesVerdict: true,
   },
   grace: {
     flags: '--grace <time>',
-    description:
-      'Wait this long between SIGTERM and SIGKILL when the test stops a busy instance as a deploy would.',
+    description: 'Wait this long between SIGTERM and SIGKILL in a deploy.',
     byDefault: '`2s`, or `10s` in a test of the data',
-    groups: { test: 'worker', run: 'application', hunt: 'application' },
+    parse: timeAsWritten('--grace', JOB_TIME),
+    topic: 'jobs',
+    commands: ['test', 'run', 'hunt'],
     api: text("a time, such as '30s'"),
     stored: 'service',
     changesVerdict: true,
@@ -354,8 +382,9 @@ export const APPLICATION_OPTIONS = {
   call: {
     flags: '--call <route>',
     description:
-      "Let the test stand in for an HTTP API that your application uses, such as a payment provider, and watch this route: `'POST /orders/{key}/charge'`. `{key}` marks the id of the work. Point your application at the test with `--env 'API_URL={work}'`.",
-    groups: { test: 'calls', run: 'application', hunt: 'application' },
+      "Watch this route of the mock API, such as `'POST /orders/{key}/charge'`, where `{key}` identifies the work.",
+    topic: 'jobs',
+    commands: ['test', 'run', 'hunt'],
     api: text("a route, such as 'POST /orders/{key}/charge'"),
     stored: 'service',
     changesVerdict: 'digest',
@@ -363,17 +392,19 @@ export const APPLICATION_OPTIONS = {
   callKey: {
     flags: '--call-key <field>',
     description:
-      'Read the id of the work from this field if it is not in the path of `--call`. Examples are `body.order.id`, `query.id` and `header.X-Order`.',
-    groups: { test: 'calls', run: 'application', hunt: 'application' },
+      'Identify the work by this field of the call, such as `body.order.id`, `query.id` or `header.X-Order`.',
+    topic: 'jobs',
+    commands: ['test', 'run', 'hunt'],
     api: text("a field, such as 'body.order'"),
     stored: 'service',
     changesVerdict: true,
   },
   callAnswer: {
     flags: '--call-answer <body>',
-    description: 'Reply with this body to every request that your application sends to `{work}`.',
+    description: 'Let the mock API reply with this body.',
     byDefault: '`{}`',
-    groups: { test: 'calls', run: 'application', hunt: 'application' },
+    topic: 'jobs',
+    commands: ['test', 'run', 'hunt'],
     api: text('the text of a body'),
     inFile: 'text',
     stored: 'service',
@@ -381,11 +412,11 @@ export const APPLICATION_OPTIONS = {
   },
   startTimeout: {
     flags: '--start-timeout <time>',
-    description:
-      'Allow this much time for an instance of your application to start, until it listens on its port or begins to work.',
+    description: 'Allow this much time for an instance to start.',
     byDefault: '`5m`',
     parse: timeout('--start-timeout'),
-    groups: { test: 'program', run: 'application', hunt: 'application' },
+    topic: 'program',
+    commands: ['test', 'run', 'hunt'],
     api: TIMEOUT,
     isReplacedInReplay: true,
     stored: 'service',

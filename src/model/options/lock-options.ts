@@ -2,9 +2,13 @@
 
 import { parsePeriod } from '../period.ts';
 import { MOST_CONTENDERS } from '../scenario.ts';
+import type { Millis } from '../time.ts';
 import type { OptionTable } from './option.ts';
-import { nameAndValue, repeated, wholeNumber, workTime } from './parsers.ts';
+import { lengthOfTime, nameAndValue, repeated, wholeNumber } from './parsers.ts';
 import { BOOLEAN, isNames, text, wholeNumberFrom } from './rules.ts';
+
+/** A lock that can renew its lease for this long can do so for ever. */
+const LONGEST_WORK: Millis = 600_000;
 
 /** Validates a period, but keeps it as text. */
 const period = (text: string): string => {
@@ -14,49 +18,50 @@ const period = (text: string): string => {
 
 export const LOCK_OPTIONS = {
   ttl: {
-    flags: '--ttl <ms>',
+    flags: '--ttl <time>',
     description:
-      'Ask for a lease of this many milliseconds, which your program gets in `LOCK_TTL_MS`. In a test of the data, give the longest lease or timeout of your application, so that the delays outlast it.',
-    byDefault: 'the lease of each scenario, or `2000` in a test of the data',
-    parse: wholeNumber('--ttl'),
-    groups: { test: 'lock', run: 'lock', hunt: 'search' },
+      "Ask for a lease of this length, such as `10s`. In a test of the data, give your application's longest lease or timeout. A bare number means milliseconds.",
+    byDefault: "the scenario's lease, or `2s` in a test of the data",
+    parse: lengthOfTime('--ttl', { bareUnit: 'ms' }),
+    topic: 'lock',
+    commands: ['test', 'run', 'hunt'],
     api: wholeNumberFrom(1),
     stored: 'recipe',
     changesVerdict: true,
   },
   work: {
     flags: '--work <time>',
-    description: 'Let each holder work for this long, such as `30s`. The most is `10m`.',
-    byDefault: 'the time of each scenario',
-    parse: workTime,
-    groups: { test: 'lock', run: 'lock' },
+    description: 'Let each holder work for this long, up to `10m`.',
+    parse: lengthOfTime('--work', { most: LONGEST_WORK }),
+    topic: 'lock',
+    commands: ['test', 'run'],
     stored: 'recipe',
     changesVerdict: true,
   },
   contenders: {
     flags: '--contenders <n>',
     description: `Let this many instances compete for the lock. You can have at most ${MOST_CONTENDERS}.`,
-    byDefault: 'the number of each scenario',
     parse: wholeNumber('--contenders', MOST_CONTENDERS),
-    groups: { test: 'lock', run: 'lock' },
+    topic: 'lock',
+    commands: ['test', 'run'],
     stored: 'recipe',
     changesVerdict: true,
   },
   permits: {
     flags: '--permits <n>',
     description: 'Test a semaphore, which may have this many holders at once.',
-    byDefault: '`1`',
     parse: wholeNumber('--permits'),
-    groups: { test: 'lock', run: 'promises', hunt: 'promises' },
+    topic: 'lock',
+    commands: ['test', 'run', 'hunt'],
     api: wholeNumberFrom(1),
     stored: 'recipe',
     changesVerdict: true,
   },
   readWrite: {
     flags: '--read-write',
-    description:
-      'Test a read-write lock. Readers may hold it together, but a writer must be alone.',
-    groups: { test: 'lock', run: 'promises', hunt: 'promises' },
+    description: 'Test a read-write lock.',
+    topic: 'lock',
+    commands: ['test', 'run', 'hunt'],
     api: BOOLEAN,
     stored: 'recipe',
     changesVerdict: true,
@@ -64,37 +69,37 @@ export const LOCK_OPTIONS = {
   oncePer: {
     flags: '--once-per <period>',
     description:
-      'Test a scheduled job, which must run once in each period of this length, such as `1m` or `1d`.',
+      'Test a scheduled job, which must run once in each period of this length, such as `1d`.',
     parse: period,
-    groups: { test: 'worker', run: 'promises', hunt: 'promises' },
+    topic: 'jobs',
+    commands: ['test', 'run', 'hunt'],
     api: text("a period, such as '2s'"),
     stored: 'recipe',
     changesVerdict: true,
   },
   leader: {
     flags: '--leader',
-    description:
-      'Test a leader election. There must never be two leaders, and another instance must take over when the leader dies. A leader need not release anything.',
-    groups: { test: 'lock', run: 'promises', hunt: 'promises' },
+    description: 'Test a leader election.',
+    topic: 'lock',
+    commands: ['test', 'run', 'hunt'],
     api: BOOLEAN,
     stored: 'recipe',
     changesVerdict: true,
   },
   reentrant: {
     flags: '--reentrant',
-    description:
-      'Test a reentrant lock. Each holder takes it twice, and must still have it after the inner release.',
-    groups: { test: 'lock', run: 'promises', hunt: 'promises' },
+    description: 'Test a reentrant lock.',
+    topic: 'lock',
+    commands: ['test', 'run', 'hunt'],
     api: BOOLEAN,
     stored: 'recipe',
     changesVerdict: true,
   },
   key: {
     flags: '--key <pattern>',
-    description:
-      "Treat these Redis keys as your application's lock. The pattern may have one `*`, as in `'order:*'`.",
-    byDefault: 'the test finds the lock in the commands that it sees',
-    groups: { test: 'lock', run: 'application', hunt: 'application' },
+    description: "Treat the Redis keys that match this pattern, such as `'order:*'`, as your lock.",
+    topic: 'lock',
+    commands: ['test', 'run', 'hunt'],
     api: text("a pattern, such as 'order:*'"),
     stored: 'service',
     changesVerdict: true,
@@ -102,9 +107,11 @@ export const LOCK_OPTIONS = {
   enter: {
     flags: '--enter <message>',
     description:
-      "Take this log message to mean that an instance has got the lock, as in `'BEGIN job {key}'`. You can repeat this option.",
+      "Take this log message to mean that an instance has got the lock, as in `'BEGIN job {key}'`.",
     parse: repeated,
-    groups: { test: 'lock', run: 'application', hunt: 'application' },
+    repeats: true,
+    topic: 'lock',
+    commands: ['test', 'run', 'hunt'],
     api: ["a list of messages, such as ['BEGIN job {key}']", isNames],
     stored: 'service',
     changesVerdict: true,
@@ -112,19 +119,22 @@ export const LOCK_OPTIONS = {
   exit: {
     flags: '--exit <message>',
     description:
-      "Take this log message to mean that an instance has finished its work under the lock, as in `'END job {key}'`. You can repeat this option.",
+      'Take this log message to mean that an instance has finished its work under the lock.',
     parse: repeated,
-    groups: { test: 'lock', run: 'application', hunt: 'application' },
+    repeats: true,
+    topic: 'lock',
+    commands: ['test', 'run', 'hunt'],
     api: ["a list of messages, such as ['END job {key}']", isNames],
     stored: 'service',
     changesVerdict: true,
   },
   lockOption: {
     flags: '--lock-option <name=value>',
-    description:
-      'Set an option of a built-in lock. To see the options of a lock, run a command such as `npx redlock-chaos list redlock`. You can repeat this option.',
+    description: "Set an option of a built-in lock. `list` with the lock's name shows them.",
     parse: nameAndValue('--lock-option'),
-    groups: { test: 'lock', run: 'lock', hunt: 'search' },
+    repeats: true,
+    topic: 'lock',
+    commands: ['test', 'run', 'hunt'],
     mergesByName: true,
     stored: 'recipe',
     changesVerdict: true,

@@ -1,5 +1,19 @@
 /** What an entry of the table of options says. CONTRIBUTING.md tells how to add one. */
+import type { TimeLimits } from '../length-of-time.ts';
 import type { OptionRule } from './rules.ts';
+
+/** What one value of an option looks like. A parser without a form takes text. */
+export type ValueForm =
+  | { readonly kind: 'integer'; readonly most?: number | undefined }
+  | ({ readonly kind: 'time' } & TimeLimits)
+  | { readonly kind: 'choice'; readonly choices: readonly string[] };
+
+/** For an option that may be repeated, `before` is the result so far. */
+type Parser = ((text: string, before: never) => unknown) & {
+  readonly form?: ValueForm;
+  /** What Tab completion and editors suggest. */
+  readonly values?: readonly string[];
+};
 
 /** What the parser and the help need. Texts are full sentences, with code in backticks. */
 export interface OptionSpec {
@@ -8,30 +22,40 @@ export interface OptionSpec {
   readonly description: string;
   /** What applies without the option, in words. The code that reads the option supplies it. */
   readonly byDefault?: string | undefined;
-  /** For an option that may be repeated, `before` is the result so far. */
-  readonly parse?: (text: string, before: never) => unknown;
+  readonly parse?: Parser;
+  /** It may be repeated, and is a list in the configuration file. The help says so by itself. */
+  readonly repeats?: boolean;
   /** A catalogue whose names Tab completion suggests, and `{choices}` lists in the description. */
   readonly choices?: 'scenarios' | 'locks' | 'reports' | 'causes';
 }
 
-/** The groups in the help of each command. */
-export interface OptionGroups {
-  readonly test:
-    | ('program' | 'requests' | 'data' | 'worker' | 'compose')
-    | ('calls' | 'lock' | 'servers' | 'passes' | 'output');
-  readonly run:
-    | ('common' | 'repeat' | 'application' | 'processes' | 'data' | 'lock')
-    | ('promises' | 'ownServers' | 'infra' | 'passes' | 'time' | 'output');
-  readonly hunt: 'common' | 'search' | 'application' | 'promises' | 'servers' | 'output';
-}
+/** The sections of the help and of the reference, in their order. */
+export const TOPICS = {
+  choice: 'What to run',
+  program: 'Your program',
+  servers: 'The servers',
+  guard: 'What your application may reach',
+  requests: 'Requests',
+  data: 'Checks of your data',
+  jobs: 'Jobs and the mock API',
+  lock: 'The lock',
+  passes: 'What passes',
+  repeat: 'Repeating runs',
+  time: 'Time and CI',
+  output: 'Output',
+} as const;
+export type Topic = keyof typeof TOPICS;
+
+/** The commands whose options all come from the table. */
+export type TableCommand = 'test' | 'run' | 'hunt' | 'shrink';
 
 export type ApiMethod = 'test' | 'survives';
 
 export interface OptionEntry extends OptionSpec {
-  /** The commands that have the option, each with its group in the help. */
-  readonly groups: Partial<OptionGroups>;
+  readonly topic: Topic;
+  readonly commands: readonly TableCommand[];
   /** What differs in one command. */
-  readonly variants?: { readonly [Command in keyof OptionGroups]?: Partial<OptionSpec> };
+  readonly variants?: { readonly [Command in TableCommand]?: Partial<OptionSpec> };
   /** What `testLock` accepts for it, and a stored run may hold. Absent if the API lacks it. */
   readonly api?: OptionRule;
   /** The methods that take it, if it is no argument of `testLock` itself. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { shard, workTime } from './parsers.ts';
+import { shard } from './parsers.ts';
 
 it('a part is one of several, from 1', () => {
   expect(shard('2/4')).toEqual({ index: 2, total: 4 });
@@ -22,9 +22,3 @@ it.each([
     expect.objectContaining({ exitCode: 64, sentence: expect.stringMatching(message) }),
   ),
 );
-
-it('work takes ten minutes at most', () => {
-  expect([workTime('30s'), workTime('10m')]).toEqual([30_000, 600_000]);
-  expect(() => workTime('11m')).toThrow(/--work 11m: that is more than 10 minutes/);
-  expect(() => workTime('soon')).toThrow(/--work soon: not a length of time/);
-});

@@ -6,25 +6,30 @@
 
 import { isIP } from 'node:net';
 import { extname } from 'node:path';
-import { LONGEST_SETTLE } from '../data.ts';
 import { UsageError } from '../errors.ts';
-import { millisIn } from '../length-of-time.ts';
+import { parseTime, type TimeLimits } from '../length-of-time.ts';
 import { LONGEST_TIMEOUT } from '../long-wait.ts';
-import { type Millis, millisToNanos, type Nanos } from '../time.ts';
+import type { Millis } from '../time.ts';
+import type { ValueForm } from './option.ts';
 import { isDatabaseAddress, isServerAddress } from './rules.ts';
 
-export const wholeNumber =
-  (option: string, most = Number.MAX_SAFE_INTEGER) =>
-  (text: string): number => {
+/** Says what a parser takes, for the JSON schema of the configuration file. */
+export const taking = <Parser extends (text: string, before: never) => unknown>(
+  form: ValueForm,
+  parse: Parser,
+) => Object.assign(parse, { form });
+
+export const wholeNumber = (option: string, most?: number) =>
+  taking({ kind: 'integer', most }, (text: string): number => {
     const value = Number(text);
     if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(value)) {
       throw new UsageError(`${option} ${text}: not a whole number`);
     }
-    if (value > most) {
+    if (most !== undefined && value > most) {
       throw new UsageError(`${option} ${text}: too many`, { hint: `Give ${most} or fewer.` });
     }
     return value;
-  };
+  });
 
 /** In a list of completions, a placeholder for the folders of earlier runs. */
 export const RUN_FOLDERS = '.redlock-chaos/*/';
@@ -40,15 +45,18 @@ export const offering = <Parser extends (text: string, before: never) => unknown
   Object.assign(((text, before) => parse(text, before)) as Parser, { values });
 
 export const oneOf = <T extends string>(option: string, choices: readonly T[]) =>
-  offering(choices, (text: string): T => {
-    const choice = choices.find((candidate) => candidate === text);
-    if (choice === undefined) {
-      throw new UsageError(`${option} ${text}: not known`, {
-        hint: `One of: ${choices.join(', ')}.`,
-      });
-    }
-    return choice;
-  });
+  taking(
+    { kind: 'choice', choices },
+    offering(choices, (text: string): T => {
+      const choice = choices.find((candidate) => candidate === text);
+      if (choice === undefined) {
+        throw new UsageError(`${option} ${text}: not known`, {
+          hint: `One of: ${choices.join(', ')}.`,
+        });
+      }
+      return choice;
+    }),
+  );
 
 export const ipAddress =
   (option: string) =>
@@ -124,78 +132,18 @@ export const shard = (text: string): { readonly index: number; readonly total: n
   );
 };
 
-/**
- * Parses a positive duration such as `500ms`, `1m30s` or `1h`.
- * @throws UsageError
- */
-export const lengthOfTime =
-  (option: string) =>
-  (text: string): Millis => {
-    const time = millisIn(text);
-    if (!time) {
-      throw new UsageError(`${option} ${text}: not a length of time`, {
-        hint: 'Write a number with its unit, such as 500ms, 90s, 1m30s or 1h.',
-      });
-    }
-    return time;
-  };
+/** Parses a length of time, such as `500ms`, `1m30s` or `1h`. */
+export const lengthOfTime = (option: string, limits: TimeLimits = {}) =>
+  taking({ kind: 'time', ...limits }, (text: string): Millis => parseTime(option, text, limits));
 
-/**
- * Parses `--setup-timeout` or `--start-timeout`.
- * @throws UsageError
- */
-export const timeout =
-  (option: string) =>
-  (text: string): Millis => {
-    const time = lengthOfTime(option)(text);
-    if (time > LONGEST_TIMEOUT) throw new UsageError(`${option} ${text}: at most 24h`);
-    return time;
-  };
+/** Checks a length of time, but keeps its text, which is what a run stores for some options. */
+export const timeAsWritten = (option: string, limits: TimeLimits) =>
+  taking({ kind: 'time', ...limits }, (text: string): string => {
+    parseTime(option, text, limits);
+    return text;
+  });
 
-/**
- * Parses `--settle`: how long an application's data may take to become correct.
- * @throws UsageError
- */
-export const settleTime = (text: string): Millis => {
-  const time = millisIn(text);
-  if (time === undefined || time > LONGEST_SETTLE) {
-    throw new UsageError(`--settle ${text}: not a time of at most 5m`, {
-      hint: 'Such as 500ms or 10s.',
-    });
-  }
-  return time;
-};
-
-/**
- * Parses `--clock-error`, such as `10ms` or `2s`. `0ms` means that all logs share one clock.
- * @throws UsageError
- */
-export const clockError = (text: string): Nanos => {
-  const time = millisIn(text);
-  if (time === undefined) {
-    throw new UsageError(`--clock-error ${text}: not a length of time`, {
-      hint: 'Such as 10ms or 2s; 0ms where all times come from one machine.',
-    });
-  }
-  return millisToNanos(time);
-};
-
-/**
- * A lock that can renew its lease for ten minutes can do so for ever, so longer work tests nothing
- * new.
- */
-const LONGEST_WORK: Millis = 600_000;
-
-/** @throws UsageError if it is not a time, or longer than a test needs. */
-export const workTime = (text: string): Millis => {
-  const work = lengthOfTime('--work')(text);
-  if (work > LONGEST_WORK) {
-    throw new UsageError(`--work ${text}: that is more than ${LONGEST_WORK / 60_000} minutes`, {
-      hint: 'Longer work shows nothing new. To outlast a long lease, test a shorter lease with shorter work.',
-    });
-  }
-  return work;
-};
+export const timeout = (option: string) => lengthOfTime(option, { most: LONGEST_TIMEOUT });
 
 const MODULE_EXTENSIONS = ['.mjs', '.js', '.cjs', '.ts', '.mts', '.cts'];
 /** Whether the name is the path of a user's module, rather than a built-in lock or report. */

@@ -22,6 +22,7 @@ import {
   oneOf,
   repeated,
   serverAddresses,
+  taking,
   timeout,
   variable,
 } from './parsers.ts';
@@ -46,29 +47,73 @@ export const INFRA_CHOICES = ['auto', 'docker', 'local'] as const;
 
 export const ON_CHOICES = [...CUSTOM_LOCK_SERVERS, ...STANDALONE_DATABASES] as const;
 
-/** What the values of `--on` mean, where their names do not say it. */
-const MEANINGS: Readonly<Record<string, string>> = {
-  single: 'one Redis',
-  sentinel: 'Redis with Sentinel',
-  independent: 'several Redis, for Redlock',
-  managed: 'Redis with a replica behind one address, as on ElastiCache',
-  cluster: 'Redis Cluster',
-  postgresql: 'with a standby',
-  'postgresql-pooled': 'behind PgBouncer',
-  mysql: 'MariaDB',
+type OnChoice = (typeof ON_CHOICES)[number];
+
+/**
+ * Further names that `--on` takes. `redis` has a replica and one address, like `postgresql`, so
+ * that it can fail over under any client.
+ */
+const ON_SYNONYMS: Readonly<Record<string, OnChoice>> = {
+  redis: 'managed',
+  elasticache: 'managed',
+  memorystore: 'managed',
+  'redis-single': 'single',
+  'redis-sentinel': 'sentinel',
+  'redis-cluster': 'cluster',
+  redlock: 'independent',
+  postgres: 'postgresql',
+  pg: 'postgresql',
+  'postgres-single': 'postgresql-single',
+  'postgres-pooled': 'postgresql-pooled',
+  pgbouncer: 'postgresql-pooled',
+  mariadb: 'mysql',
+  mongo: 'mongodb',
+  k8s: 'kubernetes',
 };
 
-/** Lists values of `--on` for a help text. */
-export const serversInWords = (choices: readonly string[]): string =>
-  choices.map((name) => `\`${name}\`${MEANINGS[name] ? ` (${MEANINGS[name]})` : ''}`).join(', ');
+export const synonymsOf = (choice: string): string[] =>
+  Object.keys(ON_SYNONYMS).filter((name) => ON_SYNONYMS[name] === choice);
+
+const EITHER_DATABASE = ['it does not name the database', 'Write --on postgresql or --on mysql.'];
+
+/** Names that have several meanings, each with what it leaves open and what to write instead. */
+const UNCLEAR_SERVERS: Readonly<Record<string, readonly string[]>> = {
+  valkey: [
+    'Valkey is chosen by its version',
+    'Write --on redis --redis-version valkey:9, or use single, sentinel, cluster or redlock in place of redis.',
+  ],
+  rds: EITHER_DATABASE,
+  aurora: EITHER_DATABASE,
+  cloudsql: EITHER_DATABASE,
+};
+
+/**
+ * Makes a parser that returns one of `choices`, for that name or for a synonym of it.
+ * @throws UsageError
+ */
+export const serversAmong = <Choice extends OnChoice>(choices: readonly Choice[]) => {
+  const meanings = new Map<string, Choice>(
+    choices.flatMap((choice) => [choice, ...synonymsOf(choice)].map((name) => [name, choice])),
+  );
+  return offering([...meanings.keys()], (text: string): Choice => {
+    const name = text.toLowerCase();
+    if (Object.hasOwn(UNCLEAR_SERVERS, name)) {
+      const [gap, hint = ''] = UNCLEAR_SERVERS[name] ?? [];
+      throw new UsageError(`--on ${text}: ${gap}`, { hint });
+    }
+    return meanings.get(name) ?? oneOf('--on', choices)(text);
+  });
+};
+
+const anyServers = serversAmong(ON_CHOICES);
 
 /**
  * Parses `--on`. A second `--on` may replace the first if both mean the same kind of server, as
  * `postgresql` and `postgresql-single` do, so that a user can override the default of a script.
  * @throws UsageError
  */
-export const parseOnOption = offering(ON_CHOICES, (text: string, earlier?: string): string => {
-  const on = oneOf('--on', ON_CHOICES)(text);
+export const parseOnOption = (text: string, earlier?: string): string => {
+  const on = anyServers(text);
   const [earlierKind, laterKind] = [earlier, on].map((name) =>
     CUSTOM_LOCK_SERVERS.find((kind) => kind === name),
   );
@@ -86,7 +131,7 @@ export const parseOnOption = offering(ON_CHOICES, (text: string, earlier?: strin
       hint: `For a second server with the data, write --on ${earlier.startsWith(database) ? on : earlier} --data ${database}.`,
     },
   );
-});
+};
 
 const DATABASE_SPELLINGS: Readonly<Record<string, Product>> = {
   redis: 'redis',
@@ -125,7 +170,10 @@ const parseRedisVersion = (text: string): string => {
 };
 
 const WHERE_SERVERS_RUN =
-  'Choose where the servers run: in `docker`, or as `local` processes on Linux. `auto` prefers Docker, and falls back to local processes.';
+  'Run the servers in `docker`, or as `local` processes on Linux. `auto` prefers Docker.';
+
+/** For the commands that cannot use servers that are already running. */
+const OWN_INFRA = { description: WHERE_SERVERS_RUN, parse: oneOf('--infra', INFRA_CHOICES) };
 
 export const SERVERS_OPTIONS = {
   scenario: {
@@ -134,40 +182,35 @@ export const SERVERS_OPTIONS = {
       'Run these scenarios, with commas between them. Give built-in names, `all`, or scenario files of your own in YAML or TypeScript.',
     parse: names,
     choices: 'scenarios',
-    groups: { run: 'common' },
+    repeats: true,
+    topic: 'choice',
+    commands: ['run'],
     stored: 'recipe',
     changesVerdict: true,
   },
   lock: {
     flags: '-l, --lock <names>',
     description:
-      'Test these built-in locks, or these JavaScript or TypeScript modules of your own, such as `./a.mjs,./b.mjs`. Each lock runs in the scenarios that fit it, and must fit at least one.',
-    byDefault: 'the locks that each scenario names',
+      'Test this JavaScript or TypeScript module, such as `./lock.mjs`, in place of a program. `run` and `hunt` also take a built-in lock, and `run` takes several.',
+    byDefault: 'in `run`, the locks that each scenario names',
     parse: names,
     choices: 'locks',
-    variants: {
-      test: {
-        flags: '-l, --lock <module>',
-        description:
-          'Test the lock that this JavaScript or TypeScript module exports, such as `./lock.mjs`, in place of a program.',
-        byDefault: undefined,
-      },
-      hunt: {
-        flags: '-l, --lock <name>',
-        description:
-          'Test this built-in lock, or a module of your own such as `./lock.mjs`, in place of a program.',
-        byDefault: undefined,
-      },
-    },
-    groups: { test: 'lock', run: 'common', hunt: 'common' },
+    repeats: true,
+    topic: 'choice',
+    commands: ['test', 'run', 'hunt'],
     stored: 'recipe',
     changesVerdict: true,
   },
   on: {
     flags: '--on <servers>',
-    description: `Start these servers, and pass their address to your program in a variable such as \`REDIS_URL\` or \`DATABASE_URL\`. The choices are ${serversInWords(ON_CHOICES)}. With \`--stack\`, \`managed\` also gives the compose file's Redis a replica in the scenarios of a lock.`,
-    parse: parseOnOption,
-    groups: { test: 'program', run: 'common', hunt: 'common' },
+    description:
+      'Start these servers, and pass their address to your program in a variable such as `REDIS_URL` or `DATABASE_URL`.',
+    parse: taking(
+      { kind: 'choice', choices: anyServers.values },
+      offering(anyServers.values, parseOnOption),
+    ),
+    topic: 'servers',
+    commands: ['test', 'run', 'hunt'],
     api: text("a kind of servers, such as 'sentinel'"),
     stored: 'recipe',
     changesVerdict: true,
@@ -175,9 +218,10 @@ export const SERVERS_OPTIONS = {
   data: {
     flags: '--data <database>',
     description:
-      'Start a second server beside those of `--on`, and pass its address in `{data}` and in its usual variable, such as `DATABASE_URL`. Give `postgresql`, `mysql` (which starts MariaDB), `mongodb`, `redis`, or a command that starts another database on `{port}`. PostgreSQL, MySQL and Redis fail over here too.',
+      'Start a second server for your data: `postgresql`, `mysql`, `mongodb`, `redis`, or a command that starts one on `{port}`.',
     parse: offering(PRODUCTS, dataServerIn),
-    groups: { test: 'program', run: 'data', hunt: 'application' },
+    topic: 'servers',
+    commands: ['test', 'run', 'hunt'],
     api: text("'postgresql', 'mysql', 'mongodb', 'redis' or a start command"),
     inFile: 'code',
     stored: 'source',
@@ -186,9 +230,11 @@ export const SERVERS_OPTIONS = {
   server: {
     flags: '--server <address or command>',
     description:
-      "Use a server of any kind in place of `--on`. Give the command that starts it on `{port}`, or the `host:port` of one that is running. Tell your program its address with `--env 'URL=http://{server}'`. For several servers, repeat the option and put `name=` before each.",
+      'Use a server of any kind. Give the command that starts it on `{port}`, or the `host:port` of a running one. If there are several, put `name=` before each.',
     parse: repeated,
-    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+    repeats: true,
+    topic: 'servers',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     inFile: 'named code',
     stored: 'recipe',
     changesVerdict: 'in part',
@@ -196,35 +242,42 @@ export const SERVERS_OPTIONS = {
   stack: {
     flags: '--stack <compose file>',
     description:
-      "Start the services of this compose file, isolated from your own containers and volumes. If you name no program after `--`, the application in the file is tested in its own containers. If you name one, the file supplies only the servers that `--env` mentions, as in `--env 'URL=redis://{redis}'`. Repeat the option to merge several files.",
+      'Start the services of this compose file, isolated from your own containers. Its application is tested, unless you name a program after `--`.',
     parse: repeated,
-    groups: { test: 'compose', run: 'ownServers', hunt: 'servers' },
+    repeats: true,
+    topic: 'servers',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     stored: 'recipe',
     changesVerdict: 'digest',
   },
   ownRedis: {
     flags: '--own-redis <addresses>',
     description:
-      'Test a lock on Redis servers that are already running, such as those of staging. Write each as `redis://user:password@host:port/db`, with commas between them. The test never stops or reconfigures them.',
+      'Test a lock on these running Redis servers, such as `redis://user:password@host:port/db`. The test never stops or reconfigures them.',
     parse: names,
-    groups: { test: 'servers', run: 'ownServers' },
+    repeats: true,
+    topic: 'servers',
+    commands: ['test', 'run'],
     stored: 'never',
     changesVerdict: 'in part',
   },
   yes: {
     flags: '--yes',
     description:
-      'Go on without asking, even if a running server of yours has other data or is on another machine. It does not let your application reach anything.',
-    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+      'Go on without asking, even if a running server of yours has other data or is on another machine.',
+    topic: 'guard',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     stored: 'never',
     changesVerdict: false,
   },
   allowDatabase: {
     flags: '--allow-database <address>',
     description:
-      'Let your application use this database or Redis, although the test has not started it. The test may then change its data, and never restores it. Give a host with its port, such as `localhost:5432`, or the path of a Unix socket or a SQLite file. You can repeat this option.',
+      'Let your application use this database, Redis or SQLite file of yours, such as `localhost:5432`. The test may change its data, and never restores it.',
     parse: databaseAddresses,
-    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+    repeats: true,
+    topic: 'guard',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     api: DATABASE_ADDRESSES,
     isReplacedInReplay: true,
     stored: 'source',
@@ -233,9 +286,11 @@ export const SERVERS_OPTIONS = {
   allowServer: {
     flags: '--allow-server <address>',
     description:
-      'Let your application and your commands use this server, such as a mail catcher at `localhost:1025`, although the test has not started it. What they do there is neither tested nor undone. A host without a port allows all of its ports. You can repeat this option.',
+      'Let your application and your commands use this other server, such as `localhost:1025`. What they do there is not undone.',
     parse: serverAddresses,
-    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+    repeats: true,
+    topic: 'guard',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     api: SERVER_ADDRESSES,
     isReplacedInReplay: true,
     stored: 'source',
@@ -244,8 +299,9 @@ export const SERVERS_OPTIONS = {
   allowUnguarded: {
     flags: '--allow-unguarded',
     description:
-      'Start your application even where the test cannot keep it away from other servers or from your files, as on macOS. Where the test can do that, it still does.',
-    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+      'Start your application even where the test cannot keep it away from other servers or from your files, as on macOS.',
+    topic: 'guard',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     api: BOOLEAN,
     isReplacedInReplay: true,
     stored: 'source',
@@ -253,9 +309,9 @@ export const SERVERS_OPTIONS = {
   },
   build: {
     flags: '--build <command>',
-    description:
-      "Run this shell command once before the test, to compile your program: `'go build -o worker .'`. It runs as it would in your shell, outside the guard.",
-    groups: { test: 'program', run: 'lock', hunt: 'servers' },
+    description: 'Compile your program with this shell command, which runs outside the guard.',
+    topic: 'program',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     inFile: 'code',
     stored: 'never',
     changesVerdict: false,
@@ -263,10 +319,11 @@ export const SERVERS_OPTIONS = {
   subject: {
     flags: '--subject <name>',
     description:
-      'If the configuration has the key `lock-test` beside the options of your service, choose what to test: `lock` or `service`.',
-    byDefault: '`service` if it has a request or a client, and otherwise `lock`',
+      'If the configuration has the key `lock-test`, choose whether to test the `lock` or the `service`.',
+    byDefault: '`service` if it has a request or a client',
     parse: oneOf('--subject', ['lock', 'service'] as const),
-    groups: { test: 'program', run: 'lock', hunt: 'servers' },
+    topic: 'choice',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     inFile: false,
     stored: 'never',
     changesVerdict: true,
@@ -274,8 +331,9 @@ export const SERVERS_OPTIONS = {
   setup: {
     flags: '--setup <command>',
     description:
-      "Run this shell command on the empty servers before your program starts, for example to create its tables and rows: `'python app.py migrate'`.",
-    groups: { test: 'program', run: 'data', hunt: 'servers' },
+      'Run this shell command on the empty servers, for example to create your tables and rows.',
+    topic: 'program',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     api: COMMAND,
     inFile: 'code',
     stored: 'source',
@@ -284,9 +342,11 @@ export const SERVERS_OPTIONS = {
   env: {
     flags: '--env <name[=value]>',
     description:
-      'Give your program an environment variable, since it inherits only basic ones such as `PATH`. A name alone passes on the value from your shell, and is the way to give a secret, because reports and stored files hide such a value. The test fills in placeholders such as `{host}`, `{port}` and `{listen}`, also inside a file that you name as `NAME=@file`. You can repeat this option.',
+      'Give your program an environment variable. To pass a secret from your shell, give only its name, so that reports hide its value.',
     parse: variable,
-    groups: { test: 'program', run: 'common', hunt: 'common' },
+    repeats: true,
+    topic: 'program',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     api: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),
     mergesByName: true,
     stored: 'redacted',
@@ -295,10 +355,11 @@ export const SERVERS_OPTIONS = {
   setupTimeout: {
     flags: '--setup-timeout <time>',
     description:
-      'Allow this much time for `--setup`, and for the one-off services of a compose file, such as a migration.',
+      'Allow this much time for `--setup`, and for the one-off services of a compose file.',
     byDefault: '`10m`',
     parse: timeout('--setup-timeout'),
-    groups: { test: 'program', run: 'data', hunt: 'servers' },
+    topic: 'program',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     api: TIMEOUT,
     isReplacedInReplay: true,
     stored: 'source',
@@ -306,22 +367,23 @@ export const SERVERS_OPTIONS = {
   },
   infra: {
     flags: '--infra <where>',
-    description: `${WHERE_SERVERS_RUN} \`external\` means servers that you are already running.`,
+    description: `${WHERE_SERVERS_RUN} With \`external\`, they are already running.`,
     byDefault: '`auto`',
     parse: oneOf('--infra', [...INFRA_CHOICES, 'external'] as const),
-    variants: { hunt: { description: WHERE_SERVERS_RUN, parse: oneOf('--infra', INFRA_CHOICES) } },
-    groups: { test: 'servers', run: 'infra', hunt: 'servers' },
+    variants: { hunt: OWN_INFRA, shrink: OWN_INFRA },
+    topic: 'servers',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     api: INFRA_RULE,
     stored: 'recipe',
     changesVerdict: true,
   },
   redisVersion: {
     flags: '--redis-version <version>',
-    description:
-      'Start this version of Redis, such as `8.4`, or of Valkey, such as `valkey:9`. In Docker it chooses the image. Local processes need that version somewhere on your `PATH`.',
-    byDefault: 'Redis 7.4 in Docker, and otherwise the first `redis-server` on your `PATH`',
+    description: 'Start this version of Redis, such as `8.4`, or of Valkey, such as `valkey:9`.',
+    byDefault: '`7.4` in Docker, and otherwise the installed one',
     parse: parseRedisVersion,
-    groups: { test: 'servers', run: 'infra', hunt: 'servers' },
+    topic: 'servers',
+    commands: ['test', 'run', 'hunt', 'shrink'],
     api: REDIS_VERSION,
     inFile: 'text',
     stored: 'recipe',
@@ -330,28 +392,30 @@ export const SERVERS_OPTIONS = {
   keep: {
     flags: '--keep [when]',
     description:
-      'Leave the servers running afterwards, so that you can look at their data. Give `always`, `on-failure` or `never`. The option alone means `always`.',
+      'Leave the servers running afterwards: `always`, `on-failure` or `never`. The option alone means `always`.',
     byDefault: '`never`',
     parse: oneOf('--keep', ['always', 'on-failure', 'never']),
-    groups: { run: 'infra' },
+    topic: 'servers',
+    commands: ['run'],
     stored: 'last command',
     changesVerdict: false,
   },
   publishAddress: {
     flags: '--publish-address <ip>',
     description:
-      'Publish the ports of the servers on this address, if your Docker engine is on another machine.',
-    byDefault: "the loopback address of the engine's machine",
+      "Publish the servers' ports on this address, if your Docker engine is on another machine.",
     parse: ipAddress('--publish-address'),
-    groups: { test: 'servers', run: 'infra' },
+    topic: 'servers',
+    commands: ['test', 'run'],
     stored: 'last command',
     changesVerdict: false,
   },
   topologyFile: {
     flags: '--topology-file <file>',
     description:
-      "Start the built-in servers from your edited version of this package's `docker-compose.yml`, to change their versions or settings.",
-    groups: { test: 'servers', run: 'infra' },
+      "Start the servers from your edited version of this package's `docker-compose.yml`.",
+    topic: 'servers',
+    commands: ['test', 'run'],
     stored: 'recipe',
     changesVerdict: 'digest',
   },

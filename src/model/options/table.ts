@@ -1,11 +1,11 @@
 /**
- * The table of all options of `test`, `run` and `hunt`, in the order of the help. The parser, the
- * help, the configuration file, `testLock`, the stored recipe and the check of shards all read it.
+ * The table of all options of `test`, `run`, `hunt` and `shrink`. The parser, the help, the
+ * configuration file and its schema, `testLock`, the stored recipe and the check of shards read it.
  * Every process that imports the public API loads it, so it must not import a library.
  */
 import { APPLICATION_OPTIONS } from './application-options.ts';
 import { LOCK_OPTIONS } from './lock-options.ts';
-import type { OptionEntry } from './option.ts';
+import type { OptionEntry, TableCommand } from './option.ts';
 import { OUTPUT_OPTIONS } from './output-options.ts';
 import { RUN_OPTIONS } from './run-options.ts';
 import { SERVERS_OPTIONS } from './server-options.ts';
@@ -43,6 +43,12 @@ export type ParsedOptions = {
 export const optionsWhere = (isWanted: (entry: OptionEntry) => unknown): OptionName[] =>
   (Object.keys(OPTIONS) as OptionName[]).filter((name) => isWanted(OPTIONS[name]));
 
+export const hasOption = (command: TableCommand, name: OptionName): boolean =>
+  OPTIONS[name].commands.includes(command);
+
+export const optionsOf = (command: TableCommand): OptionName[] =>
+  optionsWhere(({ commands }) => commands.includes(command));
+
 export const optionsStoredIn = <Place extends OptionEntry['stored']>(...places: Place[]) =>
   optionsWhere(({ stored }) => places.includes(stored as Place)) as OptionWith<{ stored: Place }>[];
 
@@ -50,9 +56,7 @@ export const optionsStoredIn = <Place extends OptionEntry['stored']>(...places: 
 export const SERVICE_FLAGS = optionsStoredIn('requests', 'service');
 
 /** The options of `test` that `run` lacks. */
-export const ONLY_OF_TEST: readonly string[] = optionsWhere(
-  ({ groups }) => groups.test && !groups.run,
-);
+export const ONLY_OF_TEST = optionsOf('test').filter((name) => !hasOption('run', name));
 
 /** The values of the named options, without any that are not set. */
 export const valuesOf = <Flags extends object, Name extends keyof Flags>(

@@ -109,13 +109,13 @@ const gapsOfTrials = (data: DataFacts, { hasLock }: SubjectWords): Gaps => [
   data.heldFor !== undefined &&
     !hasLock &&
     usual(
-      `requests that are delayed for more than ${duration(data.heldFor)} (if your timeouts are longer, state them with --ttl, in milliseconds)`,
+      `requests that are delayed for more than ${duration(data.heldFor)} (if your timeouts are longer, state them with --ttl)`,
     ),
   data.leftOut !== undefined &&
     `${plural(data.leftOut, 'further trial')} (the test tries each fault at a limited number of queries)`,
   // For this long, no other instance took over the work that a killed one had claimed.
   data.claimKeptFor !== undefined &&
-    `a retry of a dead instance's work after more than ${duration(data.claimKeptFor)} (state its timeout with --ttl, in milliseconds)`,
+    `a retry of a dead instance's work after more than ${duration(data.claimKeptFor)} (state its timeout with --ttl)`,
   gapOfLostWrites(data),
   ...uncompared(data),
 ];

@@ -74,6 +74,9 @@ export const nativeProgramPath = (
 export const starterFile = (language: string, file: string): string =>
   join(packageRoot(), 'starters', language, file);
 
+export const configurationSchemaPath = (): string =>
+  join(packageRoot(), 'docs', 'configuration.schema.json');
+
 export const composePath = (): string => join(packageRoot(), 'docker-compose.yml');
 
 /** Our compose file, as the build has parsed it. */

@@ -19,12 +19,12 @@ import type {
 } from '../../../model/lock.ts';
 import { type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';
-import { numberOption } from '../options.ts';
+import { timeOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
 import { ConsulClient, type ConsulKey, type SessionOptions, type Verb } from './consul-client.ts';
 
 const OPTIONS = {
-  timeout: numberOption(
+  timeout: timeOption(
     'timeout',
     1_000,
     'milliseconds to wait for an answer, before the next server is asked',

@@ -17,7 +17,7 @@ import type {
 } from '../../../model/lock.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';
-import { numberOption } from '../options.ts';
+import { timeOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
 import { connectEtcd, ETCD_OPTIONS, etcd } from './etcd.ts';
 import type { EtcdClient } from './etcd-client.ts';
@@ -25,7 +25,7 @@ import type { EtcdLeases } from './etcd-lease.ts';
 
 export const QUEUE_OPTIONS = {
   ...ETCD_OPTIONS,
-  wait: numberOption('wait', 500, 'milliseconds to stand in line, before an attempt is given up'),
+  wait: timeOption('wait', 500, 'milliseconds to stand in line, before an attempt is given up'),
 };
 
 interface EtcdKey {

@@ -15,7 +15,7 @@ import type {
   Unanswered,
 } from '../../../model/lock.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';
-import { choiceOption, numberOption } from '../options.ts';
+import { choiceOption, timeOption } from '../options.ts';
 import { EtcdClient } from './etcd-client.ts';
 import { EtcdLeases } from './etcd-lease.ts';
 
@@ -24,7 +24,7 @@ import { EtcdLeases } from './etcd-lease.ts';
  * default is long enough for the cluster to elect a new leader.
  */
 export const ETCD_OPTIONS = {
-  timeout: numberOption(
+  timeout: timeOption(
     'timeout',
     1_000,
     'milliseconds to wait for an answer, before the next member is asked',

@@ -16,7 +16,7 @@ import type {
 } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { PostgresClient, type Row } from '../../../servers/kinds/postgresql/client.ts';
-import { numberOption } from '../options.ts';
+import { timeOption } from '../options.ts';
 
 const CONNECT_LIMIT: Millis = 10_000;
 
@@ -26,7 +26,7 @@ export const POSTGRES_TOPOLOGIES: LockDefinition['topologies'] = [
   'postgresql-pooled',
 ];
 export const POSTGRES_OPTIONS = {
-  timeout: numberOption('timeout', 1_000, 'milliseconds to wait for an answer'),
+  timeout: timeOption('timeout', 1_000, 'milliseconds to wait for an answer'),
 };
 
 /** The rows, or the reason why there is no answer. */

@@ -8,11 +8,11 @@ import { Cluster } from 'ioredis';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
-import { numberOption } from '../options.ts';
+import { timeOption } from '../options.ts';
 import { onePrimaryLock } from './one-primary.ts';
 import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 
-const OPTIONS = { timeout: numberOption('timeout', 500, 'milliseconds to wait for an answer') };
+const OPTIONS = { timeout: timeOption('timeout', 500, 'milliseconds to wait for an answer') };
 
 /**
  * The slot of the hash tag `{lock}`, which all keys of locks contain. So they are on one master,

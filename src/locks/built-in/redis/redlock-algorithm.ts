@@ -20,7 +20,7 @@ import type {
   ReleaseOrExtension,
 } from '../../../model/lock.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
-import { choiceOption, numberOption } from '../options.ts';
+import { choiceOption, numberOption, timeOption } from '../options.ts';
 import { connectCluster } from './cluster.ts';
 import { counterOf, nextToken } from './quorum-counter.ts';
 import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
@@ -71,7 +71,7 @@ const QUORUM_LIMIT: Millis = 10_000;
 
 const OPTIONS = {
   order: choiceOption('order', ['parallel', 'sequential'], 'how the nodes are asked'),
-  nodeTimeout: numberOption('nodeTimeout', 50, 'milliseconds to wait for each node'),
+  nodeTimeout: timeOption('nodeTimeout', 50, 'milliseconds to wait for each node'),
   driftFactor: numberOption('driftFactor', 0.01, 'share of the ttl not counted on, beside 2 ms'),
 };
 

@@ -9,15 +9,15 @@ import { Redis } from 'ioredis';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
-import { choiceOption, countOption, numberOption } from '../options.ts';
+import { choiceOption, countOption, timeOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
 import { type GrantValidator, onePrimaryLock } from './one-primary.ts';
 import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 
 const OPTIONS = {
-  timeout: numberOption('timeout', 500, 'milliseconds to wait for an answer'),
+  timeout: timeOption('timeout', 500, 'milliseconds to wait for an answer'),
   wait: countOption('wait', 0, 'how many replicas must have the key before it is granted'),
-  waitTimeout: numberOption('waitTimeout', 500, 'milliseconds to wait for them'),
+  waitTimeout: timeOption('waitTimeout', 500, 'milliseconds to wait for them'),
   failoverDetector: choiceOption(
     'failoverDetector',
     ['no', 'yes'],

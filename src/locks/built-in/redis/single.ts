@@ -6,12 +6,12 @@
 import { Redis, type RedisOptions } from 'ioredis';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
-import { numberOption } from '../options.ts';
+import { timeOption } from '../options.ts';
 import { throughMovingAddress } from './moving-address.ts';
 import { onePrimaryLock } from './one-primary.ts';
 import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 
-const OPTIONS = { timeout: numberOption('timeout', 1_000, 'milliseconds to wait for an answer') };
+const OPTIONS = { timeout: timeOption('timeout', 1_000, 'milliseconds to wait for an answer') };
 
 export const connectSingle = (
   { servers, options, clock }: LockContext,

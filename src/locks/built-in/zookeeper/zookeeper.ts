@@ -30,13 +30,13 @@ import {
   text,
   ZookeeperRefusal,
 } from '../../../servers/kinds/zookeeper/wire-client.ts';
-import { choiceOption, numberOption } from '../options.ts';
+import { choiceOption, timeOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
 import { UnsentError, ZookeeperSession } from './zookeeper-session.ts';
 
 export const ZOOKEEPER_OPTIONS = {
-  timeout: numberOption('timeout', 1_000, 'milliseconds to wait for an answer'),
-  wait: numberOption('wait', 500, 'milliseconds to stand in line, before an attempt is given up'),
+  timeout: timeOption('timeout', 1_000, 'milliseconds to wait for an answer'),
+  wait: timeOption('wait', 500, 'milliseconds to stand in line, before an attempt is given up'),
   lost: choiceOption(
     'lost',
     ['leave', 'stay'],

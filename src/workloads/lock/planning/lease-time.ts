@@ -83,7 +83,7 @@ export const comparedLeaseInWords = (
   if (leaseIn(plan).kind !== 'requested') return undefined;
   const { workload, story } = plan;
   const lease = duration(story.workload.ttl);
-  return `${workload.name} takes its lease from LOCK_TTL_MS, which is ${lease} in ${plan.scenario.name}. If your service uses another, set it: --ttl 60000.`;
+  return `${workload.name} takes its lease from LOCK_TTL_MS, which is ${lease} in ${plan.scenario.name}. If your service uses another, set it: --ttl 60s.`;
 };
 
 /**
