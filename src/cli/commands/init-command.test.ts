@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { after, built, projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
+import { checkedInit } from '../init/checked-init.fixture.ts';
 import { findComposeFile } from '../init/find-compose-file.ts';
 import { type Files, MANAGE_PY, packageJson, writeProject } from '../init/folder.fixture.ts';
-import { initProject } from '../init/init-project.ts';
 import { configurationText } from '../init/proposal.ts';
 import { proposeContainers } from '../init/propose-containers.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
@@ -18,7 +18,7 @@ const configuredFlags = () => {
 /** Runs `init`, and reads what it has written as `test` would. */
 const initIn = (files: Files) => {
   writeProject(files);
-  const text = initProject();
+  const text = checkedInit();
   return { text, flags: configuredFlags() };
 };
 
@@ -50,7 +50,7 @@ it('takes the processes and the setup from a Procfile that was saved on Windows'
   expect(flags.process).toEqual({ web: 'node web.js', worker: lines[1]?.slice('worker: '.length) });
   expect(flags).toMatchObject({ on: 'managed', data: 'postgresql', setup: 'node migrate.js' });
   expect(text).toContain('Left out clock');
-  expect(text).toMatch(/test --record\n.*redlock-chaos test --request 'POST \/orders'/s);
+  expect(text).toMatch(/run --scenario failover\n.*chaos test\n.*chaos test --record\n$/s);
 });
 
 it("does not run a release that would change the user's files", () => {
@@ -289,7 +289,7 @@ it.each([
   [{ Procfile: 'web: a', 'package.json': '{"redlock-chaos": {}}' }, 'has the key redlock-chaos'],
 ])('writes nothing for %j', (files, message) => {
   writeProject(files);
-  expect(initProject).toThrow(message);
+  expect(checkedInit).toThrow(message);
   expect(existsSync('redlock-chaos.yaml')).toBe(false);
 });
 
@@ -335,8 +335,8 @@ it.each<[string, Files, object]>([
   ],
 ])('writes the servers of %s, and marks the line of its command', (_, files, settings) => {
   writeProject(files);
-  expect(initProject()).toContain('Fill in line 6. Write the command');
-  expect(configuredFlags).toThrow('redlock-chaos.yaml, line 6: processes.web is not filled in');
+  expect(checkedInit()).toContain('Fill in line 7. Write the command');
+  expect(configuredFlags).toThrow('redlock-chaos.yaml, line 7: processes.web is not filled in');
   fillIn('./shop');
   expect(configuredFlags()).toMatchObject({ process: { web: './shop' }, ...settings });
 });

@@ -3,7 +3,7 @@
  * that test it. Without an argument, `init` writes a configuration for the project in the working
  * folder.
  */
-import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
@@ -13,33 +13,38 @@ import { starterFile } from '../../servers/runtime/package-root.ts';
 import type { Choice, HelpPage } from '../help/help-page.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { initProject } from '../init/init-project.ts';
+import { FILE } from '../init/proposal.ts';
+import { schemaComment } from '../init/schema-comment.ts';
 import { STARTER_GROUPS, STARTERS, type Starter } from '../starters.ts';
 
 const copyStarterFile = (folder: string, file: string): void => {
   try {
     mkdirSync(dirname(file), { recursive: true });
-    copyFileSync(starterFile(folder, file), file);
+    const original = starterFile(folder, file);
+    if (file === FILE) writeFileSync(file, schemaComment() + readFileSync(original, 'utf8'));
+    else copyFileSync(original, file);
   } catch (cause) {
     throw new InfrastructureError(`cannot write ${file}: ${messageOf(cause)}`, { cause });
   }
 };
 
-const OTHER_REDIS_HINT =
-  'To test failovers too, replace --on single by --on sentinel. For Redlock on\nseveral Redis servers, use --on independent.';
+const indented = (...commands: readonly string[]): string =>
+  commands.flatMap((command) => (command === '' ? [] : `  ${command.trim()}`)).join('\n');
 
-const nextSteps = ({ prepare, servers, run, lesson }: Starter): (string | undefined)[] => {
-  const commands = [prepare, `npx redlock-chaos test ${run}`.trim()]
-    .filter((command) => command !== '')
-    .map((command) => `  ${command}`)
-    .join('\n');
-  if (lesson) return ['Test it with:', commands, lesson];
+const nextSteps = ({ group, prepare, servers, run, lesson }: Starter): (string | undefined)[] => {
+  const test = `npx redlock-chaos test ${run}`;
+  const ending = lesson ?? 'Then put your own code in its place.';
+  // There is only one API server of Kubernetes, so nothing can take its place.
+  if (group === 'election') return ['Test it with:', indented(prepare, test), servers, ending];
+  // A single Redis has no replica to promote.
+  const withReplicas = run.replace('--on single', '--on sentinel');
   return [
-    'Test it as it is, and then put your own code in its place:',
-    commands,
+    'See what a failover does to it:',
+    indented(prepare, `npx redlock-chaos run --scenario failover ${withReplicas}`),
     servers,
-    run.includes('--on single') ? OTHER_REDIS_HINT : undefined,
-    'To run only one scenario:',
-    `  npx redlock-chaos run pause-holder ${run}`,
+    lesson ? 'Look for its races, and try other faults:' : 'Try pauses, crashes and other faults:',
+    indented(test),
+    ending,
   ];
 };
 
@@ -70,7 +75,8 @@ const HELP: HelpPage = {
   ],
   examples: [
     { purpose: 'Configure the test of your own project:', lines: ['init'] },
-    { purpose: 'Or try the test on a small shop, in an empty folder:', lines: ['init checkout'] },
+    { purpose: 'Or get a small shop to try it on, in an empty folder:', lines: ['init checkout'] },
+    { purpose: 'After either, fail the servers over:', lines: ['run --scenario failover'] },
   ],
   choices: Object.fromEntries(
     Object.entries(STARTER_GROUPS).map(([group, title]) => [title, startersIn(group)]),

@@ -21,7 +21,7 @@ import { mayBeService } from './unknown-framework.ts';
 
 const checkNotConfigured = (): void => {
   const hint =
-    'Nothing was written. Run `npx redlock-chaos test`, or move that configuration away and run `init` again.';
+    'Nothing was written. Run `npx redlock-chaos run --scenario failover`, or move that configuration away and run `init` again.';
   const existing = CONFIGURATION_FILES.find(existsSync);
   if (existing !== undefined) throw new UsageError(`${existing} exists already`, { hint });
   // `readJson` throws for a broken package.json. That is intended, because `test` would refuse the
@@ -65,7 +65,7 @@ export const initProject = (): string => {
   const paths = projectPaths();
   if (paths.length === 0) {
     throw new UsageError('this folder has no project', {
-      hint: "Run `init` in your project's folder, or get an example with `init checkout`.",
+      hint: "Run `init` in your project's folder, or get an example with `npx redlock-chaos init checkout`.",
     });
   }
   const { files, message } = propose(filesInFolder('.'), paths);

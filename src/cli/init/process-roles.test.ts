@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
+import { checkedInit } from './checked-init.fixture.ts';
 import { type Files, packageJson, writeProject } from './folder.fixture.ts';
-import { initProject } from './init-project.ts';
 
 useWorkingFolder();
 
 const initIn = (files: Files) => {
   writeProject(files);
-  return { text: initProject(), processes: readConfiguration([]).flags.process };
+  return { text: checkedInit(), processes: readConfiguration([]).flags.process };
 };
 
 const SCRIPTS = {

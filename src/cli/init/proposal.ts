@@ -2,12 +2,13 @@
 import { Document, visit } from 'yaml';
 import { list } from '../../model/phrases.ts';
 import { BLANK } from '../configuration/blanks.ts';
+import { schemaComment } from './schema-comment.ts';
 
 export const FILE = 'redlock-chaos.yaml';
 
 export interface Setting {
   readonly key: string;
-  readonly value: string | number | readonly string[] | Readonly<Record<string, string>>;
+  readonly value: string | number | readonly string[] | Readonly<Record<string, unknown>>;
   /** Stands above the setting in the file. It may have several lines. */
   readonly comment: string;
   /** The setting is written as a comment, for the user to complete. */
@@ -50,8 +51,8 @@ const CLIENT: Setting = {
 
 const REQUEST: Setting = {
   key: 'request',
-  value: 'POST /orders',
-  comment: 'A request that changes data and can be repeated, for a test without a client.',
+  value: { send: 'POST /orders', body: { item: 7 } },
+  comment: 'A request that changes data and can be repeated. A body like this is sent as JSON.',
   isExample: true,
 };
 
@@ -113,14 +114,14 @@ export const settingText = ({
 const clientIn = (settings: readonly Setting[]): Setting | undefined =>
   settings.find(({ key }) => key === CLIENT.key);
 
-export const HEADING =
-  '# The options of `redlock-chaos test`. Any other option can be added here, without its dashes.\n';
+export const heading = (): string =>
+  `${schemaComment()}# Most options of \`run --help-all\` and \`test --help-all\` can be added here, without their dashes.\n`;
 
 export const configurationText = (proposal: Proposal): string => {
   const { settings } = proposal;
   const drivers = canRecord(proposal) && !clientIn(settings) ? [CLIENT, REQUEST] : [REQUEST];
   const examples = proposal.isOnlyWorker ? [] : [...drivers, HEALTH];
-  return [HEADING, ...[...settings, ...examples].map(settingText)].join('\n');
+  return [heading(), ...[...settings, ...examples].map(settingText)].join('\n');
 };
 
 const blanksInWords = (proposal: Proposal): string[] => {
@@ -131,32 +132,9 @@ const blanksInWords = (proposal: Proposal): string[] => {
     .map((line, index) => `Fill in line ${line}. ${blanks[index]?.comment.replaceAll('\n', ' ')}`);
 };
 
-const STEP_WITH_REQUEST = `name a request that changes data, in the place of this example:
-
-  npx redlock-chaos test --request '${REQUEST.value}'
-`;
-const STEP_WITH_CLIENT = 'run the test:\n\n  npx redlock-chaos test\n';
-const STEP_WITHOUT_CLIENT = `click through your application while the test records the requests:
-
-  npx redlock-chaos test --record
-
-Or ${STEP_WITH_REQUEST}`;
-
 export const hasClient = ({ settings }: Proposal): boolean => {
   const client = clientIn(settings);
   return client !== undefined && !client.isExample;
-};
-
-const stepOfWorker = (options: string): string =>
-  `let your worker request $WORK_URL/KEY in the place of its real work, so that the test sees each job, and run:
-
-  npx redlock-chaos test${options}
-`;
-
-const nextStepOf = (proposal: Proposal, options: string): string => {
-  if (proposal.isOnlyWorker) return stepOfWorker(options);
-  if (!canRecord(proposal)) return STEP_WITH_REQUEST;
-  return hasClient(proposal) ? STEP_WITH_CLIENT : STEP_WITHOUT_CLIENT;
 };
 
 const failoverInWords = ({ promoted, interrupted }: Failover): string => {
@@ -167,13 +145,29 @@ const failoverInWords = ({ promoted, interrupted }: Failover): string => {
   return actions.join(', and ') || 'tests a failover';
 };
 
+const requestStepOf = (proposal: Proposal): string => {
+  const lines = configurationText(proposal).split('\n');
+  const first = lines.indexOf(`# ${REQUEST.key}:`) + 1;
+  const last = lines.indexOf('', first);
+  return `write one of your requests into lines ${first} to ${last}, and remove their #. Choose one that changes data each time, and gives your worker a job if you have one.`;
+};
+
+const WORKER_STEP =
+  'let your worker call $WORK_URL/KEY in the place of its real work, so that the test sees each job.';
+
+/** Continues a sentence that begins with "Now". */
 const failoverStepOf = (proposal: Proposal, options: string): string => {
   const { failover = { promoted: [], interrupted: [] } } = proposal;
-  const command = `This command ${failoverInWords(failover)}:\n\n  npx redlock-chaos run --scenario failover${options}\n`;
-  if (hasClient(proposal) || proposal.isOnlyWorker) return command;
-  const lines = configurationText(proposal).split('\n');
-  const line = lines.findIndex((text) => text.startsWith(`# ${REQUEST.key}:`)) + 1;
-  return `For a failover, write one request into line ${line}, and remove its #. Choose one that changes data each time, and gives your worker a job if you have one. ${command}`;
+  const command = `${failoverInWords(failover)}:\n\n  npx redlock-chaos run --scenario failover${options}\n`;
+  if (proposal.isOnlyWorker) return `${WORKER_STEP} This command then ${command}`;
+  if (hasClient(proposal)) return `run this command, which ${command}`;
+  return `${requestStepOf(proposal)} This command then ${command}`;
+};
+
+const furtherStepsOf = (proposal: Proposal, options: string): string => {
+  const test = `To look for races and try other faults too:\n\n  npx redlock-chaos test${options}\n`;
+  if (proposal.isOnlyWorker || hasClient(proposal) || !canRecord(proposal)) return test;
+  return `${test}\nIf you would rather click through your application than write a request:\n\n  npx redlock-chaos test --record\n`;
 };
 
 /** @param nextStep continues a sentence that begins with "Now" */
@@ -185,6 +179,6 @@ export const stepsInWords = (todo: readonly string[], nextStep: string): string 
 /** @param options what a command needs to test this application, with a space before it */
 export const proposalInWords = (proposal: Proposal, options = ''): string => {
   const todo = [...blanksInWords(proposal), ...proposal.todo];
-  const rest = stepsInWords(todo, nextStepOf(proposal, options));
-  return `${proposal.findings.join('\n')}\n\nWrote ${FILE}. ${rest}\n${failoverStepOf(proposal, options)}`;
+  const rest = stepsInWords(todo, failoverStepOf(proposal, options));
+  return `${proposal.findings.join('\n')}\n\nWrote ${FILE}. ${rest}\n${furtherStepsOf(proposal, options)}`;
 };

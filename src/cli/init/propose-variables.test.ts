@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { after, built, projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
+import { checkedInit } from './checked-init.fixture.ts';
 import { type Files, packageJson, writeProject } from './folder.fixture.ts';
-import { initProject } from './init-project.ts';
 import { proposeContainers } from './propose-containers.ts';
 
 useWorkingFolder();
@@ -12,7 +12,7 @@ useWorkingFolder();
 const initIn = (files: Files) => {
   const manifest = packageJson({}, 'pg', 'ioredis');
   writeProject({ Procfile: 'web: ./web', 'package.json': manifest, ...files });
-  const text = initProject();
+  const text = checkedInit();
   expect(text + readFileSync('redlock-chaos.yaml', 'utf8')).not.toContain('s3cret');
   const { flags, ofTest } = readConfiguration([]);
   return { text, ...flags, ...ofTest };
@@ -219,14 +219,19 @@ it('takes no dependency in a package.json of one line for the engine of a databa
   expect(initIn({ 'package.json': JSON.stringify(manifest) }).text).not.toContain('package.json');
 });
 
-it('prints the command for a failover, and the line of the missing request', () => {
+it('prints the command for a failover, and the lines of a request with a body', () => {
   const { text } = initIn({});
   expect(text).toMatch(
     /fails over Redis and PostgreSQL:\s+npx redlock-chaos run --scenario failover/,
   );
-  const line = Number(/request into line (\d+)/.exec(text)?.[1]);
+  const [, first = 0, last = 0] = (/into lines (\d+) to (\d+)/.exec(text) ?? []).map(Number);
   const lines = readFileSync('redlock-chaos.yaml', 'utf8').split('\n');
-  expect(lines[line - 1]).toBe('# request: POST /orders');
+  const request = lines.slice(first - 1, last).map((line) => line.slice('# '.length));
+  writeProject({ 'redlock-chaos.yaml': request.join('\n') });
+  expect(readConfiguration([]).ofTest?.request).toEqual({
+    send: 'POST /orders',
+    body: '{"item":7}',
+  });
 });
 
 it("points the application's own address at the instance, and names other local servers", () => {

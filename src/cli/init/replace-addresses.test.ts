@@ -4,15 +4,15 @@ import { after, built, projectOf } from '../../servers/runtime/stack/stack.fixtu
 import { passedDatabases } from '../../testbed/guard/passed-databases.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
+import { checkedInit } from './checked-init.fixture.ts';
 import { type Files, packageJson, writeProject } from './folder.fixture.ts';
-import { initProject } from './init-project.ts';
 import { proposeContainers } from './propose-containers.ts';
 
 useWorkingFolder();
 
 const initIn = (files: Files) => {
   writeProject({ 'package.json': packageJson({}, 'pg', 'ioredis'), ...files });
-  const text = initProject();
+  const text = checkedInit();
   const written = readFileSync('redlock-chaos.yaml', 'utf8');
   expect(text + written).not.toContain('s3cret');
   return { text, written };
@@ -68,7 +68,7 @@ it.each([
 
 it('leaves a blank for such a web process, so that no worker gets the requests', () => {
   const { text } = initIn({ Procfile: 'web: ./web --db localhost:7000\nworker: ./jobs' });
-  expect(text).toMatch(/Fill in line 6\. .*The command of web names localhost:7000/);
+  expect(text).toMatch(/Fill in line 7\. .*The command of web names localhost:7000/);
   expect(configured).toThrow('processes.web is not filled in');
 });
 

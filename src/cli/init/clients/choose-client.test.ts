@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { withPlaceholders } from '../../../model/placeholder.ts';
 import { readConfiguration } from '../../configuration/read-configuration.ts';
 import { useWorkingFolder } from '../../working-folder.fixture.ts';
+import { checkedInit } from '../checked-init.fixture.ts';
 import { type Files, writeProject } from '../folder.fixture.ts';
-import { initProject } from '../init-project.ts';
 import { LARGEST_FILE_BYTES } from './client-files.ts';
 
 useWorkingFolder();
@@ -13,7 +13,7 @@ useWorkingFolder();
 /** Runs `init`, and reads what it has written as `test` would. */
 const initIn = (files: Files) => {
   writeProject({ Procfile: 'web: ./web', Gemfile: 'gem "pg"', ...files });
-  const text = initProject();
+  const text = checkedInit();
   const { flags, ofTest } = readConfiguration([]);
   const { client, recordPort } = { ...flags, ...ofTest };
   return { text, client, recordPort };
@@ -254,7 +254,7 @@ it('prefers a client that needs no change, and names the others', () => {
   });
   expect(client).toContain('newman');
   expect(text).toContain('Also found the Playwright suite.');
-  expect(text).toMatch(/chaos test\n\nThis command fails over .*run --scenario failover\n$/s);
+  expect(text).toMatch(/which fails over .*run --scenario failover\n.*chaos test\n$/s);
 });
 
 it("takes neither other people's code nor other JSON for a client", () => {

@@ -4,8 +4,8 @@ import { starterFile } from '../../../servers/runtime/package-root.ts';
 import { configurationFor } from '../../configuration/choose-subject.ts';
 import type { Configuration } from '../../configuration/read-configuration.ts';
 import { useWorkingFolder } from '../../working-folder.fixture.ts';
+import { checkedInit } from '../checked-init.fixture.ts';
 import { type Files, packageJson, writeProject } from '../folder.fixture.ts';
-import { initProject } from '../init-project.ts';
 import { LIBRARIES, programOf } from './libraries.ts';
 import { TOOLCHAINS } from './toolchains.ts';
 
@@ -16,7 +16,7 @@ const chosen = (flags: Configuration['flags'] = {}, command: string[] = []) =>
 
 const initIn = (files: Files) => {
   writeProject(files);
-  const text = initProject();
+  const text = checkedInit();
   const { flags, command } = chosen();
   return { text, ...flags, command: command.join(' ') };
 };
@@ -138,7 +138,7 @@ it.each<[string, Files]>([
   ['client-go without an election', { 'go.mod': goMod('k8s.io/client-go v0.31.0') }],
 ])('sees no lock in %s', (_, files) => {
   writeProject(files);
-  expect(initProject()).not.toContain('lock library');
+  expect(checkedInit()).not.toContain('lock library');
   expect(read('redlock-chaos.yaml')).not.toContain('lock-test');
 });
 
@@ -210,7 +210,7 @@ it('tests the lock of a service until the service has a request', () => {
   expect(chosen({ record: true }).flags).toEqual(service);
   expect(chosen({}, ['node', 'other.js']).flags).toEqual(service);
   writeProject({
-    'redlock-chaos.yaml': read('redlock-chaos.yaml').replace('# request:', 'request:'),
+    'redlock-chaos.yaml': read('redlock-chaos.yaml').replace('# request:', 'request: POST /orders'),
   });
   expect(chosen().flags).toEqual(service);
   expect(chosen({ subject: 'lock' }).flags.on).toBe('independent');

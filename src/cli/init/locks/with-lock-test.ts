@@ -4,8 +4,8 @@ import { LOCK_TEST } from '../../configuration/configuration-keys.ts';
 import {
   configurationText,
   FILE,
-  HEADING,
   hasClient,
+  heading,
   type Proposal,
   proposalInWords,
   settingText,
@@ -36,7 +36,7 @@ const nextStepOf = ({ canFailOver }: LockTest, options: string): string => {
 export const lockTestAlone = (lockTest: LockTest): Written => {
   const { settings, findings, todo } = lockTest;
   return {
-    files: { ...filesOf(lockTest), [FILE]: [HEADING, ...settings.map(settingText)].join('\n') },
+    files: { ...filesOf(lockTest), [FILE]: [heading(), ...settings.map(settingText)].join('\n') },
     message: `${findings.join('\n')}\n\nWrote ${FILE}. ${stepsInWords(todo, nextStepOf(lockTest, ''))}`,
   };
 };
