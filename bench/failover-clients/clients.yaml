@@ -76,7 +76,7 @@
       - costs:
           slow: *over-3-s
           blocking: *over-3-s
-          misuse: these lines do not mend a client for asyncio, which needs redis.asyncio.retry.Retry
+          misuse: these lines do not fix a client for asyncio, which needs redis.asyncio.retry.Retry
         note: &redis-py-note So raise socket_timeout above your slowest script or blocking command. Pass your other options to both calls. Each read-only connection fails one write, and is replaced. Keep the number of retries at 0, because redis-py would also retry after a timeout, and so run a write twice.
         since: { redis-py: "4.1.0" }
         meets: [time-out]

@@ -1,4 +1,4 @@
-/** The table of the data check in docs/results/failover-clients.md. */
+/** The table of the data check in bench/failover-clients/README.md. */
 import { CLIENTS } from '../../src/model/clients/clients.ts';
 import { list } from '../../src/model/phrases.ts';
 import { paragraphs, table } from '../harness/markdown.ts';

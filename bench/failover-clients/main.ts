@@ -1,7 +1,7 @@
 /**
  * `npm run bench:failover-clients`: plays each failover against each client, and checks our
  * settings for harm, in a stall, on a healthy server and in a full pool. It writes the tables of
- * `docs/results/failover-clients.md`, and the remedies that the product prints.
+ * this folder's README, `docs/results/failover-clients.md`, and the remedies that the product prints.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -22,6 +22,7 @@ import { checkData } from './check-data.ts';
 import { type DataResult, dataResultOf } from './data-results.ts';
 import { checkFullPool } from './full-pool/check-full-pool.ts';
 import { type FullPoolResult, fullPoolRowsOf } from './full-pool/results.ts';
+import { withSettings } from './guide.ts';
 import { checkHealthy } from './healthy/check-healthy.ts';
 import { buildProject, projectDigestOf, projectResultOf } from './healthy/project.ts';
 import { type HealthyResult, healthyTrialsOf } from './healthy/results.ts';
@@ -44,6 +45,7 @@ import type { ServiceOptions } from './service.ts';
 
 const SUITE = 'failover-clients';
 const GUIDE = join(ROOT, 'docs', 'results', 'failover-clients.md');
+const TABLES = join(import.meta.dirname, 'README.md');
 const MEASURED = join(ROOT, 'src', 'model', 'clients', 'measured.json');
 
 const PARTS = ['healthy', 'data', 'full-pool', 'recovery'] as const;
@@ -205,7 +207,8 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
     fullPoolResults: storedIn<FullPoolResult>(files.fullPool),
   };
   write(MEASURED, renderMeasured(evidence), flags);
-  write(GUIDE, withTables(readFileSync(GUIDE, 'utf8'), evidence), flags);
+  write(TABLES, withTables(readFileSync(TABLES, 'utf8'), evidence), flags);
+  write(GUIDE, withSettings(readFileSync(GUIDE, 'utf8'), evidence), flags);
 };
 
 await exitOnError(

@@ -1,8 +1,7 @@
-/** The generated part of docs/results/failover-clients.md. */
+/** The tables of this folder's README. */
 import { CLIENTS, type Setup } from '../../src/model/clients/clients.ts';
 import { releasesInWords } from '../../src/model/clients/versions.ts';
 import { FAILOVER_IDS } from '../../src/model/failovers.ts';
-import { grouped } from '../../src/model/grouped.ts';
 import { list } from '../../src/model/phrases.ts';
 import { methodOf, paragraphs, table, withResults } from '../harness/markdown.ts';
 import { dataTableOf } from './data-table.ts';
@@ -14,10 +13,8 @@ import {
   type Client,
   KINDS_ON_OLDEST,
   labelOf,
-  type Mode,
   oldestRowsOf,
   type Pair,
-  type Proposal,
   plainVersion,
   remedyNameOf,
   rowsOf,
@@ -33,13 +30,8 @@ const HEADINGS: Record<Setup, string> = {
   single: 'A server without a replica',
 };
 
-const MODES: Record<Mode, string> = {
-  address: 'With one address:',
-  sentinel: 'On Sentinel:',
-  cluster: 'On Cluster:',
-};
-
-const titleOf = (client: Client): string => `${CLIENTS[client.id].title} ${plainVersion(client)}`;
+export const titleOf = (client: Client): string =>
+  `${CLIENTS[client.id].title} ${plainVersion(client)}`;
 
 export const cellText = (cell: Cell | undefined): string => {
   if (!cell) return 'not run';
@@ -121,52 +113,19 @@ const whereNoneHelps = (pairs: readonly Pair[], evidence: Evidence): string =>
     })
     .join(' ');
 
-const INTRODUCTIONS = {
-  code: '',
-  asyncio: 'With asyncio:',
-  url: 'In its URL:',
-  django: "In Django's settings:",
-};
-
-const proposalText = ({ label, row, settings, isKeepalive }: Proposal): string => {
-  const { form, language, lines, note, since } = settings;
-  // Keepalives play `frozen` only to show that they do not help there.
-  const usual = isKeepalive ? [] : (row.failovers ?? []);
-  const kinds = [...usual, ...(row.vanishes ? ['vanished'] : [])];
-  return paragraphs(
-    label === undefined ? '' : `Our settings ${label} are meant only for ${kindsInWords(kinds)}.`,
-    INTRODUCTIONS[form],
-    [`\`\`\`${language}`, ...lines, '```'].join('\n'),
-    Object.keys(since).length > 0 ? `This needs at least ${releasesInWords(since)}. ${note}` : note,
+const methodOfFailovers = ({ pairs, results }: Evidence): string =>
+  methodOf(
+    pairs
+      .flatMap(rowsOf)
+      .flatMap((row) => resultsOf(row, results))
+      // The tables show which failovers a row has had.
+      .map((result) => ({ ...result, options: result.options.with(1, 'recovery') })),
   );
-};
-
-const adviceOf = ({ proposals }: Pair): string =>
-  proposals.length > 0
-    ? paragraphs(...proposals.map(proposalText))
-    : 'The defaults recovered from every failover, so we propose no settings.';
-
-const settingsOf = (client: Client, pairs: readonly Pair[]): string => {
-  const byMode = new Map(pairs.map((pair) => [pair.mode, adviceOf(pair)]));
-  const drivers = Object.entries(client.worker.with).map((pin) => pin.join(' '));
-  return paragraphs(
-    `<details><summary>${titleOf(client)}</summary>`,
-    drivers.length > 0 ? `It ran with ${list(drivers)}.` : '',
-    ...[...byMode].flatMap(([mode, advice]) => [byMode.size > 1 ? MODES[mode] : '', advice]),
-    '</details>',
-  );
-};
 
 const recoveryTablesOf = (evidence: Evidence): string => {
   const { pairs, results } = evidence;
   return paragraphs(
-    methodOf(
-      pairs
-        .flatMap(rowsOf)
-        .flatMap((row) => resultsOf(row, results))
-        // The tables show which kinds a row has played.
-        .map((result) => ({ ...result, options: result.options.with(1, 'recovery') })),
-    ),
+    methodOfFailovers(evidence),
     ...Object.entries(HEADINGS).flatMap(([setup, heading]) => {
       const onSetup = pairs.filter((pair) => pair.setup === setup);
       if (onSetup.length === 0) return [];
@@ -175,8 +134,6 @@ const recoveryTablesOf = (evidence: Evidence): string => {
     }),
     '### The oldest releases',
     oldestTableOf(evidence),
-    '### Our settings',
-    ...[...grouped(pairs, ({ client }) => client)].map(([client, own]) => settingsOf(client, own)),
   );
 };
 

@@ -11,6 +11,7 @@ import { ROOT } from '../harness/product.ts';
 import { storedIn } from '../harness/results.ts';
 import { comparisonsOf, type DataResult, undeclaredHarms } from './data-results.ts';
 import { type FullPoolResult, failsInFullPool } from './full-pool/results.ts';
+import { withSettings } from './guide.ts';
 import {
   failedChecks,
   type HealthyResult,
@@ -36,9 +37,20 @@ it("the product's remedies follow from the programs and the stored results", () 
   expect(read('src/model/clients/measured.json')).toBe(renderMeasured(evidence));
 });
 
-it("the guide's tables follow from the programs and the stored results", () => {
+it.each([
+  ['bench/failover-clients/README.md', withTables],
+  ['docs/results/failover-clients.md', withSettings],
+])('%s follows from the programs and the stored results', (path, withResults) => {
+  expect(read(path)).toBe(withResults(read(path), evidence));
+});
+
+it('the guide has the lines and the cost of each remedy that a report prints', () => {
   const guide = read('docs/results/failover-clients.md');
-  expect(guide).toBe(withTables(guide, evidence));
+  for (const { lines, note } of pairs.flatMap((pair) => measuredOf(pair, evidence).settings)) {
+    const [cost] = note.split('. ');
+    expect(guide).toContain(lines.join('\n'));
+    expect(guide).toContain(cost);
+  }
 });
 
 it('each row has a result of its present code', () => {

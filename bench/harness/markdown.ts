@@ -37,10 +37,8 @@ const sharingOf = (results: readonly Conditions[]): string => {
 
 /** The stored results have the commit and the date of each row, so a page names only their span. */
 const whenOf = (results: readonly Conditions[]): string => {
-  const [build, ...otherBuilds] = new Set(results.map((result) => result.build));
   const [first, ...later] = [...new Set(results.map(({ date }) => date.slice(0, 10)))].sort();
-  const days = later.length === 0 ? `on ${first}` : `from ${first} to ${later.at(-1)}`;
-  return otherBuilds.length === 0 ? `at commit ${build}, ${days}` : days;
+  return later.length === 0 ? `on ${first}` : `from ${first} to ${later.at(-1)}`;
 };
 
 /** Results should share their method. Where they differ, the sentence lists each value. */
@@ -54,21 +52,20 @@ export const methodOf = (results: readonly Conditions[]): string => {
 
 const END = '<!-- end of results -->';
 
-const MAIN_PAGE = 'docs/results/other-software.md';
-
-/** By the name of a section, or else by that of its benchmark, with which it begins. */
-const OTHER_PAGES: Readonly<Record<string, string>> = {
+/** By the name of the benchmark, with which that of each of its sections begins. */
+const PAGES: Readonly<Record<string, string>> = {
   performance: 'docs/results/performance.md',
   lesson: 'docs/concepts/which-lock.md',
-  'lost-writes': 'docs/concepts/which-lock.md',
+  'lost-writes': 'bench/lost-writes/README.md',
+  libraries: 'bench/libraries/README.md',
   applications: 'bench/applications.md',
   production: 'bench/real-bugs/README.md',
-  'production -- list-5': MAIN_PAGE,
   'real-bugs': 'bench/real-bugs/README.md',
 };
 
 const pagePath = (section: string, folder?: string): string => {
-  const page = OTHER_PAGES[section] ?? OTHER_PAGES[section.replace(/ .*/, '')] ?? MAIN_PAGE;
+  const page = PAGES[section.replace(/ .*/, '')];
+  if (page === undefined) throw new Error(`no page has the results of ${section}`);
   return folder === undefined ? join(ROOT, page) : join(folder, basename(page));
 };
 

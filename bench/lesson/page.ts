@@ -39,7 +39,7 @@ const agreementOf = (find: FindResult): string => {
     .map(({ name, differences }) => ` ${code([name])} differs (${differences.join('; ')}).`)
     .join('');
   const method = methodOf(measured.map(({ result }) => result));
-  return `${method} In ${share} cells, every situation has the expected answer.${exceptions}`;
+  return `${method} In ${share} cells, every group of scenarios has the expected answer.${exceptions}`;
 };
 
 export const storedResults = (): Result[] => storedIn(join(import.meta.dirname, 'results.jsonl'));

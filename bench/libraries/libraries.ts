@@ -10,7 +10,7 @@ import { type Recipe, recipeSchema } from '../harness/build-worker.ts';
 const examinationSchema = z.strictObject({
   /** `limit`: the library's documentation allows it. */
   is: z.enum(['bug', 'limit']),
-  /** The anchor of its section in `docs/results/other-software.md`. */
+  /** The anchor of its section in `bench/libraries/README.md`. */
   section: z.string(),
 });
 

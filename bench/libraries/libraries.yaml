@@ -1,6 +1,6 @@
-# The libraries of docs/results/other-software.md. A row without a `setting` uses the library as its README first shows it.
+# The libraries of bench/libraries/README.md. A row without a `setting` uses the library as its README first shows it.
 # Each name is that of a library in src/cli/init/locks/libraries.ts, which has its program.
-# List a find under `examined` only after reading this version's source and documentation, and give it a section in docs/results/other-software.md.
+# List a find under `examined` only after reading this version's source and documentation, and give it a section in bench/libraries/README.md.
 - name: redis-py
   version: "8.2.1"
   package: redis

@@ -1,6 +1,6 @@
 /**
  * `npm run bench:libraries`: tests each library, and writes the results into
- * `docs/results/other-software.md`.
+ * `bench/libraries/README.md`.
  */
 import {
   Benchmark,

@@ -50,7 +50,7 @@ it('shows the stored results: else `npm run bench:libraries -- --page-only`', ()
   );
 });
 
-it('has a section in other-software.md for each examined find', () => {
+it('has a section in the README for each examined find', () => {
   const anchors = [...readPage('libraries').matchAll(/^#+ (.*)/gm)].map(([, title = '']) =>
     title
       .toLowerCase()

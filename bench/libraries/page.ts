@@ -1,5 +1,5 @@
 /**
- * Renders the results for `docs/results/other-software.md`. It names only those bugs that were
+ * Renders the results for `bench/libraries/README.md`. It names only those bugs that were
  * traced to the library's source.
  */
 import { isDeepStrictEqual } from 'node:util';

@@ -1,6 +1,6 @@
 /**
  * `npm run bench:lost-writes`: tests what a failover does to an idempotency key, a counter and a
- * job, and writes the table into `docs/concepts/which-lock.md`. It exits with 1 if a cell is not as
+ * job, and writes the table into `bench/lost-writes/README.md`. It exits with 1 if a cell is not as
  * expected.
  */
 import { readFileSync } from 'node:fs';

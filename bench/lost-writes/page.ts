@@ -1,5 +1,5 @@
 /**
- * The table of forgotten writes in `docs/concepts/which-lock.md`. Each cell shows its newest result.
+ * The table of forgotten writes in `bench/lost-writes/README.md`. Each cell shows its newest result.
  */
 import { join } from 'node:path';
 import { grouped } from '../../src/model/grouped.ts';

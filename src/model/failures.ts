@@ -1,7 +1,6 @@
 /**
  * The tables of all the ways in which a lock can fail, with the texts that the judge, the reports
- * and the `hunt` command use for them. The names are released, and docs/concepts/verdicts.md
- * explains them.
+ * and the `hunt` command use for them. The names are released, so they must not change.
  *
  * A violation is named after its check, sometimes with a class: `mutual-exclusion:overrun`. A cause
  * is a heading under which `hunt` groups its findings.

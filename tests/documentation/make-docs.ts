@@ -6,14 +6,12 @@ import * as lostWrites from '../../bench/lost-writes/page.ts';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { renderConfigurationSchema } from '../../src/cli/configuration/json-schema.ts';
 import { renderScenariosPage } from '../../src/report/scenarios/scenarios-page.ts';
-import { PAGE_WITH_BUGS, withBugs } from './bug-table.ts';
 import { PAGES_WITH_OUTCOMES, withOutcomes } from './outcome-tables.ts';
 import { REFERENCE_PAGE, renderReferencePage } from './reference-page.ts';
 
 writeFileSync(REFERENCE_PAGE, renderReferencePage());
 writeFileSync('docs/configuration.schema.json', renderConfigurationSchema(SCENARIOS));
 writeFileSync('docs/reference/scenarios.md', renderScenariosPage(SCENARIOS));
-writeFileSync(PAGE_WITH_BUGS, withBugs(readFileSync(PAGE_WITH_BUGS, 'utf8')));
 for (const path of PAGES_WITH_OUTCOMES) {
   writeFileSync(path, withOutcomes(readFileSync(path, 'utf8')));
 }

@@ -35,13 +35,3 @@ it.each([
 it('refuses a misspelt name, which would look like a pair that does not apply', () => {
   expect(() => expectedOutcome('failover', 'redlok')).toThrow('redlok');
 });
-
-it('each mistake in docs/concepts/which-lock.md names a scenario that catches it', () => {
-  const mistakes = [
-    ...textOf('docs/concepts/which-lock.md').matchAll(/`run (\S+) --lock (\S+)` \|$/gm),
-  ];
-  expect(mistakes.length).toBeGreaterThan(10);
-  for (const [command, scenario = '', lock = ''] of mistakes) {
-    expect(expectedOutcome(scenario, lock), command).toMatch(/not safe|unavailable/);
-  }
-});

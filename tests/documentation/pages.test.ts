@@ -1,17 +1,11 @@
 /** The docs list what the product has, and quote what it says. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { FAULTS } from '../../src/faults/catalogue.ts';
-import { UsageError } from '../../src/model/errors.ts';
 import { CHECK_NAMES } from '../../src/model/failures.ts';
 import { REPORTS } from '../../src/report/catalogue.ts';
 import { mistakesIn } from '../../src/run/planning/scenario-file/check-scenario.ts';
-import { loadScenarios } from '../../src/run/planning/scenario-file/load-scenario.ts';
-import { bugTable, PAGE_WITH_BUGS } from './bug-table.ts';
-import { examplesIn, PAGES, textOf } from './pages.fixture.ts';
+import { examplesIn, PAGES } from './pages.fixture.ts';
 import { stepsOf, WALKTHROUGHS } from './walkthrough.fixture.ts';
 
 it.each([
@@ -31,35 +25,13 @@ it('every table has a row', () => {
   expect(withEmptyTable.map(({ path }) => path)).toEqual([]);
 });
 
-it('the table of bugs is current: else `npm run docs`', () => {
-  expect(textOf(PAGE_WITH_BUGS)).toContain(bugTable());
-});
-
 it('scenarios in docs/reference/scenario-file.md can be run, and the first has ten lines at most', () => {
   const [first = '', ...others] = examplesIn('docs/reference/scenario-file.md', 'yaml').filter(
     (example) => example.includes('stories:'),
   );
   for (const example of [first, ...others]) expect(mistakesIn(parse(example))).toEqual([]);
-  expect(others).toHaveLength(2);
+  expect(others).toHaveLength(1);
   expect(first.trimEnd().split('\n').length).toBeLessThanOrEqual(10);
-});
-
-it('docs/reference/scenario-file.md shows mistakes as the command does', async () => {
-  const [first = ''] = examplesIn('docs/reference/scenario-file.md', 'yaml');
-  const path = join(mkdtempSync(join(tmpdir(), 'rlc-test-')), 'mine.yaml');
-  writeFileSync(path, first.replace('kind: kill', 'kind: kil').replace('holds', 'hold'));
-  const error: unknown = await loadScenarios(path).catch((thrown: unknown) => thrown);
-  rmSync(dirname(path), { recursive: true });
-  const shown =
-    error instanceof UsageError
-      ? error.choices.map((line) => line.replace(path, './mine.yaml'))
-      : [];
-  const quoted =
-    PAGES.find((page) => page.path === 'docs/reference/scenario-file.md')?.text.match(
-      /^ {2}\.\/mine\.yaml:.*/gm,
-    ) ?? [];
-  expect(quoted.map((line) => line.trim())).toEqual(shown);
-  expect(shown).toHaveLength(2);
 });
 
 // Reading the steps also checks that each change and each excerpt fits its file.

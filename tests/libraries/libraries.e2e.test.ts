@@ -1,5 +1,5 @@
 /**
- * Popular lock libraries, in situations from their bug reports. `docs/concepts/which-lock.md`
+ * Popular lock libraries, in situations from their bug reports. `bench/libraries/README.md`
  * describes the results.
  */
 // @module-tag nightly

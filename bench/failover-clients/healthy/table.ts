@@ -1,4 +1,4 @@
-/** The table of the checks on a healthy server in docs/results/failover-clients.md. */
+/** The table of the checks on a healthy server in bench/failover-clients/README.md. */
 import { releasesInWords } from '../../../src/model/clients/versions.ts';
 import { list } from '../../../src/model/phrases.ts';
 import { paragraphs, table } from '../../harness/markdown.ts';

@@ -1,7 +1,7 @@
 /**
  * `npm run bench:production`: runs `test` on each report of `reports.yaml` and on its control, says
- * which of them fail with the reported symptom, and writes its parts of `bench/real-bugs/README.md`
- * and `docs/results/other-software.md`. A command that was interrupted goes on where it stopped.
+ * which of them fail with the reported symptom, and writes its parts of `bench/real-bugs/README.md`.
+ * A command that was interrupted goes on where it stopped.
  */
 import { join } from 'node:path';
 import { Command } from 'commander';

@@ -1,7 +1,6 @@
 /**
  * Decides whether the history of a run proves that a failure is a bug of the lock. If it does not,
- * the report says "cause unknown" instead of blaming the lock. docs/concepts/verdicts.md states the
- * rule.
+ * the report says "cause unknown" instead of blaming the lock.
  *
  * A failure is proved in one of two ways: the history shows the mistake itself, or no injected
  * fault could have made a correct lock fail like this. For example, an overlap after a server
