@@ -40,7 +40,6 @@ export type {
 export const defineLock = <Grant>(connect: ConnectOwnLock<Grant>): ConnectOwnLock<Grant> => connect;
 
 export { InconclusiveError, LockFailedError } from './cli/api/errors.ts';
-export type { ScenarioName } from './cli/api/scenario-name.ts';
 export {
   type ServerSelector,
   type StartedServers,
@@ -55,6 +54,7 @@ export {
   testLock,
 } from './cli/api/test-lock.ts';
 export type { WrittenRequest as RequestToRace } from './cli/requests/written-requests.ts';
+export type { ScenarioName } from './model/name-tree.ts';
 export type { Ability, NodeRole, TopologyKind } from './model/topology.ts';
 export type { RunResult } from './model/verdict.ts';
 export type { Report, Reported } from './report/report.ts';

@@ -57,7 +57,7 @@ export interface BaselineEntry {
   /** Default: any lock, and any servers. */
   readonly lock?: string;
   readonly topology?: string;
-  /** Where it is accepted. Each is the `where` of a sighting, or a scenario. */
+  /** Where it is accepted. Each is the `where` of a sighting, or any name of the tree. */
   readonly in: readonly string[];
   readonly columns?: readonly string[];
   readonly outcomes?: readonly string[];

@@ -21,13 +21,13 @@ import type { Millis } from './time.ts';
  * declarations must not import zod.
  */
 export interface TestFacts {
-  /** The questions of `--require`, such as `holder-paused`, which the lock must survive. */
+  /** The full names of `--require`, such as `holder-paused`, which must be tested. */
   readonly required: readonly string[];
   /** The bugs of `--ignore`, which do not fail the test. */
   readonly ignored: readonly string[];
   /** Set with `--races-only`. The faults are then no part of the test. */
   readonly isRacesOnly?: true;
-  /** The situations of `--only`. The others are no part of the test. */
+  /** The groups and scenarios of `--only`. The others are no part of the test. */
   readonly only?: readonly string[];
   /** The kinds in `--only` and `--require`, such as `recovery/demoted`. */
   readonly namedKinds?: readonly string[];

@@ -10,7 +10,7 @@ import { PAGES_WITH_OUTCOMES, withOutcomes } from './outcome-tables.ts';
 import { REFERENCE_PAGE, renderReferencePage } from './reference-page.ts';
 
 writeFileSync(REFERENCE_PAGE, renderReferencePage());
-writeFileSync('docs/configuration.schema.json', renderConfigurationSchema(SCENARIOS));
+writeFileSync('docs/configuration.schema.json', renderConfigurationSchema());
 writeFileSync('docs/reference/scenarios.md', renderScenariosPage(SCENARIOS));
 for (const path of PAGES_WITH_OUTCOMES) {
   writeFileSync(path, withOutcomes(readFileSync(path, 'utf8')));

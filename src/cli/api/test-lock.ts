@@ -5,11 +5,11 @@
 
 import type { ContractFlags } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
+import type { CatalogueName, ScenarioName, TreeName } from '../../model/name-tree.ts';
 import type { ApiMethod } from '../../model/options/option.ts';
 import { isNames, type OptionRule } from '../../model/options/rules.ts';
 import { ONLY_OF_TEST, OPTIONS } from '../../model/options/table.ts';
 import { hasInvariant } from '../../model/service.ts';
-import type { SituationName } from '../../model/situation-names.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -19,7 +19,6 @@ import { checkNoMore, checkOptions, type OptionRules, SIGNAL } from './check-arg
 import { InconclusiveError, LockFailedError } from './errors.ts';
 import { callerOf, findModule } from './find-module.ts';
 import type { LockTestAnswer, LockTestOrder } from './lock-test.ts';
-import type { CatalogueName, ScenarioName } from './scenario-name.ts';
 
 /** A number of milliseconds, or a text with a unit, such as `'10s'`. */
 type Duration = Millis | string;
@@ -115,15 +114,12 @@ export interface SurvivesOptions {
 }
 
 export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'> {
-  /** The situations that must be tested, such as `['long-work', 'holder-dies']`. */
-  readonly require?: readonly SituationName[];
-  /** Tests only these situations or kinds, such as `['recovery/demoted']`. Default: all. */
-  readonly only?: readonly SituationName[];
-  /**
-   * Leaves out these situations, kinds of failover or scenarios, such as `['recovery/silent']`.
-   * `'failover'` means the scenario of that name, and `'failover/all'` the whole situation.
-   */
-  readonly skip?: readonly (SituationName | (string & {}))[];
+  /** The groups or scenarios that must be tested, such as `['long-work', 'holder-dies']`. */
+  readonly require?: readonly TreeName[];
+  /** Tests only these groups or scenarios, such as `['demoted']`. Default: all. */
+  readonly only?: readonly TreeName[];
+  /** Leaves out these groups or scenarios, such as `['silent']`. */
+  readonly skip?: readonly (TreeName | (string & {}))[];
   /** Fails unless each instance works again within this time after a failover. */
   readonly recoverWithin?: Duration;
   /** How long a server is away in `recovery/long-outage`. Default: 90 s. */

@@ -16,7 +16,6 @@ import { configurationFor } from '../configuration/choose-subject.ts';
 import { configurationNotices } from '../configuration/configuration-notices.ts';
 import { checkCopiedAddresses } from '../configuration/copied-addresses.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
-import { withChoices } from '../help/options-of-table.ts';
 import { runHelp } from '../help/run-help.ts';
 import { commanderOptionOf, withHelpPage } from '../help/with-help-page.ts';
 import { say } from '../output/output.ts';
@@ -30,7 +29,7 @@ import { withOptionsOfRun, withStoredOptions } from '../stored-runs/replay-optio
 import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { watchRuns } from '../watch/watch-runs.ts';
 import { buildProgram } from './build-program.ts';
-import { becomesTest, testFailover } from './failover-of-service.ts';
+import { becomesTest, runAsTest } from './run-as-test.ts';
 
 /** Commands that accept a program after `--`. */
 const WITH_PROGRAM = ['run', 'test', 'hunt'];
@@ -86,14 +85,14 @@ export const addRunCommand = (
   scenarios: readonly Scenario[],
   command: readonly string[],
 ): void => {
-  const runCommand = withHelpPage(program.command('run'), runHelp(scenarios))
+  const runCommand = withHelpPage(program.command('run'), runHelp())
     .usage('[scenarios...] [options] [-- program...]')
     .argument(
       '[scenarios...]',
       'These are short for `--scenario`.',
-      withChoices(OPTIONS.scenario, scenarios).parse as typeof names,
+      OPTIONS.scenario.parse as typeof names,
     );
-  // Only `run --scenario failover` takes these, so the help does not list them.
+  // Only a command that becomes a test takes these, so the help does not list them.
   for (const spec of ONLY_OF_TEST.map((name) => OPTIONS[name])) {
     runCommand.addOption(commanderOptionOf({ ...spec, ...spec.variants?.test }).hideHelp());
   }
@@ -105,7 +104,7 @@ export const addRunCommand = (
     if (isNewRun) markUnfinished();
     const configuration = configurationFor({ flags, command, isLastFailed: lastFailed }, scenarios);
     if (becomesTest({ flags, command }, configuration, isNewRun)) {
-      return testFailover({ flags, command }, configuration, scenarios);
+      return runAsTest({ flags, command }, configuration, scenarios);
     }
     const configured = withConfiguration(
       {

@@ -35,7 +35,7 @@ export const addTestCommand = (
   scenarios: readonly Scenario[],
   command: readonly string[],
 ): void => {
-  const test = withHelpPage(program.command('test'), testHelp(scenarios))
+  const test = withHelpPage(program.command('test'), testHelp())
     .usage('[options] [-- program...]')
     .allowExcessArguments();
   test.action(async (typed: Partial<RunFlags>) => {

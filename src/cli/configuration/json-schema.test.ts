@@ -35,9 +35,7 @@ const ACCEPTED = { reader: true, schema: true };
 const REFUSED = { reader: false, schema: false };
 
 it('is current: else `npm run docs`', () => {
-  expect(readFileSync(configurationSchemaPath(), 'utf8')).toBe(
-    renderConfigurationSchema(SCENARIOS),
-  );
+  expect(readFileSync(configurationSchemaPath(), 'utf8')).toBe(renderConfigurationSchema());
 });
 
 /** Values for the options whose text has a syntax of its own. */
@@ -57,7 +55,7 @@ const SAMPLES: Partial<Record<OptionName, string>> = {
 };
 
 const sampleOf = (name: OptionName): string => {
-  const { flags, parse } = withChoices(OPTIONS[name], SCENARIOS);
+  const { flags, parse } = withChoices(OPTIONS[name]);
   if (!flags.includes(' <') && !parse) return 'true';
   const ofForm = { integer: '2', time: '2s', choice: undefined }[parse?.form?.kind ?? 'choice'];
   return SAMPLES[name] ?? ofForm ?? parse?.values?.at(-1) ?? 'text';

@@ -10,7 +10,6 @@ import { TIME_PATTERN } from '../../model/length-of-time.ts';
 import type { OptionSpec } from '../../model/options/option.ts';
 import { RUN_FOLDERS } from '../../model/options/parsers.ts';
 import { OPTIONS, type OptionName } from '../../model/options/table.ts';
-import type { Scenario } from '../../model/scenario.ts';
 import { withChoices } from '../help/options-of-table.ts';
 import { COMMAND, CONFIGURABLE, keyOf, LOCK_TEST, SOURCES } from './configuration-keys.ts';
 import { KEYS_OF_REQUEST, KEYS_OF_SOURCE, OTHER_KEYS } from './key-meanings.ts';
@@ -105,8 +104,8 @@ const shapeOf = (name: OptionName, spec: OptionSpec): Schema => {
   return parse ? { anyOf: [{ type: 'boolean' }, value] } : { type: 'boolean' };
 };
 
-const propertiesOf = (name: OptionName, scenarios: readonly Scenario[]): [string, Schema][] => {
-  const spec = withChoices(OPTIONS[name], scenarios);
+const propertiesOf = (name: OptionName): [string, Schema][] => {
+  const spec = withChoices(OPTIONS[name]);
   const { plural } = OPTIONS[name];
   const description = spec.description + (spec.byDefault ? ` Default: ${spec.byDefault}.` : '');
   const own: [string, Schema] = [keyOf(name), { description, ...shapeOf(name, spec) }];
@@ -126,13 +125,13 @@ const EXCLUSIONS = CONFIGURABLE.flatMap((name) => {
 });
 
 /** Draft 7 is the latest that all editors know. */
-const configurationSchema = (scenarios: readonly Scenario[]): Schema => ({
+const configurationSchema = (): Schema => ({
   $schema: 'http://json-schema.org/draft-07/schema#',
   title: 'The configuration of redlock-chaos',
   type: ['object', 'null'],
   properties: {
     ...objectOf(OTHER_KEYS, (key) => OTHER_SHAPES[key] ?? TEXT).properties,
-    ...Object.fromEntries(CONFIGURABLE.flatMap((name) => propertiesOf(name, scenarios))),
+    ...Object.fromEntries(CONFIGURABLE.flatMap(propertiesOf)),
   },
   additionalProperties: false,
   dependencies: Object.fromEntries(EXCLUSIONS),
@@ -149,5 +148,4 @@ const jsonOf = (value: unknown, indent = ''): string => {
   return `{\n${members.join(',\n')}\n${indent}}`;
 };
 
-export const renderConfigurationSchema = (scenarios: readonly Scenario[]): string =>
-  `${jsonOf(configurationSchema(scenarios))}\n`;
+export const renderConfigurationSchema = (): string => `${jsonOf(configurationSchema())}\n`;

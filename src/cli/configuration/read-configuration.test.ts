@@ -102,6 +102,7 @@ it.each([
   ['on: sentinell', /^line 1: --on sentinell: not known\. One of: single, sentinel/],
   ['\nscenario: failovr', /^line 2: no scenario is called "failovr"\. Did you mean failover\?/],
   ['skip: failovr', /^line 1: no scenario is called "failovr"/],
+  ['require: [demotd]', /^line 1: no scenario is called "demotd"\. Did you mean demoted\?/],
   ['lock: [redlock, singel]', /^line 1: no lock is called "singel"\. Did you mean single\?/],
   ['on: [single, sentinel]', 'line 1: --on: it takes one value, not 2'],
   ['ttl: soon', /^line 1: --ttl soon: not a length of time/],
@@ -229,12 +230,4 @@ it.each(['local', 'auto'] as const)('keeps the command of a server with --infra 
   const flags = { server: ['mongod --port {port}'], setup: './seed' };
   const merged = withConfiguration({ flags: { infra }, command: [] }, { flags, command: ['./a'] });
   expect(merged.flags).toEqual({ ...flags, infra });
-});
-
-it('keeps the skipped situations and kinds from `run`, which has none', () => {
-  writeFileSync('redlock-chaos.yaml', 'skip: [latency, recovery/silent, holder-dies]');
-  expect(read()).toMatchObject({
-    flags: { skip: ['latency'] },
-    ofTest: { skip: ['latency', 'recovery/silent', 'holder-dies'] },
-  });
 });

@@ -15,7 +15,6 @@ import { isModule } from '../../model/options/parsers.ts';
 import { ONLY_OF_TEST, OPTIONS, type OptionName } from '../../model/options/table.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { skipsSituation } from '../../model/situation-names.ts';
 import { parseThreshold } from '../../model/threshold.ts';
 import { readJson, readUserText, readYamlFile } from '../../model/user-file.ts';
 import { findByName, similarName } from '../../run/planning/find-by-name.ts';
@@ -25,7 +24,7 @@ import { readHeaders } from '../requests/read-headers.ts';
 import { checkedPattern, readRequests } from '../requests/read-requests.ts';
 import { withNames } from '../requests/request-names.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
-import { checkSkippedNames } from '../test-command/choose-situations.ts';
+import { resolveName } from '../selection/resolve-name.ts';
 import { blanksIn } from './blanks.ts';
 import {
   COMMAND,
@@ -227,12 +226,22 @@ const parsedValue = (optionName: OptionName, { name, value }: Entry): unknown =>
  * again later, but only here can the error name the place in the file.
  */
 const checkValues = (
-  { scenario = [], lock = [], expect, threshold = [], refusedIf }: Partial<RunFlags>,
+  {
+    scenario = [],
+    only = [],
+    require = [],
+    skip = [],
+    lock = [],
+    expect,
+    threshold = [],
+    refusedIf,
+  }: Partial<RunFlags>,
   scenarios: readonly Scenario[],
 ): void => {
   for (const name of scenario) {
-    if (name !== ALL && !isScenarioFile(name)) findByName('scenario', name, scenarios);
+    if (name !== ALL && !isScenarioFile(name)) resolveName(name, scenarios);
   }
+  for (const name of [...only, ...require, ...skip]) resolveName(name, scenarios);
   for (const name of lock) {
     if (!isModule(name)) findByName('lock', name, LOCKS);
   }
@@ -256,18 +265,6 @@ const commandOf = (value: unknown): readonly string[] => {
     });
   }
   return words;
-};
-
-/** `run` has no situations, so only `test` gets those of `skip`. */
-const withSkipOfTest = (configuration: Configuration): Configuration => {
-  const { flags, ofTest } = configuration;
-  const { skip } = flags;
-  if (!skip?.some(skipsSituation)) return configuration;
-  return {
-    ...configuration,
-    flags: { ...flags, skip: skip.filter((name) => !skipsSituation(name)) },
-    ofTest: { ...ofTest, skip },
-  };
 };
 
 /**
@@ -306,16 +303,15 @@ const configurationOf = (
       const value = parsedValue(option, entry);
       if (value === undefined) continue;
       const flag: Partial<RunFlags> = { [option]: value };
-      checkValues(flag, scenarios);
       // `skip` may also name scenarios of the user's own file, which is not loaded yet.
-      if (!hasScenarioFile) checkSkippedNames(flag.skip ?? [], scenarios);
+      checkValues(hasScenarioFile ? { ...flag, skip: [] } : flag, scenarios);
       const section = ONLY_OF_TEST.includes(option) ? 'ofTest' : 'flags';
       configuration = { ...configuration, [section]: { ...configuration[section], ...flag } };
     } catch (cause) {
       throw withPlace(entry, cause);
     }
   }
-  return withSkipOfTest(configuration);
+  return configuration;
 };
 
 /**

@@ -4,11 +4,11 @@
  * `--lock redlock` drops the configured program together with its `on` and `load`.
  */
 
+import { covers, fullNameOfScenario } from '../../model/name-tree.ts';
 import { isModule } from '../../model/options/parsers.ts';
 import { namesData } from '../../model/options/run-options.ts';
 import { optionsWhere, SERVICE_FLAGS } from '../../model/options/table.ts';
 import { hasInvariant, recordsClient } from '../../model/service.ts';
-import { covers, situationNamed, skipsSituation } from '../../model/situation-names.ts';
 import { isServerCommand } from '../../servers/kinds/other/server-command.ts';
 import { readHeaders } from '../requests/read-headers.ts';
 import {
@@ -17,13 +17,13 @@ import {
   sendsRequests,
 } from '../requests/service-flags.ts';
 import {
-  ALL,
   failsStackOver,
   type RunFlags,
   SERVER_OPTIONS,
   type ServerOption,
   serverOrStackOption,
 } from '../run-flags.ts';
+import { isAmong } from '../selection/choose-scenarios.ts';
 import { takesPlaceOfData, withExchangedServers } from './exchanged-servers.ts';
 import type { Configuration } from './read-configuration.ts';
 
@@ -55,24 +55,14 @@ const flagsForRepeat = (
 };
 
 /**
- * A typed scenario is run even if the file skips it, and a typed `--skip` removes a scenario that
- * the file names.
+ * What the user types is run even if the file skips it, and a typed `--skip` removes a scenario
+ * that the file names.
  */
-const dropContradictedScenarios = (remaining: MutableFlags, typed: Flags): void => {
-  const typedNames = typed.scenario?.filter((name) => name !== ALL) ?? [];
-  if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !typedNames.includes(name));
-  if (remaining.scenario) {
-    remaining.scenario = remaining.scenario.filter((name) => !typed.skip?.includes(name));
-  }
-};
-
-/** A situation or kind in a typed `--only` or `--require` is tested even if the file skips it. */
-const dropContradictedSituations = (remaining: MutableFlags, typed: Flags): void => {
-  const typedNames = [...(typed.only ?? []), ...(typed.require ?? [])];
-  const isTyped = (skipped: string): boolean =>
-    skipsSituation(skipped) &&
-    typedNames.some((name) => covers(situationNamed('--skip')(skipped), name));
-  if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !isTyped(name));
+const dropContradictedNames = (remaining: MutableFlags, typed: Flags): void => {
+  const { scenario = [], only = [], require: required = [], skip = [] } = typed;
+  const asked = [...scenario.map(fullNameOfScenario), ...only, ...required];
+  remaining.skip &&= remaining.skip.filter((name) => !asked.some((one) => covers(name, one)));
+  remaining.scenario &&= remaining.scenario.filter((name) => !isAmong(name, skip));
 };
 
 /**
@@ -182,8 +172,7 @@ export const withConfiguration = (
     return { ...typed, flags: merged(unstored, typed.flags) };
   }
   const remaining: MutableFlags = { ...flags };
-  dropContradictedScenarios(remaining, typed.flags);
-  dropContradictedSituations(remaining, typed.flags);
+  dropContradictedNames(remaining, typed.flags);
   dropReplacedLock(remaining, typed);
   dropReplacedRequests(remaining, typed.flags);
   dropReplacedServers(remaining, typed);

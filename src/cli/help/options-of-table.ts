@@ -1,6 +1,6 @@
 /**
  * Picks the options for a help page from the table of options. Where an option takes the name of a
- * scenario, lock, report or cause, those names are added to its description and to Tab completion.
+ * lock, report or cause, those names are added to its description and to Tab completion.
  */
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import {
@@ -12,34 +12,30 @@ import {
 import { anyText, offering } from '../../model/options/parsers.ts';
 import { flagOf, OPTIONS, type OptionName, optionsOf } from '../../model/options/table.ts';
 import { list } from '../../model/phrases.ts';
-import type { Scenario } from '../../model/scenario.ts';
 import { REPORTS } from '../../report/catalogue.ts';
 import { CAUSES } from '../../workloads/lock/hunt/cause.ts';
-import { ALL } from '../run-flags.ts';
 import type { HelpGroup } from './help-page.ts';
 import { INTRODUCTIONS } from './topic-introductions.ts';
 
 export const CAUSE_NAMES = [...new Set(CAUSES.map(({ name }) => name))];
 
-export const withChoices = (spec: OptionSpec, scenarios: readonly Scenario[] = []): OptionSpec => {
+export const withChoices = (spec: OptionSpec): OptionSpec => {
   if (spec.choices === undefined) return spec;
   const choices = {
-    scenarios: [ALL, ...scenarios.map(({ name }) => name)],
     locks: LOCKS.map(({ name }) => name),
     reports: Object.keys(REPORTS),
     causes: CAUSE_NAMES,
   }[spec.choices];
-  const ownValues = spec.parse?.values ?? [];
   const listed = choices.map((name) => `\`${name}\``).join(', ');
   return {
     ...spec,
     description: spec.description.replace('{choices}', listed),
-    parse: offering([...ownValues, ...choices], spec.parse ?? anyText),
+    parse: offering(choices, spec.parse ?? anyText),
   };
 };
 
-/** A command's options by their topics. `scenarios` are needed only if an option names some. */
-export const groupsOf = (command: TableCommand, scenarios?: readonly Scenario[]): HelpGroup[] =>
+/** A command's options by their topics. */
+export const groupsOf = (command: TableCommand): HelpGroup[] =>
   (Object.keys(TOPICS) as Topic[])
     .map((topic) => ({
       title: TOPICS[topic],
@@ -47,7 +43,7 @@ export const groupsOf = (command: TableCommand, scenarios?: readonly Scenario[])
       options: optionsOf(command)
         .map((name) => OPTIONS[name])
         .filter((entry) => entry.topic === topic)
-        .map((entry) => withChoices({ ...entry, ...entry.variants?.[command] }, scenarios)),
+        .map((entry) => withChoices({ ...entry, ...entry.variants?.[command] })),
     }))
     .filter(({ options }) => options.length > 0);
 

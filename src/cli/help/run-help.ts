@@ -1,6 +1,5 @@
 /** The help of `redlock-chaos run`. */
 import { OPTIONS } from '../../model/options/table.ts';
-import type { Scenario } from '../../model/scenario.ts';
 import type { HelpOverview, HelpPage } from './help-page.ts';
 import { configurationInWords, groupsOf } from './options-of-table.ts';
 import { EVERYDAY_OPTIONS } from './test-help.ts';
@@ -20,7 +19,7 @@ const OVERVIEW: HelpOverview = {
     },
   ],
   options: [
-    [OPTIONS.scenario.flags, 'Run these scenarios. The command `list` shows them.'],
+    [OPTIONS.scenario.flags, 'Run these scenarios or groups. `list` shows them.'],
     [OPTIONS.lock.flags, 'Test these built-in locks or modules.'],
     ...EVERYDAY_OPTIONS,
     [OPTIONS.replay.flags, 'Repeat the run in this folder, or the `last` one.'],
@@ -32,7 +31,7 @@ const OVERVIEW: HelpOverview = {
   closing: ['To see all options: `npx redlock-chaos run --help-all`'],
 };
 
-export const runHelp = (scenarios: readonly Scenario[]): HelpPage => ({
+export const runHelp = (): HelpPage => ({
   summary: 'Run a scenario such as a failover, or repeat an earlier run.',
   overview: OVERVIEW,
   description: [
@@ -50,5 +49,5 @@ export const runHelp = (scenarios: readonly Scenario[]): HelpPage => ({
       lines: ['run --scenario pause-holder --on single -- python worker.py'],
     },
   ],
-  groups: groupsOf('run', scenarios),
+  groups: groupsOf('run'),
 });

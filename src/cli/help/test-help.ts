@@ -2,7 +2,6 @@
 
 import { TOPICS } from '../../model/options/option.ts';
 import { OPTIONS } from '../../model/options/table.ts';
-import type { Scenario } from '../../model/scenario.ts';
 import type { Choice, Example, HelpOverview, HelpPage } from './help-page.ts';
 import { configurationInWords, groupsOf } from './options-of-table.ts';
 
@@ -85,14 +84,14 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
   },
 };
 
-export const testHelp = (scenarios: readonly Scenario[]): HelpPage => ({
+export const testHelp = (): HelpPage => ({
   summary: 'Test your application under failovers, other faults and races.',
   overview: OVERVIEW,
   description: [
     'Test your application for races in its data, for jobs that get lost or run twice, and for bugs in its locks. The test runs several instances on real servers, makes their work overlap, and injects faults such as failovers, crashes and pauses. It then tells you what went wrong, how to fix it, and which faults it has left out.',
     `${configurationInWords('test')} To get that file for your project, run \`npx redlock-chaos init\`.`,
   ],
-  groups: groupsOf('test', scenarios).map((group) => ({
+  groups: groupsOf('test').map((group) => ({
     ...group,
     example: EXAMPLES[group.title],
   })),

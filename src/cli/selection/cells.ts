@@ -9,6 +9,7 @@ import { onManaged } from '../../locks/built-in/on-managed.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
+import { groupOf } from '../../model/name-tree.ts';
 import { newSeed } from '../../model/random.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
@@ -56,7 +57,7 @@ const checkWorkApplies = ({ work }: RunFlags, customLocks: readonly LockDefiniti
 interface PlanningContext {
   readonly flags: RunFlags;
   readonly catalogue: readonly Scenario[];
-  /** The scenarios that the user named. The others come from `all`. */
+  /** The scenarios that the user named. The others come from `all` or a group. */
   readonly named: readonly Scenario[];
   /** Undefined if the user named no lock, so that each scenario runs its default locks. */
   readonly namedLocks: readonly LockDefinition[] | undefined;
@@ -71,9 +72,9 @@ interface PlanningContext {
  */
 const locksToPair = (
   scenario: Scenario,
-  { named, namedLocks }: PlanningContext,
+  { flags, named, namedLocks }: PlanningContext,
 ): LockDefinition[] =>
-  (namedLocks ?? defaultLocksOf(scenario, named).map(builtInLock)).filter((lock) => {
+  (namedLocks ?? defaultLocksOf(scenario, named, flags).map(builtInLock)).filter((lock) => {
     if (!lock.customLock || named.includes(scenario)) return true;
     const hasStepsForServers = lock.topologies.some((kind) => scenario.stories[kind]);
     // Some scenarios have separate steps for a whole application that is tested as it is.
@@ -118,7 +119,7 @@ const evictionOverride = (
   customLocks: readonly LockDefinition[],
 ) => {
   if (customLocks.length === 0) return {};
-  const isNamed = [...scenario, ...only, ...require].includes('eviction');
+  const isNamed = [...scenario, ...only, ...require].some((name) => groupOf(name) === 'eviction');
   return isNamed || (!stack && evictsKeys(filesInFolder('.')))
     ? { wantsEviction: true as const }
     : {};
@@ -244,11 +245,17 @@ const locksOf = ({ locks, broken = [] }: Scenario): string[] => [
 ];
 
 /**
- * Whoever names a built-in scenario wants to see how real locks fare. Locks that are broken on
+ * Whoever names a built-in scenario or group wants to see how real locks fare. Locks that are broken on
  * purpose only test the checks, so they run with `all`, and for the user's own file.
  */
-const defaultLocksOf = (scenario: Scenario, named: readonly Scenario[]): readonly string[] =>
-  named.includes(scenario) && !scenario.isFromFile ? scenario.locks : locksOf(scenario);
+const defaultLocksOf = (
+  scenario: Scenario,
+  named: readonly Scenario[],
+  flags: RunFlags,
+): readonly string[] => {
+  const comesWithAll = flags.scenario?.includes(ALL) && !named.includes(scenario);
+  return comesWithAll || scenario.isFromFile ? locksOf(scenario) : scenario.locks;
+};
 
 /**
  * Looks up each lock that the scenario names, only to see that it exists.

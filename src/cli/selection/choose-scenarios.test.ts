@@ -12,7 +12,7 @@ const chosen = async (flags: Pick<RunFlags, 'scenario' | 'skip'>): Promise<strin
 
 it('leaves out what --skip names', async () => {
   const all = SCENARIOS.map(({ name }) => name);
-  expect(await chosen({ skip: ['failover', 'latency'] })).toEqual(
+  expect(await chosen({ skip: ['failover/failover', 'latency'] })).toEqual(
     all.filter((name) => name !== 'failover' && name !== 'latency'),
   );
   expect(await chosen({ scenario: ['baseline', 'latency'], skip: ['failover'] })).toEqual([
@@ -58,7 +58,7 @@ it.each([
   ],
   [
     { scenario: ['all', 'failover'], skip: ['failover'] },
-    '--skip failover: the same command asks for this scenario. Leave out one of the two.',
+    '--scenario failover asks for what --skip failover leaves out. Leave out one of them.',
   ],
   [{ skip: SCENARIOS.map(({ name }) => name) }, '--skip leaves no scenario to run'],
 ])('refuses %#', async (flags, sentence) => {

@@ -1,12 +1,18 @@
 /**
  * Resolves the scenario names of a command line, and applies `--skip`. A name is a built-in
- * scenario, `all`, or the path of a user's file.
+ * scenario or group, `all`, or the path of a user's file.
  */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
+import {
+  covers,
+  fullNameOfScenario,
+  isGroup,
+  needsTest,
+  scenarioIn,
+} from '../../model/name-tree.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { findByName } from '../../run/planning/find-by-name.ts';
 import {
   isScenarioFile,
   loadScenarios,
@@ -16,6 +22,7 @@ import type { KnownNames } from '../../run/planning/scenario-file/wrong-names.ts
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
+import { resolveName } from './resolve-name.ts';
 
 type NamingFlags = Partial<Pick<RunFlags, 'lock' | 'infra' | 'topologyFile'>> & {
   readonly hasCustomLock?: boolean;
@@ -38,7 +45,7 @@ export const knownNames = ({
 
 interface ChosenScenarios {
   readonly scenarios: readonly Scenario[];
-  /** The scenarios that the user named, or whose file they named. The others come from `all`. */
+  /** The scenarios that the user named, or whose file they named. The others come from `all` or a group. */
   readonly named: readonly Scenario[];
   /**
    * The error for each scenario whose file names unknown locks or servers. It is thrown later, and
@@ -47,10 +54,26 @@ interface ChosenScenarios {
   readonly wrongNames: ReadonlyMap<Scenario, UsageError>;
 }
 
-/**
- * @throws UsageError for an unknown name (`findByName` checks those of `--skip`), and for a
- * scenario that is both named and skipped
- */
+/** Whether one of the names includes what this value of `--scenario` asks for. */
+export const isAmong = (scenario: string, names: readonly string[]): boolean =>
+  names.some((name) => name === scenario || covers(name, fullNameOfScenario(scenario)));
+
+const standsForSeveral = (name: string): boolean =>
+  name === ALL || isGroup(fullNameOfScenario(name));
+
+/** @throws UsageError for an unknown name, and for one that only a test has */
+const scenariosOf = (name: string, catalogue: readonly Scenario[]): readonly Scenario[] => {
+  if (name === ALL) return catalogue;
+  const fullName = resolveName(fullNameOfScenario(name), catalogue);
+  if (needsTest(fullName)) {
+    throw new UsageError(`${name} needs a test of your program, and this command runs scenarios`, {
+      hint: `Run \`npx redlock-chaos test --only ${name}\`.`,
+    });
+  }
+  return catalogue.filter((scenario) => covers(fullName, fullNameOfScenario(scenario.name)));
+};
+
+/** @throws UsageError for an unknown name, and for one that is both asked for and skipped */
 export const chooseScenarios = async (
   flags: Pick<RunFlags, 'scenario' | 'skip'> & NamingFlags,
   catalogue: readonly Scenario[],
@@ -62,18 +85,20 @@ export const chooseScenarios = async (
     flags,
   );
   for (const name of skip) {
-    findByName('scenario', name, [...catalogue, ...requested]);
-    if (requestedNames.includes(name)) {
-      throw new UsageError(`--skip ${name}: the same command asks for this scenario`, {
-        hint: 'Leave out one of the two.',
+    resolveName(name, [...catalogue, ...requested]);
+    const asked = requestedNames.find((one) => isAmong(one, [name]));
+    if (asked !== undefined) {
+      throw new UsageError(`--scenario ${asked} asks for what --skip ${name} leaves out`, {
+        hint: 'Leave out one of them.',
       });
     }
   }
-  const scenarios = requested.filter(({ name }) => !skip.includes(name));
+  const scenarios = requested.filter(({ name }) => !isAmong(name, skip));
   if (scenarios.length === 0) throw new UsageError('--skip leaves no scenario to run');
+  const names = requestedNames.map((name) => scenarioIn(fullNameOfScenario(name)) ?? name);
   // A scenario that is not built in comes from a file that the user named.
   const named = scenarios.filter(
-    (scenario) => requestedNames.includes(scenario.name) || !catalogue.includes(scenario),
+    (scenario) => names.includes(scenario.name) || !catalogue.includes(scenario),
   );
   return { scenarios, named, wrongNames };
 };
@@ -99,7 +124,7 @@ export const sequelsOf = (
   if (!hasCustomLock || !isChosen('failover') || (expect ?? threshold ?? work) !== undefined)
     return [];
   return catalogue.filter(
-    ({ name }) => SEQUELS.includes(name) && !isChosen(name) && !skip.includes(name),
+    ({ name }) => SEQUELS.includes(name) && !isChosen(name) && !isAmong(name, skip),
   );
 };
 
@@ -128,10 +153,7 @@ const findScenarios = async (
         wrongNames,
       };
     }
-    return {
-      scenarios: name === ALL ? catalogue : [findByName('scenario', name, catalogue)],
-      wrongNames: undefined,
-    };
+    return { scenarios: scenariosOf(name, catalogue), wrongNames: undefined };
   };
   const keepUsageError = (error: unknown): UsageError => {
     if (error instanceof UsageError) return error;
@@ -152,8 +174,8 @@ const findScenarios = async (
     wrongNames ? scenarios : [],
   );
   return {
-    // `all,failover` runs failover once.
-    scenarios: names.includes(ALL) ? [...new Set(found)] : found,
+    // `all,failover` runs failover once, while `failover,failover` runs it twice.
+    scenarios: names.some(standsForSeveral) ? [...new Set(found)] : found,
     wrongNames: new Map(scenariosWithWrongNames.map((scenario) => [scenario, combinedError])),
   };
 };

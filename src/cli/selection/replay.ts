@@ -7,6 +7,7 @@
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { SECRET_LABEL } from '../../model/hidden-labels.ts';
+import { scenarioIn } from '../../model/name-tree.ts';
 import { flagOf, OPTIONS, optionsStoredIn, valuesOf } from '../../model/options/table.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import { readUserText } from '../../model/user-file.ts';
@@ -24,7 +25,11 @@ import { overridesOf, type Selection, seedOf } from './selection.ts';
 /** @throws UsageError if an option contradicts the scenario, lock or seed of the run */
 const checkAgrees = (folder: string, { scenario, lock, seed }: Recipe, flags: RunFlags): void => {
   const comparisons = [
-    { option: '--scenario', recorded: scenario.name, requested: flags.scenario ?? [] },
+    {
+      option: '--scenario',
+      recorded: scenario.name,
+      requested: (flags.scenario ?? []).map((name) => scenarioIn(name) ?? name),
+    },
     { option: '--lock', recorded: lock, requested: flags.lock ?? [] },
     { option: '--seed', recorded: seed, requested: flags.seed === undefined ? [] : [flags.seed] },
   ];

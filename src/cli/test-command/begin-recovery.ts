@@ -3,6 +3,7 @@
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { RACE_FIRST } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
+import { groupOf } from '../../model/name-tree.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { checksData, isSelfDriven } from '../../model/service.ts';
 import { LEFT_OUT_BY_ONLY } from '../../model/situation-names.ts';
@@ -72,7 +73,8 @@ export const recoveryOf = (source: Source, test: TestContext, signal: AbortSigna
   new RecoveryTest(source, recoveryHostOf(source, test), signal);
 
 const namesRecovery = ({ only = [], require: required = [], recoverWithin }: RunFlags): boolean =>
-  recoverWithin !== undefined || [...only, ...required].includes('recovery');
+  recoverWithin !== undefined ||
+  [...only, ...required].some((name) => groupOf(name) === 'recovery');
 
 /**
  * A service that works by itself gets no requests, and its recovery begins with its lock's test. A

@@ -1,15 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../../chaos/catalogue.ts';
 import { failoverNameOf } from '../../model/failovers.ts';
-import { SITUATION_IDS } from '../../model/question.ts';
-import {
-  ALSO_SCENARIOS,
-  covers,
-  isKindNamed,
-  LAGGING_STANDBY,
-  remainingSituations,
-  situationNamed,
-} from '../../model/situation-names.ts';
+import { LAGGING_STANDBY } from '../../model/name-tree.ts';
+import { isKindNamed } from '../../model/situation-names.ts';
 import { answerOf } from '../../report/answer/answer.ts';
 import { testWith } from '../../report/failover.fixture.ts';
 import { chooseFailovers } from '../../workloads/recovery/choose-failovers.ts';
@@ -47,6 +40,9 @@ describe('the kinds of recovery', () => {
     [{ on: 'managed', only: ['recovery/killed-data'] }, 'killed-data'],
     [{ on: 'sentinel', only: ['recovery/frozen'] }, 'frozen'],
     [{ skip: ['recovery/closed'] }, DATABASE_KINDS],
+    [{ require: ['silent'] }, `${DATABASE_KINDS} closed silent silent-data`],
+    [{ require: ['demoted'] }, `${DATABASE_KINDS} closed`],
+    [{ on: 'managed', only: ['Killed'] }, 'killed killed-data'],
   ])('with %j are "%s"', (flags, kinds) => {
     const played = failoversWith(flags).filter((listed) => !('whyNot' in listed));
     expect(played.map(failoverNameOf).join(' ')).toBe(kinds);
@@ -71,8 +67,8 @@ describe('the kinds of recovery', () => {
 });
 
 it.each<[Flags, string]>([
-  [{ skip: ['recovery/silnet'] }, '--skip recovery/silnet: not known'],
-  [{ skip: ['recovry'] }, '--skip recovry: not known'],
+  [{ skip: ['recovery/silnet'] }, 'no scenario is called "recovery/silnet"'],
+  [{ skip: ['recovry'] }, 'no scenario is called "recovry"'],
   [{ skip: ['latencyy'] }, 'no scenario is called "latencyy"'],
   [{ only: ['recovery/closed-dta'] }, 'these servers have no such kind'],
   [{ on: 'sentinel', only: ['recovery/demoted'] }, '--only recovery/demoted: Sentinel closes'],
@@ -87,48 +83,21 @@ it.each<[Flags, string]>([
     'leaves no kind',
   ],
   [{ only: ['recovery/closed'], require: ['recovery/silent'] }, 'is not among --only'],
-  [{ require: ['recovery/closed'] }, 'only all the kinds of recovery that it plays'],
+  [
+    { only: ['recovery'], require: ['failover'] },
+    '--require failover is not among --only recovery',
+  ],
+  [{ only: ['pause-holder'], skip: ['holder-paused'] }, '--only pause-holder asks for what'],
   [{ skip: ['recovery'], recoverWithin: 5_000 }, '--skip recovery leaves it out'],
   [{ on: 'managed', require: [LAGGING_STANDBY] }, 'needs PostgreSQL or MySQL with a standby'],
 ])('refuses %j', (flags, message) => {
   expect(() => failoversWith(flags)).toThrow(message);
 });
 
-it.each([
-  'recovery/',
-  'recovery/closed-',
-  'recovery/quorum-lost-db',
-  'deploy/closed-db',
-  'quorum-lost-db',
-])('does not know the name %s', (name) =>
-  expect(() => situationNamed('--only')(name)).toThrow('not known'),
-);
-
-it('takes a kind as the table names it, which means that kind on each server', () => {
-  const only = ['closed'].map(situationNamed('--only'));
-  expect(failoversWith({ only })).toEqual(failoversWith({ only: ['recovery/closed'] }));
-  const killed = situationNamed('--only')('Killed');
-  expect(
-    ['killed', 'killed-data', 'demoted'].map((kind) => covers(killed, `recovery/${kind}`)),
-  ).toEqual([true, true, false]);
-  expect(situationNamed('--only')('killed-data')).toBe('recovery/killed-data');
-});
-
 it('turns the lagging standby on only by its own name', () => {
   const flags = decoded({ on: 'postgresql', require: [LAGGING_STANDBY] });
   expect([flags.require, isKindNamed(LAGGING_STANDBY, flags)]).toEqual([['failover'], true]);
   expect(isKindNamed(LAGGING_STANDBY, decoded({ only: ['failover'] }))).toBe(false);
-});
-
-it('takes a name that is both for the scenario', () => {
-  const shared = SITUATION_IDS.filter((id) => SCENARIOS.some(({ name }) => name === id));
-  expect(ALSO_SCENARIOS).toEqual(shared);
-  const flags = decoded({ skip: ['failover', 'deploy/all', 'holder-dies'] });
-  expect(flags.skip).toEqual(['failover']);
-  expect(SITUATION_IDS.filter((id) => !remainingSituations(flags)?.includes(id))).toEqual([
-    'holder-dies',
-    'deploy',
-  ]);
 });
 
 it('lets `merge` compare the kinds', () => {

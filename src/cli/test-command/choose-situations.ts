@@ -1,44 +1,30 @@
 /**
- * Decodes the names in `--only`, `--require` and `--skip` once. Afterwards the first two hold only
- * situations, and the third only scenarios.
+ * Decodes the names in `--only`, `--require` and `--skip` once. Afterwards `only` has groups and
+ * the full names of scenarios, `require` also has failovers, and `skip` has only scenarios.
  */
 
 import { standaloneDatabaseIn } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
-import { SITUATION_IDS } from '../../model/question.ts';
-import type { Scenario } from '../../model/scenario.ts';
 import {
   covers,
-  isKind,
+  failoverIn,
+  fullNameOf,
+  groupOf,
+  isGroup,
   LAGGING_STANDBY,
-  situationIn,
-  situationNamed,
-  skipsSituation,
-} from '../../model/situation-names.ts';
-import { findByName, similarName } from '../../run/planning/find-by-name.ts';
+  needsTest,
+} from '../../model/name-tree.ts';
+import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
-import type { RunFlags } from '../run-flags.ts';
+import { ALL, type RunFlags } from '../run-flags.ts';
+import { resolveName } from '../selection/resolve-name.ts';
 
 const unique = (names: readonly string[]): string[] => [...new Set(names)];
 
-/** @throws UsageError unless each value of `--skip` is a situation, a kind or one of `scenarios` */
-export const checkSkippedNames = (
-  skip: readonly string[],
-  scenarios: readonly Scenario[],
-): void => {
-  const scenarioNames = scenarios.map(({ name }) => name);
-  for (const name of skip) {
-    if (skipsSituation(name) || isKind(name)) {
-      situationNamed('--skip')(name);
-      continue;
-    }
-    const similar = similarName(name, [...scenarioNames, ...SITUATION_IDS]);
-    if (similar !== undefined && !scenarioNames.includes(similar)) {
-      throw new UsageError(`--skip ${name}: not known`, { hint: `Did you mean ${similar}?` });
-    }
-    findByName('scenario', name, scenarios);
-  }
-};
+const isFailover = (fullName: string): boolean => needsTest(fullName) && !isGroup(fullName);
+
+/** Also true for an unknown name, which may be that of a scenario in the user's file. */
+export const isOneScenario = (name: string): boolean => !isGroup(name) && !needsTest(name);
 
 const checkNotSkipped = (
   flag: string,
@@ -54,29 +40,16 @@ const checkNotSkipped = (
   }
 };
 
-const isOfRecovery = (name: string): boolean => situationIn(name) === 'recovery';
+/** Whether a test with these values of `--only` has at least a part of what the name means. */
+export const isPartlyChosen = (name: string, only: readonly string[]): boolean =>
+  only.some((chosen) => covers(chosen, name) || covers(name, chosen));
 
-/**
- * `--require` judges all rows of `recovery` together. So it may name kinds only if the test plays
- * exactly those.
- */
-const checkRequiredKinds = (required: readonly string[], only: readonly string[] = []): void => {
-  const kinds = required.filter((name) => isOfRecovery(name) && isKind(name));
-  const chosen = only.filter(isOfRecovery);
-  const missing = kinds.filter((kind) => !only.some((name) => covers(name, kind)));
-  if (only.length > 0 && missing.length > 0) {
-    throw new UsageError(`--require ${missing.join()} is not among --only ${only.join()}`, {
-      hint: `Use --only ${[...only, ...missing].join()}, or require less.`,
-    });
-  }
-  const isAllRequired =
-    required.includes('recovery') ||
-    (chosen.length > 0 && chosen.every((name) => kinds.some((kind) => covers(kind, name))));
-  if (kinds.length === 0 || isAllRequired) return;
-  throw new UsageError(
-    `--require ${kinds.join()}: the test can require only all the kinds of recovery that it plays`,
-    { hint: 'Use --require recovery, and choose the kinds with --only or --skip.' },
-  );
+const checkRequiredAreChosen = (required: readonly string[], only: readonly string[]): void => {
+  const missing = required.filter((name) => !isPartlyChosen(name, only));
+  if (only.length === 0 || missing.length === 0) return;
+  throw new UsageError(`--require ${missing.join()} is not among --only ${only.join()}`, {
+    hint: `Use --only ${[...only, ...missing].join()}, or require less.`,
+  });
 };
 
 const checkLaggingStandby = (
@@ -86,7 +59,7 @@ const checkLaggingStandby = (
 ): void => {
   const named = [on, data, standaloneDatabaseIn(server)];
   const mayHaveStandby = composeFiles || named.includes('postgresql') || named.includes('mysql');
-  if (!names.includes(LAGGING_STANDBY) || mayHaveStandby) return;
+  if (!names.some((name) => fullNameOf(name) === LAGGING_STANDBY) || mayHaveStandby) return;
   throw new UsageError(`${flag} ${LAGGING_STANDBY} needs PostgreSQL or MySQL with a standby`, {
     hint: 'Give postgresql or mysql to --on or --data, or name a compose file with --stack.',
   });
@@ -94,29 +67,40 @@ const checkLaggingStandby = (
 
 /** @throws UsageError for an unknown name, and if the three options contradict each other */
 export const withChosenSituations = (flags: RunFlags, scenarios: readonly Scenario[]): RunFlags => {
-  const { only, require: required = [], skip = [], scenario = [] } = flags;
+  const { scenario = [ALL] } = flags;
+  const typed = { only: flags.only ?? [], require: flags.require ?? [], skip: flags.skip ?? [] };
+  const resolve = (name: string): string => resolveName(name, scenarios);
   // The scenarios of a user's file are not loaded yet, so their names are checked later.
-  if (!scenario.some(isScenarioFile)) checkSkippedNames(skip, scenarios);
-  const skipped = unique(skip.filter(skipsSituation).map(situationNamed('--skip')));
-  const asked = { '--only': only ?? [], '--require': required };
-  for (const [flag, names] of Object.entries(asked)) {
-    checkNotSkipped(flag, names, skipped);
-    checkLaggingStandby(flag, names, flags);
+  const resolveSkipped = scenario.some(isScenarioFile)
+    ? (name: string) => fullNameOf(name) ?? name
+    : resolve;
+  const only = unique(typed.only.map(resolve));
+  const required = unique(typed.require.map(resolve));
+  const skip = unique(typed.skip.map(resolveSkipped));
+  for (const option of ['only', 'require'] as const) {
+    checkNotSkipped(`--${option}`, typed[option], typed.skip);
+    checkLaggingStandby(`--${option}`, typed[option], flags);
   }
-  checkRequiredKinds(required, only);
-  const namedKinds = unique(Object.values(asked).flat().filter(isKind));
-  const skippedSituations = skipped.filter((name) => !isKind(name));
+  checkRequiredAreChosen(typed.require, typed.only);
+  const asked = unique([...only, ...required]);
+  const namedKinds = asked.filter(isFailover);
+  const skippedSituations = skip.filter(isGroup);
+  const toGroup = (name: string): string => (isFailover(name) && groupOf(name)) || name;
   return {
     ...flags,
-    ...(only && { only: unique(only.map(situationIn)) }),
-    ...(flags.require && { require: unique(required.map(situationIn)) }),
-    ...(flags.skip && { skip: skip.filter((name) => !skipsSituation(name)) }),
+    scenario: [...scenario, ...asked.filter(isOneScenario)],
+    ...(flags.only && { only: unique(only.map(toGroup)) }),
+    // The trials of the lagging standby have no result apart from that of their group.
+    ...(flags.require && {
+      require: unique(required.map((name) => (failoverIn(name) ? name : toGroup(name)))),
+    }),
+    ...(flags.skip && { skip: skip.filter(isOneScenario) }),
     ...(namedKinds.length > 0 && { namedKinds }),
     ...(skippedSituations.length > 0 && { skippedSituations }),
     recoveryKinds: {
-      ...(only && !only.includes('recovery') && { only: only.filter(isOfRecovery) }),
-      skipped: skipped.filter((name) => isOfRecovery(name) && isKind(name)),
+      ...(flags.only && !only.includes('recovery') && { only: only.filter(failoverIn) }),
+      skipped: skip.filter(failoverIn),
     },
-    typedNames: { ...(only && { only }), require: required, skip },
+    typedNames: { ...(flags.only && { only }), require: required, skip },
   };
 };

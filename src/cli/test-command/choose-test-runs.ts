@@ -8,6 +8,7 @@ import { applicationOf, type CustomLock } from '../../model/custom-lock.ts';
 import type { CallProfile } from '../../model/data.ts';
 import { RedlockChaosError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { scenarioIn } from '../../model/name-tree.ts';
 import { isOnlyFailovers, type QuestionId } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
@@ -140,7 +141,9 @@ export const chooseTestRuns = async (
     [async () => lock],
   );
   const getsFaultAtEachQuery = whyNoSweep(lock, flags) === undefined;
+  const asked = [...(flags.only ?? []), ...(flags.require ?? [])];
   const isLeftOut = (plan: RunPlan): boolean => {
+    if (asked.some((name) => scenarioIn(name) === plan.scenario.name)) return false;
     if (whyLeftOut(plan.workload.traitsIn(plan).asked?.question, flags)) return true;
     const isBuiltIn = catalogue.includes(plan.scenario);
     if (!isBuiltIn) return false;

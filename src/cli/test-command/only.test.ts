@@ -3,13 +3,9 @@ import { withDefaults } from '../run-flags.ts';
 import { checkOnly } from './only.ts';
 
 it.each([
-  [
-    { only: ['recovery'], require: ['failover'] },
-    '--require failover is not among --only recovery',
-  ],
   [{ only: ['deploy'], racesOnly: true }, '--races-only tries none'],
   [{ only: ['failover', 'recovery'], on: 'single' }, 'a failover needs a replica'],
-  [{ only: [] }, 'names no situation'],
+  [{ only: [] }, 'names no scenario'],
 ] as const)('refuses %j', (flags, message) => {
   expect(() => checkOnly(withDefaults(flags))).toThrow(message);
 });

@@ -11,19 +11,13 @@ import { type RunFlags, SERVER_OPTIONS } from '../run-flags.ts';
 
 /** @throws UsageError if another option asks for something that `--only` leaves out */
 export const checkOnly = (flags: RunFlags): void => {
-  const { only, on, data, racesOnly, require: required = [] } = flags;
+  const { only, on, data, racesOnly } = flags;
   if (!only) return;
   if (only.length === 0)
-    throw new UsageError('--only names no situation', { hint: 'Such as --only recovery.' });
+    throw new UsageError('--only names no scenario', { hint: 'Such as --only recovery.' });
   if (racesOnly) {
     throw new UsageError(`--only ${only.join()} needs faults, and --races-only tries none`, {
       hint: 'Leave out one of them.',
-    });
-  }
-  const leftOut = required.filter((id) => !only.includes(id));
-  if (leftOut.length > 0) {
-    throw new UsageError(`--require ${leftOut.join()} is not among --only ${only.join()}`, {
-      hint: `Use --only ${[...only, ...leftOut].join()}, or require less.`,
     });
   }
   const needsReplica = only.includes('failover') && isOnlyFailovers(only);
@@ -42,12 +36,9 @@ export const checkRecoverWithin = (flags: RunFlags): void => {
   if (recoverWithin === undefined || (!whyLeftOut('recovery', flags) && !racesOnly)) return;
   const choice = isChosen('recovery', only) ? '--skip recovery' : `--only ${only?.join()}`;
   const option = racesOnly ? '--races-only' : choice;
-  throw new UsageError(
-    `--recover-within needs the situation recovery, and ${option} leaves it out`,
-    {
-      hint: 'Leave out one of them. If the limit is in redlock-chaos.yaml, move it to the command of your full test.',
-    },
-  );
+  throw new UsageError(`--recover-within needs the group recovery, and ${option} leaves it out`, {
+    hint: 'Leave out one of them. If the limit is in redlock-chaos.yaml, move it to the command of your full test.',
+  });
 };
 
 /**

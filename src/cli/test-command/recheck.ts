@@ -3,21 +3,16 @@
 import type { Source } from '../../model/custom-lock.ts';
 import { DATA_FAULTS } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
+import { covers, LAGGING_STANDBY } from '../../model/name-tree.ts';
 import { withId } from '../../model/occurrence.ts';
 import { flagOf, valuesOf } from '../../model/options/table.ts';
-import { isChosen } from '../../model/question.ts';
 import { isRechecked, type Recheck, recheckedAmong } from '../../model/recheck.ts';
-import {
-  isKindNamed,
-  LAGGING_STANDBY,
-  situationIn,
-  skipsSituation,
-} from '../../model/situation-names.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { readEarlierTest } from '../stored-runs/earlier-test.ts';
 import { withOptionsOfRun } from '../stored-runs/replay-options.ts';
+import { isOneScenario, isPartlyChosen } from './choose-situations.ts';
 
 type Flags = Partial<RunFlags>;
 
@@ -62,12 +57,14 @@ export const withEarlierTest = (typed: Configuration, configured: Flags): Config
 export const withRulesOfRecheck = (flags: Flags): Flags => {
   if (!flags.rechecked) return flags;
   const { baseline, require, recoverWithin, racesOnly, shard, only, skip, ...others } = flags;
-  const kept = { ...others, ...(skip && { skip: skip.filter((name) => !skipsSituation(name)) }) };
+  const kept = { ...others, ...(skip && { skip: skip.filter(isOneScenario) }) };
   if (!flags.rechecked.occurrences.some(({ fault }) => fault)) return { ...kept, racesOnly: true };
   const situations = [...new Set(Object.values(DATA_FAULTS).flat())];
-  const chosen = situations.filter((id) => isChosen(id, only?.map(situationIn)));
+  const chosen = situations.filter((id) => !only || isPartlyChosen(id, only));
   // The finding may need this kind, which is played only if it is named.
-  const kinds = isKindNamed(LAGGING_STANDBY, flags) ? [LAGGING_STANDBY] : [];
+  const kinds = [...(only ?? []), ...(require ?? [])].filter((name) =>
+    covers(LAGGING_STANDBY, name),
+  );
   return { ...kept, only: [...chosen, ...kinds] };
 };
 

@@ -8,7 +8,6 @@ import { EXIT, InfrastructureError, ProgramError, UsageError } from '../../model
 import { bugNamed } from '../../model/options/run-options.ts';
 import { dataServerIn } from '../../model/options/server-options.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { situationNamed } from '../../model/situation-names.ts';
 import { type Answer, answerOf, needsAction } from '../../report/answer/answer.ts';
 import { narrativeOf, titleOf } from '../../report/outcome/run-in-words.ts';
 import type { CommandRuns } from '../../report/report.ts';
@@ -67,13 +66,8 @@ export const runForTest = async (
   const flags = withSecretsKnown(orderedFlags, command);
   const quietOptions = { outputOf: async () => output, isRemembered: false };
   if (!order.scenarios) {
-    // Validates the names, as `--require` and `--ignore` do.
-    const rules = {
-      require: (flags.require ?? []).map(situationNamed('--require')),
-      ...(flags.only && { only: flags.only.map(situationNamed('--only')) }),
-      ignore: (flags.ignore ?? []).map(bugNamed),
-    };
-    await testAll({ ...flags, ...rules }, scenarios, command, {
+    const ignore = (flags.ignore ?? []).map(bugNamed);
+    await testAll({ ...flags, ignore }, scenarios, command, {
       ...quietOptions,
       commandLine: { flags: given, command },
     });

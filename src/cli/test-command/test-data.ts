@@ -15,11 +15,12 @@ import {
   RACE_FIRST,
 } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
+import { LAGGING_STANDBY, needsTest, scenarioIn } from '../../model/name-tree.ts';
 import { duration } from '../../model/phrases.ts';
 import { entriesForOthers } from '../../model/recheck.ts';
 import { rolesOf } from '../../model/roles.ts';
 import { recordsClient, type ServiceOptions } from '../../model/service.ts';
-import { isKindNamed, LAGGING_STANDBY, remainingSituations } from '../../model/situation-names.ts';
+import { isKindNamed, remainingSituations } from '../../model/situation-names.ts';
 import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
@@ -95,6 +96,14 @@ const whyOnlyData = (source: Source, { rechecked }: RunFlags): string | undefine
 const trialsFindRepeatedWork = (learnedProfile: CallProfile): boolean =>
   hasWorkEffects(learnedProfile) &&
   profilesIn(learnedProfile).every(({ loop, isAsync }) => !loop && !isAsync);
+
+/** Whether the user has named something that only the scenarios of a lock can test. */
+const asksForScenarios = (
+  { only = [], require: required = [] }: RunFlags,
+  coveredGroups: readonly string[],
+): boolean =>
+  only.some(scenarioIn) ||
+  required.some((name) => !needsTest(name) && !coveredGroups.includes(name));
 
 /** The trials of this part, for the live display. */
 const workOf = (sweep: DataSweep, part: 'races' | 'faults'): TestWork[] =>
@@ -258,10 +267,7 @@ export const testData = async (
     if (sweep.tooLongLease !== undefined) {
       return skipLock(`its lease of ${duration(sweep.tooLongLease)} is too long to wait for`);
     }
-    const requiresUncoveredSituation = record.rules.required.some(
-      (id) => id !== 'recovery' && !coveredSituations.some((question) => question === id),
-    );
-    if (!sweep.showsLock && !requiresUncoveredSituation) {
+    if (!sweep.showsLock && !asksForScenarios(flags, coveredSituations)) {
       return skipLock(NO_LOCK_SEEN);
     }
     if (missingLoadReason) return skipLock(missingLoadReason);

@@ -1,6 +1,7 @@
 /** Finds the entry of the baseline that accepts a sighting of a problem. */
 
 import { byHarm } from '../../model/harm.ts';
+import { covers, fullNameOf, scenarioIn } from '../../model/name-tree.ts';
 import { isSamePair } from '../../model/occurrence.ts';
 import type { BaselineEntry, Problem, Sighting } from '../../model/problem.ts';
 
@@ -12,10 +13,16 @@ const isSameName = (one: string, other: string): boolean =>
   one.toLowerCase() === other.toLowerCase();
 
 export const isSamePlace = (one: string, other: string): boolean =>
-  / with /i.test(one) ? isSamePair(one, other) : isSameName(one, other);
+  / with /i.test(one)
+    ? isSamePair(one, other)
+    : isSameName(fullNameOf(one) ?? one, fullNameOf(other) ?? other);
 
 export const isIn = (entry: BaselineEntry, where: string): boolean =>
-  entry.in.some((place) => isSamePlace(place, where));
+  entry.in.some((place) => isSamePlace(place, where) || covers(place, where));
+
+/** The group of a run depends on its servers, so only `where` decides whether a group includes it. */
+const namesScenario = (entry: BaselineEntry, scenario: string): boolean =>
+  entry.in.some((place) => isSameName(scenarioIn(place) ?? place, scenario));
 
 export const unknownColumns = (
   known: readonly string[] | undefined,
@@ -58,15 +65,15 @@ export const entryFor = (
   entries: readonly BaselineEntry[],
 ): BaselineEntry | undefined => {
   const { where, run, harm, columns } = sighting;
-  const covers = (entry: BaselineEntry): boolean =>
+  const accepts = (entry: BaselineEntry): boolean =>
     isAbout(entry, problem, sighting) &&
-    (isIn(entry, where) || (run !== undefined && isIn(entry, run.scenario))) &&
+    (isIn(entry, where) || (run !== undefined && namesScenario(entry, run.scenario))) &&
     byHarm(entry.harm ?? harm, harm) <= 0 &&
     unknownColumns(entry.columns, columns).length === 0;
   // Whoever has accepted what a lock showed in one test must not be failed by chance in the next.
   const isOfSameLock = (entry: BaselineEntry): boolean =>
     entry.lock !== undefined && isOfLock(entry, run);
-  return entries.find(covers) ?? (run?.isOccasional ? entries.find(isOfSameLock) : undefined);
+  return entries.find(accepts) ?? (run?.isOccasional ? entries.find(isOfSameLock) : undefined);
 };
 
 interface Sought {

@@ -26,7 +26,7 @@ export interface OptionSpec {
   /** It may be repeated, and is a list in the configuration file. The help says so by itself. */
   readonly repeats?: boolean;
   /** A catalogue whose names Tab completion suggests, and `{choices}` lists in the description. */
-  readonly choices?: 'scenarios' | 'locks' | 'reports' | 'causes';
+  readonly choices?: 'locks' | 'reports' | 'causes';
 }
 
 /** The sections of the help and of the reference, in their order. */

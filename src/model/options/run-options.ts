@@ -2,9 +2,8 @@
 
 import { UsageError } from '../errors.ts';
 import { BREACH_NAMES, VIOLATIONS } from '../failures.ts';
+import { TREE_NAMES } from '../name-tree.ts';
 import { DEFAULT_BASELINE } from '../problem.ts';
-import { SITUATION_IDS } from '../question.ts';
-import { CHOOSABLE_NAMES, SKIPPABLE_NAMES, situationNamed } from '../situation-names.ts';
 import type { OptionTable } from './option.ts';
 import {
   acceptance,
@@ -133,23 +132,24 @@ export const RUN_OPTIONS = {
     changesVerdict: 'as a set',
   },
   require: {
-    flags: '--require <situations>',
-    description: `Let the test pass only if it has tested these situations. Put commas between them. They are ${SITUATION_IDS.map((id) => `\`${id}\``).join(', ')}. \`failover/lagging-standby\` requires \`failover\`, and lets the standby of PostgreSQL or MySQL lag.`,
-    parse: eachName(CHOOSABLE_NAMES, situationNamed('--require')),
+    flags: '--require <names>',
+    description:
+      'Let the test pass only if it has tested these groups or scenarios, such as `holder-dies,recovery`. This also adds those that run only on request.',
+    parse: offering(TREE_NAMES, names),
     repeats: true,
     topic: 'passes',
     commands: ['test'],
-    api: listOf("a list of situations, such as ['long-work']"),
+    api: listOf("a list of groups or scenarios, such as ['long-work']"),
     apiMethods: ['test'],
     stored: 'never',
     changesVerdict: 'as a set',
   },
   only: {
-    flags: '--only <situations>',
+    flags: '--only <names>',
     description:
-      'Test only these situations, and skip the experiments that they do not need. They have the same names as for `--require`. For example, `--only recovery` asks only whether each instance works again after a failover, and `--only demoted` plays just that row of its table. `recovery/demoted` and `recovery/demoted-data` are that kind on the server of `--on` and of `--data`.',
-    byDefault: 'all situations',
-    parse: eachName(CHOOSABLE_NAMES, situationNamed('--only')),
+      'Test only these groups or scenarios, such as `recovery` or `demoted`. `npx redlock-chaos list` prints their names.',
+    byDefault: 'all that fit your program',
+    parse: offering(TREE_NAMES, names),
     variants: {
       hunt: {
         flags: '--only <part>',
@@ -163,7 +163,7 @@ export const RUN_OPTIONS = {
     repeats: true,
     topic: 'choice',
     commands: ['test', 'hunt'],
-    api: listOf("a list of situations, such as ['recovery']"),
+    api: listOf("a list of groups or scenarios, such as ['recovery']"),
     apiMethods: ['test'],
     stored: 'never',
     changesVerdict: 'as a set',
@@ -354,21 +354,12 @@ export const RUN_OPTIONS = {
   },
   skip: {
     flags: '--skip <names>',
-    description:
-      'Leave out these scenarios, with commas between them. To see their names, run `npx redlock-chaos list`.',
-    parse: names,
-    choices: 'scenarios',
-    variants: {
-      test: {
-        description:
-          'Leave out these situations, kinds of failover or scenarios, with commas between them, such as `recovery/silent`. A name that a scenario shares with a situation means the scenario, so write `failover/all` for that whole situation.',
-        parse: offering(SKIPPABLE_NAMES, names),
-      },
-    },
+    description: 'Leave out these groups or scenarios, such as `clock-jump,long-outage`.',
+    parse: offering(TREE_NAMES, names),
     repeats: true,
     topic: 'choice',
     commands: ['test', 'run'],
-    api: listOf("a list of situations, kinds or scenarios, such as ['recovery/silent']"),
+    api: listOf("a list of groups or scenarios, such as ['silent']"),
     apiMethods: ['test'],
     stored: 'last command',
     changesVerdict: 'as a set',

@@ -4,6 +4,7 @@
  */
 import { DATABASES, STANDALONE_DATABASES } from '../data.ts';
 import { UsageError } from '../errors.ts';
+import { TREE_NAMES } from '../name-tree.ts';
 import { hasPlaceholder } from '../placeholder.ts';
 import { redisVersionIn, versionAsOption } from '../redis-version.ts';
 import {
@@ -179,9 +180,8 @@ export const SERVERS_OPTIONS = {
   scenario: {
     flags: '-s, --scenario <names>',
     description:
-      'Run these scenarios, with commas between them. Give built-in names, `all`, or scenario files of your own in YAML or TypeScript.',
-    parse: names,
-    choices: 'scenarios',
+      'Run these scenarios or groups, with commas between them. Give names from `npx redlock-chaos list`, `all`, or scenario files of your own in YAML or TypeScript.',
+    parse: offering(['all', ...TREE_NAMES], names),
     repeats: true,
     topic: 'choice',
     commands: ['run'],

@@ -4,9 +4,9 @@ import type { Aspect, FailoverHarm } from '../../judge/recovery/failover-harms.t
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { checkOf } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
+import { kindNameOf } from '../../model/name-tree.ts';
 import { list } from '../../model/phrases.ts';
 import type { InstanceRecovery } from '../../model/recovery.ts';
-import { kindNameOf } from '../../model/situation-names.ts';
 import { measuresOff } from '../../model/work-count.ts';
 import { type AdviceParagraph, leadingFirst } from '../outcome/advice-paragraph.ts';
 import { cellNameOf } from '../outcome/server-names.ts';

@@ -4,9 +4,10 @@ import { CALLS_IN_TURN, DATA_FAULTS, type DataFault } from '../../model/data.ts'
 import { EXIT, isSignalCode } from '../../model/errors.ts';
 import { failoverCaseOf } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
+import { covers, groupOf, kindNameOf, scenarioIn } from '../../model/name-tree.ts';
 import { asSentence, list, plural } from '../../model/phrases.ts';
 import { isOnlyFailovers } from '../../model/question.ts';
-import { kindNameOf, whyLeftOut } from '../../model/situation-names.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import { sum } from '../../model/sum.ts';
 import {
@@ -135,19 +136,33 @@ const unplayedFailovers = ({ test, runs }: TestRuns, tried: readonly TriedFailov
   );
 };
 
-/** `--require` demands a result for each of its situations, and `--only` for at least one. */
+const whyScenarioIsUntested = (name: string, { runs, skipped, test }: TestRuns) => {
+  // A run without a result, and one that the time did not allow, are problems by themselves.
+  const isTried = [...runs.map(({ scenario }) => scenario), ...test.unfinished].some(
+    (scenario) => scenario === name || scenario === ALL_SCENARIOS,
+  );
+  if (isTried) return undefined;
+  const reason = skipped.find(({ scenario }) => scenario === name)?.reason;
+  return reason ?? test.data?.withoutLock ?? NO_FIT;
+};
+
+/** `--require` demands a result for each of its names, and `--only` for at least one. */
 const untestedChoices = (
-  { test }: TestRuns,
+  results: TestRuns,
   situations: readonly Tried[],
   failovers: readonly TriedFailover[],
 ): ExplainedProblem[] => {
+  const { test } = results;
   const whyUntested = (id: string): string | undefined => {
-    if (id !== 'recovery') {
+    const scenario = scenarioIn(id);
+    if (scenario !== undefined) return whyScenarioIsUntested(scenario, results);
+    if (groupOf(id) !== 'recovery') {
       return situations.find(({ name, result }) => name === id && result === 'untested')?.text;
     }
     const { untried = [] } = test.recovery ?? {};
     const isOpen = untried.some(({ reason }) => reason === 'failed' || reason === 'out-of-time');
-    if (failovers.length > 0 || isOpen) return undefined;
+    const isTried = failovers.some(({ failover }) => covers(id, kindNameOf(failover)));
+    if (isTried || isOpen) return undefined;
     return (untried.findLast(({ reason }) => reason !== 'left-out') ?? untried[0])?.why ?? NO_FIT;
   };
   const { required, only = [], recoverWithin } = test;

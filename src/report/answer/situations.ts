@@ -5,6 +5,7 @@
 
 import { byHarm, counts, HARMS } from '../../model/harm.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
+import { groupOf } from '../../model/name-tree.ts';
 import { plural } from '../../model/phrases.ts';
 import { QUESTION_IDS, type QuestionId, questionOfRole } from '../../model/question.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
@@ -122,7 +123,8 @@ const outcomeOfData = (id: QuestionId, evidence: Evidence, context: Context) => 
 /** For a situation without a problem that counts. The first case that applies decides. */
 const outcomeOf = (id: QuestionId, evidence: Evidence, context: Context): Outcome => {
   const { test, blame, subject } = context;
-  const whyNotChosen = test && whyLeftOut(id, test);
+  const hasChosenScenario = test?.only?.some((name) => groupOf(name) === id);
+  const whyNotChosen = test && !hasChosenScenario && whyLeftOut(id, test);
   if (whyNotChosen) return { result: 'left-out', text: whyNotChosen };
   const unrelated = evidence.runs.filter((run) => blame.unrelated.includes(run));
   if (unrelated.length > 0) {

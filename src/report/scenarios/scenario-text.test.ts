@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { holds, unavailable, violates } from '../../model/expectation.ts';
 import type { Scenario, Step, Story, Trigger } from '../../model/scenario.ts';
 import { renderScenario } from './scenario-text.ts';
-import { renderScenariosPage } from './scenarios-page.ts';
 import { actionInWords, momentInWords, progressOfStep, stepInWords } from './step-in-words.ts';
 
 describe('every moment', () => {
@@ -162,48 +161,6 @@ it('tells a scenario, all of it, and what is done on several topologies once', (
 
     Sources
       https://example.org/paper
-    "
-  `);
-});
-
-it('puts it on a page', () => {
-  expect(renderScenariosPage([{ ...scenario, story: 'One story.' }])).toMatchInlineSnapshot(`
-    "# Scenarios
-
-    Generated from \`chaos/\` by \`npm run docs\`; do not edit. Run one with \`redlock-chaos run --scenario <name>\`, all with \`--scenario all\`.
-    A scenario is a plan of faults. The instances that compete for the lock are the \`contenders\` of a scenario file. Most scenarios also run on locks with a known bug, and must catch those. That shows that a pass means something.
-
-    | scenario | what happens | locks | must be caught |
-    |---|---|---|---|
-    | [everything](#everything) | Whatever a scenario can say. | redlock, single | always-granted |
-
-    ## everything
-
-    One story.
-
-    | lock | expected | since |
-    |---|---|---|
-    | any lock on one Redis | \`holds\` | of itself |
-    | a fenced lock on one Redis | \`unavailable\` | nobody counts |
-    | a session lock on one Redis | \`any\` |  |
-    | any lock on independent Redis | \`any\` |  |
-    | a fenced lock on independent Redis | \`unavailable\` | nobody counts |
-    | a session lock on independent Redis | \`any\` |  |
-    | redlock | \`violated:mutual-exclusion:overrun\` | by name |
-    | always-granted (known to be broken) | \`violated:mutual-exclusion:split-brain+release, perhaps with ledger\` | all are told yes |
-
-    On one Redis and independent Redis:
-
-    - Workload: 3 instances for invoices, ttl 1.5 s, hold 40 to 80 ms, think 0 ms, retry after 20 ms to 2 s; a holder extends every 500 ms, and works on when that is refused; c1 holds 5 ms, thinks 1 to 2 ms, retries after 3 to 4 ms, makes one attempt, extends every 100 ms, and leaves when that is refused; c2 makes 2 attempts, connects only when it is let in; c1 and c2 wait to be let in
-    - Servers: 3 independent Redis; every Redis: appendonly yes, save ""; redis-1: maxmemory 1mb; sentinels: info-period 1 s
-    - Options: timeout 200, of locks that know them
-    - Recovery: 1 more grant within 2.5 s, while the faults last
-    - Threshold: \`wait.p99 < 500 ms\`
-
-    1. s: at once: kill (a vote)
-    2. 2 times, 100 to 200 ms apart, for 1 to 2 s, a random one of: pause (a node), isolate-primary
-
-    Sources: <https://example.org/paper>
     "
   `);
 });

@@ -39,9 +39,11 @@ const expectationText = (scenario: Scenario): string[] => {
   );
 };
 
-export const renderScenario = (scenario: Scenario): string =>
+/** @param remarks a line below the title */
+export const renderScenario = (scenario: Scenario, remarks = ''): string =>
   [
     `${scenario.name}: ${scenario.sentence}`,
+    ...(remarks === '' ? [] : [remarks]),
     '',
     // A scenario's own `story` is its description in prose.
     ...(scenario.story === '' ? [] : [scenario.story, '']),

@@ -5,14 +5,12 @@ import type { Failover } from '../../faults/server-failures/failover.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { type FailoverCase, LONG_KINDS } from '../../model/failovers.ts';
+import { covers, groupOf, kindNameOf } from '../../model/name-tree.ts';
 import {
-  covers,
   isKindNamed,
-  kindNameOf,
   LEFT_OUT_BY_ONLY,
   LEFT_OUT_BY_SKIP,
   type SituationChoice,
-  situationIn,
 } from '../../model/situation-names.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { appServersOf, isDataServer } from '../../testbed/app-servers.ts';
@@ -63,7 +61,7 @@ export const chooseFailovers = (
     isPlayed(listed) && !isOnItsOwnLinks(listed) ? { ...listed, whyNot: PAST_THE_PROXY } : listed,
   );
   const { only: chosen, skipped = [] } = recoveryKinds ?? {};
-  for (const name of namedKinds.filter((kind) => situationIn(kind) === 'recovery')) {
+  for (const name of namedKinds.filter((kind) => groupOf(kind) === 'recovery')) {
     checkPossible(chosen?.includes(name) ? '--only' : '--require', name, all);
   }
   for (const name of skipped) checkPossible('--skip', name, all);
@@ -84,7 +82,8 @@ export const chooseFailovers = (
   const failovers = withoutUnnamedVanishing(all, { namedKinds })
     .filter((listed) => !needless.includes(listed))
     .map((listed): ChosenFailover => {
-      const isOnRequest = LONG_KINDS.includes(listed.failover) && isPlayed(listed) && !isAskedFor;
+      const isWanted = isAskedFor || isKindNamed(kindNameOf(listed), { namedKinds });
+      const isOnRequest = LONG_KINDS.includes(listed.failover) && isPlayed(listed) && !isWanted;
       const whyNot = whyLeftOut(listed) ?? (isOnRequest && !chosen ? ON_REQUEST : undefined);
       if (whyNot !== undefined) return { ...listed, whyNot, reason: 'left-out' };
       const [standIn] = standInsFor(listed);

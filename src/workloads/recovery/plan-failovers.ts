@@ -7,9 +7,10 @@ import {
   type FailoverName,
   failoverNameOf,
 } from '../../model/failovers.ts';
+import { kindNameOf } from '../../model/name-tree.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import type { Recovery } from '../../model/scenario.ts';
-import { isKindNamed, kindNameOf } from '../../model/situation-names.ts';
+import { isKindNamed } from '../../model/situation-names.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { CountedRun } from '../../report/terminal/batch-progress.ts';
 import type { Overrides } from '../../run/planning/overrides.ts';

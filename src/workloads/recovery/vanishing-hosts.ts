@@ -2,7 +2,8 @@
 
 import { failoversOf, type ListedFailover } from '../../faults/server-failures/catalogue.ts';
 import { type FailoverName, failoverNameOf } from '../../model/failovers.ts';
-import { isKindNamed, kindNameOf, type SituationChoice } from '../../model/situation-names.ts';
+import { kindNameOf } from '../../model/name-tree.ts';
+import { isKindNamed, type SituationChoice } from '../../model/situation-names.ts';
 import { whyNoDropper } from '../../servers/runtime/vanish/dropper.ts';
 import type { AppServer } from '../../testbed/app-servers.ts';
 

@@ -8,6 +8,7 @@ import { existsSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { UsageError, unreadable } from '../../../model/errors.ts';
+import { groupOf } from '../../../model/name-tree.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Scenario } from '../../../model/scenario.ts';
 import { checkReadable, readYamlFile } from '../../../model/user-file.ts';
@@ -27,7 +28,8 @@ const extensionOf = (path: string): string => extname(path).toLowerCase();
 
 /** `./mine.ts` and `mine.yaml` are files; `failover` is a name. */
 export const isScenarioFile = (name: string): boolean =>
-  /[/\\]/.test(name) || [...YAML, ...MODULES].includes(extensionOf(name));
+  (/[/\\]/.test(name) && groupOf(name) === undefined) ||
+  [...YAML, ...MODULES].includes(extensionOf(name));
 
 interface Exports {
   readonly default?: unknown;

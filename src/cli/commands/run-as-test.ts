@@ -1,18 +1,20 @@
 /**
- * `run --scenario failover` in the folder of a project. A scenario cannot send a web service its
- * requests, and knows no option of `test`. In either case, the command does what
- * `test --only failover,recovery` does.
+ * Hands a command of `run` over to `test --only`. A scenario cannot send a web service its
+ * requests, knows no option of `test`, and injects none of the failovers of `recovery`. So for a
+ * web service, `run --scenario failover` does what `test --only failover,recovery` does.
  */
 
 import { UsageError } from '../../model/errors.ts';
+import { fullNameOf, fullNameOfScenario, isGroup, needsTest } from '../../model/name-tree.ts';
 import { flagOf, ONLY_OF_TEST, optionsWhere } from '../../model/options/table.ts';
 import { list } from '../../model/phrases.ts';
 import { FAILOVER_SITUATIONS } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { situationIn } from '../../model/situation-names.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { say } from '../output/output.ts';
 import type { RunFlags } from '../run-flags.ts';
+import { resolveName } from '../selection/resolve-name.ts';
+import { isPartlyChosen } from '../test-command/choose-situations.ts';
 import { runTestCommand } from './test-command.ts';
 
 interface Typed {
@@ -31,6 +33,13 @@ const isOfWebService = (typed: Typed, configuration: Configuration): boolean => 
   return Boolean(request ?? client ?? record) && !load && !lock && !namesOtherProgram;
 };
 
+const scenariosIn = (typed: Typed['flags'], { flags }: Configuration): readonly string[] =>
+  typed.scenario ?? flags.scenario ?? [];
+
+/** What a value of `--scenario` is in `--only`. */
+const namesInTest = (name: string): readonly string[] =>
+  name === 'failover' ? FAILOVER_SITUATIONS : [fullNameOfScenario(name)];
+
 /**
  * @param isNewRun false if the command repeats or watches runs, which `test` cannot do
  * @throws UsageError for an option of `test` in any other command of `run`
@@ -40,49 +49,54 @@ export const becomesTest = (
   configuration: Configuration,
   isNewRun: boolean,
 ): boolean => {
-  const { scenario } = { ...configuration.flags, ...typed.flags };
-  const isFailover = isNewRun && scenario?.join() === 'failover';
+  const names = scenariosIn(typed.flags, configuration);
+  const mayBeTest = isNewRun && names.length > 0 && names.every(fullNameOf);
+  if (mayBeTest && names.some(needsTest)) return true;
+  const areGroups = mayBeTest && names.flatMap(namesInTest).every(isGroup);
   const ofTest = ONLY_OF_TEST.find((name) => name in typed.flags);
-  if (ofTest === undefined) return isFailover && isOfWebService(typed, configuration);
-  if (isFailover) return true;
+  if (ofTest === undefined) return areGroups && isOfWebService(typed, configuration);
+  if (areGroups) return true;
   throw new UsageError(`${flagOf(ofTest)} is an option of test`, {
     hint: 'Use `test`, or `run --scenario failover`, which takes its options too.',
   });
 };
 
-/** @throws UsageError for a typed option that only a scenario can use, or for another situation */
-export const testFailover = (
-  { flags: { scenario: _, ...typed }, command }: Typed,
+/** @throws UsageError for a typed option that only a scenario can use, or for another group */
+export const runAsTest = (
+  { flags, command }: Typed,
   {
     ofTest: { racesOnly, only, require: required = [], ...ofTest } = {},
     ...configuration
   }: Configuration,
   scenarios: readonly Scenario[],
 ): Promise<void> => {
+  const { scenario: _, ...typed } = flags;
+  const names = scenariosIn(flags, configuration).flatMap(namesInTest);
   const unusable = optionsWhere(({ commands }) => !commands.includes('test')).find(
     (name) => name in typed,
   );
   if (unusable !== undefined) {
-    throw new UsageError(`${flagOf(unusable)} does not apply to the failover of a web service`, {
-      hint: 'Leave it out. Here this command does what `test --only failover,recovery` does.',
+    throw new UsageError(`${flagOf(unusable)} does not apply to a test`, {
+      hint: `Leave it out. Here this command does what \`test --only ${names.join()}\` does.`,
     });
   }
-  const chosen = typed.only ?? FAILOVER_SITUATIONS;
-  const other = chosen.find((name) => !FAILOVER_SITUATIONS.includes(situationIn(name)));
+  const chosen = typed.only ?? names;
+  const other = chosen.find((name) => !isPartlyChosen(resolveName(name, scenarios), names));
   if (other !== undefined) {
-    throw new UsageError(`--only ${other}: this command plays only failovers`, {
-      hint: `Use \`test --only ${other}\`, or name a kind of failover, such as --only demoted.`,
+    throw new UsageError(`--only ${other}: this command tests only ${list(names)}`, {
+      hint: `Use \`test --only ${other}\`.`,
     });
   }
-  if (racesOnly) say('Left out `races-only` of the configuration, since a failover is a fault.');
+  if (racesOnly)
+    say('Left out `races-only` of the configuration, since this command injects faults.');
   if (only && !typed.only) {
-    say('Left out `only` of the configuration, since this command plays all failovers.');
+    say(`Left out \`only\` of the configuration, since this command tests ${list(names)}.`);
   }
-  const require = required.filter((name) => chosen.map(situationIn).includes(situationIn(name)));
+  const require = required.filter((name) => isPartlyChosen(name, chosen));
   const unrequired = required.filter((name) => !require.includes(name));
   if (unrequired.length > 0) {
     say(
-      `Left out ${list(unrequired)} of \`require\` in the configuration, since this command plays only ${typed.only ? list(chosen) : 'failovers'}.`,
+      `Left out ${list(unrequired)} of \`require\` in the configuration, since this command tests only ${list(chosen)}.`,
     );
   }
   return runTestCommand(

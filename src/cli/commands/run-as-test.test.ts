@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunFlags } from '../run-flags.ts';
-import { becomesTest, testFailover } from './failover-of-service.ts';
+import { becomesTest, runAsTest } from './run-as-test.ts';
 
 const WORKER = { command: ['node', 'worker.js'], flags: {} };
 const typed = (flags: Partial<RunFlags>) => ({
@@ -8,7 +8,7 @@ const typed = (flags: Partial<RunFlags>) => ({
   command: [],
 });
 
-it('plays the scenario for a worker, unless it gets an option of test', () => {
+it('runs the scenario for a worker, unless it gets an option of test', () => {
   expect(becomesTest(typed({}), WORKER, true)).toBe(false);
   expect(becomesTest(typed({ for: 60_000 }), WORKER, true)).toBe(true);
 });
@@ -20,8 +20,8 @@ it.each([
   expect(() => becomesTest(line, WORKER, isNewRun)).toThrow('--for is an option of test');
 });
 
-it('refuses a situation that is no failover', () => {
-  expect(() => testFailover(typed({ only: ['deploy'] }), WORKER, [])).toThrow(
-    'plays only failovers',
+it('refuses a group that is no failover', () => {
+  expect(() => runAsTest(typed({ only: ['deploy'] }), WORKER, [])).toThrow(
+    'tests only failover and recovery',
   );
 });
