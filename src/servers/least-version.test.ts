@@ -9,6 +9,7 @@ const program =
 it.each([
   ['redis', '4.0.14', '5.0.0', 'redis-server is Redis 4.0.14, and this run needs 5.0 or newer'],
   ['etcd', '3.4.9', '3.4.10', 'etcd is etcd 3.4.9, and this run needs 3.4.10 or newer'],
+  ['etcd', '3.4.0-rc.1', '3.5.0-rc.1', 'etcd is etcd 3.4.0-rc.1, and this run needs 3.4.10'],
   ['postgresql', '13.23', '14.0', 'postgres is PostgreSQL 13.23, and this run needs 14 or newer'],
   [
     'zookeeper',

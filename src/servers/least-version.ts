@@ -1,5 +1,6 @@
 /** Refuses a server program that is too old, before anything starts. */
 
+import { isOlder } from '../model/clients/versions.ts';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Program } from './runtime/programs.ts';
 
@@ -13,16 +14,6 @@ interface Requirement {
   /** A sentence for the hint, which says what still works with the older version. */
   readonly alternative?: string;
 }
-
-/** Compares dotted versions part by part. It returns false at a part that is not a number. */
-export const isOlder = (version: string, least: string): boolean => {
-  const parts = version.split('.').map(Number);
-  for (const [index, wanted] of least.split('.').map(Number).entries()) {
-    const part = parts[index] ?? 0;
-    if (part !== wanted) return part < wanted;
-  }
-  return false;
-};
 
 /** @throws InfrastructureError if the program's version is known, and too old */
 export const checkVersion = (

@@ -1,16 +1,16 @@
 /** Compares and words the versions of libraries, such as `5.2.1`, `v9.1.0` and `7.9.0.RELEASE`. */
 
+import coerce from 'semver/functions/coerce.js';
+import isAboveRange from 'semver/ranges/gtr.js';
 import { list } from '../phrases.ts';
 import { CLIENTS, type ClientId } from './clients.ts';
 
-const numbersOf = (version: string): number[] =>
-  /^v?(\d+(?:\.\d+)*)/.exec(version)?.[1]?.split('.').map(Number) ?? [];
-
-/** False if that is not certain, as for `4` beside `4.1.0`. */
+/** False if that is not certain, as for `4` beside `4.1.0`. What follows the numbers is ignored. */
 export const isOlder = (version: string, other: string): boolean => {
-  const others = numbersOf(other);
-  const differences = numbersOf(version).map((number, index) => number - (others[index] ?? 0));
-  return (differences.find((difference) => difference !== 0) ?? 0) < 0;
+  // As a range, `4` stands for every 4.x.y. `coerce` would make 4.0.0 of it.
+  const [range] = /^v?\d+(\.\d+){0,2}/.exec(version) ?? [];
+  const least = coerce(other, { loose: true });
+  return range !== undefined && least !== null && isAboveRange(least, range, { loose: true });
 };
 
 /** @param versions by client */

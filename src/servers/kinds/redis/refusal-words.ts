@@ -1,5 +1,6 @@
 /** Says which command a Redis has refused, and how to get a server that has it. */
 
+import { isOlder } from '../../../model/clients/versions.ts';
 import { list } from '../../../model/phrases.ts';
 import {
   type RedisVersion,
@@ -8,7 +9,6 @@ import {
   versionInWords,
 } from '../../../model/redis-version.ts';
 import type { Cluster } from '../../cluster.ts';
-import { isOlder } from '../../least-version.ts';
 import type { CommandRefusal } from '../../links/proxy/command-sign.ts';
 import type { ClusterPlan } from '../../runtime/plan.ts';
 import { RedisServer } from './server.ts';
