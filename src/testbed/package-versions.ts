@@ -2,6 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
+import { parse as parseToml } from 'smol-toml';
 import { isOlder } from '../model/clients/versions.ts';
 import { isRecord } from '../model/is-record.ts';
 import { nearestOf, type ProjectFiles, packageSectionIn } from './project-files.ts';
@@ -14,14 +15,16 @@ export interface Package {
 
 export type FindPackage = (name: string) => Package | undefined;
 
-const jsonIn = (text: string): Record<string, unknown> => {
+const tableIn = (text: string, parse: (text: string) => unknown): Record<string, unknown> => {
   try {
-    const value: unknown = JSON.parse(text);
+    const value = parse(text);
     return isRecord(value) ? value : {};
   } catch {
     return {};
   }
 };
+
+const jsonIn = (text: string): Record<string, unknown> => tableIn(text, JSON.parse);
 
 const namesIn = (folder: string): string[] => {
   try {
@@ -32,11 +35,13 @@ const namesIn = (folder: string): string[] => {
 };
 
 /** Each match of `pin` has a name and a version. */
-const pinsIn = (files: ProjectFiles, file: string, pin: RegExp): [string, Package][] =>
-  [...files.read(file).matchAll(pin)].map(([, name = '', version = '']) => [
-    name,
-    { version, file },
-  ]);
+const pinsIn = (
+  files: ProjectFiles,
+  file: string,
+  pin: RegExp,
+  text = files.read(file),
+): [string, Package][] =>
+  [...text.matchAll(pin)].map(([, name = '', version = '']) => [name, { version, file }]);
 
 /** The part of a version that a range fixes, such as `4` for `^4.6.0` and `5.3` for `~5.3.1`. */
 const FIXED_BY_RANGE = /^(?:\^(\d+)|~(\d+(?:\.\d+)?)|=?(\d+(?:\.\d+)*))[\d.x]*$/;
@@ -70,8 +75,27 @@ const installedIn = (files: ProjectFiles, environment: string): [string, Package
     });
 };
 
-const REQUIREMENT = /^\s*"?([\w.-]+)(?:\[[^\]]*\])?\s*==\s*(\d[\w.]*)/gm;
-const LOCKED = /^name = "(.+)"\nversion = "(.+)"$/gm;
+const REQUIREMENT = /^\s*([\w.-]+)(?:\[[^\]]*\])?\s*==\s*(\d[\w.]*)/gm;
+
+/** Each tool has its own table for requirements, so all lists count. */
+const listedIn = (value: unknown): string[] => {
+  if (Array.isArray(value)) return value.filter((item) => typeof item === 'string');
+  return isRecord(value) ? Object.values(value).flatMap(listedIn) : [];
+};
+
+const lockedIn = (files: ProjectFiles, file: string): [string, Package][] =>
+  [tableIn(files.read(file), parseToml)['package']]
+    .flat()
+    .filter(isRecord)
+    .flatMap(({ name, version }): [string, Package][] =>
+      typeof version === 'string' ? [[String(name), { version, file }]] : [],
+    );
+
+const requiredIn = (files: ProjectFiles, file: string): [string, Package][] => {
+  const text = files.read(file);
+  const lines = file.endsWith('.toml') ? listedIn(tableIn(text, parseToml)).join('\n') : text;
+  return pinsIn(files, file, REQUIREMENT, lines);
+};
 
 /** @param words those of the instance's command, which may name its virtual environment */
 export const pythonPackagesIn = (files: ProjectFiles, words: readonly string[]): FindPackage => {
@@ -85,8 +109,8 @@ export const pythonPackagesIn = (files: ProjectFiles, words: readonly string[]):
     .filter((file) => /^(requirements.*\.txt|pyproject\.toml)$/.test(file));
   const packages = [
     ...environments.flatMap((environment) => installedIn(files, environment)),
-    ...['uv.lock', 'poetry.lock'].flatMap((file) => pinsIn(files, file, LOCKED)),
-    ...requirements.flatMap((file) => pinsIn(files, file, REQUIREMENT)),
+    ...['uv.lock', 'poetry.lock'].flatMap((file) => lockedIn(files, file)),
+    ...requirements.flatMap((file) => requiredIn(files, file)),
   ];
   return (name) => packages.find(([own]) => own.toLowerCase().replaceAll('_', '-') === name)?.[1];
 };

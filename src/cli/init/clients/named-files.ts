@@ -1,16 +1,13 @@
 /** Finds the files that a runner gets as its arguments. */
 import { statSync } from 'node:fs';
-import { posix } from 'node:path';
+import picomatch from 'picomatch';
 import { type Invocation, pathFrom } from '../invocations.ts';
 import { collectionPaths } from './client-files.ts';
 
 const filesAt = (path: string): string[] => {
   if (path.includes('*')) {
-    const source = path
-      .replace(/[^\w*/]/g, '\\$&')
-      .replace(/\*\*\/|\*/g, (stars) => (stars === '*' ? '[^/]*' : '(.*/)?'));
-    const folder = posix.dirname(path.replace(/\*.*/, '*'));
-    return collectionPaths(folder).filter((file) => new RegExp(`^${source}$`).test(file));
+    const matches = picomatch(path, { dot: true, nonegate: true });
+    return collectionPaths(picomatch.scan(path).base || '.').filter((file) => matches(file));
   }
   try {
     return statSync(path).isDirectory() ? collectionPaths(path) : [path];
