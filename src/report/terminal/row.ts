@@ -2,7 +2,7 @@
  * A fixed-width line of text that the terminal's timeline draws into, column by column. Text beyond
  * either end is cut off.
  */
-import { columnsOf } from '../text/columns.ts';
+import { graphemesOf, widthOf } from '../text/columns.ts';
 
 export class TerminalRow {
   readonly #cells: string[];
@@ -22,18 +22,13 @@ export class TerminalRow {
     }
   }
 
-  /**
-   * Writes text from this column on. A wide character takes two cells, and a combining mark joins
-   * the cell before it.
-   */
+  /** Writes text from this column on. A wide character takes two cells. */
   write(from: number, text: string): void {
     let column = from;
-    for (const character of text) {
-      const width = columnsOf(character);
+    for (const { segment } of graphemesOf(text)) {
+      const width = widthOf(segment);
       if (column >= 0 && column + width <= this.#cells.length) {
-        if (width === 0) this.#cells[column - 1] = `${this.#cells[column - 1] ?? ''}${character}`;
-        else this.#cells[column] = character;
-        if (width === 2) this.#cells[column + 1] = '';
+        this.#cells.fill('', column, column + width).fill(segment, column, column + 1);
       }
       column += width;
     }

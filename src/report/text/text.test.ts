@@ -31,6 +31,12 @@ it('counts columns as a terminal does', () => {
   expect(cutTo('ロックロック', 7)).toBe('ロッ..');
 });
 
+it('takes an emoji of several code points for one character of two columns', () => {
+  const family = '👨\u200d👩\u200d👧\u200d👦';
+  expect(widthOf(family)).toBe(2);
+  expect(cutTo(`a${family}${family}b`, 5)).toBe(`a${family}..`);
+});
+
 it('wraps words, cuts those that no line holds, and keeps a number with its unit', () => {
   expect(wrap('promoted at 3.1 s; c1 got it', 16, '  ')).toEqual([
     '  promoted at',
