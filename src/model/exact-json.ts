@@ -2,22 +2,18 @@
  * Keeps the digits of numbers in other people's JSON. `JSON.parse` rounds a 64-bit id and turns
  * 1.10 into 1.1, and before Node 21 its reviver cannot see how a number was written.
  */
-
-/** A number before a colon is left alone, since quotes would make a valid key of it. */
-const STRING_OR_NUMBER =
-  /"[^"\\]*(?:\\.[^"\\]*)*"|(-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?!\s*:)/g;
+import { parse } from 'lossless-json';
 
 /**
- * Parses JSON, and gives a string in place of each number for which `textOf` returns one.
+ * As in `JSON.parse`, the last of two equal keys counts.
+ * @param parseNumber gets each number as it is written. By default, that text becomes its value.
  * @throws SyntaxError
  */
 export const parseExactJson = (
   json: string,
-  textOf: (written: string) => string | undefined = (written) => written,
-): unknown =>
-  JSON.parse(
-    json.replace(STRING_OR_NUMBER, (token, number?: string) => {
-      const text = number && textOf(number);
-      return text ? `"${text}"` : token;
-    }),
-  );
+  parseNumber: (written: string) => unknown = String,
+): unknown => parse(json, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
+
+/** Keeps an integer of 16 digits or more as text, since a double may round it. */
+export const longIntegerAsText = (written: string): string | number =>
+  /^-?\d{16,}$/.test(written) ? written : Number(written);

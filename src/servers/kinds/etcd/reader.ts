@@ -2,7 +2,7 @@
  * Parses one client's connection to etcd for the proxy. etcd serves gRPC and a JSON gateway on the
  * same port, so there is a reader for each, and the client's first bytes choose between them.
  */
-import { parseExactJson } from '../../../model/exact-json.ts';
+import { longIntegerAsText, parseExactJson } from '../../../model/exact-json.ts';
 import { HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
@@ -16,13 +16,6 @@ type OpenStream = (path: string) => EtcdStream;
 
 /** gRPC's status code for an unknown error. */
 const UNKNOWN_STATUS = 2;
-
-/**
- * Keeps a long integer as a string, so that parsing does not round it. A client may send the 64-bit
- * id of a lease as a JSON number. The gateway's own replies have strings.
- */
-const digitsOfLongInteger = (written: string): string | undefined =>
-  /^-?\d{16,}$/.test(written) ? written : undefined;
 
 const grpcReader = (open: OpenStream): MessageReader => {
   const frames = { client: new GrpcFrames('client'), server: new GrpcFrames('server') };
@@ -84,7 +77,7 @@ const gatewayReader = (open: OpenStream): MessageReader => {
           unanswered.push(queryStream);
         }
         return queryStream?.query(
-          () => jsonFields(parseExactJson(body, digitsOfLongInteger)),
+          () => jsonFields(parseExactJson(body, longIntegerAsText)),
           newQuery(),
         );
       }),

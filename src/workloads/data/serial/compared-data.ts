@@ -35,9 +35,9 @@ const EXACT_DIGITS = 15;
  * Keeps a number as text if a double would round it. Equal numbers must get equal texts, so zeros
  * at the end of a fraction are dropped.
  */
-const digitsIfRounded = (written: string): string | undefined => {
+const digitsIfRounded = (written: string): string | number => {
   const significant = written.replaceAll(/e.*|\D/gi, '').replaceAll(/^0+|0+$/g, '');
-  if (significant.length <= EXACT_DIGITS) return undefined;
+  if (significant.length <= EXACT_DIGITS) return Number(written);
   return /\.\d+$/.test(written) ? written.replace(/\.?0*$/, '') : written;
 };
 
