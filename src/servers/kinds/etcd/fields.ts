@@ -3,6 +3,7 @@
  * gRPC or as JSON through the gateway. The proxy needs only a few fields, so there is no schema:
  * the caller names each field by its JSON name and its protobuf number.
  */
+import protobuf from 'protobufjs/minimal.js';
 import { fromBase64 } from '../../../model/base64.ts';
 
 /** A missing field has its default: empty, 0 or false. */
@@ -17,42 +18,23 @@ export interface Fields {
 
 // The wire types of Protocol Buffers.
 const VARINT = 0;
-const FIXED_64 = 1;
 const LENGTH_DELIMITED = 2;
-const FIXED_32 = 5;
 
 /**
  * Decodes one level of a protobuf message. Nested messages are decoded when they are read.
- * @throws RangeError if the message is malformed
+ * @throws if the message is malformed
  */
 export const protobufFields = (bytes: Buffer): Fields => {
-  let offset = 0;
-  const readVarint = (): bigint => {
-    let value = 0n;
-    for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = bytes.readUInt8(offset++);
-      value |= BigInt(byte & 127) << shift;
-      if (byte < 128) return value;
-    }
-    throw new RangeError('a varint is too long');
-  };
+  const reader = protobuf.Reader.create(bytes);
   const integers = new Map<number, bigint>();
   const delimitedFields: (readonly [number, Buffer])[] = [];
-  while (offset < bytes.length) {
-    const tag = Number(readVarint());
+  while (reader.pos < reader.len) {
+    const tag = reader.uint32();
     const number = tag >>> 3;
     const type = tag & 7;
-    if (type === VARINT) {
-      integers.set(number, BigInt.asIntN(64, readVarint()));
-    } else if (type === LENGTH_DELIMITED) {
-      const length = Number(readVarint());
-      delimitedFields.push([number, bytes.subarray(offset, offset + length)]);
-      offset += length;
-    } else if (type === FIXED_64 || type === FIXED_32) {
-      offset += type === FIXED_64 ? 8 : 4;
-    } else {
-      throw new RangeError(`wire type ${type} is unknown`);
-    }
+    if (type === VARINT) integers.set(number, BigInt(String(reader.int64())));
+    else if (type === LENGTH_DELIMITED) delimitedFields.push([number, reader.bytes() as Buffer]);
+    else reader.skipType(type);
   }
   return {
     text: (_, number) =>

@@ -8,6 +8,7 @@
  * always hides the statement's completion.
  */
 
+import QuickLRU from 'quick-lru';
 import type { Clock } from '../../../model/time.ts';
 import {
   COMPRESS,
@@ -25,7 +26,6 @@ import type {
   Reply,
   SplitStatement,
 } from '../../links/proxy/protocol.ts';
-import { RecentMap } from '../../links/proxy/recent-map.ts';
 import {
   describeStatement,
   protocolStep,
@@ -134,7 +134,7 @@ class MysqlProtocol implements Protocol {
   readonly #input = { client: new MessageBuffer(), server: new MessageBuffer() };
   /** The server's packets that are read, but not emitted yet. */
   readonly #output: Buffer[] = [];
-  readonly #prepared = new RecentMap<number, SqlStatement>(STATEMENTS_REMEMBERED);
+  readonly #prepared = new QuickLRU<number, SqlStatement>({ maxSize: STATEMENTS_REMEMBERED });
   /** What the server has yet to answer, in order. Some clients do not wait for each response. */
   readonly #queue: Pending[] = [];
   /** The capabilities that neither side has ruled out so far. */

@@ -8,9 +8,9 @@
  */
 
 import { createHash, type Hash } from 'node:crypto';
+import QuickLRU from 'quick-lru';
 import type { ReplyLine } from '../../../model/conversation.ts';
 import { bounded } from './proxy-log.ts';
-import { RecentMap } from './recent-map.ts';
 
 /** The content of one reply, which is hashed as it arrives. */
 export interface ReplyContent {
@@ -26,7 +26,7 @@ const CONTENTS_REMEMBERED = 100_000;
 
 export class Answers {
   /** By shape and content. */
-  readonly #numbers = new RecentMap<string, number>(CONTENTS_REMEMBERED);
+  readonly #numbers = new QuickLRU<string, number>({ maxSize: CONTENTS_REMEMBERED });
   /** By shape. */
   readonly #lastNumbers = new Map<string, number>();
 

@@ -6,6 +6,8 @@
  * to be news: the query hangs, its reply differs from the previous one, or the connection stays
  * open. So the history shows the state of each lasting connection, at most about a second late.
  */
+
+import QuickLRU from 'quick-lru';
 import type {
   ChangeLine,
   ConnectionLine,
@@ -14,7 +16,6 @@ import type {
   ReplyLine,
 } from '../../../model/conversation.ts';
 import { type Clock, millisToNanos, type Nanos } from '../../../model/time.ts';
-import { RecentMap } from './recent-map.ts';
 import { Sampler } from './sampler.ts';
 
 const RATE = { burst: 20, interval: 500 };
@@ -69,7 +70,7 @@ export class FailoverSample {
   readonly #workingSampler: Sampler;
   readonly #connections = new Map<number, ConnectionState>();
   readonly #writtenQueries = new WeakSet<QueryLine>();
-  readonly #queries = new RecentMap<number, QueryLine>(QUERIES_REMEMBERED);
+  readonly #queries = new QuickLRU<number, QueryLine>({ maxSize: QUERIES_REMEMBERED });
   /** The groups whose last query got an error, or lost its connection. */
   readonly #failingGroups = new Set<string>();
   #lineCount = 0;

@@ -10,7 +10,7 @@
  *
  * An exact key is at level 3 from the start.
  */
-import { RecentMap } from './recent-map.ts';
+import QuickLRU from 'quick-lru';
 
 /**
  * What the proxy records, by the kind of run.
@@ -97,7 +97,7 @@ export class LockKeys {
   /**
    * The keys that a query may have locked (level 2), and whether one has acquired them (level 3).
    */
-  readonly #followed = new RecentMap<string, boolean>(KEYS_REMEMBERED);
+  readonly #followed = new QuickLRU<string, boolean>({ maxSize: KEYS_REMEMBERED });
   readonly #hidesValues: boolean;
   readonly #listeners: ((key: string) => void)[] = [];
 

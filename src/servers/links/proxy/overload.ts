@@ -7,9 +7,9 @@
  * timer fires too seldom, or the server's reports of key changes come long after their replies.
  */
 
+import QuickLRU from 'quick-lru';
 import type { ConversationLine, ProxyOverloaded } from '../../../model/conversation.ts';
 import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
-import { RecentMap } from './recent-map.ts';
 
 const WINDOW: Nanos = millisToNanos(5_000);
 /**
@@ -36,7 +36,7 @@ const windowFrom = (from: Nanos) => ({
 });
 
 export class Overload {
-  readonly #repliedAt = new RecentMap<number, Nanos>(REPLIES_REMEMBERED);
+  readonly #repliedAt = new QuickLRU<number, Nanos>({ maxSize: REPLIES_REMEMBERED });
   #window: ReturnType<typeof windowFrom>;
   #isReported = false;
 

@@ -4,8 +4,8 @@
  * client's GETs. The sample still shows that the client was active, and that its server answered.
  */
 
+import QuickLRU from 'quick-lru';
 import { type Clock, type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
-import { RecentMap } from './recent-map.ts';
 
 /** Each group may have `burst` messages recorded at once, and then one in each interval. */
 interface Rate {
@@ -25,9 +25,9 @@ export class Sampler {
    * messages are left out while it is `burst` intervals ahead of the clock. `omitted` counts those
    * that were left out since the last recorded one.
    */
-  readonly #groups = new RecentMap<string, { paidUntil: Nanos; omitted: number }>(
-    GROUPS_REMEMBERED,
-  );
+  readonly #groups = new QuickLRU<string, { paidUntil: Nanos; omitted: number }>({
+    maxSize: GROUPS_REMEMBERED,
+  });
 
   constructor(clock: Pick<Clock, 'now'>, { burst, interval }: Rate = DEFAULT_RATE) {
     this.#burst = burst;

@@ -4,16 +4,16 @@
  */
 
 import type { Document } from 'bson';
+import QuickLRU from 'quick-lru';
 import type { Query } from '../../../links/proxy/protocol.ts';
-import { RecentMap } from '../../../links/proxy/recent-map.ts';
 
 const REMEMBERED = 5_000;
 
 export class Sessions {
   /** The id of each transaction's first query, by its session and its number there. */
-  readonly #transactions = new RecentMap<string, number>(REMEMBERED);
+  readonly #transactions = new QuickLRU<string, number>({ maxSize: REMEMBERED });
   /** The cursors that wait for new data, such as those of change streams. */
-  readonly #tailingCursors = new RecentMap<string, true>(REMEMBERED);
+  readonly #tailingCursors = new QuickLRU<string, true>({ maxSize: REMEMBERED });
 
   addTailingCursor(id: unknown): void {
     this.#tailingCursors.set(String(id), true);

@@ -13,6 +13,8 @@
  * - From the server: Z ReadyForQuery, E error, N notice, K BackendKeyData, A notification, D row, 1
  *   ParseComplete, G CopyInResponse, C CommandComplete, I empty query, s PortalSuspended.
  */
+
+import QuickLRU from 'quick-lru';
 import type { Topic } from '../../../../model/conversation.ts';
 import type { ClientClue } from '../../../../model/recovery-advice.ts';
 import type { PostgresError } from '../../../../model/trap.ts';
@@ -23,7 +25,6 @@ import type {
   Reply,
   SplitStatement,
 } from '../../../links/proxy/protocol.ts';
-import { RecentMap } from '../../../links/proxy/recent-map.ts';
 import { clientClueIn } from './client-clue.ts';
 import {
   errorReply,
@@ -115,13 +116,13 @@ export class PostgresProtocol implements Protocol {
    * Parsed messages that wait for the rest of their query or reply, by the side that has sent them.
    */
   readonly #unsentFrom: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
-  readonly #prepared = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
-  readonly #portals = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
+  readonly #prepared = new QuickLRU<string, SqlStatement>({ maxSize: NAMES_REMEMBERED });
+  readonly #portals = new QuickLRU<string, SqlStatement>({ maxSize: NAMES_REMEMBERED });
   /**
    * The portals that have not been executed yet. A second Execute returns only the rest of the
    * rows, so its reply gets no `answer`.
    */
-  readonly #freshPortals = new RecentMap<string, true>(NAMES_REMEMBERED);
+  readonly #freshPortals = new QuickLRU<string, true>({ maxSize: NAMES_REMEMBERED });
   /** What the server has yet to answer, in order. */
   readonly #queue: (Pending | typeof READY)[] = [];
   readonly #pendingOf = new WeakMap<Query, Pending>();

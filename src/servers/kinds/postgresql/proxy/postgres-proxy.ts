@@ -4,10 +4,10 @@
  * locks change. Those locks were found by the preflight, and their keys say where they are stored.
  */
 import pLimit from 'p-limit';
+import QuickLRU from 'quick-lru';
 import type { Topic } from '../../../../model/conversation.ts';
 import { belongsToSession, type LockName, lockNameOf } from '../../../../model/postgres-lock.ts';
 import type { OpenKindProxy, ProxiedServer } from '../../../links/proxy/protocol.ts';
-import { RecentMap } from '../../../links/proxy/recent-map.ts';
 import { PostgresProtocol } from './postgres-protocol.ts';
 import { ServerWatch } from './server-watch.ts';
 import { Sessions } from './sessions.ts';
@@ -73,7 +73,7 @@ export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }
     await Promise.all(watches.map(({ attached }) => attached));
   };
   const oneAtATime = pLimit(1);
-  const statements = new RecentMap<string, SqlStatement>(STATEMENTS_REMEMBERED);
+  const statements = new QuickLRU<string, SqlStatement>({ maxSize: STATEMENTS_REMEMBERED });
   const describe = (sql: string): SqlStatement => {
     const statement = statements.get(sql) ?? describeStatement(sql);
     statements.set(sql, statement);

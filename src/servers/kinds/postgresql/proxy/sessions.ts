@@ -3,8 +3,9 @@
  * clients' statements and replies, and the watch sees the lock change. Through this class, the
  * watch traces a change to one of the unsettled statements.
  */
+
+import QuickLRU from 'quick-lru';
 import type { Reply } from '../../../links/proxy/protocol.ts';
-import { RecentMap } from '../../../links/proxy/recent-map.ts';
 import type { SqlStatement } from './statement.ts';
 
 /** A statement that was forwarded to the server. */
@@ -37,9 +38,9 @@ const REMEMBERED = 1_000;
 
 export class Sessions {
   /** The sessions by the process id of their backends. PgBouncer invents these ids. */
-  readonly byBackend = new RecentMap<number, ProxiedSession>(REMEMBERED);
+  readonly byBackend = new QuickLRU<number, ProxiedSession>({ maxSize: REMEMBERED });
   /** The statements by the mark in the trigger's notice. */
-  readonly byMark = new RecentMap<string, SentStatement>(REMEMBERED);
+  readonly byMark = new QuickLRU<string, SentStatement>({ maxSize: REMEMBERED });
   /** The sessions with unsettled statements. */
   readonly active = new Set<ProxiedSession>();
   /** Wakes the watch, which sets this callback, when there is something new to look at. */

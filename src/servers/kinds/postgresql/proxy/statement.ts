@@ -4,12 +4,12 @@
  */
 
 import { createHash } from 'node:crypto';
+import QuickLRU from 'quick-lru';
 import { classifySql, type SqlClass } from '../../../../history/queries/classify-sql.ts';
 import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts';
 import { memoized } from '../../../../model/memoized.ts';
 import { type Condition, conditionOf, shortCondition } from '../../../../model/sql-condition.ts';
 import type { Query } from '../../../links/proxy/protocol.ts';
-import { RecentMap } from '../../../links/proxy/recent-map.ts';
 
 export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
   /** The statement's block comments. They may contain values, so they are never recorded. */
@@ -128,7 +128,7 @@ const statementOf = (sql: string, { work, subject, ...sqlClass }: SqlClass): Sql
 
 const STATEMENTS_REMEMBERED = 1_000;
 /** Many clients write the values into the text, so their statements repeat only without those. */
-const knownStatements = new RecentMap<string, SqlStatement>(STATEMENTS_REMEMBERED);
+const knownStatements = new QuickLRU<string, SqlStatement>({ maxSize: STATEMENTS_REMEMBERED });
 
 export const describeStatement = (source: string, dialect?: SqlDialect): SqlStatement => {
   const sql = withoutValues(source);
@@ -164,7 +164,7 @@ const tailOf = (sql: string, condition: Condition | undefined): string => {
   return shortCondition(condition, KEPT_TAIL - ending.length) + ending;
 };
 
-const shortenedStatements = new RecentMap<string, string>(STATEMENTS_REMEMBERED);
+const shortenedStatements = new QuickLRU<string, string>({ maxSize: STATEMENTS_REMEMBERED });
 
 /** The start stays as it is, because the test finds a blocked statement in the database by it. */
 const withoutMiddle = (sql: string): string => {
