@@ -7,6 +7,7 @@
  *
  * An entry that cannot be parsed becomes a record with only the field `ADDED.broken`.
  */
+import { parse } from 'csv-parse/sync';
 import { parseObject } from '../../history/parse-object.ts';
 import { headingIn } from './headings.ts';
 import { type LineReader, lineIn } from './line-reader.ts';
@@ -93,29 +94,15 @@ class TextReader implements LineReader {
 
 const DELIMITERS = [',', ';', '\t', '|'];
 
-/** Splits a row into its cells. A quote within a quoted cell is written twice. */
-const cellsOf = (row: string, delimiter: string): string[] => {
-  const cells: string[] = [];
-  let cell = '';
-  let isQuoted = false;
-  for (let at = 0; at < row.length; at += 1) {
-    const character = row[at] ?? '';
-    if (character === '"') {
-      if (isQuoted && row[at + 1] === '"') {
-        cell += '"';
-        at += 1;
-      } else {
-        isQuoted = !isQuoted;
-      }
-    } else if (character === delimiter && !isQuoted) {
-      cells.push(cell);
-      cell = '';
-    } else {
-      cell += character;
-    }
-  }
-  return [...cells, cell];
-};
+/** Empty if a quoted cell does not end. */
+const cellsOf = (row: string, delimiter: string): string[] =>
+  parse(row, {
+    delimiter,
+    record_delimiter: '\n',
+    ltrim: true,
+    relax_quotes: true,
+    skip_records_with_error: true,
+  })[0] ?? [];
 
 /** The delimiter of a table whose header is this line. Undefined if the line is no header. */
 const delimiterOf = (header: string): string | undefined =>
@@ -180,7 +167,11 @@ class TableReader implements LineReader {
     if (this.#pendingRow === '') this.#firstLine = this.#line;
     this.#pendingRow += this.#pendingRow === '' ? text : `\n${text}`;
     this.#quoteCount += text.split('"').length - 1;
-    if (this.#quoteCount % 2 === 0) this.#readRow();
+    // A quote within a cell, as in `a 5" disk`, opens nothing.
+    const isWhole =
+      this.#quoteCount % 2 === 0 ||
+      (this.#line === this.#firstLine && cellsOf(text, this.#delimiter ?? ',').length > 0);
+    if (isWhole) this.#readRow();
   }
 
   end(): void {
@@ -195,12 +186,15 @@ class TableReader implements LineReader {
   #readRow(): void {
     const row = this.#pendingRow;
     this.#pendingRow = '';
+    this.#quoteCount = 0;
     if (row.trim() === '') return;
     this.#delimiter ??= delimiterOf(row);
     // Lines above the header, such as a title.
     if (this.#delimiter === undefined) return;
     const cells = cellsOf(row, this.#delimiter);
-    if (this.#columnNames.length === 0) {
+    if (cells.length === 0) {
+      this.#onRecord({ [ADDED.broken]: row }, this.#firstLine, row);
+    } else if (this.#columnNames.length === 0) {
       this.#columnNames = cells.map((name) => name.trim());
     } else {
       this.#onRecord(

@@ -238,10 +238,17 @@ describe('nothing is lost', () => {
     expect(await answerOn([[...turns, line]])).toMatch(/^3: Line 5 is too long/);
   });
 
+  it('after a quote within a cell of a table', async () => {
+    const [first = '', ...rows] = turns.map((line) => line.replace(' ', ',').replace(' ', ','));
+    const answerWith = (remark: string) =>
+      answerOn([['time,host,message', first, first.replace(/[^,]*$/, remark), ...rows]]);
+    expect(await answerWith('a 5" disk')).toBe(await answerWith('a disk'));
+  });
+
   it('after a quote that a table never closes', async () => {
     const rows = turns.map((line) => line.replace(' ', ',').replace(' ', ','));
     expect(
-      await answerOn([['time,host,message', ...rows, `${time(5)},w1,5" disk`, rows[0] ?? '']]),
+      await answerOn([['time,host,message', ...rows, `${time(5)},w1,"a disk`, rows[0] ?? '']]),
     ).toMatch(/^3: Line 6 may be a lock event/);
   });
 });
