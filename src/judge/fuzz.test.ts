@@ -156,10 +156,7 @@ describe('whatever the bytes', () => {
     ],
     ['a byte-order mark', (text) => `\ufeff${text}`],
     ['two bytes for a character', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
-    [
-      'the same the other way round, without a mark',
-      (text) => Buffer.from(text, 'utf16le').swap16(),
-    ],
+    ['the same the other way round', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
   ])('%s change nothing', async (_, saved) => {
     const text = undamagedLines.join('');
     expect(await judge(Buffer.from(saved(text)))).toEqual(await judge(Buffer.from(text)));

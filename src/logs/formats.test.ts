@@ -3,7 +3,7 @@
  * were inside at once, and one handover is clean.
  */
 import { describe, expect, it } from 'vitest';
-import { asUtf8 } from '../history/encoding.ts';
+import { asUtf8 } from '../model/text-encoding.ts';
 import {
   type Deed,
   logFile,

@@ -9,5 +9,4 @@ it.each([
   ['UTF-8 with a mark', Buffer.from(`\ufeff${TEXT}`)],
   ['UTF-16 with a mark', utf16(`\ufeff${TEXT}`)],
   ['UTF-16, the high byte first', utf16(`\ufeff${TEXT}`).swap16()],
-  ['UTF-16 without a mark', utf16(TEXT)],
 ])('%s is read as what it says', (_, bytes) => expect(decodeText(bytes)).toBe(TEXT));

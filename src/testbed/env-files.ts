@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
+import { decodeText } from '../model/text-encoding.ts';
 import { orEmpty } from '../servers/runtime/connections.ts';
 import { EXAMPLE_WORD } from '../servers/runtime/stack/env-files.ts';
 
@@ -18,7 +19,7 @@ const MOST_BYTES = 256 * 1_024;
 export const textsOf = (file: string): readonly string[] =>
   orEmpty(() => {
     const stats = statSync(file);
-    return stats.isFile() && stats.size <= MOST_BYTES ? [readFileSync(file, 'utf8')] : [];
+    return stats.isFile() && stats.size <= MOST_BYTES ? [decodeText(readFileSync(file))] : [];
   });
 
 export const variablesInFile = (file: string): Readonly<Record<string, string>> =>

@@ -16,7 +16,6 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { asUtf8 } from '../../history/encoding.ts';
 import {
   InfrastructureError,
   messageOf,
@@ -24,6 +23,7 @@ import {
   UsageError,
   unopenable,
 } from '../../model/errors.ts';
+import { asUtf8 } from '../../model/text-encoding.ts';
 
 export interface LogFile {
   /** The name under which reports quote it: the base name if that is unique, or else the path. */

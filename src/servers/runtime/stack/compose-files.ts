@@ -3,9 +3,10 @@
  * `--stack`, such as compose.override.yml. We pass files with `--file`, and Compose then reads only
  * the named ones, so we have to add the others ourselves.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
+import { readUserText } from '../../../model/user-file.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -20,7 +21,7 @@ const OVERRIDES = [
 
 const dotEnvIn = (folder: string): Variables => {
   try {
-    return parseEnv(readFileSync(join(folder, '.env'), 'utf8'));
+    return parseEnv(readUserText(join(folder, '.env')));
   } catch {
     return {}; // Compose reports a file that it cannot read
   }

@@ -6,7 +6,7 @@ import { extname } from 'node:path';
 import type { HttpRequest } from '../../../model/app-request.ts';
 import { UsageError, unopenable } from '../../../model/errors.ts';
 import { damageInJsonSyntax } from '../../../model/text-damage.ts';
-import { decodeText, encodingOf } from '../../../model/text-encoding.ts';
+import { decodeText, hasByteOrderMark } from '../../../model/text-encoding.ts';
 import { contentTypeOf, type HttpMessage, headerIn } from './send-http.ts';
 
 const TYPES = new Map([
@@ -42,7 +42,7 @@ const bodyOf = (bytes: Buffer, contentType: string): string | Buffer => {
     return decodeText(bytes).replaceAll(/[\r\n]/g, '');
   }
   // Parsers expect JSON in plain UTF-8, but Windows tools often write UTF-16 or a byte order mark.
-  const isUnicode = isText || encodingOf(bytes).encoding !== 'utf-8';
+  const isUnicode = isText || hasByteOrderMark(bytes);
   if (/json/i.test(contentType) && isUnicode) return decodeText(bytes);
   return isText ? bytes.toString() : bytes;
 };

@@ -1,6 +1,6 @@
 /** Turns the bytes of a reply into the text that `--refused-if` is matched against. */
 
-import { isAscii, isUtf8 } from 'node:buffer';
+import { isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Transform } from 'node:stream';
 import zlib from 'node:zlib';
@@ -12,8 +12,6 @@ import type { HttpAnswer } from './reply.ts';
  * the memory.
  */
 export const KEPT_BODY = 1_000_000;
-/** A page must name its charset within this many bytes. */
-const START_OF_PAGE = 1_024;
 
 /** Only the start of a long body is kept, so a missing end is no error. */
 const ALLOW_MISSING_END = { finishFlush: zlib.constants.Z_SYNC_FLUSH };
@@ -54,26 +52,13 @@ const decompressed = async (bytes: Buffer, coding: string): Promise<Buffer | und
   return Buffer.concat(chunks);
 };
 
-const charsetOf = (bytes: Buffer, contentType: string): string | undefined =>
-  /charset=["']?([\w-]+)/i.exec(contentType)?.[1] ??
-  /<(?:meta[^>]+charset|\?xml[^>]+encoding)=["']?([\w-]+)/i.exec(
-    bytes.toString('latin1', 0, START_OF_PAGE),
-  )?.[1];
-
-const textOf = (bytes: Buffer, contentType = ''): string => {
-  const charset = charsetOf(bytes, contentType);
-  // Servers often declare a default charset, but send UTF-8. Text in another charset is hardly ever
-  // valid UTF-8, so the bytes count for more than the header.
-  const isPlainlyUtf8 = isUtf8(bytes) && !isAscii(bytes);
-  // `TextDecoder` takes `utf-16` for little-endian, so a big-endian byte order mark must overrule
-  // the charset.
-  const hasBigEndianMark = bytes[0] === 0xfe && bytes[1] === 0xff;
-  if (charset === undefined || isPlainlyUtf8 || hasBigEndianMark) return decodeText(bytes);
-  try {
-    return new TextDecoder(charset).decode(bytes);
-  } catch {
-    return decodeText(bytes);
-  }
+const textOf = async (bytes: Buffer, contentType = ''): Promise<string> => {
+  // Servers often declare ISO-8859-1 but send UTF-8, for which the library would give `Ã©` for `é`.
+  if (isUtf8(bytes) && !bytes.includes(0)) return decodeText(bytes);
+  // Its tables of characters are large, and few replies need them.
+  const { decodeBuffer } = await import('encoding-sniffer');
+  const [, charset = ''] = /charset=["']?([\w-]+)/i.exec(contentType) ?? [];
+  return decodeBuffer(bytes, { transportLayerEncodingLabel: charset, defaultEncoding: 'utf-8' });
 };
 
 /** Codings that are no compression, such as `identity` or a misplaced `UTF-8`, change nothing. */
@@ -92,5 +77,5 @@ export const replyTextOf = async (
     if (!plain) return { body: '', unreadCoding: coding };
     bytes = plain;
   }
-  return { body: textOf(bytes, headers['content-type']) };
+  return { body: await textOf(bytes, headers['content-type']) };
 };
