@@ -3,6 +3,8 @@
  * launchers such as `npx`, and the scripts of package.json. It runs nothing.
  */
 import { posix } from 'node:path';
+import { parse, type SyntaxNode } from 'unbash';
+import { childNodesOf, wordsOfCommand } from '../../model/shell-script.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { filesInFolder, packageSectionIn } from '../../testbed/project-files.ts';
 
@@ -17,22 +19,12 @@ export interface Invocation extends Scope {
   readonly words: readonly string[];
 }
 
-/** A redirection, an operator, or a word with its quotes. */
-export const TOKEN =
-  /\d?[<>]+&? *[^\s;&|]+|[;&|\n]+|(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s;&|<>])+/g;
-const QUOTED = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/g;
 const LAUNCHER =
   /^(?:npx|bunx|env|cross-env|exec|xvfb-run|(?:npm|pnpm|yarn) (?:exec|dlx)|(?:uv|poetry|pipenv|pdm) run|python[\d.]* -m)(?: (?:--|-[yqa]|--yes|--no[\w-]*))*(?= )/;
 const PACKAGE_MANAGER = /^(npm|pnpm|yarn|bun)$/;
 const FOLDER_OPTIONS = ['--prefix', '--cwd', '--dir', '-C'];
 /** Ends the reading of scripts that call each other. */
 export const DEEPEST_SCRIPT = 5;
-
-export const unquoted = (word: string): string =>
-  word.replace(
-    QUOTED,
-    (_, single, double, escaped) => single ?? double?.replace(/\\(["\\])/g, '$1') ?? escaped,
-  );
 
 /** Whether the test or the shell fills something into this text, which may be the test's address. */
 export const isComputed = (text: string): boolean => /[$`]|\{(url|listen)\}/.test(text);
@@ -58,15 +50,6 @@ const withAssigned = ({ folder, variables }: Scope, words: readonly string[]): S
   folder,
   variables: { ...variables, ...Object.fromEntries(assignmentsIn(words)) },
 });
-
-const simpleCommandsOf = (script: string): string[][] => {
-  const commands: string[][] = [[]];
-  for (const [token] of script.replaceAll('\\\n', '').matchAll(TOKEN)) {
-    if (/^[;&|\n]/.test(token)) commands.push([]);
-    else if (!/^\d?[<>]/.test(token)) commands.at(-1)?.push(unquoted(token));
-  }
-  return commands.filter((words) => words.length > 0);
-};
 
 const ofPackageManager = (invocation: Invocation, depth: number): Invocation[] => {
   const { program, words, variables } = invocation;
@@ -106,11 +89,21 @@ const ofWords = (
 
 export const invocationsOf = (script: string, start: Scope, depth = 0): Invocation[] => {
   let scope = start;
-  return simpleCommandsOf(script).flatMap((words) => {
+  const ofCommand = (words: readonly string[]): Invocation[] => {
     const [first, path = '~'] = words;
     if (first === 'cd') scope = { ...scope, folder: pathFrom(scope.folder, path) };
     else if (first === 'export') scope = withAssigned(scope, words);
-    else return ofWords(words, scope, depth);
+    else if (first !== undefined) return ofWords(words, scope, depth);
     return [];
-  });
+  };
+  const ofNode = (node: SyntaxNode): Invocation[] => {
+    if (node.type === 'Command') return ofCommand(wordsOfCommand(node));
+    const outerScope = scope;
+    const invocations = childNodesOf(node).flatMap(ofNode);
+    // A `cd` within parentheses or in the background does not affect the commands after it.
+    const hasOwnShell = node.type === 'Subshell' || (node.type === 'Statement' && node.background);
+    if (hasOwnShell) scope = outerScope;
+    return invocations;
+  };
+  return ofNode(parse(script));
 };

@@ -4,10 +4,12 @@
  * leave the web process alone.
  */
 import { posix } from 'node:path';
+import { parse, type Statement } from 'unbash';
+import { commandsIn, wordsOfCommand } from '../../model/shell-script.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { procfileLinesIn } from '../../testbed/procfile.ts';
 import { filesInFolder, packageSectionIn } from '../../testbed/project-files.ts';
-import { DEEPEST_SCRIPT, optionValues, pathFrom, TOKEN, unquoted } from './invocations.ts';
+import { DEEPEST_SCRIPT, optionValues, pathFrom } from './invocations.ts';
 
 export interface Part {
   /** What the project calls it, such as the name of its script. May be empty. */
@@ -41,26 +43,27 @@ export const commandOfScript = (name: string, scripts: Scripts): string => {
   return isPlain ? text : `npm run ${shellWords([name])}`;
 };
 
+const firstWordsOf = (script: string): string[] =>
+  commandsIn(parse(script)).slice(0, 1).flatMap(wordsOfCommand);
+
+/** One of the commands that `;`, `&` and line breaks separate. */
 interface Piece {
   readonly text: string;
-  /** The operator after it. Empty for the last. */
-  readonly end: string;
+  readonly isInBackground: boolean;
+  /** Its parts between `&&`. */
+  readonly steps: readonly string[];
 }
 
-/** Cuts a command at these operators, except within quotes and parentheses. */
-const piecesOf = (command: string, operator: RegExp): Piece[] => {
-  const pieces: Piece[] = [];
-  let start = 0;
-  let depth = 0;
-  for (const { 0: token, index } of command.matchAll(TOKEN)) {
-    const bare = token.replace(/'[^']*'|"(?:\\.|[^"\\])*"|\\./g, '');
-    depth += bare.split(/[({]/).length - bare.split(/[)}]/).length;
-    // `&>` is a redirection.
-    if (depth > 0 || !operator.test(token) || command[index + 1] === '>') continue;
-    pieces.push({ text: command.slice(start, index).trim(), end: token });
-    start = index + token.length;
-  }
-  return [...pieces, { text: command.slice(start).trim(), end: '' }].filter(({ text }) => text);
+const pieceOf = (script: string, { command, background = false }: Statement): Piece => {
+  const { commands, operators } =
+    command.type === 'AndOr' ? command : { commands: [command], operators: [] };
+  const starts = commands.filter((_, index) => operators[index - 1] !== '||');
+  const ends = commands.filter((_, index) => operators[index] !== '||');
+  return {
+    text: script.slice(command.pos, command.end),
+    isInBackground: background,
+    steps: starts.map(({ pos }, index) => script.slice(pos, ends[index]?.end)),
+  };
 };
 
 /** `*` stands for one part of a name for npm-run-all, and for any text for concurrently. */
@@ -141,7 +144,7 @@ const scriptNameIn = (command: string): string | undefined =>
 
 /** What this program starts. Empty if it is no launcher that we know. */
 const childrenOf = (command: string, folder: string, depth: number): Part[] => {
-  const [path = '', ...words] = (command.match(TOKEN) ?? []).map(unquoted);
+  const [path = '', ...words] = firstWordsOf(command);
   const program = posix.basename(path);
   const scripts = scriptsIn(folder);
   const script = scriptNameIn(command);
@@ -160,8 +163,8 @@ const childrenOf = (command: string, folder: string, depth: number): Part[] => {
 /** The folder in which a command runs after these steps. */
 const folderAfter = (steps: readonly string[], folder: string): string =>
   steps.reduce((current, step) => {
-    const [, path] = /^cd (\S+)$/.exec(step) ?? [];
-    return path ? pathFrom(current, unquoted(path)) : current;
+    const [program, path] = firstWordsOf(step);
+    return program === 'cd' && path ? pathFrom(current, path) : current;
   }, folder);
 
 /** Splits each of these again, after the steps that they have in common. */
@@ -182,7 +185,7 @@ const splitFurther = (
 
 const inBackground = (pieces: readonly Piece[], folder: string, depth: number): Part[] => {
   const wanted = pieces.filter(({ text }) => text.includes('&&') || !JOB_CONTROL.test(text));
-  const keepsRunning = (piece: Piece): boolean => piece.end === '&' || piece === wanted.at(-1);
+  const keepsRunning = (piece: Piece): boolean => piece.isInBackground || piece === wanted.at(-1);
   return wanted.filter(keepsRunning).flatMap((piece) => {
     const steps = wanted.slice(0, wanted.indexOf(piece)).filter((one) => !keepsRunning(one));
     const command = piece.text.replace(/^\((.*)\)$/s, '$1').trim();
@@ -195,10 +198,11 @@ const inBackground = (pieces: readonly Piece[], folder: string, depth: number): 
   });
 };
 
-const ofLastStep = (command: string, folder: string, depth: number): Part[] => {
-  const steps = piecesOf(command, /^(&&|;|\n)$/).map(({ text }) => text);
+const ofLastStep = (pieces: readonly Piece[], folder: string, depth: number): Part[] => {
+  const steps = pieces.flatMap((piece) => piece.steps);
   let last = steps.pop() ?? '';
-  if (piecesOf(last, /^\|/).length > 1) return [];
+  // With `|` or `||`, the programs depend on each other.
+  if (/^(Pipeline|AndOr)$/.test(parse(last).commands[0]?.command.type ?? '')) return [];
   for (;;) {
     const [start, assignment] = ASSIGNMENT.exec(last) ?? LAUNCHER.exec(last)?.slice(0, 1) ?? [];
     if (start === undefined) break;
@@ -213,11 +217,12 @@ const ofLastStep = (command: string, folder: string, depth: number): Part[] => {
 
 /** The programs that a command starts side by side. Any other command is its own only part. */
 export const partsOf = (command: string, folder: string, depth = 0): Part[] => {
-  if (depth > DEEPEST_SCRIPT || CONTROL_FLOW.test(command)) return [partOf(command)];
-  const pieces = piecesOf(command, /^[&;\n]$/);
-  const parts = pieces.some(({ end }) => end === '&')
+  const { commands, errors } = parse(command);
+  if (depth > DEEPEST_SCRIPT || errors || CONTROL_FLOW.test(command)) return [partOf(command)];
+  const pieces = commands.map((statement) => pieceOf(command, statement));
+  const parts = pieces.some(({ isInBackground }) => isInBackground)
     ? inBackground(pieces, folder, depth)
-    : ofLastStep(command, folder, depth);
+    : ofLastStep(pieces, folder, depth);
   if (parts.length > 1) return parts;
   const name = scriptNameIn(command) ?? '';
   const direct = commandOfScript(name, scriptsIn(folder));

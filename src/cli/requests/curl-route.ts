@@ -2,10 +2,8 @@
  * Finds the method and the path in a `curl` command, so that reports can use them as the command's
  * name.
  */
-
-/** A word of a shell command, with its quoted parts. */
-const WORD = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s'"\\])+/gs;
-const QUOTED = /'[^']*'|"(?:\\.|[^"\\])*"/gs;
+import { parse } from 'unbash';
+import { wordsOfCommand } from '../../model/shell-script.ts';
 
 /** Matches a URL, whose scheme may be missing if it has a port. The group is its path. */
 const TARGET = /^(?:https?:\/\/[^/?\s]+|localhost|[\w.-]+:(?:\d+|\{\w+\}|\$\{?\w+\}?))([/?]\S*)?$/;
@@ -27,12 +25,14 @@ const methodOf = (words: readonly string[]): string => {
 
 /** Such as `POST /orders/7/pay`. Undefined unless the command is one `curl` with one URL. */
 export const curlRouteOf = (command: string): string | undefined => {
-  const line = command.replaceAll('\\\n', ' ').trim();
-  const hasSeveralCommands = /[|;`\n]|&&|\$\(/.test(line.replace(QUOTED, ''));
-  const [program, ...words] = (line.match(WORD) ?? []).map((word) =>
-    word.replace(QUOTED, (quoted) => quoted.slice(1, -1)),
+  const [first, ...others] = parse(command).commands;
+  if (first?.command.type !== 'Command' || others.length > 0) return undefined;
+  // Outside quotes, `$(…)` may add any options.
+  const hasComputedWords = first.command.args.some(
+    (word) => word.type === 'Word' && word.parts?.some(({ type }) => type === 'CommandExpansion'),
   );
-  if (program !== 'curl' || hasSeveralCommands) return undefined;
+  const [program, ...words] = wordsOfCommand(first.command);
+  if (program !== 'curl' || hasComputedWords) return undefined;
   const [url, ...otherUrls] = words.filter(
     (word, index) => TARGET.test(word) && !TAKES_VALUE.test(words[index - 1] ?? ''),
   );

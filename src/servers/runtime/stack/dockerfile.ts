@@ -5,53 +5,52 @@
  */
 import { readFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
+import { Copy, DockerfileParser, type Instruction, PropertyInstruction } from 'dockerfile-ast';
+import { decodeText } from '../../../model/text-encoding.ts';
 import { unescaped } from './host-paths.ts';
 import type { Build } from './project.ts';
+
+/** A script for the shell, or the words of the exec form, such as `["node", "web.js"]`. */
+type CommandLine = string | readonly string[];
 
 /** One stage of a Dockerfile, with all that it inherits from earlier stages. */
 export interface BuiltImage {
   /** The image from a registry on which the stage is based, such as `node:20-slim`. */
   readonly base: string;
-  readonly entrypoint?: string;
-  readonly command?: string;
+  readonly entrypoint?: CommandLine;
+  readonly command?: CommandLine;
   readonly exposed: readonly string[];
   readonly workdir: string;
   /** What it copies from the build context. A `target` that ends with `/` is a folder. */
   readonly copies: readonly { readonly source: string; readonly target: string }[];
 }
 
-/** The instructions, each on one line, as a keyword in upper case and its argument. */
-const instructionsIn = (text: string): (readonly [keyword: string, argument: string])[] =>
-  text
-    .replace(/^\s*#.*\n/gm, '')
-    .replace(/\\[ \t]*\r?\n/g, ' ')
-    // The lines of a here-document are a script, in which `from x import y` is no instruction.
-    .replace(/<<-?["']?(\w+)["']?[^\n]*\n[\s\S]*?^\s*\1\s*$/gm, '')
-    .split(/\r?\n/)
-    .map((line) => {
-      const [, keyword = '', argument = ''] = /^\s*(\w+)\s+(.*)/.exec(line) ?? [];
-      return [keyword.toUpperCase(), argument.trim()];
-    });
-
-/** Turns `["node", "web.js"]` into `node web.js`. The shell form stays as it is. */
-const commandLineOf = (argument: string): string => {
+/** The library's `getJSONStrings` would read `["a b"]` as `ab`. */
+const commandLineOf = (argument: string): CommandLine => {
   try {
     const words: unknown = JSON.parse(argument);
-    return Array.isArray(words) ? words.join(' ') : argument;
+    return Array.isArray(words) ? words.map(String) : argument;
   } catch {
     return argument;
   }
 };
 
+const wordsOf = (argument: string): string[] => {
+  const line = commandLineOf(argument);
+  return typeof line === 'string' ? line.split(/\s+/) : [...line];
+};
+
 const withCopy = (stage: BuiltImage, argument: string): BuiltImage => {
-  // With `--from`, the files come from another stage or image, and not from the build context.
-  if (argument.includes('--from=')) return stage;
-  const sources = commandLineOf(argument.replace(/^(--\S+\s+)+/, '')).split(/\s+/);
+  const sources = wordsOf(argument);
   const destination = sources.pop() ?? '';
   const isFolder = /(^\.|\/)$/.test(destination);
   const target = posix.resolve(stage.workdir, destination) + (isFolder ? '/' : '');
   return { ...stage, copies: [...stage.copies, ...sources.map((source) => ({ source, target }))] };
 };
+
+/** Such files come from another stage or image, and not from the build context. */
+const copiesFromImage = (instruction: Instruction): boolean =>
+  instruction instanceof Copy && instruction.getFromFlag() !== null;
 
 const withInstruction = (stage: BuiltImage, keyword: string, argument: string): BuiltImage => {
   if (keyword === 'CMD') return { ...stage, command: commandLineOf(argument) };
@@ -62,19 +61,17 @@ const withInstruction = (stage: BuiltImage, keyword: string, argument: string): 
   return { ...stage, exposed: [...stage.exposed, ...argument.split(/\s+/)] };
 };
 
-/**
- * The variables of `ENV A=1 B="2 3"`, or of the older form `ENV A 1`. An `ARG` may have no value.
- */
-const variablesIn = (keyword: string, argument: string): (readonly [string, string?])[] => {
-  const words = [...argument.matchAll(/(?:"[^"]*"|'[^']*'|\S)+/g)].map(([word]) =>
-    word.replace(/["']/g, ''),
-  );
-  const [first = '', ...rest] = words;
-  if (keyword === 'ENV' && !first.includes('=')) return [[first, rest.join(' ')]];
-  return words.map((word) => {
-    const [name = '', ...value] = word.split('=');
-    return value.length > 0 ? [name, value.join('=')] : [name];
-  });
+/** The variables of an `ENV` or an `ARG`. An `ARG` may have no value. */
+const variablesIn = (instruction: PropertyInstruction): (readonly [string, string | null])[] => {
+  // The library takes `ARG A B=1` for the older form `ENV A 1`, so it gets one variable at a time.
+  const texts = instruction.getPropertyArguments().map((word) => `ARG ${word.getValue()}`);
+  const declarations =
+    instruction.getKeyword() === 'ARG'
+      ? DockerfileParser.parse(texts.join('\n')).getARGs()
+      : [instruction];
+  return declarations
+    .flatMap((one) => one.getProperties())
+    .map((property) => [property.getName(), property.getValue()]);
 };
 
 /** The stage that `build` selects, which is its `target` or else the last one. */
@@ -85,27 +82,29 @@ export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | u
       /\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)/g,
       (_, braced, fallback, bare) => values.get(braced ?? bare) || (fallback ?? ''),
     );
-  const define = (keyword: string, argument: string): void => {
-    for (const [name, value = values.get(name) ?? ''] of variablesIn(keyword, argument)) {
-      values.set(name, String(build.args?.[name] ?? expanded(value)));
+  const define = (instruction: PropertyInstruction): void => {
+    for (const [name, value] of variablesIn(instruction)) {
+      values.set(name, String(build.args?.[name] ?? expanded(value ?? values.get(name) ?? '')));
     }
   };
   const stages = new Map<string, BuiltImage>();
   let stageName = '';
-  for (const [keyword, argument] of instructionsIn(text)) {
+  for (const instruction of DockerfileParser.parse(text).getInstructions()) {
+    const keyword = instruction.getKeyword();
+    // It comes without options such as `--platform` and `--chown`.
+    const argument = instruction.getArgumentsContent() ?? '';
     const stage = stages.get(stageName);
-    if (keyword === 'ARG' || keyword === 'ENV') {
-      define(keyword, argument);
+    if (instruction instanceof PropertyInstruction && keyword !== 'LABEL') {
+      define(instruction);
     } else if (keyword === 'FROM') {
-      const words = expanded(argument).split(/\s+/);
-      // The form is `FROM [--option] base [AS name]`, where the base may be an earlier stage.
-      const [base = '', , name = `#${stages.size}`] = words.filter((word) => !/^--/.test(word));
+      // The form is `FROM base [AS name]`, where the base may be an earlier stage.
+      const [base = '', , name = `#${stages.size}`] = wordsOf(expanded(argument));
       stageName = name.toLowerCase();
       stages.set(
         stageName,
         stages.get(base.toLowerCase()) ?? { base, exposed: [], workdir: '/', copies: [] },
       );
-    } else if (stage) {
+    } else if (stage && !copiesFromImage(instruction)) {
       // The variables in a command are not expanded, since they get their values only in the
       // running container.
       const value = ['CMD', 'ENTRYPOINT'].includes(keyword) ? argument : expanded(argument);
@@ -121,7 +120,7 @@ export const readDockerfile = (build: Build, folder: string): BuiltImage | undef
   if (inline !== undefined) return parseDockerfile(unescaped(inline), build);
   try {
     const path = resolve(folder, unescaped(context), unescaped(dockerfile));
-    return parseDockerfile(readFileSync(path, 'utf8'), build);
+    return parseDockerfile(decodeText(readFileSync(path)), build);
   } catch {
     return undefined;
   }

@@ -62,6 +62,11 @@ it.each<[string, object, Files]>([
     {},
   ],
   [
+    'a script with a comment and a secret in a file',
+    { command: ['sh', '-c', 'redis-server --port 6380 --requirepass "$$(cat /s)" # --port 1'] },
+    { '/s': 'one\n' },
+  ],
+  [
     'a file that a script writes',
     { command: ['sh', '-c', 'cat >a <<E\nport 6380\nrequirepass one\nE\nredis-server a'] },
     {},
@@ -74,6 +79,11 @@ it('reads a file that the Dockerfile copies', () => {
   const dockerfile = 'FROM redis\nCOPY my.conf /etc/\nCMD ["redis-server", "/etc/my.conf"]';
   const service = built(dockerfile, folderWith({ 'my.conf': SETTINGS }));
   expect(redisWith(service).settings).toEqual({ port: 6380, password: 'one' });
+});
+
+it('takes the words of a CMD in the exec form as they are', () => {
+  const service = built(`FROM redis\nCMD ["redis-server", "--requirepass", "it's (one)"]`);
+  expect(redisWith(service).settings).toEqual({ port: 6379, password: "it's (one)" });
 });
 
 it.each([

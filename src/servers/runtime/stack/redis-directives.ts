@@ -4,6 +4,15 @@
  * redis.conf, so that the password, the port and the rest are found in the same places.
  */
 import { posix } from 'node:path';
+import {
+  type Command,
+  type HereDocBody,
+  type ParameterExpansionPart,
+  parse,
+  type Word,
+  type WordPart,
+} from 'unbash';
+import { commandsIn } from '../../../model/shell-script.ts';
 import { fileInContainer } from './container-file.ts';
 import { withNeededCommands } from './disabled-commands.ts';
 import { readDockerfile } from './dockerfile.ts';
@@ -30,36 +39,40 @@ const DATA_FOLDER = '/data';
 /** Ends the reading of files that include each other. */
 const DEEPEST_INCLUDE = 3;
 
+/** A redis.conf is no shell script: `user app on >secret` has no redirection. */
 const CONFIGURATION_WORD = /"((?:\\.|[^"\\])*)"|'([^']*)'|(\S+)/g;
-const SHELL_WORD = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\$\([^)]*\)|\\.|[^\s;&|])+|[;&|\n]/g;
-const SHELL_PIECE = /'([^']*)'|"((?:\\.|[^"\\])*)"|([^'"]+)/g;
-const END_OF_COMMAND = /^[;&|\n]$/;
+/** Stands between the words of two commands. */
+const END_OF_COMMAND = '\n';
+
+interface Container {
+  readonly variables: Variables;
+  readonly read: ReadFile;
+}
+
+const valueOfVariable = (
+  { parameter, operation }: ParameterExpansionPart,
+  container: Container,
+): string => {
+  const value = container.variables[parameter] ?? '';
+  if (operation?.type !== 'Default') return value;
+  const operand = expanded(operation.operand, container);
+  return operation.operator.endsWith('+') ? value && operand : value || operand;
+};
 
 /** Fills in `$NAME`, `${NAME:-default}` and `$(cat FILE)`, as the shell in the container would. */
-const expanded = (text: string, variables: Variables, read: ReadFile): string =>
-  text.replace(
-    /\$\((?:cat|<) *([^)]+)\)|\$\{(\w+)(?::?-([^}]*)|[^}]*)\}|\$(\w+)/g,
-    (_, file: string | undefined, braced, fallback, bare) =>
-      (file === undefined
-        ? variables[braced ?? bare] || fallback
-        : read(expanded(file, variables, read))) ?? '',
-  );
-
-const wordsOfScript = (script: string, variables: Variables, read: ReadFile): string[] =>
-  (
-    script
-      .replaceAll('\\\n', ' ')
-      // As in `${PASSWORD:+--requirepass "$PASSWORD"}`
-      .replace(/\$\{(\w+):?\+((?:\$\{[^}]*\}|[^}])*)\}/g, (_, name, text) =>
-        variables[name] ? text : '',
-      )
-      .match(SHELL_WORD) ?? []
-  ).map((word) =>
-    word.replace(
-      SHELL_PIECE,
-      (_, single, double, bare) => single ?? expanded(double ?? bare, variables, read),
-    ),
-  );
+const expanded = (part: Word | WordPart | HereDocBody, container: Container): string => {
+  if (part.type === 'SimpleExpansion') return container.variables[part.text.slice(1)] ?? '';
+  if (part.type === 'ParameterExpansion') return valueOfVariable(part, container);
+  if (part.type === 'CommandExpansion') {
+    const [, path = ''] = /^\$\((?:cat|<) *(.+)\)$/.exec(part.text) ?? [];
+    return container.read(wordsOfScript(path, container)[0] ?? '') ?? '';
+  }
+  const isComposed =
+    part.type === 'Word' || part.type === 'DoubleQuoted' || part.type === 'HereDocBody';
+  const parts = isComposed && part.parts;
+  if (parts) return parts.map((inner) => expanded(inner, container)).join('');
+  return 'value' in part ? part.value : part.text;
+};
 
 const directivesInFile = (text: string): Directive[] =>
   text.split('\n').flatMap((line): Directive[] => {
@@ -69,14 +82,44 @@ const directivesInFile = (text: string): Directive[] =>
     return name === undefined || name.startsWith('#') ? [] : [[name.toLowerCase(), ...words]];
   });
 
-/** An option has the words up to the next one. A script may also write a file, line by line. */
+/** `${PASSWORD:+--requirepass "$PASSWORD"}` stands for two words, or for none. */
+const wordsFor = (word: Word, container: Container): string[] => {
+  const [part, ...others] = word.parts ?? [];
+  if (part?.type === 'ParameterExpansion' && others.length === 0) {
+    const { parameter, operation } = part;
+    if (operation?.type === 'Default' && operation.operator.endsWith('+')) {
+      return container.variables[parameter] ? wordsOfScript(operation.operand.text, container) : [];
+    }
+  }
+  return [expanded(word, container)];
+};
+
+/** A script may write a redis.conf, so each line of a here-document counts as a command. */
+const linesOf = (command: Command, container: Container): (readonly string[])[] => [
+  [command.name, ...command.args].flatMap((word) =>
+    word?.type === 'Word' ? wordsFor(word, container) : [],
+  ),
+  ...command.redirects.flatMap<readonly string[]>((redirect) =>
+    redirect.type === 'HereDoc'
+      ? directivesInFile(expanded(redirect.body, container))
+      : [redirect.target ? wordsFor(redirect.target, container) : []],
+  ),
+];
+
+const wordsOfScript = (script: string, container: Container): string[] =>
+  commandsIn(parse(script))
+    .flatMap((command) => linesOf(command, container))
+    .flatMap((words) => [END_OF_COMMAND, ...words])
+    .slice(1);
+
+/** An option has the words up to the next one. */
 const directivesInCommand = (words: readonly string[]): Directive[] => {
   const directives: [string, ...string[]][] = [['']];
   for (const word of words) {
     const current = directives.at(-1) as [string, ...string[]];
     // Dragonfly takes `--port=6380`, and Redis takes an option with its value in one word.
     const [, option, value] = /^--([\w-]+)(?:[= ](.*))?$/s.exec(word) ?? [];
-    if (END_OF_COMMAND.test(word)) directives.push(['']);
+    if (word === END_OF_COMMAND) directives.push(['']);
     else if (option) directives.push([option.toLowerCase(), ...(value ? [value] : [])]);
     else if (current[0] === '') current[0] = word;
     else current.push(word);
@@ -86,16 +129,16 @@ const directivesInCommand = (words: readonly string[]): Directive[] => {
 
 const commandWordsOf = (project: Project, name: string, read: ReadFile): string[] => {
   const service = project.services[name] as Service;
-  const ofScript = (script: string) => wordsOfScript(script, variablesOf(service), read);
+  const ofScript = (script: string) =>
+    wordsOfScript(script, { variables: variablesOf(service), read });
   const build = buildOf(project, name);
   const built = build && readDockerfile(build, project.folder);
-  // An entrypoint in the compose file also discards the image's command.
-  const parts = service.entrypoint
-    ? [service.entrypoint, service.command]
-    : [built?.entrypoint, service.command ?? built?.command];
-  const words = parts.flatMap((part) =>
-    typeof part === 'string' ? ofScript(unescaped(part)) : (part ?? []).map(unescaped),
+  const [entrypoint, command] = [service.entrypoint, service.command].map((part) =>
+    typeof part === 'string' ? unescaped(part) : part?.map(unescaped),
   );
+  // An entrypoint in the compose file also discards the image's command.
+  const parts = entrypoint ? [entrypoint, command] : [built?.entrypoint, command ?? built?.command];
+  const words = parts.flatMap((part = []) => (typeof part === 'string' ? ofScript(part) : part));
   return words.flatMap((word, index) =>
     /^-\w*c$/.test(words[index - 1] ?? '') ? ofScript(word) : word,
   );

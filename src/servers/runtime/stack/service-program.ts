@@ -50,8 +50,8 @@ export const programOf = (project: Project, name: string): Program => {
     image: image.toLowerCase(),
     owner: reference.replace(/\/?[^/]*$/, ''),
     tag,
-    command: [entrypoint ?? built?.entrypoint, command].filter(Boolean).join(' ').trim(),
-    hasEntrypoint: Boolean(entrypoint ?? built?.entrypoint),
+    command: [entrypoint ?? built?.entrypoint, command].flat().filter(Boolean).join(' ').trim(),
+    hasEntrypoint: Boolean((entrypoint ?? built?.entrypoint)?.length),
     exposed: built?.exposed ?? [],
   };
 };
