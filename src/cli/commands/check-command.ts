@@ -27,7 +27,6 @@ import { readLogSources } from '../configuration/read-configuration.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
-import { checkLogs } from '../logs/check-logs.ts';
 import { logFlagOf } from '../logs/command-with.ts';
 import {
   clearReportFiles,
@@ -161,6 +160,8 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
     return await judgeAgain(paths[0] ?? '', first, flags);
   }
   const { expect, report: _report, json: _json, ttl, ...options } = flags;
+  // Every other command would otherwise load this code and its parsers.
+  const { checkLogs } = await import('../logs/check-logs.ts');
   return await checkLogs(files, {
     ...options,
     ...(ttl !== undefined && { ttl: millisToNanos(ttl) }),

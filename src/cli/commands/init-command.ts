@@ -12,7 +12,6 @@ import { list } from '../../model/phrases.ts';
 import { starterFile } from '../../servers/runtime/package-root.ts';
 import type { Choice, HelpPage } from '../help/help-page.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
-import { initProject } from '../init/init-project.ts';
 import { FILE } from '../init/proposal.ts';
 import { schemaComment } from '../init/schema-comment.ts';
 import { STARTER_GROUPS, STARTERS, type Starter } from '../starters.ts';
@@ -90,9 +89,11 @@ export const addInitCommand = (program: Command): void => {
       'Name one of the following examples.',
       oneOf('init', Object.keys(STARTERS)),
     )
-    .action((name = '') => {
+    .action(async (name = '') => {
       const starter = STARTERS[name];
-      if (starter) writeStarter(name, starter);
-      else process.stdout.write(initProject());
+      if (starter) return writeStarter(name, starter);
+      // Every other command would otherwise load this code and its parsers.
+      const { initProject } = await import('../init/init-project.ts');
+      process.stdout.write(initProject());
     });
 };

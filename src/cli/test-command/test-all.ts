@@ -22,7 +22,6 @@ import {
 } from '../../workloads/data/lost-writes/cost.ts';
 import { keepsPlaceWhileWaiting } from '../../workloads/recovery/long-outages.ts';
 import { openBaseline, withUpdatedBaseline } from '../baseline/use-baseline.ts';
-import { checkClient } from '../client-check/check-client.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
@@ -106,6 +105,8 @@ export const testAll = async (
   checkRecoverWithin(flags);
   checkKindsEarly(source, flags);
   const baseline = openBaseline(flags);
+  // Every other command would otherwise load this code and its parsers.
+  const { checkClient } = await import('../client-check/check-client.ts');
   const clientWarnings = await checkClient(flags, flags.allowServer ?? []);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;
