@@ -123,6 +123,8 @@ export const answerOf = (results: CommandRuns): Answer => {
   const headline =
     recheck?.headline ?? headlineOf({ ...results, ...tried, subject, problems }, isOfCustomLock);
   const fewNodes = fewRedlockNodesIn(runs);
+  // An application's other results, such as a stuck client, do not depend on the number of nodes.
+  const isAboutLock = !test?.data || problems.some(({ topic }) => topic === 'lock');
   const gaps = recheck ? [{ text: recheck.gap }] : gapsOf(results, tried, subject);
   return {
     results,
@@ -130,7 +132,7 @@ export const answerOf = (results: CommandRuns): Answer => {
     ...(lock && { lock }),
     servers: allServersInWords(runs),
     exitCode: combineExitCodes((ending.length > 0 ? ending : problems).map((it) => it.exitCode)),
-    headline: fewNodes ? `${fewNodes.warning}. ${headline}` : headline,
+    headline: fewNodes && isAboutLock ? `${fewNodes.warning}. ${headline}` : headline,
     problems,
     situations,
     failovers: failoversOf(results, all),

@@ -125,3 +125,10 @@ it('begins with a Redlock that had too few nodes in all of its runs', () => {
   );
   expect(headline([onOneNode, { ...SAFE, redlockNodes: 3 }])).not.toContain('Redlock');
 });
+
+it('only lists the missing nodes of an application whose lock has done no harm', () => {
+  const data = { requests: 6, faults: { failover: { trials: 2, held: 2 } } };
+  const answer = answerOf(testOf([passed('calls-in-turn', { redlockNodes: 1 })], { data }));
+  expect(answer.headline).not.toContain('Redlock');
+  expect(answer.gaps[0]?.text).toMatch(/^Redlock on three or more/);
+});
