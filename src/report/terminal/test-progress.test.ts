@@ -60,6 +60,15 @@ it.each(['races', 'faults'] as const)(
   },
 );
 
+it('counts the time that the runs under way have had', () => {
+  const { work, ...recovery } = part('recovery', 2, 10);
+  const underWay = work.map((one, index) =>
+    index < 4 ? one : { ...one, state: 'running' as const },
+  );
+  const { left } = progressAt([{ ...recovery, work: underWay, began: 0 }], 100_000, LIMIT);
+  expect(left).toEqual({ time: 100_000, isBound: false });
+});
+
 it('knows from a small share of many races that the time limit is too short', () => {
   const parts = [part('races', 50, 1_000), unplanned('faults')];
   expect(

@@ -115,7 +115,9 @@ const timeLeftOf = (work: readonly PlannedWork[], spent: Millis): Millis | undef
   const hasSample =
     done >= SAMPLE_SHARE * (done + toDo) ||
     work.filter(({ state }) => state === 'done').length >= SAMPLE_SIZE;
-  return done > 0 && hasSample ? (toDo * spent) / done : undefined;
+  // The time spent has also gone into the runs that are under way, which may be most of them.
+  const behind = sum(work.map(({ usual }) => usual)) - toDo;
+  return done > 0 && hasSample ? (toDo * spent) / behind : undefined;
 };
 
 /**
