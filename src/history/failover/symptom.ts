@@ -245,13 +245,28 @@ const failsAtFrozenMember = ({ name, record, frozenNodes, latelyFrom, to }: Lagg
 };
 
 /**
+ * It has sent a query under a lock, and gets no reply, while that lock keeps all other requests out.
+ * If it renews the lock, not even a fresh instance can work.
+ */
+const hangsUnderLock = (laggard: Laggard): boolean => {
+  const { name, record, latelyFrom, to } = laggard;
+  const hangs = (command: Exchange): boolean =>
+    isSilent(command, laggard) && !command.reply && isOpen(command, laggard);
+  return record.locks.blockadesIn({ from: latelyFrom, to }).some(({ grant }) => {
+    if (!grant || grant.at > latelyFrom) return false;
+    const sinceGrant = record.traffic.sentBy(name, grant.at, to);
+    return sinceGrant.includes(grant) && sinceGrant.some(hangs);
+  });
+};
+
+/**
  * Whether the proxy has seen the instance try in vain, which proves that it has work to do. With
  * any other symptom its work may just have run out, and only a fresh instance can tell.
  */
 export const isSeenTrying = (laggard: Laggard): boolean => {
   const { kind } = symptomOf(laggard);
   if (kind !== 'waits-for-frozen') return kind === 'keeps-failing';
-  return !hasReconnected(laggard) || failsAtFrozenMember(laggard);
+  return !hasReconnected(laggard) || failsAtFrozenMember(laggard) || hangsUnderLock(laggard);
 };
 
 /**

@@ -163,6 +163,19 @@ describe('a key that stays taken after the fault', () => {
     expect([precaution, recovery?.leftLocks?.length]).toEqual(['no-reply-timeout', 1]);
   });
 
+  it.each([
+    ['c2', 'no-reply-timeout'],
+    ['c1', undefined],
+  ])('is renewed by c2 while a query of %s hangs, which proves %s', async (hanging, expected) => {
+    const history = serve(service(), 8, 'old', 201, hold(30_000));
+    history.request('c2', 0, () => history.command('c2', 'old', acquire(30_000)));
+    history.request(hanging, 0, () => history.command(hanging, 'old', { reply: null }));
+    history.failOver('pause');
+    serve(history, 90, 'new', 423, [REFUSED]).step('overdue');
+    history.step('end');
+    expect((await history.judge()).precaution).toBe(expected);
+  });
+
   it('does not make a service slow if its lease ends within the wait', async () => {
     const history = serve(lockedFor(55, hold(60_000)), 4, 'new', 201, hold(60_000));
     const { recovery } = await history.judge();
