@@ -101,6 +101,8 @@ export interface FailoverErrorText {
   readonly error: FailoverError;
   /** Matches the text that the proxy records for such a reply. */
   readonly pattern: RegExp;
+  /** Matches the text of the query, if the reply has other meanings after other queries. */
+  readonly query?: RegExp;
 }
 
 export interface Arrangement<Role extends string = string> extends QuorumRule {

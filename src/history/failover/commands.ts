@@ -6,18 +6,22 @@ import { arrangementOf, FAILOVER_ERRORS } from '../../model/topology.ts';
 import type { RunSettings } from '../run-description.ts';
 import type { Exchange } from '../traffic.ts';
 
-export const failoverErrorOf = ({ reply }: Exchange): FailoverError | undefined =>
-  reply?.error ? FAILOVER_ERRORS.find(({ pattern }) => pattern.test(reply.text))?.error : undefined;
+export const failoverErrorOf = ({ text, reply }: Exchange): FailoverError | undefined => {
+  if (!reply?.error) return undefined;
+  return FAILOVER_ERRORS.find(
+    ({ pattern, query }) => pattern.test(reply.text) && (query?.test(text) ?? true),
+  )?.error;
+};
 
 /**
  * Whether it works with the data on the failing servers. A handshake, a PING or a question to a
- * sentinel do not.
+ * sentinel do not. A BEGIN that a former primary rejects stands for the writes that would follow.
  */
-export const isDataCommand = (
-  { node, topic, traits }: Exchange,
-  { nodes }: Pick<Begin, 'nodes'>,
-): boolean =>
-  nodes.includes(node) && topic !== 'heartbeat' && !['chatter', 'control'].includes(traits.use);
+export const isDataCommand = (command: Exchange, { nodes }: Pick<Begin, 'nodes'>): boolean => {
+  const { node, topic, traits } = command;
+  const isAside = topic === 'heartbeat' || ['chatter', 'control'].includes(traits.use);
+  return nodes.includes(node) && (!isAside || failoverErrorOf(command) === 'READONLY');
+};
 
 /** Whether the server has carried the command out, whatever its result. */
 export const wasServed = (command: Exchange): boolean =>

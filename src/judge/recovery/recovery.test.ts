@@ -341,6 +341,16 @@ it("treats PostgreSQL's read-only error like READONLY", async () => {
   expect(recovery?.text).toContain(`keeps getting ${reply} on its old connection`);
 });
 
+it.each([
+  ['BEGIN READ WRITE', 'no-readonly-reconnect'],
+  ['SELECT', undefined],
+])('takes 0A000 after %s for %s', async (shape, expected) => {
+  const reply = '0A000 feature_not_supported';
+  const history = failedOver('planned-failover');
+  const { precaution } = await overdue(history, serves('old', 500, { shape, reply }));
+  expect(precaution).toBe(expected);
+});
+
 describe('a limit of 10 s', () => {
   const LIMIT = { recoverWithin: 10_000 };
   const demoted = () => failedOver('planned-failover', serves('old'), { ...SERVICE, ...LIMIT });

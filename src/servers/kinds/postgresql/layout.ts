@@ -45,6 +45,10 @@ export const postgresql = defineLayout({
       needs: 'one',
     },
   },
-  // 25006 is the SQLSTATE `read_only_sql_transaction`.
-  failoverErrors: [{ error: 'READONLY', pattern: /^25006 / }],
+  failoverErrors: [
+    // This is the SQLSTATE `read_only_sql_transaction`.
+    { error: 'READONLY', pattern: /^25006 / },
+    // A standby answers `feature_not_supported` to BEGIN READ WRITE, with which lib/pq begins.
+    { error: 'READONLY', pattern: /^0A000 /, query: /\bREAD WRITE\b/i },
+  ],
 });

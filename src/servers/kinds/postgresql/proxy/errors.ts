@@ -17,6 +17,7 @@ export type TransactionState = 'idle' | 'open' | 'failed';
 /** The names of common SQLSTATE codes. */
 const CONDITIONS: Readonly<Record<string, string>> = {
   '08P01': 'protocol_violation',
+  '0A000': 'feature_not_supported',
   '23505': 'unique_violation',
   '25006': 'read_only_sql_transaction',
   '25P02': 'in_failed_sql_transaction',
