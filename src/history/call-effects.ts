@@ -155,3 +155,8 @@ export const lastingWrites = (queries: readonly Exchange[], unanswered?: Exchang
     return commit ? hasWorked(commit) : !query.reply?.deferred;
   });
 };
+
+/** A write such as `units = units - 1` builds on the latest value, and so loses no update. */
+export const buildsOnStoredValue = ({ text, traits }: Exchange): boolean =>
+  traits.isRelative === true ||
+  /(\w+)["`]?\s*=\s*(?:coalesce)?[("`]*(?:\w+["`]?\.["`]?)?\1\b/i.test(text);

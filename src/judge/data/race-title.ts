@@ -1,6 +1,12 @@
 /** Says in a few words what a bug does to the data, from its difference and its marked queries. */
 
-import { isNamedIn, mayWrite, targetOf, touches } from '../../history/call-effects.ts';
+import {
+  buildsOnStoredValue,
+  isNamedIn,
+  mayWrite,
+  targetOf,
+  touches,
+} from '../../history/call-effects.ts';
 import { hasSucceeded } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { isKeyName } from '../../model/data-names.ts';
@@ -54,11 +60,8 @@ const titleOfCount = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts)
   return grave(`${isSecond ? 'A second' : 'An extra'} ${noun} is inserted into ${what}`);
 };
 
-/** A write such as `units = units - 1` or INCR builds on the latest value, and so loses nothing. */
-const replacesValue = ({ text, traits }: Exchange): boolean =>
-  /^(?:UPDATE|[HMP]*SET(?:EX)?)$/.test(traits.verb) &&
-  !traits.isRelative &&
-  !/(\w+)["`]?\s*=\s*(?:coalesce)?[("`]*(?:\w+["`]?\.["`]?)?\1\b/i.test(text);
+const replacesValue = (write: Exchange): boolean =>
+  /^(?:UPDATE|[HMP]*SET(?:EX)?)$/.test(write.traits.verb) && !buildsOnStoredValue(write);
 
 const titleOfColumn = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts): Title => {
   const { read, write, ofRival } = facts;

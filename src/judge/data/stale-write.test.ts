@@ -43,3 +43,12 @@ it('marks no read if two different ones fit', () => {
 it('blames no read that has seen the other write', () => {
   expect(explain('wallets.balance', ofRival(WRITE), READ, WRITE)).toBeUndefined();
 });
+
+it.each([
+  ['UPDATE wallets SET balance = ?', 2],
+  ['UPDATE wallets SET balance = balance + ?', undefined],
+])('beside a stale check of the order, blames for %s the read in line %s', (text, read) => {
+  const write = { ...WRITE, text };
+  const sent = [sql('SELECT orders'), READ, ofRival(sql('UPDATE orders')), ofRival(write), write];
+  expect(explain('wallets.balance', ...sent)?.read).toBe(read);
+});

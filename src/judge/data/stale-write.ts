@@ -5,6 +5,7 @@
  */
 
 import {
+  buildsOnStoredValue,
   doneAt,
   effectOf,
   isNamedIn,
@@ -74,14 +75,15 @@ export const staleWriteIn = (
   harm: readonly string[],
 ): StaleWrite | undefined => {
   const { first, rival } = calls;
-  const candidates = preferring(
-    [...staleReadsOf(first, rival, harm), ...staleReadsOf(rival, first, harm)],
-    ({ read, write }) => touches(read, targetOf(write)),
-  );
+  const all = [...staleReadsOf(first, rival, harm), ...staleReadsOf(rival, first, harm)];
+  const candidates = preferring(all, ({ read, write }) => touches(read, targetOf(write)));
   const chosen = candidates.findLast(({ write }) => write === candidates[0]?.write);
   if (!chosen) return undefined;
   const { write, missed } = chosen;
-  const reads = candidates.filter((other) => other.write === write).map(({ read }) => read);
+  // An increment takes no value from a read of its row, so any other read may have decided on it.
+  const reads = (buildsOnStoredValue(write) ? all : candidates)
+    .filter((other) => other.write === write)
+    .map(({ read }) => read);
   const read = reads.every(({ shape }) => shape === chosen.read.shape) ? chosen.read : undefined;
   const missedWrite = preferring(missed, ({ shape }) => shape === write.shape).at(-1) as Exchange;
   const comment = `too early to see ${nameOf(missedWrite.by, calls)}'s write`;
