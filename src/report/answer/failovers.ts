@@ -137,8 +137,12 @@ const workOf = (runs: readonly FailoverRun[], { data }: TestFacts): Outcome => {
 /** Only a replica that lags can lose a lock, so the other failovers earn it no check mark. */
 const lockOf = (row: Tried | undefined, { data }: TestFacts, subject: SubjectWords): Outcome => {
   if (!subject.hasLock && data?.showsNoLock) return untested('not tested: the test saw no lock');
-  const { held = 0, trials, skipped } = data?.faults['failover'] ?? {};
-  if (held > 0 && held === trials) return { result: 'passed', text: 'the data survives its loss' };
+  const { held = 0, warned = 0, trials, skipped } = data?.faults['failover'] ?? {};
+  if (held > 0 && held === trials) {
+    return warned > 0
+      ? { result: 'passed', text: 'the result differs after its loss' }
+      : { result: 'passed', text: 'the data survives its loss' };
+  }
   if (row?.result === 'passed' && row.runs.length > 0) return { result: 'passed', text: row.text };
   const hasReason = row && row.result !== 'passed' && row.result !== 'troubled';
   const why = skipped ?? (hasReason ? row.text : undefined);

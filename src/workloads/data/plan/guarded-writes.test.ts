@@ -10,7 +10,7 @@ import {
 } from '../../../history/exchanges.fixture.ts';
 import { profileOfCall } from '../learn/places.ts';
 import { profileOf } from '../service.fixture.ts';
-import { checkAfter, likeliestFirst } from './guarded-writes.ts';
+import { checkAfter, keysAtStakeIn, likeliestFirst } from './guarded-writes.ts';
 import { slugOf, stalePlacesIn } from './plan-data.ts';
 
 const READ = sql('SELECT wallets');
@@ -52,4 +52,16 @@ it('aims at a key that expires, unless it caches what the database has', () => {
   const set = expiring('SET', 'cart', 86_400_000);
   expect(stalePlacesIn(underLock(get, set)).map(slugOf)).toEqual(['set']);
   expect(stalePlacesIn(underLock(get, READ, set))).toEqual([]);
+});
+
+it('knows which keys a lost lock puts at stake', () => {
+  const balance = underLock(
+    redis('GET', 'balance'),
+    redis('SET', 'balance'),
+    redis('INCR', 'hits'),
+  );
+  const cache = underLock(redis('GET', 'cart'), READ, expiring('SET', 'cart', 86_400_000));
+  expect(keysAtStakeIn(balance, 'pause')).toEqual(['balance']);
+  expect(keysAtStakeIn(balance, 'kill')).toEqual([]);
+  expect(keysAtStakeIn(cache, 'pause')).toEqual([]);
 });

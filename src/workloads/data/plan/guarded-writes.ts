@@ -1,6 +1,12 @@
 /** Orders the writes that a lock guards, for the faults that can be tried at only a few of them. */
 
-import type { CallProfile, CallQuery } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  type CallQuery,
+  type DataFault,
+  interruptsCall,
+} from '../../../model/data.ts';
+import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { touchesAny } from './plan-data.ts';
 
 /** The place itself, and in a transaction also the writes just after it, for which it stands. */
@@ -10,10 +16,27 @@ const writesFrom = (at: CallQuery, places: readonly CallQuery[]): CallQuery[] =>
   return later.slice(0, Math.max(1, end));
 };
 
+const isReadUnderLock = (write: CallQuery, { requests: places }: CallProfile): boolean =>
+  places
+    .slice(0, places.indexOf(write))
+    .some((at) => at.role === 'read' && at.isLocked && touchesAny(at, write.touches));
+
 /** Whether it writes a table or key that the call has used before, and so may have read. */
 const writesBack = (at: CallQuery, { requests: places }: CallProfile): boolean => {
   const used = places.slice(0, places.indexOf(at)).flatMap(({ touches = [] }) => touches);
   return writesFrom(at, places).some((write) => touchesAny(write, used));
+};
+
+/**
+ * The keys of Redis that a call reads under its lock and stores again, as with a balance. Only a
+ * fault that takes the lock away can lose such an update, so the list is empty for any other.
+ */
+export const keysAtStakeIn = (profile: CallProfile, fault: DataFault): string[] => {
+  if (fault === 'race' || fault === LOST_WRITE || interruptsCall(fault)) return [];
+  return profile.requests
+    .filter((at) => at.role === 'command' && at.isLocked && !at.isQueue)
+    .filter((write) => isReadUnderLock(write, profile))
+    .flatMap(({ touches = [] }) => touches);
 };
 
 /**

@@ -157,11 +157,13 @@ export class ComparedData {
 
   /**
    * Keys are not compared after a fault if the user has a check of their own, since that check
-   * defines what a fault must not do to Redis.
+   * defines what a fault must not do to Redis. Beside a database most keys are caches, which a
+   * fault may rightly change.
+   * @param mayLoseUpdate the fault takes away a lock under which the request updates a key
    */
-  get comparesKeysAfterFaults(): boolean {
+  comparesKeysAfterFault(mayLoseUpdate: boolean): boolean {
     const { options } = this.#options;
-    return this.areKeysData && !hasOtherCheck(options);
+    return (this.areKeysData || mayLoseUpdate) && !hasOtherCheck(options);
   }
 
   /**

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import type { DataFault } from '../../../model/data.ts';
 import type { KeyChange, TableChanges, TableRow } from '../../../model/table-changes.ts';
 import type { Observation } from './observation.ts';
 import { callOf } from './observations.fixture.ts';
@@ -36,7 +37,13 @@ const updated = (table: string, old: Values, values: Values): TableChanges => ({
 const verdictOn = (
   inTurn: Playing,
   atOnce: Playing,
-  { areData = false, ofBackground = [] as string[], ignoredData = [] as string[] } = {},
+  {
+    areData = false,
+    ofBackground = [] as string[],
+    ignoredData = [] as string[],
+    fault = 'race' as DataFault,
+    keysAtStake = [] as string[],
+  } = {},
 ): string => {
   const options = { requests: [REQUEST], ignoredData };
   const samples = new Samples(options, { areData, ofBackground }, () => NOW);
@@ -56,7 +63,8 @@ const verdictOn = (
     reference,
     requests,
     options,
-    fault: 'race',
+    fault,
+    keysAtStake,
     queues: [],
   });
   return harm ? `bug in ${harm}` : (warnings?.map(({ text }) => text).join('\n') ?? result);
@@ -246,6 +254,21 @@ it.each([
       keys: [{ key: 'count', after: { value } }],
     });
   expect(verdictOn(counted('1'), counted('2'), { areData: true })).toMatch(verdict);
+});
+
+it('compares only the keys under the lock after a fault beside a database', () => {
+  const spent =
+    (balance: string, hits = '2'): Playing =>
+    () => ({
+      changes: [inserted('ledger', { amount: 10 }, { amount: 10 })],
+      keys: [
+        { key: 'wallet:1', before: { value: '100' }, after: { value: balance } },
+        { key: 'hits', after: { value: hits } },
+      ],
+    });
+  const pause = { fault: 'pause' as const, keysAtStake: ['wallet:*'] };
+  expect(verdictOn(spent('80'), spent('90'), pause)).toContain('difference is in key:wallet:*,');
+  expect(verdictOn(spent('80'), spent('80', '3'), pause)).toBe('holds');
 });
 
 it('warns of replies that differ, names the field, and quotes no value', () => {

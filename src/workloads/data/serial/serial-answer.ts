@@ -36,7 +36,7 @@ import { interleavingsOf, MOST_ORDERS } from './orders.ts';
 import { type Reference, THE_REPLIES } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
 import * as words from './serial-words.ts';
-import { byFamily, mismatchBesideData } from './side-effects.ts';
+import { byFamily, mismatchBesideData, mismatchInKeys } from './side-effects.ts';
 import { unfinishedWriterOf } from './unfinished-calls.ts';
 import { type Warning, type WarningText, warningFrom } from './warning.ts';
 
@@ -77,6 +77,8 @@ export interface Evidence {
   readonly options: ServiceOptions;
   /** The tables in which a worker looks for the jobs of these requests. */
   readonly queues: readonly string[];
+  /** The patterns of the keys whose update the fault may have lost. */
+  readonly keysAtStake?: readonly string[] | undefined;
 }
 
 const namesOf = ({ requests }: Evidence): string[] => requests.map(({ name }) => name);
@@ -113,7 +115,8 @@ const lostStepOfRefusal = (evidence: Evidence): Mismatch | undefined => {
 
 /**
  * Undefined if a sample explains the trial, even a sample with interleaved HTTP requests. A fault
- * may rightly change a cache or a reply, so after a fault only the data is compared.
+ * may rightly change a cache or a reply, so after a fault only the data is compared, and the keys
+ * that the lock guards.
  */
 export const mismatchIn = memoized((evidence: Evidence): Mismatch | undefined => {
   const { trial, reference, fault } = evidence;
@@ -121,7 +124,7 @@ export const mismatchIn = memoized((evidence: Evidence): Mismatch | undefined =>
     mismatchInData(evidence, [...reference.serial, ...reference.interleaved]) ??
     (fault === 'race'
       ? (lostStepOfRefusal(evidence) ?? mismatchBesideData(trial, reference))
-      : undefined)
+      : mismatchInKeys(evidence.keysAtStake ?? [], trial, reference))
   );
 });
 
@@ -245,7 +248,8 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText |
   const names = namesOf(evidence);
   const what = differenceInWords(mismatch);
   if (tables.some(isReplyTable)) return words.otherBodies(names, what);
-  if (!tables.every(reference.isData)) return words.otherKeys(names, tables);
+  if (!tables.every(reference.isData))
+    return (fault === 'race' ? words.otherKeys : words.lockedKeys)(names, tables);
   // The order without the refused request would fit every excuse.
   if (fault === 'race' && lostStepOfRefusal(evidence)) return undefined;
   const excuse = excuseFor(evidence.trial, reference, fault);

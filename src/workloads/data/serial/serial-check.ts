@@ -36,6 +36,7 @@ import { NO_SERIAL_FACTS, type SerialFacts } from '../../../model/test-facts.ts'
 import type { Millis } from '../../../model/time.ts';
 import { withRecordedRoutes } from '../data-service.ts';
 import { listOfFacts } from '../facts/facts.ts';
+import { keysAtStakeIn } from '../plan/guarded-writes.ts';
 import { withCommittedCalls } from './committed-calls.ts';
 import type { Mismatch, Result } from './comparison.ts';
 import type { Observation, PlannedCall, PlayOrder } from './observation.ts';
@@ -218,6 +219,9 @@ export class SerialCheck {
       requests: this.#requestsOf(pair),
       options: this.#options,
       queues: queuesIn(profile, pair),
+      keysAtStake:
+        observation.keys &&
+        pair.flatMap((index) => keysAtStakeIn(profilesIn(profile)[index] ?? profile, fault)),
     };
     this.#evidence.set(observation, { referenceOfPair, evidence });
     return evidence;

@@ -141,6 +141,11 @@ export const otherKeys = (names: readonly string[], keys: readonly string[]): Wa
   text: `At once, ${pairInWords(names)} can leave Redis as no serial order does, as with a stale cache or a session that has come back. All other data is right. The difference is in ${list(keys)}. To make that a bug, print it with --state. To accept it, add ${ignoreOptionFor(keys)}.`,
 });
 
+export const lockedKeys = (names: readonly string[], keys: readonly string[]): WarningText => ({
+  kind: 'locked-key',
+  text: `After a fault under the lock, ${pairInWords(names)} can leave Redis as no serial order does. The database is right. The difference is in ${list(keys)}, which a request reads and writes while it has the lock. To make that a bug, print it with --state. To accept it, add ${ignoreOptionFor(keys)}.`,
+});
+
 export const deletedTwice = (names: readonly string[]): WarningText => ({
   kind: 'deleted-twice',
   text: `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`,

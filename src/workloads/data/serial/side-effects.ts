@@ -3,7 +3,7 @@
  * store, and the bodies of the replies. Only the samples with the trial's data count.
  */
 
-import { isKeyName } from '../../../model/data-names.ts';
+import { coversKey, isKeyName } from '../../../model/data-names.ts';
 import { PLACEHOLDERS } from '../../../model/key-pattern.ts';
 import { without } from '../../../model/without.ts';
 import { differingFacts, listOfFacts, within } from '../facts/facts.ts';
@@ -37,6 +37,7 @@ export const mismatchBesideData = (trial: Result, reference: Reference): Mismatc
     (sample) =>
       listOfFacts(differingFacts(within(sample, isData), within(trial, isData))).length === 0,
   );
+  if (samples.length === 0) return undefined;
   const names = tablesOf([trial, ...samples].flatMap(listOfFacts)).filter((name) => !isData(name));
   /** The rows of these tables, and how they relate to each other and to the data. */
   const partOf = (result: Result, tables: readonly string[]): Result => ({
@@ -61,6 +62,24 @@ export const mismatchBesideData = (trial: Result, reference: Reference): Mismatc
   if (wrongKeys.length > 0) return mismatchAmong(wrongKeys);
   const hasAllReplies = trial.calls.every(({ outcome }) => outcome !== 'unknown');
   return hasAllReplies ? mismatchAmong(names.filter(isReplyTable)) : undefined;
+};
+
+/** Like `mismatchBesideData`, for only the keys with these patterns. */
+export const mismatchInKeys = (
+  patterns: readonly string[],
+  trial: Result,
+  reference: Reference,
+): Mismatch | undefined => {
+  if (patterns.length === 0) return undefined;
+  const isCompared = (table: string): boolean =>
+    reference.isData(table) ||
+    (isKeyName(table) && patterns.some((key) => coversKey(table, key.replaceAll('*', '1'))));
+  const narrowed = (result: Result): Result => within(result, isCompared);
+  return mismatchBesideData(narrowed(trial), {
+    ...reference,
+    serial: reference.serial.map(narrowed),
+    interleaved: reference.interleaved.map(narrowed),
+  });
 };
 
 /** Splits a mismatch in Redis by family of keys, so that each family gets a warning of its own. */

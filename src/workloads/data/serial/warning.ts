@@ -17,6 +17,10 @@ const KINDS = {
   'cache-miss': { title: (what) => `Both requests miss a cache, and add to ${what}` },
   bodies: { title: (what) => `The replies differ in ${what}` },
   keys: { title: (what) => `${what} can be stale in Redis` },
+  'locked-key': {
+    title: (what) => `A fault under the lock leaves ${what} wrong`,
+    needsFault: true,
+  },
   queue: { title: (what) => `A queue differs in ${what}` },
   bookkeeping: { title: (what) => `The bookkeeping in ${what} differs`, needsFault: true },
   'deleted-twice': { title: () => 'Both requests succeed in deleting the same thing' },

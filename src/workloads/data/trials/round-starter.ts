@@ -22,6 +22,7 @@ import type { PreparedState, Restoring } from '../calls/prepared-state.ts';
 import { restoreData } from '../calls/restore-data.ts';
 import { HOMES } from '../clients/clients.ts';
 import type { Learned } from '../learn/learn-calls.ts';
+import { keysAtStakeIn } from '../plan/guarded-writes.ts';
 import { type RaceTrace, traceOf } from '../races/trace.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { Lifetimes } from '../serial/lifetimes.ts';
@@ -152,12 +153,17 @@ export class RoundStarter {
     return this.#fingerprint;
   }
 
-  async #watchData({ fault }: RoundTrial): Promise<RoundContext['readData']> {
+  async #watchData(trial: RoundTrial): Promise<RoundContext['readData']> {
+    const { fault } = trial;
     const { comparedData } = this.#bed;
     const prepared = (this.calls.hasPreparation && (await this.#readSinceSetup?.())) || [];
     const readChanges = await comparedData.watch();
+    const { held, rival } = profilesOfTrial(this.#profile, trial);
+    const mayLoseUpdate = [held, rival].some((one) => keysAtStakeIn(one, fault).length > 0);
     const needsKeys =
-      fault === 'race' || fault === LOST_WRITE || comparedData.comparesKeysAfterFaults;
+      fault === 'race' ||
+      fault === LOST_WRITE ||
+      comparedData.comparesKeysAfterFault(mayLoseUpdate);
     const readKeys = needsKeys ? await comparedData.watchKeys() : undefined;
     return async () => ({ changes: await readChanges(), keys: await readKeys?.(), prepared });
   }
