@@ -38,6 +38,17 @@ it.each([
   expect(exitCodesOf(RUNS[name])).toEqual([exitCode]);
 });
 
+it('describes the instance that stays stuck, although its peer came back', () => {
+  const [first, second] = RUNS.unprepared.recovery?.instances ?? [];
+  if (!first || !second) throw new Error('the run needs two instances');
+  const instances = [
+    { ...first, afterMillis: 81_000 },
+    { ...second, stoppedWork: 'all requests fail' },
+  ];
+  const { problems } = answerTo(changed(RUNS.unprepared, { instances }));
+  expect(problems[0]?.effects[0]).toBe('All requests fail.');
+});
+
 it('says only after a demotion which providers close the old connection', () => {
   const effectsOf = (failover: 'demoted' | 'planned') =>
     answerTo(changed(RUNS.unprepared, { failover })).problems[0]?.effects.join();

@@ -156,10 +156,13 @@ const effectInWords = (instance: InstanceRecovery, { limitMillis }: RecoveryResu
 /** Each effect says where it shows, unless it is the only one. */
 const effectsOf = (alike: readonly Symptom[]): string[] => {
   const seen = alike.flatMap(({ instances, recovery }) =>
-    [...grouped(instances, (one) => rolesOf([one]).join())].map(([process, [first]]) => ({
+    [...grouped(instances, (one) => rolesOf([one]).join())].map(([process, ofRole]) => ({
       process,
       kind: recovery.failover,
-      text: effectInWords(first, recovery),
+      text: effectInWords(
+        ofRole.find(({ afterMillis }) => afterMillis === undefined) ?? ofRole[0],
+        recovery,
+      ),
     })),
   );
   const hasProcesses = new Set(seen.map(({ process }) => process)).size > 1;

@@ -78,7 +78,7 @@ export const notesOf = (
       'Redis has refused some commands',
       [refusedCommands ?? []].flat(),
     ),
-    ...noteOn('remarks', 'The test may have missed some of your data', data?.warnings ?? []),
+    ...noteOn('remarks', 'The test has remarks on your application', data?.warnings ?? []),
     ...(keys ? [noteOnKeys(keys)] : []),
     ...noteOn('slow:sweep', 'The lock was slow to recover', [sweep?.slowest?.text ?? []].flat()),
     ...noteOn(
