@@ -40,6 +40,10 @@ const keyOf = ({ keys }: Exchange): string | undefined => keys?.[0];
 const isLike = (command: Exchange, usual: Exchange): boolean =>
   command.shape === usual.shape && command.families?.[0] === usual.families?.[0];
 
+/** Whether it may take, renew or release a key of this lock. */
+const changesLock = ({ families, traits }: Exchange, { acquire }: RequestLock): boolean =>
+  families?.[0] === acquire.families?.[0] && traits.use !== 'read';
+
 const isAnswered = ({ reply }: Exchange): boolean => reply !== undefined && !reply.error;
 
 /** Some scripts answer nil when they grant their lock, so the usual reply decides. */
@@ -61,23 +65,42 @@ const isUsuallyReleased = (lock: RequestLock, { loads, traffic }: Calm): boolean
   return releases.length > 1 && releases.every(Boolean);
 };
 
+interface Hold {
+  readonly grant?: Exchange;
+  readonly refusals: Exchange[];
+  /** The releases and renewals that the server seems to have carried out. */
+  readonly others: Exchange[];
+}
+
+/**
+ * A refused request may send the release too, which then does nothing. A script's reply may not
+ * show that, but a later renewal by the holder does.
+ */
+const isReleased = ({ grant, others }: Hold, { release }: RequestLock): boolean => {
+  const first = others.findIndex((command) => isLike(command, release));
+  const isRenewal = (command: Exchange) => !isLike(command, release) && command.by === grant?.by;
+  return first >= 0 && !others.slice(first).some(isRenewal);
+};
+
 /** @param commands those on one key, in order */
 const blockadesOf = (key: string, commands: readonly Exchange[], lock: RequestLock): Blockade[] => {
-  const holds: { grant?: Exchange | undefined; refusals: Exchange[] }[] = [{ refusals: [] }];
+  const holds: Hold[] = [{ refusals: [], others: [] }];
   for (const command of commands.filter(isAnswered)) {
     const hold = holds.at(-1);
     if (!hold) continue;
     if (!isLike(command, lock.acquire)) {
-      // A refused request may send the release too, which then does nothing.
-      if (command.reply?.refused === lock.release.reply?.refused) hold.grant = undefined;
-    } else if (isGranted(command, lock)) holds.push({ grant: command, refusals: [] });
+      if (command.reply?.refused === lock.release.reply?.refused) hold.others.push(command);
+    } else if (isGranted(command, lock)) holds.push({ grant: command, refusals: [], others: [] });
     else hold.refusals.push(command);
   }
-  return holds.flatMap(({ grant, refusals }) => {
+  return holds.flatMap((hold) => {
+    const { refusals } = hold;
     const from = refusals[0]?.at ?? 0;
     const to = refusals.at(-1)?.at ?? 0;
     const hasLasted = refusals.length >= FEWEST_REFUSALS && to - from >= STEADY_WORK;
-    return hasLasted ? { lock, key, refusals, grant, from, to } : [];
+    if (!hasLasted) return [];
+    const grant = isReleased(hold, lock) ? undefined : hold.grant;
+    return { lock, key, refusals, grant, from, to };
   });
 };
 
@@ -141,9 +164,7 @@ export class RequestLocks {
   /** Those that went on after `from`, as they were at the time `to`. */
   blockadesIn({ from, to }: TimeSpan): Blockade[] {
     return this.#all.flatMap((lock) => {
-      const commands = this.#traffic.all.filter(
-        (one) => one.at <= to && (isLike(one, lock.acquire) || isLike(one, lock.release)),
-      );
+      const commands = this.#traffic.all.filter((one) => one.at <= to && changesLock(one, lock));
       return [...grouped(commands, keyOf)]
         .flatMap(([key, onKey]) => (key === undefined ? [] : blockadesOf(key, onKey, lock)))
         .filter((blockade) => blockade.to > from);

@@ -171,7 +171,11 @@ describe('a key that stays taken after the fault', () => {
     history.request('c2', 0, () => history.command('c2', 'old', acquire(30_000)));
     history.request(hanging, 0, () => history.command(hanging, 'old', { reply: null }));
     history.failOver('pause');
-    serve(history, 90, 'new', 423, [REFUSED]).step('overdue');
+    // Like Redlock, a refused request releases too, and the reply does not say that it was in vain.
+    const inVain = [REFUSED, { shape: 'DEL', key }];
+    serve(history, 15, 'new', 423, inVain);
+    history.command('c2', 'new', { shape: 'PEXPIRE', key });
+    serve(history, 75, 'new', 423, inVain).step('overdue');
     history.step('end');
     expect((await history.judge()).precaution).toBe(expected);
   });
