@@ -49,7 +49,7 @@ const story = (ttl: number): Story => ({
 
 export default defineScenario({
   name: 'aftermath',
-  sentence: 'One request fails in each phase of the lock, and the lock must work afterwards.',
+  sentence: 'One query fails in each phase of the lock, and the lock must work afterwards.',
   story:
     'An instance loses the reply to its acquire. Then it hears of a refusal late, and finally the last request of its release arrives after its lease. ' +
     'After each fault, every waiter must get the lock, another instance must get it, and the same instance must be able to hold it for long. ' +

@@ -22,7 +22,7 @@ export default defineScenario({
   name: 'work-fails',
   sentence: "An application's work fails, and another instance must get the lock.",
   story:
-    "The work address breaks A's connection, and answers the next holder with 500. On PostgreSQL, a statement of the work times out too. " +
+    "The mock API breaks A's connection, and answers the next holder with 500. On PostgreSQL, a statement of the work times out too. " +
     'If successful work frees the lock, another instance must get it each time, once any retries have ended.',
   sources: ['https://www.postgresql.org/docs/current/explicit-locking.html#ADVISORY-LOCKS'],
   locks: [],

@@ -75,7 +75,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
 await exitOnError(
   programFor('real-bugs', '4m')
     .description('A name is a bug, or the group known, unseen or unseen-2.')
-    .option('--as-application', 'let each worker drive itself, and call the work address')
+    .option('--as-application', 'let each worker drive itself, and call the mock API')
     .action(main)
     .parseAsync(),
 );

@@ -126,7 +126,7 @@ export const trialsOf = ({ trials, untilViolation }: RunFlags): number => {
     });
   }
   if (trials !== undefined && trials < 1) {
-    throw new UsageError(`--trials ${trials}: not a number of trials`);
+    throw new UsageError(`--trials ${trials}: not a number of repetitions`);
   }
   return trials ?? 1;
 };

@@ -25,14 +25,14 @@ const parameters = z.strictObject({
 
 const VERBS = {
   status: 'answer 500 to the work of',
-  reset: 'break the work call of',
-  'lost-answer': 'lose the answer to the work call of',
+  reset: 'break the API call of',
+  'lost-answer': 'lose the answer to the API call of',
 } as const;
 
 export const failWork = defineFault({
   kind: 'fail-work',
   sentence:
-    "Fail a holder's call to the work address, and its further calls for that key until another instance has it.",
+    "Fail a holder's call to the mock API, and its further calls for that key until another instance has it.",
   parameters,
   async aim({ contender, how, atMost }, context) {
     return aimAtContenders(context, contender, VERBS[how], (name) => {

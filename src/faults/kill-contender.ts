@@ -26,7 +26,7 @@ const parameters = z.strictObject({
   afterWork: z
     .boolean()
     .default(false)
-    .describe('Its open call to the work address takes effect first, as a charge would.'),
+    .describe('Its open call to the mock API takes effect first, as a charge would.'),
 });
 
 export const killContender = defineFault({
@@ -77,7 +77,7 @@ const afterItsWork = (death: AimedFault, { failWork }: FaultContext): AimedFault
   let withoutOpenCall: readonly string[] = [];
   return {
     ...death,
-    words: `let the work call take effect, and ${death.words}`,
+    words: `let the API call take effect, and ${death.words}`,
     async inject() {
       withoutOpenCall = death.targets.filter((name) => failWork?.(name, 'no-answer') === undefined);
       await death.inject();

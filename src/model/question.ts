@@ -12,7 +12,7 @@ export const QUESTIONS = {
   'holder-dies': 'the holder dies',
   'holder-paused': 'the holder is paused',
   'holder-cut-off': 'the holder is cut off',
-  'slow-request': 'a request is slow or lost',
+  'slow-request': 'a query is slow or lost',
   'server-restart': 'a server restarts',
   failover: 'the servers fail over',
   'clock-jump': 'a clock jumps',

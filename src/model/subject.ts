@@ -80,7 +80,6 @@ const situationsOf = (instance: string, work: string): SubjectWords['situations'
   'holder-dies': `${instance} dies during ${work}`,
   'holder-paused': `${instance} is paused`,
   'holder-cut-off': `${instance} is cut off`,
-  'slow-request': 'a query is slow or lost',
   deploy: `a deploy stops ${instance}`,
   'work-fails': `${work} fails`,
 });

@@ -89,7 +89,7 @@ it('names a run of the sweep by its situation in Markdown, and by its step in JU
   const scenario = 'sweep/acquiring-1-close-after';
   const results = testOf([{ ...BUG, scenario, asked: { question: 'slow-request' } }]);
   const markdown = await wordsOf('markdown', results);
-  expect(markdown).toContain('a run where a request is slow or lost');
+  expect(markdown).toContain('a run where a query is slow or lost');
   expect(markdown).not.toContain('sweep/');
   expect(await wordsOf('junit', results)).toContain(scenario);
 });

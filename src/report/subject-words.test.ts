@@ -91,7 +91,7 @@ describe('a service without a lock', () => {
       /Not tested \(.* what every such test leaves out\) – what happens if a deploy/,
     );
     expect(text).not.toMatch(/a clock jumps|a server restarts/);
-    expect(text).toContain('Your data survives the 6 tested situations.');
+    expect(text).toContain('Your data survives the 6 tested scenario groups.');
   });
 
   it('reads that the time ran out, with what is left and the time to give', () => {

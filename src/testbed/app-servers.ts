@@ -66,7 +66,7 @@ const usersOwn = (usersServers: UsersServers | undefined): AppServer[] => {
 };
 
 const LOCK_ON_SINGLE =
-  'the test has played its scenarios on a single Redis; add --on managed to give that a replica';
+  'the test has run its scenarios on a single Redis; add --on managed to give that a replica';
 
 const dataServerOf = (data: string, on: TopologyKind): AppServer => {
   const product = productNamed(data);

@@ -25,7 +25,7 @@ interface AcceptFlags {
 const HELP: HelpPage = {
   summary: 'Accept a problem of the last answer, so that it no longer fails the test.',
   description: [
-    `Write problems of the last answer to the baseline, \`${DEFAULT_BASELINE}\`. Commit that file. Later tests read it, and still list what it accepts. An accepted problem fails again if it gets worse, as when a further kind of failover shows it.`,
+    `Write problems of the last answer to the baseline, \`${DEFAULT_BASELINE}\`. Commit that file. Later tests read it, and still list what it accepts. An accepted problem fails again if it gets worse, as when a further failover shows it.`,
   ],
   examples: [
     {

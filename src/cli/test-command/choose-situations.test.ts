@@ -70,7 +70,7 @@ it.each<[Flags, string]>([
   [{ skip: ['recovery/silnet'] }, 'no scenario is called "recovery/silnet"'],
   [{ skip: ['recovry'] }, 'no scenario is called "recovry"'],
   [{ skip: ['latencyy'] }, 'no scenario is called "latencyy"'],
-  [{ only: ['recovery/closed-dta'] }, 'these servers have no such kind'],
+  [{ only: ['recovery/closed-dta'] }, 'these servers have no such failover'],
   [{ on: 'sentinel', only: ['recovery/demoted'] }, '--only recovery/demoted: Sentinel closes'],
   [{ skip: ['recovery/killed'] }, '--skip recovery/killed: there is no replica'],
   [{ only: ['recovery/closed-data'], skip: ['recovery/closed'] }, 'asks for what --skip'],
@@ -80,7 +80,7 @@ it.each<[Flags, string]>([
       only: ['recovery'],
       skip: `closed silent ${DATABASE_KINDS} ${OUTAGES}`.split(' ').map((id) => `recovery/${id}`),
     },
-    'leaves no kind',
+    'leaves no failover',
   ],
   [{ only: ['recovery/closed'], require: ['recovery/silent'] }, 'is not among --only'],
   [

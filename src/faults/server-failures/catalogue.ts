@@ -46,7 +46,7 @@ const whyNoReplica = (server: AppServer): string => {
   if (topology.startsWith('postgresql')) return `${noReplica}; try --on postgresql`;
   return hasAbility(topology, 'redis')
     ? `${noReplica}; try --on managed, --on sentinel or --on cluster`
-    : 'the test plays these failovers only with --on managed, sentinel, cluster, postgresql or mysql';
+    : 'the test runs these failovers only with --on managed, sentinel, cluster, postgresql or mysql';
 };
 
 /** The kinds that the user may miss on a server that cannot fail over. */

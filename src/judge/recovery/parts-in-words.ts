@@ -24,7 +24,7 @@ export const partInWords = (part: Sighting): string => {
     case 'ephemeral':
       return `its ephemeral key ${part.key}`;
     case 'call':
-      return part.key === undefined ? 'its calls to the work address' : `the call ${part.key}`;
+      return part.key === undefined ? 'its calls to the mock API' : `the call ${part.key}`;
     default:
       return scriptInWords(commandInWords(part));
   }

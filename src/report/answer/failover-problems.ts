@@ -95,7 +95,7 @@ const MISCOUNT_ADVICE: Readonly<Partial<Record<Miscount, string>>> = {
   repeated:
     'Look for a client, a loop or a queue that sends a write again after an error, although the first one may have run. Give the write a key with a unique index, in the same transaction. If a leader writes these rows, check that it stops once its lock is gone. If they only record attempts, name the tables of your real work with `count`.',
   'not-done':
-    'The request has stored its row, but its job has not followed. Look for code that catches an error when it enqueues the job, and for a job that is not retried. A periodic task that enqueues the unfinished rows again mends both. If you have such a task, give it more time with --job-deadline. If the missing rows are only a log, name the tables of your real work with `count`.',
+    'The request has stored its row, but its job has not followed. Look for code that catches an error when it enqueues the job, and for a job that is not retried. A periodic task that enqueues the unfinished rows again fixes both. If you have such a task, give it more time with --job-deadline. If the missing rows are only a log, name the tables of your real work with `count`.',
 };
 
 const wordsOfCount = (alike: SomeHarms, server: string): Words => {

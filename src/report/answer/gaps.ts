@@ -211,7 +211,7 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
     skippedSituations && `${list(skippedSituations)} (${LEFT_OUT_BY_SKIP})`,
     !hasRestartRow && subject.blindSpot && usual(subject.blindSpot),
     unverified.length > 0 &&
-      `your data ${unverified.length > SITUATIONS_NAMED ? `in ${unverified.length} of the situations above` : `when ${unverified.join(' or ')}`}`,
+      `your data ${unverified.length > SITUATIONS_NAMED ? `in ${unverified.length} of the groups above` : `when ${unverified.join(' or ')}`}`,
     !data &&
       hasUncheckedData(runs) &&
       'your data (to check it, add --verify-serial, --verify-sql or --verify)',
@@ -240,15 +240,15 @@ const gapsOfTest = (coverage: Coverage): Gaps => {
   if (isOnlyRecovery(only)) {
     return [
       ...ofFailovers,
-      'a lagging replica, and all other situations (`test` without --only tries them)',
+      'a lagging replica, and all other scenarios (`test` without --only tries them)',
     ];
   }
-  const ofOthers = only && 'all other situations (`test` without --only tries them)';
+  const ofOthers = only && 'all other scenarios (`test` without --only tries them)';
   return [...ofFailovers, ...gapsOfFullTest(coverage), ofOthers];
 };
 
 const PLAY_RECOVERY =
-  'whether each instance works again after every kind of failover (`npx redlock-chaos test --only failover,recovery` with the same options plays them)';
+  'whether each instance works again after every failover (`npx redlock-chaos test --only failover,recovery` with the same options tests that)';
 
 const gapsOfRun = ({ runs, isReplay }: CommandRuns, rows: readonly Tried[]): Gaps => {
   if (isReplay) return ['everything else (for the full answer, run your `test` command again)'];
@@ -256,7 +256,7 @@ const gapsOfRun = ({ runs, isReplay }: CommandRuns, rows: readonly Tried[]): Gap
   const isOfOneScenario = new Set(runs.map(({ scenario }) => scenario)).size === 1;
   if (!isOfOneScenario || open.length === 0) return untestedSituations(open);
   return [
-    `${open.length} of the ${plural(rows.length, 'situation')} (\`npx redlock-chaos test\` tries them)`,
+    `${open.length} of the ${plural(rows.length, 'scenario group')} (\`npx redlock-chaos test\` tries them)`,
     runs[0]?.scenario === 'failover' && PLAY_RECOVERY,
   ];
 };

@@ -36,8 +36,8 @@ const headline = (...command: Parameters<typeof runOf>): string =>
 
 it.each<[string, RunResult[]]>([
   ['No bugs found', [passed('baseline'), NO_MAJORITY]],
-  ['No bugs found. Your lock survives the 10 tested situations', SURVIVALS.slice(1)],
-  ['No bugs found. Your lock survives all 11 tested situations', SURVIVALS],
+  ['No bugs found. Your lock survives the 10 tested scenario groups', SURVIVALS.slice(1)],
+  ['No bugs found. Your lock survives all 11 tested scenario groups', SURVIVALS],
   ['Nothing new has gone wrong. You have accepted 2 problems', [accepted(BUG), accepted(LIMIT)]],
   [`${NOT_SAFE}. 1 bug fails the test`, [BUG, SAFE]],
   [`${NOT_SAFE}. 2 problems fail the test`, [BUG, UNEXPLAINED]],
@@ -109,9 +109,9 @@ describe('a test with an invariant', () => {
   const afterRuns = { requests: 0, faults: {} };
 
   it.each([
-    ['Your data survives the 2 tested situations', ofTrials, []],
-    ['Your data survives 2 situations, and your lock 1 more', ofTrials, [passed('deploy')]],
-    ['Your lock survives the 1 tested situation', afterRuns, [passed('deploy')]],
+    ['Your data survives the 2 tested scenario groups', ofTrials, []],
+    ['Your data survives 2 scenario groups, and your lock 1 more', ofTrials, [passed('deploy')]],
+    ['Your lock survives the 1 tested scenario group', afterRuns, [passed('deploy')]],
   ])('counts the rows of its table: %s', (words, data, runs) => {
     const results = testOf([passed('calls-in-turn', { checks }), ...runs], { data });
     expect(answerOf(results).headline).toBe(`No bugs found. ${words}`);

@@ -36,11 +36,11 @@ const survivalInWords = ({ situations, subject: { judged }, test }: Facts): stri
   const isWhole = passed.length === situations.filter(hasResult).length;
   if (passed.length === 0 || !isWhole || test?.isRacesOnly) return [];
   const dataCount = passed.filter(({ isOfData }) => isOfData).length;
-  const all = `${passed.length === situations.length ? 'all' : 'the'} ${plural(passed.length, 'tested situation')}`;
+  const all = `${passed.length === situations.length ? 'all' : 'the'} ${plural(passed.length, 'tested scenario group')}`;
   if (dataCount === 0) return [`Your ${judged} survives ${all}`];
   if (dataCount === passed.length) return [`Your data survives ${all}`];
   return [
-    `Your data survives ${plural(dataCount, 'situation')}, and your ${judged} ${passed.length - dataCount} more`,
+    `Your data survives ${plural(dataCount, 'scenario group')}, and your ${judged} ${passed.length - dataCount} more`,
   ];
 };
 

@@ -127,7 +127,7 @@ const unplayedFailovers = ({ test, runs }: TestRuns, tried: readonly TriedFailov
       ...plainProblem(
         idFrom('not-played', server),
         'unanswered',
-        `The test could not play ${list(alike.map(({ failover }) => failover.failover))} on ${server}`,
+        `The test could not run ${list(alike.map(({ failover }) => failover.failover))} on ${server}`,
         [...new Set(alike.map(({ text }) => `${asSentence(text.replace(/\.$/, ''))}.`))],
       ),
       sightings: alike.map(({ failover }) => ({ where: kindNameOf(failover), harm: 'unanswered' })),

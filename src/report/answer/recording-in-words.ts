@@ -27,7 +27,7 @@ export const recordingInWords = ({ requests, writing, routes }: RecordingFacts):
 /** Empty if no route can be repeated, which the answer of `recovery` says. */
 export const streamInWords = (streamed: StreamedRoutes | undefined): string[] =>
   streamed?.routes.length
-    ? [`For the situation recovery, the test repeats ${list(streamed.routes)} of your client.`]
+    ? [`To check the recovery, the test repeats ${list(streamed.routes)} of your client.`]
     : [];
 
 /** Each gap follows the words "Not tested:". */

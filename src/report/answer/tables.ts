@@ -103,7 +103,7 @@ export const nameOn = (
 ): string => {
   if (run.scenario === '') return 'logs';
   const lockSuffix = lock === answer.lock?.name ? '' : ` on ${lock}`;
-  return `${runNameOf(run)}${lockSuffix}${trial === undefined ? '' : `, trial ${trial}`}`;
+  return `${runNameOf(run)}${lockSuffix}${trial === undefined ? '' : `, repetition ${trial}`}`;
 };
 
 /** All runs, beginning with those of the worst problem. */

@@ -76,7 +76,7 @@ const dataFaults = z.record(
       }),
     ),
     repeated: z.exactOptional(
-      count.describe('those with a warning that a call to the work address took effect again'),
+      count.describe('those with a warning that a call to the mock API took effect again'),
     ),
     unjudged: z.exactOptional(
       count.describe('those of the held trials whose results could not be compared'),
@@ -253,7 +253,7 @@ const baselineEntry = z.object({
 
 const failoverId = nameOf<FailoverId>(FAILOVER_IDS.join(', '));
 
-const failoverName = nameOf<FailoverName>('a kind of failover, and perhaps its server: closed-db');
+const failoverName = nameOf<FailoverName>('a failover, and perhaps its server: closed-db');
 
 const recoveryResult = z.object({
   failover: failoverId,
@@ -346,22 +346,24 @@ const recoveryResult = z.object({
 
 /** What the command `test` records in addition to its runs. */
 const testFactsSchema = z.object({
-  required: names('the ids of the situations that the lock must survive'),
+  required: names('--require: the full names of what must be tested'),
   ignored: names('the names of known bugs, which do not fail the test'),
   isRacesOnly: z.exactOptional(z.literal(true).describe('--races-only: no fault was to be tried')),
-  only: z.exactOptional(names('--only: the ids of the situations that were to be tested')),
-  namedKinds: z.exactOptional(names('the kinds in --only and --require, such as recovery/demoted')),
-  skippedSituations: z.exactOptional(names('--skip: the ids of the situations that were left out')),
+  only: z.exactOptional(names('--only: the groups and scenarios that were to be tested')),
+  namedKinds: z.exactOptional(
+    names('the failovers in --only and --require, such as recovery/demoted'),
+  ),
+  skippedSituations: z.exactOptional(names('--skip: the groups that were left out')),
   recovery: z.exactOptional(
     z.object({
       planned: z
         .array(failoverName)
-        .describe('the failovers to play; one without a run is unfinished'),
+        .describe('the failovers to run; one without a run is unfinished'),
       ofAllParts: z.exactOptional(
         z.array(failoverName).describe('the failovers of all parts of --shard'),
       ),
       vanishing: z.exactOptional(
-        z.array(failoverName).describe('the kinds that can let the host of a server vanish'),
+        z.array(failoverName).describe('the failovers that can let the host of a server vanish'),
       ),
       unconfirmed: z.exactOptional(
         z
@@ -679,11 +681,11 @@ const asked = z
   .looseObject({
     question: questionId,
     mild: z.exactOptional(
-      z.literal(true).describe('its fault is a mild form, so a pass does not cover the situation'),
+      z.literal(true).describe('its fault is a mild form, so a pass does not cover the group'),
     ),
     worker: z.exactOptional(z.string().describe('the role of the worker that its fault hits')),
   })
-  .describe('the situation that the scenario tests');
+  .describe('the group that the scenario tests');
 
 const runSchema: z.ZodType<RunResult> = z.looseObject({
   scenario: z.string(),
@@ -797,7 +799,7 @@ const trials = z.looseObject({
   expected: z.string(),
   rate: z.looseObject({
     violated: count,
-    counted: count.describe('the trials that proved something'),
+    counted: count.describe('the repetitions that proved something'),
     below: z.exactOptional(
       z
         .number()
@@ -889,18 +891,18 @@ const commandAnswer = z.looseObject({
         state: z.enum(PROBLEM_STATES),
         harm,
         exitCode: count,
-        cause: z.exactOptional(z.enum(FAILURE_CLASSES).describe('what would mend it')),
+        cause: z.exactOptional(z.enum(FAILURE_CLASSES).describe('what would fix it')),
         reason: z.exactOptional(z.string().describe('why it is accepted, wholly or in part')),
         title: z.string(),
         effects: sentences.describe('what a user would notice'),
-        in: names('the situations, kinds of failover or pairs of requests that show it'),
+        in: names('the groups, failovers or pairs of requests that show it'),
         runs: indexes,
       }),
     )
     .describe('the worst first'),
   tried: z.array(
     z.looseObject({
-      name: z.string().describe('a situation, a kind of failover, race, work or lock'),
+      name: z.string().describe('a group, a failover, race, work or lock'),
       role: z.exactOptional(z.string()),
       result: z.enum(['passed', 'troubled', 'untested', 'left-out', 'cut-short']),
       text: z.string(),
@@ -954,8 +956,8 @@ const documentSchema: z.ZodType<JsonDocument> = resultsSchema
   .extend({
     answer: commandAnswer,
     totals,
-    groups: groups.describe('the problems of custom locks, by what would mend them'),
-    questions: z.array(answer).describe('the result of each situation, for each custom lock'),
+    groups: groups.describe('the problems of custom locks, by what would fix them'),
+    questions: z.array(answer).describe('the result of each group, for each custom lock'),
     withoutFault: z.exactOptional(
       z
         .array(answer.pick({ lock: true, outcome: true, text: true, runs: true }))

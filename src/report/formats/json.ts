@@ -112,7 +112,7 @@ const recoveryOf = ({ failovers, results }: Answer): Tried[] => {
     name: 'recovery',
     question: 'each instance must work again after a failover',
     result: worst?.result ?? 'untested',
-    text: worst ? `${worst.text} if ${worst.question}` : 'no failover was played',
+    text: worst ? `${worst.text} if ${worst.question}` : 'no failover was tested',
     problems: failovers.flatMap(({ problems }) => problems),
     runs: failovers.flatMap(({ runs }) => runs),
   };

@@ -105,7 +105,7 @@ it('is not green where runs are missing, and gives no two tests one name', () =>
     ['failure', 'error'],
     ['failover on sentinel', undefined],
     ['failover on sentinel (2)', undefined],
-    ['failover on sentinel, trial 2', undefined],
+    ['failover on sentinel, repetition 2', undefined],
   ]);
 });
 

@@ -132,10 +132,12 @@ export const recoveryAdvice = z.object({
   ),
   ...fittedRemedy.shape,
   measuredIn: z.exactOptional(
-    z.literal('frozen').describe('the kind in which the settings were measured, if not this one'),
+    z
+      .literal('frozen')
+      .describe('the failover in which the settings were measured, if not this one'),
   ),
   keepalives: z.exactOptional(
-    fittedRemedy.describe('the TCP keepalives that would mend a vanished host'),
+    fittedRemedy.describe('the TCP keepalives that would fix a vanished host'),
   ),
   isUntried: z.exactOptional(
     z.literal(true).describe('it is still connected to the failed server, but has not used it'),

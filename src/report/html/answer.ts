@@ -15,7 +15,7 @@ import { sequenceDiagram } from './sequence-diagram.ts';
 import { html, prose } from './text.ts';
 
 const cellOf = ({ mark, text, problems, run }: Cell, { results }: Answer, span = 1): string => {
-  const words = text === '' ? '<span class="unseen">not played</span>' : html(text);
+  const words = text === '' ? '<span class="unseen">not tested</span>' : html(text);
   const index = run && results.runs.indexOf(run);
   const target = run?.recovery?.activity ? drawingIdOf(Number(index)) : `run-${index}`;
   const numbers = problems.map(

@@ -93,7 +93,7 @@ export const ratesOf = (answer: Answer): string => {
     );
   return rows.length === 0
     ? ''
-    : `<section><h2>Trials</h2><dl class="card">${rows.join('\n')}</dl></section>\n`;
+    : `<section><h2>Repetitions</h2><dl class="card">${rows.join('\n')}</dl></section>\n`;
 };
 
 /** The skipped scenarios as one line, which opens to the reasons. */

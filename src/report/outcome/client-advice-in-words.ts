@@ -97,7 +97,7 @@ const paragraphOf = (alike: SomeAdvice): AdviceParagraph => {
       };
     default:
       return {
-        text: `${needs} No setting that our benchmark tried has mended this for ${measured}. Make sure that an instance is restarted if it exits, or if it can no longer write to the server.`,
+        text: `${needs} No setting that our benchmark tried has fixed this for ${measured}. Make sure that an instance is restarted if it exits, or if it can no longer write to the server.`,
       };
   }
 };

@@ -139,7 +139,7 @@ it('nothing is missing where a run was skipped, or not repeated after a violatio
     ]).troubles;
   expect(ended('violated')).toEqual([]);
   expect(ended('holds')).toEqual([
-    expect.stringContaining('Not run: failover on redlock, trial 2'),
+    expect.stringContaining('Not run: failover on redlock, repetition 2'),
   ]);
 });
 

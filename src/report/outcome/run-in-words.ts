@@ -23,7 +23,7 @@ export const titleOf = ({
 }: Pick<RunResult, 'scenario' | 'lock' | 'trial'>): string =>
   scenario === ''
     ? 'logs'
-    : `${scenario} on ${lock}${trial === undefined ? '' : `, trial ${trial}`}`;
+    : `${scenario} on ${lock}${trial === undefined ? '' : `, repetition ${trial}`}`;
 
 /**
  * The scenario's name for readers. `test` generates scenarios with names such as

@@ -6,7 +6,7 @@ import { rateInWords, violationRateOf } from './violation-rate.ts';
 const runs = (...verdicts: Verdict[]) => verdicts.map((verdict) => result({ verdict }));
 const held = (count: number) => runs(...Array.from({ length: count }, () => 'holds' as const));
 
-it('counts violations among the trials that proved something', () => {
+it('counts violations among the repetitions that proved something', () => {
   const rate = violationRateOf(
     runs('violated', 'holds', 'unavailable', 'inconclusive', 'unknown', 'violated'),
   );
@@ -30,6 +30,6 @@ it.each([
   );
 });
 
-it('bounds nothing where no trial counted', () => {
-  expect(rateInWords(violationRateOf(runs('inconclusive')))).toBe('no trial counted');
+it('bounds nothing where no repetition counted', () => {
+  expect(rateInWords(violationRateOf(runs('inconclusive')))).toBe('no repetition counted');
 });

@@ -33,7 +33,7 @@ export const violationRateOf = (runs: readonly RunResult[]): ViolationRate => {
 
 /** `violated 2 of 20`, `violated 0 of 20: a rate below 14 %, with 95 % confidence`. */
 export const rateInWords = ({ violated, counted, below }: ViolationRate): string => {
-  if (counted === 0) return 'no trial counted';
+  if (counted === 0) return 'no repetition counted';
   const rate = `violated ${violated} of ${counted}`;
   return below === undefined
     ? rate

@@ -30,11 +30,11 @@ it('gives each custom lock a column, and names its problems and its gaps', () =>
        fenced-holder  skipped  -
 
        Not tested on a.mjs: what happens if the work outlasts the lease, the holder dies, the
-       holder is paused, the holder is cut off, a request is slow or lost, a server restarts,
+       holder is paused, the holder is cut off, a query is slow or lost, a server restarts,
        the servers fail over, a clock jumps or a deploy stops the holder.
 
        Not tested on b.mjs: what happens if the work outlasts the lease, the holder dies, the
-       holder is cut off, a request is slow or lost, a server restarts, a clock jumps or a
+       holder is cut off, a query is slow or lost, a server restarts, a clock jumps or a
        deploy stops the holder.
 
      ✗ 1  b.mjs: It deletes another holder's key (bug, release:foreign-delete)

@@ -40,7 +40,7 @@ it('begins with what is wrong with this lock, and says what to change', () => {
      the work outlasts the lease  ✗ missing precaution: work can run twice at once #2
      the holder dies              ✓ survives: the other instances go on
      the holder is paused         ✗ bug: an instance frees or changes another's lock #1
-     a request is slow or lost    ✗ bug: an instance frees or changes another's lock #1 #4
+     a query is slow or lost      ✗ bug: an instance frees or changes another's lock #1 #4
      a server restarts            ✗ limit: work can run twice at once #3
 
      ✗ 1  It deletes another holder's key (bug, release:foreign-delete)
@@ -101,8 +101,10 @@ describe('the command that accepts problems', () => {
 
 it('says after a single run that it is not the full answer', () => {
   const after = (run: RunResult, more = {}): string => afterRun([run], more);
-  expect(after(passed('baseline'))).toContain('9 of the 9 situations (`npx redlock-chaos test');
-  expect(after(SAFE)).toContain('8 of the 9 situations');
+  expect(after(passed('baseline'))).toContain(
+    '9 of the 9 scenario groups (`npx redlock-chaos test',
+  );
+  expect(after(SAFE)).toContain('8 of the 9 scenario groups');
   expect(after(SAFE, { isReplay: true })).toContain('run your `test` command again');
   expect(after(SAFE, { isRepeat: true })).toContain('Only earlier failures were repeated');
   expect(after({ ...LIMIT, scenario: 'failover', topology: 'sentinel' })).toMatch(

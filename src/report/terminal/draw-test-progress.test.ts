@@ -60,7 +60,7 @@ it('keeps the failures and the running situations on a short terminal', () => {
   expect(drawTestProgress(VIEW, { ...SCREEN, height: 5 }).slice(2)).toEqual([
     '> the holder is cut off  running, 1 of 4 done',
     '✗ the holder is paused   bug',
-    '  and 2 more situations',
+    '  and 2 more groups',
   ]);
 });
 
@@ -82,6 +82,6 @@ it('uses only ASCII without Unicode', () => {
 
 it('gives a log one plain line, which names the failures and claims no pass', () => {
   expect(testProgressInWords(VIEW)).toBe(
-    'Injecting faults: 1:02 elapsed, about 45 s left. Situations done: 2 of 4. Failed so far: the holder is paused.',
+    'Injecting faults: 1:02 elapsed, about 45 s left. Groups done: 2 of 4. Failed so far: the holder is paused.',
   );
 });

@@ -152,7 +152,7 @@ const listLines = (
     .toSorted((one, other) => urgencyOf(one) - urgencyOf(other))
     .slice(0, height - 1);
   const shown = situations.filter((situation) => mostUrgent.includes(situation));
-  const rest = `  and ${plural(situations.length - shown.length, 'more situation')}`;
+  const rest = `  and ${plural(situations.length - shown.length, 'more group')}`;
   return [...situationLines(shown, screen, style), style.dim(cutTo(rest, screen.width))];
 };
 
@@ -184,7 +184,7 @@ export const testProgressInWords = (view: TestView): string => {
   const isPlanned = situations.length > 0 && situations.every(({ total }) => total !== undefined);
   const done = situations.filter(({ state }) => state === 'done').length;
   if (failovers) sentences.push(`Failovers done: ${failovers.done} of ${failovers.total}.`);
-  else if (isPlanned) sentences.push(`Situations done: ${done} of ${situations.length}.`);
+  else if (isPlanned) sentences.push(`Groups done: ${done} of ${situations.length}.`);
   const failed = situations.filter(({ result }) => result?.mark === 'fails');
   if (failed.length > 0) {
     sentences.push(`Failed so far: ${failed.map(({ name }) => name).join('; ')}.`);

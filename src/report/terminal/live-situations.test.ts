@@ -61,7 +61,7 @@ it('says that more will follow while the faults are not planned', () => {
   const parts = [part('races', work('done')), { ...part('faults'), isPlanned: false }];
   expect(liveSituationsOf(parts, answerAfter([IN_TURN], data), 'service')).toMatchObject([
     { name: SUBJECT_WORDS.service.race, result: { mark: 'pass' } },
-    { name: 'further situations', state: 'waiting' },
+    { name: 'further groups', state: 'waiting' },
   ]);
 });
 

@@ -25,7 +25,7 @@ export interface LiveSituation {
 
 const FAULT_AT_EACH_QUERY = 'a fault hits each query';
 const RECOVERY = 'each instance must recover from a failover';
-const NOT_PLANNED: LiveSituation = { name: 'further situations', state: 'waiting', done: 0 };
+const NOT_PLANNED: LiveSituation = { name: 'further groups', state: 'waiting', done: 0 };
 
 /**
  * Returns no row for a situation without work, unless it has failed. `isPlanned` means that no part

@@ -223,7 +223,7 @@ const runnerOf = (
   let learned: Learned | undefined;
   let player: TrialPlayer | undefined;
   const playerFor = async (step: string): Promise<TrialPlayer> => {
-    if (!learned) throw new Error(`${step} comes before the calls are known`);
+    if (!learned) throw new Error(`${step} comes before the requests are known`);
     player ??= await instances.playerFor(learned, nemesis);
     return player;
   };

@@ -35,7 +35,7 @@ const isPlayed = (listed: ListedFailover): boolean => !('whyNot' in listed);
 const checkPossible = (flag: string, name: string, all: readonly ListedFailover[]): void => {
   const named = all.filter((listed) => covers(name, kindNameOf(listed)));
   if (named.some(isPlayed)) return;
-  const [why = 'these servers have no such kind of failover'] = named.flatMap((listed) =>
+  const [why = 'these servers have no such failover'] = named.flatMap((listed) =>
     'whyNot' in listed ? listed.whyNot : [],
   );
   const possible = all.filter(isPlayed).map(kindNameOf);
@@ -90,8 +90,8 @@ export const chooseFailovers = (
       return { ...listed, ...(standIn && { standIn }) };
     });
   if (isAskedFor && skipped.length > 0 && !failovers.some(isPlayed)) {
-    throw new UsageError(`--skip ${skipped.join()} leaves no kind of recovery to test`, {
-      hint: 'Skip fewer kinds, or leave recovery out of --only and --require.',
+    throw new UsageError(`--skip ${skipped.join()} leaves no failover to test`, {
+      hint: 'Skip fewer failovers, or leave recovery out of --only and --require.',
     });
   }
   // If a second server can fail over, each run says which of them it is about.

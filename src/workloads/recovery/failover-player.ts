@@ -116,9 +116,7 @@ export class FailoverPlayer implements AsyncDisposable {
       // A later run may have failed to start only because the machine is busy.
       const hasNotStarted = !isFirstChain && isBreakdown(result.exitCode);
       if (!hasNoRollCall && !hasNotStarted) break;
-      host.sayDetail(
-        `${result.scenario} is played again: ${result.failure ?? result.recovery?.text}.`,
-      );
+      host.sayDetail(`${result.scenario} runs again: ${result.failure ?? result.recovery?.text}.`);
       attempt = await this.#start(() => planned, { chain });
     }
     chain.onEnd();

@@ -97,6 +97,6 @@ export const forecastInWords = (start: FirstStart, otherParts: OtherParts): stri
   const advised = Math.ceil((MARGIN * (elapsed + longest)) / MINUTE);
   const shortfall = hasTimeToSpare(start)
     ? 'The time of --for is enough only if each instance recovers'
-    : 'The time of --for is too short, so the kinds that most often fail come first';
+    : 'The time of --for is too short, so the failovers that most often show a problem come first';
   return `${need} ${shortfall}. For a full answer on them, use --for ${advised}m.`;
 };

@@ -135,7 +135,7 @@ describe.skipIf(!canRun)(
 
     it('gives no full answer if its database has not failed over', async () => {
       const { code, said } = await answerOf(SHOP_WITHOUT_SUPERUSER, '--only', 'recovery/killed');
-      expect(said).toMatch(/No full answer: the test could not play killed on postgres/);
+      expect(said).toMatch(/No full answer: the test could not run killed on postgres/);
       expect(code, said).toBe(3);
     });
 

@@ -427,7 +427,7 @@ export class ApplicationCoverage implements CoverageRule {
       return 'Let its work call $WORK_URL/KEY, so that the test can prolong it.';
     }
     if (this.#endOf(hold) !== 'finished') {
-      return 'Its client gave up the call to the work address: raise that timeout.';
+      return 'Its client gave up the call to the mock API: raise that timeout.';
     }
     return 'Its lease is not renewed, so the test could not keep it longer: use a longer lease.';
   }

@@ -249,7 +249,7 @@ export class LockCoverage implements CoverageRule {
         : 'No two instances ever had the same lock, so nothing was tested. Let them use one key.';
     }
     if (grants.length === 0) {
-      return "Nobody was ever granted the lock, so nothing was tested. Run `baseline`, and read `logs` in the run's folder.";
+      return "Nobody was ever granted the lock, so nothing was tested. Run the scenario `baseline`, and read `logs` in the run's folder.";
     }
     // A holder that left when a fault threatened its lock has passed the test without any rival.
     if (

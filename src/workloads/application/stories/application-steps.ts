@@ -54,7 +54,7 @@ export const whyCannotHold = (
 ): Objection | undefined => {
   if (hangsUpAfter < time) {
     return {
-      why: `needs work of ${duration(time)}, and the client gives up its call to the work address after ${duration(hangsUpAfter)}. Raise that timeout`,
+      why: `needs work of ${duration(time)}, and the client gives up its call to the mock API after ${duration(hangsUpAfter)}. Raise that timeout`,
       inShort: `needs a timeout above ${duration(time)} for the call to $WORK_URL`,
     };
   }

@@ -23,7 +23,7 @@ const SCENARIOS: readonly UnansweredWork[] = [
     name: 'kill-after-work',
     sentence: 'A worker dies after its call has taken effect.',
     story:
-      "The work address carries out A's call, and A is killed before it can record that. The job must not take effect again.",
+      "The mock API carries out A's call, and A is killed before it can record that. The job must not take effect again.",
     stepsFrom: (onCall) => [
       { ...onCall, inject: { kind: 'kill-contender', contender: 'the holder', afterWork: true } },
       // It starts again at once, since some queues look for abandoned jobs only at a start.
@@ -34,7 +34,7 @@ const SCENARIOS: readonly UnansweredWork[] = [
     name: 'lost-answer',
     sentence: "The answer to a worker's call is lost.",
     story:
-      "The work address carries out A's call, and the connection breaks before the answer. The job must not take effect again.",
+      "The mock API carries out A's call, and the connection breaks before the answer. The job must not take effect again.",
     stepsFrom: (onCall) => [
       { ...onCall, inject: { kind: 'fail-work', contender: 'the holder', how: 'lost-answer' } },
     ],

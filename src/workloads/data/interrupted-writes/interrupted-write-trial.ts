@@ -46,7 +46,7 @@ const ERRORS_AFTER_CLOSE: Millis = 10_000;
 const JOB_AFTER_CLOSE: Millis = 35_000;
 const LOOK_INTERVAL: Millis = 200;
 
-const RETRY_FAILED = 'the request kept failing after the fault; see the situation recovery';
+const RETRY_FAILED = 'the request kept failing after the fault; see the group recovery';
 
 interface Harm {
   readonly interruption: Interruption;

@@ -67,7 +67,7 @@ import { enqueuesJob, hasWorkerTakenJob, haveWorkersReturned, pollersAmong } fro
 export { REFUSED_ANYWAY } from './witness.ts';
 
 const WORKERS_ARE_AWAY =
-  'no worker came back after the failover, so its job may only be waiting; see the situation recovery';
+  'no worker came back after the failover, so its job may only be waiting; see the group recovery';
 
 const [FIRST_CALL] = REQUEST_AND_FOLLOW_UP;
 

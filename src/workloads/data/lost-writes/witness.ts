@@ -64,7 +64,7 @@ export const REFUSED_ANYWAY =
 const none = (why: string): NoWitness => ({ kind: 'none', why });
 
 const NO_FOLLOW_UP = none(
-  'after the failover, the request kept failing or did not reach the forgotten keys; see the situation recovery',
+  'after the failover, the request kept failing or did not reach the forgotten keys; see the group recovery',
 );
 
 const isShortOfReplicas = ({ replicas = 0, reply }: Exchange): boolean =>

@@ -33,7 +33,7 @@ export const forKeptLock = (
   // If all scenarios run, `baseline` alone reports the bug, and the others are skipped.
   if (chosen === 'with-all' && scenario !== 'baseline') {
     throw new UsageError(`${scenario} needs a lock that is free after its release`, {
-      hint: 'The scenario baseline shows the bug.',
+      hint: 'The scenario `baseline` shows the bug without a fault.',
     });
   }
   return {

@@ -118,7 +118,7 @@ export const possibleInProduction: Rule = ({
   if (isWanted || !story.needs?.includes('eviction')) return undefined;
   return {
     why: 'needs a Redis whose maxmemory-policy evicts keys',
-    inShort: 'played only with --only eviction or --require eviction',
+    inShort: 'tested only with --only eviction or --require eviction',
     hint: 'If your Redis in production does that, name this scenario, or give `test` the option --require eviction.',
   };
 };
