@@ -176,7 +176,7 @@ export const drawTestProgress = (view: TestView, screen: Screen): string[] => {
   ].slice(0, Math.max(1, height));
 };
 
-/** Such as `Injecting faults: 1:00 elapsed, about 40 s left. Situations done: 4 of 9.` */
+/** Such as `Injecting faults: 1:00 elapsed, about 40 s left. Groups done: 4 of 9.` */
 export const testProgressInWords = (view: TestView): string => {
   const { stage, situations, failovers } = view;
   const sentences = [`${stage}: ${timesInWords(view).join(', ')}.`, ...forecastInWords(view)];
