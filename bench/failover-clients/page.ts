@@ -60,7 +60,7 @@ const tableOf = (pairs: readonly Pair[], results: readonly Result[]): string => 
 
 const oldestTableOf = ({ pairs, results }: Evidence): string =>
   paragraphs(
-    'Our settings also ran on the oldest releases for which a report prints them, in the kinds of failover that leave a connection open.',
+    'Our settings also ran on the oldest releases for which a report prints them, in the failovers that leave a connection open.',
     table(
       ['client', 'releases', ...KINDS_ON_OLDEST.map((id) => `\`${id}\``)],
       pairs.flatMap((pair) =>
