@@ -86,7 +86,7 @@ it.each(['redlock-chaos', 'init', 'run', 'test'])(
   },
 );
 
-describe.each(['run', 'test'])('%s', (name) => {
+describe.each(['run', 'test'] as const)('%s', (name) => {
   it('has a --help of one screen, with twelve options at most, which leads to the others', () => {
     const help = helpOf(commandCalled(name));
     expect(help.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
@@ -105,7 +105,10 @@ describe.each(['run', 'test'])('%s', (name) => {
       sections.some(
         (text) => text.startsWith(`${TOPICS[topic]}:`) && text.includes(`\n  ${flags}\n`),
       );
-    const entries = optionsOf(name as 'run' | 'test').map((option) => OPTIONS[option]);
+    const entries = optionsOf(name).map((option) => ({
+      ...OPTIONS[option],
+      ...OPTIONS[option].variants?.[name],
+    }));
     expect(entries.filter((entry) => !isShown(entry))).toEqual([]);
   });
 });

@@ -41,10 +41,17 @@ const objectOf = (
   additionalProperties: false,
 });
 
+/** Editors show `errorMessage` in place of the pattern. */
 const REQUEST_LINE = {
   type: 'string',
   pattern: '^\\s*[A-Za-z-]+\\s+/',
-  examples: ['POST /orders'],
+  errorMessage: 'Write a method and a path, such as POST /orders.',
+};
+
+const TIME = {
+  type: 'string',
+  pattern: TIME_PATTERN.source,
+  errorMessage: 'Write a number with its unit, such as 500ms, 90s or 1h.',
 };
 
 const SHAPES_IN_REQUEST: Readonly<Record<string, Schema>> = {
@@ -55,15 +62,11 @@ const SHAPES_IN_REQUEST: Readonly<Record<string, Schema>> = {
 
 const DEFINITIONS = {
   namedValues: { type: ['string', 'object'] },
-  request: {
-    anyOf: [
-      REQUEST_LINE,
-      {
-        ...objectOf(KEYS_OF_REQUEST, (key) => SHAPES_IN_REQUEST[key] ?? TEXT),
-        oneOf: [{ required: ['send'] }, { required: ['command'] }],
-        dependencies: { headers: ['send'], body: ['send'] },
-      },
-    ],
+  request: { anyOf: [REQUEST_LINE, ref('requestFields')] },
+  requestFields: {
+    ...objectOf(KEYS_OF_REQUEST, (key) => SHAPES_IN_REQUEST[key] ?? TEXT),
+    oneOf: [{ required: ['send'] }, { required: ['command'] }],
+    dependencies: { headers: ['send'], body: ['send'] },
   },
   source: {
     ...objectOf(KEYS_OF_SOURCE, (key) =>
@@ -71,7 +74,35 @@ const DEFINITIONS = {
     ),
     anyOf: [{ required: ['enter'] }, { required: ['holds'] }],
   },
-  time: { type: 'string', pattern: TIME_PATTERN.source, examples: ['30s', '5m'] },
+  time: TIME,
+};
+
+/**
+ * A map is the fields of one request, unless its keys are the names of several. With `anyOf` in
+ * place of `if`, an editor would take `send` for such a name, and complete no further field.
+ */
+const REQUESTS = {
+  anyOf: [
+    REQUEST_LINE,
+    listOf(ref('request')),
+    {
+      type: 'object',
+      // Without this, an editor suggests nothing below an empty `request:`.
+      properties: { send: { description: KEYS_OF_REQUEST.send } },
+      if: {
+        anyOf: [{ required: ['send'] }, { required: ['command'] }, { maxProperties: 0 }],
+        properties: {
+          ...Object.fromEntries(Object.keys(KEYS_OF_REQUEST).map((key) => [key, ANY_VALUE])),
+          send: TEXT,
+          command: TEXT,
+        },
+        additionalProperties: { not: ref('request') },
+      },
+      // biome-ignore lint/suspicious/noThenProperty: it is a keyword of JSON Schema
+      then: ref('requestFields'),
+      else: mapOf(ref('request')),
+    },
+  ],
 };
 
 /** The schema of one value, as the option's parser describes it. */
@@ -92,9 +123,7 @@ const valueSchemaOf = ({ parse }: OptionSpec): Schema => {
 const shapeOf = (name: OptionName, spec: OptionSpec): Schema => {
   const { flags, parse, repeats, inFile, mergesByName } = OPTIONS[name];
   const value = valueSchemaOf(spec);
-  if (name === 'request') {
-    return { anyOf: [ref('request'), listOf(ref('request')), mapOf(ref('request'))] };
-  }
+  if (name === 'request') return REQUESTS;
   if (mergesByName) return oneOrList(ref('namedValues'));
   if (inFile === 'named code') return oneOrList({ anyOf: [TEXT, mapOf(TEXT)] });
   if (inFile === 'text' && !parse) return ANY_VALUE;

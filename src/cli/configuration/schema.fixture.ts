@@ -4,9 +4,11 @@ import { Ajv } from 'ajv';
 import { parse } from 'yaml';
 import { configurationSchemaPath } from '../../servers/runtime/package-root.ts';
 
-const validate = new Ajv({ allErrors: true, strictTypes: false }).compile(
-  JSON.parse(readFileSync(configurationSchemaPath(), 'utf8')),
-);
+const validate = new Ajv({
+  allErrors: true,
+  strictTypes: false,
+  keywords: ['errorMessage'],
+}).compile(JSON.parse(readFileSync(configurationSchemaPath(), 'utf8')));
 
 /** Each mistake with its place, such as `/jobs must be integer`. */
 export const schemaMistakesIn = (yaml: string): string[] => {

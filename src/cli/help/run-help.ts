@@ -41,7 +41,7 @@ export const runHelp = (): HelpPage => ({
   examples: [
     ...OVERVIEW.examples,
     {
-      purpose: '`run --scenario failover` also takes the options of `test`, such as `--only`:',
+      purpose: 'A failover also takes the options of `test`, such as `--only`:',
       lines: ['run --scenario failover --only demoted'],
     },
     {

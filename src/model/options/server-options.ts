@@ -176,6 +176,8 @@ const WHERE_SERVERS_RUN =
 /** For the commands that cannot use servers that are already running. */
 const OWN_INFRA = { description: WHERE_SERVERS_RUN, parse: oneOf('--infra', INFRA_CHOICES) };
 
+const ONE_LOCK = { byDefault: undefined, repeats: false };
+
 export const SERVERS_OPTIONS = {
   scenario: {
     flags: '-s, --scenario <names>',
@@ -191,10 +193,22 @@ export const SERVERS_OPTIONS = {
   lock: {
     flags: '-l, --lock <names>',
     description:
-      'Test this JavaScript or TypeScript module, such as `./lock.mjs`, in place of a program. `run` and `hunt` also take a built-in lock, and `run` takes several.',
-    byDefault: 'in `run`, the locks that each scenario names',
+      'Test these built-in locks, or these JavaScript or TypeScript modules, such as `./lock.mjs`.',
+    byDefault: 'the locks that each scenario names',
     parse: names,
     choices: 'locks',
+    variants: {
+      test: {
+        ...ONE_LOCK,
+        flags: '-l, --lock <module>',
+        description: 'Test the lock that this module exports, in place of a program.',
+      },
+      hunt: {
+        ...ONE_LOCK,
+        flags: '-l, --lock <name>',
+        description: 'Test this built-in lock or module, in place of a program.',
+      },
+    },
     repeats: true,
     topic: 'choice',
     commands: ['test', 'run', 'hunt'],
