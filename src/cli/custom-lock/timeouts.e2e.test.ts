@@ -45,7 +45,7 @@ it('names the port on which a service does not listen, and the option', async ()
 it.each([
   ['--setup-timeout', '10', 'not a length of time'],
   ['--start-timeout', '0s', 'too short'],
-  ['--start-timeout', '999h', 'Give 1d or less'],
+  ['--start-timeout', '999h', 'too long. Give 1d or less'],
 ])('refuses %s %s', async (option, time, reason) => {
   const { stderr } = await run([...REDIS, option, time, ...SERVICE]);
   expect(stderr).toContain(`${option} ${time}: ${reason}`);
