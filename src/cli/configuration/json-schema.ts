@@ -8,7 +8,6 @@
 import { SOURCE_KINDS } from '../../logs/sources/log-source.ts';
 import { TIME_PATTERN } from '../../model/length-of-time.ts';
 import type { OptionSpec } from '../../model/options/option.ts';
-import { RUN_FOLDERS } from '../../model/options/parsers.ts';
 import { OPTIONS, type OptionName } from '../../model/options/table.ts';
 import { withChoices } from '../help/options-of-table.ts';
 import { COMMAND, CONFIGURABLE, keyOf, LOCK_TEST, SOURCES } from './configuration-keys.ts';
@@ -105,6 +104,20 @@ const REQUESTS = {
   ],
 };
 
+/** The values that an editor suggests for the options that take any text. */
+const SUGGESTIONS = CONFIGURABLE.flatMap((name) => {
+  const { form, values } = withChoices(OPTIONS[name]).parse ?? {};
+  return values && !form ? [{ key: keyOf(name), values }] : [];
+});
+
+/** Options with the same suggestions share the definition of the first, since some are long. */
+const definitionFor = (values: readonly string[] | undefined): string | undefined =>
+  SUGGESTIONS.find((other) => other.values.join() === values?.join())?.key;
+
+const SUGGESTED_TEXTS = SUGGESTIONS.filter(({ key, values }) => definitionFor(values) === key).map(
+  ({ key, values }) => [key, { ...TEXT, examples: values }],
+);
+
 /** The schema of one value, as the option's parser describes it. */
 const valueSchemaOf = ({ parse }: OptionSpec): Schema => {
   const form = parse?.form;
@@ -115,8 +128,10 @@ const valueSchemaOf = ({ parse }: OptionSpec): Schema => {
       return { enum: form.choices };
     case 'time':
       return { anyOf: [ref('time'), ...(form.bareUnit ? [{ type: 'integer', minimum: 1 }] : [])] };
-    default:
-      return { ...TEXT, examples: parse?.values?.filter((value) => value !== RUN_FOLDERS) };
+    default: {
+      const definition = definitionFor(parse?.values);
+      return definition ? ref(definition) : TEXT;
+    }
   }
 };
 
@@ -128,7 +143,8 @@ const shapeOf = (name: OptionName, spec: OptionSpec): Schema => {
   if (inFile === 'named code') return oneOrList({ anyOf: [TEXT, mapOf(TEXT)] });
   if (inFile === 'text' && !parse) return ANY_VALUE;
   if (repeats) return oneOrList(value);
-  if (flags.endsWith('>')) return value;
+  // Draft 7 ignores a description that stands beside `$ref`.
+  if (flags.endsWith('>')) return '$ref' in value ? { allOf: [value] } : value;
   // A switch, whose value may be optional, as in `--keep [when]`.
   return parse ? { anyOf: [{ type: 'boolean' }, value] } : { type: 'boolean' };
 };
@@ -164,7 +180,7 @@ const configurationSchema = (): Schema => ({
   },
   additionalProperties: false,
   dependencies: Object.fromEntries(EXCLUSIONS),
-  definitions: DEFINITIONS,
+  definitions: { ...DEFINITIONS, ...Object.fromEntries(SUGGESTED_TEXTS) },
 });
 
 /** JSON with one line for each key of the configuration. */

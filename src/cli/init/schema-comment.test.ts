@@ -33,10 +33,10 @@ const WITH_CONFIGURATION = Object.keys(STARTERS).filter((name) =>
 
 it.each([[], ...WITH_CONFIGURATION.map((name) => [name])].map((words) => ({ words })))(
   'begins the file of init $words, which leads to the failover first',
-  ({ words }) => {
+  async ({ words }) => {
     writeProject({ [INSTALLED]: '{}', Procfile: 'web: ./web', Gemfile: 'gem "pg"' });
     using write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-    createProgram(SCENARIOS).parse(['init', ...words], { from: 'user' });
+    await createProgram(SCENARIOS).parseAsync(['init', ...words], { from: 'user' });
     const yaml = readFileSync('redlock-chaos.yaml', 'utf8');
     expect(locationIn(yaml)).toBe(`./${INSTALLED}`);
     expect(schemaMistakesIn(yaml)).toEqual([]);
