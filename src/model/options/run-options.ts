@@ -148,7 +148,7 @@ export const RUN_OPTIONS = {
     flags: '--only <names>',
     description:
       'Test only these groups or scenarios, such as `recovery` or `demoted`. `npx redlock-chaos list` prints their names.',
-    byDefault: 'all that fit your program',
+    byDefault: 'those that fit your program, unless they run only on request',
     parse: offering(TREE_NAMES, names),
     variants: {
       hunt: {
