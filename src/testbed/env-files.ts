@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { parseEnv } from 'node:util';
+import { variablesInEnvText } from '../model/env-text.ts';
 import { decodeText } from '../model/text-encoding.ts';
 import { orEmpty } from '../servers/runtime/connections.ts';
 import { EXAMPLE_WORD } from '../servers/runtime/stack/env-files.ts';
@@ -23,7 +23,7 @@ export const textsOf = (file: string): readonly string[] =>
   });
 
 export const variablesInFile = (file: string): Readonly<Record<string, string>> =>
-  parseEnv(textsOf(file).join('')) as Record<string, string>;
+  variablesInEnvText(textsOf(file).join(''));
 
 export const envFilesIn = (folder: string, depth = 0): string[] => {
   const entries = orEmpty(() => readdirSync(folder, { withFileTypes: true }));

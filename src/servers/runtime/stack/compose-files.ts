@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
-import { parseEnv } from 'node:util';
+import { variablesInEnvText } from '../../../model/env-text.ts';
 import { readUserText } from '../../../model/user-file.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
@@ -21,7 +21,7 @@ const OVERRIDES = [
 
 const dotEnvIn = (folder: string): Variables => {
   try {
-    return parseEnv(readUserText(join(folder, '.env')));
+    return variablesInEnvText(readUserText(join(folder, '.env')));
   } catch {
     return {}; // Compose reports a file that it cannot read
   }
