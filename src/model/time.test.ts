@@ -23,7 +23,9 @@ it('is the only place that reads a clock, but for the one that steps it', () => 
   const readers = sources.filter(
     (file) =>
       !file.endsWith('.test.ts') &&
-      /Date\.now|new Date\b|hrtime|performance\.now/.test(readFileSync(join(root, file), 'utf8')),
+      /Date\.now|new Date\b(?!\([^)])|hrtime|performance\.now/.test(
+        readFileSync(join(root, file), 'utf8'),
+      ),
   );
   expect(readers.toSorted()).toEqual(['src/model/time.ts', 'src/testbed/contender/clock-steps.ts']);
 });
