@@ -30,7 +30,7 @@ it.runIf(HAS_TERMINALS)('runs again after a change, and what failed goes first',
   save('lock.sh', LOCK);
   const words = 'run baseline,pause-holder --watch --infra local --on single -- sh worker.sh';
   using terminal = new Terminal(`${process.execPath} ${BIN} ${words}`, folder);
-  await terminal.shows(/passed: baseline/);
+  await terminal.shows(/baseline on sh worker\.sh: SAFE/);
   await terminal.shows(/Waiting for a change/);
   // The program has written these, and not the user.
   mkdirSync(join(folder, 'node_modules'));
