@@ -67,3 +67,7 @@ const coversPatternOf = (name: string, key: string): boolean => {
  */
 export const coversKey = (name: string, key: string): boolean =>
   matchesStars(name, key) || (name.search(PLACEHOLDERS) !== -1 && coversPatternOf(name, key));
+
+/** Like `coversKey`, for a pattern of keys such as `wallet:*`, which is tried with a sample id. */
+export const coversPattern = (name: string, pattern: string): boolean =>
+  coversKey(name, pattern.replaceAll('*', '1'));

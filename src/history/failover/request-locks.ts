@@ -68,29 +68,31 @@ const isUsuallyReleased = (lock: RequestLock, { loads, traffic }: Calm): boolean
 interface Hold {
   readonly grant?: Exchange;
   readonly refusals: Exchange[];
-  /** The releases and renewals that the server seems to have carried out. */
-  readonly others: Exchange[];
+  /** Only those that the server seems to have carried out. */
+  readonly releasesAndRenewals: Exchange[];
 }
 
 /**
  * A refused request may send the release too, which then does nothing. A script's reply may not
  * show that, but a later renewal by the holder does.
  */
-const isReleased = ({ grant, others }: Hold, { release }: RequestLock): boolean => {
-  const first = others.findIndex((command) => isLike(command, release));
+const isReleased = ({ grant, releasesAndRenewals }: Hold, { release }: RequestLock): boolean => {
+  const first = releasesAndRenewals.findIndex((command) => isLike(command, release));
   const isRenewal = (command: Exchange) => !isLike(command, release) && command.by === grant?.by;
-  return first >= 0 && !others.slice(first).some(isRenewal);
+  return first >= 0 && !releasesAndRenewals.slice(first).some(isRenewal);
 };
 
 /** @param commands those on one key, in order */
 const blockadesOf = (key: string, commands: readonly Exchange[], lock: RequestLock): Blockade[] => {
-  const holds: Hold[] = [{ refusals: [], others: [] }];
+  const holds: Hold[] = [{ refusals: [], releasesAndRenewals: [] }];
   for (const command of commands.filter(isAnswered)) {
     const hold = holds.at(-1);
     if (!hold) continue;
     if (!isLike(command, lock.acquire)) {
-      if (command.reply?.refused === lock.release.reply?.refused) hold.others.push(command);
-    } else if (isGranted(command, lock)) holds.push({ grant: command, refusals: [], others: [] });
+      if (command.reply?.refused === lock.release.reply?.refused)
+        hold.releasesAndRenewals.push(command);
+    } else if (isGranted(command, lock))
+      holds.push({ grant: command, refusals: [], releasesAndRenewals: [] });
     else hold.refusals.push(command);
   }
   return holds.flatMap((hold) => {

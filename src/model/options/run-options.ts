@@ -134,7 +134,7 @@ export const RUN_OPTIONS = {
   require: {
     flags: '--require <names>',
     description:
-      'Let the test pass only if it has tested these groups or scenarios, such as `holder-dies,recovery`. This also adds those that run only on request.',
+      'Let the test pass only if it has tested these groups or scenarios, such as `holder-dies,recovery`. If one of them runs only on request, naming it here adds it to the test.',
     parse: offering(TREE_NAMES, names),
     repeats: true,
     topic: 'passes',
@@ -148,7 +148,7 @@ export const RUN_OPTIONS = {
     flags: '--only <names>',
     description:
       'Test only these groups or scenarios, such as `recovery` or `demoted`. `npx redlock-chaos list` prints their names.',
-    byDefault: 'those that fit your program, unless they run only on request',
+    byDefault: 'all scenarios that fit your program, except those that run only on request',
     parse: offering(TREE_NAMES, names),
     variants: {
       hunt: {

@@ -1,6 +1,12 @@
 /** Decides what the comparison of the data means for a trial `lost-write`. */
 
-import { coversKey, isKeyName, KEY_PREFIX, nameOfFamily } from '../../../model/data-names.ts';
+import {
+  coversKey,
+  coversPattern,
+  isKeyName,
+  KEY_PREFIX,
+  nameOfFamily,
+} from '../../../model/data-names.ts';
 import { patternOfKey } from '../../../model/key-pattern.ts';
 import type { ForgottenKeys } from '../../../model/lost-writes.ts';
 import { duration, list } from '../../../model/phrases.ts';
@@ -126,7 +132,7 @@ const unjudgedKeysIn = ({ afterFailover: { evidence }, forgotten, ignored }: Los
   forgotten
     .map((family) => ({ ...family, what: KEY_PREFIX + family.name }))
     .filter(({ what }) => !evidence.reference.isData(what))
-    .filter(({ name }) => !ignored.some((value) => coversKey(value, name.replaceAll('*', '1'))));
+    .filter(({ name }) => !ignored.some((value) => coversPattern(value, name)));
 
 /** The comparison leaves the keys of a queue out, and the job's own result speaks for those. */
 const keysBesideQueueIn = (facts: LostWriteFacts) => {

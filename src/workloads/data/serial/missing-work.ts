@@ -12,7 +12,7 @@ import {
   profilesIn,
   replacesPrimary,
 } from '../../../model/data.ts';
-import { coversKey, isKeyName } from '../../../model/data-names.ts';
+import { coversPattern, isKeyName } from '../../../model/data-names.ts';
 import type { Millis } from '../../../model/time.ts';
 import { without } from '../../../model/without.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
@@ -93,9 +93,7 @@ export const nameOfMissing = (
 const mayChange = ({ node, touches }: CallQuery, table: string): boolean => {
   if (node === WORK_NODE || touches === undefined) return node !== WORK_NODE || table === node;
   return touches.some((name) =>
-    isKeyName(table)
-      ? coversKey(table, name.replaceAll('*', '1'))
-      : table.split('.').includes(name),
+    isKeyName(table) ? coversPattern(table, name) : table.split('.').includes(name),
   );
 };
 

@@ -3,7 +3,7 @@
  * store, and the bodies of the replies. Only the samples with the trial's data count.
  */
 
-import { coversKey, isKeyName } from '../../../model/data-names.ts';
+import { coversPattern, isKeyName } from '../../../model/data-names.ts';
 import { PLACEHOLDERS } from '../../../model/key-pattern.ts';
 import { without } from '../../../model/without.ts';
 import { differingFacts, listOfFacts, within } from '../facts/facts.ts';
@@ -73,7 +73,7 @@ export const mismatchInKeys = (
   if (patterns.length === 0) return undefined;
   const isCompared = (table: string): boolean =>
     reference.isData(table) ||
-    (isKeyName(table) && patterns.some((key) => coversKey(table, key.replaceAll('*', '1'))));
+    (isKeyName(table) && patterns.some((key) => coversPattern(table, key)));
   const narrowed = (result: Result): Result => within(result, isCompared);
   return mismatchBesideData(narrowed(trial), {
     ...reference,
