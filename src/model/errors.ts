@@ -119,6 +119,11 @@ export class InternalError extends InfrastructureError {
   constructor(cause: unknown) {
     super(`internal error (please report it): ${messageOf(cause)}`, { cause });
   }
+
+  /** Where it was thrown, as the lines of a stack trace. */
+  get frames(): readonly string[] {
+    return (this.cause instanceof Error && this.cause.stack?.match(/^ +at .*/gm)) || [];
+  }
 }
 
 /** Gets an internal error that has spoiled one run. The command goes on with its other runs. */

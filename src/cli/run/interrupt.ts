@@ -3,7 +3,12 @@
  * faults and remove its servers before it exits.
  */
 
-import { InfrastructureError, InternalError, InterruptedError } from '../../model/errors.ts';
+import {
+  InfrastructureError,
+  InternalError,
+  InterruptedError,
+  sentenceOf,
+} from '../../model/errors.ts';
 import { withEvidentCause } from '../../testbed/failure-causes.ts';
 
 const SIGNALS = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
@@ -33,13 +38,14 @@ export const listenForInterrupt = (
     controller.abort(new InterruptedError(name));
   };
   const onError = (cause: unknown): void => {
+    if (controller.signal.aborted && cause instanceof InfrastructureError) return;
     // A full disk also fails the writes that nobody awaits, and that is no bug of ours.
-    if (cause instanceof InfrastructureError) {
-      controller.abort(withEvidentCause(cause));
-      return;
-    }
-    say(cause instanceof Error ? (cause.stack ?? cause.message) : String(cause));
-    controller.abort(new InternalError(cause));
+    const error =
+      cause instanceof InfrastructureError ? withEvidentCause(cause) : new InternalError(cause);
+    // No run may be going on whose report would give the reason.
+    say(`Stopping: ${sentenceOf(error)}`);
+    if (error instanceof InternalError) for (const frame of error.frames) say(frame);
+    controller.abort(error);
   };
   for (const name of SIGNALS) process.on(name, onSignal);
   if (catchesErrors) process.on('uncaughtException', onError);

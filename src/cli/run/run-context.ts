@@ -49,13 +49,11 @@ export class CommandContext implements AsyncDisposable {
   }
 
   /** Prints an error in redlock-chaos itself, once. It spoils one run, and the command goes on. */
-  readonly onInternalError: OnInternalError = ({ sentence, cause }) => {
+  readonly onInternalError: OnInternalError = ({ sentence, frames }) => {
     if (this.record.internalErrors.has(sentence)) return;
     this.record.internalErrors.add(sentence);
     this.say(`One run met an ${sentence}`);
-    if (cause instanceof Error) {
-      for (const frame of cause.stack?.match(/^ +at .*/gm) ?? []) this.say(frame);
-    }
+    for (const frame of frames) this.say(frame);
   };
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -192,8 +192,10 @@ it('an internal error: exit 4, and everything is removed', async () => {
     { NODE_OPTIONS: '--import ./faulty.mjs' },
     { 'faulty.mjs': FAULTY },
   );
-  const { code, stdout } = await command.finished;
-  expect(stdout).toContain('Failed: internal error (please report it): nobody caught this');
+  const { code, stderr } = await command.finished;
+  expect(stderr).toMatch(
+    /internal error \(please report it\): nobody caught this.*\n +at .*faulty/,
+  );
   expect(code).toBe(4);
 });
 
