@@ -40,7 +40,8 @@ const answerOf = async (command: RunningCommand) => {
 
 it('finds the bugs of each role, and replays that of the worker', async () => {
   // The worker also loses its job if the database goes away during it, but only by chance.
-  using command = testOf('careless', ['--skip', 'recovery']);
+  // Without a deadline, the test would give each kind of missing job 130 s to be done late.
+  using command = testOf('careless', ['--skip', 'recovery', '--job-deadline', '3s']);
   const { code, bugs, outcomes, runs, said } = await answerOf(command);
   expect({ code, bugs }, said).toEqual({
     code: 1,
