@@ -26,6 +26,7 @@ it.each([
   'pyarrow',
   'bullet',
   'redistribute',
+  'redlock-chaos',
 ])('takes %s for no sign of Redis', (name) => {
   expect(serversAmong([name]).hasRedis).toBe(false);
 });

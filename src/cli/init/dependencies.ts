@@ -38,8 +38,8 @@ const OTHER_REDIS_CLIENT = /^(jedis|lettuce-core|redigo|rueidis|redix|redsync)$/
 /** Queues, caches and the like that work only with Redis, and bring its client along. */
 const BUILT_ON_REDIS =
   /(^|[-_/])(bull(mq)?|bee-queue|kue|rsmq|sidekiq|resque|rq2?|arq|saq|streaq|tasktiger|redbeat|cacheops|asynq|exq)([-_]|$)|^(horizon|walrus|pottery)$/;
-/** These stand in for a Redis, describe its types, or reach a hosted one over HTTP. */
-const NEEDS_NO_REDIS = /mock|fake|stub|instrumentation|upstash|^@?types[-/]/;
+/** These stand in for a Redis, describe its types, reach a hosted one over HTTP, or test it. */
+const NEEDS_NO_REDIS = /mock|fake|stub|instrumentation|upstash|^@?types[-/]|^redlock-chaos$/;
 
 const needsRedis = (name: string): boolean =>
   [NAMED_AFTER_REDIS, OTHER_REDIS_CLIENT, BUILT_ON_REDIS].some((sign) => sign.test(name)) &&
