@@ -114,13 +114,13 @@ it("keeps the user's names as text on the page", async () => {
 
 it.each<[Partial<RecoveryAdvice>, string]>([
   [{ client: { ...CLIENT, isUncertain: true } }, 'If this is ioredis'],
-  [{ remedy: { kind: 'defaults-recover', version: '9.9' } }, 'has no lines for ioredis'],
+  [{ remedy: { kind: 'defaults-recover', version: '9.9' } }, 'no settings of ioredis'],
   [{ remedy: { kind: 'none-helps', version: '9.9' } }, 'No setting that our benchmark tried'],
   [
     { remedy: { kind: 'defaults-recover', version: '9.9' }, olderVersions: { ioredis: '4.0' } },
     'You have ioredis 4.0',
   ],
-  [{ remedy: { kind: 'unmeasured' } }, 'has no lines for ioredis'],
+  [{ remedy: { kind: 'unmeasured' } }, 'no settings of ioredis'],
   [{ remedy: { kind: 'unfit', reason: 'client' } }, 'Nothing shows that your project has'],
 ])('describes what the client must do for %j', async (change, words) => {
   const text = adviceLinesOf(await stuckRun('frozen', { ...ADVICE, ...change })).join(' ');
@@ -219,7 +219,7 @@ it('keeps the general advice if only the keepalives have lines', async () => {
 it('names keepalives for an unknown client, and claims no measurement', async () => {
   const run = await stuckRun('frozen', { need: 'time-out', ...UNMEASURED, keepalives: UNMEASURED });
   const details = detailsOf(reportOn(run, ['vanished']));
-  expect(details).toMatch(/TCP_USER_TIMEOUT.*no lines that fit.*--only recovery\/vanished/);
+  expect(details).toMatch(/TCP_USER_TIMEOUT.*no settings that fit.*--only recovery\/vanished/);
   expect(details).not.toContain('recovers in our benchmark');
 });
 

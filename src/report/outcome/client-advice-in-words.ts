@@ -73,7 +73,7 @@ const paragraphOf = (alike: SomeAdvice): AdviceParagraph => {
   const needs = needsInWords(alike);
   if (!client) return { text: needs };
   const withoutLines = {
-    text: `${needs} Our benchmark has no lines for ${client.name} in this case.`,
+    text: `${needs} We have measured no settings of ${client.name} that fix this.`,
   };
   if (remedy.kind === 'unmeasured') {
     return alike.every(isMendedByKeepalives) ? { text: needs } : withoutLines;
