@@ -96,7 +96,7 @@ const imageVariables = (): string[] => {
 export const VARIABLES = [
   '## Environment variables',
   '### The addresses of the servers',
-  'A list of addresses has commas between them. `--data` adds the variables of its database.',
+  'A list of addresses has commas between them. Each address in `REDIS_SENTINELS` is a `host:port`. With `sentinel` and `managed`, a new connection to `REDIS_URL` reaches the current primary. `--data` adds the variables of its database.',
   table(
     ['`--on`', 'starts', 'variables'],
     ON_CHOICES.flatMap((on) =>
