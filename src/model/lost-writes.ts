@@ -90,8 +90,9 @@ export const replicationCutOf = (laggingReplica: string | undefined): FaultSpec 
   ...(laggingReplica !== undefined && { to: [laggingReplica] }),
 });
 
-/** Two reasons for which the trial is not played. */
+/** Reasons for which the trial is not played. */
 export const NOTHING_REPLICATED = 'no request stores anything on a server with a replica';
+export const NOTHING_ON_STANDBY = 'no request writes to a database with a standby';
 export const STANDBY_ON_REQUEST =
   'most hosted standbys are synchronous; if yours is not, add --only failover/lagging-standby';
 

@@ -90,7 +90,7 @@ export const withChosenSituations = (flags: RunFlags, scenarios: readonly Scenar
     ...flags,
     scenario: [...scenario, ...asked.filter(isOneScenario)],
     ...(flags.only && { only: unique(only.map(toGroup)) }),
-    // The trials of the lagging standby have no result apart from that of their group.
+    // The trials of the lagging standby are a part of those of their group.
     ...(flags.require && {
       require: unique(required.map((name) => (failoverIn(name) ? name : toGroup(name)))),
     }),

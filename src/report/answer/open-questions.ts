@@ -4,7 +4,8 @@ import { CALLS_IN_TURN, DATA_FAULTS, type DataFault } from '../../model/data.ts'
 import { EXIT, isSignalCode } from '../../model/errors.ts';
 import { failoverCaseOf } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
-import { covers, groupOf, kindNameOf, scenarioIn } from '../../model/name-tree.ts';
+import { LOST_WRITE } from '../../model/lost-writes.ts';
+import { covers, groupOf, kindNameOf, LAGGING_STANDBY, scenarioIn } from '../../model/name-tree.ts';
 import { asSentence, list, plural } from '../../model/phrases.ts';
 import { isOnlyFailovers } from '../../model/question.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
@@ -146,6 +147,11 @@ const whyScenarioIsUntested = (name: string, { runs, skipped, test }: TestRuns) 
   return reason ?? test.data?.withoutLock ?? NO_FIT;
 };
 
+const whyStandbyIsUntested = ({ data }: TestFacts): string | undefined => {
+  const trials = data?.faults[LOST_WRITE];
+  return trials ? (trials.untried ?? trials.skipped) : 'it needs a service with requests';
+};
+
 /** `--require` demands a result for each of its names, and `--only` for at least one. */
 const untestedChoices = (
   results: TestRuns,
@@ -156,6 +162,7 @@ const untestedChoices = (
   const whyUntested = (id: string): string | undefined => {
     const scenario = scenarioIn(id);
     if (scenario !== undefined) return whyScenarioIsUntested(scenario, results);
+    if (id === LAGGING_STANDBY) return whyStandbyIsUntested(test);
     if (groupOf(id) !== 'recovery') {
       return situations.find(({ name, result }) => name === id && result === 'untested')?.text;
     }
@@ -165,10 +172,12 @@ const untestedChoices = (
     if (isTried || isOpen) return undefined;
     return (untried.findLast(({ reason }) => reason !== 'left-out') ?? untried[0])?.why ?? NO_FIT;
   };
-  const { required, only = [], recoverWithin } = test;
+  const { required, only = [], namedKinds = [], recoverWithin } = test;
   const demanded = [
     ...required,
     ...(recoverWithin === undefined ? [] : ['recovery']),
+    // In the other two lists, its group stands in its place.
+    ...namedKinds.filter((name) => name === LAGGING_STANDBY),
     ...(only.every(whyUntested) ? only : []),
   ];
   return [...new Set(demanded)].flatMap((id) => {

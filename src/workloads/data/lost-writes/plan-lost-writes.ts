@@ -2,7 +2,12 @@
 
 import { KILL_PRIMARY } from '../../../faults/server-failures/steps.ts';
 import type { CallProfile, CallQuery, DataTrial } from '../../../model/data.ts';
-import { LOST_WRITE, NOTHING_REPLICATED, STANDBY_ON_REQUEST } from '../../../model/lost-writes.ts';
+import {
+  LOST_WRITE,
+  NOTHING_ON_STANDBY,
+  NOTHING_REPLICATED,
+  STANDBY_ON_REQUEST,
+} from '../../../model/lost-writes.ts';
 import { ARRANGEMENTS } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { serverAt } from '../../../testbed/app-servers.ts';
@@ -62,6 +67,11 @@ export const serversThatMayLag = (service: DataService) =>
     return failover?.loses === 'latest-writes' ? { server, ...failover } : [];
   });
 
+type LaggingServer = ReturnType<typeof serversThatMayLag>[number];
+
+const isStandby = ({ keepsWritesWith }: LaggingServer): boolean =>
+  keepsWritesWith === 'synchronous';
+
 /** @param mayStandbyLag the user has asked for a lagging standby of PostgreSQL or MySQL */
 export const planLostWrites = (
   profile: CallProfile,
@@ -70,22 +80,23 @@ export const planLostWrites = (
 ): FaultPlan => {
   const candidates = serversThatMayLag(service);
   // Most hosted databases have a synchronous standby, where a lost commit would be a false alarm.
-  const lagging = candidates.filter(
-    (one) => mayStandbyLag || one.keepsWritesWith !== 'synchronous',
-  );
-  const untried = lagging.length < candidates.length ? STANDBY_ON_REQUEST : undefined;
-  if (untried && lagging.length === 0) return skip(untried);
+  const lagging = candidates.filter((one) => mayStandbyLag || !isStandby(one));
+  const whyNoStandby = lagging.length < candidates.length ? STANDBY_ON_REQUEST : undefined;
+  if (whyNoStandby && lagging.length === 0) return skip(whyNoStandby);
   if (profile.loop) return skip('the application gets no requests that it could confirm');
   // Only the serial check can judge a request whose key the test has made up.
   const canCheckNew =
     profile.identity === 'job' ||
     (profile.identity === 'key' && service.source.service?.verifySerial === true);
-  const cases = lagging.flatMap(({ server }) => {
+  const casesOn = ({ server }: LaggingServer) => {
     const isReplicated: IsReplicated = ({ node }) =>
       node !== WORK_NODE && serverAt(node, service.servers) === server;
     const trials = trialsOf(profile, canCheckNew, isReplicated, { fault: LOST_WRITE });
     return trials.map((data) => caseOf(data, profile, KILL_PRIMARY, server));
-  });
+  };
+  const cases = lagging.flatMap(casesOn);
+  const triesStandby = lagging.some((one) => isStandby(one) && casesOn(one).length > 0);
+  const untried = mayStandbyLag && !triesStandby ? NOTHING_ON_STANDBY : whyNoStandby;
   if (cases.length === 0)
     return untried ? skip(untried) : { ...skip(NOTHING_REPLICATED), isMoot: true };
   return { cases, ...(untried && { untried }) };

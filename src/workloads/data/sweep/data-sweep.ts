@@ -355,12 +355,16 @@ export class DataSweep {
   /** @returns whether there is any such trial */
   #planLostWrites(): boolean {
     if (!this.#allFaults.includes(LOST_WRITE)) return false;
-    const plans = this.#pairs.map((pair) => {
-      const plan = pair.planLostWrites(this.#options.mayStandbyLag === true);
-      pair.tally.setPlan(LOST_WRITE, plan);
-      return plan;
-    });
-    return plans.some(hasTrials);
+    const mayStandbyLag = this.#options.mayStandbyLag === true;
+    const plans = new Map(this.#pairs.map((pair) => [pair, pair.planLostWrites(mayStandbyLag)]));
+    const withTrials = [...plans.values()].filter(hasTrials);
+    // A server is untried only if no request at all gets a trial on it.
+    const triesAllServers = withTrials.some(({ untried }) => !untried);
+    for (const [{ tally }, plan] of plans) {
+      const { untried: _, ...tried } = plan;
+      tally.setPlan(LOST_WRITE, triesAllServers ? tried : plan);
+    }
+    return withTrials.length > 0;
   }
 
   /** A deploy may end in a kill, so it is planned when the kills have their answers. */
