@@ -42,6 +42,7 @@ describe('the kinds of recovery', () => {
     [{ skip: ['recovery/closed'] }, DATABASE_KINDS],
     [{ require: ['silent'] }, `${DATABASE_KINDS} closed silent silent-data`],
     [{ require: ['demoted'] }, `${DATABASE_KINDS} closed`],
+    [{ on: 'sentinel', only: ['frozen'], skip: ['recovery/demoted'] }, 'frozen frozen-data'],
     [{ on: 'managed', only: ['Killed'] }, 'killed killed-data'],
   ])('with %j are "%s"', (flags, kinds) => {
     const played = failoversWith(flags).filter((listed) => !('whyNot' in listed));
@@ -72,7 +73,6 @@ it.each<[Flags, string]>([
   [{ skip: ['latencyy'] }, 'no scenario is called "latencyy"'],
   [{ only: ['recovery/closed-dta'] }, 'these servers have no such failover'],
   [{ on: 'sentinel', only: ['recovery/demoted'] }, '--only recovery/demoted: Sentinel closes'],
-  [{ skip: ['recovery/killed'] }, '--skip recovery/killed: there is no replica'],
   [{ only: ['recovery/closed-data'], skip: ['recovery/closed'] }, 'asks for what --skip'],
   [{ require: ['failover'], skip: ['failover/all'] }, '--require failover asks for what'],
   [
@@ -98,6 +98,18 @@ it('turns the lagging standby on only by its own name', () => {
   const flags = decoded({ on: 'postgresql', require: [LAGGING_STANDBY] });
   expect([flags.require, isKindNamed(LAGGING_STANDBY, flags)]).toEqual([['failover'], true]);
   expect(isKindNamed(LAGGING_STANDBY, decoded({ only: ['failover'] }))).toBe(false);
+});
+
+it.each([
+  ['a lock', undefined, ['It needs a service with requests.']],
+  ['no trial', { trials: 0, held: 0, skipped: 'it writes nothing' }, ['It writes nothing.']],
+  ['trials of Redis alone', { trials: 1, held: 1, untried: 'no standby' }, ['No standby.']],
+  ['a trial of the standby', { trials: 1, held: 1 }, undefined],
+])('demands a result for the lagging standby, with %s', (_, trials, effects) => {
+  const data = trials && { data: { requests: 1, faults: { 'lost-write': trials } } };
+  const results = testWith([], { only: ['failover'], namedKinds: [LAGGING_STANDBY], ...data });
+  const problem = answerOf(results).problems.find(({ id }) => id.endsWith(LAGGING_STANDBY));
+  expect(problem?.effects).toEqual(effects);
 });
 
 it('lets `merge` compare the kinds', () => {

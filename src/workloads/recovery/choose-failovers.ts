@@ -64,7 +64,6 @@ export const chooseFailovers = (
   for (const name of namedKinds.filter((kind) => groupOf(kind) === 'recovery')) {
     checkPossible(chosen?.includes(name) ? '--only' : '--require', name, all);
   }
-  for (const name of skipped) checkPossible('--skip', name, all);
   const isAskedFor = [...only, ...required].includes('recovery');
   const whyLeftOut = (listed: ListedFailover): string | undefined => {
     const isAmong = (names: readonly string[]): boolean =>
