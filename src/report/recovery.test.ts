@@ -219,7 +219,9 @@ it('keeps the general advice if only the keepalives have lines', async () => {
 it('names keepalives for an unknown client, and claims no measurement', async () => {
   const run = await stuckRun('frozen', { need: 'time-out', ...UNMEASURED, keepalives: UNMEASURED });
   const details = detailsOf(reportOn(run, ['vanished']));
-  expect(details).toMatch(/TCP_USER_TIMEOUT.*no settings that fit.*--only recovery\/vanished/);
+  expect(details).toMatch(
+    /TCP_USER_TIMEOUT.*no keepalive settings that fit.*--only recovery\/vanished/,
+  );
   expect(details).not.toContain('recovers in our benchmark');
 });
 

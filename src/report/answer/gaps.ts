@@ -240,10 +240,10 @@ const gapsOfTest = (coverage: Coverage): Gaps => {
   if (isOnlyRecovery(only)) {
     return [
       ...ofFailovers,
-      'a lagging replica, and all other scenarios (`test` without --only tries them)',
+      'a lagging replica, and all other scenarios (`test` without --only tries most of them)',
     ];
   }
-  const ofOthers = only && 'all other scenarios (`test` without --only tries them)';
+  const ofOthers = only && 'all other scenarios (`test` without --only tries most of them)';
   return [...ofFailovers, ...gapsOfFullTest(coverage), ofOthers];
 };
 
@@ -254,10 +254,11 @@ const gapsOfRun = ({ runs, isReplay }: CommandRuns, rows: readonly Tried[]): Gap
   if (isReplay) return ['everything else (for the full answer, run your `test` command again)'];
   const open = rows.filter(({ result }) => result !== 'passed' && result !== 'troubled');
   const isOfOneScenario = new Set(runs.map(({ scenario }) => scenario)).size === 1;
-  if (!isOfOneScenario || open.length === 0) return untestedSituations(open);
+  const ofRecovery = open.length > 0 && runs[0]?.scenario === 'failover' && PLAY_RECOVERY;
+  if (!isOfOneScenario || open.length === 0) return [...untestedSituations(open), ofRecovery];
   return [
     `${open.length} of the ${plural(rows.length, 'scenario group')} (\`npx redlock-chaos test\` tries them)`,
-    runs[0]?.scenario === 'failover' && PLAY_RECOVERY,
+    ofRecovery,
   ];
 };
 

@@ -49,7 +49,7 @@ const offerOf = (alike: SomeAdvice): AdviceParagraph => {
   const whyNoLines =
     remedy.kind === 'unfit' && remedy.reason === 'version'
       ? misfitInWords(remedy, alike[0])
-      : `We have measured no settings that fit ${client ? `your use of ${client.name}` : 'your client'}.`;
+      : `We have measured no keepalive settings that fit ${client ? `your use of ${client.name}` : 'your client'}.`;
   return { text: `${USER_TIMEOUT} ${whyNoLines}` };
 };
 
