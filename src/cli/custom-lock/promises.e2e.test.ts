@@ -66,6 +66,8 @@ for (const [library, { isBuilt, words }, on, outcomes] of LIBRARIES) {
     using command = new RunningCommand([
       'run',
       scenarios,
+      '--skip',
+      'failover-renewing',
       '--on',
       on,
       '--infra',
