@@ -2,7 +2,8 @@
  * The guide for a compose project leads from an empty folder to the answers that it shows. Its
  * public images are replaced by stand-ins, so that no registry is needed.
  */
-// @module-tag long
+// The guide's whole test has the default time limit, and needs half of it on two idle cores.
+// @module-tag alone
 // @module-tag nightly
 import { join } from 'node:path';
 import { it } from 'vitest';

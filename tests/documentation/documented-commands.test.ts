@@ -237,7 +237,7 @@ it.each(COMMANDS)('%s', async (documented) => {
   }
   // These need the configuration of a project, which their page has written.
   if (
-    /chaos (?:test(?: --allow-unguarded| --(?:for|seed) \S+| --shard .*\}\}\/4| --report \S+)*|run --scenario failover(?: --on managed| --(?:only|recover-within) \S+)?)$/.test(
+    /chaos (?:test(?: --allow-unguarded| --races-only| --(?:for|seed) \S+| --shard .*\}\}\/4| --report \S+)*|run --scenario failover(?: --on managed| --(?:only|recover-within) \S+)?)$/.test(
       documented,
     )
   ) {
