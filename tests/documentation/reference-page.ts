@@ -88,7 +88,7 @@ export const renderReferencePage = (): string => {
     '`init` with one of these names writes a small example. `init --help` describes each.',
     COMMANDS.flatMap(([name, command]) => (name === 'init' ? startersOf(command) : [])).join('\n'),
     '## Options',
-    'You can repeat an option that ends in `...`, and put commas between names. A time needs a unit, as in `500ms`, `90s` or `1h30m`. `--on` takes [these servers](#the-addresses-of-the-servers). `run --scenario failover` also takes the options of `test`.',
+    'You can repeat an option that ends in `...`, and put commas between names. Write a time with its unit, as in `500ms`, `90s` or `1h30m`. `--on` takes [these servers](#the-addresses-of-the-servers). `run --scenario failover` also takes the options of `test`.',
     ...optionSections(),
     ...CONFIGURATION,
     ...VARIABLES,
