@@ -64,7 +64,7 @@ describe.skipIf(missing)(`a compose project${missing ? ` (it needs ${missing})` 
     await usersRedis.start();
     const { StartedAt } = (await usersRedis.inspect()).State;
 
-    using command = start(SHOP, 'test');
+    using command = start(SHOP, 'test', '--races-only');
     const { code, stdout, stderr } = await command.finished;
     expect(code, stderr + stdout).toBe(1);
     expect(stdout).toMatch(/stock\.units +998 +999/);
@@ -90,7 +90,8 @@ describe.skipIf(missing)(`a compose project${missing ? ` (it needs ${missing})` 
 
   it('builds the fix, and sees it survive the pause, kill and deploy of a worker', async () => {
     const fixed = SHOP['worker.js']?.replace('FROM stock WHERE item = $1', '$& FOR UPDATE') ?? '';
-    using command = start({ ...SHOP, 'worker.js': fixed }, 'test');
+    const faults = 'holder-dies,holder-paused,deploy';
+    using command = start({ ...SHOP, 'worker.js': fixed }, 'test', '--only', faults);
     const { code, stdout, stderr } = await command.finished;
     expect(code, stderr + stdout).toBe(0);
     for (const situation of ['a worker dies', 'a worker is paused', 'a deploy stops a worker']) {
