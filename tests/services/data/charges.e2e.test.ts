@@ -39,8 +39,8 @@ it('finds the second charge after a crash and after a lost answer', LIMIT, async
   using command = start('/settle', 'none', EXACTLY_ONCE);
   expect(await answerOf(command)).toMatchObject({
     code: 1,
-    // Both faults show the same mistake.
-    bugs: ["POST /settle: a crash after the API's answer repeats the call"],
+    // Both faults show the same mistake, and the one that is proved first gives it its title.
+    bugs: [expect.stringMatching(/^POST \/settle: .*(repeats the call|takes effect twice)$/)],
     faults: ['kill', 'lost-reply'],
   });
   const { folder } = await proofOf(command);
