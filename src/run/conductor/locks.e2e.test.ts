@@ -260,6 +260,16 @@ const MISTAKES: Readonly<
     await redisOf(cluster.node('redis-3')).call('SET', KEY, 'another');
     await tokenOf(few);
   },
+  'redlock-connects-to-all': async (_one, _other, cluster) => {
+    await cluster.runtime.kill('redis-5');
+    await expect(connect(named('redlock-connects-to-all'), cluster)).rejects.toThrow('4 of 5');
+  },
+  'sentinel-abandoned-renewal': async (one) => {
+    const token = await tokenOf(one);
+    expect((await one.extend?.(KEY, token))?.outcome).toBe('done');
+    expect((await one.extend?.('{lock}:missing', token))?.outcome).toBe('refused');
+    expect((await one.extend?.(KEY, token))?.outcome).toBe('refused');
+  },
   // Its lease is over before any answer can have come: no sound lock grants that.
   'redlock-unchecked': async (_one, _other, cluster) => {
     await using short = await connect(named('redlock-unchecked'), cluster, 'c1', 1);
