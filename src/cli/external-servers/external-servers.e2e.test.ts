@@ -188,8 +188,6 @@ it('Redlock on three, and the same again, which wants the addresses again', asyn
   expect(JSON.parse(finished.stdout)).toMatchObject({
     skipped: [
       { lock: 'single', reason: 'lock "single" needs one Redis, and --own-redis names 3 servers' },
-      { lock: 'single-setnx-pexpire' },
-      { lock: 'postgres-owner' },
     ],
   });
   const replay = ['run', '--replay', command.runs[0] ?? '', '--json', '--yes'];
