@@ -32,7 +32,9 @@ const indented = (...commands: readonly string[]): string =>
 
 const nextSteps = ({ group, prepare, servers, run, lesson }: Starter): (string | undefined)[] => {
   const test = `npx redlock-chaos test ${run}`;
-  const ending = lesson ?? 'These commands test the example. Put your own code in its place, and run them again.';
+  const ending =
+    lesson ??
+    'These commands test the example. Put your own code in its place, and run them again.';
   // There is only one API server of Kubernetes, so nothing can take its place.
   if (group === 'election') return ['Test it with:', indented(prepare, test), servers, ending];
   // A single Redis has no replica to promote.
