@@ -1,6 +1,6 @@
 # redlock-chaos with its servers, except for Kubernetes, as local processes. docs/start/install.md says how to run it.
 #   docker build --tag redlock-chaos .
-FROM node:24-bookworm-slim AS package
+FROM node:26-bookworm-slim AS package
 WORKDIR /source
 COPY . .
 RUN npm ci --ignore-scripts --no-audit --no-fund \
@@ -11,7 +11,7 @@ RUN npm ci --ignore-scripts --no-audit --no-fund \
 FROM ghcr.io/shopify/toxiproxy:2.12.0 AS toxiproxy
 FROM hashicorp/consul:1.14.11 AS consul
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
     default-jre-headless etcd-server libzookeeper-java pgbouncer postgresql procps python-is-python3 python3-pip redis-server \

@@ -19,11 +19,9 @@ runs:
       run: '"$GITHUB_ACTION_PATH/bin/action/keep-node"'
     - if: steps.node.outputs.builds == 'false'
       uses: actions/setup-node@v7
-      with: { node-version: 24, package-manager-cache: false }
+      with: { node-version: 26, package-manager-cache: false }
     - shell: bash
       run: '"$GITHUB_ACTION_PATH/bin/action/install"'
-      env:
-        JOB_NODE: ${{ steps.node.outputs.runs }}
     - shell: bash
       run: '"$GITHUB_ACTION_PATH/bin/action/run"'
       env:

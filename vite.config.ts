@@ -71,7 +71,7 @@ export default defineConfig({
   plugins: [readComposeFile, leaveOutUnused, buildRelay, pageAndNotices('vite.page.config.ts')],
   build: {
     ssr: true,
-    target: 'node20',
+    target: 'node26',
     outDir: 'dist',
     // Somebody may be running what is there.
     emptyOutDir: false,

@@ -7,7 +7,7 @@ import { defineConfig } from 'vite';
 export default defineConfig({
   build: {
     ssr: true,
-    target: 'node20',
+    target: 'node26',
     outDir: 'dist',
     emptyOutDir: false,
     minify: true,

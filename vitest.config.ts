@@ -10,7 +10,7 @@ const outcomes = process.env['REDLOCK_CHAOS_OUTCOMES'];
 
 export default defineConfig({
   test: {
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     maxWorkers: '100%',
     reporters: ['default', ...(outcomes === undefined ? [] : [new OutcomeReporter(outcomes)])],
     projects: [

@@ -1,6 +1,6 @@
 /**
  * Our checker against Porcupine with a mutex as its model: the same answer on many histories, and
- * how long each takes for it. `npx tsx bench/against-porcupine.ts [histories]`; needs Go.
+ * how long each takes for it. `node bench/against-porcupine.ts [histories]`; needs Go.
  *
  * The mutex' operations are lock = [`invoke` of the acquire, `enter`] and unlock = [`exit`, `ok` of
  * the release], a line's number its time. Overlap and linearizability are then the same question:

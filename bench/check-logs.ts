@@ -1,6 +1,6 @@
 /**
  * `check` on two large logs of pino, against JSON.parse of each line: on one core, and with both.
- * Run `npm run build` first. `npx tsx bench/check-logs.ts 10000000`: that many lines in all.
+ * Run `npm run build` first. `node bench/check-logs.ts 10000000`: that many lines in all.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -58,7 +58,7 @@ try {
   const times = Array.from({ length: ROUNDS }, () => ({
     parse: seconds(() => {
       for (const log of logs) {
-        execFileSync('taskset', ['-c', '0', process.execPath, '--import', 'tsx', PARSER, log]);
+        execFileSync('taskset', ['-c', '0', process.execPath, PARSER, log]);
       }
     }),
     one: seconds(() => check(logs, ONE_CORE)),

@@ -3,7 +3,7 @@
  * of a compose file, and checks that both get the same findings. It needs a build, a Docker engine
  * with the images of `redlock-chaos images`, and the machine to itself.
  *
- *     npx tsx bench/containers.ts
+ *     node bench/containers.ts
  *
  * The application is the bicycle rental of tests/services/roles: once with its three bugs, and once
  * fixed. Its images are built before the clock starts.

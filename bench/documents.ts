@@ -2,7 +2,7 @@
  * Times the races of one request on MongoDB with 10,000 documents, and with ten times as many. It
  * needs a build, `mongod`, and the machine to itself.
  *
- *     npx tsx bench/documents.ts
+ *     node bench/documents.ts
  *
  * The request changes one document of that collection, and has a race. The time is that of the whole
  * command.

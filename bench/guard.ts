@@ -1,5 +1,5 @@
 /**
- * What the guard costs a command: `npx tsx bench/guard.ts`. Each workload runs with and without the
+ * What the guard costs a command: `node bench/guard.ts`. Each workload runs with and without the
  * guard, in turn. One Redis plays each kind of server that a command may reach.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Measures the drawn schedules of `hunt` with the built command, on local processes.
- * `npx tsx bench/hunt.ts PART [LOCK...]`, where PART is
+ * `node bench/hunt.ts PART [LOCK...]`, where PART is
  * - `speed`: schedules a minute, with four at once;
  * - `finds`: runs until a broken lock is found, with three seeds, and the story that the first is
  *   shrunk to;

@@ -1,5 +1,5 @@
 /**
- * The memory that the judge needs for the largest histories: `npx tsx bench/judge-memory.ts
+ * The memory that the judge needs for the largest histories: `node bench/judge-memory.ts
  * lock|service [megabytes]`. The proxy's lines fill their limit, and the other writers go on until
  * the history has this size. The default is an hour of a busy lock.
  * - `lock`: contenders take turns at one key, and each hold has a refused rival and one reading of

@@ -1,7 +1,7 @@
 /**
  * What it costs a lock to be put to the test: grants a second of redis-py's lock and of
  * redis-semaphore's in two bare loops, and under `run`. The same servers behind the same proxies,
- * two processes each, both inside for 10 ms, no faults. `npx tsx bench/own-lock.ts [seconds]`; the
+ * two processes each, both inside for 10 ms, no faults. `node bench/own-lock.ts [seconds]`; the
  * locks are the ones that `./bin/check` has prepared.
  */
 import { execFileSync, spawn } from 'node:child_process';

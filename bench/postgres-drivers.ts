@@ -1,5 +1,5 @@
 /**
- * `npx tsx bench/postgres-drivers.ts`: compares the statements and errors that the proxy reads from
+ * `node bench/postgres-drivers.ts`: compares the statements and errors that the proxy reads from
  * four drivers with the log of PostgreSQL 15 or later.
  */
 import assert from 'node:assert/strict';

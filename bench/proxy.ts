@@ -1,14 +1,14 @@
 /**
  * What the proxy costs. Build first, and run `./bin/check` once: it prepares redis-py.
- * - `npx tsx bench/proxy.ts grants [seconds]`: grants a second of two redis-py loops through the
+ * - `node bench/proxy.ts grants [seconds]`: grants a second of two redis-py loops through the
  *   proxy, and of the same loops on their links alone.
- * - `npx tsx bench/proxy.ts postgresql [seconds]`: the same for two node-postgres loops, with a
+ * - `node bench/proxy.ts postgresql [seconds]`: the same for two node-postgres loops, with a
  *   lease row and with an advisory lock.
- * - `npx tsx bench/proxy.ts query [rounds]`: the time of a small query to PostgreSQL during
+ * - `node bench/proxy.ts query [rounds]`: the time of a small query to PostgreSQL during
  *   `test --races-only`, and on a direct connection.
- * - `npx tsx bench/proxy.ts memory [seconds]`: the command's memory and the history's size, during
+ * - `node bench/proxy.ts memory [seconds]`: the command's memory and the history's size, during
  *   one long run of a busy lock.
- * - `npx tsx bench/proxy.ts growth [factor]`: the proxy's processor time for a large value, a long
+ * - `node bench/proxy.ts growth [factor]`: the proxy's processor time for a large value, a long
  *   reply and a busy cache, and for that many times as much.
  */
 
@@ -328,8 +328,7 @@ const [name = '', amount] = process.argv.slice(2);
 const measure = new Map(Object.entries({ grants, postgresql, query, memory, growth })).get(name);
 try {
   if (measure) await measure(amount === undefined ? undefined : Number(amount));
-  else
-    console.error('usage: npx tsx bench/proxy.ts grants|postgresql|query|memory|growth [amount]');
+  else console.error('usage: node bench/proxy.ts grants|postgresql|query|memory|growth [amount]');
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -2,7 +2,7 @@
  * Records 100 writing requests, and then ten times as many, on each kind of store. It needs a build,
  * and the machine to itself.
  *
- *     npx tsx bench/recording.ts
+ *     node bench/recording.ts
  *
  * Every request adds a row or a key. The time is that of the client, and the memory is the peak of
  * the test's main process when the client ends. The test is interrupted before its races.

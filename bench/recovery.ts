@@ -1,6 +1,6 @@
 /**
  * The answers and the times of the situation `recovery`, for the programs in tests/services/failover:
- * `npx tsx bench/recovery.ts [--busy] [--earlier FOLDER] [NAME...]`. A name chooses the cases that
+ * `node bench/recovery.ts [--busy] [--earlier FOLDER] [NAME...]`. A name chooses the cases that
  * contain it. `--busy` runs them beside two busy loops. `--earlier` has another build, with which a
  * whole test on Sentinel is compared instead.
  */

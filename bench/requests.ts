@@ -2,7 +2,7 @@
  * Times `test` on a correct service with ten requests and 100 tables, once with 100 rows in each
  * table and once with ten times as many. It needs a build, and the machine to itself.
  *
- *     npx tsx bench/requests.ts
+ *     node bench/requests.ts
  *
  * In most trials each instance gets one request. So the time of a trial is the median time from one
  * request to the next in the same instance, which the service notes in a file.

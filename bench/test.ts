@@ -1,5 +1,5 @@
 /**
- * The time from `test` to its answer: `npx tsx bench/test.ts [--earlier FOLDER] [NAME...]`. A name
+ * The time from `test` to its answer: `node bench/test.ts [--earlier FOLDER] [NAME...]`. A name
  * is `readme` for a BullMQ worker, `python` for the starter, or a row of `bench/libraries`.
  * `--earlier` has another build, which runs each case first. `--install` only installs the cases.
  */

@@ -22,8 +22,8 @@ download() { has curl && curl --fail --silent --location --connect-timeout 5 --m
 
 require_node() {
   has node && has npm || give_up 'Node.js with npm is needed. Install it from https://nodejs.org.'
-  node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 22 || (a === 22 && b >= 12) || (a === 20 && b >= 19) ? 0 : 1)' ||
-    give_up "building needs Node.js 20.19, 22.12 or newer, and this is $(node --version)."
+  node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' ||
+    give_up "Node.js 26 or newer is needed, and this is $(node --version)."
 }
 
 install_node_packages() {
@@ -43,7 +43,7 @@ build() {
 redlock_chaos() { node dist/bin/redlock-chaos.js "$@"; }
 
 engine_answers() {
-  node --import tsx --input-type=module -e "const { engineAnswers } = await import('$root/src/servers/runtime/docker/engine.ts'); process.exit((await engineAnswers()) ? 0 : 1)"
+  node --input-type=module -e "const { engineAnswers } = await import('$root/src/servers/runtime/docker/engine.ts'); process.exit((await engineAnswers()) ? 0 : 1)"
 }
 
 # Debian's packages start their service where an init system runs; a temporary policy-rc.d prevents that.
@@ -99,7 +99,7 @@ install_redis() { install_from_debian redis; }
 # As `redlock-chaos setup` does, which may not be built yet.
 install_toxiproxy() {
   has toxiproxy-server ||
-    node --import tsx --input-type=module -e "
+    node --input-type=module -e "
       const { fetchToxiproxy } = await import('$root/src/servers/runtime/fetch-toxiproxy.ts');
       const say = (line) => console.error('==> ' + line);
       await fetchToxiproxy(say).catch((error) => { say(error.sentence ?? error); process.exit(4); })"

@@ -12,7 +12,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       # For Docker Compose, if the runner has no plugin.
       - uses: mamba-org/setup-micromamba@v3
       # sudo replaces the PATH, and `env` restores the one with this Node.
@@ -28,16 +28,3 @@ jobs:
           path: .redlock-chaos/check
           include-hidden-files: true
           if-no-files-found: ignore
-  node:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 15
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with: { node-version: '${{ matrix.node }}' }
-      - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/quickstart --infra local
-      - run: sudo --preserve-env=CI env "PATH=$PATH" npm test

@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: mamba-org/setup-micromamba@v3
       # sudo replaces the PATH, and `env` restores the one with this Node.
       - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/check --nightly --strict ${{ matrix.part }}
@@ -41,7 +41,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/quickstart --infra ${{ matrix.infra }}
       - run: >-
           sudo --preserve-env=CI env "PATH=$PATH" node dist/bin/redlock-chaos.js run --scenario all --infra ${{ matrix.infra }}
@@ -64,7 +64,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm audit --package-lock-only --include=dev
   versions:
     runs-on: ubuntu-24.04
@@ -72,10 +72,10 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: mamba-org/setup-micromamba@v3
       - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/quickstart --infra local
-      - run: sudo --preserve-env=CI env "PATH=$PATH" npx tsx tests/check/versions.ts
+      - run: sudo --preserve-env=CI env "PATH=$PATH" node tests/check/versions.ts
   report:
     if: always()
     needs: scenarios
@@ -88,7 +88,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci
       - uses: actions/download-artifact@v8
         with:

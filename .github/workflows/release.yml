@@ -13,7 +13,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: mkdir release
       - run: ./bin/prepare-release "$GITHUB_REF_NAME" >release/notes.md
       # sudo has a PATH of its own, and preserves no other: `env` brings back the one that leads to this Node.
@@ -34,9 +34,8 @@ jobs:
     permissions:
       id-token: write # npm trusts this workflow by its OIDC token, so the repository stores no npm token
     steps:
-      # Trusted publishing needs npm 11.5.1, which Node 24 has since 24.5.
       - uses: actions/setup-node@v7
-        with: { node-version: ^24.5, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - uses: actions/download-artifact@v8
         with: { name: release }
       # The first version is published by hand. If npm has this very tarball, the release goes on.

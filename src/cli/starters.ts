@@ -248,7 +248,7 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     ],
     group: 'application',
     summary: 'A TypeScript wallet on Redis, etcd, ZooKeeper, Consul or PostgreSQL',
-    prepare: 'npm install ioredis@5 node-zookeeper-client pg redis-semaphore tsx',
+    prepare: 'npm install ioredis node-zookeeper-client pg redis-semaphore tsx',
     run: '',
     lesson:
       'The wallet loses a withdrawal if a failover or a pause takes its lock away\nbetween the read and the write. To fix it, test again with --env DEFENCE=version.\nThe file defences.mts has the other defences, and says which of them are safe.\n\nThe lock is in Redis. To move it, add --on etcd, --on zookeeper or --on consul,\nwhere --env DEFENCE=token-fence uses the token of that server. --on postgresql\ntakes an advisory lock, and --env DEFENCE=xact-lock puts it in the transaction.',

@@ -333,9 +333,4 @@ export const blindnessInWords = (line: Blindness): string => {
 };
 
 export type ConversationLine =
-  | ConnectionLine
-  | QueryLine
-  | ReplyLine
-  | ChangeLine
-  | WatchLine
-  | Blindness;
+  ConnectionLine | QueryLine | ReplyLine | ChangeLine | WatchLine | Blindness;

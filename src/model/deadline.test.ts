@@ -8,7 +8,7 @@ import { abortedAfter, pause, until, within } from './deadline.ts';
 it('an answer that came in time counts, also where it is read late', async () => {
   const answer = stat('/').then(() => 'there');
   const waiting = within(20, 'work', answer);
-  for (const end = performance.now() + 200; performance.now() < end; );
+  for (const end = performance.now() + 200; performance.now() < end;);
   await expect(waiting).resolves.toBe('there');
 });
 

@@ -2,5 +2,5 @@
 import { parseEnv } from 'node:util';
 
 export const variablesInEnvText = (text: string): Readonly<Record<string, string>> =>
-  // Node 20 drops a lone `\r`, and makes a line of spaces a part of the next variable's name.
-  parseEnv(text.replace(/[\r\n]\s*/g, '\n')) as Record<string, string>;
+  // `parseEnv` drops a lone `\r`, which would join two lines.
+  parseEnv(text.replace(/\r\n?/g, '\n')) as Record<string, string>;

@@ -125,11 +125,7 @@ type GroupOrScenario =
 
 /** A built-in scenario or group, or the path of your own scenario file, relative to the working folder. */
 export type ScenarioName =
-  | GroupOrScenario
-  | `${string}.yaml`
-  | `${string}.yml`
-  | `${string}.ts`
-  | `${string}.mjs`;
+  GroupOrScenario | `${string}.yaml` | `${string}.yml` | `${string}.ts` | `${string}.mjs`;
 
 /** A group, a scenario or a failover, as `redlock-chaos list` prints them. */
 export type TreeName =

@@ -91,14 +91,7 @@ export type RunSubject = Kind & {
 
 /** The fields of `Begin` that `RunSubject` replaces. */
 export type SubjectFlag =
-  | 'work'
-  | 'witness'
-  | 'application'
-  | 'jobs'
-  | 'data'
-  | 'lockPer'
-  | 'foundLock'
-  | 'notFound';
+  'work' | 'witness' | 'application' | 'jobs' | 'data' | 'lockPer' | 'foundLock' | 'notFound';
 
 type StoredSubject = Pick<Begin, SubjectFlag | 'contract' | 'session'>;
 

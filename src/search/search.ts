@@ -56,12 +56,7 @@ export interface BatchOutcome<Trial, Suspected> {
  * - `undecided`: the time ran out, or the control gave no answer.
  */
 export type Decision =
-  | 'bug'
-  | 'ignored-bug'
-  | 'not-repeated'
-  | 'control-failed'
-  | 'needless'
-  | 'undecided';
+  'bug' | 'ignored-bug' | 'not-repeated' | 'control-failed' | 'needless' | 'undecided';
 
 /** The run of a batch must pass these on to the `StoryRunner`. */
 export type BatchHooks = Pick<StoryRun, 'onStep' | 'isWanted'>;

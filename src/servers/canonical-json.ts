@@ -2,11 +2,10 @@
  * Gives equal JSON documents the same text. PostgreSQL's type `json` and MariaDB's `JSON` store a
  * document as it was written, with its spaces and its order of keys.
  */
-import { LosslessNumber } from 'lossless-json';
 import { parseExactJson } from '../model/exact-json.ts';
 
 const sortedText = (value: unknown): string => {
-  if (value instanceof LosslessNumber) return value.value;
+  if (JSON.isRawJSON(value)) return value.rawJSON;
   if (Array.isArray(value)) return `[${value.map(sortedText).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   const members = Object.entries(value).map(
@@ -18,7 +17,7 @@ const sortedText = (value: unknown): string => {
 /** Sorts the keys, and evens out the spaces. Invalid JSON is returned as it is. */
 export const canonicalJson = (json: string): string => {
   try {
-    return sortedText(parseExactJson(json, (written) => new LosslessNumber(written)));
+    return sortedText(parseExactJson(json, JSON.rawJSON));
   } catch {
     return json;
   }

@@ -10,6 +10,7 @@ import { Redis } from 'ioredis';
 import { within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
+import { PLAIN_HANDSHAKE } from './kinds/redis/plain-handshake.ts';
 
 const QUERY_LIMIT: Millis = 5_000;
 
@@ -58,6 +59,7 @@ export class Ledger implements AsyncDisposable {
   constructor(address: Address) {
     this.#redis = new Redis({
       ...address,
+      ...PLAIN_HANDSHAKE,
       maxRetriesPerRequest: 0,
       enableOfflineQueue: true,
       autoResendUnfulfilledCommands: false,

@@ -20,15 +20,10 @@ let thread: Worker | undefined;
 /** The error with which the last thread ended. */
 let crash: unknown;
 
-/**
- * Returns the proxy's thread. It starts at the first call, and does not keep the process alive. The
- * result is undefined when we run from TypeScript source, where Node.js 20 cannot start one.
- */
-export const startProxyThread = (): Worker | undefined => {
-  const { file, options } = programOf('src/servers/proxy-thread');
-  const isFromSource = options.length > 0; // only TypeScript source needs Node.js options
-  if (thread || isFromSource) return thread;
-  thread = new Worker(file).on('error', (error) => {
+/** Returns the proxy's thread. It starts at the first call, and does not keep the process alive. */
+export const startProxyThread = (): Worker => {
+  if (thread) return thread;
+  thread = new Worker(programOf('src/servers/proxy-thread')).on('error', (error) => {
     thread = undefined;
     crash = error;
   });
@@ -36,19 +31,10 @@ export const startProxyThread = (): Worker | undefined => {
   return thread;
 };
 
-/** Opens a channel to a new proxy in the thread. Without a thread, the proxy runs in this one. */
-const portToHost = async (): Promise<MessagePort> => {
+/** Opens a channel to a new proxy in the thread. */
+const portToHost = (): MessagePort => {
   const { port1: ownPort, port2: hostPort } = new MessageChannel();
-  const worker = startProxyThread();
-  if (worker) {
-    worker.postMessage(hostPort, [hostPort]);
-  } else {
-    const [{ hostProxy }, { KIND_PROXIES }] = await Promise.all([
-      import('./links/proxy/proxy-host.ts'),
-      import('./proxy-kinds.ts'),
-    ]);
-    hostProxy(hostPort, KIND_PROXIES);
-  }
+  startProxyThread().postMessage(hostPort, [hostPort]);
   return ownPort;
 };
 
@@ -113,5 +99,5 @@ export const openProxy = async (
       address: dataAddress,
     });
   }
-  return QueryProxy.open(await portToHost(), { ...options, onFailure, servers, links });
+  return QueryProxy.open(portToHost(), { ...options, onFailure, servers, links });
 };

@@ -95,10 +95,10 @@ export class NodeProcesses implements AsyncDisposable {
   }
 
   #start({ project, log, environment, controls }: NodeStart): ChildProcess {
-    const { file, options } = programOf(`src/testbed/contender/${this.#entry}`);
+    const file = programOf(`src/testbed/contender/${this.#entry}`);
     const importAdjustableClock = [
       '--import',
-      pathToFileURL(programOf('src/testbed/contender/clock-steps').file).href,
+      pathToFileURL(programOf('src/testbed/contender/clock-steps')).href,
     ];
     const { PATH, NODE_PATH } = process.env;
     const output = openSync(log, 'a');
@@ -109,7 +109,7 @@ export class NodeProcesses implements AsyncDisposable {
       // leftovers can be found.
       const runLabel = markFor(project);
       const child = fork(file, [runLabel], {
-        execArgv: controls === undefined ? [...options] : [...options, ...importAdjustableClock],
+        execArgv: controls === undefined ? [] : importAdjustableClock,
         detached: true,
         stdio: ['ignore', output, output, 'ipc'],
         // Node reads NODE_PATH only at its start, and the user's module may need it.

@@ -1,4 +1,4 @@
-FROM node:20-slim
+FROM node:26-slim
 WORKDIR /app
 COPY package.json ./
 RUN npm install --omit=dev

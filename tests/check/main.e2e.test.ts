@@ -38,7 +38,7 @@ const wordsFor = (...words: readonly string[]): readonly string[] => {
     '--folder',
     join(folder, 'check'),
   ];
-  return ['--import', 'tsx', 'tests/check/main.ts', ...config, ...words];
+  return ['tests/check/main.ts', ...config, ...words];
 };
 
 /** `lines`: the summary, which follows the last empty line. */

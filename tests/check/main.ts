@@ -38,7 +38,6 @@ const jobs = await chooseJobs(options);
 using boxes = new Boxes();
 // For the commands that run outside a box, such as the unit tests.
 process.env['TMPDIR'] = boxes.folder;
-delete process.env['TSX_DISABLE_CACHE'];
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   process.once(signal, async () => {
     await stopCommands();

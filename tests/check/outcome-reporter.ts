@@ -1,22 +1,18 @@
 /** Writes the outcome of each test to a file, for the check. */
 import { writeFileSync } from 'node:fs';
-import type { Reporter, TestCase, TestModule, TestSuite } from 'vitest/node';
+import type { Reporter, TestCase, TestModule } from 'vitest/node';
 import type { Outcome } from './outcome.ts';
 
 type Errors = readonly { readonly name?: string | undefined }[];
 
 const namesOf = (errors: Errors): string[] => errors.map(({ name = 'Error' }) => name);
 
-/** As `--testNamePattern` compares it. */
-const fullNameOf = ({ name, parent }: TestCase | TestSuite): string =>
-  parent.type === 'module' ? name : `${fullNameOf(parent)} ${name}`;
-
 const ofTest = (test: TestCase): Outcome => {
   const { state, errors = [] } = test.result();
   return {
     project: test.project.name,
     file: test.module.relativeModuleId,
-    test: fullNameOf(test),
+    test: test.fullName,
     // A test that never finished has not passed.
     state: state === 'pending' ? 'failed' : state,
     took: test.diagnostic()?.duration ?? 0,

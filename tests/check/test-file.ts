@@ -4,14 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 const sourceOf = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
 
 type Tag =
-  | 'alone'
-  | 'long'
-  | 'prepared'
-  | 'outside'
-  | 'docker'
-  | 'quick'
-  | 'nightly'
-  | 'repository';
+  'alone' | 'long' | 'prepared' | 'outside' | 'docker' | 'quick' | 'nightly' | 'repository';
 
 export const hasTagIn = (source: string, tag: Tag): boolean =>
   source.split('\n').includes(`// @module-tag ${tag}`);

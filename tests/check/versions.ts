@@ -1,6 +1,6 @@
 /**
  * Tries the oldest supported and the newest version of each server, one after another, so that a
- * new one is tried here before users have it: `tsx tests/check/versions.ts [redis] [postgresql]
+ * new one is tried here before users have it: `node tests/check/versions.ts [redis] [postgresql]
  * [etcd] [consul]`. Each runs `baseline` and `failover` on our locks, and `baseline` on a program
  * that uses the server's own client library. Servers come from conda-forge, by micromamba. It has
  * no ZooKeeper.

@@ -25,7 +25,7 @@ for (const [index, { name: cause }] of CAUSES.filter(({ breach }) => !breach).en
       .split(' ')
       .map((word) => (word.startsWith('./') ? join(FOLDER, word) : word));
     const misses: string[] = [];
-    for (let hits = 0; hits < HITS; ) {
+    for (let hits = 0; hits < HITS;) {
       using command = new RunningCommand([...words, '--infra', 'local', '--retries', '0']);
       const { stdout, stderr } = await command.finished;
       expect(command.results, stderr).toHaveLength(1);

@@ -46,7 +46,7 @@ mkdir -p "$prefix/bin"; cp "$GITHUB_ACTION_PATH/command" "$prefix/bin/redlock-ch
 
 const runAction = (
   input: string,
-  { jobNode = 'v22.20.0', exitCode = 0, test = '', uses = 1 } = {},
+  { jobNode = 'v26.0.0', exitCode = 0, test = '', uses = 1 } = {},
 ) => {
   const folder = mkdtempSync(join(tmpdir(), 'action '));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -58,7 +58,7 @@ const runAction = (
   cpSync(join(ROOT, 'bin/action'), at('action/bin/action'), { recursive: true });
   script('action/bin/pack', 'echo package.tgz');
   script('action/command', COMMAND);
-  for (const [home, version] of Object.entries({ job: jobNode, installed: 'v24.9.0' })) {
+  for (const [home, version] of Object.entries({ job: jobNode, installed: 'v26.15.1' })) {
     script(`${home}/bin/node`, node(version, at(`${home}/bin/node`)));
     script(`${home}/bin/npm`, NPM);
   }
@@ -189,9 +189,8 @@ it.each([1, 2, 64])('ends with the exit code %i of the command', (exitCode) => {
 });
 
 it.each([
-  ['v22.20.0', 'v22.20.0'],
-  ['v20.12.2', 'v20.12.2'],
-  ['v18.20.0', 'v24.9.0'],
+  ['v26.0.0', 'v26.0.0'],
+  ['v24.9.0', 'v26.15.1'],
 ])("keeps the job's Node %s for its lock and later steps, and runs on %s", (jobNode, runsOn) => {
   expect(runAction('baseline', { jobNode, uses: 2 }).nodes).toEqual({
     runsOn,

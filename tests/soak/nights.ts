@@ -2,7 +2,7 @@
  * Runs the job of docs/guides/ci.md night after night, beside a busy loop on each processor. It
  * must be green with the lock of `init python` once its limits are accepted, and red when that
  * program releases with a plain DEL.
- * `npx tsx tests/soak/nights.ts [nights] [green|red|both] [servers]`
+ * `node tests/soak/nights.ts [nights] [green|red|both] [servers]`
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 it('finds nothing in its short form', { timeout: 600_000 }, () => {
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
-    ['--import', 'tsx', 'tests/soak/main.ts', '--short', '--seed', 'ae60'],
+    ['tests/soak/main.ts', '--short', '--seed', 'ae60'],
     {
       encoding: 'utf8',
     },

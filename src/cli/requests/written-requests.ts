@@ -35,6 +35,4 @@ export type WrittenRequest = string | WrittenHttpRequest | WrittenCommand;
 
 /** One request, a list of requests, or a map from names to requests. */
 export type WrittenRequests =
-  | WrittenRequest
-  | readonly WrittenRequest[]
-  | Readonly<Record<string, WrittenRequest>>;
+  WrittenRequest | readonly WrittenRequest[] | Readonly<Record<string, WrittenRequest>>;

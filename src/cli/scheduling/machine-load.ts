@@ -4,7 +4,7 @@
  * at the idle time of the processors, and at the free memory.
  */
 
-import { availableParallelism, cpus, freemem } from 'node:os';
+import { availableParallelism, cpus } from 'node:os';
 import { pause } from '../../model/deadline.ts';
 import { clockFrom, type Millis, nanosToMillis } from '../../model/time.ts';
 
@@ -48,9 +48,6 @@ export const idleProcessorsDuring = async (time: Millis, signal: AbortSignal): P
   return (availableParallelism() * (idle - before.idle)) / Math.max(1, all - before.all);
 };
 
-/** Node 20.12 lacks `availableMemory`, which heeds a container's limit. */
-const availableMemory = (): number => process.availableMemory?.() ?? freemem();
-
 /** @throws the signal's reason */
 export const measureLoad = async (signal: AbortSignal): Promise<MachineLoad> => {
   // Only differences of time are used, so the clock's origin does not matter.
@@ -61,5 +58,5 @@ export const measureLoad = async (signal: AbortSignal): Promise<MachineLoad> => 
   if (nanosToMillis(now() - began) >= TIMERS * (TIMER + TOLERATED_DELAY)) return 'busy';
   const { idle, all } = processorTimes();
   const hasIdleTime = idle - before.idle > MIN_IDLE_SHARE * (all - before.all);
-  return hasIdleTime && availableMemory() > SPARE_MEMORY ? 'idle' : 'responsive';
+  return hasIdleTime && process.availableMemory() > SPARE_MEMORY ? 'idle' : 'responsive';
 };

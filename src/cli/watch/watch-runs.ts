@@ -68,9 +68,9 @@ const exitCodeOf = (signal: NodeJS.Signals | null): number => {
 
 /** Each round is a process of its own, so that a module of the user is loaded anew. */
 const startRound = (scope: RerunScope, { typed, unstored }: WatchedCommand): Round => {
-  const { file, options } = programOf('bin/redlock-chaos');
+  const file = programOf('bin/redlock-chaos');
   const words = scope === 'all' ? typed : ['--last-failed', ...unstoredWords(unstored)];
-  const child = spawn(process.execPath, [...options, file, 'run', ...words], {
+  const child = spawn(process.execPath, [file, 'run', ...words], {
     stdio: ['ignore', 'inherit', 'inherit'],
     // The variable tells the child not to open the HTML report, which is opened here, and only
     // once.

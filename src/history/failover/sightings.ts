@@ -21,14 +21,7 @@ import { isDataCommand } from './commands.ts';
  * - `ephemeral`: it has an ephemeral key, such as its registration. That is a state too.
  */
 type PartKind =
-  | 'request'
-  | 'hold'
-  | 'command'
-  | 'call'
-  | 'message'
-  | 'subscription'
-  | 'wait'
-  | 'ephemeral';
+  'request' | 'hold' | 'command' | 'call' | 'message' | 'subscription' | 'wait' | 'ephemeral';
 
 export interface Sighting {
   readonly kind: PartKind;

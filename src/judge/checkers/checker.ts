@@ -18,8 +18,7 @@ export type OperationStage = 'invoke' | 'ok' | 'fail' | 'info';
 
 /** The type of a line; for lines of operations also the operation, such as `ok release`. */
 type LineKind =
-  | Exclude<HistoryEvent['type'], OperationStage>
-  | `${OperationStage} ${OperationKind}`;
+  Exclude<HistoryEvent['type'], OperationStage> | `${OperationStage} ${OperationKind}`;
 
 type LineOf<K extends LineKind> = K extends `${infer T extends OperationStage} ${string}`
   ? EventOf<T>

@@ -203,7 +203,7 @@ class PipedLog implements LogFile {
    * Yields what is in the copy already, and extends the copy from the pipe whenever it is used up.
    */
   async *#chunks(): AsyncGenerator<Uint8Array> {
-    for (let at = 0; at < this.#copiedBytes || (await this.#copyNextChunk()); ) {
+    for (let at = 0; at < this.#copiedBytes || (await this.#copyNextChunk());) {
       const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.#copiedBytes - at));
       const size = readSync(this.#copyDescriptor, chunk, 0, chunk.length, at);
       at += size;

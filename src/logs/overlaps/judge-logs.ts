@@ -20,7 +20,7 @@ import {
   type ReadOptions,
 } from '../reading/log-events.ts';
 import { type LogReading, type ReadingOptions, readingsOf } from '../reading/log-reading.ts';
-import { canStartThreads, ThreadedLog } from '../reading/threaded-log.ts';
+import { ThreadedLog } from '../reading/threaded-log.ts';
 import { isContested, type LogSource } from '../sources/log-source.ts';
 import { Calendar } from '../time/calendar.ts';
 import { Chronology, type LogLine, type TimedLog } from '../time/chronology.ts';
@@ -380,8 +380,7 @@ const streamsOf = (
   readings: readonly LogReading[],
   options: ReadOptions,
 ): LogStream[] => {
-  const usesThreads =
-    canStartThreads() && files.filter(({ bytes }) => bytes > THREAD_THRESHOLD_BYTES).length > 1;
+  const usesThreads = files.filter(({ bytes }) => bytes > THREAD_THRESHOLD_BYTES).length > 1;
   return files.map((file, log) => {
     const reading = readings[log] as LogReading;
     const { path, name, bytes } = file;

@@ -45,14 +45,7 @@ export interface LoggedOverlap {
  * - `unseen`: a worker that had not entered renewed or lost a lock that another had.
  */
 export type DoubtKind =
-  | 'close'
-  | 'coarse'
-  | 'no-exit'
-  | 'twice'
-  | 'no-enter'
-  | 'unnamed'
-  | 'vague'
-  | 'unseen';
+  'close' | 'coarse' | 'no-exit' | 'twice' | 'no-enter' | 'unnamed' | 'vague' | 'unseen';
 
 export interface Doubt {
   readonly kind: DoubtKind;

@@ -40,12 +40,6 @@ export type ThreadMessage =
   | { readonly bytesRead: number }
   | { readonly refusal: string; readonly hint?: string };
 
-/**
- * Node.js 20 cannot start a thread from TypeScript source. Only the source needs options for
- * Node.js (`--import tsx`), so their absence shows that this is the built program.
- */
-export const canStartThreads = (): boolean => programOf('src/logs/log-thread').options.length === 0;
-
 export class ThreadedLog implements LogStream {
   readonly #task: ThreadTask;
   readonly #onRead: (bytes: number) => void;
@@ -75,7 +69,7 @@ export class ThreadedLog implements LogStream {
   }
 
   async *batches(): AsyncGenerator<EventBatch> {
-    const thread = new Worker(programOf('src/logs/log-thread').file, { workerData: this.#task });
+    const thread = new Worker(programOf('src/logs/log-thread'), { workerData: this.#task });
     const failed = new AbortController();
     thread.once('error', (error) => failed.abort(error));
     let workerNames: readonly string[] = [];

@@ -39,7 +39,7 @@ const stage = ({
     frames: () =>
       written.map((text) => stripVTControlCharacters(text)).filter((text) => text !== ''),
     goOn: (duration: Millis) => {
-      for (const end = now + duration; now < end; ) {
+      for (const end = now + duration; now < end;) {
         now += 100;
         vi.advanceTimersByTime(100);
       }
@@ -272,13 +272,9 @@ it('keeps no process alive, and leaves signals and standard input alone', async 
     progress.ofRun('failover').doing('servers starting');
     process.stdout.write(listeners() === before ? 'untouched' : before + ' then ' + listeners());
   `;
-  const child = spawn(
-    process.execPath,
-    ['--import', 'tsx', '--input-type=module', '--eval', script],
-    {
-      stdio: ['pipe', 'pipe', 'ignore'],
-    },
-  );
+  const child = spawn(process.execPath, ['--input-type=module', '--eval', script], {
+    stdio: ['pipe', 'pipe', 'ignore'],
+  });
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output += text;

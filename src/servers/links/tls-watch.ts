@@ -15,12 +15,7 @@ import { capabilitiesIn, HEADER, isMysqlGreeting, SSL } from './mysql-greeting.t
  * - `encrypted`: client and server have agreed on TLS, and the proxy cannot read it.
  */
 export type TlsSign =
-  | 'declined'
-  | 'not-offered'
-  | 'hello'
-  | 'certificate'
-  | 'readable'
-  | 'encrypted';
+  'declined' | 'not-offered' | 'hello' | 'certificate' | 'readable' | 'encrypted';
 
 /** The signs of the connections to each server, by its name. */
 export type TlsSigns = ReadonlyMap<string, ReadonlySet<TlsSign>>;

@@ -43,11 +43,11 @@ export class ChildProgram implements AsyncDisposable {
     name: Parameters<typeof programOf>[0],
     { detached = false, say = () => {} }: ChildProgramOptions = {},
   ) {
-    const { file, options } = programOf(name);
+    const file = programOf(name);
     // Without `execArgv`, the child would inherit this process's Node.js options, such as those of
     // a test runner.
     this.#child = fork(file, [], {
-      execArgv: [...options],
+      execArgv: [],
       detached,
       stdio: ['ignore', 'ignore', detached ? 'ignore' : 'pipe', 'ipc'],
     });

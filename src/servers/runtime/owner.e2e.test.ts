@@ -15,7 +15,7 @@ console.log([process.argv[2], '99999-1'].map((process) => ownerState(here + proc
 const AS_NOBODY = `
 mount -o remount,hidepid=2 /proc
 setpriv --reuid 65534 --regid 65534 --clear-groups --inh-caps +dac_read_search --ambient-caps +dac_read_search \\
-  "$1" --import tsx --input-type=module --eval "$2" "$3" "$$-$(cut -d ' ' -f 22 /proc/$$/stat)"
+  "$1" --input-type=module --eval "$2" "$3" "$$-$(cut -d ' ' -f 22 /proc/$$/stat)"
 exit`;
 
 it.skipIf(process.getuid?.() !== 0)('is not known to be dead', () => {

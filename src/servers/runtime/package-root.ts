@@ -21,12 +21,6 @@ const packageRoot = (): string => {
   }
 };
 
-export interface NodeProgram {
-  readonly file: string;
-  /** Options for Node. */
-  readonly options: readonly string[];
-}
-
 /**
  * Our programs that run as a process or thread of their own. Each is an entry of vite.config.ts.
  */
@@ -42,11 +36,9 @@ type ProgramName =
   | 'src/servers/proxy-thread'
   | 'src/logs/log-thread';
 
-/** The built program, or its source through tsx (in tests). */
-export const programOf = (name: ProgramName): NodeProgram =>
-  import.meta.url.endsWith('.ts')
-    ? { file: join(packageRoot(), `${name}.ts`), options: ['--import', 'tsx'] }
-    : { file: join(packageRoot(), 'dist', `${name}.js`), options: [] };
+/** The path of the built program, or of its source in tests. */
+export const programOf = (name: ProgramName): string =>
+  join(packageRoot(), import.meta.url.endsWith('.ts') ? `${name}.ts` : `dist/${name}.js`);
 
 /** The files of the code that is running, without its tests. */
 export const codeFiles = (): string[] =>

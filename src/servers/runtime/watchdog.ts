@@ -15,10 +15,10 @@ import { programOf } from './package-root.ts';
 const SCRIPT = 'read -r _; "$@"; sleep 2; exec "$@"';
 
 const spawnWatchdog = (): ChildProcess => {
-  const { file, options } = programOf('bin/redlock-chaos');
+  const file = programOf('bin/redlock-chaos');
   const child = spawn(
     '/bin/sh',
-    ['-c', SCRIPT, 'redlock-chaos-watchdog', process.execPath, ...options, file, 'clean'],
+    ['-c', SCRIPT, 'redlock-chaos-watchdog', process.execPath, file, 'clean'],
     {
       cwd: dirname(file),
       // The watchdog gets its own session, so that Ctrl-C, a closed terminal or a signal to our

@@ -22,14 +22,7 @@ it('steps every way to ask for the time, and nothing else', () => {
     const file = join(folder, 'controls');
     createControls(file);
     setProcessControl(file, 'clock', -3_600_000);
-    const words = [
-      '--import',
-      'tsx',
-      '--import',
-      new URL('clock-steps.ts', import.meta.url).href,
-      '--eval',
-      PROGRAM,
-    ];
+    const words = ['--import', new URL('clock-steps.ts', import.meta.url).href, '--eval', PROGRAM];
     const { clocks, others } = JSON.parse(
       String(
         execFileSync(process.execPath, words, {

@@ -18,7 +18,7 @@ it('writes no gap after the last event', async () => {
   const writer = new HistoryWriter({ file, writer: 'c1', incarnation: 1, clock });
   using recorder = new Recorder(writer, clock, () => {});
   const count = recorder.end({ type: 'stopped', pid: 1 });
-  for (const end = performance.now() + 100; performance.now() < end; );
+  for (const end = performance.now() + 100; performance.now() < end;);
   await pause(30);
   expect(readFileSync(file, 'utf8').trimEnd().split('\n')).toHaveLength(count);
   writer[Symbol.dispose]();

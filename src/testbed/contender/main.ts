@@ -75,7 +75,7 @@ const serve = async (assignment: Assignment): Promise<void> => {
   run.closeHistory();
   if (assignment.mayStay && (await isClean())) return tell({ type: 'idle' });
   process.exitCode = 0;
-  process.disconnect();
+  process.disconnect?.();
 };
 
 process.on('uncaughtException', onUncaughtError);

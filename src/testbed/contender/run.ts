@@ -28,7 +28,7 @@ export interface RunOptions {
 /** Blocks the event loop, as a garbage collection or a large JSON document would. */
 const keepBusy = (duration: Millis): void => {
   const { now } = clockFrom('0');
-  for (const end = now() + millisToNanos(duration); now() < end; );
+  for (const end = now() + millisToNanos(duration); now() < end;);
 };
 
 export class Run {

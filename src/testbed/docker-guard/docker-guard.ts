@@ -72,9 +72,9 @@ const isPodman = (program: string): boolean => {
  * With a stack, Docker always gets one, since we run its commands in the copy ourselves.
  */
 const writeStandIns = (folder: string, socket: string, hasStack: boolean): void => {
-  const { file, options } = programOf('src/testbed/docker-guard/stand-in');
+  const file = programOf('src/testbed/docker-guard/stand-in');
   const standInFor = (name: string): string =>
-    `exec ${shellWords([process.execPath, ...options, file, socket, name])} "$@"`;
+    `exec ${shellWords([process.execPath, file, socket, name])} "$@"`;
   const write = (name: string, script: string): void =>
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o700 });
   for (const name of CLIENTS) {

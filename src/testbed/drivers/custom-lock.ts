@@ -204,7 +204,7 @@ export class ObservedCustomLock implements Lock {
     const token = this.#releasedToken;
     this.#releasedToken = undefined;
     if (key === undefined || token === undefined) return;
-    for (const end = clock.now() + REMOVAL_LIMIT; clock.now() < end && !signal.aborted; ) {
+    for (const end = clock.now() + REMOVAL_LIMIT; clock.now() < end && !signal.aborted;) {
       if (!isHeldBy(await lookup.find(key), token)) return;
       await pause(LOOKUP_INTERVAL, signal).catch(() => {});
     }

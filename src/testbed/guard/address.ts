@@ -19,8 +19,7 @@ export type DatabaseAddress = HostAddress | { readonly path: string };
 
 /** What a process really connects to. `host` is an IP address, unless the client has named it. */
 export type Destination =
-  | { readonly host: string; readonly port: number }
-  | { readonly path: string };
+  { readonly host: string; readonly port: number } | { readonly path: string };
 
 export const REDIS_PORT = 6379;
 export const USUAL_PORTS = {

@@ -10,6 +10,15 @@ import { nativeProgramIn, whyNoGuard } from './guard-program.ts';
 import { type Attempt, GuardServer } from './guard-server.ts';
 import { Outsider } from './outsider.fixture.ts';
 
+/** Python has these functions only if it was built with a recent kernel's headers. */
+const PIDFD_CALLS = `import ctypes, os
+def syscall(*words):
+    result = ctypes.CDLL(None, use_errno=True).syscall(*map(ctypes.c_long, words))
+    if result < 0: raise OSError(ctypes.get_errno(), 'the system call has failed')
+    return result
+def pidfd_open(pid): return syscall(434, pid, 0)
+def pidfd_send_signal(pidfd, number): syscall(424, pidfd, number, 0, 0)`;
+
 describe.each(['guard', 'overlay'] as const)('the program %s', (program) => {
   it.each(['amd64', 'arm64'])(
     'is compiled for %s from its source: if not, run `npm run build:native`',
@@ -207,11 +216,11 @@ socket.socket(socket.AF_UNIX).connect('stale')`);
     'os.kill(pid, 15)',
     'os.kill(pid, 0)',
     'os.killpg(pid, 15)',
-    'signal.pidfd_send_signal(os.pidfd_open(pid), 15)',
-    "signal.pidfd_send_signal(os.open(f'/proc/{pid}', 0), 15)",
+    'pidfd_send_signal(pidfd_open(pid), 15)',
+    "pidfd_send_signal(os.open(f'/proc/{pid}', 0), 15)",
   ])('finds no process outside the test with %s', async (statement) => {
     const { pid, ended, input } = await startDummy();
-    const { output } = await python(`import os, signal; pid = ${pid}; ${statement}`);
+    const { output } = await python(`${PIDFD_CALLS}\npid = ${pid}; ${statement}`);
     input.end();
     expect(output).toMatch(/ProcessLookupError/);
     expect(await ended).toBe(0);
@@ -233,8 +242,8 @@ socket.socket(socket.AF_UNIX).connect('stale')`);
   it('cannot have a second guard, and learns the true reason', async () => {
     const module = new URL('guard-program.ts', import.meta.url);
     const script = `import('${module}').then(async ({ whyNoGuard }) => console.log(await whyNoGuard('.')))`;
-    const node = [process.execPath, '--import', 'tsx', '-e', script];
-    const { output } = await run('env', '-C', process.cwd(), 'TSX_DISABLE_CACHE=1', ...node);
+    const node = [process.execPath, '-e', script];
+    const { output } = await run('env', '-C', process.cwd(), ...node);
     expect(output).toContain('another program already intercepts the system calls');
   }, 30_000);
 
@@ -251,8 +260,9 @@ s = socket.socket(socket.AF_UNIX); s.connect('./any-name'); s.sendall(${ASKS_FOR
     writeFileSync(
       join(folder, 'late.py'),
       `
-import os, select, socket, sys
-try: select.select([os.pidfd_open(int(sys.argv[1]))], [], [])
+import select, socket, sys
+${PIDFD_CALLS}
+try: select.select([pidfd_open(int(sys.argv[1]))], [], [])
 except ProcessLookupError: pass
 print(os.readlink(f'/proc/{os.getppid()}/exe'))
 s = socket.create_connection(('127.0.0.1', ${database.port})); s.sendall(${ASKS_FOR_TLS}); s.recv(1)`,

@@ -212,7 +212,7 @@ export class GuardServer implements Disposable {
     const { by, destination } = attempt;
     const key = `${by} ${addressInWords(destination)}`;
     if (this.#refused.has(key)) return REFUSE;
-    // Node.js 20 cannot connect to an abstract socket, so such a connection could not be passed on.
+    // An abstract socket's name may have any bytes. Its text loses some, so we cannot connect to it.
     if ('path' in destination && destination.path.startsWith('@')) {
       return (await onAttempt(attempt)) ? ALLOW_ONCE : REFUSE;
     }

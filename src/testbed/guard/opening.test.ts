@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { Duplex, PassThrough } from 'node:stream';
+import { duplexPair } from 'node:stream';
 import { type ConnectionOptions, connect } from 'node:tls';
 import { expect, it } from 'vitest';
 import { isWholeOpening, openingOf } from './opening.ts';
@@ -8,12 +8,9 @@ const GET = 'GET /a HTTP/1.1\r\nHost: API.example.com:8080\r\n\r\n';
 const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 const helloOf = async (options: ConnectionOptions): Promise<Buffer> => {
-  const writable = new PassThrough();
-  const client = connect({
-    ...options,
-    socket: Duplex.from({ readable: new PassThrough(), writable }),
-  });
-  const [hello] = await once(writable, 'data');
+  const [socket, server] = duplexPair();
+  const client = connect({ ...options, socket });
+  const [hello] = await once(server, 'data');
   client.on('error', () => {}).destroy();
   return hello;
 };

@@ -11,8 +11,7 @@ import { Mask } from './mask.ts';
 import { maskFolder } from './mask-folder.ts';
 
 export type MaskOrder =
-  | { readonly name: string; readonly value: string }
-  | { readonly folder: string };
+  { readonly name: string; readonly value: string } | { readonly folder: string };
 
 /**
  * `read` fails when our end of the pipe closes, however this process ends. Only then does the shell
@@ -22,8 +21,7 @@ const SCRIPT =
   'all=; while IFS= read -r order; do all="$all${all:+,}$order"; done; printf "[%s]" "$all" | "$@"';
 
 const startStandby = (): ChildProcess => {
-  const { file, options } = programOf('src/testbed/privacy/mask-after-kill');
-  const command = [process.execPath, ...options, file];
+  const command = [process.execPath, programOf('src/testbed/privacy/mask-after-kill')];
   const child = spawn('/bin/sh', ['-c', SCRIPT, 'redlock-chaos-mask', ...command], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],

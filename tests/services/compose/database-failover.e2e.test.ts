@@ -38,7 +38,7 @@ const bankOn = (image: string, form: string): Files =>
   withStandIns({
     'bank.mjs': readFileSync(join(import.meta.dirname, '../failover/bank.mjs'), 'utf8'),
     'package.json': '{ "dependencies": { "mysql2": "^3" } }',
-    Dockerfile: 'FROM node:20-slim\nWORKDIR /app\nCOPY . .\nRUN npm install',
+    Dockerfile: 'FROM node:26-slim\nWORKDIR /app\nCOPY . .\nRUN npm install',
     'redlock-chaos.yaml':
       'stack: compose.yaml\nsetup: node bank.mjs migrate\nrequest: POST /orders',
     'compose.yaml': `services:

@@ -38,7 +38,7 @@ require('node:http')
   .createServer(async (_, response) => response.end(String(${answer})))
   .listen(8000, '0.0.0.0');`;
 
-const DOCKERFILE = 'FROM node:20-slim\nWORKDIR /app\nCOPY *.cjs ./\n';
+const DOCKERFILE = 'FROM node:26-slim\nWORKDIR /app\nCOPY *.cjs ./\n';
 
 /** Ends the test at its first preparation, with an error that has the answer of an instance. */
 const ASK = `node -e "fetch('http://127.0.0.1:{listen}').then((answer) => answer.text()).then((text) => console.log('<' + text + '>'))"; exit 1`;

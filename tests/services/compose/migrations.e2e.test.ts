@@ -15,7 +15,7 @@ const projectWith = () =>
   withStandIns({
     'notes.mjs': readFileSync(NOTES, 'utf8'),
     'package.json': '{ "dependencies": { "pg": "^8" } }',
-    Dockerfile: 'FROM node:20-slim\nWORKDIR /app\nCOPY . .\nRUN npm install',
+    Dockerfile: 'FROM node:26-slim\nWORKDIR /app\nCOPY . .\nRUN npm install',
     'compose.yaml': `x-notes: &notes
   build: .
   environment: { DATABASE_URL: 'postgres://notes:notes@db/notes', HOST: 0.0.0.0, PORT: 8080, KEY_FILE: /keys/key }

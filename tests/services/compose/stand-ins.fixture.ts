@@ -1,5 +1,5 @@
 /**
- * Makes stand-ins for the public images `node:20-slim`, `redis:7`, `postgres:15`, `mysql:8`,
+ * Makes stand-ins for the public images `node:26-slim`, `redis:7`, `postgres:15`, `mysql:8`,
  * `mariadb:10` and `mongo:8` from the programs of this machine, so that tests of compose files need
  * no registry. A stand-in has the entrypoint, users, ports, volumes and stop signal of its public
  * image, and a shell with the usual tools. The scripts in the images are in `stand-in-scripts/`.
@@ -225,7 +225,7 @@ const setStopSignal = async (docker: Docker, tag: string, signal: string): Promi
 };
 
 /**
- * Makes the stand-ins that `tags` names, as in `{ node: 'node:20-slim', redis: 'redis:7' }`. An
+ * Makes the stand-ins that `tags` names, as in `{ node: 'node:26-slim', redis: 'redis:7' }`. An
  * image that had one of these tags loses it, so choose tags of your own in an engine that may have
  * the public images. The caller removes the stand-ins.
  */

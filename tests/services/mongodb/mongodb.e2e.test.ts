@@ -139,7 +139,7 @@ const projectWith = (services: string) =>
     'wallet.mjs': readFileSync(WALLET, 'utf8'),
     'package.json': '{ "dependencies": { "mongodb": "^6", "ioredis": "^5" } }',
     Dockerfile:
-      'FROM node:20-slim\nWORKDIR /app\nCOPY . .\nRUN npm install\nCMD ["node", "wallet.mjs"]',
+      'FROM node:26-slim\nWORKDIR /app\nCOPY . .\nRUN npm install\nCMD ["node", "wallet.mjs"]',
     'compose.yaml': `services:${services}`,
   });
 

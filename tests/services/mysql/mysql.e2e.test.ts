@@ -18,7 +18,7 @@ const projectWith = (root: string) =>
     'shop.mjs': readFileSync(SHOP, 'utf8'),
     'package.json': '{ "dependencies": { "mysql2": "^3" } }',
     Dockerfile:
-      'FROM node:20-slim\nWORKDIR /app\nCOPY . .\nRUN npm install\nCMD ["node", "shop.mjs"]',
+      'FROM node:26-slim\nWORKDIR /app\nCOPY . .\nRUN npm install\nCMD ["node", "shop.mjs"]',
     'compose.yaml': `services:
   web:
     build: .

@@ -13,13 +13,14 @@ import { RedisConnection } from '../../../servers/kinds/redis/connection.ts';
 const CLOSE_LIMIT: Millis = 50;
 
 type Node = LockServers['nodes'][number];
+type Route = Pick<RedisOptions, 'Connector' | 'reconnectOnError'>;
 
 /** Options of ioredis, and the name of the server that they have last led to. */
 export const throughMovingAddress = (
   record: Address,
   nodes: readonly Node[],
   firstPrimary: Node,
-): { readonly route: RedisOptions; readonly currentServerName: () => string } => {
+): { readonly route: Route; readonly currentServerName: () => string } => {
   let current = firstPrimary;
   const lookUp = async (): Promise<Node> => {
     await using ledger = new RedisConnection('the ledger', record);

@@ -10,6 +10,7 @@ import { within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/event.ts';
 import type { Clock, Millis } from '../../../model/time.ts';
+import { PLAIN_HANDSHAKE } from '../../../servers/kinds/redis/plain-handshake.ts';
 
 const CONNECT_LIMIT: Millis = 10_000;
 /**
@@ -27,8 +28,7 @@ export const LOCK_CONNECTION = {
   enableOfflineQueue: false,
   autoResendUnfulfilledCommands: false,
   maxRetriesPerRequest: 0,
-  // If a connection closes during CLIENT SETINFO, ioredis 5.11 reports it as ready for ever.
-  disableClientInfo: true,
+  ...PLAIN_HANDSHAKE,
   connectTimeout: HANDSHAKE_LIMIT,
   retryStrategy: () => 50,
 } as const satisfies RedisOptions;

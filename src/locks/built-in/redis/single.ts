@@ -15,7 +15,7 @@ const OPTIONS = { timeout: timeOption('timeout', 1_000, 'milliseconds to wait fo
 
 export const connectSingle = (
   { servers, options, clock }: LockContext,
-  redisOptions: RedisOptions = {},
+  redisOptions: Pick<RedisOptions, 'retryStrategy'> = {},
 ): RedisNode => {
   const [server] = servers.nodes;
   if (!server) throw new UsageError('the lock single needs one Redis');

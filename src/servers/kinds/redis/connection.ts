@@ -10,6 +10,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { Connection } from '../../server.ts';
 import { PROBE_TIMEOUT, untilAnswered } from '../../until-answered.ts';
+import { PLAIN_HANDSHAKE } from './plain-handshake.ts';
 
 const CALL_LIMIT: Millis = 2_000;
 const RECONNECT_DELAY: Millis = 20;
@@ -38,9 +39,7 @@ export class RedisConnection implements Connection {
       enableOfflineQueue: reconnects !== 'always',
       autoResendUnfulfilledCommands: false,
       enableReadyCheck: false,
-      // No CLIENT command on connecting: if the connection closes during one, ioredis 5.11 reports
-      // it as ready for ever.
-      disableClientInfo: true,
+      ...PLAIN_HANDSHAKE,
       maxRetriesPerRequest: 0,
       disconnectTimeout: CLOSE_LIMIT,
     });

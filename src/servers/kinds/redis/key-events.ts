@@ -9,6 +9,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { KeyEvent, KeyEvents } from '../../server.ts';
 import type { RedisConnection } from './connection.ts';
+import { PLAIN_HANDSHAKE } from './plain-handshake.ts';
 
 const EVENTS = '__keyevent@*__:*';
 /** The channel on which `events` sends a message to itself. */
@@ -22,7 +23,7 @@ export class RedisKeyEvents implements KeyEvents {
 
   private constructor(server: RedisConnection, endpoint: Endpoint) {
     this.#server = server;
-    this.#subscriber = new Redis({ ...endpoint, disableClientInfo: true });
+    this.#subscriber = new Redis({ ...endpoint, ...PLAIN_HANDSHAKE });
     this.#subscriber.on('error', () => {}); // later calls fail and report it
     this.#subscriber.on('pmessage', (_, channel: string, key: string) => {
       this.#seen.push({ key, what: channel.slice(channel.indexOf(':') + 1) });

@@ -24,6 +24,7 @@ import {
   ttlToRestore,
 } from './key-mirror.ts';
 import { readKey, textOfBytes } from './key-text.ts';
+import { PLAIN_HANDSHAKE } from './plain-handshake.ts';
 import { stateCommandsOf } from './state-commands.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
@@ -134,6 +135,7 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
   const connect = (): Redis => {
     const client = new Redis({
       ...endpoint,
+      ...PLAIN_HANDSHAKE,
       connectionName: WATCH_CLIENT, // so that it is not mistaken for a client under test
       commandTimeout: STATEMENT_LIMIT,
       retryStrategy: () => null,

@@ -60,7 +60,7 @@ export class HttpMessages {
   /** @throws if the bytes are not HTTP/1.1, or a response does not announce its end */
   read(chunk: Buffer): Ending<HttpMessage>[] {
     const found: Ending<HttpMessage>[] = [];
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const inBody = this.#state === 'body' || this.#state === 'chunk';
       // Take the rest of the body or of the line, as far as these bytes have it.
       const end = inBody

@@ -168,8 +168,8 @@ export class ProxyLog {
   }
 
   /**
-   * Writes a `gap` line if the thread has stalled. Its `cpu` is 0, because Node.js 20 does not
-   * report the CPU time of a thread.
+   * Writes a `gap` line if the thread has stalled. It leaves `cpu` at 0, because measuring it
+   * would cost a system call for each message.
    */
   #readClockAndNoteStall(): Nanos {
     const from = this.#lastActive;

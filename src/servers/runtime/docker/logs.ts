@@ -13,7 +13,7 @@ const HEADER_BYTES = 8;
  */
 export const decodeLogs = (stream: Buffer): string => {
   const parts: Buffer[] = [];
-  for (let at = 0; at + HEADER_BYTES <= stream.length; ) {
+  for (let at = 0; at + HEADER_BYTES <= stream.length;) {
     const length = stream.readUInt32BE(at + 4);
     parts.push(stream.subarray(at + HEADER_BYTES, at + HEADER_BYTES + length));
     at += HEADER_BYTES + length;

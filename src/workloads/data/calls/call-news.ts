@@ -44,7 +44,7 @@ export class CallNews {
     limit: Millis,
     interval = limit,
   ): Promise<boolean> {
-    for (const began = this.#clock.now(); ; ) {
+    for (const began = this.#clock.now(); ;) {
       const announcements = this.#announcements;
       if (await isMet()) return true;
       const timeLeft = limit - nanosToMillis(this.#clock.now() - began);

@@ -57,6 +57,7 @@ export const withPort = (head: RequestHead, from: number, to: number): RequestHe
 export const replyOn = (socket: Socket, method: string): Promise<IncomingMessage | undefined> =>
   new Promise((resolve) => {
     const nowhere = new Writable({ write: (_, __, done) => done() });
+    // @ts-expect-error Node.js takes a pair of its own streams, but its types list only web streams.
     const createConnection = () => Duplex.from({ readable: socket, writable: nowhere });
     request({ method, maxHeaderSize: LONGEST_HEAD, createConnection }, resolve)
       .on('error', () => resolve(undefined))

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import ts from 'typescript';
+import { transformWithOxc } from 'vite';
 import { expect, it, onTestFinished } from 'vitest';
 import { filesInFolder } from '../../../testbed/project-files.ts';
 import { ProjectCode } from './project-code.ts';
@@ -17,12 +17,10 @@ function book(): Seat {
   return JSON.parse('marker');
 }
 book();`;
-const { outputText, sourceMapText = '' } = ts.transpileModule(SOURCE, {
-  fileName: 'app.ts',
-  compilerOptions: { sourceMap: true },
-});
+const { code, map: sourceMap } = await transformWithOxc(SOURCE, 'app.ts', { sourcemap: true });
+const outputText = `${code}//# sourceMappingURL=app.js.map`;
 const mapWith = (fields: object = {}): string =>
-  JSON.stringify({ ...JSON.parse(sourceMapText), sources: ['../src/app.ts'], ...fields });
+  JSON.stringify({ ...sourceMap, sources: ['../src/app.ts'], ...fields });
 
 interface Build {
   readonly script?: string;

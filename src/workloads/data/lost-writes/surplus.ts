@@ -14,12 +14,7 @@ import type { KeyFamily } from './forgotten-keys.ts';
  * - `may-restart`: the counter expires, and may then rightly give out its numbers again.
  */
 export type Doubt =
-  | 'throttle'
-  | 'stopped'
-  | 'expired'
-  | 'no-counter'
-  | 'no-new-request'
-  | 'may-restart';
+  'throttle' | 'stopped' | 'expired' | 'no-counter' | 'no-new-request' | 'may-restart';
 
 export interface Surplus {
   readonly kind: 'repeated' | 'number';

@@ -195,7 +195,7 @@ export class Sampler {
 
   *#searchForRareValue(orders: readonly SerialOrder[], total: number): Generator<Experiment> {
     const { now } = this.#options;
-    for (const deadline = now() + LONGEST_SAMPLING; now() < deadline; ) {
+    for (const deadline = now() + LONGEST_SAMPLING; now() < deadline;) {
       const [leastPlayed] = orders.toSorted(
         (one, other) => this.#countOf(one) - this.#countOf(other),
       );

@@ -19,9 +19,9 @@ export const describeModule = async (
   file: string,
   env: NodeJS.ProcessEnv,
 ): Promise<readonly string[] | undefined> => {
-  const { file: program, options } = programOf('src/testbed/contender/main');
+  const program = programOf('src/testbed/contender/main');
   const child = fork(program, [], {
-    execArgv: [...options],
+    execArgv: [],
     env,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     timeout: LOAD_LIMIT,

@@ -385,7 +385,7 @@ export const isLeaseRenewed = async (
   // No server has the key with a time to live.
   if (!Number.isFinite(longestTimeLeft)) return false;
   const end = bed.now + millisToNanos(longestTimeLeft + step) + CLOCK_ERROR;
-  for (const limit = Math.min(end, bed.now + millisToNanos(LONGEST_LEASE)); bed.now < limit; ) {
+  for (const limit = Math.min(end, bed.now + millisToNanos(LONGEST_LEASE)); bed.now < limit;) {
     await bed.rest(LOOK_INTERVAL, 'its holder to renew its lease');
     const at = bed.now;
     const keys = await bed.servers.keys();

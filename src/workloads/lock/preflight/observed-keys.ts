@@ -138,7 +138,7 @@ const awaitKeys = async (
   keys: readonly string[],
   condition: (reading: Keys, key: string) => boolean,
 ): Promise<readonly string[]> => {
-  for (const end = bed.now + millisToNanos(RELEASE_LIMIT); bed.now < end; ) {
+  for (const end = bed.now + millisToNanos(RELEASE_LIMIT); bed.now < end;) {
     const reading = await bed.servers.keys();
     const matching = keys.filter((key) => condition(reading, key));
     if (matching.length > 0) return matching;

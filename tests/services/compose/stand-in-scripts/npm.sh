@@ -1,5 +1,5 @@
 #!/bin/sh
-# The npm of the stand-in for node:20-slim. It installs without a registry, by copying the packages
+# The npm of the stand-in for node:26-slim. It installs without a registry, by copying the packages
 # that the image has, whatever versions package.json asks for. Every other command, such as
 # `npm start`, goes to the real npm, which therefore treats signals as it does in the public image.
 set -eu

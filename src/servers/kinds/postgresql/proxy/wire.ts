@@ -80,7 +80,7 @@ export const LONGEST_STRING = 16_384;
 /** The first `count` zero-terminated strings of a message, from `offset` in its body. */
 export const stringsOf = (message: Buffer, count: number, offset = 0): string[] => {
   const strings: string[] = [];
-  for (let at = HEADER + offset; strings.length < count; ) {
+  for (let at = HEADER + offset; strings.length < count;) {
     const end = message.indexOf(0, at);
     if (end < 0) break;
     strings.push(message.toString('utf8', at, Math.min(end, at + LONGEST_STRING)));

@@ -8,6 +8,7 @@ import { Redis } from 'ioredis';
 import { within } from '../../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../../model/errors.ts';
 import type { Millis } from '../../../../model/time.ts';
+import { PLAIN_HANDSHAKE } from '../plain-handshake.ts';
 import type { ExternalServer } from './external-server.ts';
 
 const LIMIT: Millis = 5_000;
@@ -61,7 +62,7 @@ export const withClient = async <T>(
     retryStrategy: () => null,
     enableOfflineQueue: false,
     enableReadyCheck: false,
-    disableClientInfo: true,
+    ...PLAIN_HANDSHAKE,
   });
   try {
     await within(LIMIT, 'connecting', authenticate(redis, endpoint));

@@ -38,7 +38,7 @@ it('finds the same messages and bytes wherever the stream is cut', () => {
     const stream = Buffer.from(sent.map(([bytes]) => bytes).join(''));
     const reader = new RespReader('server');
     const read: Encoded[] = [];
-    for (let at = 0; at < stream.length; ) {
+    for (let at = 0; at < stream.length;) {
       const next = at + 1 + Math.floor(random() * drawOne(random, [1, 8, 400]));
       read.push(
         ...reader

@@ -156,7 +156,7 @@ export class RespReader {
     this.#unreturned.push(chunk);
     // Where the current message begins in this chunk. The first may have begun in earlier chunks.
     let from = 0;
-    for (this.#at = 0; this.#at < chunk.length; ) {
+    for (this.#at = 0; this.#at < chunk.length;) {
       const item =
         this.#missingBytes > 0
           ? this.#readString(chunk)

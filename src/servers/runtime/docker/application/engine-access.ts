@@ -18,7 +18,7 @@ export interface RelayAccess extends EngineAccess {
 }
 
 /** The image for relays, as a compose file would name it. */
-export const RELAY_IMAGE = '${NODE_IMAGE:-node:22-slim}';
+export const RELAY_IMAGE = '${NODE_IMAGE:-node:26-slim}';
 
 /** The settings of a container of ours that runs a script with Node.js, and needs no privileges. */
 export const nodeScriptOptions = (
