@@ -154,7 +154,8 @@ export const diagnosisOf = (
   if (repeat) return repeat;
   if (held && race.job) return jobDiagnosisOf(race, calls, held);
   if (held && interruptsCall(race.fault)) return interruptedCall(race, calls, held);
-  const delayed = held && !calls.isOneInstance && delayedCall(race, calls, held, run, harm);
+  const areCallsKnown = !calls.isOneInstance || calls.isSplitByTime;
+  const delayed = held && areCallsKnown && delayedCall(race, calls, held, run, harm);
   if (delayed) return delayed;
   const shared = sharedSession(calls, run.begin.topology, harm);
   if (shared) return { name: 'data:race', happened: raceInWords(race, calls), ...shared };

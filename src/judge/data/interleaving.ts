@@ -35,6 +35,8 @@ export interface Interleaving {
    * sent each query.
    */
   readonly areToldApart?: boolean;
+  /** Both calls went to one instance, and the rival's queries are those sent during the delay. */
+  readonly isSplitByTime?: boolean;
   /**
    * The signatures of the queries that the two calls usually send. Empty in the histories of older
    * versions.
@@ -138,6 +140,7 @@ export const interleavingOf = (
   // A sticky request is accepted by only one instance, so both calls had to go there.
   const isSticky = profile !== undefined && isStickyPair(profile, race.pair);
   const areToldApart = isSticky && (race.hasRivalEnded === true || race.keptOut === 'blocked');
+  const isSplitByTime = isOneInstance && (race.keptOut === undefined || areToldApart);
   const splitWebQueries = (): Pick<Interleaving, 'first' | 'rival'> => {
     const ofFirst = queriesOf(firstInstance, race.from);
     if (race.job) return { first: ofFirst, rival: [] };
@@ -146,7 +149,7 @@ export const interleavingOf = (
       return { first: ofFirst, rival: others.flatMap((other) => queriesOf(other, race.from)) };
     }
     if (isOneInstance) {
-      return held && (race.keptOut === undefined || areToldApart)
+      return held && isSplitByTime
         ? splitByTime(ofFirst, held, race)
         : dealAlternately(ofFirst, usual);
     }
@@ -167,6 +170,7 @@ export const interleavingOf = (
     held,
     isOneInstance,
     ...(areToldApart && { areToldApart }),
+    ...(isSplitByTime && { isSplitByTime }),
     usual: [...usual.first, ...missingFrom(usual.first, usual.rival)],
     profile: profiles?.held,
     roles,

@@ -146,10 +146,12 @@ const remarksOnGrants = (
 const momentInWords = (held: Exchange): string =>
   `${held.traits.takesLock ? 'just after' : 'at'} ${queryInWords(held)}`;
 
-const rivalCallInWords = (race: Race, calls: Interleaving): string =>
-  haveSameRequest(race)
-    ? `${nameOf(race.rival, calls)} got the same request`
-    : `${nameOf(race.rival, calls)} got "${race.names?.[1]}"`;
+const sequelInWords = (race: Race, calls: Interleaving, holder: string): string => {
+  const request = haveSameRequest(race) ? 'the same request' : `"${race.names?.[1]}"`;
+  return calls.isOneInstance
+    ? `got ${request} meanwhile, and went on with the first one`
+    : `${nameOf(race.rival, calls)} got ${request}, and ${holder} went on`;
+};
 
 export const staleHolder = (race: Race, calls: Interleaving, lostLock: LostLock): Diagnosis => {
   const { held, firstLateWrite, expiry, harm } = lostLock;
@@ -174,7 +176,7 @@ export const staleHolder = (race: Race, calls: Interleaving, lostLock: LostLock)
   const holder = nameOf(held.by, calls);
   return {
     name: 'data:stale-holder',
-    happened: `${holder} lost ${guard} ${momentInWords(held)}, ${rivalCallInWords(race, calls)}, and ${holder} went on.`,
+    happened: `${holder} lost ${guard} ${momentInWords(held)}, ${sequelInWords(race, calls, holder)}.`,
     ...(stale && grants.length > 0 && { isWholeProof: true }),
     remarks: [
       ...grants,
