@@ -23,7 +23,9 @@ it.concurrent.each<[Form, string, RegExp]>([
   ['repeated-write', 'data:lost-reply', /^INSERT INTO tips .*the same write again$/],
   ['revived-booking', 'data:slow-call', /^UPDATE bookings .*comes too late$/],
 ])('finds the mistake %s as %s', async (form, bug, markedLine) => {
-  using command = new RunningCommand(testOf(form));
+  // A failover also loses the early job, and its proof may come first.
+  const more = bug === 'data:race' ? ['--races-only'] : [];
+  using command = new RunningCommand(testOf(form, { more }));
   const proof = await stopAtProof(command);
   expect(proof.bug).toBe(bug);
   expect(proof.lines).toContainEqual(expect.stringMatching(markedLine));
