@@ -1,8 +1,8 @@
 module worker
 
-go 1.24.0
+go 1.27.0
 
 require (
-	k8s.io/apimachinery v0.34.1
-	k8s.io/client-go v0.34.1
+	k8s.io/apimachinery v0.38.0
+	k8s.io/client-go v0.38.0
 )
