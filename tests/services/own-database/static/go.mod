@@ -1,5 +1,5 @@
 module migrate
 
-go 1.21
+go 1.27
 
-require github.com/lib/pq v1.10.9
+require github.com/lib/pq v1.12.3
