@@ -64,7 +64,7 @@ static void lead_kernel_library_here(void) {
   const Elf64_Sym *end = (const Elf64_Sym *)names;
   while (symbol < end && strcmp(names + symbol->st_name, "__vdso_clock_gettime") != 0) symbol++;
   if (symbol >= end) return;
-  char jump[12] = "\x48\xb8........\xff\xe0"; /* mov rax, turned_clock_gettime; jmp rax */
+  [[gnu::nonstring]] char jump[12] = "\x48\xb8........\xff\xe0"; /* mov rax, turned_clock_gettime; jmp rax */
   long (*here)(clockid_t, struct timespec *) = turned_clock_gettime;
   memcpy(jump + 2, &here, sizeof here);
   if (mprotect(base, size, PROT_READ | PROT_WRITE | PROT_EXEC) == 0) memcpy(base + symbol->st_value, jump, sizeof jump);
