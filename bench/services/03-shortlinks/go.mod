@@ -1,6 +1,6 @@
 module example.com/shortlinks
 
-go 1.26.8
+go 1.27
 
 require (
 	github.com/go-chi/chi/v5 v5.2.1

@@ -1,6 +1,6 @@
 module example.com/shipments
 
-go 1.26.8
+go 1.27
 
 require (
 	github.com/hibiken/asynq v0.25.1
