@@ -80,6 +80,8 @@ const delayedCall = (
   run: RunState,
   harm: readonly string[],
 ): Diagnosis | undefined => {
+  // A guess at which call has sent which query proves none of these.
+  if (calls.isOneInstance && !calls.isSplitByTime) return undefined;
   const { fault, enteredAfter, isComplete: madeAllWrites } = race;
   const expiry = expiryOfLock(race, calls, run);
   // `enteredAfter` is set if the rival was kept out, and got in while the query was still held.
@@ -154,8 +156,7 @@ export const diagnosisOf = (
   if (repeat) return repeat;
   if (held && race.job) return jobDiagnosisOf(race, calls, held);
   if (held && interruptsCall(race.fault)) return interruptedCall(race, calls, held);
-  const areCallsKnown = !calls.isOneInstance || calls.isSplitByTime;
-  const delayed = held && areCallsKnown && delayedCall(race, calls, held, run, harm);
+  const delayed = held && delayedCall(race, calls, held, run, harm);
   if (delayed) return delayed;
   const shared = sharedSession(calls, run.begin.topology, harm);
   if (shared) return { name: 'data:race', happened: raceInWords(race, calls), ...shared };
