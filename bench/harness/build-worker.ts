@@ -21,6 +21,7 @@ export const CACHE = join(homedir(), '.cache', 'redlock-chaos', 'bench');
 const OLD_RUNTIMES = {
   'python-3.6': ['python=3.6.15', 'pip=21.3.1'],
   'python-3.7': ['python=3.7', 'pip'],
+  'python-3.11': ['python=3.11', 'pip'],
   'java-11': ['openjdk=11.0.30'],
 } as const;
 
@@ -68,9 +69,9 @@ const run = (cwd: string, program: string, ...args: string[]): void => {
 };
 
 /** `python3` may be a version manager's shim, which would slow every start. */
+/** Many of the pinned releases have no build for a later Python. */
 const pythonOf = ({ ofRuntime }: Build): string =>
-  ofRuntime('python') ??
-  execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).trim();
+  ofRuntime('python') ?? join(installRuntime('python-3.11'), 'bin', 'python');
 
 const pomOf = ({ packages }: Build): string => {
   const dependencies = packages.map(([name, version]) => {
@@ -134,7 +135,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     install: ({ folder, packages }) =>
       writeFileSync(
         join(folder, 'go.mod'),
-        `module worker\n\ngo 1.26\n\n${packages.map((pin) => `require ${pin.join(' ')}\n`).join('')}`,
+        `module worker\n\ngo 1.27\n\n${packages.map((pin) => `require ${pin.join(' ')}\n`).join('')}`,
       ),
     compile: ({ folder, sources }) => {
       const program = join(folder, parse(sources[0]).name);
@@ -182,7 +183,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
         const [name, ...features] = spec.split('+');
         return `${name} = { version = "=${version}", features = ${JSON.stringify(features)} }\n`;
       });
-      const head = `[package]\nname = "program"\nedition = "2021"\n[[bin]]\nname = "${program}"\npath = "${sources[0]}"\n`;
+      const head = `[package]\nname = "program"\nedition = "2024"\n[[bin]]\nname = "${program}"\npath = "${sources[0]}"\n`;
       writeFileSync(
         join(folder, 'Cargo.toml'),
         `${head}[profile.dev]\ndebug = false\n[dependencies]\n${dependencies.join('')}`,

@@ -25,7 +25,7 @@ export const STARTER: Wallet = {
   recipe: {
     sources: ['wallet/wallet.mts', ...STARTER_MODULES.map((name) => `wallet/${name}.mts`)],
     package: 'redis-semaphore',
-    with: { ...NODE_CLIENTS, 'node-zookeeper-client': '1.1.3', tsx: '4.23.15' },
+    with: { ...NODE_CLIENTS, 'node-zookeeper-client': '1.1.3', tsx: '4.23.18' },
   },
 };
 
