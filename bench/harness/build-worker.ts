@@ -68,7 +68,6 @@ const run = (cwd: string, program: string, ...args: string[]): void => {
   });
 };
 
-/** `python3` may be a version manager's shim, which would slow every start. */
 /** Many of the pinned releases have no build for a later Python. */
 const pythonOf = ({ ofRuntime }: Build): string =>
   ofRuntime('python') ?? join(installRuntime('python-3.11'), 'bin', 'python');

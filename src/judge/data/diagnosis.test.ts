@@ -30,6 +30,7 @@ const diagnose = (rival: string, ending: 'expired' | 'deleted') => {
     releasedAt,
     at: now,
     isComplete: true,
+    cause: 'unknown',
   };
   return diagnosisOf(race, interleavingOf(race, run, undefined), run, []);
 };
