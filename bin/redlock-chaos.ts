@@ -7,13 +7,17 @@ import { setFlagsFromString } from 'node:v8';
 setFlagsFromString('--heap-growing-percent=50');
 
 try {
+  // An older Node.js would report a syntax error in our code.
+  if (Number.parseInt(process.versions.node, 10) < 26) {
+    throw new Error(`this is Node.js ${process.versions.node}. Install Node.js 26 or newer.`);
+  }
   const { SCENARIOS } = await import('../chaos/catalogue.ts');
   const { main } = await import('../src/cli/main.ts');
   const { exitAfterLingering } = await import('../src/cli/exit-after-lingering.ts');
   await main(process.argv, SCENARIOS);
   exitAfterLingering();
 } catch (cause) {
-  // The modules cannot be loaded, because the installation is broken or too many files are open.
+  // The modules cannot be loaded, for example because the installation is broken.
   // Node would exit with 1, which means a violation.
   process.stderr.write(
     `redlock-chaos: cannot be started: ${cause instanceof Error ? cause.message : String(cause)}\n`,

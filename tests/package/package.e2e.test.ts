@@ -1,10 +1,11 @@
 /**
- * The package as npm makes it from a git address, run in an empty folder on another version of
- * Node.js. Also npx in the project's root.
+ * The package as npm makes it from a git address, run in an empty folder. Also npx in the
+ * project's root.
  */
 // @module-tag nightly
 // @module-tag long
 // @module-tag outside
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,9 +20,7 @@ import {
   run,
 } from './installed.fixture.ts';
 
-const ANOTHER = process.versions.node.startsWith('22.') ? 24 : 22;
-
-it(`works when it is installed from git, on Node.js ${ANOTHER}`, {
+it('works when it is installed from git, and refuses an old Node.js', {
   timeout: INSTALL_LIMIT,
 }, async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
@@ -29,13 +28,19 @@ it(`works when it is installed from git, on Node.js ${ANOTHER}`, {
   const repository = join(folder, 'repository');
   const app = join(folder, 'app');
   cloneTo(repository);
-  npmInstall(app, [`git+file://${repository}`, `${NODE_BINARIES}@${ANOTHER}`], context);
+  npmInstall(app, [`git+file://${repository}`], context);
   expect(run(app, 'npx', 'redlock-chaos', '--version').trim()).toMatch(/^\d+\.\d+\.\d+$/);
-  await expectFailover(
-    app,
-    `node_modules/${NODE_BINARIES}/bin/node`,
-    'node_modules/redlock-chaos/dist/bin/redlock-chaos.js',
-  );
+  const command = join(app, 'node_modules/redlock-chaos/dist/bin/redlock-chaos.js');
+  await expectFailover(app, process.execPath, command);
+
+  const old = join(folder, 'old');
+  npmInstall(old, [`${NODE_BINARIES}@22`], context);
+  const oldNode = join(old, 'node_modules', NODE_BINARIES, 'bin/node');
+  expect(spawnSync(oldNode, [command, 'list'], { encoding: 'utf8' })).toMatchObject({
+    status: 4,
+    stderr: expect.stringMatching(/^redlock-chaos: .* Install Node\.js 26 or newer\.
+$/),
+  });
 });
 
 it('runs by npx in the root of the project', () => {
