@@ -60,7 +60,7 @@ it('names and counts flaky tests and repeated runs, and stores output and durati
   expect(lines, output).toEqual([
     `SKIPPED: ${sample('other')}  is skipped`,
     `REPEATED: ${sample('product-retries')}  baseline on single: inconclusive, holds`,
-    `FLAKY: ${sample('fails-beside-others')}  beside others fails: failed, and passed 2 reruns`,
+    `FLAKY: ${sample('fails-beside-others')}  beside others > fails: failed, and passed 2 reruns`,
     '1 repeated, 1 flaky',
     '3 passed, 0 failed, 1 skipped',
   ]);

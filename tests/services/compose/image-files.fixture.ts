@@ -92,6 +92,8 @@ export class ImageFiles {
       },
     );
     for (const library of new Set(stdout.match(/\/\S+(?= \(0x)/g))) this.copy(join(library));
+    // Without it, the loader finds no library outside the usual folders.
+    this.copy('/etc/ld.so.cache');
   }
 
   async #write(archive: Pack): Promise<void> {
