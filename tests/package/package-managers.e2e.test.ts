@@ -49,7 +49,7 @@ describe.skipIf(!registryAnswers && tarball === '')('the tarball', () => {
       'pnpm@12',
       '@yarnpkg/cli-dist@4',
       `${BUN}@1`,
-      `${NODE_BINARIES}@24`,
+      `${NODE_BINARIES}@26`,
     ]);
     if (tarball !== '') return;
     const clone = join(folder, 'clone');

@@ -38,8 +38,7 @@ it('works when it is installed from git, and refuses an old Node.js', {
   const oldNode = join(old, 'node_modules', NODE_BINARIES, 'bin/node');
   expect(spawnSync(oldNode, [command, 'list'], { encoding: 'utf8' })).toMatchObject({
     status: 4,
-    stderr: expect.stringMatching(/^redlock-chaos: .* Install Node\.js 26 or newer\.
-$/),
+    stderr: expect.stringMatching(/^redlock-chaos: .* Install Node\.js 26 or newer\.\n$/),
   });
 });
 
