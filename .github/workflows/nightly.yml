@@ -16,6 +16,13 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with: { node-version: 26 }
+      # For the starters and the sample services.
+      - uses: actions/setup-python@v6
+        with: { python-version: '3.15' }
+      - uses: actions/setup-go@v7
+        with: { go-version: '1.27' }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: 25 }
       - uses: mamba-org/setup-micromamba@v3
       # sudo replaces the PATH, and `env` restores the one with this Node.
       - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/check --nightly --strict ${{ matrix.part }}
