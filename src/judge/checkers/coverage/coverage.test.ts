@@ -37,6 +37,17 @@ describe('coverage', () => {
     expect(check(new HistoryBuilder().turn('c1').turn('c2')).verdict).toBe('inconclusive');
   });
 
+  it('passes where two got the lock before either was inside, and then overlapped', () => {
+    const story = new HistoryBuilder().acquire('c1').acquire('c2').enter('c1').enter('c2');
+    const events = story.exitAndRelease('c1').exitAndRelease('c2').finish();
+    const overlap = runChecker(MutualExclusion, events);
+    expect(overlap.verdict).toBe('fail');
+    expect(runChecker(Coverage, events, {}, [overlap])).toMatchObject({
+      verdict: 'pass',
+      values: { contended: 0 },
+    });
+  });
+
   describe('where a version is compared, and nobody is inside', () => {
     /** Each reads, in this order; the first is granted its change. */
     const reads = (...all: readonly (readonly [writer: string, value: string])[]) => {

@@ -269,7 +269,8 @@ export class LockCoverage implements CoverageRule {
       ...unmetLossesOfGrants(this.#run, before),
       ...this.#outlivedLeases.findings(before),
     ];
-    const uncontended = this.#whyUncontended();
+    // Holders that have overlapped were rivals, even if all of them asked before any was inside.
+    const uncontended = !hasCheckFailed(before, 'mutual-exclusion') && this.#whyUncontended();
     // A lock that lets nobody in cannot get through its scenario, which is then no gap.
     const isAvailable = !hasCheckFailed(before, 'liveness');
     const grants = this.#run.holds.grants.length;
