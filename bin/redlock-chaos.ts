@@ -6,6 +6,10 @@ import { setFlagsFromString } from 'node:v8';
 // test would then take hundreds of megabytes from the application and its servers.
 setFlagsFromString('--heap-growing-percent=50');
 
+// Node.js would take the bundled libraries for the user's code, and warn of their old calls, such
+// as the `url.parse` in dockerode.
+process.noDeprecation = true;
+
 try {
   // An older Node.js would report a syntax error in our code.
   if (Number.parseInt(process.versions.node, 10) < 26) {
