@@ -9,8 +9,10 @@ stories:
       roles:
         c1: { attempts: 1, hold: [60000, 60000] }
     steps:
+      - { name: leads, when: { on: event, type: enter, by: c1 }, let: [] }
       - name: stop
-        when: { on: event, type: enter, by: c1 }
+        # Between two renewals. A leader that is paused during one gives up as soon as it wakes.
+        when: { on: previous, plus: 1000 }
         inject: { kind: stop-contender, contender: c1 }
       - { name: rival, let: [c2] }
       - name: wake
