@@ -4,13 +4,13 @@
  */
 // @module-tag long
 // @module-tag nightly
-// @sample in docker mode each is proved
-// @sample local mode isolate-primary
+// @sample in docker mode > each is proved
+// @sample local mode > isolate-primary
 // @sample cut: not proved
-// @sample local mode each is proved where it landed, not proved where it was made not to, and healed: on one node
-// @sample local mode kill: not proved where something starts
-// @sample local mode cut-replication: not proved where a replica goes
-// @sample local mode cut-sentinels: they hear nothing
+// @sample local mode > each is proved where it landed, not proved where it was made not to, and healed: on one node
+// @sample local mode > kill: not proved where something starts
+// @sample local mode > cut-replication: not proved where a replica goes
+// @sample local mode > cut-sentinels: they hear nothing
 
 import { once } from 'node:events';
 import { connect } from 'node:net';

@@ -4,8 +4,8 @@
  */
 // @module-tag long
 // @module-tag nightly
-// @sample in local mode clean removes what is left
-// @sample in local mode nothing is left of a command killed while servers starting
+// @sample in local mode > clean removes what is left
+// @sample in local mode > nothing is left of a command killed while servers starting
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';

@@ -3,7 +3,7 @@
  * left, and no password gets out.
  */
 // @module-tag nightly
-// @sample local mode a server that holds other data keeps it
+// @sample local mode > a server that holds other data keeps it
 // @sample TLS passes the proxy
 // @sample where there is nobody to ask
 import { execFileSync, spawn } from 'node:child_process';

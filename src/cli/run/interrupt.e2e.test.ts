@@ -4,7 +4,7 @@
  */
 // @module-tag nightly
 // @sample when several runs are under way
-// @sample in a terminal Ctrl-C
+// @sample in a terminal > Ctrl-C
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';

@@ -3,7 +3,7 @@
  * run.
  */
 // @module-tag nightly
-// @sample in local mode two on one node
+// @sample in local mode > two on one node
 import { describe, expect, it } from 'vitest';
 import { checkFault } from '../../faults/catalogue.ts';
 import type { AimedFault } from '../../faults/fault.ts';

@@ -2,8 +2,8 @@
 // @module-tag long
 // @module-tag docker
 // @module-tag nightly
-// @sample local mode --keep leaves the servers
-// @sample docker mode SIGTERM leaves nothing
+// @sample local mode > --keep leaves the servers
+// @sample docker mode > SIGTERM leaves nothing
 // @sample writes the reports that were asked for
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /** Plays each failover of a managed Redis on real servers, and watches it through the one address. */
 
 // @module-tag nightly
-// @sample in local mode demoted
+// @sample in local mode > demoted
 import { describe, expect, it } from 'vitest';
 import { pause, until } from '../../model/deadline.ts';
 import { messageOf } from '../../model/errors.ts';

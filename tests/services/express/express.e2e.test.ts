@@ -1,7 +1,7 @@
 /** Express with redis-semaphore, judged from messages that the options name. */
 // @module-tag prepared
 // @module-tag nightly
-// @sample an Express shop passes
+// @sample an Express shop > passes
 import { describe, expect, it } from 'vitest';
 import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
 import { isPrepared, MISTAKE, pathOf, runService, SHIP } from '../service.fixture.ts';

@@ -4,7 +4,7 @@
 // @sample through a Unix socket
 // @sample static Go program
 // @sample if that is a MySQL
-// @sample a SQLite file outside the project
+// @sample a SQLite file > outside the project
 // @sample keeps the test from starting
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
