@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import { type Millis, millisToNanos, nanosToMillis } from '../model/time.ts';
+import { timeSchema } from '../model/time-schema.ts';
 import { aimAtContenders, mustRun } from './contender-fault.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { contenderSelector } from './target.ts';
@@ -23,7 +24,7 @@ const MAX_LATE_END: Millis = 250;
 const parameters = z.strictObject({
   kind: z.literal('block-loop'),
   contender: contenderSelector(),
-  for: z.number().min(100).describe('Milliseconds.'),
+  for: timeSchema(z.number().min(100)).describe('How long the event loop is blocked.'),
 });
 
 export const blockLoop = defineFault({

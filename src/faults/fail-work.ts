@@ -7,6 +7,7 @@
  */
 
 import { z } from 'zod';
+import { timeSchema } from '../model/time-schema.ts';
 import { aimAtContenders } from './contender-fault.ts';
 import { defineFault } from './fault.ts';
 import { contenderSelector } from './target.ts';
@@ -20,7 +21,9 @@ const parameters = z.strictObject({
     .describe(
       'status: the answer is 500. reset: the connection breaks. lost-answer: it breaks after the call has taken effect, and retries succeed.',
     ),
-  atMost: z.number().int().positive().default(10_000).describe('Later retries succeed.'),
+  atMost: timeSchema(z.number().int().positive())
+    .prefault(10_000)
+    .describe('Later retries succeed.'),
 });
 
 const VERBS = {

@@ -9,6 +9,7 @@
 
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
+import { timeSchema } from '../model/time-schema.ts';
 import type { Toxic } from '../servers/links/links.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { aimAtLinks, linkNeeds, linkParameters } from './link-fault.ts';
@@ -24,10 +25,9 @@ const MIN_HOLD: Millis = 2_000;
 const parameters = z.strictObject({
   kind: z.literal('hold-replies'),
   ...linkParameters,
-  atMost: wholeMillis
-    .min(MIN_HOLD, `at least ${MIN_HOLD} ms, or it cannot be proved`)
-    .default(DEFAULT_HOLD)
-    .describe('Milliseconds after which an answer goes on by itself.'),
+  atMost: timeSchema(wholeMillis.min(MIN_HOLD, `at least ${MIN_HOLD} ms, or it cannot be proved`))
+    .prefault(DEFAULT_HOLD)
+    .describe('The time after which an answer goes on by itself.'),
 });
 
 export const holdReplies = defineFault({

@@ -9,6 +9,7 @@
 
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
+import { timeSchema } from '../model/time-schema.ts';
 import { defineFault, type FaultContext } from './fault.ts';
 import {
   aimAtLinks,
@@ -28,8 +29,8 @@ const parameters = z.strictObject({
   kind: z.literal('latency'),
   ...linkParameters,
   direction: direction.default('downstream'),
-  latency: delay.describe('Milliseconds, each way that is delayed.'),
-  jitter: wholeMillis.default(0).describe('Up to so many milliseconds more or less.'),
+  latency: delay.describe('The delay in each direction that is delayed.'),
+  jitter: timeSchema(wholeMillis).prefault(0).describe('The delay varies by up to this much.'),
 });
 
 type LatencyParameters = z.infer<typeof parameters>;

@@ -22,7 +22,7 @@ const SLACK: Millis = 3_000;
 const parameters = z.strictObject({
   kind: z.literal('slow-close'),
   ...linkParameters,
-  delay: delay.describe('Milliseconds.'),
+  delay: delay.describe('How much later the end of a connection arrives.'),
 });
 
 /** The time from the node's answer to QUIT to the end of the connection. */

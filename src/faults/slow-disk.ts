@@ -9,6 +9,7 @@ import { pause, until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
 import { sum } from '../model/sum.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
+import { timeSchema } from '../model/time-schema.ts';
 import type { Node } from '../servers/cluster.ts';
 import type { Persistence } from '../servers/server.ts';
 import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
@@ -23,7 +24,7 @@ const POLL_INTERVAL: Millis = 5;
 const parameters = z.strictObject({
   kind: z.literal('slow-disk'),
   nodes: selector,
-  delay: z.number().min(200).describe('Milliseconds that each fdatasync takes longer.'),
+  delay: timeSchema(z.number().min(200)).describe('How much longer each fdatasync takes.'),
 });
 
 const persistenceOf = ({ name, server }: Node): Persistence => {

@@ -7,16 +7,21 @@
 import { z } from 'zod';
 import { sum } from '../model/sum.ts';
 import type { Millis } from '../model/time.ts';
+import { timeSchema } from '../model/time-schema.ts';
 import type { Node } from '../servers/cluster.ts';
 import { LEAST_STEP, proveLead } from './clock-lead.ts';
 import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
 import { aimAtNodes, provedIfItRuns } from './node-fault.ts';
 import { selector } from './target.ts';
 
-export const clockStep = z
-  .number()
-  .refine((by) => Math.abs(by) >= LEAST_STEP, `at least ${LEAST_STEP} ms, or it cannot be proved`)
-  .describe('Milliseconds forward, or back if negative.');
+export const clockStep = timeSchema(
+  z
+    .number()
+    .refine(
+      (by) => Math.abs(by) >= LEAST_STEP,
+      `at least ${LEAST_STEP} ms, or it cannot be proved`,
+    ),
+).describe('How far the clock moves forward, or back if negative, as in -3s.');
 
 const parameters = z.strictObject({
   kind: z.literal('step-clock'),

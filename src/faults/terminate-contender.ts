@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { pause, until } from '../model/deadline.ts';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
+import { timeSchema } from '../model/time-schema.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
 import type { ContenderControl } from '../testbed/contender-control.ts';
 import type { FirstProcess } from '../testbed/first-process.ts';
@@ -21,11 +22,8 @@ const RESTART_LIMIT: Millis = 15_000;
 const parameters = z.strictObject({
   kind: z.literal('terminate-contender'),
   contender: contenderSelector(),
-  exitWithin: z
-    .number()
-    .int()
-    .nonnegative()
-    .default(0)
+  exitWithin: timeSchema(z.number().int().nonnegative())
+    .prefault(0)
     .describe('How long the healing waits for the program to exit, before SIGKILL.'),
 });
 

@@ -4,15 +4,15 @@
  */
 
 import { z } from 'zod';
+import { timeSchema } from '../model/time-schema.ts';
 import type { Direction, Link, Toxic } from '../servers/links/links.ts';
 import type { FaultActions, Proof } from './fault.ts';
 import { LEAST_DELAY } from './slower.ts';
 
 /** Toxiproxy takes no fractions. */
 export const wholeMillis = z.number().int('whole milliseconds only').nonnegative();
-export const delay = wholeMillis.min(
-  LEAST_DELAY,
-  `at least ${LEAST_DELAY} ms, or it cannot be proved`,
+export const delay = timeSchema(
+  wholeMillis.min(LEAST_DELAY, `at least ${LEAST_DELAY} ms, or it cannot be proved`),
 );
 
 /** `toxics` is one list for every link, or a function of the link. `prove` checks their effect. */

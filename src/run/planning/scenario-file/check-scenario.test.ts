@@ -52,6 +52,42 @@ describe('a scenario file', () => {
     });
   });
 
+  it('reads a time with a unit like its number of milliseconds', () => {
+    const withTimes = (lease: unknown, short: unknown, back: unknown) =>
+      withStory({
+        workload: { ttl: lease, hold: [short, lease], extend: { every: short, onRefusal: 'stay' } },
+        servers: { promoteAfter: lease },
+        steps: [
+          {
+            detain: { gate: 'exit', until: 'done', atMost: lease },
+            inject: { kind: 'latency', nodes: 'all', latency: short, jitter: short },
+            for: lease,
+          },
+          {
+            when: { on: 'previous', plus: short },
+            inject: { kind: 'step-clock', nodes: 'all', by: back },
+          },
+          {
+            trial: {
+              phase: 'holding',
+              fault: { kind: 'slow-close', nodes: 'all', delay: short },
+              lasts: lease,
+            },
+          },
+        ],
+        random: {
+          faults: [{ kind: 'block-loop', contender: 'c1', for: short }],
+          times: 1,
+          every: [short, lease],
+          for: [short, short],
+        },
+        recovery: { grants: 1, within: lease },
+      });
+    const withUnits = withTimes('1m30s', '1.1 s', '-500ms');
+    expect(refusals(withUnits)).toEqual([]);
+    expect(completeScenario(withUnits)).toEqual(completeScenario(withTimes(90_000, 1_100, -500)));
+  });
+
   it('needs only a fault and an expectation', () => {
     const short = {
       steps: [{ let: [] }, { let: [] }],
@@ -187,6 +223,16 @@ describe('a scenario file', () => {
     [
       withStep({ when: { on: 'evnt' } }),
       'stories.single.steps.0.when.on: "evnt": not known. Did you mean event?',
+    ],
+    [
+      withStep({ for: 'soon', limit: '30', atLatest: '-1s' }),
+      'stories.single.steps.0.limit: "30": expected a length of time, such as 500ms or 2s',
+      'stories.single.steps.0.atLatest: must be at least 0',
+      'stories.single.steps.0.for: "soon": expected ttl or a length of time, such as 500ms or 2s',
+    ],
+    [
+      withStep({ inject: { kind: 'hold-replies', nodes: 'all', atMost: '1s' } }),
+      'stories.single.steps.0.inject.atMost: at least 2000 ms, or it cannot be proved',
     ],
     [withStep({ for: 'tll' }), 'stories.single.steps.0.for: "tll": not known. Did you mean ttl?'],
     [

@@ -4,8 +4,6 @@
  * them in one go.
  */
 
-import { z } from 'zod';
-import { FAULTS } from '../../../faults/catalogue.ts';
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { isRecord } from '../../../model/is-record.ts';
@@ -21,14 +19,13 @@ import {
 import { type FileMistake, findMistakes } from './mistakes.ts';
 import { at, below, entriesOf, storiesIn } from './raw-scenario.ts';
 import { defaultStepName, impossiblePromotions, unknownReferences } from './references.ts';
-import { keyLocationOf, type ParsedScenario, type ParsedStory, scenarioSchema } from './schema.ts';
-
-export const faultSchema = z.discriminatedUnion(
-  'kind',
-  FAULTS.map(({ parameters }) => parameters) as unknown as [
-    z.ZodObject<{ kind: z.ZodLiteral<string> }>,
-  ],
-);
+import {
+  faultSchema,
+  keyLocationOf,
+  type ParsedScenario,
+  type ParsedStory,
+  scenarioSchema,
+} from './schema.ts';
 
 /**
  * Checks the faults in all three places where a story can have them. The story is raw input, so any

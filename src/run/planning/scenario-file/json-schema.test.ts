@@ -32,6 +32,11 @@ it('fits a short file', () => {
   expect(marked(file('{ inject: { kind: kill, nodes: a vote }, for: ttl }'))).toEqual([]);
 });
 
+it('fits times with a unit', () => {
+  const step = '{ inject: { kind: step-clock, nodes: all, by: -3s }, for: 1m30s, limit: 500 }';
+  expect(marked(file(step))).toEqual([]);
+});
+
 it.each([
   [file('{ let: [] }', 'sentense: x\n'), ''],
   [file('{ let: [] }', 'locks: [singel]\n'), '/locks/0'],

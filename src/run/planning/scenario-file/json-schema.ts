@@ -4,8 +4,7 @@
  */
 import { z } from 'zod';
 import { LOCKS } from '../../../locks/built-in/catalogue.ts';
-import { faultSchema } from './check-scenario.ts';
-import { scenarioSchemaWith } from './schema.ts';
+import { faultSchema, scenarioSchemaWith } from './schema.ts';
 
 /** Draft 7 is the latest that all editors know. */
 export const jsonSchema = (): object =>

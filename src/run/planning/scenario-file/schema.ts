@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { FAULTS } from '../../../faults/catalogue.ts';
 import { contractSchema } from '../../../model/contract-schema.ts';
 import { expectationSchema } from '../../../model/expectation-schema.ts';
 import { FAILOVER_IDS } from '../../../model/failovers.ts';
@@ -23,6 +24,7 @@ import {
   MOST_CONTENDERS,
   TRIGGER_EVENTS,
 } from '../../../model/scenario.ts';
+import { timeSchema } from '../../../model/time-schema.ts';
 import {
   ARRANGEMENTS,
   FAILING_TOPOLOGIES,
@@ -31,11 +33,11 @@ import {
 } from '../../../model/topology.ts';
 import { trialForm } from './trial-schema.ts';
 
-const millis = z.number().nonnegative();
+const time = timeSchema(z.number().nonnegative());
 const range = z
-  .tuple([millis, millis])
+  .tuple([time, time])
   .refine(([least, most]) => least <= most, 'the first number is greater than the second')
-  .describe('Minimum and maximum in milliseconds. Each duration is drawn from the seed.');
+  .describe('Minimum and maximum. Each duration is drawn from the seed.');
 const names = z.array(z.string());
 const contender = z.string().regex(ASKER_NAME, 'contenders are called c1, c2, …');
 const contenders = z.array(contender);
@@ -73,7 +75,7 @@ const expectation = z
   .meta({ id: 'expectation' });
 
 const extend = z.strictObject({
-  every: millis.describe('Milliseconds from one extension to the next.'),
+  every: time.describe('The time from one extension to the next.'),
   onRefusal: z
     .enum(['leave', 'stay'])
     .describe('What the holder does when an extension is refused: leave, or keep working.'),
@@ -91,9 +93,9 @@ const behaviour = z.strictObject({
   extend: extend.optional(),
   shared: z.literal(true).optional().describe('It is a reader of a read-write lock.'),
   otherName: z.literal(true).optional().describe('It takes a lock of another name.'),
-  timer: millis
+  timer: time
     .optional()
-    .describe('With a period: it attempts once in each, so many milliseconds after its start.'),
+    .describe('With a period: it attempts once in each, this long after its start.'),
   connects: z.literal('late').optional().describe('Its lock connects only when a step lets it in.'),
   onlySubmits: z
     .literal(true)
@@ -122,24 +124,17 @@ const workload = z.strictObject({
     .optional()
     .describe('Contenders do not take a custom lock once before the run.'),
   resource: z.string().optional().describe('What is locked. Default: orders.'),
-  ttl: z
-    .number()
-    .int()
-    .positive()
+  ttl: timeSchema(z.number().int().positive())
     .optional()
-    .describe(
-      'The requested lease, in milliseconds. Default: 2000, or 10000 where another server can take over.',
-    ),
+    .describe('The requested lease. Default: 2s, or 10s where another server can take over.'),
   fenced: z.literal(true).optional().describe('The resource checks fencing tokens.'),
-  hold: range
-    .default([20, 40])
-    .describe('Milliseconds in the critical section: minimum and maximum.'),
+  hold: range.prefault([20, 40]).describe('The time in the critical section: minimum and maximum.'),
   think: range
-    .default([5, 20])
-    .describe('Milliseconds from a release to the next attempt: minimum and maximum.'),
+    .prefault([5, 20])
+    .describe('The time from a release to the next attempt: minimum and maximum.'),
   retry: range
-    .default([10, 30])
-    .describe('Milliseconds from a refusal to the next attempt: minimum and maximum.'),
+    .prefault([10, 30])
+    .describe('The time from a refusal to the next attempt: minimum and maximum.'),
   extend: extend.optional().describe('Holders extend their lease.'),
   roles: z.record(contender, behaviour).optional().describe('Settings of individual contenders.'),
   contract: contractSchema
@@ -163,11 +158,9 @@ const trigger = z
       .strictObject({
         on: z.literal('previous'),
         plus: z
-          .union([millis, z.enum(['ttl', 'renewal'])])
+          .union([time, z.enum(['ttl', 'renewal'])])
           .optional()
-          .describe(
-            'A delay in milliseconds, one lease (ttl), or until a renewal is overdue (renewal).',
-          ),
+          .describe('A delay, one lease (ttl), or until a renewal is overdue (renewal).'),
       })
       .describe('When the previous step is proved.'),
     z
@@ -205,16 +198,16 @@ const trigger = z
       .strictObject({ on: z.literal('key'), nodes, state: z.enum(['present', 'absent']) })
       .describe("When the lock's key is on all of these nodes, or on none of them."),
     z
-      .strictObject({ on: z.literal('time'), at: millis.describe('Milliseconds.') })
+      .strictObject({ on: z.literal('time'), at: time })
       .describe('A fixed time after the contenders began to compete.'),
     z
-      .strictObject({ on: z.literal('period'), before: millis.describe('Milliseconds.') })
+      .strictObject({ on: z.literal('period'), before: time })
       .describe('A fixed time before the next period of --once-per begins.'),
     z
       .strictObject({
         on: z.literal('session'),
-        plus: millis.describe('Milliseconds beyond the session.'),
-        atLeast: millis.optional().describe('The shortest wait, in milliseconds.'),
+        plus: time.describe('The time beyond the session.'),
+        atLeast: time.optional().describe('The shortest wait.'),
       })
       .describe(
         'After the previous step, as long as the longest session on etcd, ZooKeeper or Consul lasts.',
@@ -240,7 +233,7 @@ const detain = z.strictObject({
     .describe(
       'Until another contender has left (another-exit), a certain one has (exit of c2), this step is done, or all of atMost has passed (time-up).',
     ),
-  atMost: millis.describe('Milliseconds. Less than the lease, or the holder overruns it.'),
+  atMost: time.describe('The longest wait. Keep it below the lease, or the holder overruns it.'),
 });
 
 /** A step has exactly one of these keys. */
@@ -254,7 +247,7 @@ const recovery = z.strictObject({
     .describe(
       'The number of grants that must follow the healing. 0 for work that does not come again.',
     ),
-  within: millis.describe('Milliseconds.'),
+  within: time.describe('The time in which they must come.'),
   unhealed: z.literal(true).optional().describe('The grants must come while the faults last.'),
   mayBeLate: z
     .literal(true)
@@ -269,8 +262,8 @@ const recovery = z.strictObject({
     .enum(FAILING_TOPOLOGIES)
     .optional()
     .describe('Set by `test`: the topology of that server, if the program has two that fail over.'),
-  limit: millis.optional().describe('Set by `test`: the value of `--recover-within`.'),
-  period: millis.optional().describe('Set by `test`: the value of `--once-per`.'),
+  limit: time.optional().describe('Set by `test`: the value of `--recover-within`.'),
+  period: time.optional().describe('Set by `test`: the value of `--once-per`.'),
 });
 const coverage = z.strictObject({
   faultsMeetLiveLock: z
@@ -297,19 +290,26 @@ const servers = z.strictObject({
     .optional()
     .describe('Settings of individual servers, by their names.'),
   sentinel: z
-    .record(z.string(), millis)
+    .record(z.string(), time)
     .optional()
-    .describe('Periods of the sentinels in milliseconds, as SENTINEL DEBUG names them.'),
+    .describe('Periods of the sentinels, as SENTINEL DEBUG names them.'),
   synchronous: z
     .literal(true)
     .optional()
     .describe('PostgreSQL confirms a commit only when its standby has it.'),
-  promoteAfter: millis
+  promoteAfter: time
     .optional()
     .describe(
-      'Milliseconds for which a Redis primary is down before its failover begins. Default: 1000 on Sentinel and Cluster, and 2000 on a managed Redis.',
+      'How long a Redis primary is down before its failover begins. Default: 1s on Sentinel and Cluster, and 2s on a managed Redis.',
     ),
 });
+
+export const faultSchema = z.discriminatedUnion(
+  'kind',
+  FAULTS.map(({ parameters }) => parameters) as unknown as [
+    z.ZodObject<{ kind: z.ZodLiteral<string> }>,
+  ],
+);
 
 /**
  * The schemas of a fault and of a lock's name, which differ between two uses. The JSON Schema for
@@ -334,16 +334,16 @@ const buildSchemas = ({ fault, lock }: PluggableSchemas) => {
           'The trigger. Default: for the first step, when a contender enters; for later steps, when the previous step is proved.',
         ),
       detain: detain.optional().describe('Keeps the holder in the critical section.'),
-      limit: millis
+      limit: time
         .optional()
-        .describe('Milliseconds to wait for the trigger, and again for the proof. Default: 10000.'),
-      atLatest: millis
+        .describe('How long to wait for the trigger, and again for the proof. Default: 10s.'),
+      atLatest: time
         .optional()
-        .describe('The step begins after this many milliseconds, even if its event has not come.'),
-      landsWithin: millis
+        .describe('The step begins after this time, even if its event has not come.'),
+      landsWithin: time
         .optional()
         .describe(
-          'The fault must land within this many milliseconds of its event, or after the request that led to an enter. Otherwise the run proves nothing.',
+          'The fault must land within this time of its event, or after the request that led to an enter. Otherwise the run proves nothing.',
         ),
       losesKey: z
         .literal(true)
@@ -369,10 +369,10 @@ const buildSchemas = ({ fault, lock }: PluggableSchemas) => {
         ),
       inject: fault.optional().describe('Breaks something.'),
       for: z
-        .union([millis, z.literal('ttl')])
+        .union([time, z.literal('ttl')])
         .optional()
         .describe(
-          'Heals the fault after this many milliseconds, or after one lease (ttl), while later steps go on.',
+          'Heals the fault after this time, or after one lease (ttl), while later steps go on.',
         ),
       await: z
         .enum(['promotion', 'demotion', 'primary'])
@@ -419,7 +419,7 @@ const buildSchemas = ({ fault, lock }: PluggableSchemas) => {
         .optional()
         .describe('Lock options. A lock ignores the ones that it does not have.'),
       workload: workload.prefault({}).describe('What the contenders do.'),
-      steps: z.array(step).default([]).describe('What happens, and when.'),
+      steps: z.array(step).prefault([]).describe('What happens, and when.'),
       inTurn: z
         .literal(true)
         .optional()
@@ -431,9 +431,9 @@ const buildSchemas = ({ fault, lock }: PluggableSchemas) => {
           faults: z.array(fault).min(1),
           times: z.number().int().positive().describe('How many faults.'),
           every: range.describe(
-            'Milliseconds from the healing of one to the next: minimum and maximum.',
+            'The time from the healing of one to the next: minimum and maximum.',
           ),
-          for: range.describe('Milliseconds that each lasts: minimum and maximum.'),
+          for: range.describe('How long each lasts: minimum and maximum.'),
         })
         .optional()
         .describe('Draws faults from the seed, one at a time.'),
@@ -494,7 +494,19 @@ const buildSchemas = ({ fault, lock }: PluggableSchemas) => {
   return { scenario, story, step };
 };
 
-const { scenario, story, step } = buildSchemas({ fault: z.looseObject({}), lock: z.string() });
+/**
+ * Turns a fault's times into milliseconds, for the code that reads them before the fault is aimed.
+ * It adds no defaults, so that a stored scenario has only the keys that were written.
+ */
+const withTimesInMillis = (fault: Record<string, unknown>): object => {
+  const parsed: Record<string, unknown> = faultSchema.safeParse(fault).data ?? fault;
+  return Object.fromEntries(Object.keys(fault).map((key) => [key, parsed[key]]));
+};
+
+const { scenario, story, step } = buildSchemas({
+  fault: z.looseObject({}).transform(withTimesInMillis),
+  lock: z.string(),
+});
 export const scenarioSchema = scenario;
 export type ParsedScenario = z.output<typeof scenario>;
 export type ParsedStory = z.output<typeof story>;

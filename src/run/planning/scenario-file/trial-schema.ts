@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { dataTrialSchema } from '../../../model/data-schema.ts';
 import { CONTENDER_NAME } from '../../../model/scenario.ts';
+import { timeSchema } from '../../../model/time-schema.ts';
 import { PHASES, PROBES, QUERY_FAULTS, TRIAL_LENGTHS } from '../../../model/trial.ts';
 
 /** `fault`: the schema of an ordinary fault, as a step's `inject` has it. */
@@ -57,10 +58,10 @@ export const trialForm = (fault: z.ZodType<object>) =>
           'What the proxy does to the request, or a fault that comes while its reply is held back.',
         ),
       lasts: z
-        .union([z.enum(TRIAL_LENGTHS), z.number().positive()])
+        .union([z.enum(TRIAL_LENGTHS), timeSchema(z.number().positive())])
         .optional()
         .describe(
-          'A moment (the default), until the lease is over, until the call has ended (timeouts), or milliseconds.',
+          'A moment (the default), until the lease is over, until the call has ended (timeouts), or a length of time.',
         ),
       rival: z
         .enum(['inside', 'gone'])
