@@ -9,7 +9,7 @@ import type { Millis } from '../../src/model/time.ts';
 import { type Miscount, miscountOf } from '../../src/model/work-count.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { interruption } from '../harness/benchmark.ts';
-import { invoke, ROOT } from '../harness/product.ts';
+import { invoke } from '../harness/product.ts';
 import { conditionsSince, type Method, type RunConditions } from '../harness/results.ts';
 import { programOf, type Row, resultOf, testsOf } from './rows.ts';
 import { CREATE_TABLES } from './tables.ts';
@@ -68,10 +68,7 @@ export const cellOf = (recovery: RecoveryResult): Cell => ({
 
 const SETUP_COMMANDS: Partial<Record<ClientProduct, string[]>> = {
   postgresql: ['psql', '-c', CREATE_TABLES.join('; ')],
-  mysql: [
-    join(ROOT, 'node_modules', '.bin', 'tsx'),
-    join(import.meta.dirname, 'create-mysql-tables.ts'),
-  ],
+  mysql: ['node', join(import.meta.dirname, 'create-mysql-tables.ts')],
 };
 
 const argumentsOf = (row: Row): string[] => {

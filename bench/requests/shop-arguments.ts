@@ -3,16 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { shellWords } from '../../src/model/shell-words.ts';
 
-const NODE_WORDS = [
-  '--import',
-  import.meta.resolve('tsx'),
-  join(import.meta.dirname, 'service.ts'),
-];
+const SERVICE = join(import.meta.dirname, 'service.ts');
 
 /** The words after `redlock-chaos test`, for a shop with this many rows in each of its tables. */
 export const shopArguments = (rows: number): string[] => {
-  const service = [process.execPath, ...NODE_WORDS];
-  const routes = execFileSync(process.execPath, [...NODE_WORDS, 'routes'], { encoding: 'utf8' })
+  const service = [process.execPath, SERVICE];
+  const routes = execFileSync(process.execPath, [SERVICE, 'routes'], { encoding: 'utf8' })
     .trim()
     .split('\n');
   return [

@@ -77,7 +77,7 @@ const consul = () => {
   };
 };
 
-/** It waits in a queue, with a session for each request. Start it with `--import tsx`. */
+/** It waits in a queue, with a session for each request. */
 const zookeeper = async () => {
   const { ZookeeperConnection, flag, int, text } = await import(
     '../../../src/servers/kinds/zookeeper/wire-client.ts'

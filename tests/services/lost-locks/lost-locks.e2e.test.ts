@@ -1,7 +1,6 @@
 // @module-tag nightly
 // @sample passes a fence on etcd
 /** The trials of the data on locks that end with a session, from the command line. */
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';
@@ -9,8 +8,7 @@ import { shellWords } from '../../../src/model/shell-words.ts';
 import type { TestFacts } from '../../../src/model/test-facts.ts';
 
 const LIMIT = { timeout: 300_000 };
-const TSX = createRequire(import.meta.url).resolve('tsx');
-const ACCOUNT = ['node', '--import', TSX, join(import.meta.dirname, 'account.mjs')];
+const ACCOUNT = ['node', join(import.meta.dirname, 'account.mjs')];
 
 interface Account {
   readonly on: string;

@@ -11,7 +11,7 @@ import { formsOf, type Stage, type Suite } from './forms.ts';
 
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
-const SERVICE = [pathOf('../../node_modules/.bin/tsx'), pathOf('remedies/box-office.ts')];
+const SERVICE = ['node', pathOf('remedies/box-office.ts')];
 /** Without `--state`, a stale cache is only a warning, which gets no remedy. */
 const CACHED_PRICE = `printf '{"price": "%s"}' "$(redis-cli -u "$REDIS_URL" get cache_broken_key)"`;
 const SERVERS = {
