@@ -35,7 +35,7 @@ it.concurrent.each([
 
 // If the job's statement falls into a request by chance, the test rightly names no cause.
 it.concurrent('finds a race beside a job that sends the same statement', async () => {
-  const words = testOf('check-then-insert', { more: ['--races-only'] });
+  const words = testOf('insert-beside-job', { more: ['--races-only'] });
   expect(await bugsOf(words)).toHaveLength(1);
   expect(await bugsOf(words, EVERY_QUERY)).toHaveLength(1);
 });

@@ -7,6 +7,7 @@ import { connect, sql, transaction, transactionOn } from './database.mjs';
 
 const LEASE = Number(process.env.LOCK_TTL_MS ?? 2_000);
 const UNLOCK = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0";
+const GRANT = 'INSERT INTO upgrades (guest, claim) VALUES ($1, $2) ON CONFLICT DO NOTHING';
 
 const connectRedis = async () => {
   const { Redis } = await import('ioredis');
@@ -53,16 +54,18 @@ export const FORMS = {
     return { handle: () => (isMended ? transaction(book) : transactionOn(shared, book)) };
   },
 
-  /** Ann may have one upgrade. A job grants upgrades to the staff with the same statement. */
-  'check-then-insert': (isMended) => {
-    const GRANT = 'INSERT INTO upgrades (guest, claim) VALUES ($1, $2) ON CONFLICT DO NOTHING';
+  /** Ann may have one upgrade. */
+  'check-then-insert': (isMended) => ({
+    async handle() {
+      const granted = await sql('SELECT count(*) FROM upgrades WHERE guest = $1', ['ann']);
+      if (Number(granted) === 0) await sql(GRANT, ['ann', isMended ? 'ann' : null]);
+    },
+  }),
+
+  /** A background job sends the same statement as the request, so a trap may catch the wrong one. */
+  'insert-beside-job': (isMended) => {
     repeat(150, () => sql(GRANT, ['staff', null]));
-    return {
-      async handle() {
-        const granted = await sql('SELECT count(*) FROM upgrades WHERE guest = $1', ['ann']);
-        if (Number(granted) === 0) await sql(GRANT, ['ann', isMended ? 'ann' : null]);
-      },
-    };
+    return FORMS['check-then-insert'](isMended);
   },
 
   'check-in-statement': (isMended) => ({

@@ -32,7 +32,8 @@ const OPTIONS = {
   'different-keys': [...WITH_REDIS, ...ROOMS],
   'stale-holder': [...WITH_REDIS, ...ROOMS],
   'shared-connection': [...POSTGRESQL, ...ROOMS],
-  'check-then-insert': [...POSTGRESQL, ...ONE_UPGRADE, ...LONGER_SETTLE],
+  'check-then-insert': [...POSTGRESQL, ...ONE_UPGRADE],
+  'insert-beside-job': [...POSTGRESQL, ...ONE_UPGRADE, ...LONGER_SETTLE],
   'check-in-statement': [...POSTGRESQL, ...ONE_UPGRADE],
   'early-job': [
     ...WITH_REDIS,
