@@ -22,8 +22,9 @@ export interface SituationChoice {
 export const isKindNamed = (kind: string, { namedKinds = [] }: SituationChoice): boolean =>
   namedKinds.some((name) => covers(name, kind));
 
-export const LEFT_OUT_BY_ONLY = '--only leaves that out';
-export const LEFT_OUT_BY_SKIP = '--skip leaves that out';
+// Without the dashes, since the choice may come from a key of the configuration file.
+export const LEFT_OUT_BY_ONLY = 'left out by `only` in your command or configuration';
+export const LEFT_OUT_BY_SKIP = 'left out by `skip` in your command or configuration';
 
 /** Undefined if the situation is a part of the test. */
 export const whyLeftOut = (

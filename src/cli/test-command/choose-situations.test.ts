@@ -61,8 +61,11 @@ describe('the kinds of recovery', () => {
           : [],
     );
     const results = testWith([], { only: ['recovery'], recovery: { planned: [], untried } });
-    expect(answerOf(results).gaps.filter(({ text }) => text.includes('leaves that out'))).toEqual([
-      { text: 'the other failovers (--only leaves that out)', isUsual: false },
+    expect(answerOf(results).gaps.filter(({ text }) => text.includes('left out by'))).toEqual([
+      {
+        text: 'the other failovers (left out by `only` in your command or configuration)',
+        isUsual: false,
+      },
     ]);
   });
 });

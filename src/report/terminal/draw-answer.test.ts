@@ -58,7 +58,8 @@ it('has a row for each kind, a column for each server, and a number for each cau
      frozen          the primary freezes        ✗ stuck #1 #2   –
      twice           a second failover follows  ? no result #4  –
      confirmed work  – not counted
-     the lock        – not tested: --only leaves that out
+     the lock        – not tested: left out by \`only\` in your command or
+                       configuration
 
      ✗ 1  node app.js keeps its connection to the former Redis primary (ioredis)
           All requests to POST /orders fail with 500.
