@@ -53,7 +53,8 @@ const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | un
   const isOnlyTurn = run.turns.ofOwner(entry, entered.at, exited.at).length === 1;
   const wasDisconnected = run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0;
   if (!reportsAttempts || !isOnlyTurn || wasDisconnected) return undefined;
-  const since = entry.ended.earliestAt;
+  // A short lease may end before the hold begins, and the queries until then are attempts.
+  const since = Math.max(entry.ended.earliestAt, entered.at);
   return run.traffic
     .lockQueriesOf(process, since, exited.at)
     .find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
