@@ -5,10 +5,10 @@ import { millisIn, TIME_PATTERN } from './length-of-time.ts';
 
 const EXPECTED = 'a length of time, such as 500ms or 2s';
 
-/** A text may begin with a minus sign, because a clock can be stepped back. */
+/** A text may begin with a sign, because a clock can be stepped either way. */
 const toMillis = (value: unknown, context: z.RefinementCtx): unknown => {
   if (typeof value !== 'string') return value;
-  const length = millisIn(value.replace(/^-/, ''));
+  const length = millisIn(value.replace(/^[+-]/, ''));
   if (length === undefined) {
     context.addIssue({ code: 'invalid_type', expected: EXPECTED, input: value });
     return z.NEVER;
@@ -23,5 +23,5 @@ const toMillis = (value: unknown, context: z.RefinementCtx): unknown => {
 export const timeSchema = (millis: z.ZodNumber): z.ZodType<number> =>
   z.preprocess(toMillis, millis).meta({
     type: [millis.format === 'safeint' ? 'integer' : 'number', 'string'],
-    pattern: TIME_PATTERN.source.replace('^', '^-?'),
+    pattern: TIME_PATTERN.source.replace('^', '^[+-]?'),
   });

@@ -83,7 +83,7 @@ describe('a scenario file', () => {
         },
         recovery: { grants: 1, within: lease },
       });
-    const withUnits = withTimes('1m30s', '1.1 s', '-500ms');
+    const withUnits = withTimes('1m30s', '+1.1 s', '-500ms');
     expect(refusals(withUnits)).toEqual([]);
     expect(completeScenario(withUnits)).toEqual(completeScenario(withTimes(90_000, 1_100, -500)));
   });
