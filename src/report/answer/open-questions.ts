@@ -187,7 +187,8 @@ const untestedChoices = (
   });
 };
 
-const NO_FIT = 'no scenario fits your program on these servers; try other servers with --on';
+const NO_FIT =
+  'no chosen scenario fits your program on these servers; choose more, or other servers with --on';
 
 const endOfCommand = ({ failure, failureCode = EXIT.infrastructure, test }: CommandRuns) => {
   const command = test ? 'The test' : 'The command';
