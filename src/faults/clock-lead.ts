@@ -33,6 +33,11 @@ interface ClockComparison {
   readonly by: Millis;
 }
 
+export interface LeadProof extends Proof {
+  /** Steps are in force, and the clock was measured to agree with the reference all the same. */
+  readonly isUnmoved: boolean;
+}
+
 /** @throws TooLateError if no measurement is quick enough */
 export const proveLead = async ({
   label,
@@ -40,7 +45,7 @@ export const proveLead = async ({
   reference,
   expected,
   by,
-}: ClockComparison): Promise<Proof> => {
+}: ClockComparison): Promise<LeadProof> => {
   const readingLimit = Math.max(MIN_READING_LIMIT, Math.min(MAX_READING_LIMIT, Math.abs(by) / 4));
   // Each reading is itself a range, `from` to `to`, since some clocks have a coarse resolution.
   const { minLead, maxLead } = await until(RETRY_LIMIT, `a quick reading of ${label}`, async () => {
@@ -52,9 +57,11 @@ export const proveLead = async ({
       : { minLead: reading.from - after.to, maxLead: reading.to - before.from };
   });
   const isNarrowerThanStep = maxLead - minLead < Math.abs(by);
-  const containsExpected = minLead - ROUNDING <= expected && expected <= maxLead + ROUNDING;
+  const mayLeadBy = (lead: Millis): boolean =>
+    minLead - ROUNDING <= lead && lead <= maxLead + ROUNDING;
   return {
-    proved: isNarrowerThanStep && containsExpected,
+    proved: isNarrowerThanStep && mayLeadBy(expected),
+    isUnmoved: mayLeadBy(0) && !mayLeadBy(expected),
     detail: `${label} is ${minLead.toFixed(0)} to ${maxLead.toFixed(0)} ms off`,
   };
 };

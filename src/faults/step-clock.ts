@@ -5,6 +5,7 @@
  */
 
 import { z } from 'zod';
+import { FixedClockError } from '../model/fixed-clock.ts';
 import { sum } from '../model/sum.ts';
 import type { Millis } from '../model/time.ts';
 import { timeSchema } from '../model/time-schema.ts';
@@ -33,14 +34,17 @@ const parameters = z.strictObject({
 const step = (node: Node, by: Millis, { cluster, activeEffects }: FaultContext): FaultActions => {
   const effectTarget = `clock of ${node.name}`;
   // The clock must be ahead by the sum of the steps in force. That proves the healing too.
-  const prove = (): Promise<Proof> =>
-    proveLead({
+  const prove = async (): Promise<Proof> => {
+    const { isUnmoved, ...proof } = await proveLead({
       label: `${node.name}'s TIME, against the ledger's,`,
       clock: () => node.server.time(),
       reference: () => cluster.node('ledger').server.time(),
       expected: sum(activeEffects.valuesFor(effectTarget)),
       by,
     });
+    if (isUnmoved) throw new FixedClockError();
+    return proof;
+  };
   return {
     ...activeEffects.add(effectTarget, by, (steps) =>
       cluster.runtime.setProcessControl(node.name, 'clock', sum(steps)),

@@ -50,10 +50,11 @@ const faultsInWords = (tried: readonly TriedFailover[]): string =>
     : plural(tried.length, 'failover');
 
 const passInWords = (facts: Facts): string[] => {
-  const { problems, failovers, test, shard, isRepeat } = facts;
+  const { problems, failovers, runs, test, shard, isRepeat } = facts;
   const accepted = problems.filter(({ state }) => state === 'accepted').length;
   if (accepted > 0)
     return [`Nothing new has gone wrong. You have accepted ${plural(accepted, 'problem')}`];
+  if (runs.length === 0 && !shard && !test?.data) return ['Nothing was tested'];
   const scope = shard ? ' in this part' : '';
   const noBugs = `No bugs found${isRepeat ? ' in these runs' : scope}`;
   const warnings = problems.filter(({ harm }) => harm === 'warning');

@@ -3,6 +3,7 @@
 import { CALLS_IN_TURN, DATA_FAULTS, type DataFault } from '../../model/data.ts';
 import { EXIT, isSignalCode } from '../../model/errors.ts';
 import { failoverCaseOf } from '../../model/failovers.ts';
+import { FIXED_CLOCK } from '../../model/fixed-clock.ts';
 import { grouped } from '../../model/grouped.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { covers, groupOf, kindNameOf, LAGGING_STANDBY, scenarioIn } from '../../model/name-tree.ts';
@@ -152,7 +153,10 @@ const whyStandbyIsUntested = ({ data }: TestFacts): string | undefined => {
   return trials ? (trials.untried ?? trials.skipped) : 'it needs a service with requests';
 };
 
-/** `--require` demands a result for each of its names, and `--only` for at least one. */
+/**
+ * `--require` demands a result for each of its names, and `--only` for at least one. Whether a clock
+ * can be moved depends on the machine and not on the command, so only `--require` insists on that.
+ */
 const untestedChoices = (
   results: TestRuns,
   situations: readonly Tried[],
@@ -178,7 +182,7 @@ const untestedChoices = (
     ...(recoverWithin === undefined ? [] : ['recovery']),
     // In the other two lists, its group stands in its place.
     ...namedKinds.filter((name) => name === LAGGING_STANDBY),
-    ...(only.every(whyUntested) ? only : []),
+    ...(only.every(whyUntested) ? only.filter((id) => whyUntested(id) !== FIXED_CLOCK) : []),
   ];
   return [...new Set(demanded)].flatMap((id) => {
     const why = whyUntested(id);
@@ -223,7 +227,9 @@ export const openQuestionsOf = (
     runs.length > 0
       ? tried.situations
       : tried.situations.map((row) =>
-          hasResult(row) || row.result === 'cut-short' ? row : { ...row, text: NO_FIT },
+          hasResult(row) || row.result === 'cut-short' || row.text === FIXED_CLOCK
+            ? row
+            : { ...row, text: NO_FIT },
         );
   // A race that only aims the failovers decides nothing.
   const onlyAims = isOnlyFailovers(test.only) && !dataTrialsOf(test.data, 'failover')?.unjudged;

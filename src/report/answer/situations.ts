@@ -6,7 +6,7 @@
 import { byHarm, counts, HARMS } from '../../model/harm.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { groupOf } from '../../model/name-tree.ts';
-import { plural } from '../../model/phrases.ts';
+import { list, plural } from '../../model/phrases.ts';
 import { QUESTION_IDS, type QuestionId, questionOfRole } from '../../model/question.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import type { SubjectWords } from '../../model/subject.ts';
@@ -136,6 +136,13 @@ const outcomeOf = (id: QuestionId, evidence: Evidence, context: Context): Outcom
   if (doubt) return untested(doubt);
   const ofData = outcomeOfData(id, evidence, context);
   if (ofData) return ofData;
+  // The user has named single scenarios of this situation. Its others are among "all other scenarios".
+  const isPartlyChosen =
+    hasChosenScenario && ![...(test?.only ?? []), ...(test?.required ?? [])].includes(id);
+  if (gap === 'not-run' && isPartlyChosen && passed.length > 0) {
+    const names = list([...new Set(passed.map(({ scenario }) => scenario))]);
+    return { result: 'left-out', text: `${names} passed, and the other scenarios were left out` };
+  }
   if (gap)
     return gap === 'not-run' ? cutShortOr('this command left it out', context) : untested(gap.why);
   return { result: 'passed', label: 'survives', text: effectOfPass(passed, subject, id) };

@@ -26,6 +26,7 @@ import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { FixedClockError } from '../../model/fixed-clock.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { duration, list } from '../../model/phrases.ts';
 import {
@@ -537,6 +538,7 @@ export class Nemesis {
     const proof = await within(limit, `proving ${fault.words}`, fault.prove(), signal).catch(
       (error: unknown): Proof => {
         signal.throwIfAborted();
+        if (error instanceof FixedClockError) throw error;
         return { proved: false, detail: messageOf(error) };
       },
     );

@@ -4,6 +4,7 @@
  */
 
 import { type DataFault, type DataTrial, RACE_FIRST, type RaceLine } from '../../../model/data.ts';
+import { FIXED_CLOCK } from '../../../model/fixed-clock.ts';
 import {
   type FailoverFacts,
   joinedFailoverFacts,
@@ -162,10 +163,8 @@ export class DataTally {
     // The test has ended before this fault was planned. We report one trial without an answer, so
     // that the fault does not count as passed.
     if (!plan) return { trials: 1, held: 0 };
-    if (this.#destructiveFaults.has(fault) && !this.#proofs.has(fault)) {
-      // The trials `lost-write` answer for the harm that a failover does by itself.
-      return { trials: 0, held: 0, ...(fault === 'failover' ? WITHOUT_LOCK : DESTROYS_DATA) };
-    }
+    const obstacle = this.#proofs.has(fault) ? undefined : this.#obstacleTo(fault, plan);
+    if (obstacle) return { trials: 0, held: 0, ...obstacle };
     const cases = this.#countedCasesOf(fault, plan);
     // A trial does not count if its query turned out not to be the call's (`absent`). But some
     // query must have been held back, or the fault was not tested at all.
@@ -206,6 +205,19 @@ export class DataTally {
     const left = trials - held - ignored;
     if (this.#faultsWithIgnoredBug.has(fault)) return { ...counts, isBroken: true, left };
     return ignored > 0 ? { ...counts, left } : counts;
+  }
+
+  /** What the trials have shown to keep this fault from being tested. */
+  #obstacleTo(fault: DataFault, { cases }: FaultPlan) {
+    if (this.#destructiveFaults.has(fault)) {
+      // The trials `lost-write` answer for the harm that a failover does by itself.
+      return fault === 'failover' ? WITHOUT_LOCK : DESTROYS_DATA;
+    }
+    const hasFixedClock = cases.some(({ name }) => {
+      const outcome = this.#outcomes.get(name);
+      return outcome?.result === 'open' && outcome.why === FIXED_CLOCK;
+    });
+    return hasFixedClock ? { skipped: FIXED_CLOCK } : undefined;
   }
 
   #failoverFactsOf(trial: string): FailoverFacts {
