@@ -8,7 +8,7 @@ RUN npm ci --ignore-scripts --no-audit --no-fund \
   && mkdir /package \
   && npm pack --ignore-scripts --pack-destination /package
 
-FROM ghcr.io/shopify/toxiproxy:2.12.0 AS toxiproxy
+FROM ghcr.io/shopify/toxiproxy:2.13.0 AS toxiproxy
 FROM hashicorp/consul:1.14.11 AS consul
 
 FROM node:26-bookworm-slim

@@ -18,13 +18,15 @@ x-process: &process
   pids_limit: 128
   mem_limit: 256m
 
+# The image of Redis 8 loads four modules, which start threads of their own.
 x-redis: &redis
   <<: *process
-  image: ${REDIS_IMAGE:-redis:7.4.11-bookworm}
+  image: ${REDIS_IMAGE:-redis:8.8.6-trixie}
+  pids_limit: 256
 
 x-pod: &pod
   <<: *process
-  image: ${REDIS_IMAGE:-redis:7.4.11-bookworm}
+  image: ${REDIS_IMAGE:-redis:8.8.6-trixie}
   command: [sleep, infinity]
   stop_signal: SIGKILL
   extra_hosts:
@@ -36,7 +38,7 @@ x-pod: &pod
 
 x-etcd: &etcd
   <<: *process
-  image: ${ETCD_IMAGE:-quay.io/coreos/etcd:v3.7.4}
+  image: ${ETCD_IMAGE:-quay.io/coreos/etcd:v3.7.5}
 
 x-etcd-pod: &etcd-pod
   <<: *pod
@@ -57,7 +59,7 @@ x-etcd-pod: &etcd-pod
 # The log is kept in the run's folder. It leaves out failed statements and their errors, because both contain the values of rows.
 x-postgresql: &postgresql
   <<: *process
-  image: ${POSTGRES_IMAGE:-postgres:15.18-bookworm}
+  image: ${POSTGRES_IMAGE:-postgres:18.7-trixie}
   stop_signal: SIGINT
   environment:
     START: |
@@ -104,7 +106,7 @@ x-postgresql: &postgresql
 # (ZOOKEEPER-4685, seen on 3.8.0). Without bytecode checks and worker threads, it needs about a tenth less CPU time.
 x-zookeeper: &zookeeper
   <<: *process
-  image: ${ZOOKEEPER_IMAGE:-zookeeper:3.8.7}
+  image: ${ZOOKEEPER_IMAGE:-zookeeper:3.10.0}
   entrypoint: [sh, -c]
   environment:
     REDLOCK_CHAOS_LINKS: "${REDLOCK_CHAOS_ADDRESS:-127.0.0.1} 16461=6461 16462=6462 16463=6463 16471=6471 16472=6472 16473=6473"
@@ -179,7 +181,7 @@ x-cluster: &cluster
 
 x-toxiproxy: &toxiproxy
   <<: *process
-  image: ${TOXIPROXY_IMAGE:-ghcr.io/shopify/toxiproxy:2.12.0}
+  image: ${TOXIPROXY_IMAGE:-ghcr.io/shopify/toxiproxy:2.13.0}
   # With more threads, it spends CPU time on handing each packet from one to another.
   environment: { GOMAXPROCS: "1" }
   entrypoint: [/toxiproxy]
@@ -502,7 +504,7 @@ services:
     command: [sh, -c, 'eval "$$START"', postgres, -c, "listen_addresses=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}", -c, port=16433]
   pgbouncer:
     <<: *process
-    image: ${PGBOUNCER_IMAGE:-edoburu/pgbouncer:v1.25.2-p0}
+    image: ${PGBOUNCER_IMAGE:-edoburu/pgbouncer:v1.26.2-p0}
     network_mode: service:pod-postgres-3
     labels: { redlock-chaos.role: pooler, redlock-chaos.port: "16443" }
     profiles: [postgresql]
@@ -529,7 +531,7 @@ services:
   # log is kept in the run's folder.
   mysql: &mariadb
     <<: *process
-    image: ${MARIADB_IMAGE:-mariadb:10.11.14}
+    image: ${MARIADB_IMAGE:-mariadb:11.8.10}
     mem_limit: 512m
     pids_limit: 512
     labels: { redlock-chaos.role: mysql, redlock-chaos.port: "3306" }
@@ -601,11 +603,13 @@ services:
   # commands, so it goes to a file that is not kept in the run's folder.
   mongodb:
     <<: *process
-    image: ${MONGO_IMAGE:-mongo:8.0}
+    image: ${MONGO_IMAGE:-mongo:8.3.18}
     mem_limit: 768m
     pids_limit: 1024
     labels: { redlock-chaos.role: mongodb, redlock-chaos.port: "27017" }
     profiles: [mongodb]
+    # The image sets 0, which turns on the allocator's per-CPU caches. With those, MongoDB refuses to start on some kernels since Linux 6.19.
+    environment: { GLIBC_TUNABLES: glibc.pthread.rseq=1 }
     entrypoint:
       - sh
       - -c

@@ -1,6 +1,7 @@
 /**
- * Works around a deadlock in Toxiproxy 2.12. Toxiproxy passes a connection's data through a chain
- * of toxics. We add a toxic that only buffers behind all toxics that are ever updated.
+ * Works around a deadlock in Toxiproxy 2.12, which a machine may still have. Toxiproxy passes a
+ * connection's data through a chain of toxics. We add a toxic that only buffers behind all toxics
+ * that are ever updated.
  *
  * An update holds Toxiproxy's mutex for the link until the toxic has passed its current chunk on.
  * If the receiver has left, the connection's writer takes no more chunks, and waits for that mutex

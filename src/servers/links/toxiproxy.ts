@@ -11,7 +11,7 @@ import { type RequestOptions, sendRequest } from '../../model/http.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
 
-/** Every request has a deadline, because Toxiproxy can hang (Shopify/toxiproxy #558). */
+/** Every request has a deadline, because a Toxiproxy before 2.13 can hang (its issue 558). */
 const REQUEST_LIMIT: Millis = 5_000;
 
 /**

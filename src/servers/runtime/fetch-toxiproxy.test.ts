@@ -60,7 +60,7 @@ it('builds it with Go if the release cannot be fetched', async () => {
   writeFileSync(join(folder, 'programs', 'go'), '#!/bin/sh\necho "$@" >"$GOBIN/server"\n');
   chmodSync(join(folder, 'programs', 'go'), 0o755);
   expect(readFileSync(await fetchIt(), 'utf8')).toMatch(
-    /^install github\.com\/Shopify\/toxiproxy\/v2\/cmd\/server@v2\./,
+    /^install \S+Version=2\.\d+\.\d+ github\.com\/Shopify\/toxiproxy\/v2\/cmd\/server@v2\./,
   );
   expect(cached()).toEqual(['toxiproxy-server']);
 });

@@ -11,9 +11,11 @@ import { InfrastructureError, messageOf } from '../../model/errors.ts';
 import type { Millis } from '../../model/time.ts';
 import { cacheFolder, lookForProgram } from './programs.ts';
 
-const VERSION = '2.12.0';
+const VERSION = '2.13.0';
 const RELEASES = 'https://github.com/Shopify/toxiproxy/releases/download';
 const MODULE = `github.com/Shopify/toxiproxy/v2/cmd/server@v${VERSION}`;
+/** Without this, a program that Go has built reports the version `git`. */
+const SET_VERSION = `-ldflags=-X=github.com/Shopify/toxiproxy/v2.Version=${VERSION}`;
 const DOWNLOAD_LIMIT: Millis = 120_000;
 
 /** The architecture's name in Toxiproxy's releases. */
@@ -66,12 +68,14 @@ export const fetchToxiproxy = async (
       say(`toxiproxy-server: ${reason}. Building it with Go, which takes half a minute`);
       // cgo is turned off, since there may be no C compiler.
       const env = { ...process.env, GOBIN: folder, CGO_ENABLED: '0' };
-      await promisify(execFile)(go, ['install', MODULE], { env }).catch((cause: unknown) => {
-        throw new InfrastructureError(`toxiproxy-server cannot be built: ${messageOf(cause)}`, {
-          ...manualSteps,
-          cause,
-        });
-      });
+      await promisify(execFile)(go, ['install', SET_VERSION, MODULE], { env }).catch(
+        (cause: unknown) => {
+          throw new InfrastructureError(`toxiproxy-server cannot be built: ${messageOf(cause)}`, {
+            ...manualSteps,
+            cause,
+          });
+        },
+      );
       renameSync(join(folder, 'server'), target); // Go names it after its folder
       return target;
     }

@@ -19,7 +19,7 @@ import { DockerRuntime } from './runtime.ts';
 
 const answers = await engineAnswers();
 const REDIS = '${REDIS_IMAGE:-redis:7.4.2-bookworm}';
-const TOXIPROXY = '${TOXIPROXY_IMAGE:-ghcr.io/shopify/toxiproxy:2.12.0}';
+const TOXIPROXY = '${TOXIPROXY_IMAGE:-ghcr.io/shopify/toxiproxy:2.13.0}';
 
 const service = (name: string, image: string, command: readonly string[]): ServicePlan => ({
   name,
