@@ -13,7 +13,7 @@ import type { ServicePlan } from '../plan.ts';
 import type { Program } from '../programs.ts';
 import { call, statusOf } from './call.ts';
 import { followToEnd } from './progress-lines.ts';
-import { findLogin, registryOf } from './registry-login.ts';
+import { findLogin, loginCommandFor } from './registry-login.ts';
 
 /** A pull without progress for so long has failed. */
 const PULL_SILENCE_LIMIT: Millis = 30_000;
@@ -148,10 +148,16 @@ const pull = async (
   return { name, id };
 };
 
+/** Undefined unless the registry has refused a pull because there were too many. */
+export const adviceOnRateLimit = (message: string, name: string): string | undefined =>
+  /too ?many ?requests|rate limit/i.test(message)
+    ? `The registry limits how often you may pull. Log in with \`${loginCommandFor(name)}\` to raise that limit, or try again later.`
+    : undefined;
+
 /** Registries give the same answer for a private image and for one that does not exist. */
 const adviceOn = (message: string, name: string): string =>
   /unauthorized|denied|authentication|basic auth/i.test(message)
-    ? `Log in with \`docker login ${registryOf(name)}\`, or check the name.`
+    ? `Log in with \`${loginCommandFor(name)}\`, or check the name.`
     : 'Without a registry: `npx redlock-chaos images build` builds images from your own programs, or use --infra local.';
 
 /** @throws InfrastructureError with the image, the cause and a hint; or the signal's reason */
@@ -180,11 +186,11 @@ export const chooseImage = async (
     return await pull(docker, name, say, signal);
   } catch (cause) {
     signal.throwIfAborted();
-    throw new InfrastructureError(messageOf(cause), {
-      hint: needsExactImage
-        ? 'Check that the version of --redis-version exists, or name its image in your registry with REDIS_IMAGE.'
-        : adviceOn(messageOf(cause), name),
-      cause,
-    });
+    const message = messageOf(cause);
+    const usualAdvice = needsExactImage
+      ? 'Check that the version of --redis-version exists, or name its image in your registry with REDIS_IMAGE.'
+      : adviceOn(message, name);
+    const hint = adviceOnRateLimit(message, name) ?? usualAdvice;
+    throw new InfrastructureError(message, { hint, cause });
   }
 };

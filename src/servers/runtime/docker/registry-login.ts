@@ -34,6 +34,9 @@ export const registryOf = (image: string): string => {
   return namesRegistry && !/^(index\.)?docker\.io$/.test(first) ? first : HUB;
 };
 
+export const loginCommandFor = (image: string): string =>
+  registryOf(image) === HUB ? 'docker login' : `docker login ${registryOf(image)}`;
+
 /** Old versions of `docker` stored `https://host/v1/`, new ones store the host. */
 const hostOf = (key: string): string => key.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
 

@@ -2,13 +2,14 @@
  * Pulls or builds the images of a stack. That happens before the first run, so that no run's
  * deadline includes a pull or a build.
  */
+import { InfrastructureError, messageOf } from '../../../model/errors.ts';
 import { runCompose } from '../stack/compose-program.ts';
 import { builderOf, imageOf, type Project } from '../stack/project.ts';
 import { type Stack, type StackServer, servicesOf, tcpPortsIn } from '../stack/stack.ts';
 import { call } from './call.ts';
 import { connectEngine } from './engine.ts';
 import { leakyNetworkWarning } from './engine-kind.ts';
-import { imageId } from './images.ts';
+import { adviceOnRateLimit, imageId } from './images.ts';
 
 /**
  * The builds that this process has made. A command makes many runs, and all must test the same
@@ -40,7 +41,12 @@ const pull = (project: Project, name: string, { say, signal }: FetchContext): Pr
   // A minimal compose file, with which Compose pulls only this image.
   const services = { [name]: { image, platform: project.services[name]?.['platform'] } };
   const content = { name: project.name, services };
-  return runCompose({ content, folder: project.folder }, ['pull', name], signal);
+  return runCompose({ content, folder: project.folder }, ['pull', name], signal).catch(
+    (error: unknown) => {
+      const hint = adviceOnRateLimit(messageOf(error), image);
+      throw hint && error instanceof InfrastructureError ? error.withHint(hint) : error;
+    },
+  );
 };
 
 /**
