@@ -12,6 +12,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { MODES } from '../../servers/cluster.fixture.ts';
 import { leftBehind, RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
+import { canRunAsOrdinaryUser, ordinaryUser } from '../ordinary-user.fixture.ts';
 import { ownLock } from '../own-locks.fixture.ts';
 
 const SAFE = { verdict: 'holds', asExpected: true } as const;
@@ -54,7 +55,7 @@ const LOCKS = [
   ['consul', 'consul', { failover: SAFE }],
 ] as const;
 
-/** For the default check. */
+/** For the default check, which runs it without root. */
 const QUICK = ['python on single'];
 
 /** The class of the overlap, for each scenario with a violation. */
@@ -85,13 +86,14 @@ for (const mode of MODES) {
     }
     const { isBuilt, words, env } = ownLock(language);
     const isQuick = mode === 'local' && QUICK.includes(`${language} on ${on}`);
-    it.runIf(isBuilt).concurrent(
+    it.runIf(isBuilt && (!isQuick || canRunAsOrdinaryUser())).concurrent(
       `${language} on ${on}, in ${mode} mode`,
       { tags: isQuick ? ['quick'] : [] },
       async () => {
         const scenarios = expected.map(([scenario]) => scenario).join();
         // On a busy machine it takes a while to kill a server, and a hold must not end before that.
         const lease = on === 'independent' ? ['--ttl', '6000'] : [];
+        using user = isQuick ? ordinaryUser() : undefined;
         using command = new RunningCommand(
           [
             'run',
@@ -110,6 +112,8 @@ for (const mode of MODES) {
             ...words,
           ],
           env,
+          {},
+          user?.wrapper,
         );
         const { code, stdout, stderr } = await command.finished;
         if (stdout === '') throw new Error(stderr);

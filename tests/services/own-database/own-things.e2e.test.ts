@@ -1,10 +1,11 @@
 /** A test must leave the developer's other services and files alone, and still get its answer. */
 // @module-tag prepared
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
+import { canRunAsOrdinaryUser, ordinaryUser } from '../../../src/cli/ordinary-user.fixture.ts';
 import { ownWebServer } from './developer.fixture.ts';
 import { MIGRATE, ORDER, PRODUCTION, temporaryFolder, testShop, wordsOf } from './shop.fixture.ts';
 
@@ -41,13 +42,19 @@ it('ends with 64 too if the work fails before the first failover of --only recov
   });
 });
 
-it('lists refused telemetry in its answer, and changes no file', { tags: ['quick'] }, async () => {
+it('lists refused telemetry in its answer, and changes no file, without root', {
+  tags: ['quick'],
+  skip: !canRunAsOrdinaryUser(),
+}, async () => {
   using collector = await ownWebServer();
   const settings = { telemetry: `http://${collector.address}`, invoice: 'invoice.pdf' };
   const files = { 'settings.json': JSON.stringify(settings), 'invoice.pdf': 'mine' };
-  using command = new RunningCommand(wordsOf([...RACES, '--report', 'json']), {}, files);
-  const { code, stdout } = await command.finished;
-  expect(code).toBe(0);
+  const words = wordsOf([...RACES, '--report', 'json']);
+  using user = ordinaryUser();
+  using command = new RunningCommand(words, {}, files, user.wrapper);
+  const { code, stdout, stderr } = await command.finished;
+  expect(code, stderr).toBe(0);
+  expect(statSync(join(command.folder, '.redlock-chaos')).uid).not.toBe(0);
   expect(JSON.parse(stdout).test.refusedAddresses).toEqual([
     { address: collector.address, by: 'your application', variables: [] },
   ]);
