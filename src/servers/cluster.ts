@@ -6,6 +6,7 @@ import type { Address, Endpoint, LockServers, NodeRole } from '../model/topology
 import type { ClientLink, Link } from './links/links.ts';
 import type { Runtime, Setup } from './runtime/runtime.ts';
 import type { Probe, Server, Succession } from './server.ts';
+import type { ServerVersion } from './server-versions.ts';
 
 export interface Node {
   readonly name: string;
@@ -30,8 +31,10 @@ export interface Cluster extends AsyncDisposable {
   readonly links: readonly Link[];
   /** The links of the contenders, including direct ones. */
   readonly clientLinks: readonly ClientLink[];
-  /** The versions that the servers report. */
+  /** The versions of all its parts by kind, with the ledger and Toxiproxy. */
   readonly versions: Readonly<Record<string, string>>;
+  /** The versions of the servers under test. */
+  readonly serverVersions: readonly ServerVersion[];
   /** Finds and replaces the primary or leader. Undefined if the servers have no failover. */
   readonly succession?: Succession;
   /**

@@ -6,7 +6,7 @@ import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 import { accessOf } from './runtime/stack/access.ts';
 import { inStack } from './stack-addresses.ts';
 
-const knownServerOf = (node: NodePlan): KnownServer | undefined => {
+export const knownServerOf = (node: NodePlan): KnownServer | undefined => {
   const [found] = inStack([node]);
   if (found) {
     const { stack, server } = found;

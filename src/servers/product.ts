@@ -44,6 +44,8 @@ export interface DatabaseProduct extends StoreProduct {
    * @param ownAddress where the server can reach itself
    */
   connect?(name: string, address: Address, ownAddress: Address): Server;
+  /** Asks the server for its version, with a deadline. The text may name a fork too. */
+  versionAt(endpoint: Endpoint): Promise<string>;
   /** The environment variables that lead a program to it. */
   variables(host: string, port: string): Record<string, string>;
 }

@@ -27,6 +27,7 @@ import type { ClusterPlan, ExternalNode, NodePlan, ServerPlan } from './runtime/
 import type { Program } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import type { Probe, Server } from './server.ts';
+import { serverVersionsOf } from './server-versions.ts';
 import { mysqlAccountsOf, StackAddresses } from './stack-addresses.ts';
 import { STACK_READY_LIMIT, waitForAnswer } from './wait-for-answer.ts';
 
@@ -154,8 +155,9 @@ export const startCluster = async ({
       ),
     );
     const stackAddresses = await StackAddresses.of(plan.nodes, runtime);
+    const serverVersions = await serverVersionsOf(plan, ready, runtime);
     const dataServer = openDataLink?.();
-    const shared = { runtime, plan, nodes, namespaces, dataServer, stackAddresses };
+    const shared = { runtime, plan, nodes, namespaces, dataServer, stackAddresses, serverVersions };
     // Each server of a run is of another kind, so a kind's succession belongs to one of them.
     const serverOfKind = ({ roles }: StartedKind) =>
       plan.namedServers?.find(({ topology }) =>
@@ -271,6 +273,7 @@ interface StartedClusterOptions {
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
   readonly dataServer: Server | undefined;
   readonly stackAddresses: StackAddresses;
+  readonly serverVersions: Cluster['serverVersions'];
   readonly namedServers?: readonly NamedServer[];
 }
 
@@ -280,6 +283,7 @@ class StartedCluster implements Cluster {
   readonly links: readonly Link[];
   readonly clientLinks: readonly ClientLink[];
   readonly versions: Cluster['versions'];
+  readonly serverVersions: Cluster['serverVersions'];
   readonly succession?: NonNullable<Cluster['succession']>;
   readonly shards?: readonly Shard[];
   readonly lockNodes: readonly Node[];
@@ -302,6 +306,7 @@ class StartedCluster implements Cluster {
     ready,
     dataServer,
     stackAddresses,
+    serverVersions,
     namedServers = [],
   }: StartedClusterOptions) {
     this.#namedServers = namedServers;
@@ -320,6 +325,7 @@ class StartedCluster implements Cluster {
     this.#ready = ready.map(([, servers]) => servers);
     this.setup = this.#ready.find(({ setup }) => setup)?.setup ?? runtime.stackSetup;
     this.#supervisions = this.#ready.flatMap((servers) => servers.supervise?.() ?? []);
+    this.serverVersions = serverVersions;
     this.versions = {
       ...Object.assign({}, ...namedServers.map(({ view }) => view.versions)),
       ...Object.fromEntries(

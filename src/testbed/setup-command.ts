@@ -16,6 +16,7 @@ import { setupFailure, setupTimeout } from '../servers/kinds/other/setup.ts';
 import type { TlsSign } from '../servers/links/tls-watch.ts';
 import type { StateOutsideServers } from '../servers/runtime/application.ts';
 import type { Setup, StackMigrations } from '../servers/runtime/runtime.ts';
+import { versionAdvice } from '../servers/server-versions.ts';
 import { withTlsCause } from '../servers/tls-trouble.ts';
 import { noteWhileEmpty } from './empty-servers.ts';
 import type { UsersProgram } from './instance-resources.ts';
@@ -54,7 +55,7 @@ interface SetupContext {
 const runCommand = async (
   script: string,
   shell: Shell,
-  { log, limit, hint, doing, signal }: SetupContext,
+  { cluster, log, limit, hint, doing, signal }: SetupContext,
 ): Promise<void> => {
   const stop = new AbortController();
   let output = '';
@@ -77,7 +78,9 @@ const runCommand = async (
     stop.abort();
     appendFileSync(log, output);
   });
-  if (codeOrSignal !== 0) throw setupFailure(codeOrSignal, output, hint);
+  if (codeOrSignal === 0) return;
+  const error = setupFailure(codeOrSignal, output, hint);
+  throw error.withHint([error.hint, ...versionAdvice(cluster.serverVersions)].join(' '));
 };
 
 const nameOf = (

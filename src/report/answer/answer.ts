@@ -12,7 +12,7 @@ import type { RecheckOutcome } from '../../model/recheck.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { fewRedlockNodesIn } from '../outcome/few-redlock-nodes.ts';
-import { allServersInWords, isCustomLock } from '../outcome/limits.ts';
+import { allServersInWords, isCustomLock, versionsInWords } from '../outcome/limits.ts';
 import type { CommandRuns } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { failoverProblemsOf } from './failover-problems.ts';
@@ -36,6 +36,8 @@ export interface Answer {
   readonly lock?: { readonly name: string; readonly shortName: string; readonly isCustom: boolean };
   /** Such as `one Redis and Sentinel`, or `PostgreSQL and Redis`. Empty for logs. */
   readonly servers: string;
+  /** The sentence that names their versions. There is none if no run knows them. */
+  readonly versions: readonly string[];
   readonly exitCode: number;
   readonly headline: string;
   /** The worst comes first. */
@@ -131,6 +133,7 @@ export const answerOf = (results: CommandRuns): Answer => {
     subject,
     ...(lock && { lock }),
     servers: allServersInWords(runs),
+    versions: versionsInWords(runs),
     exitCode: combineExitCodes((ending.length > 0 ? ending : problems).map((it) => it.exitCode)),
     headline: fewNodes && isAboutLock ? `${fewNodes.warning}. ${headline}` : headline,
     problems,

@@ -757,6 +757,9 @@ const runSchema: z.ZodType<RunResult> = z.looseObject({
   doubts: sentences.describe('the reasons why the run proves nothing'),
   phases: z.array(phase),
   versions: texts,
+  serverVersions: z.exactOptional(
+    z.array(z.string()).describe('what the servers under test report, such as PostgreSQL 18.6'),
+  ),
   images: texts,
   events: count.describe('lines of the history'),
   folder: z.string(),

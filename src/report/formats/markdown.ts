@@ -118,7 +118,7 @@ const runBlocks = (answer: Answer): string[] => {
 
 export const renderMarkdown = (reported: Reported): string => {
   const answer = answerOf(reported);
-  const { headline, problems, gaps, method, lock } = answer;
+  const { headline, problems, gaps, method, versions, lock } = answer;
   const { skipped, display } = reported;
   const skippedLines = skipped.map((run) => `${shortTitleOf(run)}: ${whySkipped(run)}`);
   return `${[
@@ -130,7 +130,7 @@ export const renderMarkdown = (reported: Reported): string => {
       ? [`${problems.length - MAX_ROWS} more problems are not shown.`]
       : []),
     ...acceptOffer(answer).map(([purpose, command]) => `${purpose} ${code(command)}`),
-    ...method.map(prose),
+    ...[...versions, ...method].map(prose),
     ...gaps.map(({ text }) => prose(`Not tested: ${text}.`)),
     ...runBlocks(answer),
     ...(skipped.length > 0

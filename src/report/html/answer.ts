@@ -95,7 +95,7 @@ const problemOf = async (problem: DecidedProblem, { results }: Answer, proofs: P
 };
 
 export const answerHtml = async (answer: Answer, proofs: Proofs): Promise<string> => {
-  const { problems, gaps, method } = answer;
+  const { problems, gaps, method, versions } = answer;
   const boxes: string[] = [];
   // One after the other, since each may read a whole history.
   for (const problem of problems) boxes.push(await problemOf(problem, answer, proofs));
@@ -103,7 +103,7 @@ export const answerHtml = async (answer: Answer, proofs: Proofs): Promise<string
     tablesOf(answer),
     boxes.length > 0 ? `<div class="card">${boxes.join('')}</div>` : '',
     ...acceptOffer(answer).map(offerHtml),
-    ...[...method, ...gaps.map(({ text }) => `Not tested: ${text}.`)].map(
+    ...[...versions, ...method, ...gaps.map(({ text }) => `Not tested: ${text}.`)].map(
       (text) => `<p class="remark">${prose(text)}</p>\n`,
     ),
   ].join('');

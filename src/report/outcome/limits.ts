@@ -45,6 +45,11 @@ export const allServersInWords = (runs: readonly RunResult[]): string => {
   return runs.some(({ composeServers }) => composeServers) ? `${all} from your compose file` : all;
 };
 
+export const versionsInWords = (runs: readonly RunResult[]): string[] => {
+  const versions = new Set(runs.flatMap(({ serverVersions = [] }) => serverVersions));
+  return versions.size > 0 ? [`Tested on ${list([...versions].sort())}.`] : [];
+};
+
 export const CAUSE_UNKNOWN_IN_WORDS =
   'The history does not show why this happened. The cause may lie in your code, the servers or the test.';
 

@@ -14,7 +14,13 @@ import type { CommandRuns } from '../report.ts';
 import { styleOf, type TerminalOptions } from '../text/style.ts';
 import { renderComparison } from './comparison.ts';
 import { renderFirstCrash } from './crash-output.ts';
-import { headlineLines, joinedSections, renderAfterRun, renderAnswer } from './draw-answer.ts';
+import {
+  headlineLines,
+  joinedSections,
+  renderAfterRun,
+  renderAnswer,
+  versionLines,
+} from './draw-answer.ts';
 import { drawProblems, drawWholeProblem } from './draw-problems.ts';
 import { renderSummary } from './summary.ts';
 
@@ -40,7 +46,7 @@ export const renderConclusion = (
   const problems = answer.problems.filter(
     (it) => it.state === 'accepted' || it.runs.every(isCustomLock),
   );
-  return `${table}${joinedSections([drawProblems(problems, style), headlineLines(answer, style)]).slice(1)}\n`;
+  return `${table}${joinedSections([drawProblems(problems, style), versionLines(answer, style), headlineLines(answer, style)]).slice(1)}\n`;
 };
 
 export const renderWholeProblem = (problem: DecidedProblem, options: TerminalOptions): string =>

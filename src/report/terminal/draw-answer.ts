@@ -30,6 +30,9 @@ export const headlineLines = ({ headline, exitCode, problems }: Answer, style: S
   return paragraph(`${headline}.`, style).map((line) => style.bold(paint(line)));
 };
 
+export const versionLines = ({ versions }: Answer, style: Style): string[] =>
+  versions.flatMap((text) => paragraph(text, style)).map(style.dim);
+
 const gapLines = ({ gaps }: Answer, isVerbose: boolean, style: Style): string[] => {
   const shown = gaps.filter(({ isUsual }) => isVerbose || !isUsual);
   const more =
@@ -71,6 +74,7 @@ export const renderAnswer = (answer: Answer, isVerbose: boolean, style: Style): 
     isVerbose || answer.recheck || !results.test
       ? method.flatMap((it) => paragraph(it, style))
       : [],
+    versionLines(answer, style),
     gapLines(answer, isVerbose, style),
     nextSteps(answer, isVerbose, style),
   ];
@@ -92,6 +96,7 @@ export const renderAfterRun = (answer: Answer, style: Style): string => {
       others.map((problem) => ({ ...problem, proof: undefined, advice: [], effects: [] })),
       style,
     ),
+    versionLines(answer, style),
     gapLines(answer, false, style),
     acceptOffer(answer).flatMap(([text, command]) => offerLines(text, command, style)),
     results.isRepeat ? headlineLines(answer, style) : [],

@@ -105,6 +105,7 @@ export interface ConductorOptions extends Pick<StoryContext, 'isWanted'> {
 export interface RunDetails {
   readonly phases: readonly Phase[];
   readonly versions: Cluster['versions'];
+  readonly serverVersions: readonly string[];
   readonly images: Awaited<ReturnType<Runtime['images']>>;
 }
 
@@ -125,6 +126,7 @@ export class Conductor implements Disposable {
   #index: HistoryIndex | undefined;
   #bed: Testbed | undefined;
   #versions: RunDetails['versions'] = {};
+  #serverVersions: RunDetails['serverVersions'] = [];
   #images: RunDetails['images'] = {};
 
   constructor(options: ConductorOptions) {
@@ -243,6 +245,7 @@ export class Conductor implements Disposable {
     this.#bed = bed;
     const { cluster, contenders } = bed;
     this.#versions = cluster.versions;
+    this.#serverVersions = cluster.serverVersions.map(({ words }) => words);
     this.#images = await runtime.images();
     this.#recordPhase('topology', true, await clusterInWords(cluster, plan), began);
 
@@ -449,7 +452,12 @@ export class Conductor implements Disposable {
   get details(): RunDetails {
     // The other phases would count the time and the faults of the whole chain.
     const phases = this.#phases.filter(({ name }) => name === 'topology' || !this.#laps?.isChained);
-    return { phases, versions: this.#versions, images: this.#images };
+    return {
+      phases,
+      versions: this.#versions,
+      serverVersions: this.#serverVersions,
+      images: this.#images,
+    };
   }
 
   /** The keys that this run may have left on the user's own servers. */

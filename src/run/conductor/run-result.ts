@@ -35,7 +35,7 @@ export const resultOf = (
   { errors = [], removalErrors = [], lastPhases = [] }: RunEnding = {},
 ): RunResult => {
   const { scenario, workload, topology } = plan;
-  const { phases, versions, images } = conductor.details;
+  const { phases, versions, serverVersions, images } = conductor.details;
   return {
     scenario: scenario.name,
     lock: workload.name,
@@ -47,6 +47,7 @@ export const resultOf = (
     ...outcomeOf(judged, errors, removalErrors, folder.logs),
     phases: [...phases, ...lastPhases],
     versions: { 'redlock-chaos': packageVersion(), node: process.version, ...versions },
+    ...(serverVersions.length > 0 && { serverVersions }),
     images,
     events: judged.events,
     folder: folder.path,

@@ -1,4 +1,5 @@
 import type { DatabaseProduct } from '../../product.ts';
+import { MysqlConnection } from './replication/connection.ts';
 import { mysqlStore } from './store.ts';
 
 export const mysqlProduct: DatabaseProduct = {
@@ -7,6 +8,11 @@ export const mysqlProduct: DatabaseProduct = {
   service: 'mysql',
   program: 'mariadbd',
   role: 'other',
+  async versionAt(endpoint) {
+    await using connection = new MysqlConnection('MySQL', { username: 'app', ...endpoint });
+    const [row] = await connection.call('select version() as version');
+    return String(row?.['version']);
+  },
   variables: (host, port) => ({
     DATABASE_URL: `mysql://app@${host}:${port}/app`,
     JDBC_DATABASE_URL: `jdbc:mysql://${host}:${port}/app?user=app`,

@@ -1,5 +1,6 @@
 import type { DatabaseProduct } from '../../product.ts';
 import { postgresVariables } from './clients.ts';
+import { PostgresConnection } from './connection.ts';
 import { postgresStore } from './store.ts';
 
 export const postgresProduct: DatabaseProduct = {
@@ -9,5 +10,9 @@ export const postgresProduct: DatabaseProduct = {
   service: 'postgres-1',
   program: 'postgres',
   role: 'database',
+  async versionAt(endpoint) {
+    await using connection = new PostgresConnection('PostgreSQL', endpoint);
+    return String(await connection.value('show server_version'));
+  },
   variables: postgresVariables,
 };

@@ -1,5 +1,7 @@
 import type { DatabaseProduct } from '../../product.ts';
+import { RedisServer } from './server.ts';
 import { redisStore } from './store.ts';
+import { versionIn } from './version.ts';
 
 export const redisProduct: DatabaseProduct = {
   scheme: /^redis/,
@@ -8,6 +10,10 @@ export const redisProduct: DatabaseProduct = {
   portArguments: (port) => ['--port', String(port)],
   program: 'redis-server',
   role: 'independent',
+  async versionAt(endpoint) {
+    await using server = new RedisServer('Redis', endpoint);
+    return versionIn(await server.info('server'));
+  },
   variables(host, port) {
     const url = `redis://${host}:${port}`;
     return { REDIS_URL: url, REDIS_URLS: url };

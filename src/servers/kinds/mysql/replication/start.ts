@@ -77,5 +77,7 @@ export const startMysqlPair = async (context: StartContext): Promise<ReadyServer
     await context.start(plans.map(withOperator));
   }
   await replica.follow(primary);
-  return startProvider({ primary, replica, proofs, needsOperator: true }, context);
+  const version = String(await server.setting('version'));
+  const provided = await startProvider({ primary, replica, proofs, needsOperator: true }, context);
+  return { version, ...provided };
 };
