@@ -25,7 +25,7 @@ const TITLES: Readonly<Record<string, string>> = {
 
 /** Valkey and MariaDB name themselves, as in `valkey 9.1.0` and `11.8.9-MariaDB-log`. */
 export const serverVersionInWords = (kind: string, reported: string): string | undefined => {
-  const [number] = /\d+(?:\.\d+)*/.exec(reported.replace(/^5\.5\.5-/, '')) ?? [];
+  const [number] = /\d+(?:\.\d+)*/.exec(reported) ?? [];
   const fork = ['Valkey', 'MariaDB'].find((name) => new RegExp(name, 'i').test(reported));
   return number && `${fork ?? TITLES[kind] ?? kind} ${number}`;
 };

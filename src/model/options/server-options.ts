@@ -394,7 +394,7 @@ export const SERVERS_OPTIONS = {
   redisVersion: {
     flags: '--redis-version <version>',
     description: 'Start this version of Redis, such as `8.4`, or of Valkey, such as `valkey:9`.',
-    byDefault: '`7.4` in Docker, and otherwise the installed one',
+    byDefault: '`8.8` in Docker, and otherwise the installed one',
     parse: parseRedisVersion,
     topic: 'servers',
     commands: ['test', 'run', 'hunt', 'shrink'],

@@ -5,7 +5,7 @@ import type { RecoveryAdvice } from '../../model/recovery-advice.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { answerOf } from '../answer/answer.ts';
-import { inOneLine, printed as printedResults } from '../custom-lock.fixture.ts';
+import { inOneLine, passed, printed as printedResults, testOf } from '../custom-lock.fixture.ts';
 import { changed, runWith, testWith } from '../failover.fixture.ts';
 import { renderWholeProblem } from './conclusion.ts';
 
@@ -152,4 +152,13 @@ it('leaves a kind that these servers cannot have to --verbose', () => {
     inOneLine(printed([recovered], facts, { verbose })).match(/no sentinels|that takes long/g);
   expect(reasonsIn(false)).toEqual(['that takes long']);
   expect(reasonsIn(true)).toEqual(['no sentinels', 'that takes long']);
+});
+
+it('names each version that its runs report, and none for the runs of older releases', () => {
+  const runs = [
+    passed('kill-holder', { serverVersions: ['Redis 8.8.0'] }),
+    passed('failover', { serverVersions: ['Redis 8.8.0', 'PostgreSQL 18.6'] }),
+  ];
+  expect(printedResults(testOf(runs))).toContain('Tested on PostgreSQL 18.6 and Redis 8.8.0.');
+  expect(printedResults(testOf([passed('kill-holder')]))).not.toContain('Tested on');
 });

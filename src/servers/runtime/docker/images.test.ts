@@ -1,7 +1,6 @@
-/** The name under which a result keeps an image. */
 import type Docker from 'dockerode';
-import { expect, it } from 'vitest';
-import { lastingName } from './images.ts';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { chooseImage, lastingName } from './images.ts';
 
 const ID = 'sha256:1d';
 
@@ -23,4 +22,18 @@ it('keeps the digest by which an image can be pulled again, and the id of one th
     expect(await nameGiven({ RepoDigests })).toBe(ID);
   }
   expect(await nameGiven({})).toBe(ID);
+});
+
+it.each([
+  ['You have reached your unauthenticated pull rate limit.', 'redis:8', '`docker login`'],
+  ['toomanyrequests: retry later', 'ghcr.io/shopify/toxiproxy:2', '`docker login ghcr.io`'],
+])('advises a login if a registry says: %s', async (message, image, command) => {
+  vi.stubEnv('DOCKER_CONFIG', '/nonexistent');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const refuse = (statusCode: number) => () =>
+    Promise.reject(Object.assign(new Error(message), { statusCode }));
+  const docker = { getImage: () => ({ inspect: refuse(404) }), pull: refuse(500) };
+  const exact = { needsExactImage: true } as const;
+  const choice = chooseImage(docker as unknown as Docker, image, () => {}, undefined, exact);
+  await expect(choice).rejects.toMatchObject({ hint: expect.stringContaining(command) });
 });

@@ -11,6 +11,7 @@ import {
   RACE_FIRST,
   type RaceLine,
 } from '../../../model/data.ts';
+import { FIXED_CLOCK } from '../../../model/fixed-clock.ts';
 import { type DataFacts, joinedFaults, NO_SERIAL_FACTS } from '../../../model/test-facts.ts';
 import { answerOf, needsAction } from '../../../report/answer/answer.ts';
 import { hasResult, resultInWords } from '../../../report/answer/problem.ts';
@@ -394,6 +395,14 @@ describe('a proved race', () => {
     const { finds } = await sweepWith(play, { profile });
     expect(finds).toEqual(['race-at-1-command', 'pause-at-2-command']);
   });
+});
+
+it('lists a clock jump as not tested if the clock of the server stays', async () => {
+  const { facts } = await sweepWith(({ fault }) =>
+    fault === 'clock-jump' ? { result: 'open', why: FIXED_CLOCK } : HOLDS,
+  );
+  expect(facts.faults['clock-jump']).toEqual({ trials: 0, held: 0, skipped: FIXED_CLOCK });
+  expect(verdictOf(facts).exitCode).toBe(0);
 });
 
 describe('the timing of a takeover', () => {
