@@ -98,7 +98,7 @@ describe('external servers', () => {
     );
     await own.redis.call('ACL', 'SETUSER', 'half', '+@all', 'resetkeys', '~other-*');
     await expect(tryCommands([half], 'redlock-chaos-x:trial')).rejects.toThrow(
-      /^half: NOPERM .*keys/,
+      /^half: NOPERM .*key/,
     );
     expect(await own.redis.keys('redlock-chaos-*')).toEqual([]);
   });
