@@ -60,7 +60,7 @@ const ENTRIES = [
   'src/testbed/contender/supervisor',
   'src/testbed/contender/clock-steps',
   'src/testbed/docker-guard/stand-in',
-  'src/testbed/privacy/mask-after-kill',
+  'src/testbed/privacy/store-after-kill',
   'src/cli/server-host/main',
   'src/servers/proxy-thread',
   'src/logs/log-thread',

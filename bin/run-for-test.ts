@@ -4,16 +4,15 @@
  */
 import { SCENARIOS } from '../chaos/catalogue.ts';
 import type { LockTestOrder } from '../src/cli/api/lock-test.ts';
-import { maskOutput, say } from '../src/cli/output/output.ts';
+import { maskOutput } from '../src/cli/output/output.ts';
 import { runForTest } from '../src/cli/test-command/run-for-test.ts';
 import { answerCalls } from '../src/servers/runtime/answer-calls.ts';
 import { withStartOver } from '../src/testbed/guard/start-over.ts';
-import { commandMask, withMaskedFolders } from '../src/testbed/privacy/command-mask.ts';
+import { commandMask } from '../src/testbed/privacy/command-mask.ts';
 
 maskOutput();
 answerCalls(
-  (order: LockTestOrder) =>
-    withMaskedFolders(() => withStartOver(() => runForTest(order, SCENARIOS)), say),
+  (order: LockTestOrder) => withStartOver(() => runForTest(order, SCENARIOS)),
   (message) => commandMask.text(message),
 );
 // The test is over, or its process has ended: the run removes what it started, as after Ctrl-C.

@@ -47,7 +47,7 @@ const measure = async (name: string, cli?: string): Promise<Figures> => {
   const folder = join(ROOT, '.redlock-chaos', 'bench', 'time', name);
   const cwd = resolve(project ?? folder);
   const processes = new Processes();
-  const purposes = new Purposes(join(cwd, '.redlock-chaos'));
+  const purposes = new Purposes();
   const memory: number[] = [];
   const timer = setInterval(() => {
     processes.sample();

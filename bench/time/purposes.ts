@@ -1,7 +1,9 @@
 /** Counts the requests that a test sends, by the steps under which its histories record them. */
-import { createReadStream, existsSync, openSync, readdirSync } from 'node:fs';
+
+import { createReadStream, globSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { listTempFolders } from '../../src/servers/runtime/temp-folder.ts';
 
 /** The first pattern that matches a step names its purpose. */
 const PURPOSES = [
@@ -18,20 +20,13 @@ const PURPOSES = [
 ] as const;
 
 export class Purposes {
-  readonly #runs: string;
-  readonly #seen: Set<string>;
+  readonly #seen = new Set(this.#histories());
   /** A test removes the histories of its live runs, but an open file stays readable. */
   readonly #descriptors: number[] = [];
 
-  /** @param runs the folder in which the test keeps its runs */
-  constructor(runs: string) {
-    this.#runs = runs;
-    this.#seen = new Set(this.#histories());
-  }
-
+  /** Those in the private folders, since a run folder gets its history only when its run ends. */
   #histories(): string[] {
-    const folders = existsSync(this.#runs) ? readdirSync(this.#runs) : [];
-    return folders.map((name) => join(this.#runs, name, 'history.jsonl'));
+    return listTempFolders().flatMap(({ path }) => globSync(join(path, '[0-9]*/history.jsonl')));
   }
 
   sample(): void {

@@ -8,9 +8,8 @@ import { EXIT, failureOf, RedlockChaosError } from '../model/errors.ts';
 import type { Scenario } from '../model/scenario.ts';
 import { escapeText } from '../report/text/escape.ts';
 import { withStartOver } from '../testbed/guard/start-over.ts';
-import { withMaskedFolders } from '../testbed/privacy/command-mask.ts';
 import { splitProgram } from './commands/run-command.ts';
-import { maskOutput, say, sayError, surviveClosedOutput } from './output/output.ts';
+import { maskOutput, sayError, surviveClosedOutput } from './output/output.ts';
 import { createProgram } from './program.ts';
 import { explainUnfinished } from './stored-runs/unfinished-command.ts';
 
@@ -25,7 +24,7 @@ export const main = async (
   const runCommand = () => createProgram(scenarios, command).parseAsync([...argv]);
   try {
     // If the guard turns out not to work with the user's program, the command runs again without it.
-    await withMaskedFolders(() => withStartOver(runCommand), say);
+    await withStartOver(runCommand);
   } catch (error) {
     explainUnfinished(failureOf(error));
     if (error instanceof CommanderError) {

@@ -1,8 +1,6 @@
 /** Tells the command's mask what the options and the project's files make private. */
 
-import { join } from 'node:path';
-import { RUNS } from '../model/runs-folder.ts';
-import { commandMask, maskAtEnd } from '../testbed/privacy/command-mask.ts';
+import { commandMask } from '../testbed/privacy/command-mask.ts';
 import { projectSettings, secretsAmong } from './project-secrets.ts';
 import type { RunFlags } from './run-flags.ts';
 import { isPlainVariable, looksLikeSecret, namesFiles } from './stored-runs/secrets.ts';
@@ -32,6 +30,5 @@ export const withSecretsKnown = <Flags extends RunFlags>(
     commandMask.addFoundSecret(name, value);
   }
   if (!flags.showValues) commandMask.hideTokens(written);
-  maskAtEnd(join(RUNS, 'preflight'));
   return commandMask.revealed(flags);
 };

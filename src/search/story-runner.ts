@@ -4,7 +4,6 @@
  * evidence of a bug.
  */
 
-import { rmSync } from 'node:fs';
 import { InternalError, UsageError } from '../model/errors.ts';
 import { SILENT } from '../model/run-progress.ts';
 import type { Scenario, Story } from '../model/scenario.ts';
@@ -15,6 +14,7 @@ import type { RunPlan } from '../run/planning/plan-run.ts';
 import { planRun } from '../run/planning/plan-run.ts';
 import { mistakesIn } from '../run/planning/scenario-file/check-scenario.ts';
 import type { Workload } from '../run/workload.ts';
+import { removeRun } from '../testbed/privacy/private-folders.ts';
 
 /** What is under test, and the servers on which its stories usually run. */
 export interface Subject {
@@ -136,7 +136,7 @@ export class StoryRunner implements Disposable {
 
   /** Removes the folder of a run, unless it was kept or another command made it. */
   discard({ folder }: Pick<RunResult, 'folder'>): void {
-    if (this.#folders.delete(folder)) rmSync(folder, { recursive: true, force: true });
+    if (this.#folders.delete(folder)) removeRun(folder);
   }
 
   [Symbol.dispose](): void {

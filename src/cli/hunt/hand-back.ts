@@ -3,8 +3,8 @@
  * command that runs it in a comment at the top, and prints the proof.
  */
 
-import { createReadStream, existsSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { existsSync } from 'node:fs';
+import { relative } from 'node:path';
 import { nanosToMillis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
@@ -12,6 +12,7 @@ import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { idOf } from '../../workloads/lock/hunt/cause.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import { writeScenario } from '../../workloads/lock/hunt/write-scenario.ts';
+import { historyIn } from '../output/asked-reports.ts';
 import { reportOf, terminalOptions } from '../output/terminal.ts';
 import { againCommand } from './again-command.ts';
 import type { HuntBed } from './hunt-bed.ts';
@@ -54,9 +55,7 @@ export const handBack = async (
   progress.say(`${idOf(cause)}: wrote ${file}`);
   if (flags.json) return written;
   // A breach is printed with its proof, which says more than the report of the run.
-  const report = cause.breach
-    ? ''
-    : `${await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {})}\n\n`;
+  const report = cause.breach ? '' : `${await reportOf(result, historyIn(result), {})}\n\n`;
   progress.aside(() =>
     process.stdout.write(`${report}${findInWords(commandMask.data(written), terminalOptions())}`),
   );

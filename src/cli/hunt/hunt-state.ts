@@ -3,7 +3,7 @@
  * tally, so that `hunt --resume` can go on from there.
  */
 
-import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../../model/errors.ts';
@@ -21,15 +21,12 @@ const schema = z.object({
 });
 export type StoredHunt = z.output<typeof schema>;
 
-const FILE = join(RUNS, 'hunt.json');
+const NAME = 'hunt.json';
+const FILE = join(RUNS, NAME);
 const START_ANEW_HINT = 'Begin a new one without --resume.';
 
-/** Replaces the file in one step, so that a hunt that is killed leaves a whole one. */
-export const writeHunt = (hunt: StoredHunt): void => {
-  const draft = `hunt.${process.pid}.json`;
-  writeIn(RUNS, draft, `${JSON.stringify(commandMask.data(hunt, 'secrets'), null, 2)}\n`);
-  renameSync(join(RUNS, draft), FILE);
-};
+export const writeHunt = (hunt: StoredHunt): void =>
+  writeIn(RUNS, NAME, `${JSON.stringify(hunt, null, 2)}\n`);
 
 const contentOf = (file: string): unknown => {
   try {

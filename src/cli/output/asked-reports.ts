@@ -106,8 +106,8 @@ export const clearReportFiles = (reports: readonly RequestedReport[]): void => {
   }
 };
 
-/** The stream is empty if the history is gone. */
-async function* historyIn({ folder }: RunResult): AsyncGenerator<Uint8Array> {
+/** The stream is empty if the history is gone, or could not be stored. */
+export async function* historyIn({ folder }: RunResult): AsyncGenerator<Uint8Array> {
   const file = join(folder, 'history.jsonl');
   if (existsSync(file)) yield* createReadStream(file);
 }

@@ -4,8 +4,6 @@
  * the reports that `--report` requested.
  */
 
-import { createReadStream } from 'node:fs';
-import { join } from 'node:path';
 import { failureOf, InfrastructureError } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { teachingRuns } from '../../report/outcome/teaching-runs.ts';
@@ -16,6 +14,7 @@ import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { RunFlags } from '../run-flags.ts';
 import {
   clearReportFiles,
+  historyIn,
   type RequestedReport,
   requestedReports,
   writeJobSummary,
@@ -63,7 +62,7 @@ const liveReport = (
     return isUnexpected || verbose === true;
   };
   const printReport = async (result: RunResult): Promise<void> => {
-    const report = await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {
+    const report = await reportOf(result, historyIn(result), {
       verbose,
     });
     printedFolders.add(result.folder);

@@ -3,11 +3,11 @@
  * its traits, so its preflight is made here too.
  */
 
-import { rmSync } from 'node:fs';
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import { sourceInWords } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { newProject } from '../../testbed/choose-mode.ts';
+import { removeRun } from '../../testbed/privacy/private-folders.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { observeCustomLock } from '../custom-lock/load-lock.ts';
 import { concurrencyOf, type RunFlags, trialsOf } from '../run-flags.ts';
@@ -97,7 +97,7 @@ export const chooseRuns = async (
     const data = await preflightOfData(withOneLoad(source), context, signal);
     await data?.[Symbol.asyncDispose]();
     for (const warning of data?.warnings ?? []) context.say(`Warning: ${warning}`);
-    if (data) rmSync(data.result.folder, { recursive: true, force: true });
+    if (data) removeRun(data.result.folder);
     const lock = customLockDefinition(await preflightOf(source, chosen, context, signal));
     return withInvariantChecks(lock, data?.profile);
   });

@@ -3,7 +3,6 @@
  * them, and writes the reports.
  */
 
-import { rmSync } from 'node:fs';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { serviceOptionsOf } from '../../model/custom-lock.ts';
 import { failureOf, type RedlockChaosError } from '../../model/errors.ts';
@@ -12,6 +11,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
 import { answerOf, runsWithProblems } from '../../report/answer/answer.ts';
 import type { CommandRuns } from '../../report/report.ts';
+import { removeRun } from '../../testbed/privacy/private-folders.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { waitsForLongLease } from '../../workloads/lock/planning/lease-time.ts';
 import { openBaseline, withUpdatedBaseline } from '../baseline/use-baseline.ts';
@@ -122,7 +122,7 @@ export const removeFolders = (results: CommandRuns): void => {
   const failed = runsWithProblems(results);
   for (const { folder, tries = [] } of results.runs.filter((run) => !failed.includes(run))) {
     for (const path of [folder, ...tries.map((earlier) => earlier.folder)]) {
-      rmSync(path, { recursive: true, force: true });
+      removeRun(path);
     }
   }
 };

@@ -3,7 +3,6 @@
  * retries a run that proved nothing.
  */
 
-import { rmSync } from 'node:fs';
 import { messageOf, reportingTo } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { CountedRun } from '../../report/terminal/batch-progress.ts';
@@ -15,6 +14,7 @@ import {
 } from '../../run/conductor/execute.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
+import { removeRun } from '../../testbed/privacy/private-folders.ts';
 import { fixedLeaseTime } from '../../workloads/lock/planning/lease-time.ts';
 import type { Task } from '../scheduling/scheduler.ts';
 import { runsAlone } from '../scheduling/timed.ts';
@@ -107,7 +107,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
         progress,
         onKept,
       });
-      if (!(await forecastConfirmed)) rmSync(result.folder, { recursive: true, force: true });
+      if (!(await forecastConfirmed)) removeRun(result.folder);
       return result;
     };
     const runAgain = async (tryNumber: number): Promise<RunResult> => {

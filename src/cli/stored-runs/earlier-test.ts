@@ -15,7 +15,6 @@ import type { TestFacts } from '../../model/test-facts.ts';
 import { readJson } from '../../model/user-file.ts';
 import { recheckSchema } from '../../report/formats/recheck-schema.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
-import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { foldersWith } from './finding-folder.ts';
 
@@ -129,7 +128,7 @@ export const writeEarlierTest = (
   };
   try {
     for (const found of proved.filter(({ id }) => !known.includes(id))) {
-      const text = JSON.stringify(commandMask.data({ ...idsOf(found), ...test }));
+      const text = JSON.stringify({ ...idsOf(found), ...test });
       writeIn(join(RUNS, found.folder), TEST_FILE, `${text}\n`);
     }
   } catch (error) {

@@ -19,7 +19,6 @@ import { factsSchema } from '../../report/formats/document-schema.ts';
 import { migratedResults } from '../../report/formats/migrate-results.ts';
 import { type CommandRuns, DOCUMENT_VERSION } from '../../report/report.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
-import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { findingIdIn, folderOfFinding } from './finding-folder.ts';
 import { explainUnfinished, markFinished, whyUnfinished } from './unfinished-command.ts';
@@ -100,7 +99,7 @@ export const writeLastCommand = (
     })),
   };
   try {
-    writeIn(RUNS, FILE, `${JSON.stringify(commandMask.data(content), null, 2)}\n`);
+    writeIn(RUNS, FILE, `${JSON.stringify(content, null, 2)}\n`);
     markFinished();
   } catch (error) {
     explainUnfinished(failureOf(error));

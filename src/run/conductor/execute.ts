@@ -7,7 +7,7 @@
  * the result.
  */
 
-import { rmSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { checkHistory } from '../../judge/check-history.ts';
 import { crashesIn } from '../../judge/checkers/guarded-checker.ts';
@@ -25,7 +25,8 @@ import { startWatchdog } from '../../servers/runtime/watchdog.ts';
 import { chooseMode, newProject, openRuntime } from '../../testbed/choose-mode.ts';
 import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../../testbed/deployment.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
-import { copyLogs, shortenLogs } from '../../testbed/privacy/stored-logs.ts';
+import { removeRun } from '../../testbed/privacy/private-folders.ts';
+import { copyLogs } from '../../testbed/privacy/stored-logs.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import type { Chain } from './chain/chain.ts';
@@ -154,7 +155,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const folder = createFolderFor(plan);
   const saveLap = (lap: FinishedLap): RunFolder => {
     const lapFolder = createFolderFor(lap.plan);
-    lapFolder.write('history.jsonl', lap.history);
+    lapFolder.writeHistory(lap.history);
     writeSchedule(lapFolder, lap.schedule);
     copyLogs(folder.logs, lapFolder.logs);
     return lapFolder;
@@ -187,7 +188,9 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     chain,
     async onLap(lap, isCured) {
       if (runtime) await conductor.keepLogs(runtime);
-      const result = await judgeAndStore({ ...run, plan: lap.plan, folder: saveLap(lap) });
+      const lapFolder = saveLap(lap);
+      await lapFolder.store();
+      const result = await judgeAndStore({ ...run, plan: lap.plan, folder: lapFolder });
       await chain?.onLap(result, isCured);
     },
     onStarted: () => startPermit?.[Symbol.dispose](),
@@ -214,8 +217,9 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
       // A run that has ended has saved the logs of its servers already.
       if (runtime && isRunning) await conductor.keepLogs(runtime);
       const excerptFolder = createFolderFor(replayPlan);
-      excerptFolder.write('history.jsonl', endedHistory(indexSoFar(), subject));
+      excerptFolder.writeHistory(endedHistory(indexSoFar(), subject));
       copyLogs(folder.logs, excerptFolder.logs);
+      await excerptFolder.store();
       return judgeAndStore({ ...run, plan: replayPlan, folder: excerptFolder });
     },
     historyBytes: () => statSync(folder.history).size,
@@ -237,8 +241,10 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   if (lastLap) {
     run = { ...run, plan: lastLap.plan, folder: saveLap(lastLap) };
     // Each lap has a copy of all that matters in the folder of its chain.
-    rmSync(folder.path, { recursive: true, force: true });
+    removeRun(folder.path);
   }
+  // A cancelled CI job has only seconds left, so the evidence is stored before the servers go.
+  await run.folder.store().catch(collectIn(runErrors));
   progress.doing('checking the history');
   const judgingBegan = clock.now();
   // Judging an empty history takes no time, and still gives all fields that a result needs.
@@ -264,7 +270,6 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const summary = keepsServers ? 'kept' : removalInWords(isRemoved);
   const removalPhase = phase('removal', isRemoved, summary, removalBegan, clock);
 
-  shortenLogs(folder.logs);
   // If steps were skipped, a replay must skip them too.
   if (wantedSteps.size > 0) writeRecipe(folder, withOnlySteps(wantedSteps, plan), recipe);
   writeSchedule(run.folder, conductor.schedule);

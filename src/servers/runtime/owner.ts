@@ -34,11 +34,12 @@ const hostWord = (): string =>
     .slice(0, 60) || 'host';
 
 /**
- * The owner string of this process. It is safe in labels, file names and command lines. The host is
- * only informative, and the start time tells this process from a later one with the same id.
+ * The owner string of this process, or of another one here. It is safe in labels, file names and
+ * command lines. The host is only informative, and the start time tells the process from a later one
+ * with the same id.
  */
-export const thisOwner = (): string =>
-  [hostWord(), thisPidNamespace(), process.pid, processTable.startOf(process.pid)].join('-');
+export const thisOwner = (pid = process.pid): string =>
+  [hostWord(), thisPidNamespace(), pid, processTable.startOf(pid)].join('-');
 
 /**
  * `dead` only if the owner belonged to the same boot and PID namespace. After a reboot the owner is
@@ -82,7 +83,7 @@ export interface OwnerMark {
   readonly owner: string;
 }
 
-export const markFor = (project: string): string => `${project}-${thisOwner()}`;
+export const markFor = (project: string, pid?: number): string => `${project}-${thisOwner(pid)}`;
 
 export const readMark = (word: string): OwnerMark | undefined => {
   const [, project, owner] = /^(redlock-chaos-[0-9a-z]+)-(.+)$/.exec(word) ?? [];

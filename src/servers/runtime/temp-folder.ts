@@ -12,6 +12,12 @@ export interface TempFolder extends OwnerMark {
   readonly kept: boolean;
 }
 
+interface TempFolderOptions {
+  readonly kept?: boolean;
+  /** The folder is a leftover once this process has ended. Default: this process. */
+  readonly ownerPid?: number | undefined;
+}
+
 const KEPT = 'kept-';
 
 /**
@@ -19,8 +25,10 @@ const KEPT = 'kept-';
  * be missing if the process were killed before writing it. The name is
  * `<project>-<owner>.<random>`, or `<project>-<owner>.kept-<random>`.
  */
-export const makeTempFolder = (project: string, { kept = false } = {}): string =>
-  mkdtempSync(join(tmpdir(), `${markFor(project)}.${kept ? KEPT : ''}`));
+export const makeTempFolder = (
+  project: string,
+  { kept = false, ownerPid }: TempFolderOptions = {},
+): string => mkdtempSync(join(tmpdir(), `${markFor(project, ownerPid)}.${kept ? KEPT : ''}`));
 
 const isOurs = (path: string): boolean => {
   const found = lstatSync(path, { throwIfNoEntry: false });

@@ -9,7 +9,7 @@ import { coversKey } from '../../model/data-names.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 import { Mask } from './mask.ts';
-import { maskFolder } from './mask-folder.ts';
+import { maskAgain } from './masked-copy.ts';
 
 const KEY = 'rk_test_Zq9f8a7b6c5d4eXw31';
 const ODD = 'zq"wü/x &+y\\k';
@@ -121,7 +121,7 @@ it('rewrites a folder, but keeps binary output and the keys for a replay', () =>
   writeFileSync(join(folder, 'c1.out'), `${noise}${KEY} ${UUID}`, 'latin1');
   writeFileSync(join(folder, 'run.json'), JSON.stringify([KEY, UUID]));
   writeFileSync(join(folder, 'docker-compose.yml'), `${KEY} ${UUID}`);
-  expect(maskFolder(folder, maskOf(KEY, UUID))).toEqual([]);
+  maskAgain(folder, maskOf(KEY, UUID));
   const read = (name: string): string => readFileSync(join(folder, name), 'latin1');
   expect(read('c1.out').replace(noise, '')).toBe('[secret-KEY-1] [token-1]');
   expect(read('docker-compose.yml')).toBe(`[secret-KEY-1] ${UUID}`);

@@ -12,6 +12,11 @@ import { SecretValues } from './secret-values.ts';
  */
 export type Hidden = 'secrets' | 'secrets and tokens';
 
+export interface SecretVariable {
+  readonly name: string;
+  readonly value: string;
+}
+
 /** The last line of a killed run may end within a string. */
 const JSON_STRING = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"?/g;
 
@@ -35,16 +40,18 @@ const betweenLabels = (text: string, change: (text: string) => string): string =
 export class Mask {
   readonly #secrets = new SecretValues();
   readonly #tokens = new KeyTokens();
-  readonly #onSecret: (name: string, value: string) => void;
+  readonly #variables: SecretVariable[] = [];
+  readonly #listeners: ((secret: SecretVariable) => void)[] = [];
   /** The texts whose tokens stay readable. Undefined while no token is hidden at all. */
   #publicText: string | undefined;
 
-  constructor(onSecret: (name: string, value: string) => void = () => {}) {
-    this.#onSecret = onSecret;
+  get secrets(): readonly SecretVariable[] {
+    return this.#variables;
   }
 
-  get hasSecrets(): boolean {
-    return !this.#secrets.isEmpty;
+  /** Calls the listener with each secret that is added from now on. */
+  onSecret(listener: (secret: SecretVariable) => void): void {
+    this.#listeners.push(listener);
   }
 
   get isEmpty(): boolean {
@@ -52,7 +59,9 @@ export class Mask {
   }
 
   addSecret(name: string, value: string): void {
-    if (this.#secrets.add(name, value)) this.#onSecret(name, value);
+    if (!this.#secrets.add(name, value)) return;
+    this.#variables.push({ name, value });
+    for (const listener of this.#listeners) listener({ name, value });
   }
 
   /**

@@ -6,7 +6,6 @@
 import {
   closeSync,
   cpSync,
-  existsSync,
   openSync,
   readdirSync,
   readSync,
@@ -26,7 +25,7 @@ export const isLog = (name: string): boolean => /\.(?:log|out)$/.test(name);
  * Undefined unless the file is a long log. Only whole lines are kept, because the mask could miss
  * what remains of a secret that was cut.
  */
-const shortened = (file: string): Buffer | undefined => {
+export const shortened = (file: string): Buffer | undefined => {
   const { size } = statSync(file);
   if (!isLog(file) || size <= MOST_BYTES) return undefined;
   const descriptor = openSync(file, 'r');
@@ -52,9 +51,8 @@ export const copyLogs = (from: string, to: string, isWanted = (_name: string) =>
   }
 };
 
-/** Shortens the logs in a folder of logs, which may be gone. */
 export const shortenLogs = (folder: string): void => {
-  for (const name of existsSync(folder) ? readdirSync(folder) : []) {
+  for (const name of readdirSync(folder)) {
     const content = shortened(join(folder, name));
     if (content) writeFileSync(join(folder, name), content);
   }

@@ -1,6 +1,5 @@
 /** Plays the failovers of one chain, confirms what they have found, and records their results. */
 
-import { rmSync } from 'node:fs';
 import { harmsIn, isPlayed } from '../../judge/recovery/failover-harms.ts';
 import { isBreakdown, isUnfit } from '../../judge/verdict/exit-code.ts';
 import { isInterruption } from '../../model/failovers.ts';
@@ -12,6 +11,7 @@ import { failoverInProgress, lateInProgress } from '../../report/answer/failover
 import type { Chain } from '../../run/conductor/chain/chain.ts';
 import { type ExecuteOptions, execute, type RunHandle } from '../../run/conductor/execute.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
+import { removeRun } from '../../testbed/privacy/private-folders.ts';
 import type { RefusalQuestion } from '../data/stream/refusal-control.ts';
 import {
   type StreamControl,
@@ -82,8 +82,7 @@ const takeTurn = (turns: RecoveryHost['startTurns'], chain: FailoverChain<Planne
 const hasNoAnswer = (result: RunResult): boolean =>
   isPlayed(result) && harmsIn(result, undefined)[0]?.harm === 'unanswered';
 
-const removeFolder = ({ folder }: RunResult): void =>
-  rmSync(folder, { recursive: true, force: true });
+const removeFolder = ({ folder }: RunResult): void => removeRun(folder);
 
 export class FailoverPlayer implements AsyncDisposable {
   /** That of the run which was to show that the program works. */

@@ -142,15 +142,15 @@ export const judgeStoppedWork = async (
     SEED,
   );
   const folder = createRunFolder(process.cwd(), clock, [BASELINE.name, SEED]);
+  bed.copyLogsTo(folder);
   // The line that the instances printed most often is usually the error that stops them.
-  const printed = commonestLine(linesPrintedBy(INSTANCES, bed.keepLogs(folder.logs)));
+  const printed = commonestLine(linesPrintedBy(INSTANCES, folder.logs));
   const startedAt = isoDate(clock.wall() - nanosToMillis(now));
   const begin = {
     ...beginLineOf({ plan, deployment, seed: SEED, origin, clock }, { keys: [], nodes }),
     startedAt,
   };
-  folder.write(
-    'history.jsonl',
+  folder.writeHistory(
     historyOf(begin, events, { ...standstill, ...(printed && { printed }) }, now),
   );
   writeRecipe(folder, plan, {
@@ -160,6 +160,7 @@ export const judgeStoppedWork = async (
     compose,
     options: deployment.storedOptions,
   });
+  await folder.store();
   const judged = await checkHistory(folder.history);
   const result: RunResult = {
     scenario: BASELINE.name,

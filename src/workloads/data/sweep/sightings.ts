@@ -4,10 +4,10 @@
  * sighting that remains at the end is reported as seen once, and keeps the test from passing.
  */
 
-import { rmSync } from 'node:fs';
 import { type Occurrence, pairOf } from '../../../model/occurrence.ts';
 import type { SeenOnce } from '../../../model/test-facts.ts';
 import type { RunResult } from '../../../model/verdict.ts';
+import { removeRun } from '../../../testbed/privacy/private-folders.ts';
 import { proofIn } from './occurrences.ts';
 
 /** An invariant that fails at random could otherwise leave a folder for every trial. */
@@ -71,7 +71,7 @@ export class Sightings {
 
   dismiss(trial: string): void {
     const sighting = this.#sightings.get(trial);
-    if (sighting) rmSync(sighting.folder, { recursive: true, force: true });
+    if (sighting) removeRun(sighting.folder);
     this.#sightings.delete(trial);
   }
 }

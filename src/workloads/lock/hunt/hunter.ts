@@ -7,11 +7,11 @@
  * would matter more.
  */
 
-import { join } from 'node:path';
 import { type OnInternalError, reportingTo } from '../../../model/errors.ts';
 import type { Story } from '../../../model/scenario.ts';
 import { type ShardPart, WHOLE } from '../../../search/planned-trial.ts';
 import { onWorkers } from '../../../search/workers.ts';
+import { realHistoryOf } from '../../../testbed/privacy/private-folders.ts';
 import { type HuntCause, huntCauseOf, idOf, isAmong, isReported } from './cause.ts';
 import {
   type Failure,
@@ -197,7 +197,7 @@ class RandomSearch {
     // The run was cut short.
     if (!result) return;
     const nearest =
-      result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
+      result.verdict === 'holds' ? await nearestCallIn(realHistoryOf(result.folder)) : {};
     const tally = withRun(this.#tally, schedule, result, nearest);
     const isAnotherSchedule = (number: number): boolean => number !== index;
     this.#update({

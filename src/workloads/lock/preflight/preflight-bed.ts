@@ -18,11 +18,12 @@ import {
 } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
-import { makeOutputFolder, RUNS } from '../../../model/runs-folder.ts';
+import { RUNS } from '../../../model/runs-folder.ts';
 import type { ContenderSettings, Story } from '../../../model/scenario.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../../model/time.ts';
 import { hasAbility, type LockServers, type TopologyKind } from '../../../model/topology.ts';
+import type { RunFolder } from '../../../run/conductor/folder.ts';
 import { serversToPlan } from '../../../run/planning/cluster-requirements.ts';
 import type { CommandSupport } from '../../../servers/kinds/redis/command-support.ts';
 import { CONFINED } from '../../../servers/kinds/redis/confined.ts';
@@ -43,6 +44,7 @@ import { assignCustomLock } from '../../../testbed/environment.ts';
 import { withEvidentCause } from '../../../testbed/failure-causes.ts';
 import type { CommandGuard } from '../../../testbed/guard/command-guard.ts';
 import { LiveHistory } from '../../../testbed/live-history.ts';
+import { storeLogs } from '../../../testbed/privacy/private-folders.ts';
 import { copyLogs, isLog } from '../../../testbed/privacy/stored-logs.ts';
 import { Testbed } from '../../../testbed/testbed.ts';
 import type { TestbedPool } from '../../../testbed/testbed-pool.ts';
@@ -206,12 +208,17 @@ export class PreflightBed implements AsyncDisposable {
    * Saves the output of the instances in a folder that outlives the preflight.
    * @returns that folder
    */
-  keepLogs(destination = join(RUNS, 'preflight')): string {
+  keepLogs(): string {
     this.#hasKeptLogs = true;
-    rmSync(destination, { recursive: true, force: true });
-    makeOutputFolder(destination);
-    copyLogs(this.#folder, destination, isLog);
+    const destination = join(RUNS, 'preflight');
+    storeLogs(this.#folder, destination);
     return destination;
+  }
+
+  /** Adds the output of the instances to the logs of a run, in place of `keepLogs`. */
+  copyLogsTo({ logs }: RunFolder): void {
+    this.#hasKeptLogs = true;
+    copyLogs(this.#folder, logs, isLog);
   }
 
   get servers(): ServerInspector {

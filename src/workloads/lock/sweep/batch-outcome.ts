@@ -7,7 +7,6 @@
  * came.
  */
 
-import { join } from 'node:path';
 import { HistoryReader } from '../../../history/read-history.ts';
 import type { Milestone } from '../../../model/event.ts';
 import { ROLL_CALL_BREACHES } from '../../../model/failures.ts';
@@ -17,6 +16,7 @@ import { hasRepeatedStall } from '../../../run/conductor/repeated-stall.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { BatchOutcome, Suspicion } from '../../../search/search.ts';
 import type { RunFindings } from '../../../search/until-find.ts';
+import { realHistoryOf } from '../../../testbed/privacy/private-folders.ts';
 import { CAUSES, firstFindingOf, type HuntCause, huntCauseOf, idOf } from '../hunt/cause.ts';
 import { hitsServers } from './trial-story.ts';
 
@@ -72,7 +72,7 @@ export const outcomeOfBatch = async (
   /** The trials that ran a probe, which may enter no phase. */
   const probed = new Set<string>();
   const faultLines: number[] = [];
-  await new HistoryReader(join(result.folder, 'history.jsonl')).read((event, line) => {
+  await new HistoryReader(realHistoryOf(result.folder)).read((event, line) => {
     if (event.type === 'fault' && event.phase === 'inject') faultLines.push(line);
     if (event.type !== 'milestone') return;
     if (event.what === 'triggered') firstLineByTrial.set(event.step, line);

@@ -8,7 +8,6 @@
  * what was done and found, from which a hunt can be resumed.
  */
 
-import { join } from 'node:path';
 import { reportingTo } from '../../../model/errors.ts';
 import type { PlannedWork } from '../../../model/planned-work.ts';
 import type { Story } from '../../../model/scenario.ts';
@@ -21,6 +20,7 @@ import { Repeats } from '../../../search/repeats.ts';
 import type { Admit } from '../../../search/run-batches.ts';
 import { type BatchOutcome, Search, type SearchRules } from '../../../search/search.ts';
 import type { StoryRun } from '../../../search/story-runner.ts';
+import { realHistoryOf } from '../../../testbed/privacy/private-folders.ts';
 import { CAUSES, type HuntCause, idOf, isAmong, isReported } from '../hunt/cause.ts';
 import { type HuntOptions, withLockOptions } from '../hunt/hunter.ts';
 import { type Find, nameOfFind } from '../hunt/investigate.ts';
@@ -209,7 +209,7 @@ export class Sweep {
     if (!result) return { phasesLeft: trials.length };
     // `judged` has the phases that finished. Even without a fault, the run may have shown a bug.
     const { judged, suspicions } = await outcomeOfBatch(result, trials);
-    const lock = await learnFrom(join(result.folder, 'history.jsonl'), trials, profile.ttl);
+    const lock = await learnFrom(realHistoryOf(result.folder), trials, profile.ttl);
     for (const suspicion of suspicions) {
       if (this.#isSought(suspicion.cause)) await this.#search.decide(suspicion, result);
     }
