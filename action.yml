@@ -23,7 +23,10 @@ runs:
     - shell: bash
       run: '"$GITHUB_ACTION_PATH/bin/action/install"'
     - shell: bash
-      run: '"$GITHUB_ACTION_PATH/bin/action/run"'
+      run: '"$GITHUB_ACTION_PATH/bin/action/allow-copy"'
+    - shell: bash
+      # With `exec`, the test gets the runner's first signal when the job is cancelled.
+      run: 'exec "$GITHUB_ACTION_PATH/bin/action/run"'
       env:
         REDLOCK_CHAOS_ARGUMENTS: ${{ inputs.run }}
         REDLOCK_CHAOS_TEST_ARGUMENTS: ${{ inputs.test }}

@@ -15,6 +15,8 @@ jobs:
         with: { node-version: 26 }
       # For Docker Compose, if the runner has no plugin.
       - uses: mamba-org/setup-micromamba@v3
+      # The tests that run without root need user namespaces for the copy of a project.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # sudo replaces the PATH, and `env` restores the one with this Node.
       - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/check
       # The upload runs without root, and fails at a file that only root may read.

@@ -9,8 +9,9 @@ import type { Scenario } from '../model/scenario.ts';
 import { escapeText } from '../report/text/escape.ts';
 import { withStartOver } from '../testbed/guard/start-over.ts';
 import { splitProgram } from './commands/run-command.ts';
-import { maskOutput, sayError, surviveClosedOutput } from './output/output.ts';
+import { maskOutput, say, sayError, surviveClosedOutput } from './output/output.ts';
 import { createProgram } from './program.ts';
+import { followCaller } from './run/follow-caller.ts';
 import { explainUnfinished } from './stored-runs/unfinished-command.ts';
 
 /** Runs one command, and sets `process.exitCode`. */
@@ -21,6 +22,10 @@ export const main = async (
   const { argv, command } = splitProgram(processArguments, scenarios);
   surviveClosedOutput();
   maskOutput();
+  using _ = followCaller(() => {
+    say('The process that started this command has been ended.');
+    process.kill(process.pid, 'SIGTERM');
+  });
   const runCommand = () => createProgram(scenarios, command).parseAsync([...argv]);
   try {
     // If the guard turns out not to work with the user's program, the command runs again without it.

@@ -90,7 +90,7 @@ export const JOBS = {
 } as const;
 
 /** This machine has it all, and must not be changed by a test. */
-const INSTALLS = /^.*(?:\bnpm (?:ci|install)\b|\bpip install\b).*$/gm;
+const INSTALLS = /^.*(?:\bnpm (?:ci|install)\b|\bpip install\b|\bsysctl\b).*$/gm;
 
 /**
  * Who tests as root may have no sudo; and npx would only look for what is known. Whatever sudo is

@@ -10,6 +10,7 @@ import {
   sentenceOf,
 } from '../../model/errors.ts';
 import { withEvidentCause } from '../../testbed/failure-causes.ts';
+import { OUTLIVES_TERMINAL } from './follow-caller.ts';
 
 const SIGNALS = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
@@ -28,6 +29,7 @@ export const listenForInterrupt = (
 ): Interrupt => {
   const controller = new AbortController();
   const onSignal = (name: (typeof SIGNALS)[number]): void => {
+    if (name === 'SIGHUP' && OUTLIVES_TERMINAL) return;
     if (controller.signal.aborted) {
       say(
         'Already stopping: healing, then removing what this run started. It takes a few seconds.',

@@ -13,6 +13,9 @@ export interface ProcStat {
   readonly parent: number;
   /** The id of its process group. */
   readonly group: number;
+  readonly session: number;
+  /** Whether its session has a controlling terminal. */
+  readonly hasTerminal: boolean;
   /** One letter: R running, S sleeping, T stopped, Z ended and not yet waited for, … */
   readonly state: string;
   /** In ticks since boot. Distinguishes the process from a later one with the same id. */
@@ -65,6 +68,8 @@ export const procStat = (pid: number): ProcStat | undefined => {
     return {
       parent: Number(fields[1]),
       group: Number(fields[2]),
+      session: Number(fields[3]),
+      hasTerminal: fields[4] !== '0',
       state: fields[0] ?? '',
       startedAt: fields[19] ?? '',
       cpu: cpuIn(stat),
