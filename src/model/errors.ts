@@ -248,6 +248,13 @@ export const unreadable = (file: string, cause: unknown): UsageError =>
 export const unopenable = (file: string, cause: unknown): UsageError =>
   pathError(file, cause) ?? unreadable(file, cause);
 
-/** The error for a file that the user has named, and that the system does not let us write. */
-export const unwritable = (file: string, cause: unknown): UsageError =>
-  unopenable(`${file}: cannot be written`, cause);
+/** The error for a file of the user's that cannot be written. Only a wrong path is their mistake. */
+export const unwritable = (file: string, cause: unknown): RedlockChaosError => {
+  const subject = `${file}: cannot be written`;
+  const isFull = ['ENOSPC', 'EDQUOT'].includes((cause as NodeJS.ErrnoException)?.code ?? '');
+  if (!isFull) return unopenable(subject, cause);
+  return new InfrastructureError(`${subject}: the disk is full`, {
+    hint: 'Make room, and run the command again.',
+    cause,
+  });
+};

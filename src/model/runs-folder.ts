@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { replaceFile } from './replace-file.ts';
 
 /** The folder below the working directory in which commands store their runs and other files. */
 export const RUNS = '.redlock-chaos';
@@ -12,6 +13,6 @@ export const makeOutputFolder = (folder: string): void => {
   mkdirSync(folder, { recursive: true });
   for (let path = folder; path !== dirname(path); path = dirname(path)) {
     const file = join(path, '.gitignore');
-    if (basename(path) === RUNS && !existsSync(file)) writeFileSync(file, '*\n');
+    if (basename(path) === RUNS && !existsSync(file)) replaceFile(file, '*\n');
   }
 };

@@ -2,9 +2,11 @@
  * Reads and rewrites the text files that a user may have saved or edited, such as a configuration
  * or a baseline. Every error names the file and the cause.
  */
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { accessSync, constants, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { messageOf, UsageError, unopenable, unreadable, unwritable } from './errors.ts';
+import { replaceFile, targetOf } from './replace-file.ts';
 import { damageInJson, damageInYaml } from './text-damage.ts';
 import { decodeText, encodeLike, undecodableLines } from './text-encoding.ts';
 
@@ -74,6 +76,8 @@ export const checkRewritable = (file: string): void => {
     let nearest = file;
     while (isMissing(nearest) && nearest !== dirname(nearest)) nearest = dirname(nearest);
     accessSync(nearest, constants.W_OK);
+    // The new content is first written beside the file.
+    if (nearest === file) accessSync(dirname(targetOf(file)), constants.W_OK);
   } catch (cause) {
     throw unwritable(file, cause);
   }
@@ -89,13 +93,16 @@ export const checkRewritable = (file: string): void => {
   }
 };
 
-/** Keeps the file's encoding, byte order mark and line ends. A missing file is created. */
+/**
+ * Replaces the file in one step, and keeps its encoding, byte order mark and line ends. A missing
+ * file is created.
+ */
 export const rewriteUserFile = (file: string, text: string): void => {
   checkRewritable(file);
   const bytes = existsSync(file) ? encodeLike(readUserBytes(file), text) : text;
   try {
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, bytes);
+    replaceFile(file, bytes, { flush: true });
   } catch (cause) {
     throw unwritable(file, cause);
   }

@@ -36,6 +36,7 @@ export const changed = (run: RunResult, changes: Partial<RecoveryResult>): RunRe
 export const testWith = (runs: readonly RunResult[], facts: Partial<TestFacts> = {}) => ({
   runs,
   skipped: [],
+  answerId: 'a1b2c3',
   test: {
     ...{ required: [], ignored: [], unfinished: [], isOutOfTime: false },
     sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no lock' },

@@ -51,6 +51,10 @@ export interface Runs {
   readonly unmeasured?: readonly string[];
   /** The problems that the user has accepted. */
   readonly baseline?: Baseline;
+  /** The entries with which the answer was first given. Its problems keep those numbers. */
+  readonly numberedWith?: Baseline['entries'];
+  /** Names the answer in the `accept` command that it prints. Absent if it is not stored. */
+  readonly answerId?: string;
   /** The scenarios that a correct lock of this kind fails only in some runs. */
   readonly occasional?: readonly string[];
   /** Present if the command was `test`. */

@@ -15,6 +15,7 @@ export const HOSTILE =
 
 export const reported = (overrides: Partial<Reported> = {}): Reported => ({
   version: '1.0.0',
+  answerId: 'a1b2c3',
   runs: [
     result(),
     result({ lock: 'redlock', verdict: 'holds', expected: 'holds' }),

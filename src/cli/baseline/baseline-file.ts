@@ -4,7 +4,16 @@
  */
 
 import { existsSync } from 'node:fs';
-import { type Document, isMap, parseDocument, visit, type YAMLSeq } from 'yaml';
+import {
+  type Document,
+  isMap,
+  isNode,
+  type Node,
+  parseDocument,
+  visit,
+  type YAMLMap,
+  type YAMLSeq,
+} from 'yaml';
 import { z } from 'zod';
 import { UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
@@ -80,6 +89,17 @@ export const readBaseline = (file: string): BaselineEntry[] =>
 const HEADER = ` The problems that you have accepted. Commit this file, and remove an entry to let its problem fail again.
  \`redlock-chaos accept\` and --update-baseline write it.`;
 
+/** The comments of the old value stay. */
+const setField = (entry: YAMLMap, key: string, value: Node): void => {
+  const field = fieldOf(entry, key);
+  if (isNode(field?.value)) {
+    const { comment = null, commentBefore = null } = field.value;
+    Object.assign(value, { comment, commentBefore });
+  }
+  if (field) field.value = value;
+  else entry.set(key, value);
+};
+
 /**
  * The nodes of the file are edited in place, which keeps the user's comments and the form of each
  * entry.
@@ -105,9 +125,7 @@ export const writeBaseline = (
         (value.length === 0 && key === 'columns')
       )
         continue;
-      const field = fieldOf(node, key);
-      if (field) field.value = document.createNode(value);
-      else node.set(key, document.createNode(value));
+      setField(node, key, document.createNode(value));
     }
     return node;
   });

@@ -1,8 +1,9 @@
 /** Opens the baseline of a command, and adds problems to it. */
 
 import { existsSync } from 'node:fs';
-import { withAccepted } from '../../judge/decision/baseline-changes.ts';
-import { UsageError } from '../../model/errors.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { withAccepted, withNewReason } from '../../judge/decision/baseline-changes.ts';
+import { failureOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import { type Baseline, type BaselineEntry, DEFAULT_BASELINE } from '../../model/problem.ts';
 import type { Clock } from '../../model/time.ts';
@@ -12,6 +13,7 @@ import type { DecidedProblem } from '../../report/answer/problem.ts';
 import type { CommandRuns } from '../../report/report.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { readBaseline, writeBaseline } from './baseline-file.ts';
+import { lockBaseline } from './baseline-lock.ts';
 
 export type BaselineFlags = Pick<RunFlags, 'baseline' | 'updateBaseline' | 'reason'>;
 
@@ -41,49 +43,94 @@ export const openBaseline = ({
   return baselineIn(file);
 };
 
-interface Update {
-  readonly accepted: readonly DecidedProblem[];
-  readonly removed?: readonly BaselineEntry[];
-  readonly reason: string;
-  readonly clock: Clock;
-}
-
-/** Writes the file, and returns its new entries. */
-export const updateBaseline = (
-  { file, entries: before }: Baseline,
-  { accepted, removed = [], reason, clock }: Update,
-): Baseline => {
-  const date = clock.date().toISOString().slice(0, 10);
-  const entries = withAccepted(before, accepted, { date, reason }).map((entry) =>
-    removed.includes(entry) ? undefined : entry,
-  );
-  writeBaseline(file, before, entries);
-  return { file, entries: entries.filter((entry) => entry !== undefined) };
+/**
+ * The results with what the user has accepted since, or no longer accepts. Their problems keep the
+ * numbers that they had.
+ */
+export const withPresentBaseline = <Results extends CommandRuns>(results: Results): Results => {
+  const file = results.baseline?.file ?? DEFAULT_BASELINE;
+  if (!existsSync(file)) return results;
+  return { ...results, baseline: baselineIn(file), numberedWith: results.baseline?.entries ?? [] };
 };
 
-/** With `--update-baseline`, accepts all that can be accepted, and removes what no longer occurs. */
+interface Update {
+  readonly accepted: readonly DecidedProblem[];
+  /** Those of `accepted` whose entries get the reason even if they need no other change. */
+  readonly explained?: readonly DecidedProblem[];
+  readonly removed?: readonly BaselineEntry[];
+  readonly reason: string;
+}
+
+/**
+ * Reads and writes the file while no other command does.
+ * @param updateOf gets what is in the file by then
+ */
+export const updateBaseline = (
+  file: string,
+  clock: Clock,
+  updateOf: (before: Baseline) => Update,
+): Update & { readonly before: Baseline; readonly after: Baseline } => {
+  using _ = lockBaseline(file);
+  const before = baselineIn(file);
+  const update = updateOf(before);
+  const { accepted, explained = [], removed = [], reason } = update;
+  const acceptance = { reason, date: clock.date().toISOString().slice(0, 10) };
+  const entries = withNewReason(
+    withAccepted(before.entries, accepted, acceptance),
+    explained,
+    acceptance,
+  ).map((entry) => (removed.includes(entry) ? undefined : entry));
+  writeBaseline(file, before.entries, entries);
+  return { ...update, before, after: { file, entries: entries.filter((it) => it !== undefined) } };
+};
+
+const updateOfTest = (results: CommandRuns, before: Baseline, reason: string): Update => {
+  const { problems, obsolete } = answerOf({ ...results, baseline: before });
+  const atStart = results.baseline?.entries ?? [];
+  return {
+    // An open question should get its answer, so only `accept` takes one.
+    accepted: problems.filter(({ state }) => state !== 'open'),
+    // An entry that another command has added since the start is not this one's to remove.
+    removed: obsolete.filter((entry) => atStart.some((old) => isDeepStrictEqual(old, entry))),
+    reason,
+  };
+};
+
+const updateInWords = (before: Baseline, after: Baseline, removedCount: number): string => {
+  const kept = before.entries.length - removedCount;
+  const added = after.entries.length - kept;
+  const unexplained = after.entries.filter((entry) => entry.reason === '').length;
+  return [
+    `${after.file}: ${added} new, ${removedCount} not needed any more, ${kept} kept.`,
+    ...(added > 0 ? ['Commit the file, and leave out --update-baseline from now on.'] : []),
+    ...(unexplained > 0
+      ? [`${plural(unexplained, 'entry has', 'entries have')} no reason yet: write one.`]
+      : []),
+  ].join(' ');
+};
+
+/**
+ * With `--update-baseline`, accepts all that can be accepted, and removes what no longer occurs. If
+ * the file cannot be written, that becomes the failure of the results, which are still reported.
+ */
 export const withUpdatedBaseline = <Results extends CommandRuns>(
   results: Results,
   flags: BaselineFlags,
   { clock, say }: { readonly clock: Clock; readonly say: (line: string) => void },
 ): Results => {
   if (!flags.updateBaseline || !results.baseline || results.failure !== undefined) return results;
-  const { problems, obsolete } = answerOf(results);
-  // An open question should get its answer, so only `accept` takes one.
-  const accepted = problems.filter(({ state }) => state !== 'open');
-  const reason = flags.reason ?? '';
-  const baseline = updateBaseline(results.baseline, { accepted, removed: obsolete, reason, clock });
-  const kept = results.baseline.entries.length - obsolete.length;
-  const added = baseline.entries.length - kept;
-  const unexplained = baseline.entries.filter((entry) => entry.reason === '').length;
-  say(
-    [
-      `${baseline.file}: ${added} new, ${obsolete.length} not needed any more, ${kept} kept.`,
-      ...(added > 0 ? ['Commit the file, and leave out --update-baseline from now on.'] : []),
-      ...(unexplained > 0
-        ? [`${plural(unexplained, 'entry has', 'entries have')} no reason yet: write one.`]
-        : []),
-    ].join(' '),
-  );
-  return { ...results, baseline };
+  try {
+    const {
+      before,
+      after,
+      removed = [],
+    } = updateBaseline(results.baseline.file, clock, (present) =>
+      updateOfTest(results, present, flags.reason ?? ''),
+    );
+    say(updateInWords(before, after, removed.length));
+    return { ...results, baseline: after };
+  } catch (error) {
+    if (!(error instanceof RedlockChaosError)) throw error;
+    return { ...results, ...failureOf(error) };
+  }
 };

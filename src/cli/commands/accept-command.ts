@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { worthAccepting } from '../../judge/decision/baseline-changes.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
-import { DEFAULT_BASELINE } from '../../model/problem.ts';
+import { type Baseline, DEFAULT_BASELINE } from '../../model/problem.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import { checkRewritable } from '../../model/user-file.ts';
 import { answerOf, needsAction } from '../../report/answer/answer.ts';
@@ -15,11 +15,12 @@ import { baselineIn, updateBaseline } from '../baseline/use-baseline.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { say } from '../output/output.ts';
-import { lastAnswer, problemsNamed } from '../stored-runs/last-answer.ts';
+import { answerToAccept, problemsNamed } from '../stored-runs/last-answer.ts';
 
 interface AcceptFlags {
   readonly reason?: string;
   readonly baseline?: string;
+  readonly answer?: string;
 }
 
 const HELP: HelpPage = {
@@ -42,6 +43,11 @@ const HELP: HelpPage = {
       title: 'Options',
       options: [
         { flags: '--reason <text>', description: 'Say why you can live with these problems.' },
+        {
+          flags: '--answer <id>',
+          description:
+            'Take the problems from the answer that has printed this id, and not from the last one.',
+        },
         {
           flags: '--baseline <file>',
           description: 'Write to this file, and not to the baseline of the last command.',
@@ -71,27 +77,39 @@ const accept = async (words: readonly string[], flags: AcceptFlags): Promise<voi
       hint: `Such as: npx redlock-chaos accept ${words.join(' ')} --reason 'our jobs are idempotent'`,
     });
   }
-  const { results, problems } = await lastAnswer(say);
-  const chosen = words.flatMap((word) =>
-    word === 'all' ? problems.filter(isWorthAccepting) : problemsNamed(word, problems, 'accept'),
+  const { results, problems } = await answerToAccept(flags.answer, say);
+  const named = problemsNamed(
+    words.filter((word) => word !== 'all'),
+    problems,
+    'accept',
   );
-  chosen.forEach(checkAcceptable);
+  named.forEach(checkAcceptable);
   const file = flags.baseline ?? results.baseline?.file ?? DEFAULT_BASELINE;
   checkRewritable(file);
   // The file may have changed since the test, while the numbers are those of its answer.
-  const before = baselineIn(file);
-  const isChosen = ({ id, title }: DecidedProblem): boolean =>
-    chosen.some((one) => one.id === id && one.title === title);
-  const accepted = answerOf({ ...results, baseline: before }).problems.filter(isChosen);
-  const clock = clockFrom(newOrigin());
-  const baseline = chosen.length > 0 ? updateBaseline(before, { accepted, reason, clock }) : before;
-  const left = answerOf({ ...results, baseline }).problems.filter(needsAction);
-  const numbers = problems
-    .filter((problem) => left.some(({ id, title }) => id === problem.id && title === problem.title))
+  const problemsWith = (baseline: Baseline): readonly DecidedProblem[] =>
+    answerOf({ ...results, baseline, numberedWith: results.baseline?.entries ?? [] }).problems;
+  const isNamed = ({ number }: DecidedProblem): boolean => named.some((it) => it.number === number);
+  const updateOf = (before: Baseline) => {
+    const present = problemsWith(before);
+    const accepted = present.filter(
+      (problem) => isNamed(problem) || (words.includes('all') && isWorthAccepting(problem)),
+    );
+    return { accepted, explained: accepted.filter(isNamed), reason };
+  };
+  const present = baselineIn(file);
+  const { accepted, after } =
+    updateOf(present).accepted.length > 0
+      ? updateBaseline(file, clockFrom(newOrigin()), updateOf)
+      : { accepted: [], after: present };
+  const numbers = problemsWith(after)
+    .filter(needsAction)
     .map(({ number }) => String(number));
   const lines = [
-    ...[...new Set(chosen)].map(({ number, title }) => `Accepted ${number}: ${title}.`),
-    chosen.length > 0 ? `Commit ${file}.` : 'There is nothing to accept.',
+    ...accepted
+      .toSorted((one, other) => one.number - other.number)
+      .map(({ number, title }) => `Accepted ${number}: ${title}.`),
+    accepted.length > 0 ? `Commit ${file}.` : 'There is nothing to accept.',
     numbers.length > 0
       ? `The same results would still not pass, because of ${list(numbers)}.`
       : 'The same results now pass.',

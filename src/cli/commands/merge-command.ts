@@ -26,7 +26,7 @@ import { say } from '../output/output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import { limitsIn, unmeasuredLimits } from '../run/unmeasured-limits.ts';
 import { findDocuments, findParts } from '../stored-runs/find-parts.ts';
-import { writeLastAnswer } from '../stored-runs/last-answer.ts';
+import { newAnswerId, writeLastAnswer } from '../stored-runs/last-answer.ts';
 
 interface MergeFlags extends BaselineFlags {
   readonly report?: readonly string[];
@@ -64,6 +64,7 @@ export const merge = async (paths: readonly string[], flags: MergeFlags): Promis
     (merged.baseline?.file ?? baseline.file) === baseline.file && existsSync(baseline.file);
   const joined = {
     ...merged,
+    answerId: newAnswerId(),
     ...((flags.baseline !== undefined || flags.updateBaseline || hasSameFile) && { baseline }),
     unmeasured: unmeasuredLimits(limitsIn(options), merged.runs),
     ...(failure !== '' && { failure }),

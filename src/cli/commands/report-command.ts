@@ -10,11 +10,14 @@ import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { UsageError } from '../../model/errors.ts';
 import { withId } from '../../model/occurrence.ts';
 import { offering, RUN_FOLDERS, repeated } from '../../model/options/parsers.ts';
+import { DEFAULT_BASELINE } from '../../model/problem.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { answerOf } from '../../report/answer/answer.ts';
 import { findingProblemsOf } from '../../report/answer/finding-problems.ts';
 import { occurrencesInRun } from '../../report/answer/findings.ts';
 import type { CommandRuns } from '../../report/report.ts';
 import { renderWholeProblem } from '../../report/terminal/conclusion.ts';
+import { baselineIn, withPresentBaseline } from '../baseline/use-baseline.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
@@ -31,6 +34,7 @@ import {
   storedRunFolder,
 } from '../stored-runs/last-command.ts';
 import { lastResults } from '../stored-runs/last-results.ts';
+import { LAST_ANSWER_FILE, readAnswer } from '../stored-runs/read-document.ts';
 import { storedRun } from '../stored-runs/stored-run.ts';
 
 interface ReportFlags {
@@ -38,8 +42,6 @@ interface ReportFlags {
   readonly open?: true;
   readonly verbose?: true;
 }
-
-const NO_RULES = { entries: [], ignored: [], failsOnWarnings: false };
 
 const HELP: HelpPage = {
   summary: 'Show the last result again, in the terminal, as a page or as a file.',
@@ -71,7 +73,7 @@ const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): 
   const { report = flags.open ? [] : ['terminal'], open } = flags;
   const reportSpecs = withPage(report, open);
   const reports = await requestedReports(reportSpecs);
-  const commandRuns = await storedRuns(namedFolders);
+  const commandRuns = withPresentBaseline(await storedRuns(namedFolders));
   clearReportFiles(reports);
   process.exitCode = combineExitCodes(await writeReports(reports, commandRuns, flags));
   if (open) await openPage(reportSpecs, say);
@@ -85,8 +87,8 @@ const printProblems = async (words: readonly string[], flags: ReportFlags): Prom
       { hint: '`report --open` and `report --report markdown` have all problems.' },
     );
   }
-  const { problems } = await lastAnswer(say);
-  for (const problem of words.flatMap((word) => problemsNamed(word, problems, 'report'))) {
+  const { problems } = answerOf(withPresentBaseline((await lastAnswer(say)).results));
+  for (const problem of problemsNamed(words, problems, 'report')) {
     process.stdout.write(renderWholeProblem(problem, terminalOptions()));
   }
 };
@@ -96,6 +98,9 @@ const printProblems = async (words: readonly string[], flags: ReportFlags): Prom
  * them all. If another command has replaced that record, the finding is read from its run's folder.
  */
 const printFindings = async (ids: readonly string[]): Promise<void> => {
+  const stored = await readAnswer(LAST_ANSWER_FILE);
+  const { entries } = baselineIn(stored?.baseline?.file ?? DEFAULT_BASELINE);
+  const rules = { entries, ignored: [], failsOnWarnings: false };
   for (const id of ids) {
     const inLastTest = lastOccurrencesOf(id);
     const occurrences =
@@ -103,7 +108,7 @@ const printFindings = async (ids: readonly string[]): Promise<void> => {
         ? inLastTest
         : occurrencesInRun(await storedRun(resolve(folderOfFinding(id))));
     for (const problem of findingProblemsOf(withId(occurrences, id), { runs: [] })) {
-      const decided = { ...problem, ...decide(problem, NO_RULES), number: 0 };
+      const decided = { ...problem, ...decide(problem, rules), number: 0 };
       process.stdout.write(renderWholeProblem(decided, terminalOptions()));
     }
   }

@@ -22,7 +22,7 @@ import { concurrencyOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.
 import { occasionalAmong } from '../selection/selection.ts';
 import { fatalError, pairOf } from '../selection/unfit-pairs.ts';
 import { earlierRuns } from '../selection/within-budget.ts';
-import { forgetLastAnswer, writeLastAnswer } from '../stored-runs/last-answer.ts';
+import { forgetLastAnswer, newAnswerId, writeLastAnswer } from '../stored-runs/last-answer.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { markUnfinished } from '../stored-runs/unfinished-command.ts';
 import { withRefusals } from './after-refusals.ts';
@@ -67,6 +67,7 @@ export const runAll = async (
     isCustomLock: sources.length > 0,
     aside: (write) => progress.aside(write),
   });
+  const answerId = newAnswerId();
   let occasional: string[] = [];
   const resultsAfter = (endingError: unknown): CommandRuns => {
     const { runs, shard } = record.runs;
@@ -74,6 +75,7 @@ export const runAll = async (
       ...record.runs,
       ...(endingError !== undefined && failureOf(endingError)),
       ...(flags.replay !== undefined && { isReplay: true }),
+      ...(options.isRemembered && { answerId }),
       baseline,
       occasional,
       // With `--shard`, another part may measure what this one could not.

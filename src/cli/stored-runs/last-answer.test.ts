@@ -12,10 +12,10 @@ it('keeps the numbers of a test after a replay, and without its run folders', as
   const replay = { runs: [await runWith('new', 'OK')], skipped: [], isReplay: true } as const;
   writeLastAnswer(replay, expect.unreachable);
   const { problems } = await lastAnswer(expect.unreachable);
-  expect(problemsNamed('1', problems, 'report')).toMatchObject([
+  expect(problemsNamed(['1'], problems, 'report')).toMatchObject([
     { sightings: [{ where: 'recovery/killed' }] },
   ]);
-  expect(() => problemsNamed('2', problems, 'report')).toThrow('the last answer has 1 problem');
+  expect(() => problemsNamed(['2'], problems, 'report')).toThrow('the last answer has 1 problem');
 });
 
 it('has no numbers once the next command has started', async () => {

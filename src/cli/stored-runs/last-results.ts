@@ -7,14 +7,14 @@ import { RUNS } from '../../model/runs-folder.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Runs } from '../../report/report.ts';
 import { foldersRemovedError, type LastCommand, readLastCommand } from './last-command.ts';
-import { readLastAnswer } from './read-document.ts';
+import { LAST_ANSWER_FILE, readAnswer } from './read-document.ts';
 import { storedRun } from './stored-run.ts';
 import { whyUnfinished } from './unfinished-command.ts';
 
 /** A command keeps a copy of its results, so only their histories and logs go with their folders. */
 const readRuns = async ({ runs: listed }: LastCommand, say: (line: string) => void) => {
   const removed = listed.filter(({ folder }) => !existsSync(resolve(RUNS, folder)));
-  const copies = removed.length > 0 ? await readLastAnswer() : undefined;
+  const copies = removed.length > 0 ? await readAnswer(LAST_ANSWER_FILE) : undefined;
   const runs: RunResult[] = [];
   let lostFailures = 0;
   for (const entry of listed) {

@@ -24,7 +24,10 @@ export const asDocument = async (content: unknown, file: string): Promise<Runs> 
 
 export const LAST_ANSWER_FILE = 'last-test.json';
 
-export const readLastAnswer = async (): Promise<Runs | undefined> => {
-  const file = join(RUNS, LAST_ANSWER_FILE);
+export const answerFileOf = (id: string): string => `answer-${id}.json`;
+
+/** @param name that of a file in `.redlock-chaos/` */
+export const readAnswer = async (name: string): Promise<Runs | undefined> => {
+  const file = join(RUNS, name);
   return existsSync(file) ? await asDocument(readJson(file), file) : undefined;
 };

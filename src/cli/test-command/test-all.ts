@@ -37,7 +37,7 @@ import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import { StartTurns } from '../scheduling/start-turns.ts';
 import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
-import { writeLastAnswer } from '../stored-runs/last-answer.ts';
+import { newAnswerId, writeLastAnswer } from '../stored-runs/last-answer.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import {
   beginRecoveryAlone,
@@ -258,7 +258,10 @@ const conclude = async (
   // Set if the command was stopped by a signal such as Ctrl-C, or by an internal error.
   const stopError = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
   record.refusedCommands = context.pool.commandSupport.warning;
-  const concluded = record.conclude(hasDeadlinePassed && !stopError);
+  const concluded = {
+    ...record.conclude(hasDeadlinePassed && !stopError),
+    answerId: newAnswerId(),
+  };
   const report = stopError
     ? { ...concluded, ...failureOf(stopError) }
     : withUpdatedBaseline(concluded, flags, context);

@@ -2,7 +2,7 @@
 
 import { counts, worstHarm } from '../../model/harm.ts';
 import type { BaselineEntry, Problem, Sighting } from '../../model/problem.ts';
-import { isAbout, isAcceptable, isIn, unknownColumns } from './baseline-entries.ts';
+import { entryFor, isAbout, isAcceptable, isIn, unknownColumns } from './baseline-entries.ts';
 
 export type Acceptance = Pick<BaselineEntry, 'date' | 'reason'>;
 
@@ -56,4 +56,23 @@ export const withAccepted = (
     }
   }
   return all;
+};
+
+/** Gives this reason to the entries that already accept these problems. */
+export const withNewReason = (
+  entries: readonly BaselineEntry[],
+  problems: readonly Problem[],
+  acceptance: Acceptance,
+): BaselineEntry[] => {
+  const accepting = problems.flatMap((problem) =>
+    problem.sightings.flatMap((sighting) => {
+      const entry = entryFor(problem, sighting, entries);
+      return entry && isAbout(entry, problem, sighting) ? [entry] : [];
+    }),
+  );
+  return entries.map((entry) =>
+    accepting.includes(entry) && entry.reason !== acceptance.reason
+      ? { ...entry, ...acceptance }
+      : entry,
+  );
 };

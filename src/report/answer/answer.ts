@@ -100,6 +100,25 @@ const decided = (problems: readonly ExplainedProblem[], { baseline, test }: Comm
     .map((problem, index): DecidedProblem => ({ ...problem, number: index + 1 }));
 };
 
+/** A problem that the first answer did not have, such as a note on the baseline, is counted on. */
+const withFirstNumbers = (
+  problems: DecidedProblem[],
+  { numberedWith, ...results }: CommandRuns,
+): DecidedProblem[] => {
+  if (!numberedWith) return problems;
+  const baseline = { file: results.baseline?.file ?? '', entries: numberedWith };
+  const unmatched = new Set(answerOf({ ...results, baseline }).problems);
+  let lastNumber = unmatched.size;
+  return problems.map((problem) => {
+    const first = [...unmatched].find(
+      ({ id, title }) => id === problem.id && title === problem.title,
+    );
+    if (first) unmatched.delete(first);
+    else lastNumber += 1;
+    return { ...problem, number: first?.number ?? lastNumber };
+  });
+};
+
 export const answerOf = (results: CommandRuns): Answer => {
   const { runs, test } = results;
   const lock = onlyLockOf(results);
@@ -118,7 +137,7 @@ export const answerOf = (results: CommandRuns): Answer => {
     ...notesOf(results, obsolete),
   ];
   const recheck = recheckOf(test, all);
-  const problems = decided(recheck?.problems ?? all, results);
+  const problems = withFirstNumbers(decided(recheck?.problems ?? all, results), results);
   const failoverRow = situations.questions.find(({ name }) => name === 'failover');
   // A command that an error has ended exits with the code of that error, whatever it had found.
   const ending = problems.filter(({ id }) => id === 'failure');

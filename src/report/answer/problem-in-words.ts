@@ -28,14 +28,18 @@ export const isWorthAccepting = (problem: DecidedProblem): boolean =>
 /** Empty if nothing that keeps the command from passing can be accepted. */
 export const acceptOffer = ({ problems, recheck, results }: Answer): Offer[] => {
   const acceptable = problems.filter(isWorthAccepting);
-  if (acceptable.length === 0 || recheck || results.isReplay || results.shard) return [];
+  const { answerId, isReplay, shard } = results;
+  if (acceptable.length === 0 || !answerId || recheck || isReplay || shard) return [];
   // A bug should be fixed, so the offer names it only if there is nothing else.
   const others = acceptable.filter(({ cause }) => cause !== 'bug');
   const chosen = others.length > 0 ? others : acceptable;
   const isAll = chosen.length > 1 && chosen.length === acceptable.length;
   const numbers = isAll ? 'all' : chosen.map(({ number }) => number).join(' ');
   return [
-    ['To accept what you can live with:', `npx redlock-chaos accept ${numbers} --reason '…'`],
+    [
+      'To accept what you can live with:',
+      `npx redlock-chaos accept ${numbers} --answer ${answerId} --reason '…'`,
+    ],
   ];
 };
 

@@ -933,6 +933,7 @@ export const factsSchema = z.object({
   isRepeat: z.exactOptional(z.literal(true).describe('--last-failed')),
   isReplay: z.exactOptional(z.literal(true).describe('--replay')),
   baseline: z.exactOptional(z.object({ file: z.string(), entries: z.array(baselineEntry) })),
+  answerId: z.exactOptional(z.string().describe('the value for `accept --answer`')),
   occasional: z.exactOptional(
     names('the scenarios that a correct lock of this kind fails only in some runs'),
   ),

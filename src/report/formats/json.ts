@@ -203,7 +203,7 @@ const escapeUnits = (text: string): string =>
 
 export const renderJson = (results: Runs): string => {
   const { version, runs, skipped, failure, failureCode, shard, test } = results;
-  const { baseline, occasional, unmeasured, isRepeat, isReplay } = results;
+  const { baseline, occasional, unmeasured, isRepeat, isReplay, answerId } = results;
   const answer = answerOf(results);
   const customLocks = [...grouped(runs.filter(isCustomLock), ({ lock }) => lock).keys()];
   const situations = customLocks.flatMap((lock) => situationsOfLock(lock, results));
@@ -215,6 +215,7 @@ export const renderJson = (results: Runs): string => {
   const document = {
     schema: DOCUMENT_VERSION,
     version,
+    answerId,
     answer: answerEntryOf(answer),
     totals: totalsOf({ runs, skipped }),
     runs,

@@ -35,7 +35,7 @@ it('looks like this', () => {
     npx redlock-chaos run --replay .redlock-chaos/1201-0412-failover-sentinel-7f3a
     \`\`\`
 
-    To accept what you can live with: \`npx redlock-chaos accept 1 --reason '…'\`
+    To accept what you can live with: \`npx redlock-chaos accept 1 --answer a1b2c3 --reason '…'\`
 
     KNOWN UNSAFE means that the lock failed in the way that its scenario predicts. The scenario exists to show that weakness, so the run does not fail the command.
 

@@ -68,7 +68,8 @@ it('begins with what is wrong with this lock, and says what to change', () => {
      – what happens if the servers fail over (needs --on sentinel)
 
      The proof and the fix: npx redlock-chaos report 1
-     To accept what you can live with: npx redlock-chaos accept 2 3 4 --reason '…'
+     To accept what you can live with:
+       npx redlock-chaos accept 2 3 4 --answer a1b2c3 --reason '…'
 
      Your lock is not safe: it deletes another holder's key. 1 bug, 1 missing precaution and 1
      limit fail the test.
@@ -90,8 +91,10 @@ it('explains on demand what no lock of this kind survives', () => {
 
 describe('the command that accepts problems', () => {
   it('names all limits at once, and no bug beside them', () => {
-    expect(afterRun([LIMIT, PRECAUTION])).toContain("redlock-chaos accept all --reason '…'");
-    expect(afterRun([LIMIT, BUG])).toContain("redlock-chaos accept 2 --reason '…'");
+    expect(afterRun([LIMIT, PRECAUTION])).toContain(
+      "redlock-chaos accept all --answer a1b2c3 --reason '…'",
+    );
+    expect(afterRun([LIMIT, BUG])).toContain("redlock-chaos accept 2 --answer a1b2c3 --reason '…'");
   });
 
   it('is not offered if nothing fails', () => {

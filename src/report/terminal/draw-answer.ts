@@ -54,7 +54,7 @@ const nextSteps = (answer: Answer, isVerbose: boolean, style: Style): string[] =
   const hasNumbers = !results.isReplay && !recheck;
   return [
     ...(first && hasNumbers && !isVerbose
-      ? [[purpose, 'npx redlock-chaos report 1'] as const]
+      ? [[purpose, `npx redlock-chaos report ${first.number}`] as const]
       : []),
     ...acceptOffer(answer),
   ].flatMap(([text, command]) => offerLines(text, command, style));
