@@ -3,10 +3,10 @@
  * that test it. Without an argument, `init` writes a configuration for the project in the working
  * folder.
  */
-import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
-import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import { oneOf } from '../../model/options/parsers.ts';
 import { list } from '../../model/phrases.ts';
 import { starterFile } from '../../servers/runtime/package-root.ts';
@@ -14,17 +14,14 @@ import type { Choice, HelpPage } from '../help/help-page.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { FILE } from '../init/proposal.ts';
 import { schemaComment } from '../init/schema-comment.ts';
+import { type NewFile, writeNewFiles } from '../init/write-new-files.ts';
 import { STARTER_GROUPS, STARTERS, type Starter } from '../starters.ts';
 
-const copyStarterFile = (folder: string, file: string): void => {
-  try {
-    mkdirSync(dirname(file), { recursive: true });
-    const original = starterFile(folder, file);
-    if (file === FILE) writeFileSync(file, schemaComment() + readFileSync(original, 'utf8'));
-    else copyFileSync(original, file);
-  } catch (cause) {
-    throw new InfrastructureError(`cannot write ${file}: ${messageOf(cause)}`, { cause });
-  }
+const copyOf = (folder: string, path: string): NewFile => {
+  const original = starterFile(folder, path);
+  const bytes = readFileSync(original);
+  const content = path === FILE ? `${schemaComment()}${bytes}` : bytes;
+  return { path, content, mode: statSync(original).mode };
 };
 
 const indented = (...commands: readonly string[]): string =>
@@ -58,7 +55,7 @@ const writeStarter = (name: string, starter: Starter): void => {
       { hint: 'Nothing was written. Run the command in an empty folder.' },
     );
   }
-  for (const file of files) copyStarterFile(folder, file);
+  writeNewFiles(files.map((file) => copyOf(folder, file)));
   const paragraphs = [`Wrote ${list(files)}.\n${summary}.`, ...nextSteps(starter)];
   process.stdout.write(`${paragraphs.filter((text) => text !== undefined).join('\n\n')}\n`);
 };

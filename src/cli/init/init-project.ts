@@ -3,9 +3,10 @@
  * a `redlock-chaos.yaml` for it, and a program for its lock library. What it cannot find out, it leaves as a blank to fill in.
  * Nothing of the project is run, and none of its files is changed.
  */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 import { readJson } from '../../model/user-file.ts';
 import { filesInFolder, type ProjectFiles } from '../../testbed/project-files.ts';
@@ -18,6 +19,7 @@ import { configurationText, FILE, proposalInWords } from './proposal.ts';
 import { proposeApplication } from './propose-application.ts';
 import { hasKnownCommands } from './propose-processes.ts';
 import { mayBeService } from './unknown-framework.ts';
+import { writeNewFiles } from './write-new-files.ts';
 
 const checkNotConfigured = (): void => {
   const hint =
@@ -45,15 +47,6 @@ const propose = (project: ProjectFiles, paths: readonly string[]): Written => {
   return isService ? lockTestBeside(service, lockTest) : lockTestAlone(lockTest);
 };
 
-const writeNewFile = (path: string, text: string): void => {
-  try {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text, { flag: 'wx' });
-  } catch (cause) {
-    throw new InfrastructureError(`cannot write ${path}: ${messageOf(cause)}`, { cause });
-  }
-};
-
 /**
  * Writes the configuration.
  * @returns the text for the user
@@ -69,6 +62,6 @@ export const initProject = (): string => {
     });
   }
   const { files, message } = propose(filesInFolder('.'), paths);
-  for (const [path, text] of Object.entries(files)) writeNewFile(path, text);
+  writeNewFiles(Object.entries(files).map(([path, content]) => ({ path, content })));
   return message;
 };
