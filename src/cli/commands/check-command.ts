@@ -5,11 +5,13 @@
  * - The logs of any other program are searched for two workers that held one lock at the same time
  *   (see `logs/check-logs.ts`).
  */
+
 import { fstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { checkHistory } from '../../judge/check-history.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
+import { withArchivesOpened } from '../../logs/files/archives.ts';
 import { type LogFile, logFiles, STANDARD_INPUT } from '../../logs/files/log-files.ts';
 import type { AskedOptions } from '../../logs/reading/asked-options.ts';
 import { timeZone } from '../../logs/time/time-zone.ts';
@@ -151,7 +153,7 @@ const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Pro
 
 /** Judges the files and writes the reports. Resolves to the exit code. */
 export const check = async (paths: readonly string[], flags: CheckFlags): Promise<number> => {
-  const files = logFiles(paths.map(historyFileOrPath), process.stdin);
+  const files = await withArchivesOpened(logFiles(paths.map(historyFileOrPath), process.stdin));
   const [first] = files;
   if (first && (await isHistory(first))) {
     if (files.length > 1) {
@@ -243,7 +245,7 @@ const HELP: HelpPage = {
         {
           flags: '--clock-error <time>',
           description:
-            'Allow for clocks that differ by this much. Give `0ms` for the logs of one machine.',
+            'Allow for clocks that differ by this much. Give `0` for the logs of one machine.',
           byDefault: '`50ms`',
           parse: (text) => millisToNanos(parseTime('--clock-error', text, { least: 0 })),
         },
@@ -270,7 +272,7 @@ const HELP: HelpPage = {
           flags: '--ttl <time>',
           description:
             'State how long a lease lasts, so that the report can recognise an expired one.',
-          parse: lengthOfTime('--ttl'),
+          parse: lengthOfTime('--ttl', { bareUnit: 'ms' }),
         },
         OPTIONS.expect,
       ],

@@ -34,6 +34,8 @@ export interface LogFile {
   readonly bytes: number;
   /** Yields its text in UTF-8, from the beginning. */
   readonly open: () => AsyncIterable<Uint8Array>;
+  /** Yields its bytes without their compression. Only an archive needs this. */
+  readonly openBytes?: () => AsyncIterable<Uint8Array>;
   /**
    * Reports progress. While another thread reads the file, call it with the number of bytes read so
    * far.
@@ -80,7 +82,8 @@ export const logFiles = (paths: readonly string[], input: AsyncIterable<Uint8Arr
     const name = isUnique(basename(path)) ? basename(path) : path;
     const file = statSync(path);
     if (!file.isFile()) return new PipedLog(name, bytesOf(path));
-    return { name, path, bytes: file.size, open: () => textOf(path, bytesOf(path)) };
+    const openBytes = () => unpacked(path, bytesOf(path));
+    return { name, path, bytes: file.size, open: () => textOf(openBytes()), openBytes };
   });
 };
 
@@ -110,16 +113,14 @@ async function* bytesOf(path: string): AsyncGenerator<Uint8Array> {
   yield* createReadStream(path, { highWaterMark: CHUNK_BYTES });
 }
 
-/**
- * Unpacks the bytes, and converts them to UTF-8 with line feeds as line ends.
- * @throws UsageError if they cannot be read or unpacked
- */
-const textOf = (name: string, bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> =>
-  withLineFeeds(asUtf8(unpacked(name, bytes)));
+/** Converts the bytes to UTF-8 with line feeds as line ends. */
+const textOf = (bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> =>
+  withLineFeeds(asUtf8(bytes));
 
 /**
  * Reads the first bytes to recognise the compression, and then yields all bytes, unpacked if they
  * are gzip.
+ * @throws UsageError if they cannot be read or unpacked
  */
 async function* unpacked(
   name: string,
@@ -192,7 +193,8 @@ class PipedLog implements LogFile {
   readonly #unreadInput: AsyncIterator<Uint8Array>;
   readonly #copyDescriptor = unnamedFile();
   #copiedBytes = 0;
-  readonly open = (): AsyncIterable<Uint8Array> => textOf(this.name, this.#chunks());
+  readonly openBytes = (): AsyncIterable<Uint8Array> => unpacked(this.name, this.#chunks());
+  readonly open = (): AsyncIterable<Uint8Array> => textOf(this.openBytes());
 
   constructor(name: string, input: AsyncIterable<Uint8Array>) {
     this.name = name;
@@ -209,6 +211,10 @@ class PipedLog implements LogFile {
       at += size;
       yield chunk.subarray(0, size);
     }
+  }
+
+  async copyAll(): Promise<void> {
+    while (await this.#copyNextChunk());
   }
 
   /** Appends the next chunk of the pipe to the copy. Resolves to false at the end of the pipe. */
@@ -230,6 +236,16 @@ class PipedLog implements LogFile {
     return true;
   }
 }
+
+/** A log whose bytes can be had only now, as those of a file in an archive. */
+export const copiedLog = async (
+  name: string,
+  bytes: AsyncIterable<Uint8Array>,
+): Promise<LogFile> => {
+  const log = new PipedLog(name, bytes);
+  await log.copyAll();
+  return log;
+};
 
 /**
  * Opens a temporary file and deletes its name at once. The system then frees it when this process
