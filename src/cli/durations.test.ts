@@ -76,8 +76,8 @@ describe.each(ALL_OPTIONS.filter(({ name }) => name in DURATIONS))(
       }
     });
 
-    it('takes a bare number only as the milliseconds of a lease to ask for', () => {
-      if (name === '--ttl') expect(parsed(option, '3000')).toBe(3_000);
+    it('takes a bare number only as the milliseconds of a lease', () => {
+      if (name.endsWith('--ttl')) expect(parsed(option, '3000')).toBe(3_000);
       else expect(() => parsed(option, '3000')).toThrow(`${option.long} 3000: `);
     });
   },
@@ -112,6 +112,8 @@ describe('testLock', () => {
 it.each([
   ['--work', '11m', '--work 11m: too long. Give 10m or less.'],
   ['--grace', '500ms', '--grace 500ms: too short. Give 1s or more.'],
+  ['--ttl', '30d', '--ttl 30d: too long. Give 1d or less.'],
+  ['--ttl', '10', '--ttl 10: the unit is missing. Write 10s or 10ms.'],
   ['--ttl', '0', '--ttl 0: too short. Give 1ms or more.'],
 ])('names the limit that %s %s is beyond', (flag, text, sentence) => {
   const { option } = ALL_OPTIONS.find(({ name }) => name === flag) ?? {};

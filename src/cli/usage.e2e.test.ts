@@ -42,7 +42,7 @@ describe('bad input', () => {
     ],
     [
       'a ttl shorter than the drift',
-      [...FAILOVER, '--lock', 'redlock', '--ttl', '2'],
+      [...FAILOVER, '--lock', 'redlock', '--ttl', '2ms'],
       /--ttl 2: not longer than the drift/,
     ],
     ['a negative ttl', [...FAILOVER, '--ttl', '-5'], /--ttl -5/],

@@ -4,7 +4,11 @@
  */
 
 import { InfrastructureError, messageOf, TooLateError } from './errors.ts';
-import { clockFrom, type Millis, nanosToMillis } from './time.ts';
+import { clockFrom, LONGEST_TIMER, type Millis, nanosToMillis } from './time.ts';
+
+/** A limit may be a multiple of a time that the user has written, and so be very long. */
+const startTimer = (fire: () => void, delay: Millis): NodeJS.Timeout =>
+  setTimeout(fire, Math.min(delay, LONGEST_TIMER));
 
 /** Resolves after the duration, or rejects as soon as `signal` aborts. */
 export const pause = (duration: Millis, signal?: AbortSignal): Promise<void> =>
@@ -14,7 +18,7 @@ export const pause = (duration: Millis, signal?: AbortSignal): Promise<void> =>
       clearTimeout(timer);
       reject(signal?.reason);
     };
-    const timer = setTimeout(() => {
+    const timer = startTimer(() => {
       signal?.removeEventListener('abort', stop);
       resolve();
     }, duration);
@@ -28,7 +32,7 @@ export const pause = (duration: Millis, signal?: AbortSignal): Promise<void> =>
  */
 export const abortedAfter = (limit: Millis, signal?: AbortSignal): AbortSignal => {
   const late = new AbortController();
-  setTimeout(() => late.abort(new TooLateError(`not within ${limit} ms`)), limit).unref();
+  startTimer(() => late.abort(new TooLateError(`not within ${limit} ms`)), limit).unref();
   return signal ? AbortSignal.any([late.signal, signal]) : late.signal;
 };
 
@@ -61,7 +65,7 @@ export const within = <T>(
       );
     // If this process was stopped for a while, the answer may have arrived unread. `setImmediate`
     // lets it be read first.
-    const timer = setTimeout(() => setImmediate(expire), limit);
+    const timer = startTimer(() => setImmediate(expire), limit);
     work.then((result) => {
       cleanUp();
       resolve(result);
@@ -100,7 +104,7 @@ export const until = async <T>(
   every: Millis = 10,
 ): Promise<T> => {
   let isLate = false;
-  const timer = setTimeout(() => {
+  const timer = startTimer(() => {
     isLate = true;
   }, limit);
   try {

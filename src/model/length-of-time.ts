@@ -14,10 +14,19 @@ const UNITS = [
   { symbol: 'ms', spelling: 'ms', length: 1 },
 ] as const;
 
+const HOW_TO_WRITE = 'Write a number with its unit, such as 500ms, 90s, 1m30s or 1h.';
+
 /** Each unit at most once, and the larger ones first. */
-export const TIME_PATTERN = new RegExp(
+const TIME_PATTERN = new RegExp(
   `^(?=\\d)${UNITS.map(({ spelling }) => `(?:(\\d{1,9}(?:\\.\\d+)?) *${spelling} *)?`).join('')}$`,
 );
+
+/** The JSON Schema of such a text. Editors show `errorMessage` in place of the pattern. */
+export const timeJsonSchema = ({ isSigned = false } = {}) => ({
+  type: 'string',
+  pattern: TIME_PATTERN.source.replace('^', isSigned ? '^[+-]?' : '^'),
+  errorMessage: HOW_TO_WRITE,
+});
 
 /** Undefined if the text is no length of time. */
 export const millisIn = (text: string): Millis | undefined => {
@@ -36,9 +45,24 @@ export interface TimeLimits {
   /** Default: 1 ms. */
   readonly least?: Millis;
   readonly most?: Millis;
-  /** Without this, a number that has no unit is refused, since `30` could mean 30 s or 30 ms. */
+  /**
+   * Takes a number without a unit for milliseconds, from `LEAST_BARE_NUMBER` on. Any other such
+   * number but 0 is refused, since `30` could mean 30 s or 30 ms.
+   */
   readonly bareUnit?: 'ms';
 }
+
+export const LEAST_BARE_NUMBER = 1_000;
+
+const withUnit = (option: string, text: string, bareUnit: TimeLimits['bareUnit']): string => {
+  if (!/^\d+$/.test(text)) return text;
+  const number = Number(text);
+  if (number === 0 || (bareUnit && number >= LEAST_BARE_NUMBER)) return `${text}ms`;
+  if (!bareUnit) return text;
+  throw new UsageError(`${option} ${text}: the unit is missing`, {
+    hint: `Write ${text}s or ${text}ms.`,
+  });
+};
 
 /**
  * Parses the value of an option, and rounds it to whole milliseconds.
@@ -49,10 +73,10 @@ export const parseTime = (
   text: string,
   { least = 1, most = Number.POSITIVE_INFINITY, bareUnit }: TimeLimits = {},
 ): Millis => {
-  const exact = millisIn(bareUnit && /^\d+$/.test(text) ? text + bareUnit : text);
+  const exact = millisIn(withUnit(option, text, bareUnit));
   if (exact === undefined) {
     throw new UsageError(`${option} ${text}: not a length of time`, {
-      hint: 'Write a number with its unit, such as 500ms, 90s, 1m30s or 1h.',
+      hint: HOW_TO_WRITE,
     });
   }
   const time = Math.round(exact);

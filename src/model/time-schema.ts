@@ -1,7 +1,7 @@
 /** Validates a length of time in a scenario: a number of milliseconds, or a text such as `2s`. */
 
 import { z } from 'zod';
-import { millisIn, TIME_PATTERN } from './length-of-time.ts';
+import { millisIn, timeJsonSchema } from './length-of-time.ts';
 
 const EXPECTED = 'a length of time, such as 500ms or 2s';
 
@@ -23,5 +23,5 @@ const toMillis = (value: unknown, context: z.RefinementCtx): unknown => {
 export const timeSchema = (millis: z.ZodNumber): z.ZodType<number> =>
   z.preprocess(toMillis, millis).meta({
     type: [millis.format === 'safeint' ? 'integer' : 'number', 'string'],
-    pattern: TIME_PATTERN.source.replace('^', '^[+-]?'),
+    pattern: timeJsonSchema({ isSigned: true }).pattern,
   });

@@ -12,7 +12,7 @@ import { FAILOVER_SITUATIONS } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import { say } from '../output/output.ts';
-import type { RunFlags } from '../run-flags.ts';
+import { ALL, type RunFlags } from '../run-flags.ts';
 import { resolveName } from '../selection/resolve-name.ts';
 import { isPartlyChosen } from '../test-command/choose-situations.ts';
 import { runTestCommand } from './test-command.ts';
@@ -80,7 +80,7 @@ export const runAsTest = (
       hint: `Leave it out. Here this command does what \`test --only ${names.join()}\` does.`,
     });
   }
-  const chosen = typed.only ?? names;
+  const chosen = typed.only && !typed.only.includes(ALL) ? typed.only : names;
   const other = chosen.find((name) => !isPartlyChosen(resolveName(name, scenarios), names));
   if (other !== undefined) {
     throw new UsageError(`--only ${other}: this command tests only ${list(names)}`, {

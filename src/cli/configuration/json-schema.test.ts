@@ -57,7 +57,9 @@ const SAMPLES: Partial<Record<OptionName, string>> = {
 const sampleOf = (name: OptionName): string => {
   const { flags, parse } = withChoices(OPTIONS[name]);
   if (!flags.includes(' <') && !parse) return 'true';
-  const ofForm = { integer: '2', time: '2s', choice: undefined }[parse?.form?.kind ?? 'choice'];
+  const ofForm = { integer: '2', time: '2s', choice: undefined, names: undefined }[
+    parse?.form?.kind ?? 'choice'
+  ];
   return SAMPLES[name] ?? ofForm ?? parse?.values?.at(-1) ?? 'text';
 };
 
@@ -84,6 +86,18 @@ it.each([
   'ttl: 3000',
   'on: redis',
   'keep: true',
+  'settle: 0',
+  'setup: true',
+  'report: { junit: junit.xml }',
+  'report: [terminal, { html: report.html }]',
+  'processes: { web: [node, a.js] }',
+  'data: pg',
+  'data: memcached -p {port}',
+  'skip: clock-jump,long-outage',
+  'only: all',
+  'require: [recovery/killed-cache, holder-dies]',
+  'scenario: [mine.yaml]\nskip: my-story',
+  'lock: redlock,./mine.mjs',
   'for: 1h 30m',
   'command: [app, --port, {listen}]',
   'env:\n  PORT: {listen}\n  DEBUG: true\n  PATH:',
@@ -112,6 +126,14 @@ it.each([
   'for: 30',
   'for: soon',
   'ttl: 0',
+  'ttl: 10',
+  'setup: ""',
+  'data: postgress',
+  'skip: nosuch',
+  'skip: all',
+  'only: recovery,nosuch',
+  'scenario: failovr',
+  'lock: redlok',
   'ttl:',
   'verbose: much',
   'setup: { run: ./migrate }',
@@ -131,4 +153,9 @@ it.each([
   'lock-test: { command: ./worker, tll: 10s }',
 ])('refuses %j, as the reader does', (yaml) => {
   expect(opinionsOn(yaml)).toEqual(REFUSED);
+});
+
+it('reads a list as the words of a process', () => {
+  writeFileSync('redlock-chaos.yaml', 'processes: { web: [node, my app.js] }');
+  expect(readConfiguration(SCENARIOS).flags.process).toEqual({ web: "node 'my app.js'" });
 });

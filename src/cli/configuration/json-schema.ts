@@ -3,11 +3,15 @@
  * complete and check its keys. `npm run docs` writes it to docs/configuration.schema.json.
  *
  * The reader takes every scalar as text, so it also accepts spellings such as `jobs: "2"` and
- * `for: 1H`. The schema asks for the plain ones, which keeps an editor's messages simple.
+ * `for: 1H`. The schema asks for the plain ones, which keeps an editor's messages simple. A text
+ * with a syntax of its own, such as a threshold, is checked only by its parser.
  */
+
+import { isDeepStrictEqual } from 'node:util';
 import { SOURCE_KINDS } from '../../logs/sources/log-source.ts';
-import { TIME_PATTERN } from '../../model/length-of-time.ts';
-import type { OptionSpec } from '../../model/options/option.ts';
+import { LEAST_BARE_NUMBER, type TimeLimits, timeJsonSchema } from '../../model/length-of-time.ts';
+import type { OptionSpec, Parser } from '../../model/options/option.ts';
+import { SCENARIO_FILE_PATTERN } from '../../model/options/parsers.ts';
 import { OPTIONS, type OptionName } from '../../model/options/table.ts';
 import { withChoices } from '../help/options-of-table.ts';
 import { COMMAND, CONFIGURABLE, keyOf, LOCK_TEST, SOURCES } from './configuration-keys.ts';
@@ -15,8 +19,8 @@ import { KEYS_OF_REQUEST, KEYS_OF_SOURCE, OTHER_KEYS } from './key-meanings.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
 
-/** YAML reads a text such as `8.4` as a number. */
-const TEXT = { type: ['string', 'number'] };
+/** YAML reads a text such as `8.4` as a number, and the command `true` as a boolean. */
+const TEXT = { type: ['string', 'number', 'boolean'], minLength: 1 };
 /** The reader takes `{listen}` and `{"id": 7}` as they are written, although YAML sees a map. */
 const ANY_VALUE = {};
 
@@ -47,12 +51,6 @@ const REQUEST_LINE = {
   errorMessage: 'Write a method and a path, such as POST /orders.',
 };
 
-const TIME = {
-  type: 'string',
-  pattern: TIME_PATTERN.source,
-  errorMessage: 'Write a number with its unit, such as 500ms, 90s or 1h.',
-};
-
 const SHAPES_IN_REQUEST: Readonly<Record<string, Schema>> = {
   send: REQUEST_LINE,
   headers: oneOrList(ref('namedValues')),
@@ -73,7 +71,7 @@ const DEFINITIONS = {
     ),
     anyOf: [{ required: ['enter'] }, { required: ['holds'] }],
   },
-  time: TIME,
+  time: timeJsonSchema(),
 };
 
 /**
@@ -104,19 +102,51 @@ const REQUESTS = {
   ],
 };
 
-/** The values that an editor suggests for the options that take any text. */
-const SUGGESTIONS = CONFIGURABLE.flatMap((name) => {
-  const { form, values } = withChoices(OPTIONS[name]).parse ?? {};
-  return values && !form ? [{ key: keyOf(name), values }] : [];
+const namesPattern = (values: readonly string[], others: readonly string[]): string =>
+  `^(?:(?:${[...values, ...others].join('|')})(?:, ?|$))+$`;
+
+/** The schema of a text for which an editor suggests values. Undefined for any other value. */
+const suggestingSchemaOf = ({ form, values }: Pick<Parser, 'form' | 'values'> = {}) => {
+  if (!values || (form && form.kind !== 'names')) return undefined;
+  if (!form) return { ...TEXT, examples: values };
+  return {
+    type: 'string',
+    pattern: namesPattern(values, form.others),
+    errorMessage: 'This name is not known. `npx redlock-chaos list` lists them all.',
+    examples: values,
+  };
+};
+
+const SUGGESTING = CONFIGURABLE.flatMap((name) => {
+  const schema = suggestingSchemaOf(withChoices(OPTIONS[name]).parse);
+  return schema ? [{ key: keyOf(name), schema }] : [];
 });
 
-/** Options with the same suggestions share the definition of the first, since some are long. */
-const definitionFor = (values: readonly string[] | undefined): string | undefined =>
-  SUGGESTIONS.find((other) => other.values.join() === values?.join())?.key;
+/** Options with the same values share the definition of the first, since some are long. */
+const definitionFor = (parse: OptionSpec['parse']): string | undefined =>
+  SUGGESTING.find(({ schema }) => isDeepStrictEqual(schema, suggestingSchemaOf(parse)))?.key;
 
-const SUGGESTED_TEXTS = SUGGESTIONS.filter(({ key, values }) => definitionFor(values) === key).map(
-  ({ key, values }) => [key, { ...TEXT, examples: values }],
-);
+const SUGGESTED_TEXTS = SUGGESTING.filter(
+  (one) => SUGGESTING.find(({ schema }) => isDeepStrictEqual(schema, one.schema)) === one,
+).map(({ key, schema }) => [key, schema]);
+
+const KNOWN_SKIPS = ref(String(definitionFor(OPTIONS.skip.parse)));
+const SUGGESTED_SKIPS = { anyOf: [KNOWN_SKIPS, TEXT] };
+const FILE_IN_LIST = { type: 'string', pattern: `(?:^|,)(?:${SCENARIO_FILE_PATTERN})(?:,|$)` };
+
+/** `skip` may have any name only beside a scenario file, whose scenarios no editor knows. */
+const SKIP_RULE = {
+  if: {
+    required: ['scenario'],
+    properties: { scenario: { anyOf: [FILE_IN_LIST, { type: 'array', contains: FILE_IN_LIST }] } },
+  },
+  else: { properties: { skip: oneOrList(KNOWN_SKIPS) } },
+};
+
+const bareNumbersOf = ({ least, most, bareUnit }: TimeLimits): Schema[] => [
+  ...(least === 0 ? [{ const: 0 }] : []),
+  ...(bareUnit ? [{ type: 'integer', minimum: LEAST_BARE_NUMBER, maximum: most }] : []),
+];
 
 /** The schema of one value, as the option's parser describes it. */
 const valueSchemaOf = ({ parse }: OptionSpec): Schema => {
@@ -125,11 +155,13 @@ const valueSchemaOf = ({ parse }: OptionSpec): Schema => {
     case 'integer':
       return { type: 'integer', maximum: form.most };
     case 'choice':
-      return { enum: form.choices };
+      return form.orPattern
+        ? { anyOf: [{ enum: form.choices }, { type: 'string', pattern: form.orPattern }] }
+        : { enum: form.choices };
     case 'time':
-      return { anyOf: [ref('time'), ...(form.bareUnit ? [{ type: 'integer', minimum: 1 }] : [])] };
+      return { anyOf: [ref('time'), ...bareNumbersOf(form)] };
     default: {
-      const definition = definitionFor(parse?.values);
+      const definition = definitionFor(parse);
       return definition ? ref(definition) : TEXT;
     }
   }
@@ -140,7 +172,9 @@ const shapeOf = (name: OptionName, spec: OptionSpec): Schema => {
   const value = valueSchemaOf(spec);
   if (name === 'request') return REQUESTS;
   if (mergesByName) return oneOrList(ref('namedValues'));
-  if (inFile === 'named code') return oneOrList({ anyOf: [TEXT, mapOf(TEXT)] });
+  if (inFile === 'named code') return oneOrList({ anyOf: [TEXT, mapOf(oneOrList(TEXT))] });
+  if (repeats && /<name\[?=/.test(flags)) return oneOrList({ anyOf: [value, mapOf(TEXT)] });
+  if (name === 'skip') return oneOrList(SUGGESTED_SKIPS);
   if (inFile === 'text' && !parse) return ANY_VALUE;
   if (repeats) return oneOrList(value);
   // Draft 7 ignores a description that stands beside `$ref`.
@@ -179,6 +213,7 @@ const configurationSchema = (): Schema => ({
     ...Object.fromEntries(CONFIGURABLE.flatMap(propertiesOf)),
   },
   additionalProperties: false,
+  ...SKIP_RULE,
   dependencies: Object.fromEntries(EXCLUSIONS),
   definitions: { ...DEFINITIONS, ...Object.fromEntries(SUGGESTED_TEXTS) },
 });

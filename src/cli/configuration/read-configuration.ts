@@ -15,6 +15,7 @@ import { isModule } from '../../model/options/parsers.ts';
 import { ONLY_OF_TEST, OPTIONS, type OptionName } from '../../model/options/table.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { shellWords } from '../../model/shell-words.ts';
 import { parseThreshold } from '../../model/threshold.ts';
 import { readJson, readUserText, readYamlFile } from '../../model/user-file.ts';
 import { findByName, similarName } from '../../run/planning/find-by-name.ts';
@@ -182,9 +183,13 @@ const textsOf = (name: string, value: unknown): string[] => {
   // `--accept` is written `scenario: reason`. A key without a value stands alone, as in
   // `--env NAME`.
   const separator = name === 'accept' ? ': ' : '=';
-  return Object.entries(value).map(([key, item]) =>
-    item === null ? key : `${key}${separator}${textOf(`--${name} ${key}`, item)}`,
-  );
+  return Object.entries(value).map(([key, item]) => {
+    if (item === null) return key;
+    const toText = (part: unknown): string => textOf(`--${name} ${key}`, part);
+    // As in `command`, a list has the words of a command.
+    const isWords = Array.isArray(item) && formOf(name) === 'named code';
+    return `${key}${separator}${isWords ? shellWords(item.map(toText)) : toText(item)}`;
+  });
 };
 
 /**
@@ -241,7 +246,8 @@ const checkValues = (
   for (const name of scenario) {
     if (name !== ALL && !isScenarioFile(name)) resolveName(name, scenarios);
   }
-  for (const name of [...only, ...require, ...skip]) resolveName(name, scenarios);
+  for (const name of [...only.filter((one) => one !== ALL), ...require, ...skip])
+    resolveName(name, scenarios);
   for (const name of lock) {
     if (!isModule(name)) findByName('lock', name, LOCKS);
   }

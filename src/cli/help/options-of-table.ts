@@ -26,11 +26,12 @@ export const withChoices = (spec: OptionSpec): OptionSpec => {
     reports: Object.keys(REPORTS),
     causes: CAUSE_NAMES,
   }[spec.choices];
+  const form = spec.parse?.form;
   const listed = choices.map((name) => `\`${name}\``).join(', ');
   return {
     ...spec,
     description: spec.description.replace('{choices}', listed),
-    parse: offering(choices, spec.parse ?? anyText),
+    parse: Object.assign(offering(choices, spec.parse ?? anyText), form && { form }),
   };
 };
 

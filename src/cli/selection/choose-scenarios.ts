@@ -79,6 +79,9 @@ export const chooseScenarios = async (
   catalogue: readonly Scenario[],
 ): Promise<ChosenScenarios> => {
   const { scenario: requestedNames = [ALL], skip = [] } = flags;
+  if (requestedNames.length === 0) {
+    throw new UsageError('--scenario names no scenario', { hint: 'Such as --scenario failover.' });
+  }
   const { scenarios: requested, wrongNames } = await findScenarios(
     requestedNames,
     catalogue,

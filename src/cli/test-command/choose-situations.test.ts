@@ -75,7 +75,10 @@ it.each<[Flags, string]>([
   [{ skip: ['recovry'] }, 'no scenario is called "recovry"'],
   [{ skip: ['latencyy'] }, 'no scenario is called "latencyy"'],
   [{ only: ['recovery/closed-dta'] }, 'these servers have no such failover'],
-  [{ on: 'sentinel', only: ['recovery/demoted'] }, '--only recovery/demoted: Sentinel closes'],
+  [
+    { on: 'sentinel', only: ['recovery/demoted'] },
+    'recovery/demoted cannot be tested: Sentinel closes',
+  ],
   [{ only: ['recovery/closed-data'], skip: ['recovery/closed'] }, 'asks for what --skip'],
   [{ require: ['failover'], skip: ['failover/all'] }, '--require failover asks for what'],
   [
@@ -130,4 +133,9 @@ it('lets a typed kind win over a skip of the configuration', () => {
     { flags: { skip: ['recovery/all', 'recovery/closed', 'latency'] }, command: [] },
   );
   expect(flags.skip).toEqual(['recovery/closed', 'latency']);
+});
+
+it('leaves nothing out for --only all, and still tests the names beside it', () => {
+  expect(decoded({ only: ['all'] })).toEqual(decoded({}));
+  expect(decoded({ only: ['all', 'long-outage'] })).toEqual(decoded({ require: ['long-outage'] }));
 });

@@ -53,20 +53,28 @@ const checkRequiredAreChosen = (required: readonly string[], only: readonly stri
 };
 
 const checkLaggingStandby = (
-  flag: string,
   names: readonly string[],
   { on, data, server, stack: composeFiles }: RunFlags,
 ): void => {
   const named = [on, data, standaloneDatabaseIn(server)];
   const mayHaveStandby = composeFiles || named.includes('postgresql') || named.includes('mysql');
   if (!names.some((name) => fullNameOf(name) === LAGGING_STANDBY) || mayHaveStandby) return;
-  throw new UsageError(`${flag} ${LAGGING_STANDBY} needs PostgreSQL or MySQL with a standby`, {
+  throw new UsageError(`${LAGGING_STANDBY} needs PostgreSQL or MySQL with a standby`, {
     hint: 'Give postgresql or mysql to --on or --data, or name a compose file with --stack.',
   });
 };
 
+/** `--only all` leaves nothing out. The names beside it are still asked for. */
+const withoutOnlyAll = (flags: RunFlags): RunFlags => {
+  const { only, ...others } = flags;
+  if (!only?.includes(ALL)) return flags;
+  const named = only.filter((name) => name !== ALL);
+  return named.length > 0 ? { ...others, require: [...(flags.require ?? []), ...named] } : others;
+};
+
 /** @throws UsageError for an unknown name, and if the three options contradict each other */
-export const withChosenSituations = (flags: RunFlags, scenarios: readonly Scenario[]): RunFlags => {
+export const withChosenSituations = (given: RunFlags, scenarios: readonly Scenario[]): RunFlags => {
+  const flags = withoutOnlyAll(given);
   const { scenario = [ALL] } = flags;
   const typed = { only: flags.only ?? [], require: flags.require ?? [], skip: flags.skip ?? [] };
   const resolve = (name: string): string => resolveName(name, scenarios);
@@ -79,7 +87,7 @@ export const withChosenSituations = (flags: RunFlags, scenarios: readonly Scenar
   const skip = unique(typed.skip.map(resolveSkipped));
   for (const option of ['only', 'require'] as const) {
     checkNotSkipped(`--${option}`, typed[option], typed.skip);
-    checkLaggingStandby(`--${option}`, typed[option], flags);
+    checkLaggingStandby(typed[option], flags);
   }
   checkRequiredAreChosen(typed.require, typed.only);
   const asked = unique([...only, ...required]);

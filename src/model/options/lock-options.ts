@@ -1,11 +1,12 @@
 /** The options that describe a lock: its lease, what it promises, and how the test sees it. */
 
+import { LONGEST_TIMEOUT } from '../long-wait.ts';
 import { parsePeriod } from '../period.ts';
 import { MOST_CONTENDERS } from '../scenario.ts';
 import type { Millis } from '../time.ts';
 import type { OptionTable } from './option.ts';
 import { lengthOfTime, nameAndValue, repeated, wholeNumber } from './parsers.ts';
-import { BOOLEAN, isNames, text, wholeNumberFrom } from './rules.ts';
+import { BOOLEAN, isNames, MILLIS_UP_TO_A_DAY, text, wholeNumberFrom } from './rules.ts';
 
 /** A lock that can renew its lease for this long can do so for ever. */
 const LONGEST_WORK: Millis = 600_000;
@@ -20,12 +21,12 @@ export const LOCK_OPTIONS = {
   ttl: {
     flags: '--ttl <time>',
     description:
-      "Ask for a lease of this length, such as `10s`. In a test of the data, give your application's longest lease or timeout. A bare number means milliseconds.",
+      "Ask for a lease of this length, such as `10s`, up to `1d`. In a test of the data, give your application's longest lease or timeout. A bare number from 1000 on means milliseconds.",
     byDefault: "the scenario's lease, or `2s` in a test of the data",
-    parse: lengthOfTime('--ttl', { bareUnit: 'ms' }),
+    parse: lengthOfTime('--ttl', { bareUnit: 'ms', most: LONGEST_TIMEOUT }),
     topic: 'lock',
     commands: ['test', 'run', 'hunt'],
-    api: wholeNumberFrom(1),
+    api: MILLIS_UP_TO_A_DAY,
     stored: 'recipe',
     changesVerdict: true,
   },

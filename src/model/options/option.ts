@@ -6,10 +6,12 @@ import type { OptionRule } from './rules.ts';
 export type ValueForm =
   | { readonly kind: 'integer'; readonly most?: number | undefined }
   | ({ readonly kind: 'time' } & TimeLimits)
-  | { readonly kind: 'choice'; readonly choices: readonly string[] };
+  | { readonly kind: 'choice'; readonly choices: readonly string[]; readonly orPattern?: string }
+  /** A list with commas. Each name is one of the parser's `values`, or matches one of `others`. */
+  | { readonly kind: 'names'; readonly others: readonly string[] };
 
 /** For an option that may be repeated, `before` is the result so far. */
-type Parser = ((text: string, before: never) => unknown) & {
+export type Parser = ((text: string, before: never) => unknown) & {
   readonly form?: ValueForm;
   /** What Tab completion and editors suggest. */
   readonly values?: readonly string[];

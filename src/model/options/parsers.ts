@@ -9,6 +9,7 @@ import { extname } from 'node:path';
 import { UsageError } from '../errors.ts';
 import { parseTime, type TimeLimits } from '../length-of-time.ts';
 import { LONGEST_TIMEOUT } from '../long-wait.ts';
+import { FAILOVERS_OF_ONE_SERVER, TREE_NAMES } from '../name-tree.ts';
 import type { Millis } from '../time.ts';
 import type { ValueForm } from './option.ts';
 import { isDatabaseAddress, isServerAddress } from './rules.ts';
@@ -145,6 +146,11 @@ export const timeAsWritten = (option: string, limits: TimeLimits) =>
 
 export const timeout = (option: string) => lengthOfTime(option, { most: LONGEST_TIMEOUT });
 
+/** These three describe one name in a list to the JSON schema. */
+export const MODULE_PATTERN = '[^,]*[/\\\\][^,]*|[^,]+\\.[cm]?[jt]s';
+export const SCENARIO_FILE_PATTERN = `${MODULE_PATTERN}|[^,]+\\.(?:ya?ml|json)`;
+const KIND_OF_SERVER_PATTERN = `recovery/(?:${FAILOVERS_OF_ONE_SERVER.join('|')})-[^,/]+`;
+
 const MODULE_EXTENSIONS = ['.mjs', '.js', '.cjs', '.ts', '.mts', '.cts'];
 /** Whether the name is the path of a user's module, rather than a built-in lock or report. */
 export const isModule = (name: string): boolean =>
@@ -155,6 +161,16 @@ export const names = (text: string, before: readonly string[] = []): string[] =>
   ...before,
   ...text.split(',').filter((name) => name !== ''),
 ];
+
+/** Collects the names of groups and scenarios. They are looked up later. */
+export const treeNames = ({ takesAll = false, takesFiles = false } = {}) =>
+  taking(
+    {
+      kind: 'names',
+      others: [KIND_OF_SERVER_PATTERN, ...(takesFiles ? [SCENARIO_FILE_PATTERN] : [])],
+    },
+    offering(takesAll ? ['all', ...TREE_NAMES] : TREE_NAMES, names),
+  );
 
 export const tableNames = (text: string, before: readonly string[] = []): string[] => {
   const tables = text.split(/[\s,]+/).filter((name) => name !== '');

@@ -87,3 +87,8 @@ export const TIMEOUT: OptionRule = [
   'a number of milliseconds, from one second to 24 hours',
   (value) => typeof value === 'number' && value >= 1_000 && value <= LONGEST_TIMEOUT,
 ];
+
+export const MILLIS_UP_TO_A_DAY: OptionRule = [
+  'a whole number of milliseconds, from 1 to those of 24 hours',
+  (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= LONGEST_TIMEOUT,
+];

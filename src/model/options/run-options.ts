@@ -2,7 +2,6 @@
 
 import { UsageError } from '../errors.ts';
 import { BREACH_NAMES, VIOLATIONS } from '../failures.ts';
-import { TREE_NAMES } from '../name-tree.ts';
 import { DEFAULT_BASELINE } from '../problem.ts';
 import type { OptionTable } from './option.ts';
 import {
@@ -17,9 +16,18 @@ import {
   repeated,
   shard,
   timeout,
+  treeNames,
   wholeNumber,
 } from './parsers.ts';
-import { BOOLEAN, listOf, recordOf, TIMEOUT, text, wholeNumberFrom } from './rules.ts';
+import {
+  BOOLEAN,
+  listOf,
+  MILLIS_UP_TO_A_DAY,
+  recordOf,
+  TIMEOUT,
+  text,
+  wholeNumberFrom,
+} from './rules.ts';
 
 /** All runs are planned in advance, and their results stay in memory for the report. */
 const MOST_TRIALS = 10_000;
@@ -135,7 +143,7 @@ export const RUN_OPTIONS = {
     flags: '--require <names>',
     description:
       'Let the test pass only if it has tested these groups or scenarios, such as `holder-dies,recovery`. If one of them runs only on request, naming it here adds it to the test.',
-    parse: offering(TREE_NAMES, names),
+    parse: treeNames(),
     repeats: true,
     topic: 'passes',
     commands: ['test'],
@@ -147,9 +155,9 @@ export const RUN_OPTIONS = {
   only: {
     flags: '--only <names>',
     description:
-      'Test only these groups or scenarios, such as `recovery` or `demoted`. `npx redlock-chaos list` prints their names.',
+      'Test only these groups or scenarios, such as `recovery` or `demoted`, or `all`. `npx redlock-chaos list` prints their names.',
     byDefault: 'all scenarios that fit your program, except those that run only on request',
-    parse: offering(TREE_NAMES, names),
+    parse: treeNames({ takesAll: true }),
     variants: {
       hunt: {
         flags: '--only <part>',
@@ -173,10 +181,10 @@ export const RUN_OPTIONS = {
     description:
       'Fail if an instance needs longer than this to work again after a new primary is promoted.',
     byDefault: 'it fails if it is still stuck after 90 s',
-    parse: lengthOfTime('--recover-within'),
+    parse: timeout('--recover-within'),
     topic: 'passes',
     commands: ['test'],
-    api: wholeNumberFrom(1),
+    api: MILLIS_UP_TO_A_DAY,
     apiMethods: ['test'],
     stored: 'never',
     changesVerdict: true,
@@ -355,7 +363,7 @@ export const RUN_OPTIONS = {
   skip: {
     flags: '--skip <names>',
     description: 'Leave out these groups or scenarios, such as `clock-jump,long-outage`.',
-    parse: offering(TREE_NAMES, names),
+    parse: treeNames(),
     repeats: true,
     topic: 'choice',
     commands: ['test', 'run'],

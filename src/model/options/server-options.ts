@@ -4,7 +4,6 @@
  */
 import { DATABASES, STANDALONE_DATABASES } from '../data.ts';
 import { UsageError } from '../errors.ts';
-import { TREE_NAMES } from '../name-tree.ts';
 import { hasPlaceholder } from '../placeholder.ts';
 import { redisVersionIn, versionAsOption } from '../redis-version.ts';
 import {
@@ -18,6 +17,7 @@ import type { OptionTable } from './option.ts';
 import {
   databaseAddresses,
   ipAddress,
+  MODULE_PATTERN,
   names,
   offering,
   oneOf,
@@ -25,6 +25,7 @@ import {
   serverAddresses,
   taking,
   timeout,
+  treeNames,
   variable,
 } from './parsers.ts';
 import {
@@ -134,15 +135,9 @@ export const parseOnOption = (text: string, earlier?: string): string => {
   );
 };
 
-const DATABASE_SPELLINGS: Readonly<Record<string, Product>> = {
-  redis: 'redis',
-  postgresql: 'postgresql',
-  postgres: 'postgresql',
-  mysql: 'mysql',
-  mariadb: 'mysql',
-  mongodb: 'mongodb',
-  mongo: 'mongodb',
-};
+const DATABASE_SPELLINGS = new Map<string, Product>(
+  PRODUCTS.flatMap((product) => [product, ...synonymsOf(product)].map((name) => [name, product])),
+);
 
 /**
  * Parses `--data`: the name of a known database, or a command that starts a server.
@@ -155,7 +150,8 @@ export const dataServerIn = (text: string, earlier?: string): string => {
     });
   }
   const name = text.trim().toLowerCase();
-  if (Object.hasOwn(DATABASE_SPELLINGS, name)) return DATABASE_SPELLINGS[name] as Product;
+  const product = DATABASE_SPELLINGS.get(name);
+  if (product) return product;
   if (hasPlaceholder(text, '{port}')) return text;
   throw new UsageError(`--data ${text}: neither a known database nor a command with {port}`, {
     hint: "Use postgresql, mysql, mongodb, redis, or a start command such as 'memcached -l {host} -p {port}'.",
@@ -183,7 +179,7 @@ export const SERVERS_OPTIONS = {
     flags: '-s, --scenario <names>',
     description:
       'Run these scenarios or groups, with commas between them. Give names from `npx redlock-chaos list`, `all`, or scenario files of your own in YAML or TypeScript.',
-    parse: offering(['all', ...TREE_NAMES], names),
+    parse: treeNames({ takesAll: true, takesFiles: true }),
     repeats: true,
     topic: 'choice',
     commands: ['run'],
@@ -195,7 +191,10 @@ export const SERVERS_OPTIONS = {
     description:
       'Test these built-in locks, or these JavaScript or TypeScript modules, such as `./lock.mjs`.',
     byDefault: 'the locks that each scenario names',
-    parse: names,
+    parse: taking(
+      { kind: 'names', others: [MODULE_PATTERN] },
+      (text: string, before?: readonly string[]) => names(text, before),
+    ),
     choices: 'locks',
     variants: {
       test: {
@@ -233,7 +232,10 @@ export const SERVERS_OPTIONS = {
     flags: '--data <database>',
     description:
       'Start a second server for your data: `postgresql`, `mysql`, `mongodb`, `redis`, or a command that starts one on `{port}`.',
-    parse: offering(PRODUCTS, dataServerIn),
+    parse: taking(
+      { kind: 'choice', choices: [...DATABASE_SPELLINGS.keys()], orPattern: '\\{port\\}' },
+      offering(PRODUCTS, dataServerIn),
+    ),
     topic: 'servers',
     commands: ['test', 'run', 'hunt'],
     api: text("'postgresql', 'mysql', 'mongodb', 'redis' or a start command"),

@@ -32,14 +32,15 @@ const isNeedless = (listed: ListedFailover, choice: SituationChoice): boolean =>
 
 const isPlayed = (listed: ListedFailover): boolean => !('whyNot' in listed);
 
-const checkPossible = (flag: string, name: string, all: readonly ListedFailover[]): void => {
+const checkPossible = (name: string, all: readonly ListedFailover[]): void => {
   const named = all.filter((listed) => covers(name, kindNameOf(listed)));
   if (named.some(isPlayed)) return;
   const [why = 'these servers have no such failover'] = named.flatMap((listed) =>
     'whyNot' in listed ? listed.whyNot : [],
   );
   const possible = all.filter(isPlayed).map(kindNameOf);
-  throw new UsageError(`${flag} ${name}: ${why}`, {
+  // `run` gets here too, so the message names no option.
+  throw new UsageError(`${name.replace(/\/all$/, '')} cannot be tested: ${why}`, {
     ...(possible.length > 0 && { hint: `These servers have ${possible.join(', ')}.` }),
   });
 };
@@ -62,7 +63,7 @@ export const chooseFailovers = (
   );
   const { only: chosen, skipped = [] } = recoveryKinds ?? {};
   for (const name of namedKinds.filter((kind) => groupOf(kind) === 'recovery')) {
-    checkPossible(chosen?.includes(name) ? '--only' : '--require', name, all);
+    checkPossible(name, all);
   }
   const isAskedFor = [...only, ...required].includes('recovery');
   const whyLeftOut = (listed: ListedFailover): string | undefined => {
