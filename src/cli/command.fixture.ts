@@ -56,8 +56,10 @@ export class RunningCommand implements Disposable {
     const [program = '', ...rest] = [...wrapper, process.execPath, BIN, ...words];
     // The runs of tests must not appear in the CI job's summary.
     const { GITHUB_STEP_SUMMARY: _, ...inherited } = process.env;
+    // The changed versions of files go there, and must be removed with the folder.
+    const XDG_STATE_HOME = join(this.folder, '.state');
     // Print each step of the progress, so that `says` can wait for it.
-    const variables = { ...inherited, REDLOCK_CHAOS_PROGRESS: 'steps', ...env };
+    const variables = { ...inherited, REDLOCK_CHAOS_PROGRESS: 'steps', XDG_STATE_HOME, ...env };
     this.child = spawn(program, rest, {
       cwd: this.folder,
       env: variables,

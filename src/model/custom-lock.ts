@@ -48,6 +48,8 @@ export interface SourceOptions {
   readonly allowDatabase?: readonly string[];
   /** The addresses of other servers that it and its commands may use. */
   readonly allowServer?: readonly string[];
+  /** The folders in which it and its commands change the real files, and not the copy. */
+  readonly allowWrite?: readonly string[];
   /** It may start although the test cannot keep it away from other servers and files. */
   readonly allowUnguarded?: true;
 }

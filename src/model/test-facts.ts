@@ -6,6 +6,7 @@
  * A trial has an answer if it clearly passed or failed.
  */
 
+import type { ChangedFiles } from './changed-files.ts';
 import { isServerFault } from './data.ts';
 import { type FailoverFacts, joinedFailoverFacts } from './lost-writes.ts';
 import type { Occurrence } from './occurrence.ts';
@@ -58,6 +59,7 @@ export interface TestFacts {
   /** Says which commands of the program Redis has kept refusing, and how to get them. */
   readonly refusedCommands?: string;
   readonly refusedAddresses?: readonly RefusedAddress[];
+  readonly changedFiles?: ChangedFiles;
   /** Present if the command has an invariant or the serial check. */
   readonly data?: DataFacts;
   readonly sweep: {

@@ -7,7 +7,7 @@ import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistoryWriter } from '../history/writer.ts';
 import type { ClientTraffic } from '../model/client-traffic.ts';
-import type { ReportedTraits, Source } from '../model/custom-lock.ts';
+import type { InstanceAssignment, ReportedTraits, Source } from '../model/custom-lock.ts';
 import { within } from '../model/deadline.ts';
 import { CrashError, InfrastructureError } from '../model/errors.ts';
 import type { Cancellable, GateName } from '../model/event.ts';
@@ -85,6 +85,8 @@ export interface ContendersOptions {
   readonly restartsWithoutLimit?: boolean;
   /** Whether the user's lock is a program or a module. Undefined for a built-in lock. */
   readonly customLock?: Source['kind'] | undefined;
+  /** Gives the guard for a module. It must have been opened before a contender is launched. */
+  readonly guardOf?: () => InstanceAssignment['guard'];
   /** Gives the container of an instance, if the user's application runs in containers. */
   readonly containerOf?: (name: string) => InstanceContainer | undefined;
   /** Keeps Node.js processes from earlier runs for reuse. */
@@ -162,7 +164,10 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       environment,
       controls: this.#clocks?.fileOf(name),
     };
-    if (customLock !== 'program') return new OwnProcess(start, this.#pool.contenders, listener);
+    if (customLock !== 'program') {
+      const guard = this.#options.guardOf?.();
+      return new OwnProcess({ ...start, guard }, this.#pool.contenders, listener);
+    }
     appendFileSync(start.log, ''); // it may be read before the program prints
     if (!this.#supervisor?.isAlive) {
       this.#supervisor = new Supervisor(start, this.#pool.supervisors);

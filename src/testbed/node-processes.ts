@@ -8,16 +8,20 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { appendFileSync, closeSync, openSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { pathToFileURL } from 'node:url';
+import type { InstanceAssignment } from '../model/custom-lock.ts';
 import { markFor } from '../servers/runtime/owner.ts';
 import { programOf } from '../servers/runtime/package-root.ts';
 import { controlsFileVariable } from '../servers/runtime/preload.ts';
 import { FAMILY_VARIABLE, newMark } from '../servers/runtime/process-family.ts';
-import type { ProcessMessage } from './contender/protocol.ts';
+import type { LogOrder, ToSupervisor } from './contender/protocol.ts';
 import type { HostOptions } from './contender-host.ts';
+import { nodeUnderGuard } from './drivers/under-guard.ts';
 
 export interface NodeStart extends HostOptions {
   /** Environment variables beside `PATH`. */
   readonly environment: NodeJS.ProcessEnv;
+  /** The guard, if the process is to run a module of the user. */
+  readonly guard?: InstanceAssignment['guard'];
 }
 
 /** A process keeps its family mark between runs. */
@@ -38,16 +42,17 @@ export class NodeProcesses implements AsyncDisposable {
   /**
    * Returns a waiting process, or else a new one. The most recently used one has most of its code
    * compiled. A contender whose clock a fault will move (`controls`) needs a new process, which
-   * replaces `Date` at its start.
+   * replaces `Date` at its start. So does one that needs a guard.
    */
   take(start: NodeStart): ChildProcess {
-    const latest = start.controls === undefined ? [...this.#idle].at(-1) : undefined;
+    const mayReuse = start.controls === undefined && !start.guard;
+    const latest = mayReuse ? [...this.#idle].at(-1) : undefined;
     if (!latest) return this.#start(start);
     const [child, forget] = latest;
     forget();
     child.ref();
     appendFileSync(start.log, ''); // it may be read before the process has opened it
-    child.send({ type: 'log', file: start.log } satisfies ProcessMessage, () => {});
+    child.send({ type: 'log', file: start.log } satisfies LogOrder, () => {});
     return child;
   }
 
@@ -70,7 +75,7 @@ export class NodeProcesses implements AsyncDisposable {
   }
 
   /**
-   * Starts up to `count` processes for later runs, one at a time, until the result is disposed of.
+   * Starts up to `count` supervisors for later runs, one at a time, until the result is disposed of.
    * The preflight leaves a CPU free for that.
    */
   startSpares(project: string, count: number): Disposable {
@@ -83,7 +88,7 @@ export class NodeProcesses implements AsyncDisposable {
       if (child.pid === undefined) return;
       // `load` makes it import its code in advance. Its answer lets the next one start.
       child.once('message', startNext);
-      child.send({ type: 'load' } satisfies ProcessMessage, () => {});
+      child.send({ type: 'load' } satisfies ToSupervisor, () => {});
       this.keep(child);
     };
     startNext();
@@ -94,7 +99,7 @@ export class NodeProcesses implements AsyncDisposable {
     };
   }
 
-  #start({ project, log, environment, controls }: NodeStart): ChildProcess {
+  #start({ project, log, environment, controls, guard }: NodeStart): ChildProcess {
     const file = programOf(`src/testbed/contender/${this.#entry}`);
     const importAdjustableClock = [
       '--import',
@@ -109,7 +114,7 @@ export class NodeProcesses implements AsyncDisposable {
       // leftovers can be found.
       const runLabel = markFor(project);
       const child = fork(file, [runLabel], {
-        execArgv: controls === undefined ? [] : importAdjustableClock,
+        ...nodeUnderGuard(guard, controls === undefined ? [] : importAdjustableClock),
         detached: true,
         stdio: ['ignore', output, output, 'ipc'],
         // Node reads NODE_PATH only at its start, and the user's module may need it.

@@ -243,6 +243,7 @@ export class Testbed implements AsyncDisposable {
     const contenders = new Contenders({
       ...options,
       containerOf: (name) => containers?.of(name),
+      guardOf: () => guard?.command,
       customLock: program?.source.kind,
       restartsWithoutLimit: options.proxy.keys.mode === 'recovery',
       project: runtime.project,
@@ -257,8 +258,7 @@ export class Testbed implements AsyncDisposable {
     let cluster: Cluster | undefined;
     let dockerGuard: DockerGuard | undefined;
     try {
-      // The contenders and the proxy's thread load their code while the servers start.
-      for (const name of options.contenders) contenders.launch(name);
+      // The proxy's thread and the contenders load their code while the servers start.
       startProxyThread();
       guard =
         program &&
@@ -266,9 +266,11 @@ export class Testbed implements AsyncDisposable {
           program,
           plan,
           project: runtime.project,
+          logs: options.logs,
           commandGuard,
           onRefusal,
         }));
+      for (const name of options.contenders) contenders.launch(name);
       cluster = await startCluster({
         runtime,
         plan: guard?.plan ?? plan,

@@ -59,9 +59,11 @@ interface LockOptions
   readonly allowDatabase?: readonly string[];
   /** Other servers that your application and your commands may use, such as `localhost:1025`. */
   readonly allowServer?: readonly string[];
+  /** Folders in which your application and your commands may change your real files. */
+  readonly allowWrite?: readonly string[];
   /**
-   * Starts your application even where the test cannot keep it away from other servers and from
-   * your files, as on macOS.
+   * Starts your application or module even where the test cannot keep it away from other servers
+   * and from your files, as on macOS.
    */
   readonly allowUnguarded?: boolean;
   /**

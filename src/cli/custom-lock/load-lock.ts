@@ -28,7 +28,6 @@ import { lookForProgram } from '../../servers/runtime/programs.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
 import { soleRedisOf } from '../../servers/use-stack.ts';
 import { modeFor } from '../../testbed/deployment.ts';
-import { environmentOfPrograms } from '../../testbed/environment.ts';
 import type { CommandGuard } from '../../testbed/guard/command-guard.ts';
 import { nearMisses } from '../../testbed/placeholder-checks.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
@@ -212,7 +211,11 @@ export const observeCustomLock = async (
   // single Redis, or several independent ones.
   const externalCount = externalServersOf(usersServers).length;
   const possibleKinds = externalCount > 0 ? [externalTopology(externalCount)] : CUSTOM_LOCK_SERVERS;
-  const on = await serversFor(source, environment, possibleKinds, flags.on);
+  const asksModule = flags.on === undefined && source.kind === 'module';
+  const on = serversFor(
+    possibleKinds,
+    asksModule ? await describeModule(source, environment, context) : flags.on,
+  );
   checkRedisVersionApplies({ ...flags, on });
   const compose = readBuiltInServers(flags);
   // The servers are planned here only for their names, which are valid placeholders in `--env`.
@@ -327,20 +330,15 @@ const preflightOnUsersServers = async (
 };
 
 /**
- * Chooses the kind of servers from `--on` (`wanted`), from the module, or as the only possible
- * kind.
+ * Chooses the kind of servers from those that `--on` or a module names (`wanted`), or as the only
+ * possible kind.
  * @throws UsageError unless that leaves exactly one
  */
-export const serversFor = async (
-  source: Source,
-  environment: Readonly<Record<string, string>>,
+export const serversFor = (
   possibleKinds: readonly TopologyKind[],
-  wanted: TopologyKind | undefined,
-): Promise<TopologyKind> => {
-  const asksModule = wanted === undefined && source.kind === 'module';
-  const namedKinds = asksModule
-    ? await describeModule(source.file, environmentOfPrograms(environment))
-    : wanted && [wanted];
+  wanted: string | readonly string[] | undefined,
+): TopologyKind => {
+  const namedKinds = typeof wanted === 'string' ? [wanted] : wanted;
   // If nothing is named, every possible kind remains.
   const [kind, ...otherKinds] = possibleKinds.filter(
     (candidate) => namedKinds?.includes(candidate) ?? true,

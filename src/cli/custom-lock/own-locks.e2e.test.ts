@@ -12,7 +12,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { MODES } from '../../servers/cluster.fixture.ts';
 import { leftBehind, RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
-import { canRunAsOrdinaryUser, ordinaryUser } from '../ordinary-user.fixture.ts';
+import { canRunAsOrdinaryUser, ordinaryUser } from '../../testbed/ordinary-user.fixture.ts';
 import { ownLock } from '../own-locks.fixture.ts';
 
 const SAFE = { verdict: 'holds', asExpected: true } as const;

@@ -1,6 +1,6 @@
 /**
- * Work that fails without any fault may only lack an address that the test has refused. That is no
- * finding, so the command ends with the lines that would stand in for the address, or allow it.
+ * Work that fails without any fault may only lack an address that the test has refused, or have met
+ * a limit of the copy. That is no finding, so the command ends with the option that would help.
  */
 
 import { BypassError, EXIT, RedlockChaosError } from '../../model/errors.ts';
@@ -10,10 +10,10 @@ import type { CommandGuard } from '../../testbed/guard/command-guard.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 
 /** The error with which a command is to end in place of this one. */
-export const withRefusals = (error: unknown, { refusals }: CommandGuard): unknown => {
+export const withRefusals = (error: unknown, guard: CommandGuard): unknown => {
   if (!(error instanceof RedlockChaosError) || error instanceof BypassError) return error;
   const isOfProgram = error.exitCode === EXIT.usage || error instanceof StoppedWorkError;
-  return (isOfProgram && refusals.explaining(error)) || error;
+  return (isOfProgram && guard.explaining(error)) || error;
 };
 
 /** @returns whether the run has ended the command */
@@ -24,8 +24,7 @@ export const endsAfterRefusals = (
 ): boolean => {
   const hasFailed = result.exitCode === EXIT.violated || result.exitCode === EXIT.unavailable;
   const sentence = `the work has failed without any fault: ${result.outcome.join(' ')}`;
-  const error =
-    hasFailed && isFaultless(story) && guard.refusals.explaining({ sentence, choices: [] });
+  const error = hasFailed && isFaultless(story) && guard.explaining({ sentence, choices: [] });
   if (error) guard.endCommand(error);
   return Boolean(error);
 };

@@ -29,8 +29,8 @@ const firstRunCountOf = (chosen: readonly Scenario[], flags: RunFlags): number =
   Math.min(chosen.length, concurrencyOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
 
 /**
- * Runs the preflight of a user's program or module. Meanwhile it starts the Node.js processes that
- * the first runs will need.
+ * Runs the preflight of a user's program or module. For a program, it meanwhile starts the
+ * supervisors of the first runs. A module's processes must wait for the guard of their run.
  * @param onForecast may get the likely result early, before a long wait
  */
 export const preflightOf = async (
@@ -45,12 +45,8 @@ export const preflightOf = async (
   // On the user's running servers, the lock's processes need other environment variables than spare
   // processes have, so none are started.
   if (flags.infra === 'external') return await observeCustomLock(source, flags, loadContext);
-  const isProgram = source.kind === 'program';
-  // One supervisor process starts all instances of a program. A module runs in one process for each
-  // contender.
-  const processes = isProgram ? pool.supervisors : pool.contenders;
-  const processesPerRun = isProgram ? 1 : 2;
-  using _ = processes.startSpares(newProject(), processesPerRun * firstRunCountOf(chosen, flags));
+  const spareCount = source.kind === 'program' ? firstRunCountOf(chosen, flags) : 0;
+  using _ = pool.supervisors.startSpares(newProject(), spareCount);
   return await observeCustomLock(source, flags, { ...loadContext, pool, onForecast });
 };
 

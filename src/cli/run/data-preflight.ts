@@ -14,6 +14,7 @@ import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { isChosen, isOnlyFailovers } from '../../model/question.ts';
 import { appRequestsOf, checksData } from '../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
+import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { recordingInWords } from '../../report/answer/recording-in-words.ts';
 import { type ExecuteOptions, writeResult } from '../../run/conductor/execute.ts';
@@ -151,6 +152,15 @@ const scopeOf = ({ racesOnly, only, rechecked }: CommandContext['flags']) => ({
   isDeployLeftOut: !isChosen('deploy', only),
 });
 
+const builtInServersFor = (source: DataService['source'], wanted: TopologyKind | undefined) => {
+  try {
+    return serversFor(CUSTOM_LOCK_SERVERS, wanted);
+  } catch (cause) {
+    const needsDatabase = serviceOptionsOf(source).verifySerial && wanted === undefined;
+    throw needsDatabase && cause instanceof UsageError ? noDatabaseError(cause) : cause;
+  }
+};
+
 const learnData = async (
   source: DataService['source'],
   context: CommandContext,
@@ -161,17 +171,10 @@ const learnData = async (
 ): Promise<LearnedData> => {
   const { signal, waitsForDisk } = settings;
   const { flags, progress } = context;
-  const { infra, topologyFile, ttl, env: environment = {} } = flags;
+  const { infra, topologyFile, ttl } = flags;
   checkProgram(source);
   const usersServers = usersServersIn(flags, source);
-  const on = usersServers
-    ? 'other'
-    : await serversFor(source, environment, CUSTOM_LOCK_SERVERS, flags.on).catch(
-        (cause: unknown) => {
-          const needsDatabase = serviceOptionsOf(source).verifySerial && flags.on === undefined;
-          throw needsDatabase && cause instanceof UsageError ? noDatabaseError(cause) : cause;
-        },
-      );
+  const on = usersServers ? 'other' : builtInServersFor(source, flags.on);
   using statusLine = progress.ofRun('data');
   statusLine.doing('sending one request at a time');
   const execution = await executionOf({ infra, usersServers, topologyFile }, context);

@@ -141,7 +141,7 @@ export const beginRecoveryAlone = async (
   { signal, stop }: TimeLimit,
 ): Promise<void> => {
   const { flags } = context;
-  const { env = {}, ttl = DEFAULT_TTL, shard } = flags;
+  const { ttl = DEFAULT_TTL, shard } = flags;
   const options = serviceOptionsOf(source);
   checkProgram(source);
   record.skipLock(LEFT_OUT_BY_ONLY);
@@ -151,9 +151,7 @@ export const beginRecoveryAlone = async (
     const usersServers = usersServersIn(flags, source);
     for (const line of usersServers?.kind === 'compose' ? stackInWords(usersServers) : [])
       context.say(line);
-    const on = usersServers
-      ? 'other'
-      : await serversFor(source, env, CUSTOM_LOCK_SERVERS, flags.on);
+    const on = usersServers ? 'other' : serversFor(CUSTOM_LOCK_SERVERS, flags.on);
     const recordings = recordingsFor(options, recordingTerminalOf(context, stop));
     const servers = appServersOf(on, source.data, usersServers);
     return recovery.beginStream({ source, on, servers, ttl }, { isUntried: true }, recordings);

@@ -258,6 +258,7 @@ const conclude = async (
   // Set if the command was stopped by a signal such as Ctrl-C, or by an internal error.
   const stopError = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
   record.refusedCommands = context.pool.commandSupport.warning;
+  record.changedFiles = await context.commandGuard.closeCopy();
   const concluded = {
     ...record.conclude(hasDeadlinePassed && !stopError),
     answerId: newAnswerId(),

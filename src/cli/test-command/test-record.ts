@@ -73,6 +73,7 @@ export class TestRecord {
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say' | 'signal' | 'commandGuard'>;
   readonly #timeLimit: Millis;
   refusedCommands: TestFacts['refusedCommands'];
+  changedFiles: TestFacts['changedFiles'];
   /** The planned scenarios. Undefined until the preflight is over. */
   #cells: readonly Cell[] | undefined;
   readonly #finished = new Map<Cell, RunResult>();
@@ -375,6 +376,7 @@ export class TestRecord {
       ...(this.#seenAtEnd.length > 0 && { seenAtEnd: this.#seenAtEnd }),
       ...(this.refusedCommands !== undefined && { refusedCommands: this.refusedCommands }),
       ...(refusedAddresses.length > 0 && { refusedAddresses }),
+      ...(this.changedFiles && { changedFiles: this.changedFiles }),
       ...(this.#data && { data: { ...this.#data, ...this.#readTrials?.() } }),
       ...(this.#recovery && { recovery: this.#recovery }),
       ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),

@@ -202,6 +202,12 @@ export const serverAddresses = (text: string, before?: readonly string[]): strin
   });
 };
 
+/** Collects the values of `--allow-write`. An empty one would stand for the whole project. */
+export const writableFolders = (text: string, before?: readonly string[]): string[] => {
+  if (text !== '') return repeated(text, before);
+  throw new UsageError('--allow-write names no folder', { hint: 'Such as --allow-write storage.' });
+};
+
 /**
  * Collects the commands of `--load`.
  * @throws UsageError for a value such as `POST /orders`, which belongs to `--request`

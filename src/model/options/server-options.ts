@@ -27,12 +27,14 @@ import {
   timeout,
   treeNames,
   variable,
+  writableFolders,
 } from './parsers.ts';
 import {
   BOOLEAN,
   COMMAND,
   DATABASE_ADDRESSES,
   INFRA_RULE,
+  listOf,
   REDIS_VERSION,
   recordOf,
   SERVER_ADDRESSES,
@@ -312,10 +314,23 @@ export const SERVERS_OPTIONS = {
     stored: 'source',
     changesVerdict: false,
   },
+  allowWrite: {
+    flags: '--allow-write <folder>',
+    description:
+      "Let your application and your commands change your real files in this folder, and not the test's copy. What they do there is not undone. With `/`, the test makes no copy.",
+    parse: writableFolders,
+    repeats: true,
+    topic: 'guard',
+    commands: ['test', 'run', 'hunt', 'shrink'],
+    api: listOf("a list of folders, such as ['storage']"),
+    isReplacedInReplay: true,
+    stored: 'source',
+    changesVerdict: false,
+  },
   allowUnguarded: {
     flags: '--allow-unguarded',
     description:
-      'Start your application even where the test cannot keep it away from other servers or from your files, as on macOS.',
+      'Start your application or lock module even where the test cannot keep it away from other servers or from your files, as on macOS.',
     topic: 'guard',
     commands: ['test', 'run', 'hunt', 'shrink'],
     api: BOOLEAN,

@@ -1,6 +1,7 @@
 /** What the user should know about the command itself. A note fails nothing. */
 
 import { isAbout, isOfLock, isSamePlace } from '../../judge/decision/baseline-entries.ts';
+import { changedFilesInAnswer } from '../../model/changed-files.ts';
 import { type ForgottenKeys, LOST_WRITE } from '../../model/lost-writes.ts';
 import { list } from '../../model/phrases.ts';
 import type { BaselineEntry, Problem } from '../../model/problem.ts';
@@ -63,7 +64,7 @@ export const notesOf = (
   { test, baseline }: CommandRuns,
   obsolete: readonly BaselineEntry[],
 ): ExplainedProblem[] => {
-  const { data, refusedCommands, refusedAddresses, sweep } = test ?? {};
+  const { data, refusedCommands, refusedAddresses, changedFiles, sweep } = test ?? {};
   const keys = data?.faults[LOST_WRITE]?.forgottenKeys;
   const noteOn = (id: string, title: string, effects: readonly string[]): ExplainedProblem[] =>
     effects.length > 0 ? [plainProblem(id, 'none', title, effects)] : [];
@@ -73,6 +74,7 @@ export const notesOf = (
       'The test has refused some addresses',
       refusalsInAnswer(refusedAddresses),
     ),
+    ...noteOn('changed-files', 'Your files are as they were', changedFilesInAnswer(changedFiles)),
     ...noteOn(
       'refused-commands',
       'Redis has refused some commands',

@@ -446,6 +446,15 @@ const testFactsSchema = z.object({
       )
       .describe('the first 20 addresses outside the test that were refused'),
   ),
+  changedFiles: z.exactOptional(
+    z
+      .object({
+        folder: z.string().describe('where their changed versions are saved'),
+        count: z.number(),
+        examples: z.array(z.string()).describe('the paths of the first few'),
+      })
+      .describe("the existing files that the commands have changed in the test's copy"),
+  ),
   endedBy: z.exactOptional(z.string().describe('the first run, if its failure has ended the test')),
   data: z.exactOptional(
     z

@@ -85,6 +85,9 @@ export interface OwnerMark {
 
 export const markFor = (project: string, pid?: number): string => `${project}-${thisOwner(pid)}`;
 
+/** A glob(7) pattern for the marks of all processes here. */
+export const anyMarkHere = (): string => `redlock-chaos-*-${thisPidNamespace()}-*`;
+
 export const readMark = (word: string): OwnerMark | undefined => {
   const [, project, owner] = /^(redlock-chaos-[0-9a-z]+)-(.+)$/.exec(word) ?? [];
   return project !== undefined && owner !== undefined && OWNER.test(owner)

@@ -2,10 +2,10 @@
  * Creates and lists the temporary folders of runs. A folder's name has the run and its owner, so
  * that a later command can remove it if the owner was killed.
  */
-import { lstatSync, mkdtempSync, readdirSync } from 'node:fs';
+import { lstatSync, mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, parse } from 'node:path';
-import { markFor, type OwnerMark, readMark } from './owner.ts';
+import { anyMarkHere, markFor, type OwnerMark, readMark } from './owner.ts';
 
 export interface TempFolder extends OwnerMark {
   readonly path: string;
@@ -29,6 +29,10 @@ export const makeTempFolder = (
   project: string,
   { kept = false, ownerPid }: TempFolderOptions = {},
 ): string => mkdtempSync(join(tmpdir(), `${markFor(project, ownerPid)}.${kept ? KEPT : ''}`));
+
+/** A glob(7) pattern for the folders of all runs, including later ones. */
+export const tempFoldersPattern = (): string =>
+  join(realpathSync(tmpdir()).replace(/[\\*?[]/g, '\\$&'), anyMarkHere());
 
 const isOurs = (path: string): boolean => {
   const found = lstatSync(path, { throwIfNoEntry: false });

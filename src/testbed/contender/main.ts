@@ -16,6 +16,9 @@ import { isClean, writeOutputTo } from './reuse.ts';
 import { Run } from './run.ts';
 import { reportEnd, reportFailure, runContender } from './run-contender.ts';
 
+/** As in kill(2). */
+const OWN_GROUP = 0;
+
 const tell = tellConductor<FromContender>;
 const newRun = (): Run => new Run({ tell, wall: clockFrom('0').wall });
 
@@ -37,10 +40,13 @@ const describe = async (file: string): Promise<void> => {
   process.exit();
 };
 
-/** Ends this process with all that its module has started. */
+/**
+ * Ends this process with all that its module has started. If a guard leads the group, the conductor
+ * or its watchdog finds the processes that have left it, by their mark.
+ */
 const killGroup = (): void => {
   endFamily({ group: process.pid });
-  process.kill(-process.pid, 'SIGKILL');
+  process.kill(OWN_GROUP, 'SIGKILL');
 };
 
 const fail = (error: unknown, isOfProgram = false): void => {
@@ -99,9 +105,6 @@ process.on('message', (message: ToContender) => {
       // `stop` for the previous run may arrive after we have said `idle`.
       run = newRun();
       return writeOutputTo(message.file);
-    // A spare process imports its code before a run needs it.
-    case 'load':
-      return void import('../drivers/connect.ts').then(() => tell({ type: 'loaded' }));
     case 'describe':
       return void describe(message.file);
     default:

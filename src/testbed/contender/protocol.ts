@@ -41,12 +41,11 @@ export interface Assignment {
   readonly mayStay?: boolean;
 }
 
-/** Messages to a child process, whether it is a contender or a supervisor. */
-export type ProcessMessage =
-  /** Writes its output into this file from now on. */
-  | { readonly type: 'log'; readonly file: string }
-  /** Loads the code that runs a user's lock, ahead of any run; answered by `loaded`. */
-  | { readonly type: 'load' };
+/** Makes a contender's process or a supervisor write its output into this file from now on. */
+export interface LogOrder {
+  readonly type: 'log';
+  readonly file: string;
+}
 
 /** Messages to a contender, whether it has its own process or runs in a supervisor. */
 export type RunMessage =
@@ -98,7 +97,7 @@ export type RunMessage =
 
 export type ToContender =
   | Assignment
-  | ProcessMessage
+  | LogOrder
   | RunMessage
   /** Reads which servers a module needs; answered by `described`. */
   | { readonly type: 'describe'; readonly file: string };
@@ -183,7 +182,9 @@ export type FromSupervised =
  * contender, and `to` carries a message to it.
  */
 export type ToSupervisor =
-  | ProcessMessage
+  | LogOrder
+  /** Loads the code that runs a user's program, ahead of any run; answered by `loaded`. */
+  | { readonly type: 'load' }
   | ({ readonly type: 'open'; readonly contender: number } & Opening)
   | { readonly type: 'to'; readonly contender: number; readonly said: ToSupervised }
   /** The run is over. It answers `idle`, or ends. */

@@ -1,4 +1,21 @@
+import type { ForkOptions } from 'node:child_process';
 import type { InstanceAssignment } from '../../model/custom-lock.ts';
+
+/** What messages call the process in which the user's lock module runs. */
+export const LOCK_MODULE = 'your lock module';
+
+/**
+ * The options with which `fork` runs Node.js for a lock module under the guard. The process that it
+ * returns is then the guard, which passes the channel for messages on.
+ */
+export const nodeUnderGuard = (
+  guard: InstanceAssignment['guard'],
+  execArgv: readonly string[],
+): Pick<ForkOptions, 'execPath' | 'execArgv'> => {
+  if (!guard) return { execArgv: [...execArgv] };
+  const [execPath, ...words] = guard;
+  return { execPath, execArgv: [...words, LOCK_MODULE, process.execPath, ...execArgv] };
+};
 
 /**
  * The file and the arguments with which `spawn` runs a shell under the guard. The guard

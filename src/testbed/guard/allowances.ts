@@ -1,5 +1,6 @@
 /** Works out which servers the user has allowed, with an option or by passing their addresses. */
 
+import { relative } from 'node:path';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import { appRequestsOf } from '../../model/service.ts';
@@ -50,7 +51,7 @@ const commandsWithSecondServer = ({ source, environment }: UsersProgram): string
 };
 
 export const commandsOf = ({ source }: UsersProgram, { setupCommand }: ClusterPlan): string[] => [
-  ...(source.kind === 'program' ? [source.command.join(' ')] : []),
+  source.kind === 'program' ? source.command.join(' ') : relative('.', source.file),
   ...templateTextsOf(source, { variables: {}, files: {} }),
   ...scriptsOf(source),
   ...(setupCommand?.service.command ?? []),

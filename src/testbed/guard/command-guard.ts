@@ -1,13 +1,13 @@
 /**
- * What the guards of all runs of one command share: the copy of the project, the user's consent,
+ * What the guards of all runs of one command share: the copy of the files, the user's consent,
  * and the addresses that were refused. If one run must end the command, this ends all others.
  */
 
-import { type BypassError, firstLineOf } from '../../model/errors.ts';
-import { list } from '../../model/phrases.ts';
-import type { DatabaseAddress } from './address.ts';
+import { type ChangedFiles, changedFilesInAnswer } from '../../model/changed-files.ts';
+import { firstLineOf, type RedlockChaosError } from '../../model/errors.ts';
 import { type Ask, obtainConsent, type UnguardedStart } from './consent.ts';
-import { ProjectCopy } from './project-copy.ts';
+import { type Failure, limitError, limitInLogs } from './copy/copy-limits.ts';
+import { type CopyOptions, PrivateCopy } from './copy/private-copy.ts';
 import { Refusals } from './refusals.ts';
 
 export interface CommandGuardOptions {
@@ -25,14 +25,16 @@ export class CommandGuard {
   readonly refusals = new Refusals((line) => this.#options.say?.(line));
   readonly #warnings = new Set<string>();
   #agreement: Promise<void> | undefined;
-  #copy: ReturnType<typeof ProjectCopy.open> | undefined;
+  #copy: ReturnType<typeof PrivateCopy.open> | undefined;
+  /** Undefined until a run has used the copy. */
+  #copyUse: { readonly loggedLimit: string | undefined } | undefined;
   #holders = 0;
 
   constructor(options: CommandGuardOptions = {}) {
     this.#options = options;
   }
 
-  endCommand(error: BypassError): void {
+  endCommand(error: RedlockChaosError): void {
     this.#stop.abort(error);
   }
 
@@ -42,35 +44,50 @@ export class CommandGuard {
     this.#warnings.add(warning);
   }
 
-  /** The copy of the project is removed when the last holder has been disposed of. */
+  /** The copy is removed when the last holder has been disposed of. */
   holdCopy(): AsyncDisposable {
     this.#holders += 1;
     return {
       [Symbol.asyncDispose]: async () => {
         this.#holders -= 1;
         if (this.#holders > 0) return;
-        const opening = this.#copy;
-        this.#copy = undefined;
-        const copy = await opening?.catch(() => undefined);
-        if (copy instanceof ProjectCopy) await this.#close(copy);
+        for (const line of changedFilesInAnswer(await this.closeCopy())) this.warn(line);
       },
     };
   }
 
-  async #close(copy: ProjectCopy): Promise<void> {
+  /**
+   * Keeps what the commands have written, and removes the copy. No command may be running.
+   * @returns what the answer must tell the user
+   */
+  async closeCopy(): Promise<ChangedFiles | undefined> {
+    const opening = this.#copy;
+    this.#copy = undefined;
+    const copy = await opening?.catch(() => undefined);
+    if (!(copy instanceof PrivateCopy)) return undefined;
     await using _ = copy;
-    const changed = await copy.keepNewFiles().catch((error: unknown) => {
-      this.warn(`The test could not keep the new files of your commands: ${firstLineOf(error)}`);
-      return [];
-    });
-    if (changed.length === 0) return;
-    this.warn(`Your commands changed only the test's copy of files such as ${list(changed)}.`);
+    const { changedFiles, errors } = await copy.keepChanges();
+    for (const error of errors) {
+      this.warn(`The test could not keep all files of your commands: ${firstLineOf(error)}`);
+    }
+    return changedFiles;
   }
 
   /** The first call makes it. The caller must have a hold. */
-  copyOfProject(allowed: readonly DatabaseAddress[]): ReturnType<typeof ProjectCopy.open> {
-    this.#copy ??= ProjectCopy.open(allowed);
+  copyOfFiles(options: CopyOptions): ReturnType<typeof PrivateCopy.open> {
+    this.#copy ??= PrivateCopy.open(options);
     return this.#copy;
+  }
+
+  /** Call it when the commands of a run that has used the copy have ended. */
+  noteLogs(folder: string): void {
+    this.#copyUse = { loggedLimit: limitInLogs(folder) ?? this.#copyUse?.loggedLimit };
+  }
+
+  /** The error for work that has failed, if the copy or a refused address may be the cause. */
+  explaining(failure: Failure): RedlockChaosError | undefined {
+    const ofCopy = this.#copyUse && limitError(failure, this.#copyUse.loggedLimit);
+    return ofCopy ?? this.refusals.explaining(failure);
   }
 
   /**

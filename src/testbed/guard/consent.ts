@@ -1,6 +1,6 @@
 /**
  * Asks for the user's consent before a command runs without a guard, or without a copy of the
- * project. Each address that a search of the project finds needs an answer of its own.
+ * files. Each address that a search of the project finds needs an answer of its own.
  */
 
 import { appendFileSync } from 'node:fs';
@@ -37,7 +37,7 @@ export const CONSENT_HINT = 'If you accept that, add: --allow-unguarded';
 
 const RISKS = {
   guard: 'from reaching other servers and changing your files',
-  copy: "from changing your project's files",
+  copy: 'from changing your files',
 };
 
 /** Resolves to undefined if there is no terminal to ask in. */

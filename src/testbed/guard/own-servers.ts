@@ -105,6 +105,14 @@ const redisAdviceFor = (server: OwnServer | undefined): string => {
 /** How to lead the application to each server of the test, as sentences. */
 export type Advice = Readonly<Record<'sql' | 'documents' | 'redis', string>>;
 
+const USE_ARGUMENTS =
+  "A module gets the addresses of the test's servers as the argument of its function. Let it import only code that connects nowhere when it is loaded.";
+export const ADVICE_FOR_MODULE: Advice = {
+  sql: USE_ARGUMENTS,
+  documents: USE_ARGUMENTS,
+  redis: USE_ARGUMENTS,
+};
+
 export const adviceFor = (program: UsersProgram, plan: ClusterPlan): Advice => ({
   sql: sqlAdviceFor(ownSqlServerOf(program, plan)),
   documents: mongoAdviceFor(ownMongoOf(plan)),

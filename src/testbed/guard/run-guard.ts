@@ -1,6 +1,6 @@
 /**
  * Closes the test bed of one run. The user's commands reach only the test's servers, their own
- * processes and what the user has allowed, and they change only a copy of the project.
+ * processes and what the user has allowed, and they change only a copy of the files.
  *
  * Each command runs under a *guard* (native/guard.c), which asks our `GuardServer` about each
  * connection. This class tells that server what is allowed.
@@ -16,6 +16,8 @@ import type { ClusterPlan, NodePlan } from '../../servers/runtime/plan.ts';
 import { makeShortPath, removeShortPath } from '../../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { isFreePort } from '../drivers/placeholders.ts';
+import { LOCK_MODULE } from '../drivers/under-guard.ts';
+import { environmentOfPrograms } from '../environment.ts';
 import type { UsersProgram } from '../instance-resources.ts';
 import { filesInFolder, type ProjectFiles } from '../project-files.ts';
 import { serverVariableNames } from '../server-variables.ts';
@@ -27,19 +29,20 @@ import {
   isLocalhost,
   isOfThisMachine,
   isWebPort,
+  realPathOf,
 } from './address.ts';
 import { type Allowances, allowancesOf, commandsOf } from './allowances.ts';
 import { ClientRedirects, howToAllow, REDIRECT_ADVICE } from './client-redirects.ts';
 import type { CommandGuard } from './command-guard.ts';
 import type { UnguardedStart } from './consent.ts';
+import { PrivateCopy } from './copy/private-copy.ts';
 import { databaseErrorOf, sqliteError } from './database-error.ts';
 import { hostAddressIn } from './database-urls.ts';
 import { nativeProgramIn, whyNoGuard } from './guard-program.ts';
 import { type Attempt, type FileAction, GuardServer } from './guard-server.ts';
 import { ownerOf } from './listeners.ts';
-import { type Advice, adviceFor } from './own-servers.ts';
+import { ADVICE_FOR_MODULE, type Advice, adviceFor } from './own-servers.ts';
 import { isDownload } from './package-downloads.ts';
-import { ProjectCopy } from './project-copy.ts';
 import { isUsersFile, mayUseSqlite, namesSqlite } from './sqlite-files.ts';
 
 const USE_LISTEN = 'Let the command use 127.0.0.1:{listen}, which is the address of an instance.';
@@ -87,6 +90,8 @@ export interface RunGuardOptions {
   readonly plan: ClusterPlan;
   /** The name of the run. */
   readonly project: string;
+  /** The folder with the output of its commands. */
+  readonly logs?: string;
   readonly commandGuard: CommandGuard;
   readonly onRefusal: (error: BypassError) => void;
 }
@@ -109,7 +114,7 @@ export class RunGuard implements AsyncDisposable {
   /** This, `#server` and `#copy` are undefined if no guard runs. */
   #guardCommand: InstanceAssignment['guard'];
   #server: GuardServer | undefined;
-  #copy: ProjectCopy | undefined;
+  #copy: PrivateCopy | undefined;
   #failure: BypassError | undefined;
 
   private constructor(options: RunGuardOptions) {
@@ -140,16 +145,11 @@ export class RunGuard implements AsyncDisposable {
   }
 
   async #start(): Promise<void> {
-    const { program, plan, project, commandGuard } = this.#options;
-    // A module without a setup has no commands to guard. It runs inside a process of ours, where it
-    // only takes and releases its lock.
+    const { program, plan, project } = this.#options;
     const commands = commandsOf(program, plan);
-    if (commands.length === 0) return;
     const reason = await whyNoGuard(this.#folder);
     if (reason !== undefined) return await this.#agreeOn({ lacks: 'guard', reason, commands });
-    const copy = await commandGuard.copyOfProject(this.#allowances.passed);
-    if (copy instanceof ProjectCopy) this.#copy = copy;
-    else await this.#agreeOn({ lacks: 'copy', reason: copy.obstacle, commands });
+    await this.#openCopy(commands);
     this.#server = await GuardServer.open({
       project,
       folder: makeShortPath(this.#folder),
@@ -171,6 +171,19 @@ export class RunGuard implements AsyncDisposable {
     this.#guardCommand = this.#copy ? [...this.#copy.command, ...guard] : guard;
   }
 
+  async #openCopy(commands: readonly string[]): Promise<void> {
+    const { program, commandGuard } = this.#options;
+    const writable = (program.source.allowWrite ?? []).map(realPathOf);
+    if (writable.includes('/')) return;
+    const copy = await commandGuard.copyOfFiles({
+      allowed: this.#allowances.passed,
+      writable,
+      variables: environmentOfPrograms(program.environment),
+    });
+    if (copy instanceof PrivateCopy) this.#copy = copy;
+    else await this.#agreeOn({ lacks: 'copy', reason: copy.obstacle, commands });
+  }
+
   #agreeOn(start: Pick<UnguardedStart, 'lacks' | 'reason' | 'commands'>): Promise<void> {
     const { program, plan, commandGuard } = this.#options;
     return commandGuard.agreeOn({
@@ -183,7 +196,9 @@ export class RunGuard implements AsyncDisposable {
     });
   }
 
+  /** A SQLite file needs that only where no copy protects it. */
   #guardsSqlite(commands: readonly string[]): boolean {
+    if (this.#copy && !this.#options.program.source.allowWrite?.length) return false;
     projectMayUseSqlite ??= mayUseSqlite('.');
     return projectMayUseSqlite || commands.some(namesSqlite);
   }
@@ -212,13 +227,13 @@ export class RunGuard implements AsyncDisposable {
     if (await isDownload(attempt, destination)) return true;
     // A server of the test may have begun to listen since the guard's first look.
     if (await this.#isOfTest(attempt.destination)) return true;
-    const error = await databaseErrorOf(attempt, this.advice);
+    const advice = attempt.by === LOCK_MODULE ? ADVICE_FOR_MODULE : this.advice;
+    const error = await databaseErrorOf(attempt, advice);
     if (error || isStray) this.#fail(error ?? strayWriteError(attempt));
     else await this.#options.commandGuard.refusals.addAttempt(attempt, destination);
     return false;
   }
 
-  /** The copy takes care of a SQLite file in the project. */
   async #decideOnFile(path: string, action: FileAction, by: string): Promise<boolean> {
     if (this.#copy?.covers(path) || !isUsersFile(path)) return true;
     if (await this.#isAllowed({ path }, by)) return true;
@@ -260,6 +275,11 @@ export class RunGuard implements AsyncDisposable {
   /** The addresses of the user's own databases that a command has been allowed to use so far. */
   get usedDatabases(): string[] {
     return [...this.#usedDatabases];
+  }
+
+  /** The words in front of a command's name and program. Undefined if no guard runs. */
+  get command(): InstanceAssignment['guard'] {
+    return this.#guardCommand;
   }
 
   /** Makes the commands of this instance run under a guard. */
@@ -323,6 +343,8 @@ export class RunGuard implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await using _ = this.#holdOnCopy;
+    const { logs, commandGuard } = this.#options;
+    if (this.#copy && logs !== undefined) commandGuard.noteLogs(logs);
     this.#server?.[Symbol.dispose]();
     removeShortPath(this.#folder);
     rmSync(this.#folder, { recursive: true, force: true });

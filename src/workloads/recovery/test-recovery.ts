@@ -282,8 +282,8 @@ export class RecoveryTest implements AsyncDisposable {
     const { failure, recovery } = result;
     if (failure !== undefined && isWholeTest) throw errorOfRun(result);
     const why = failure ?? recovery?.text ?? '';
-    const { refusals } = this.#host.pool.commandGuard;
-    const afterRefusal = isWholeTest && refusals.explaining({ sentence: why, choices: [] });
+    const { commandGuard } = this.#host.pool;
+    const afterRefusal = isWholeTest && commandGuard.explaining({ sentence: why, choices: [] });
     if (afterRefusal) throw afterRefusal;
     for (const { id } of others)
       this.#host.record.leaveOutFailover({ failover: id, why, reason: 'failed' });

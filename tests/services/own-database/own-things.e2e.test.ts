@@ -5,7 +5,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
-import { canRunAsOrdinaryUser, ordinaryUser } from '../../../src/cli/ordinary-user.fixture.ts';
+import { canRunAsOrdinaryUser, ordinaryUser } from '../../../src/testbed/ordinary-user.fixture.ts';
 import { ownWebServer } from './developer.fixture.ts';
 import { MIGRATE, ORDER, PRODUCTION, temporaryFolder, testShop, wordsOf } from './shop.fixture.ts';
 

@@ -53,7 +53,7 @@ const openingCommands = (): string[] => {
 };
 
 /** The working folder becomes the user's project. Its home is empty, and lies outside. */
-const wrapperOfRoot = (mountPoint: string): string[] => {
+const wrapperOfRoot = (mountPoint: string, before = ''): string[] => {
   const script = [
     'set -e',
     'umask 022',
@@ -62,6 +62,7 @@ const wrapperOfRoot = (mountPoint: string): string[] => {
     ...openingCommands(),
     'mkdir "$own/home"',
     `chown -R ${NOBODY}:${NOBODY} . "$own/home"`,
+    before,
     'unset XDG_CACHE_HOME XDG_CONFIG_HOME XDG_RUNTIME_DIR',
     `export HOME="$own/home" PATH="$PATH"${shellWords([delimiter + cacheFolder('bin')])}`,
     `exec setpriv --reuid=${NOBODY} --regid=${NOBODY} --clear-groups "$@"`,
@@ -69,10 +70,15 @@ const wrapperOfRoot = (mountPoint: string): string[] => {
   return ['unshare', '--mount', 'sh', '-c', script.join('\n'), 'as-ordinary-user'];
 };
 
-/** `wrapper` is for a `RunningCommand`. It is empty if the test has no root anyway. */
-export const ordinaryUser = (): Disposable & { readonly wrapper: readonly string[] } => {
+/**
+ * `wrapper` is for a `RunningCommand`. It is empty if the test has no root anyway.
+ * @param before shell commands that root runs last, such as a mount
+ */
+export const ordinaryUser = (
+  before?: string,
+): Disposable & { readonly wrapper: readonly string[] } => {
   const folder = mkdtempDisposableSync(join(tmpdir(), 'rlc-test-'));
-  const wrapper = process.getuid?.() === 0 ? wrapperOfRoot(folder.path) : [];
+  const wrapper = process.getuid?.() === 0 ? wrapperOfRoot(folder.path, before) : [];
   return { wrapper, [Symbol.dispose]: folder.remove };
 };
 
