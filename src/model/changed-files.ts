@@ -15,6 +15,6 @@ export const changedFilesInAnswer = (changed: ChangedFiles | undefined): string[
   const { folder, count, examples } = changed;
   const others = count > examples.length ? [plural(count - examples.length, 'other file')] : [];
   return [
-    `Your commands changed ${list([...examples, ...others])} only in the test's copy. Their version is in ${folder}`,
+    `Your commands changed ${list([...examples, ...others])} only in the test's copy. What they wrote is saved in ${folder}`,
   ];
 };

@@ -130,7 +130,8 @@ export const VARIABLES = [
       '`off` runs your commands without [the guard](../concepts/your-data.md#where-no-guard-can-run).',
     REDLOCK_CHAOS_PROGRESS: '`steps` logs every step of each run.',
     GITHUB_STEP_SUMMARY: 'The result is added to this file.',
-    'DOCKER_HOST, NO_COLOR, XDG_CACHE_HOME': 'These have their usual meanings.',
+    'DOCKER_HOST, NO_COLOR, TMPDIR, XDG_CACHE_HOME, XDG_STATE_HOME':
+      'These have their usual meanings.',
     [imageVariables().join(', ')]: 'These replace the Docker images.',
   }),
 ];

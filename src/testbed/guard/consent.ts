@@ -3,12 +3,13 @@
  * files. Each address that a search of the project finds needs an answer of its own.
  */
 
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BypassError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import { makeOutputFolder, RUNS } from '../../model/runs-folder.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import { orEmpty } from '../../servers/runtime/connections.ts';
 import { textsOf } from '../env-files.ts';
 import {
   addressInWords,
@@ -107,6 +108,17 @@ const isAtRisk = async (
   return (await Promise.all(risks)).includes(true);
 };
 
+const NAMESPACE_BAN = 'kernel.apparmor_restrict_unprivileged_userns';
+
+/** Ubuntu keeps ordinary users from making the copy, unless this setting is turned off. */
+const remedyFor = ({ lacks }: UnguardedStart): string => {
+  const setting = () => [readFileSync(`/proc/sys/${NAMESPACE_BAN.replace('.', '/')}`, 'utf8')];
+  const isBanned = lacks === 'copy' && process.geteuid?.() !== 0 && orEmpty(setting)[0] === '1\n';
+  return isBanned
+    ? `To allow the copy, run \`sudo sysctl ${NAMESPACE_BAN}=0\`. Otherwise your application would change the real files. `
+    : '';
+};
+
 /** @throws BypassError unless the user has agreed, now or earlier */
 export const obtainConsent = async (start: UnguardedStart, ask: Ask | undefined): Promise<void> => {
   const answers = textsOf(ANSWERS_FILE).flatMap((text) => text.split(/\r?\n/));
@@ -142,7 +154,7 @@ export const obtainConsent = async (start: UnguardedStart, ask: Ask | undefined)
   if (!needsConsent) return;
   await agreeOn(
     'The test sends it hundreds of requests, and whatever those do is not undone. Start it all the same?',
-    new BypassError(cannotStop, { hint: CONSENT_HINT }),
+    new BypassError(cannotStop, { hint: `${remedyFor(start)}${CONSENT_HINT}` }),
     [consent],
   );
 };

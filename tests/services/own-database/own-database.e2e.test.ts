@@ -4,7 +4,7 @@
 // @sample through a Unix socket
 // @sample static Go program
 // @sample if that is a MySQL
-// @sample a SQLite file > outside the project
+// @sample a SQLite file without a copy > outside the project
 // @sample keeps the test from starting
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -159,7 +159,8 @@ describe('a second database', () => {
   });
 });
 
-describe('a SQLite file', () => {
+describe('a SQLite file without a copy', () => {
+  const NO_COPY = ['--allow-write', '/'];
   const insert = (file: string) =>
     `python3 -c "import sqlite3; sqlite3.connect('${file}').executescript('create table if not exists orders (note); insert into orders values (1)')"`;
   const SERVICE = `
@@ -177,7 +178,7 @@ http.server.HTTPServer(('127.0.0.1', int(os.environ['PORT'])), Shop).serve_forev
     const file = join(folder.path, 'db.sqlite3');
     execFileSync('sh', ['-c', insert(file)]);
     const bytes = readFileSync(file);
-    const options = [...SERVERS, '--setup', 'sh migrate.sh', ...ORDER];
+    const options = [...SERVERS, ...NO_COPY, '--setup', 'sh migrate.sh', ...ORDER];
     expect(await testShop({}, options, {}, { 'migrate.sh': insert(file) })).toEqual({
       code: 64,
       said: expect.stringMatching(/--setup tried to change the SQLite file \S+db\.sqlite3/),
@@ -188,7 +189,7 @@ http.server.HTTPServer(('127.0.0.1', int(os.environ['PORT'])), Shop).serve_forev
   it('in a hidden folder is noticed after one request', async () => {
     using home = temporaryFolder();
     execFileSync('sh', ['-c', `mkdir .local; ${insert('.local/shop.db')}`], { cwd: home.path });
-    const options = [...SERVERS, '--env', `HOME=${home.path}`, ...ORDER];
+    const options = [...SERVERS, ...NO_COPY, '--env', `HOME=${home.path}`, ...ORDER];
     using command = new RunningCommand(
       ['test', '--infra', 'local', ...options, '--', 'python3', 'shop.py'],
       {},
@@ -309,7 +310,7 @@ describe('where no guard can run', () => {
       ]);
       expect(await command.finished).toMatchObject({
         code: 64,
-        stderr: expect.stringMatching(/from changing your project's files.*add: --allow-unguarded/),
+        stderr: expect.stringMatching(/from changing your files.*add: --allow-unguarded/),
       });
     },
   );

@@ -60,6 +60,9 @@ it('lists refused telemetry in its answer, and changes no file, without root', {
   ]);
   expect(collector.methods).toEqual([]);
   expect(readFileSync(join(command.folder, 'invoice.pdf'), 'utf8')).toBe('mine');
+  const { folder, examples } = JSON.parse(stdout).test.changedFiles;
+  expect(examples).toEqual(['invoice.pdf']);
+  expect(readFileSync(join(folder, 'invoice.pdf'), 'utf8')).not.toBe('mine');
 });
 
 it('takes no address for allowed that the configuration has copied from package.json', async () => {
@@ -74,14 +77,15 @@ it('takes no address for allowed that the configuration has copied from package.
   expect(api.methods).toEqual([]);
 });
 
-it('leaves an outside SQLite file alone in a test without an SQL server', async () => {
+it('leaves a SQLite file alone in a folder that the commands may write to', async () => {
   using folder = temporaryFolder();
   const file = join(folder.path, 'reports.db');
   const script = `import sqlite3, sys; sqlite3.connect('${file}').execute(f'create table {sys.argv[1]} (a)')`;
   execFileSync('python3', ['-c', script, 'mine']);
   const bytes = readFileSync(file);
   const options = ['--on', 'single', '--setup', 'python3 migrate.py other', ...ORDER];
-  expect(await testShop({}, options, {}, { 'migrate.py': script })).toEqual({
+  const allow = ['--allow-write', folder.path];
+  expect(await testShop({}, [...options, ...allow], {}, { 'migrate.py': script })).toEqual({
     code: 64,
     said: expect.stringMatching(/--setup tried to change the SQLite file \S+reports\.db/),
   });

@@ -87,6 +87,7 @@ describe.each([
       do echo test >"$f"; done`);
     expect(errors).toEqual([]);
     expect(namesIn('repo/api')).toEqual([
+      '.redlock-chaos',
       'app.js',
       'caf\ufffd',
       'new',

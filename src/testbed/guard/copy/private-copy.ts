@@ -10,6 +10,7 @@ import { chmodSync, chownSync, closeSync, mkdirSync, openSync, statSync } from '
 import { homedir, tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { makeOutputFolder, RUNS } from '../../../model/runs-folder.ts';
 import { linesOf, orEmpty } from '../../../servers/runtime/connections.ts';
 import { removeFolder } from '../../../servers/runtime/local/leftovers.ts';
 import { makeTempFolder, tempFoldersPattern } from '../../../servers/runtime/temp-folder.ts';
@@ -52,7 +53,7 @@ const sharedPathsOf = ({ allowed, writable, variables }: CopyOptions): string[] 
   const caches = packageCaches(variables)
     .map(realPathOf)
     .filter((cache) => !ofUser.some((folder) => isWithin(cache, folder)));
-  return [...socketsOf(allowed), ...caches, ...writable];
+  return [realPathOf(RUNS), ...socketsOf(allowed), ...caches, ...writable];
 };
 
 /** The root of an overlay shows the owner and the mode of its upper layer. */
@@ -92,6 +93,7 @@ export class PrivateCopy implements AsyncDisposable {
     mkdirSync(store);
     const complaint = await this.#run(['--make', store], ['ns/user', 'ns/mnt', 'cwd']);
     if (complaint !== undefined) return complaint;
+    makeOutputFolder(RUNS);
     const project = foldersUpToRoot(process.cwd()).at(-1) as string;
     this.#plan = planView(project, sharedPathsOf(options));
     this.#makeLayers();
