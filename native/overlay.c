@@ -79,7 +79,6 @@ static int real_files(const char *path) {
 static int read_only(const char *path) {
   struct mount_attr change = {.attr_set = MOUNT_ATTR_RDONLY};
   int tree = real_files(path);
-  /* Only a path that has just vanished may be left out. */
   if (tree >= 0) must(syscall(SYS_mount_setattr, tree, "", AT_EMPTY_PATH | AT_RECURSIVE, &change, sizeof change), "protect ", path);
   return tree;
 }
@@ -122,17 +121,22 @@ static int mount_for(const char *step, int number) {
   return copy >= 0 ? copy : read_only(path);
 }
 
+/* A path is left out if it has vanished or cannot be entered, but never for lack of resources. */
+static int check(int result, const char *step) {
+  int is_exhausted = errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOSPC;
+  return is_exhausted || *step == 'C' ? must(result, "mount ", step + 1) : result;
+}
+
 /* The first step is for "/". All mounts are made before one of them can hide the real files. */
 static int build_view(const char *store, int count, char **steps) {
   must(chdir(store), "open ", store);
   int mounts[count];
-  for (int at = 0; at < count; at++) mounts[at] = mount_for(steps[at], at);
+  for (int at = 0; at < count; at++) mounts[at] = check(mount_for(steps[at], at), steps[at]);
   must(attach(must(mounts[0], "mount ", "/"), "/"), "mount ", "/");
   /* A process keeps its root below a later mount. Whoever enters the namespace gets the new one. */
   must(fchdir(mounts[0]) | chroot("."), "enter ", "/");
   for (int at = 1; at < count; at++) {
-    int result = mounts[at] < 0 ? -1 : attach(mounts[at], steps[at] + 1);
-    if (*steps[at] == 'C') must(result, "mount ", steps[at] + 1);
+    if (mounts[at] >= 0) check(attach(mounts[at], steps[at] + 1), steps[at]);
   }
   return report_and_wait();
 }

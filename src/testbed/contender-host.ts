@@ -12,7 +12,7 @@ export interface ContenderHost {
   readonly group: number | undefined;
   /** The container of its program, in place of a process group. */
   readonly container?: InstanceContainer | undefined;
-  /** The id of the Node.js process, or of its guard. */
+  /** The id of the Node.js process. */
   readonly pid: number | undefined;
   /** The contender is stopped, and reads no message until it is continued. */
   readonly isStopped: boolean;

@@ -151,6 +151,7 @@ export class Contender {
         break;
       // These are about the process, and not about this contender's part in the run.
       case 'idle':
+      case 'process':
       case 'described':
       case 'loaded':
         break;

@@ -3,7 +3,8 @@
  * contender, as a built-in lock or a JavaScript module does, because a pause or a kill must hit
  * that lock and no other.
  *
- * A module may start further processes, so signals go to its whole process family.
+ * A module may start further processes, so signals go to its whole process family. Its guard is a
+ * member of that family, but not of its process group.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -16,14 +17,19 @@ import { markOf, type NodeProcesses, type NodeStart } from './node-processes.ts'
 export class OwnProcess implements ContenderHost {
   readonly #child: ChildProcess;
   /** The contender runs a module of the user, which may start processes outside its group. */
-  #hasFamily = false;
+  #hasFamily: boolean;
+  /** Under a guard, this is the guard's id until the contender has reported its own. */
+  #pid: number | undefined;
   #isKilled = false;
   #stoppedStrays: readonly number[] = [];
 
   constructor(start: NodeStart, processes: NodeProcesses, listener: HostListener) {
     const child = processes.take(start);
     this.#child = child;
+    this.#pid = child.pid;
+    this.#hasFamily = start.guard !== undefined;
     child.on('message', (message: FromContender) => {
+      if (message.type === 'process') this.#pid = message.pid;
       // `idle` means that the contender has finished, and offers its process for another run. If we
       // have killed it meanwhile, the process is not reused, and its `exit` event follows.
       if (message.type !== 'idle' || this.#isKilled) return listener.onMessage(message);
@@ -45,11 +51,11 @@ export class OwnProcess implements ContenderHost {
   }
 
   get pid(): number | undefined {
-    return this.#child.pid;
+    return this.#pid;
   }
 
   get group(): number | undefined {
-    return this.#child.pid;
+    return this.#pid;
   }
 
   get isStopped(): boolean {

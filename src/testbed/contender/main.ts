@@ -16,9 +16,6 @@ import { isClean, writeOutputTo } from './reuse.ts';
 import { Run } from './run.ts';
 import { reportEnd, reportFailure, runContender } from './run-contender.ts';
 
-/** As in kill(2). */
-const OWN_GROUP = 0;
-
 const tell = tellConductor<FromContender>;
 const newRun = (): Run => new Run({ tell, wall: clockFrom('0').wall });
 
@@ -40,13 +37,10 @@ const describe = async (file: string): Promise<void> => {
   process.exit();
 };
 
-/**
- * Ends this process with all that its module has started. If a guard leads the group, the conductor
- * or its watchdog finds the processes that have left it, by their mark.
- */
+/** Ends this process with all that its module has started. */
 const killGroup = (): void => {
   endFamily({ group: process.pid });
-  process.kill(OWN_GROUP, 'SIGKILL');
+  process.kill(-process.pid, 'SIGKILL');
 };
 
 const fail = (error: unknown, isOfProgram = false): void => {
@@ -75,8 +69,11 @@ const onUncaughtError = (error: unknown): void => {
  * waits for another assignment, or ends.
  */
 const serve = async (assignment: Assignment): Promise<void> => {
-  // A module may start processes. They inherit this mark, by which `endFamily` finds them.
-  if (assignment.customLock) markOwnProcess();
+  if (assignment.customLock) {
+    void tell({ type: 'process', pid: process.pid });
+    // A module may start processes. They inherit this mark, by which `endFamily` finds them.
+    markOwnProcess();
+  }
   await runContender(assignment, run);
   run.closeHistory();
   if (assignment.mayStay && (await isClean())) return tell({ type: 'idle' });

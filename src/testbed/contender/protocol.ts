@@ -105,6 +105,8 @@ export type ToContender =
 export type FromContender =
   /** Connected, and waiting for `go`. */
   | { readonly type: 'ready' }
+  /** The id of a module's process, which the conductor does not know if a guard has started it. */
+  | { readonly type: 'process'; readonly pid: number }
   /** An event has been written. */
   | { readonly type: 'wrote' }
   | { readonly type: 'loaded' }

@@ -6,7 +6,8 @@ export const LOCK_MODULE = 'your lock module';
 
 /**
  * The options with which `fork` runs Node.js for a lock module under the guard. The process that it
- * returns is then the guard, which passes the channel for messages on.
+ * returns is then the guard, which passes the channel for messages on. Node.js gets a process group
+ * of its own, as it has without a guard.
  */
 export const nodeUnderGuard = (
   guard: InstanceAssignment['guard'],
@@ -14,7 +15,7 @@ export const nodeUnderGuard = (
 ): Pick<ForkOptions, 'execPath' | 'execArgv'> => {
   if (!guard) return { execArgv: [...execArgv] };
   const [execPath, ...words] = guard;
-  return { execPath, execArgv: [...words, LOCK_MODULE, process.execPath, ...execArgv] };
+  return { execPath, execArgv: [...words, LOCK_MODULE, 'setsid', process.execPath, ...execArgv] };
 };
 
 /**

@@ -81,7 +81,8 @@ export const removeFolder = async (folder: string): Promise<void> => {
   // meanwhile.
   const remove = () => rm(renamedFolder, { recursive: true, force: true });
   // Only root can empty a folder without the permission to write, such as Go makes for its modules.
+  // `chmod` may miss files that the first attempt is still removing, so its own result means nothing.
   await remove().catch(() =>
-    promisify(execFile)('chmod', ['-R', 'u+rwX', renamedFolder]).then(remove),
+    promisify(execFile)('chmod', ['-R', 'u+rwX', renamedFolder]).then(remove, remove),
   );
 };

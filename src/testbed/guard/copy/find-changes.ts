@@ -3,11 +3,19 @@
  * paths here are *raw*: each character is one byte.
  */
 
-import { createHash } from 'node:crypto';
-import { createReadStream, type Stats } from 'node:fs';
-import { access, constants, lstat, readdir, readlink } from 'node:fs/promises';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  readSync,
+  type Stats,
+} from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { orEmpty } from '../../../servers/runtime/connections.ts';
 import { isWithin } from './paths.ts';
 
 export const rawOf = (path: string): string => Buffer.from(path).toString('latin1');
@@ -29,71 +37,69 @@ const FILE_OF_UNIT =
 /** SQLite would apply such a file to the user's unchanged database. */
 const JOURNAL_ENDING = /-(journal|wal|shm)$/;
 
-const statsOf = (path: string): Promise<Stats | undefined> =>
-  lstat(bytesOf(path)).catch(() => undefined);
+const CHUNK_BYTES = 64 * 1_024;
 
-const namesIn = (folder: string): Promise<string[]> =>
-  readdir(bytesOf(folder), 'latin1').catch(() => []);
+const statsOf = (path: string): Stats | undefined => orEmpty(() => [lstatSync(bytesOf(path))])[0];
 
-const digestOf = async (file: string): Promise<string> => {
-  const hash = createHash('sha1');
-  await pipeline(createReadStream(bytesOf(file)), hash);
-  return hash.digest('hex');
+const namesIn = (folder: string): readonly string[] =>
+  orEmpty(() => readdirSync(bytesOf(folder), 'latin1'));
+
+const succeeds = (attempt: () => unknown): boolean =>
+  orEmpty(() => [attempt()]).some((result) => result !== false);
+
+const haveSameBytes = (files: readonly string[]): boolean => {
+  using open = new DisposableStack();
+  const readers = files.map((file) => {
+    const descriptor = open.adopt(openSync(bytesOf(file), 'r'), closeSync);
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+    return () => chunk.subarray(0, readSync(descriptor, chunk));
+  });
+  for (;;) {
+    const [one, other] = readers.map((read) => read()) as [Buffer, Buffer];
+    if (!one.equals(other)) return false;
+    if (one.length === 0) return true;
+  }
 };
 
 /** The kernel copies a file as soon as a command opens it for writing, or touches it. */
-const isUnchanged = async (copy: string, ofCopy: Stats, path: string, real: Stats) => {
+const isUnchanged = (copy: string, ofCopy: Stats, path: string, real: Stats): boolean => {
   if (ofCopy.isSymbolicLink() && real.isSymbolicLink()) {
-    return (await readlink(bytesOf(copy), 'latin1')) === (await readlink(bytesOf(path), 'latin1'));
+    return readlinkSync(bytesOf(copy), 'latin1') === readlinkSync(bytesOf(path), 'latin1');
   }
   if (!ofCopy.isFile() || !real.isFile() || ofCopy.size !== real.size) return false;
-  return ofCopy.mtimeMs === real.mtimeMs || (await digestOf(copy)) === (await digestOf(path));
+  return ofCopy.mtimeMs === real.mtimeMs || haveSameBytes([copy, path]);
 };
 
-const canAdd = async (path: string): Promise<boolean> => {
-  if (JOURNAL_ENDING.test(path) && (await statsOf(path.replace(JOURNAL_ENDING, '')))) return false;
-  return await access(bytesOf(dirname(path)), constants.W_OK).then(
-    () => true,
-    () => false,
-  );
+const canAdd = (path: string): boolean => {
+  if (JOURNAL_ENDING.test(path) && statsOf(path.replace(JOURNAL_ENDING, ''))) return false;
+  return succeeds(() => accessSync(bytesOf(dirname(path)), constants.W_OK));
 };
 
-const isUnit = async (folder: string): Promise<boolean> =>
-  NAME_OF_UNIT.test(basename(folder)) ||
-  (await namesIn(folder)).some((name) => FILE_OF_UNIT.test(name));
+const isUnit = (folder: string): boolean =>
+  NAME_OF_UNIT.test(basename(folder)) || namesIn(folder).some((name) => FILE_OF_UNIT.test(name));
 
-const changesAt = async (
-  copy: string,
-  path: string,
-  premade: readonly string[],
-): Promise<Change[]> => {
-  const [ofCopy, real] = await Promise.all([statsOf(copy), statsOf(path)]);
+const changesAt = (copy: string, path: string, premade: readonly string[]): Change[] => {
+  const ofCopy = statsOf(copy);
+  const real = statsOf(path);
   // An overlay marks a removed entry with a device file.
   if (ofCopy?.isCharacterDevice()) return [{ kind: 'removed', path }];
   if (!ofCopy || ofCopy.isSocket() || ofCopy.isFIFO()) return [];
   if (!real) {
     if (premade.some((folder) => isWithin(path, folder))) return [];
-    return [{ kind: (await canAdd(path)) ? 'added' : 'changed', path }];
+    return [{ kind: canAdd(path) ? 'added' : 'changed', path }];
   }
-  if (ofCopy.isDirectory() && real.isDirectory()) return await changesIn(copy, path, premade);
-  const isSame = await isUnchanged(copy, ofCopy, path, real).catch(() => false);
-  return isSame ? [] : [{ kind: 'changed', path }];
+  if (ofCopy.isDirectory() && real.isDirectory()) return changesIn(copy, path, premade);
+  return succeeds(() => isUnchanged(copy, ofCopy, path, real)) ? [] : [{ kind: 'changed', path }];
 };
 
 /**
  * @param layer the folder in which an overlay keeps what was written below `folder`
  * @param premade the folders that the test has made in the copy
  */
-export const changesIn = async (
-  layer: string,
-  folder: string,
-  premade: readonly string[],
-): Promise<Change[]> => {
-  const ofEntries: Change[][] = [];
-  for (const name of await namesIn(layer)) {
-    ofEntries.push(await changesAt(join(layer, name), join(folder, name), premade));
-  }
-  const changes = ofEntries.flat();
-  if (changes.every(({ kind }) => kind === 'added') || !(await isUnit(folder))) return changes;
+export const changesIn = (layer: string, folder: string, premade: readonly string[]): Change[] => {
+  const changes = namesIn(layer).flatMap((name) =>
+    changesAt(join(layer, name), join(folder, name), premade),
+  );
+  if (changes.every(({ kind }) => kind === 'added') || !isUnit(folder)) return changes;
   return changes.map(({ kind, path }) => ({ kind: kind === 'added' ? 'changed' : kind, path }));
 };

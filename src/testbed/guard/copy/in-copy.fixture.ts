@@ -30,4 +30,5 @@ const inRun = readdirSync(ofRun);
 rmSync(ofRun, { recursive: true });
 const { changedFiles, errors } = await copy.keepChanges();
 process.stdout.write(
-JSON.stringify({ stdout, stderr, inRun, changedFiles, errors: errors.map(String) }));
+  JSON.stringify({ stdout, stderr, inRun, changedFiles, errors: errors.map(String) }),
+);

@@ -167,10 +167,10 @@ export class PrivateCopy implements AsyncDisposable {
   /** Call this when all commands have ended. */
   async keepChanges(): Promise<KeptChanges> {
     const premade = this.#plan.premade.map(rawOf);
-    const changes = await Promise.all(
-      [...this.#layers].map(([folder, layer]) => changesIn(layer, rawOf(folder), premade)),
+    const changes = [...this.#layers].flatMap(([folder, layer]) =>
+      changesIn(layer, rawOf(folder), premade),
     );
-    return await keepChanges(this.#pathOf('root'), changes.flat());
+    return await keepChanges(this.#pathOf('root'), changes);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
