@@ -17,6 +17,8 @@ const IN_HOME = [
   ...['.npm', '.local/share/pnpm/store', '.yarn/berry', '.bun/install/cache'],
   ...['.m2/repository', '.m2/wrapper', '.gradle/caches', '.gradle/wrapper', '.gradle/daemon'],
   ...['.ivy2/cache', '.nuget/packages', '.composer/cache', '.bundle/cache', '.hex/packages'],
+  // Each `go` command updates its counters there, which the answer would list as changed files.
+  '.config/go/telemetry',
 ];
 const IN_CARGO_HOME = ['registry', 'git', '.global-cache', '.package-cache'];
 
