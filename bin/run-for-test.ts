@@ -19,4 +19,5 @@ answerCalls(
   (message) => commandMask.text(message).replace(CONSENT_HINT, CONSENT_IN_CODE),
 );
 // The test is over, or its process has ended: the run removes what it started, as after Ctrl-C.
-process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
+// If no run is going on, a signal would end this process before it has removed its private folders.
+process.once('disconnect', () => process.emit('SIGTERM', 'SIGTERM') || process.exit());
