@@ -42,6 +42,7 @@ it.each([
   const { suspicions } = await outcomeOfBatch(
     result({ folder, checks: [check('release', 'fail', '', '', [finding])] }),
     trials,
+    join(folder, 'history.jsonl'),
   );
   expect(suspicions).toMatchObject([{ trials, blamed: { name: expected } }]);
 });

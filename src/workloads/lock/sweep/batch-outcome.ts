@@ -61,6 +61,7 @@ export const causesIn = (
 export const outcomeOfBatch = async (
   result: RunResult,
   trials: readonly PlannedTrial[],
+  history = realHistoryOf(result.folder),
 ): Promise<LockBatchOutcome> => {
   const firstLineByTrial = new Map<string, number>();
   const lastMilestoneByTrial = new Map<string, Milestone['what']>();
@@ -72,7 +73,7 @@ export const outcomeOfBatch = async (
   /** The trials that ran a probe, which may enter no phase. */
   const probed = new Set<string>();
   const faultLines: number[] = [];
-  await new HistoryReader(realHistoryOf(result.folder)).read((event, line) => {
+  await new HistoryReader(history).read((event, line) => {
     if (event.type === 'fault' && event.phase === 'inject') faultLines.push(line);
     if (event.type !== 'milestone') return;
     if (event.what === 'triggered') firstLineByTrial.set(event.step, line);
