@@ -3,6 +3,7 @@
  * and a `pooled` server is behind PgBouncer.
  */
 
+import { join } from 'node:path';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { ReadyServers, ServerKind, StartContext } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
@@ -62,11 +63,16 @@ export const postgresql: ServerKind = {
         ]),
       ),
     },
-    // PostgreSQL looks for its shared files at a fixed path, and for its libraries beside the
-    // program.
+    // PostgreSQL looks for its shared files at a fixed path. Debian's build looks for its libraries
+    // beside the program, and that of conda-forge at a fixed path too.
     folders(program) {
-      const share = program.replace(/lib\/(.*)\/bin\/postgres$/, 'share/$1');
-      return { [share]: share, [program.replace(/bin\/postgres$/, 'lib')]: '/usr/lib' };
+      const libraries = join(program, '../../lib');
+      const shareOfDebian = program.replace(/lib\/(.*)\/bin\/postgres$/, 'share/$1');
+      if (shareOfDebian !== program) {
+        return { [shareOfDebian]: shareOfDebian, [libraries]: '/usr/lib' };
+      }
+      const share = join(program, '../../share');
+      return { [share]: share, [libraries]: libraries };
     },
     optional: true,
   },
