@@ -26,8 +26,11 @@ export const pgbouncer: ServerKind = {
     const nodes = plan.nodes.filter(({ role }) => role === 'pooler');
     await start(nodes);
     const [node] = nodes;
-    return {
-      version: (node && (await runtime.program('pgbouncer', node, signal)).version) ?? 'unknown',
-    };
+    // Only its administrators may ask it, and the version of an image may be that of PostgreSQL.
+    const program =
+      node && runtime.mode === 'local'
+        ? await runtime.program('pgbouncer', node, signal)
+        : undefined;
+    return { version: program?.version ?? 'unknown' };
   },
 };
