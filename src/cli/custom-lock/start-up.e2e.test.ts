@@ -57,9 +57,9 @@ it('prepares the servers of the preflight and of the run, and ends the daemons o
 
 it('quotes the error of a setup that fails', async () => {
   using command = start(`printf 'Error: no table\\n    at main\\n'; exit 3`, 'sh', 'worker.sh');
-  expect((await command.finished).stderr).toContain(
-    '--setup failed with code 3; its last line: Error: no table',
-  );
+  const { stderr } = await command.finished;
+  expect(stderr).toContain('--setup failed with code 3; its last line: Error: no table');
+  expect(stderr).toMatch(/It ran on \w+ [\d.]+; for another version, use --redis-version/);
 });
 
 const WAITING = `(env -i setsid ${DAEMON} &); sleep 1000`;
