@@ -6,7 +6,6 @@ import type { Address, Endpoint, LockServers, NodeRole } from '../model/topology
 import type { ClientLink, Link } from './links/links.ts';
 import type { Runtime, Setup } from './runtime/runtime.ts';
 import type { Probe, Server, Succession } from './server.ts';
-import type { ServerVersion } from './server-versions.ts';
 
 export interface Node {
   readonly name: string;
@@ -22,6 +21,13 @@ export interface Shard {
   readonly nodes: readonly string[];
   readonly succession: Succession;
   hasKey(key: string): boolean;
+}
+
+export interface ServerVersion {
+  /** Such as `PostgreSQL 18.6`. */
+  readonly words: string;
+  /** How to get another version, such as `set POSTGRES_IMAGE`. Only for a database that we start. */
+  readonly remedy?: string | undefined;
 }
 
 export interface Cluster extends AsyncDisposable {

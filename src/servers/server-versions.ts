@@ -1,18 +1,12 @@
 /** Collects the versions that the servers under test report, for the answer and for error messages. */
 
 import { PRODUCT_NAMES, PRODUCTS, type Product } from '../model/topology.ts';
+import type { ServerVersion } from './cluster.ts';
 import type { ReadyServers, StartedKind } from './kind.ts';
 import { knownServerOf } from './known-servers.ts';
 import { STORE_PRODUCTS } from './products.ts';
 import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 import type { Runtime } from './runtime/runtime.ts';
-
-export interface ServerVersion {
-  /** Such as `PostgreSQL 18.6`. */
-  readonly words: string;
-  /** How to get another version, such as `set POSTGRES_IMAGE`. Only for a database that we start. */
-  readonly remedy?: string | undefined;
-}
 
 /** By the name of a kind or of a product. */
 const TITLES: Readonly<Record<string, string>> = {

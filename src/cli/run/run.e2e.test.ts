@@ -46,7 +46,7 @@ const failover = async (
   expect(existsSync(join(run.folder, 'logs', 'toxiproxy-nodes.log'))).toBe(true);
   const again = await redlockChaos('check', run.folder, '--json');
   expect(runsOf(again.stdout)).toEqual([
-    { ...run, phases: [], images: {}, versions: expect.anything() },
+    { ...run, phases: [], images: {}, versions: expect.anything(), serverVersions: undefined },
   ]);
   expect(again.code).toBe(0);
   return run;
