@@ -136,7 +136,7 @@ const outcomeOf = (id: QuestionId, evidence: Evidence, context: Context): Outcom
   if (doubt) return untested(doubt);
   const ofData = outcomeOfData(id, evidence, context);
   if (ofData) return ofData;
-  // The user has named single scenarios of this situation. Its others are among "all other scenarios".
+  // If the user has named some of its scenarios, the gap "all other scenarios" covers the rest.
   const isPartlyChosen =
     hasChosenScenario && ![...(test?.only ?? []), ...(test?.required ?? [])].includes(id);
   if (gap === 'not-run' && isPartlyChosen && passed.length > 0) {
