@@ -63,7 +63,7 @@ export interface LeftLock {
  * - `stuck`: an instance has work to do, and does not do it. That is a bug.
  * - `unprepared`: the same, but nothing has closed its connection, or a lock that nobody uses has kept
  *   it out. That is a missing precaution.
- * - `late`: an instance has missed the limit of `--recover-within`. It may or may not be stuck.
+ * - `late`: an instance has missed the limit of `--recover-within`, and is not proved to be stuck.
  * - `open`: the run shows none of these.
  */
 export const RECOVERY_OUTCOMES = ['recovered', 'stuck', 'unprepared', 'late', 'open'] as const;

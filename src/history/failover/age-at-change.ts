@@ -20,7 +20,7 @@ export const ageAtChangeOf = (name: string, record: FailoverRecord, overdueAt: N
   const comeback = comebacks.get(name);
   const endsOfParts = (comeback?.parts ?? [])
     .map(({ id }) => comeback?.lastSeenAt(id, overdueAt) ?? 0)
-    .filter((at) => at < overdueAt - latelyIn(record.begin));
+    .filter((at) => at < overdueAt - latelyIn(record, overdueAt));
   // Parts are followed only from the roll call on, so one may also have ended during the failover.
   const hasReconnected = comeback?.reconnectedAt !== undefined;
   const earliest = hasReconnected

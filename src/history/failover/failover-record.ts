@@ -295,7 +295,7 @@ export class FailoverRecord {
     const usual = routineOf(instance, this.calm);
     const to = Math.min(at, this.#overdueAt);
     const routine = comebacks.routineOfFresh(instance, usual, {
-      from: to - latelyIn(this.begin),
+      from: to - latelyIn(this, to),
       to,
     });
     comebacks.fresh.set(instance, this.#comebackOf(instance, at, routine));

@@ -11,7 +11,7 @@ export const laggardsAt = (to: Nanos, names: readonly string[], run: RunState): 
   if (!record) return [];
   const from = record.readyAt;
   const frozenNodes = frozenNodesAt(from, run.faults.all);
-  const latelyFrom = to - latelyIn(run.begin);
+  const latelyFrom = to - latelyIn(record, to);
   return [...record.comebacks]
     .filter(([name]) => names.includes(name))
     .map(([name, comeback]) => ({ name, comeback, record, frozenNodes, from, latelyFrom, to }));

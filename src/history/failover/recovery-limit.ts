@@ -41,8 +41,8 @@ export const rarestPauseIn = (record: FailoverRecord): Nanos =>
   );
 
 /**
- * How long to wait after the failover, so that an instance that just meets the limit can show
- * steady work. Undefined without a limit.
+ * How long after the failover an instance that just meets the limit has shown steady work.
+ * Undefined without a limit.
  */
 export const waitUnderLimit = (record: FailoverRecord): Millis | undefined => {
   const { recoverWithin } = record.begin;
@@ -50,3 +50,7 @@ export const waitUnderLimit = (record: FailoverRecord): Millis | undefined => {
   const pause = Math.max(...[...record.comebacks.keys()].map((name) => usualPauseOf(name, record)));
   return recoverWithin + nanosToMillis(STEADY_WORK + 2 * Math.max(pause, rarestPauseIn(record)));
 };
+
+/** A limit may lengthen the wait, but never shortens it, since a slow instance would look stuck. */
+export const waitUntilStuck = (record: FailoverRecord, stuckAfter: Millis): Millis =>
+  Math.max(stuckAfter, waitUnderLimit(record) ?? 0);

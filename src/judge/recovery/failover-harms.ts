@@ -36,7 +36,7 @@ const ofInstances = (recovery: RecoveryResult, isOutOfTime: boolean): Found => {
   const { outcome, instances, leftLocks, isSlow, usesFormerPrimary, isProvisional } = recovery;
   const stuck = instances.filter(({ afterMillis }) => afterMillis === undefined);
   if (outcome === 'open') return ['instances', isOutOfTime ? 'cut-short' : 'unanswered'];
-  if (outcome === 'late') return ['instances', 'too-slow'];
+  if (outcome === 'late' && stuck.length === 0) return ['instances', 'too-slow'];
   if (outcome === 'recovered') {
     if (usesFormerPrimary || isProvisional) return ['so-far', 'unanswered'];
     return isSlow && ['instances', 'slow'];

@@ -93,18 +93,17 @@ const latenessInWords = ({ laggard, symptom, lateRequest }: Stuck): string => {
   return symptom.kind === 'idle' ? failure : `${symptomInWords(symptom, laggard)}, and ${failure}`;
 };
 
-export const lateInWords = (stuck: Stuck, limit: Millis): string => {
+/** @param lastSeen an instance as it was when the test stopped waiting */
+export const lateInWords = (stuck: Stuck, limit: Millis, lastSeen: Laggard): string => {
   const { laggard } = stuck;
   const names = namesOf(stuck);
   const { name, comeback, record, from, to } = laggard;
   const miss = `${namesInWords(names, laggard)} ${names.length > 1 ? 'miss' : 'misses'} the limit of ${duration(limit)}`;
-  const obstacle = obstacleInWords(stuck);
-  if (obstacle) return `${miss}: ${obstacle}`;
   const blockade = blockadeInWords(longestBlockadeIn(record, comeback.workedAt ?? to));
   const requests = comeback.workedAt === undefined ? lastRequestsInWords(laggard) : [];
   const end =
     comeback.workedAt === undefined
-      ? `The test stopped waiting after ${waitInWords(laggard)}`
+      ? `The test stopped waiting after ${waitInWords(lastSeen)}`
       : `It works again after ${duration(nanosToMillis(comeback.workedAt - from))}`;
   const subject = names.length > 1 ? namesInWords([name], laggard) : 'it';
   const hasCrashed = record.exits.some(

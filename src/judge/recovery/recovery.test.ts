@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../model/verdict.ts';
+import { harmsIn, isPlayed } from './failover-harms.ts';
 import { BOTH, FailoverHistory, SERVICE, WORKER } from './failover-history.fixture.ts';
 
 type Act = (history: FailoverHistory, instance: string) => void;
@@ -369,12 +371,32 @@ describe('a limit of 10 s', () => {
     expect(recovery?.text).toContain(words);
   });
 
-  it('does not call an instance stuck for which the test has not waited', async () => {
-    const history = play(demoted(), 13, readOnly);
+  const harmsOf = (result: RunResult) =>
+    isPlayed(result) ? harmsIn(result).map(({ harm }) => harm) : [];
+
+  it('calls an instance too slow that comes back long after the limit', async () => {
+    const result = await play(play(demoted(), 60, readOnly), 3, serves('new')).judge();
+    expect(harmsOf(result)).toEqual(['too-slow']);
+  });
+
+  it('calls an instance stuck that never comes back, as it does without a limit', async () => {
+    const history = play(demoted(), 90, readOnly);
     history.step('overdue');
-    const { exitCode, recovery } = await history.judge();
-    expect([exitCode, recovery?.outcome]).toEqual([2, 'late']);
-    expect(recovery?.text).toMatch(/^c1 and c2 miss the limit of 10.*READONLY/);
+    const result = await history.judge();
+    expect([result.recovery?.outcome, harmsOf(result)]).toEqual(['unprepared', ['outage']]);
+  });
+
+  it('sees an outage even if a fresh instance does not work either', async () => {
+    const history = play(
+      failedOver('kill', serves('old'), { ...SERVICE, ...LIMIT }),
+      90,
+      answers(500),
+    );
+    history.step('overdue');
+    history.restart('c1');
+    const result = await play(history, 20, answers(500)).judge();
+    expect(harmsOf(result)).toEqual(['outage']);
+    expect(result.recovery?.text).toMatch(/miss the limit of 10.*stopped waiting after 9\d s/);
   });
 
   it('gives no answer if the test itself has stood still', async () => {

@@ -2,6 +2,7 @@
 
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { laggardsIn } from '../../history/failover/laggards.ts';
+import type { Laggard } from '../../history/failover/symptom.ts';
 import {
   commandOnSilentServer,
   needsUnansweredCommand,
@@ -10,7 +11,7 @@ import type { RunState } from '../../history/run-state.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
 import type { InstanceRecovery, RecoveryResult, Remark } from '../../model/recovery.ts';
-import { millisToNanos, nanosToMillis } from '../../model/time.ts';
+import { type Millis, millisToNanos, nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { abandonedLockIn } from './abandoned-lock.ts';
@@ -32,7 +33,7 @@ import { blockadeInWords, holderOf, lockedOutIn, longestBlockadeIn } from './lef
 import { hangingWorkInWords, oldConnectionsInWords, oldWritersIn } from './old-connections.ts';
 import { excusedRefusalsIn } from './requests-in-words.ts';
 import { stuckFinding } from './stuck-finding.ts';
-import { type Stuck, stuckAmong } from './stuck-instances.ts';
+import { namesOf, type Stuck, stuckAmong } from './stuck-instances.ts';
 
 export interface JudgedRecovery extends Omit<RecoveryResult, 'failover'> {
   /** Present if an instance is proved to be stuck or late. */
@@ -48,11 +49,13 @@ export const openRecovery = (text: string): JudgedRecovery => ({
   instances: [],
 });
 
-/** Under a limit, the test has not waited long enough to call an instance stuck. */
-const failureOf = (stuck: Stuck, run: RunState): Omit<JudgedRecovery, 'instances'> => {
+type Failure = Omit<JudgedRecovery, 'instances'>;
+
+const waitOf = ({ from, to }: Laggard): Millis => Math.round(nanosToMillis(to - from));
+
+const failureOfStuck = (stuck: Stuck, run: RunState): Failure => {
   const { precaution } = stuck;
-  const { recoverWithin: limit } = run.begin;
-  const text = limit === undefined ? stuckInWords(stuck) : lateInWords(stuck, limit);
+  const text = stuckInWords(stuck);
   const leftLocks = stuck.locks?.map((lock) => {
     const { blockade: _, ...left } = lock;
     const holder = holderOf(lock, stuck.laggard.record);
@@ -60,16 +63,37 @@ const failureOf = (stuck: Stuck, run: RunState): Omit<JudgedRecovery, 'instances
   });
   const failure = {
     text,
-    waitedMillis: Math.round(nanosToMillis(stuck.laggard.to - stuck.laggard.from)),
+    waitedMillis: waitOf(stuck.laggard),
     finding: stuckFinding(stuck, text, run),
     ...(leftLocks && { leftLocks }),
   };
-  if (limit === undefined) {
-    return precaution
-      ? { outcome: 'unprepared', ...failure, precaution }
-      : { outcome: 'stuck', ...failure };
-  }
-  return { outcome: 'late', ...failure, advice: adviceOnLateness(stuck) };
+  return precaution
+    ? { outcome: 'unprepared', ...failure, precaution }
+    : { outcome: 'stuck', ...failure };
+};
+
+/**
+ * Undefined if no instance has missed the user's limit. It is also undefined if one that is not to
+ * blame has never worked again, since that open question must not pass for mere lateness.
+ */
+const failureOfLate = (
+  laggards: readonly Laggard[],
+  record: FailoverRecord,
+  run: RunState,
+): Failure | undefined => {
+  const { recoverWithin: limit } = run.begin;
+  const late = lateAmong(record, run);
+  if (!late || limit === undefined) return undefined;
+  if (laggards.some(({ name }) => !namesOf(late).includes(name))) return undefined;
+  const [lastSeen = late.laggard] = laggards;
+  const text = lateInWords(late, limit, lastSeen);
+  return {
+    outcome: 'late',
+    text,
+    waitedMillis: waitOf(lastSeen),
+    finding: stuckFinding(late, text, run, { isOnlyLate: true }),
+    advice: adviceOnLateness(late),
+  };
 };
 
 const MAYBE_IDLE =
@@ -128,13 +152,14 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
   const instances = figuresOf(record, run.rollCall, laggards);
   if (instances.length === 0)
     return openRecovery('the test saw no work of the instances themselves');
-  const stuck = stuckAmong(laggards, run) ?? lockedOutIn(run, record) ?? lateAmong(record, run);
+  const stuck = stuckAmong(laggards, run) ?? lockedOutIn(run, record);
   if (stuck) {
-    const failure = failureOf(stuck, run);
+    const failure = failureOfStuck(stuck, run);
     const recovered = instances.filter(({ afterMillis }) => afterMillis !== undefined);
-    const crashes = failure.outcome === 'late' ? [] : crashesInWords(recovered);
-    return { ...failure, text: [failure.text, ...crashes].join('; '), instances };
+    return { ...failure, text: [failure.text, ...crashesInWords(recovered)].join('; '), instances };
   }
+  const late = failureOfLate(laggards, record, run);
+  if (late) return { ...late, instances };
   const [laggard] = laggards;
   if (laggard) {
     const names = laggards.map(({ name }) => name);

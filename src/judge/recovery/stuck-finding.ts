@@ -125,8 +125,16 @@ const asOutage = ({ breach, class: _, ...outage }: Finding): Finding => ({
   evidence: { proof: breach?.proof ?? [] },
 });
 
-/** @param clause says who is stuck, and how */
-export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Finding => {
+/**
+ * @param clause says who is stuck, and how
+ * @param isOnlyLate nothing is proved but that it has missed the user's limit
+ */
+export const stuckFinding = (
+  stuck: Stuck,
+  clause: string,
+  run: RunState,
+  { isOnlyLate = false } = {},
+): Finding => {
   const { laggard, symptom, precaution } = stuck;
   const { name } = laggard;
   const finding = findingOf(
@@ -140,7 +148,5 @@ export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Findi
     },
     run,
   );
-  const hasRecoveryDeadline = run.begin.recoverWithin !== undefined;
-  const isBug = !precaution && !hasRecoveryDeadline;
-  return isBug ? finding : asOutage(finding);
+  return precaution || isOnlyLate ? asOutage(finding) : finding;
 };

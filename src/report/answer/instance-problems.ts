@@ -112,7 +112,6 @@ const faultInWords = (alike: SomeHarms<Symptom>, server: string): string => {
     case 'exit':
       return `exits when ${server} fails`;
     default:
-      // The test stops waiting at the user's limit, and so cannot tell slow from stuck.
       if (first.harm === 'too-slow')
         return `does not work again in time after ${server} has failed`;
       return `${isStuck(first) ? 'does not resume its work' : 'is slow to work again'} after ${server} has failed`;

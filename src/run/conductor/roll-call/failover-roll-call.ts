@@ -3,10 +3,13 @@
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { laggardsIn } from '../../../history/failover/laggards.ts';
 import { isRejectedWrite } from '../../../history/failover/old-connections.ts';
-import { rarestPauseIn, waitUnderLimit } from '../../../history/failover/recovery-limit.ts';
+import {
+  rarestPauseIn,
+  waitUnderLimit,
+  waitUntilStuck,
+} from '../../../history/failover/recovery-limit.ts';
 import { type Routine, routineOf } from '../../../history/failover/routine.ts';
 import {
-  isSeenTrying,
   keepsStaleConnection,
   mayBeKeptOut,
   needsNoComparison,
@@ -277,17 +280,11 @@ export class FailoverRollCall implements RollCall {
     return this.#record.commandsOf(name, now - RECENT_ERROR, now).some(isRejectedWrite);
   }
 
-  /**
-   * The user's limit shortens the wait, except for an instance that may only be waiting for the
-   * lock of a rival that the test has killed.
-   * @returns whether an idle instance has answered
-   */
+  /** @returns whether an idle instance has answered */
   async #awaitComeback(): Promise<boolean> {
     const roster = this.#roster;
-    const wait = waitUnderLimit(this.#record);
-    const timeLeft = (): Millis =>
-      (wait ?? this.#options.stuckAfter) -
-      nanosToMillis(this.#options.now() - this.#record.readyAt);
+    const wait = waitUntilStuck(this.#record, this.#options.stuckAfter);
+    const timeLeft = (): Millis => wait - nanosToMillis(this.#options.now() - this.#record.readyAt);
     while (roster.idle.length > 0 && roster.idle.every((name) => this.#isFailing(name))) {
       if (timeLeft() <= 0) return false;
       await awaitEachAnswer(roster, LOOK_INTERVAL);
@@ -295,12 +292,7 @@ export class FailoverRollCall implements RollCall {
     }
     const { idle } = roster;
     if (idle.length === 0) return true;
-    if (wait === undefined)
-      return roster.leaveAlone(idle, Math.max(timeLeft(), pastTakeover(this.#run)));
-    if (await roster.leaveAlone(idle, Math.max(timeLeft(), LONGEST_WAIT))) return true;
-    const laggards = laggardsIn(this.#run);
-    if (laggards.some(isSeenTrying) || !laggards.some(mayBeKeptOut)) return false;
-    return roster.until(() => roster.idle.length < idle.length, pastTakeover(this.#run));
+    return roster.leaveAlone(idle, Math.max(timeLeft(), pastTakeover(this.#run)));
   }
 
   /**

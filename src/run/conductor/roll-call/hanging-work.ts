@@ -3,7 +3,7 @@
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { hangingRequestOf, hangingWorkOf } from '../../../history/failover/hanging-work.ts';
 import { laggardsAt } from '../../../history/failover/laggards.ts';
-import { waitUnderLimit } from '../../../history/failover/recovery-limit.ts';
+import { waitUntilStuck } from '../../../history/failover/recovery-limit.ts';
 import type { Laggard } from '../../../history/failover/symptom.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { NEXT_WRITE_LIMIT, STUCK_AFTER } from '../../../model/tolerances.ts';
@@ -18,7 +18,7 @@ export const awaitHangingWork = async (
   now: () => Nanos,
 ): Promise<void> => {
   const { run } = roster;
-  const limit = waitUnderLimit(record) ?? STUCK_AFTER;
+  const limit = waitUntilStuck(record, STUCK_AFTER);
   const namesWith = (hangs: (instance: Laggard) => unknown): string[] =>
     laggardsAt(now(), roster.alive, run).flatMap((one) => (hangs(one) ? one.name : []));
   /** @returns the instances in which it still hangs */
@@ -33,7 +33,7 @@ export const awaitHangingWork = async (
   };
 
   // Other work that hangs proves nothing, so it gets only the time that most timeouts need.
-  await outwait((one) => hangingWorkOf(one).length > 0, Math.min(limit, NEXT_WRITE_LIMIT));
+  await outwait((one) => hangingWorkOf(one).length > 0, NEXT_WRITE_LIMIT);
   const instances = namesWith(hangingRequestOf);
   if (instances.length === 0) return;
   if (!run.rollCall.isExperimenting) roster.record({ step: 'experiment', instances });

@@ -49,7 +49,7 @@ export const removeLeftLocks = async (
   options: LeftLockOptions,
 ): Promise<boolean> => {
   const to = options.now();
-  const from = to - latelyIn(record.begin);
+  const from = to - latelyIn(record, to);
   // An instance that the test has killed may have left its lock behind too.
   const firstKill = record.kills.find(({ at }) => at > record.faultAt)?.at ?? to;
   const blockades = record.locks
