@@ -4,6 +4,7 @@ import {
   effectOf,
   lastingWrites,
   mayWrite,
+  overwrittenKeysOf,
   targetOf,
   touches,
   writesCache,
@@ -120,4 +121,16 @@ it('gives a commit only the writes of its own transaction', () => {
     'SELECT buy($1)',
     'COMMIT',
   ]);
+});
+
+it.each<[string, Sent[], string[]]>([
+  ['GET and SET', [redis('GET', 'a'), redis('SET', 'a')], ['a']],
+  ['HGETALL and HSET', [redis('HGETALL', 'a'), redis('HSET', 'a', EMPTY)], ['a']],
+  ['MGET and SET', [redis('MGET', 'a', { keys: ['a', 'b'] }), redis('SET', 'b')], ['b']],
+  ['a miss and SET', [redis('GET', 'a', EMPTY), redis('SET', 'a')], []],
+  ['EXISTS and SET', [redis('EXISTS', 'a'), redis('SET', 'a')], []],
+  ['GET and INCR', [redis('GET', 'a'), redis('INCR', 'a')], []],
+  ['SET and GET', [redis('SET', 'a'), redis('GET', 'a')], []],
+])('finds the keys that %s read and then overwrite', (_, queries, keys) => {
+  expect(overwrittenKeysOf(recorded(...queries))).toEqual(keys);
 });

@@ -107,6 +107,23 @@ export const followsRead = (write: Exchange, queries: readonly Exchange[]): bool
     (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
   );
 
+/** These reads of Redis say nothing about a key's value. */
+const READS_NO_VALUE = /EXISTS|TTL|EXPIRETIME|^TYPE|^WATCH/;
+/** These writes may replace a value, whereas INCR or RPUSH builds on the one that is stored. */
+const MAY_REPLACE_VALUE = /SET|^ZADD$|^DEL$|^UNLINK$|^script$|^function$/;
+
+/** The keys of Redis from which a call has read a value, and which it has then written anew. */
+export const overwrittenKeysOf = (queries: readonly Exchange[]): string[] => {
+  const readsValue = (query: Exchange): boolean =>
+    useOf(query) === 'read' && hasSucceeded(query) && !READS_NO_VALUE.test(query.traits.verb);
+  const reads = queries.filter((query) => query.keys && readsValue(query));
+  const wasReadBefore = (key: string, { line }: Exchange): boolean =>
+    reads.some((read) => read.line < line && read.keys?.includes(key));
+  return queries
+    .filter(({ traits, reply }) => MAY_REPLACE_VALUE.test(traits.verb) && !reply?.error)
+    .flatMap((write) => (write.keys ?? []).filter((key) => wasReadBefore(key, write)));
+};
+
 /**
  * Whether the write fills a cache: it stores a key with a time to live, after a read has missed
  * that key.

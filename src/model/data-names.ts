@@ -2,6 +2,7 @@
 
 import { ANY_LABEL } from './hidden-labels.ts';
 import { ID_PLACEHOLDER, type KeyPattern, PLACEHOLDERS, patternOfKey } from './key-pattern.ts';
+import { shellWords } from './shell-words.ts';
 
 export const KEY_PREFIX = 'key:';
 
@@ -17,6 +18,14 @@ export const nameOfFamily = ({ text, words }: KeyPattern): string =>
  */
 export const ignoreValueOf = (family: string): string =>
   family.replaceAll('*', ID_PLACEHOLDER).toLowerCase();
+
+/** The option that leaves these tables and families of keys out of the comparison. */
+export const ignoreOptionFor = (tables: readonly string[]): string => {
+  const values = tables.map((table) =>
+    isKeyName(table) ? ignoreValueOf(table) : `table:${table}`,
+  );
+  return shellWords(['--ignore', values.join(',')]);
+};
 
 /**
  * In a stored run, a label may hide the words that a pattern has kept, such as those of `sk_live_*`.

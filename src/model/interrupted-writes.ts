@@ -19,7 +19,7 @@ export interface Interruption {
   readonly harm?: (typeof INTERRUPTION_HARMS)[number];
   /** The tables with repeated or missing work, or the keys that block. */
   readonly names?: readonly string[];
-  /** The work was repeated by the client's retry, which the service usually recognises. */
+  /** It was the client's retry that repeated the work, or that was confirmed without it. */
   readonly isByRetry?: true;
   /** For how long the work stayed missing, or the lock stayed blocked. */
   readonly waited?: Millis;

@@ -13,7 +13,7 @@ import type { KeyChange, ReadChanges, TableChanges, TableColumns } from '../mode
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import { keyChangesBetween, type Primaries } from '../servers/kinds/redis/key-changes.ts';
-import type { RedisStore } from '../servers/kinds/redis/store.ts';
+import { NO_KEYS, type RedisStore } from '../servers/kinds/redis/store.ts';
 import {
   type RowStore,
   type SqlStore,
@@ -343,6 +343,13 @@ export class Stores implements AsyncDisposable {
       await withStore(server, 'restoring', (store) =>
         store.restore(saved.get(server.name), includes),
       );
+    }
+  }
+
+  /** @throws StoreError */
+  async removeKeys(includes: (key: string) => boolean): Promise<void> {
+    for (const server of await this.#redisPrimaries()) {
+      await withStore(server, 'restoring', (store) => store.restore(NO_KEYS, includes));
     }
   }
 

@@ -5,7 +5,9 @@ import { hasSucceeded, useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { namesKey } from '../../model/conversation.ts';
+import { ignoreOptionFor } from '../../model/data-names.ts';
 import type { ProofLine } from '../../model/duty.ts';
+import { BREACHES } from '../../model/failures.ts';
 import type { Interruption, LeaderChange } from '../../model/interrupted-writes.ts';
 import { duration, list } from '../../model/phrases.ts';
 import type { Diagnosis, Remark } from './call-mistake.ts';
@@ -17,10 +19,15 @@ const RETRY_ONLY_THE_REST =
   'A retry begins again after some of its writes have been committed. Put all writes into one transaction, or store an id of the request with them, under a unique index.';
 const KEY_WITH_THE_WORK =
   'Store the idempotency key in the same transaction as the work, under a unique index. After an error the work may have been committed, so a key that is kept elsewhere cannot tell whether it is done.';
+const FINISH_ON_RETRY =
+  'The retry is taken for a duplicate, although the first request has not finished. Put all writes into one transaction, together with the idempotency key or the mark that says that the work is done.';
 const WORK_ON_LOCK_CONNECTION =
   'An advisory lock ends with its connection, and a pool reconnects without it. Do the work on the connection that holds the lock, and ask for the lock again after any error.';
 const CLAIM_THE_WORK =
   'Let the database refuse the second write: mark the work as done with a conditional UPDATE in the same transaction and stop if that changes no row, or add a unique index.';
+
+const adviceOnDroppedRows = (names: readonly string[]): string =>
+  `If your service gives this write up on purpose, as it may with an audit log, accept this problem, or add ${ignoreOptionFor(names)}.`;
 
 const momentInWords = (race: Race, held: Exchange): string =>
   race.beforeReply
@@ -106,7 +113,7 @@ const interruptionDiagnosisOf = (
   calls: Interleaving,
   held: Exchange,
 ): Diagnosis => {
-  const { harm, names = [], promotedAt, waited = 0 } = interruption;
+  const { harm, names = [], promotedAt, waited = 0, isByRetry } = interruption;
   const what = promotedAt === undefined ? 'The connection broke' : 'The primary died';
   const fault = `${what} ${momentInWords(race, held).replace(/ arrives$/, ' arrived')}.`;
   if (harm === 'repeated') {
@@ -119,10 +126,12 @@ const interruptionDiagnosisOf = (
     };
   }
   if (harm === 'missing') {
+    const confirmed = isByRetry ? "The request failed, and its client's retry" : 'The request';
     return {
       name: 'data:dropped-work',
-      title: `A request is confirmed although a failover has cut off its work in ${list(names)}`,
-      happened: `${fault} The request was confirmed, and its work was still missing after ${duration(waited)}.`,
+      title: `A ${isByRetry ? 'retry' : 'request'} is confirmed although a failover has cut off its work in ${list(names)}`,
+      happened: `${fault} ${confirmed} was confirmed, and its work was still missing after ${duration(waited)}.`,
+      advice: `${isByRetry ? FINISH_ON_RETRY : BREACHES['data:dropped-work'].advice} ${adviceOnDroppedRows(names)}`,
     };
   }
   return {

@@ -27,6 +27,7 @@ it('names the forgotten keys of a pass, and offers an invariant for a counter', 
   const { exitCode, topics, problems } = answerOf(testOf([passed('calls-in-turn')], { data }));
   expect(exitCode).toBe(0);
   expect(topics[0]).toMatchObject({ name: 'work', result: 'passed', problems: ['forgotten-keys'] });
+  expect(topics[0]?.text).toBe('only keys in Redis are lost if the replica lags');
   expect(problems).toMatchObject([
     {
       title: expect.stringContaining('to stock and session:*'),

@@ -111,9 +111,11 @@ const workOf = (runs: readonly FailoverRun[], { data }: TestFacts): Outcome => {
   const works = runs.flatMap(({ recovery }) => recovery.work ?? []);
   const counted = works.filter((work) => work.kind === 'counted');
   if (counted.length === 0) {
-    const { held = 0, trials } = data?.faults[LOST_WRITE] ?? {};
-    if (held > 0 && held === trials)
-      return { result: 'passed', text: 'none is lost if the replica lags' };
+    const { held = 0, trials, forgottenKeys } = data?.faults[LOST_WRITE] ?? {};
+    if (held > 0 && held === trials) {
+      const text = forgottenKeys ? 'only keys in Redis are lost' : 'none is lost';
+      return { result: 'passed', text: `${text} if the replica lags` };
+    }
     const [uncounted] = works.filter((work) => work.kind === 'uncounted');
     const interrupted = data?.faults[INTERRUPTED_WRITE];
     if (!uncounted && data?.serial && interrupted?.held && interrupted.held === interrupted.trials)

@@ -59,9 +59,13 @@ const TOPICS: Readonly<Record<string, 'lock' | 'work'>> = {
   [INTERRUPTED_WRITE]: 'work',
 };
 
-const topicOf = ({ breach, fault }: JoinedFinding): 'lock' | 'work' | undefined => {
+/** The proof may come from another fault than the failover, which has done the same harm. */
+const topicOf = (
+  { breach }: JoinedFinding,
+  occurrences: readonly Occurrence[],
+): 'lock' | 'work' | undefined => {
   if (breach.name === BLOCKED_LOCK) return 'lock';
-  const topic = fault && TOPICS[fault];
+  const [topic] = occurrences.flatMap(({ fault }) => (fault && TOPICS[fault]) || []);
   return topic && breach.label?.harm ? 'work' : topic;
 };
 
@@ -95,7 +99,7 @@ const problemOf = (
         ? `${isBlock ? 'Your service can stop' : 'Your data can go wrong'}: ${asClause(title)}`
         : undefined,
     inShort: fault === LOST_WRITE ? `${word} if the replica lags` : undefined,
-    topic: topicOf(finding),
+    topic: topicOf(finding, occurrences),
     sightings,
     effects: [
       ...(level === 'seen-once' ? ['It was seen once, and is not confirmed.'] : []),

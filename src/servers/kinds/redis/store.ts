@@ -55,6 +55,9 @@ export interface RedisStore extends Store<Dumps> {
 
 type Dumps = KeyState<Buffer>;
 
+/** What `save` gives for an empty server. */
+export const NO_KEYS: Dumps = { keys: new Map(), at: 0 };
+
 const dumpKey = async (
   client: Redis,
   key: Buffer,
@@ -152,7 +155,7 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
   // A replica yields no keys, since they are its primary's.
   const dumpAll = async (client: Redis): Promise<Dumps> => {
     const info = await client.info();
-    return info.includes('role:master') ? dumps.read(client, info) : { keys: new Map(), at: 0 };
+    return info.includes('role:master') ? dumps.read(client, info) : NO_KEYS;
   };
   const watchForCopy = async (first: Redis): Promise<CopyWatch> => {
     const before = await dumpAll(first);

@@ -1,6 +1,6 @@
 /** Plays one trial `interrupted-write`. The README of this folder has its steps and its verdicts. */
 
-import { effectOf, lastingWrites, transactionOf } from '../../../history/call-effects.ts';
+import { effectOf, lastingWrites, mayWrite, transactionOf } from '../../../history/call-effects.ts';
 import { usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../model/data.ts';
@@ -15,20 +15,20 @@ import type { AppCall } from '../calls/calls.ts';
 import { failureAmong } from '../calls/invariants.ts';
 import { awaitLateWork } from '../calls/late-work.ts';
 import { effectsIn, sendsWait } from '../plan/plan-data.ts';
-import { type SerialAnswer, withDifference } from '../serial/serial-answer.ts';
+import { type SerialAnswer, tablesOwedIn, withDifference } from '../serial/serial-answer.ts';
+import {
+  isAmong,
+  isCounted,
+  jobTablesOf,
+  missingTablesIn,
+  repeatedTablesIn,
+  usualTablesOf,
+} from '../serial/stored-work.ts';
 import { type Warning, warningFrom } from '../serial/warning.ts';
 import type { Round } from '../trials/round.ts';
 import { type Hold, scriptOf } from '../trials/script.ts';
 import { Client, type Patience } from './client.ts';
 import { LeftKeys } from './left-keys.ts';
-import {
-  isAmong,
-  isConfirmedWithout,
-  jobTablesOf,
-  missingTablesIn,
-  repeatedTablesIn,
-  usualTablesOf,
-} from './stored-work.ts';
 import { failOverWithoutLoss } from './whole-failover.ts';
 import {
   type AimedRound,
@@ -63,6 +63,9 @@ interface CutRequest {
   readonly isOfJob: boolean;
   readonly promotion: Pick<Interruption, 'promotedAt'>;
 }
+
+const namesWrittenBy = ({ keys = [], traits: { writes = [], target } }: Exchange): string[] =>
+  [keys, writes, target ?? []].flat();
 
 export class InterruptedWriteTrial {
   readonly #context: AimedTrialContext;
@@ -167,36 +170,54 @@ export class InterruptedWriteTrial {
     const { bed, trial } = this.#context;
     await cut.client.finish();
     let reading = await readWork(this.#context, round);
-    const lacksWork = (): boolean => reading !== undefined && missingTablesIn(reading).length > 0;
     const hasRepeat = (): boolean =>
       reading !== undefined && repeatedTablesIn(reading, 1).length > 0;
-    const until = (isSettled: () => boolean) => async (): Promise<boolean> => {
+    const showsRepeat = async (): Promise<boolean> => {
       reading = await readWork(this.#context, round);
-      return isSettled();
+      return hasRepeat();
     };
     if (cut.isOfJob && trial.data.beforeReply) {
       // A queue usually pauses before it tries a failed job again.
       const limit = this.#isRealFailover ? ERRORS_AFTER_CLOSE : 0;
-      await bed.until(until(hasRepeat), limit + bed.invariants.settle, LOOK_INTERVAL);
+      await bed.until(showsRepeat, limit + bed.invariants.settle, LOOK_INTERVAL);
       await round.finish();
       reading = await readWork(this.#context, round);
     }
     if (reading && hasRepeat()) return this.#harmOfRepeat(reading, cut);
-    const isOwed = cut.call.returned()?.reply.outcome === 'accepted';
-    if (!reading || !isOwed || !lacksWork()) return undefined;
-
-    const lacksMainWork = (): boolean => reading !== undefined && this.#lacksMainWork(reading);
-    const waited = await this.#patienceFor(cut.isOfJob).awaitLate(until(() => !lacksMainWork()));
-    if (!reading || !lacksWork()) return undefined;
-    const names = missingTablesIn(reading);
-    if (waited === undefined) return this.#warn(reading, 'missing', names);
-    const output = `the request was confirmed, and its work in ${list(names)} was still missing after ${duration(waited)}`;
-    return { interruption: { harm: 'missing', names, waited }, answer: failureOf(output, reading) };
+    return this.#harmOfMissingWork(round, cut, reading);
   }
 
-  #isCounted(table: string): boolean {
-    const names = this.#context.bed.options.count ?? [];
-    return names.some((name) => name.toLowerCase() === table || isAmong(table, [name]));
+  /** Gives the work of the latest request the time to be done late, if that request was confirmed. */
+  async #harmOfMissingWork(
+    round: Round,
+    cut: CutRequest,
+    atFirst: Reading | undefined,
+  ): Promise<Harm | undefined> {
+    const call = round.made.at(-1) as AppCall;
+    if (!atFirst || call.returned()?.reply.outcome !== 'accepted') return undefined;
+    const attempted = call.possibleQueries().filter(mayWrite).flatMap(namesWrittenBy);
+    const owedIn = ({ evidence, mismatch }: Reading): string[] =>
+      tablesOwedIn(evidence, mismatch, attempted);
+    let reading: Reading | undefined = atFirst;
+    let names = owedIn(atFirst);
+    const isDone = async (): Promise<boolean> => {
+      reading = await readWork(this.#context, round);
+      names = reading ? owedIn(reading) : [];
+      return names.length === 0;
+    };
+    const waited =
+      names.length > 0 ? await this.#patienceFor(cut.isOfJob).awaitLate(isDone) : undefined;
+    if (!reading) return undefined;
+    const isByRetry = call !== cut.call;
+    if (waited === undefined) {
+      const missing = isByRetry ? [] : missingTablesIn(reading);
+      return missing.length > 0 ? this.#warn(reading, 'missing', missing) : undefined;
+    }
+    const output = `the ${isByRetry ? 'retry' : 'request'} was confirmed, and its work in ${list(names)} was still missing after ${duration(waited)}`;
+    return {
+      interruption: { harm: 'missing', names, waited, ...(isByRetry && { isByRetry }) },
+      answer: failureOf(output, reading),
+    };
   }
 
   /** Whether these tables are all that the request writes, or the user has named one of them. */
@@ -204,33 +225,17 @@ export class InterruptedWriteTrial {
     return (
       tables.length > 0 &&
       (tables.length === usualTablesOf(samples).length ||
-        tables.some((table) => this.#isCounted(table)))
-    );
-  }
-
-  /** A service may rightly go on without a write of little worth, such as a line in an audit log. */
-  #lacksMainWork(reading: Reading): boolean {
-    const { mismatch, samples } = reading;
-    // A status that no usual request gets, such as 202, may promise less.
-    if (mismatch.trial.calls[0]?.outcome !== 'accepted') return false;
-    const tables = missingTablesIn(reading);
-    // A throttle confirms a second request without writing, so its confirmation promises no row.
-    // Only a request with an idempotency key or `{job}` lets the test rule a throttle out.
-    if (!this.#request.identity && isConfirmedWithout(tables, samples)) return false;
-    return (
-      this.#isMainWork(tables, reading) ||
-      jobTablesOf(samples).some((table) => tables.includes(table))
+        tables.some((table) => isCounted(table, this.#context.bed.options.count)))
     );
   }
 
   /** The tables and keys of the write whose reply was lost, or of the transaction that it commits. */
-  #namesWrittenBy({ query, call }: CutRequest): string[] {
+  #namesOfLostReply({ query, call }: CutRequest): string[] {
     if (!this.#context.trial.data.beforeReply) return [];
     const transaction = transactionOf(query, call.sent());
     return lastingWrites(transaction, query)
       .filter((write) => effectOf(write, transaction) === query)
-      .flatMap(({ keys = [], traits: { writes = [], target = [] } }) => [keys, writes, target])
-      .flat();
+      .flatMap(namesWrittenBy);
   }
 
   #harmOfRepeat(reading: Reading, cut: CutRequest): Harm | undefined {
@@ -239,7 +244,7 @@ export class InterruptedWriteTrial {
     const answer = failureOf(output, reading);
     const harm: Harm = { interruption: { harm: 'repeated', names }, answer };
     if (this.#isMainWork(names, reading)) return harm;
-    const written = this.#namesWrittenBy(cut);
+    const written = this.#namesOfLostReply(cut);
     const hasRepeatedJob =
       written.length > 0 &&
       !usesRows(cut.query) &&
@@ -311,6 +316,9 @@ export class InterruptedWriteTrial {
       const interruption = { harm: 'repeated', names, isByRetry: true } as const;
       return { interruption, answer: failureOf(output, reading) };
     }
+    const isConfirmedByRetry = cut.call.returned()?.reply.outcome !== 'accepted';
+    const missing = isConfirmedByRetry && (await this.#harmOfMissingWork(round, cut, reading));
+    if (missing) return missing;
     if (!this.#request.identity || (await keys.lastingLocks()).length === 0) return undefined;
     const next = await client.followUp('new');
     return typeof next === 'object' ? harmOfBlock(next) : undefined;
@@ -320,10 +328,14 @@ export class InterruptedWriteTrial {
     const what = list(tables);
     const seen =
       how === 'repeated' ? `writes to ${what} again` : `succeeds without its write to ${what}`;
+    const excuse =
+      how === 'repeated'
+        ? 'That is right for a log of attempts, so it proves no bug. If that table must be exact, name it with --count.'
+        : 'That proves no bug, since its reply may not promise that write, the key expires anyway, or --count leaves it out.';
     const warning = {
       kind: 'half-done',
       title: `If a connection breaks, a request ${seen}`,
-      text: `If its connection breaks at a write, a request ${seen}. That is right for a log, so it proves no bug. If that table must be exact, name it with --count.`,
+      text: `If its connection breaks at a write, a request ${seen}. ${excuse}`,
     } as const;
     this.#warnings.push(withDifference(warning, evidence, mismatch));
   }

@@ -15,10 +15,10 @@ import {
 } from '../serial/serial-answer.ts';
 import type { SerialCheck } from '../serial/serial-check.ts';
 import { AS_IN_TURN } from '../serial/serial-words.ts';
+import type { StoredWork } from '../serial/stored-work.ts';
 import type { Round } from '../trials/round.ts';
 import type { RoundStarter } from '../trials/round-starter.ts';
 import type { StoredTrial } from '../trials/script.ts';
-import type { StoredWork } from './stored-work.ts';
 
 /** What a trial needs that aims a failover at one write. */
 export interface AimedTrialContext {

@@ -10,7 +10,6 @@ import { keyFamilyOf } from '../../../model/trap.ts';
 import { VICTIM } from '../../../model/trial.ts';
 import { type AppCall, quietTimeOf } from '../calls/calls.ts';
 import { nodesServing } from '../calls/serving-nodes.ts';
-import { repeatedTablesIn } from '../interrupted-writes/stored-work.ts';
 import { failOverWithoutLoss } from '../interrupted-writes/whole-failover.ts';
 import {
   type AimedRound,
@@ -20,6 +19,7 @@ import {
   readWork,
 } from '../interrupted-writes/work-reader.ts';
 import { LaggingFailover } from '../lost-writes/lagging-failover.ts';
+import { repeatedTablesIn } from '../serial/stored-work.ts';
 import type { Round } from '../trials/round.ts';
 import { isGrant } from './learn-leader-lock.ts';
 

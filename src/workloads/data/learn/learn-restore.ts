@@ -99,6 +99,12 @@ const callOnRestoredData = async (
   else await prepareAnew(restoring, [index, index]);
   const before = await bed.stores.fingerprint();
   const call = await checkedCall(test, instance);
+  // An id generator keeps running, so a preparation may not bring back the row that the path names.
+  if (test.fresh[0].reply.outcome === 'accepted' && call.reply.outcome !== 'accepted') {
+    throw new NoRestoreError(
+      `${bed.nameOf(instance)} accepted the request at first, but answered ${call.reply.inShort} on restored data`,
+    );
+  }
   const hasWritten = lastingWrites(call.sent).length > 0;
   if (test.writes && (!hasWritten || before === (await bed.stores.fingerprint()))) {
     throw new NoRestoreError(

@@ -27,6 +27,14 @@ const writesBack = (at: CallQuery, { requests: places }: CallProfile): boolean =
   return writesFrom(at, places).some((write) => touchesAny(write, used));
 };
 
+/** Whether it writes a key of Redis that the call has read before, and that may be no cache. */
+export const updatesKey = (write: CallQuery, { requests: places }: CallProfile): boolean =>
+  write.role === 'command' &&
+  !write.isQueue &&
+  places
+    .slice(0, places.indexOf(write))
+    .some((at) => at.role === 'read' && touchesAny(at, write.touches));
+
 /**
  * The keys of Redis that a call reads under its lock and stores again, as with a balance. Only a
  * fault that takes the lock away can lose such an update, so the list is empty for any other.

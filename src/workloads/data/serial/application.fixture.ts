@@ -103,7 +103,7 @@ export class Application {
     this.pair = [0, handlers.length - 1];
     this.check = new SerialCheck(
       { requests, verifySerial: true, ...options },
-      { areData: false, ofBackground: [] },
+      { data: 'overwritten', ofBackground: [] },
       () => this.now,
     );
   }

@@ -24,7 +24,7 @@ const asTexts = (row: Row) =>
 /** The first request saves the whole row that it has read, and so undoes the second. */
 const traitsOf = (first: Change, second: Change, showValues = false) => {
   const options = { requests: REQUESTS, ...(showValues && { showValues }) };
-  const samples = new Samples(options, { areData: false, ofBackground: [] }, () => NOW);
+  const samples = new Samples(options, { data: 'overwritten', ofBackground: [] }, () => NOW);
   const observe = (sides: Side[], effective = sides) => {
     const row = { ...START };
     for (const side of effective) Object.assign(row, (side === 1 ? first : second)(row));

@@ -19,6 +19,7 @@ import { StoreError, type Stores } from '../../../testbed/stores.ts';
 import { readExit } from '../calls/invariants.ts';
 import { warningsOnIgnored } from './ignored-names.ts';
 import { jsonChanges, jsonTablesOf } from './json-tables.ts';
+import type { KeyRules } from './reference.ts';
 import { UnorderedColumns } from './unordered-columns.ts';
 
 const STATE_LIMIT: Millis = 60_000;
@@ -145,25 +146,25 @@ export class ComparedData {
   }
 
   /**
-   * Whether Redis is the only store, so that a difference in its keys is a bug. It is false if the
-   * user ignores a part of `--state`, because the same difference would then come back as a key.
+   * No key is data if the user ignores a part of `--state`, because the same difference would then
+   * come back as a key.
    */
-  get areKeysData(): boolean {
+  get dataKeys(): KeyRules['data'] {
     const { options, stores } = this.#options;
     const ignoresPartOfState =
       options.state !== undefined && options.ignoredData?.some((name) => !isKeyName(name));
-    return !stores.database && stores.unreadableServers.length === 0 && !ignoresPartOfState;
+    if (ignoresPartOfState) return 'none';
+    return stores.database || stores.unreadableServers.length > 0 ? 'overwritten' : 'all';
   }
 
   /**
-   * Keys are not compared after a fault if the user has a check of their own, since that check
-   * defines what a fault must not do to Redis. Beside a database most keys are caches, which a
-   * fault may rightly change.
-   * @param mayLoseUpdate the fault takes away a lock under which the request updates a key
+   * If Redis is the only store and the user has a check of their own, that check defines what a
+   * fault must not do to it. Beside a database most keys are caches, which a fault may rightly change.
+   * @param updatesKey a request reads a key, and then writes it
    */
-  comparesKeysAfterFault(mayLoseUpdate: boolean): boolean {
-    const { options } = this.#options;
-    return (this.areKeysData || mayLoseUpdate) && !hasOtherCheck(options);
+  comparesKeysAfterFault(updatesKey: boolean): boolean {
+    if (this.dataKeys === 'overwritten') return updatesKey;
+    return (this.dataKeys === 'all' || updatesKey) && !hasOtherCheck(this.#options.options);
   }
 
   /**
@@ -171,7 +172,7 @@ export class ComparedData {
    */
   async watchKeys(): Promise<ReadKeys> {
     const asUnread = (error: unknown): undefined => {
-      if (this.areKeysData || !(error instanceof StoreError)) throw error;
+      if (this.dataKeys === 'all' || !(error instanceof StoreError)) throw error;
       this.#hasUnreadKeys = true;
     };
     const readKeys = await this.#options.stores.watchKeys().catch(asUnread);

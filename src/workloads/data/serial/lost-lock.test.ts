@@ -37,7 +37,7 @@ const verdictOn = (
   fault: DataFault = 'pause',
 ): string => {
   const options = { requests: [REQUEST] };
-  const samples = new Samples(options, { areData: false, ofBackground: [] }, () => 0);
+  const samples = new Samples(options, { data: 'overwritten', ofBackground: [] }, () => 0);
   const orders: Side[][] = [[1], [2], [1, 2], [2, 1]];
   for (const sample of [...orders, ...orders].map(inTurn)) {
     samples.add({ pair: [0, 0], calls: sample.calls }, [sample]);

@@ -20,6 +20,7 @@ import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong } from '../calls/invariants.ts';
 import type { OverdueWork } from '../calls/late-work.ts';
+import { updatesKey } from '../plan/guarded-writes.ts';
 import { differsOnlyInBookkeeping } from './bookkeeping.ts';
 import { differenceInWords } from './difference.ts';
 import {
@@ -37,11 +38,12 @@ const shapeOf = ({ shape, followedBy = shape }: Pick<CallQuery, 'shape' | 'follo
 const requestOf = (profile: CallProfile, { requestIndex }: AppCall): CallProfile =>
   profilesIn(profile)[requestIndex] ?? profile;
 
-/** Beside an SQL database, the commands of Redis only serve queues, locks and caches. */
-const dataWritesOf = ({ requests: places, sqlServers = [] }: CallProfile): CallQuery[] =>
-  places.filter(({ role, node, isQueue, isFirstOnly }) => {
-    const isData =
-      role === 'command' && !isQueue && (sqlServers.length === 0 || node === WORK_NODE);
+/** Beside an SQL database, a command of Redis may write data only if it follows a read of its key. */
+const dataWritesOf = (profile: CallProfile): CallQuery[] =>
+  profile.requests.filter((place) => {
+    const { role, node, isQueue, isFirstOnly } = place;
+    const mayHaveData = !profile.sqlServers?.length || node === WORK_NODE;
+    const isData = (role === 'command' && !isQueue && mayHaveData) || updatesKey(place, profile);
     return !isFirstOnly && (role === 'statement' || role === 'write' || isData);
   });
 

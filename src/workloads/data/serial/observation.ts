@@ -36,6 +36,10 @@ export interface ObservedWrite {
 export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {
   /** They may include another call's writes, if both calls were in one instance. */
   readonly writes: readonly ObservedWrite[];
+  /** Its writes to a Redis that is not the only store. The samples show which of those are data. */
+  readonly writesBesideData?: readonly (ObservedWrite & { readonly keys: readonly string[] })[];
+  /** The keys from which it has read a value, and which it has then overwritten. */
+  readonly overwrittenKeys?: readonly string[];
   /** It was not accepted, but has made the writes of a successful call. */
   readonly hasCommitted?: true;
   /** The shapes of its writes that have failed, or have changed nothing. */
@@ -91,6 +95,8 @@ export interface SerialOrder {
   readonly delay?: Millis;
   /** Its clients prepare, although the state of an earlier preparation would do. */
   readonly isPreparedAnew?: true;
+  /** The keys of this family are deleted just before the last call. */
+  readonly evicted?: string;
 }
 
 /**

@@ -15,13 +15,14 @@ import {
 import { grouped } from '../../../model/grouped.ts';
 import type { KeyChange } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
-import { agreementOf, type Facts, within } from '../facts/facts.ts';
+import { agreementOf, type Facts, listOfFacts, within } from '../facts/facts.ts';
 import type { Effects } from '../facts/fields.ts';
 import { oddOnesAmong } from '../facts/readings.ts';
 import { type RowChange, rowChangesOf, tablesOf, textOfChange } from '../facts/row-changes.ts';
 import type { Period } from '../facts/times.ts';
 import { withoutJobsOf } from './background-rows.ts';
 import type { ClientOf, Result } from './comparison.ts';
+import { evictionsFor, hasDoneWithout, nameOfEviction, withWritesToData } from './data-keys.ts';
 import { type FamilyOf, keyFamiliesIn } from './key-families.ts';
 import { patternAmong, rowChangeOfKey } from './key-rows.ts';
 import { refusalsLearnedFrom } from './learned-refusals.ts';
@@ -52,6 +53,9 @@ export interface Sample extends Pick<Result, 'movedKeys'> {
   readonly isMirrored?: true;
 }
 
+/** An order that was played without the keys of one family. */
+export type Eviction = Pick<Sample, 'order' | 'observation'>;
+
 /** Samples of the same order have differed, even after all that varies anyway was left out. */
 export interface Irregularity {
   /** A table, or `THE_REPLIES`. */
@@ -63,8 +67,11 @@ export interface Irregularity {
 
 /** How the keys of Redis are compared. */
 export interface KeyRules {
-  /** Redis is the only store, so a difference in it is a bug. */
-  readonly areData: boolean;
+  /**
+   * The keys in which a difference is a bug. They are `all` if Redis is the only store. Beside
+   * another one, they are the `overwritten` ones that data-keys.ts finds.
+   */
+  readonly data: 'all' | 'overwritten' | 'none';
   /** The patterns of the keys that queues and background jobs use. */
   readonly ofBackground: readonly string[];
 }
@@ -73,6 +80,7 @@ interface Setting {
   readonly pair: Pair;
   /** Groups of repeats from other pairs. They only show which values vary. */
   readonly borrowed: readonly (readonly Sample[])[];
+  readonly evictions: readonly Eviction[];
   readonly ignored: readonly string[];
   readonly keys: KeyRules;
   /** What background jobs have written in each watch. */
@@ -95,6 +103,8 @@ export interface Reference {
   readonly keysLeftOut: readonly string[];
   /** Whether any call has changed any data that the check reads, even if that is not compared. */
   readonly hasChanges: boolean;
+  /** The orders that are yet to show whether some keys are data. */
+  readonly dueEvictions: readonly SerialOrder[];
   readonly clientOf: ClientOf;
   /**
    * Whether a difference in this table is a bug. A difference in a cache or a reply is a warning.
@@ -178,10 +188,12 @@ const effectsReader = (
   };
 };
 
+/** @param neededKeys the families without which the calls have not done their usual work */
 const isDataPredicateFor = (
   samples: readonly Sample[],
-  { areData }: KeyRules,
+  { data }: KeyRules,
   familyOf: FamilyOf,
+  neededKeys: readonly string[],
 ): Reference['isData'] => {
   const keys = samples.flatMap(({ observation }) => observation.keys ?? []);
   const briefFamilies = new Set(
@@ -189,8 +201,9 @@ const isDataPredicateFor = (
       .filter(({ before, after }) => Number((after ?? before)?.ttl) <= BRIEF_LIFE)
       .map(({ key }) => nameOfFamily(familyOf(key))),
   );
-  return (table) =>
-    isKeyName(table) ? areData && !briefFamilies.has(table) : !isReplyTable(table);
+  const isDataKey = (family: string): boolean =>
+    data === 'all' ? !briefFamilies.has(family) : neededKeys.includes(family);
+  return (table) => (isKeyName(table) ? isDataKey(table) : !isReplyTable(table));
 };
 
 const nameOfColumn = ({ table, column }: { table: string; column: string }): string =>
@@ -249,7 +262,23 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
     const { order, kind, movedKeys, observation } = repeat;
     return { order, kind, movedKeys, calls: observation.calls, ...factsOf(repeat) };
   });
-  const isData = isDataPredicateFor(samples, setting.keys, familyOf);
+  const changedTables = tablesOf(results.flatMap(listOfFacts));
+  const evictions = (
+    setting.keys.data === 'overwritten' ? evictionsFor(samples, familyOf) : []
+  ).filter(({ evicted = '' }) => changedTables.includes(evicted));
+  const playedOf = (order: SerialOrder): Eviction | undefined =>
+    setting.evictions.find((played) => nameOfEviction(played.order) === nameOfEviction(order));
+  const neededKeys = evictions.flatMap((order) => {
+    const { evicted = '' } = order;
+    const { observation } = playedOf(order) ?? {};
+    if (!observation) return [];
+    const calls = observation.calls.map(refusals.inTurn);
+    const result = { calls, ...factsOf(effectsOf(observation)) };
+    return hasDoneWithout(evicted, result, results, setting.clientOf) ? [] : evicted;
+  });
+  const isData = isDataPredicateFor(samples, setting.keys, familyOf, neededKeys);
+  const withKeyWrites = (call: ObservedCall): ObservedCall =>
+    withWritesToData(call, (key) => isData(nameOfFamily(familyOf(key))));
   const irregularities = [
     ...grouped(results.filter(isSerial), ({ kind }) => kind).values(),
   ].flatMap(irregularitiesIn);
@@ -264,7 +293,9 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
     .map(({ what }) => what)
     .concat(rollUps);
   const isCompared = (table: string): boolean => !tablesLeftOut.includes(table);
-  const compared = results.map((sample) => within(sample, isCompared));
+  const compared = results.map((sample) =>
+    within({ ...sample, calls: sample.calls.map(withKeyWrites) }, isCompared),
+  );
   const serial = compared.filter(isSerial);
   const varying = agreement.varying
     .filter(({ table }) => !isReplyTable(table) && (isCompared(table) || rollUps.includes(table)))
@@ -281,11 +312,13 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
     renewed: agreement.renewed.map(nameOfColumn),
     keysLeftOut: [...new Set(keysLeftOut)],
     hasChanges: repeats.flat().some(({ hasChanges }) => hasChanges),
+    dueEvictions: evictions.filter((order) => !playedOf(order)),
     clientOf: setting.clientOf,
     isData,
     resultOf: (observation) => ({
       calls: observation.calls
         .map(refusals.atOnce)
+        .map(withKeyWrites)
         .map((call) =>
           hasNewStatus(call, serial) ? { ...call, outcome: 'unknown' as const } : call,
         ),

@@ -172,6 +172,9 @@ export class Sampler {
     }
     await this.examineIrregularities();
     if (ordersToRepeat.length > 0) samples.lendRepeats(pair);
+    for (const order of samples.referenceOf(pair).dueEvictions) {
+      samples.add(order, await this.#options.play(order));
+    }
   }
 
   /** Sees to it that each order of these calls has been played in two different seconds. */

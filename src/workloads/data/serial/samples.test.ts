@@ -19,7 +19,7 @@ const newSamples = (): Samples =>
         { name: 'import', command: './import' },
       ],
     },
-    { areData: false, ofBackground: [] },
+    { data: 'overwritten', ofBackground: [] },
     () => Date.UTC(2030, 0, 1),
   );
 

@@ -9,7 +9,13 @@ import { type RowChange, rowChangesOf, tablesOf } from '../facts/row-changes.ts'
 import type { ClientOf } from './comparison.ts';
 import type { Observation, PlannedCall, SerialOrder } from './observation.ts';
 import { hasFollowUp } from './orders.ts';
-import { type KeyRules, type Reference, referenceFrom, type Sample } from './reference.ts';
+import {
+  type Eviction,
+  type KeyRules,
+  type Reference,
+  referenceFrom,
+  type Sample,
+} from './reference.ts';
 import { SharedRepeats } from './shared-repeats.ts';
 
 const withSidesSwapped = <Whole extends { readonly calls: readonly PlannedCall[] }>(
@@ -37,6 +43,8 @@ export class Samples {
   readonly #began: number;
   /** By the pair. */
   readonly #samples = new Map<string, Sample[]>();
+  /** By the pair, the orders that were played without some keys. They explain no trial. */
+  readonly #evictions = new Map<string, Eviction[]>();
   readonly #shared = new SharedRepeats();
   /** By the pair, the repeats that it has taken over from other pairs. */
   readonly #borrowed = new Map<string, readonly (readonly Sample[])[]>();
@@ -121,7 +129,13 @@ export class Samples {
   }
 
   add(order: SerialOrder, observations: readonly Observation[]): void {
-    this.#references.delete(order.pair.join());
+    const pair = order.pair.join();
+    this.#references.delete(pair);
+    if (order.evicted) {
+      const played = observations.map((observation) => ({ order, observation }));
+      this.#evictions.set(pair, [...(this.#evictions.get(pair) ?? []), ...played]);
+      return;
+    }
     for (const [index, observation] of observations.entries()) {
       if (observation.calls.length > 0) {
         const movedKeys = keysMovedBetween(observations[index - 1], observation);
@@ -143,6 +157,7 @@ export class Samples {
     this.#references.delete(pair.join());
     this.#samples.delete(pair.join());
     this.#borrowed.delete(pair.join());
+    this.#evictions.delete(pair.join());
   }
 
   /** Call it when the orders of a pair have been repeated, so that later pairs can learn from it. */
@@ -176,6 +191,7 @@ export class Samples {
       referenceFrom(this.#samplesOf(pair), {
         pair,
         borrowed: this.#borrowed.get(pair.join()) ?? [],
+        evictions: this.#evictions.get(pair.join()) ?? [],
         ignored: this.#options.ignoredData ?? [],
         keys: this.#keys,
         watches: this.#watches,

@@ -6,6 +6,7 @@ import type { DataFault } from '../../../model/data.ts';
 import type { KeyChange, TableChanges, TableRow } from '../../../model/table-changes.ts';
 import type { Observation } from './observation.ts';
 import { callOf } from './observations.fixture.ts';
+import type { KeyRules } from './reference.ts';
 import { Samples } from './samples.ts';
 import { answerOn } from './serial-answer.ts';
 
@@ -38,7 +39,7 @@ const verdictOn = (
   inTurn: Playing,
   atOnce: Playing,
   {
-    areData = false,
+    data = 'overwritten' as KeyRules['data'],
     ofBackground = [] as string[],
     ignoredData = [] as string[],
     fault = 'race' as DataFault,
@@ -46,7 +47,7 @@ const verdictOn = (
   } = {},
 ): string => {
   const options = { requests: [REQUEST], ignoredData };
-  const samples = new Samples(options, { areData, ofBackground }, () => NOW);
+  const samples = new Samples(options, { data, ofBackground }, () => NOW);
   const observe = (playing: Playing, fresh: number) => ({
     calls: BOTH,
     changes: [],
@@ -253,7 +254,7 @@ it.each([
       calls: ONE_REFUSED.map((call) => ({ ...call, increments: [{ key: 'count', verb }] })),
       keys: [{ key: 'count', after: { value } }],
     });
-  expect(verdictOn(counted('1'), counted('2'), { areData: true })).toMatch(verdict);
+  expect(verdictOn(counted('1'), counted('2'), { data: 'all' })).toMatch(verdict);
 });
 
 it('compares only the keys under the lock after a fault beside a database', () => {
@@ -294,15 +295,18 @@ describe('a key of Redis', () => {
 
   it.each([
     ['a warning beside a database', {}, /stale cache.*--ignore 'key:price:\{id\}'/],
-    ['a bug in the only store', { areData: true }, /^bug in key:price:\*$/],
-    ['nothing if it is ignored', { areData: true, ignoredData: ['key:p*e:*'] }, /^holds$/],
-    ['nothing in a queue', { areData: true, ofBackground: ['price:*'] }, /^holds$/],
-  ])('with another value is %s', (_, setting, verdict) => {
-    expect(verdictOn(price('7'), price('5'), setting)).toMatch(verdict);
-  });
+    ['a bug in the only store', { data: 'all' }, /^bug in key:price:\*$/],
+    ['nothing if it is ignored', { data: 'all', ignoredData: ['key:p*e:*'] }, /^holds$/],
+    ['nothing in a queue', { data: 'all', ofBackground: ['price:*'] }, /^holds$/],
+  ] satisfies [string, Parameters<typeof verdictOn>[2], RegExp][])(
+    'with another value is %s',
+    (_, setting, verdict) => {
+      expect(verdictOn(price('7'), price('5'), setting)).toMatch(verdict);
+    },
+  );
 
   it('proves no bug if it may expire during any trial', () => {
-    expect(verdictOn(price('7', 900), price('5', 900), { areData: true })).toContain('stale cache');
+    expect(verdictOn(price('7', 900), price('5', 900), { data: 'all' })).toContain('stale cache');
   });
 
   it('proves a bug, although a key with a longer name is short-lived', () => {
@@ -311,7 +315,7 @@ describe('a key of Redis', () => {
         { key: 'price:1', after: { value } },
         { key: 'price:1:reads', after: { value: '1', ttl: 900 } },
       );
-    expect(verdictOn(withLimit('7'), withLimit('5'), { areData: true })).toBe('bug in key:price:*');
+    expect(verdictOn(withLimit('7'), withLimit('5'), { data: 'all' })).toBe('bug in key:price:*');
   });
 
   describe('that only a trial leaves', () => {

@@ -37,6 +37,7 @@ import { type Reference, THE_REPLIES } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
 import * as words from './serial-words.ts';
 import { byFamily, mismatchBesideData, mismatchInKeys } from './side-effects.ts';
+import { hasRepeatedWholeJob, owedTablesIn, type StoredWork } from './stored-work.ts';
 import { unfinishedWriterOf } from './unfinished-calls.ts';
 import { type Warning, type WarningText, warningFrom } from './warning.ts';
 
@@ -77,6 +78,8 @@ export interface Evidence {
   readonly options: ServiceOptions;
   /** The tables in which a worker looks for the jobs of these requests. */
   readonly queues: readonly string[];
+  /** The first request has an idempotency key or `{job}`. */
+  readonly hasIdentity?: boolean;
   /** The patterns of the keys whose update the fault may have lost. */
   readonly keysAtStake?: readonly string[] | undefined;
 }
@@ -201,6 +204,42 @@ const warningOnBookkeeping = (evidence: Evidence, mismatch: Mismatch, what: stri
     : undefined;
 };
 
+const storedWorkOf = (evidence: Evidence, mismatch: Mismatch): StoredWork => ({
+  mismatch,
+  samples: dataOf(evidence, evidence.reference.serial),
+  queues: evidence.queues,
+});
+
+/**
+ * The tables that lack work of the latest request, although that was confirmed.
+ * @param attempted the tables and keys to which that request has sent a write
+ */
+export const tablesOwedIn = (
+  evidence: Evidence,
+  mismatch: Mismatch,
+  attempted: readonly string[] = [],
+): string[] => {
+  if (differsOnlyInBookkeeping(evidence, mismatch)) return [];
+  const { hasIdentity = false, options } = evidence;
+  const promised = { hasIdentity, attempted, count: options.count };
+  return owedTablesIn(storedWorkOf(evidence, mismatch), promised);
+};
+
+/** Whether an interruption has lost confirmed work, or repeated a job, and `--delivery` allows neither. */
+const breaksConfirmation = (evidence: Evidence, mismatch: Mismatch): boolean => {
+  const { fault, worker, hitsWork, requests, options } = evidence;
+  // An application may rightly record that an API has failed it, and leave out the rest.
+  const hasApiFailed = hitsWork && fault === 'lost-reply';
+  if (!interruptsCall(fault) || hasApiFailed || requests.length === 0) return false;
+  const lacksWork = tablesOwedIn(evidence, mismatch).length > 0;
+  if (!worker) return lacksWork;
+  if (isOnlyInQueue(evidence, mismatch)) return false;
+  return (
+    (lacksWork && options.delivery !== 'at-most-once') ||
+    (options.delivery !== 'at-least-once' && hasRepeatedWholeJob(storedWorkOf(evidence, mismatch)))
+  );
+};
+
 /** The warnings that only a fault can earn. */
 const warningOnFault = (evidence: Evidence, mismatch: Mismatch, what: string) => {
   const { reference, fault, worker } = evidence;
@@ -255,6 +294,7 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText |
   const excuse = excuseFor(evidence.trial, reference, fault);
   if (excuse && excuse.kind !== 'added-rows') return words.excused(excuse.kind, names, what);
   const queueWarning = warningOnBookkeeping(evidence, mismatch, what);
+  if (breaksConfirmation(evidence, mismatch)) return undefined;
   const faultWarning = fault === 'race' ? undefined : warningOnFault(evidence, mismatch, what);
   // After a fault in web, the fault's warning wins over the queue's: a missing job is then
   // half-done work, and no mere bookkeeping.

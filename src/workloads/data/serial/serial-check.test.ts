@@ -504,7 +504,7 @@ it('plays more orders if a difference took many rounds to show again', async () 
 
 it.each([
   ['shop', 'other rows in their queue'],
-  ['jobs', 'lost, half done or done twice'],
+  ['jobs', 'other data than usual'],
 ])("words a difference in shop after a worker's death, if it polls %s", async (polled, words) => {
   const shop = new Application({ handlers: [buying(true)] });
   expect((await shop.race({ fault: 'kill', polled })).warnings?.[0]?.text).toContain(words);

@@ -219,6 +219,7 @@ export class SerialCheck {
       requests: this.#requestsOf(pair),
       options: this.#options,
       queues: queuesIn(profile, pair),
+      hasIdentity: profilesIn(profile)[pair[0]]?.identity !== undefined,
       keysAtStake:
         observation.keys &&
         pair.flatMap((index) => keysAtStakeIn(profilesIn(profile)[index] ?? profile, fault)),

@@ -4,10 +4,9 @@
  */
 
 import type { DataFault } from '../../../model/data.ts';
-import { ignoreValueOf, isKeyName } from '../../../model/data-names.ts';
+import { ignoreOptionFor } from '../../../model/data-names.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { anInstanceOf } from '../../../model/question.ts';
-import { shellWords } from '../../../model/shell-words.ts';
 import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { ObservedCall } from './observation.ts';
@@ -23,13 +22,6 @@ export const NO_BUG = 'This is only a warning, since no invariant forbids it.';
 
 export const pairInWords = (names: readonly string[]): string =>
   list([...new Set(names)].map((name) => `"${name}"`));
-
-const ignoreOptionFor = (tables: readonly string[]): string => {
-  const values = tables.map((table) =>
-    isKeyName(table) ? ignoreValueOf(table) : `table:${table}`,
-  );
-  return shellWords(['--ignore', values.join(',')]);
-};
 
 export const differs = (what: string): string => `it found a difference in ${what}`;
 
@@ -61,7 +53,7 @@ export const overtakesJob = (names: readonly string[], what: string): WarningTex
 
 export const afterKill = (name: string, what: string): WarningText => ({
   kind: 'half-done',
-  text: `When an instance dies during "${name}" and its client retries, the request can be half done. That shows in ${what}. Check that something repairs it later. ${NO_BUG}`,
+  text: `When an instance dies during "${name}" and its client retries, the first attempt can leave some of its writes behind. That shows in ${what}. Nobody was told that it had succeeded, but check that something repairs it later. ${NO_BUG}`,
 });
 
 export const afterJobInterruption = (
@@ -71,7 +63,7 @@ export const afterJobInterruption = (
   what: string,
 ): WarningText => ({
   kind: 'half-done',
-  text: `When ${anInstanceOf(worker)} ${fault === 'lost-reply' ? 'loses a reply' : 'dies'} during the job of "${name}", that job can be lost, half done or done twice. That shows in ${what}. Check that something repairs it later. ${NO_BUG}`,
+  text: `When ${anInstanceOf(worker)} ${fault === 'lost-reply' ? 'loses a reply' : 'dies'} during the job of "${name}", that job can leave other data than usual. That shows in ${what}. That is right for a record of its attempts, or if --delivery allows it. ${NO_BUG}`,
 });
 
 const failureInWords = ({ outcome, inShort }: ObservedCall): string => {
@@ -143,7 +135,7 @@ export const otherKeys = (names: readonly string[], keys: readonly string[]): Wa
 
 export const lockedKeys = (names: readonly string[], keys: readonly string[]): WarningText => ({
   kind: 'locked-key',
-  text: `After a fault under the lock, ${pairInWords(names)} can leave Redis as no serial order does. The database is right. The difference is in ${list(keys)}, which a request reads and writes while it has the lock. To make that a bug, print it with --state. To accept it, add ${ignoreOptionFor(keys)}.`,
+  text: `After a fault under the lock, ${pairInWords(names)} can leave Redis as no serial order does. The database is right. The difference is in ${list(keys)}, which a request reads and writes while it has the lock. Such a key may be a cache if it expires, or if your application can do without it. To make that a bug, print it with --state. To accept it, add ${ignoreOptionFor(keys)}.`,
 });
 
 export const deletedTwice = (names: readonly string[]): WarningText => ({

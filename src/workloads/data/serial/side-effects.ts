@@ -18,7 +18,7 @@ const MOST_SINGLE_KEYS = 3;
 /**
  * A cache may lose any entry. It is harmed by a wrong entry, or by an entry that should have gone.
  */
-const hasOnlyLostKeys = (sample: Result, trial: Result): boolean => {
+export const hasOnlyLostKeys = (sample: Result, trial: Result): boolean => {
   const surplus = without(trial.changes, sample.changes, textOfChange);
   const outdated = without(sample.changes, trial.changes, textOfChange).filter(
     ({ kind }) => kind !== 'new',

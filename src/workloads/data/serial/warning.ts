@@ -18,7 +18,7 @@ const KINDS = {
   bodies: { title: (what) => `The replies differ in ${what}` },
   keys: { title: (what) => `${what} can be stale in Redis` },
   'locked-key': {
-    title: (what) => `A fault under the lock leaves ${what} wrong`,
+    title: (what) => `After a fault under the lock, ${what} can be stale in Redis`,
     needsFault: true,
   },
   queue: { title: (what) => `A queue differs in ${what}` },

@@ -38,6 +38,7 @@ export interface Actions {
   holdRival(at: CallQuery): Promise<void>;
   releaseRival(): Promise<void>;
   finish(): Promise<void>;
+  evict(family: string): Promise<void>;
   observe(): Promise<unknown>;
   check(after: 'trial' | 'control'): Promise<void>;
 }
@@ -66,6 +67,8 @@ const act = (
       return actions.holdRival(step.at);
     case 'release-rival':
       return actions.releaseRival();
+    case 'evict':
+      return actions.evict(step.family);
     case 'check':
       return actions.check(step.after);
     default:

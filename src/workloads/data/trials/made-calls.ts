@@ -7,6 +7,7 @@ import {
   hasTakenEffect,
   lastingWrites,
   mayWrite,
+  overwrittenKeysOf,
   targetOf,
   touches,
   transactionOf,
@@ -114,7 +115,7 @@ const cacheMissesIn = (queries: readonly Exchange[]): { from: number; to: number
 
 /** Whether the write may change data that the serial check compares. */
 const changesData = (write: Exchange, { options, comparedData }: DataBed): boolean =>
-  changesRows(write) || options.state !== undefined || comparedData.areKeysData;
+  changesRows(write) || options.state !== undefined || comparedData.dataKeys === 'all';
 
 /** Only the lock's own key counts. The other keys of a script that takes it may be data. */
 const lockKeysOf = (queries: readonly Exchange[]): string[] =>
@@ -141,19 +142,22 @@ export const observedCallsOf = (
       ({ release }) => release ?? [],
     );
     const misses = cacheMissesIn(queries);
-    const writes = lastingWrites(queries, unanswered)
-      .filter((write) => changesData(write, bed) && !isOfLock(write))
-      .map((write) => ({
-        ...observedWriteOf(write, call),
-        isAfterLock: releases.length > 0 && releases.every(({ line }) => line < write.line),
-        isOnCacheMiss: misses.some(({ from, to }) => from < write.line && write.line < to),
-        isCertain: isCertain(write, call, made, bed),
-      }));
+    const writes = lastingWrites(queries, unanswered).filter((write) => !isOfLock(write));
+    const observed = (write: Exchange): ObservedWrite => ({
+      ...observedWriteOf(write, call),
+      isAfterLock: releases.length > 0 && releases.every(({ line }) => line < write.line),
+      isOnCacheMiss: misses.some(({ from, to }) => from < write.line && write.line < to),
+      isCertain: isCertain(write, call, made, bed),
+    });
     return {
       side: call.side,
       instance: call.instance,
       ...reply,
-      writes,
+      writes: writes.filter((write) => changesData(write, bed)).map(observed),
+      writesBesideData: writes
+        .filter((write) => !changesData(write, bed))
+        .map((write) => ({ ...observed(write), keys: write.keys ?? [] })),
+      overwrittenKeys: overwrittenKeysOf(queries),
       vainWrites: queries.flatMap((query) =>
         mayWrite(query) && !hasTakenEffect(query) ? query.shape : [],
       ),

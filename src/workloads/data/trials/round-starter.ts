@@ -22,7 +22,7 @@ import type { PreparedState, Restoring } from '../calls/prepared-state.ts';
 import { restoreData } from '../calls/restore-data.ts';
 import { HOMES } from '../clients/clients.ts';
 import type { Learned } from '../learn/learn-calls.ts';
-import { keysAtStakeIn } from '../plan/guarded-writes.ts';
+import { updatesKey } from '../plan/guarded-writes.ts';
 import { type RaceTrace, traceOf } from '../races/trace.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { Lifetimes } from '../serial/lifetimes.ts';
@@ -159,7 +159,9 @@ export class RoundStarter {
     const prepared = (this.calls.hasPreparation && (await this.#readSinceSetup?.())) || [];
     const readChanges = await comparedData.watch();
     const { held, rival } = profilesOfTrial(this.#profile, trial);
-    const mayLoseUpdate = [held, rival].some((one) => keysAtStakeIn(one, fault).length > 0);
+    const mayLoseUpdate = [held, rival].some((one) =>
+      one.requests.some((place) => updatesKey(place, one)),
+    );
     const needsKeys =
       fault === 'race' ||
       fault === LOST_WRITE ||

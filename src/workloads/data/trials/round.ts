@@ -36,6 +36,7 @@ import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
 import { awaitLateWork } from '../calls/late-work.ts';
 import { rivalPlacesIn } from '../plan/rival-places.ts';
 import { causeIn, type RaceTrace } from '../races/trace.ts';
+import { isEvictedWith } from '../serial/data-keys.ts';
 import type { Observation, PlannedCall } from '../serial/observation.ts';
 import { tableOfEffects } from '../serial/work-effects.ts';
 import { wasGivenUp } from './given-up-query.ts';
@@ -323,6 +324,10 @@ export class Round implements Actions {
 
   wait(time: Millis): Promise<void> {
     return pause(time, this.#context.bed.signal);
+  }
+
+  evict(family: string): Promise<void> {
+    return this.#context.bed.stores.removeKeys((key) => isEvictedWith(family, key));
   }
 
   async #inject(suffix: string, fault: AimableFault): Promise<void> {

@@ -89,6 +89,8 @@ export type ScriptStep =
   | { readonly do: 'release-rival' }
   /** Waits until all calls are over. */
   | { readonly do: 'finish' }
+  /** Deletes the keys of this family from Redis. */
+  | { readonly do: 'evict'; readonly family: string }
   /** Notes the replies so far, and the rows that have changed. */
   | { readonly do: 'observe' }
   | { readonly do: 'check'; readonly after: 'trial' | 'control' };
@@ -333,7 +335,11 @@ const waitSteps = (time: Millis | undefined): Script =>
  * `turns`, the commands begin together, and only their HTTP requests go one at a time.
  */
 export const scriptOfOrder = (order: SerialOrder): Script => {
-  const { calls, turns, lateJob, idleFor, isIdleAtEnd, delay } = order;
+  const { calls, turns, lateJob, idleFor, isIdleAtEnd, delay, evicted } = order;
+  if (evicted) {
+    const evict = { do: 'evict', family: evicted } as const;
+    return [...callsInTurn(calls.slice(0, -1)), evict, ...callsInTurn(calls.slice(-1), OBSERVE)];
+  }
   if (lateJob) {
     const hold = { at: lateJob, holds: 'request', scope: 'connection' } as const;
     const starts = calls.map(

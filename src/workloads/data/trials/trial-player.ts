@@ -64,6 +64,7 @@ import {
   scriptOfHoldAlone,
   scriptOfOrder,
 } from './script.ts';
+import { checkStillAccepted } from './still-accepted.ts';
 import type { FailoverMarks, TrialOutcome } from './trial-outcome.ts';
 import {
   failuresIn,
@@ -197,6 +198,9 @@ export class TrialPlayer {
     });
     await playScript(script, round);
     this.#starter.lateWrites.watchFrom(this.#bed.now);
+    // A request may rightly fail without its keys.
+    if (order.evicted) return round.observations;
+    if (!this.#starter.recorded) checkStillAccepted(this.#bed, this.#profile, order, round.made);
     await this.#starter.replayChecks?.checkOrder(step, order.pair, round.made, !this.#currentRound);
     return round.observations;
   }
@@ -221,7 +225,7 @@ export class TrialPlayer {
     const data = await (this.#starter.recorded?.recordingFor(pair) ?? this.#starter.fingerprint());
     const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
     const keys = {
-      areData: bed.comparedData.areKeysData,
+      data: bed.comparedData.dataKeys,
       ofBackground: backgroundKeysOf(this.#profile, sent),
     };
     const check = this.#serialChecks?.checkFor(

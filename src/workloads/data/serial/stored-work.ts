@@ -8,8 +8,9 @@
 import { coversKey, isKeyName } from '../../../model/data-names.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { type RowChange, tablesOf, textOfChange } from '../facts/row-changes.ts';
-import { type Mismatch, type Result, shapesOf } from '../serial/comparison.ts';
-import type { ObservedWrite } from '../serial/observation.ts';
+import { type Mismatch, type Result, shapesOf } from './comparison.ts';
+import { EXPIRES } from './key-rows.ts';
+import type { ObservedWrite } from './observation.ts';
 
 /** The data of a trial beside the serial orders. */
 export interface StoredWork {
@@ -105,13 +106,80 @@ export const missingTablesIn = ({ mismatch: { trial }, samples }: StoredWork): s
     ),
   );
 
+/**
+ * The tables that differ, and lack a write that the request always makes. That may be the update of
+ * a row which the request has added itself, so no count of rows shows it.
+ */
+const unwrittenTablesIn = (work: StoredWork): string[] => {
+  const { mismatch, samples, queues } = work;
+  const made = shapesOf(writesOf(mismatch.trial));
+  const lacksWriteOf = (sample: Result, name: string): boolean =>
+    writesOf(sample).some(
+      ({ shape, table }) => table && isAmong(name, [table]) && !made.includes(shape),
+    );
+  return usualTablesOf(samples).filter(
+    (table) =>
+      mismatch.tables.includes(table) &&
+      !queues.includes(table) &&
+      ofSingleRequests(samples).every((sample) => lacksWriteOf(sample, table)),
+  );
+};
+
 /** Whether a second request is confirmed too, and changes nothing in these tables. */
-export const isConfirmedWithout = (
-  tables: readonly string[],
-  samples: readonly Result[],
-): boolean =>
+const isConfirmedWithout = (tables: readonly string[], samples: readonly Result[]): boolean =>
   samples.some(({ calls }) => {
     const { outcome, writes = [] } = calls[1] ?? {};
     const mayHaveWritten = tables.some((table) => writes.some((write) => mayChange(write, table)));
     return outcome === 'accepted' && !mayHaveWritten;
   });
+
+/** Whether `--count` names this table. */
+export const isCounted = (table: string, count: readonly string[] = []): boolean =>
+  count.some((name) => name.toLowerCase() === table || isAmong(table, [name]));
+
+/** What shows which work the confirmation of a request has promised. */
+export interface Promised {
+  /** The request has an idempotency key or `{job}`. */
+  readonly hasIdentity: boolean;
+  /** The tables and keys to which it has sent a write, whether or not that has arrived. */
+  readonly attempted: readonly string[];
+  /** The values of `--count`. */
+  readonly count: readonly string[] | undefined;
+}
+
+/**
+ * The tables that lack work which the latest request has promised by its confirmation. The test
+ * cannot know which rows a service gives up on purpose, so each usual row counts.
+ */
+export const owedTablesIn = (work: StoredWork, promised: Promised): string[] => {
+  const { mismatch, samples } = work;
+  const { hasIdentity, attempted, count } = promised;
+  // A status that no usual request gets, such as 202, may promise less.
+  if (mismatch.trial.calls.at(-1)?.outcome !== 'accepted') return [];
+  const usual = usualTablesOf(samples);
+  const missing = [...new Set([...missingTablesIn(work), ...unwrittenTablesIn(work)])];
+  const lacksAll = missing.length === usual.length;
+  // A throttle confirms a second request without trying its write, so it promises no row. But work
+  // that is done only once must be whole if it is there at all.
+  const mayHaveThrottle = !hasIdentity && (lacksAll || !isConfirmedWithout(usual, samples));
+  const mayBeThrottled = (table: string): boolean =>
+    mayHaveThrottle && !isAmong(table, attempted) && isConfirmedWithout([table], samples);
+  // Beside other work, a key that expires is a cache, a session or a rate limit.
+  const expires = (table: string): boolean =>
+    isKeyName(table) &&
+    samples.some((sample) =>
+      changesIn(sample, table).some(({ values }) => values['expiry'] === EXPIRES),
+    );
+  const isWork = (table: string): boolean =>
+    lacksAll ||
+    jobTablesOf(samples).includes(table) ||
+    (count ? isCounted(table, count) : !expires(table));
+  return missing.filter((table) => isWork(table) && !mayBeThrottled(table));
+};
+
+/** Whether all that the job stores is there twice. If only a part is, that may be a log of attempts. */
+export const hasRepeatedWholeJob = (work: StoredWork): boolean => {
+  const tables = jobTablesOf(work.samples).filter((table) => !work.queues.includes(table));
+  const repeated = repeatedTablesIn(work, 1);
+  return tables.length > 0 && tables.every((table) => repeated.includes(table));
+};
