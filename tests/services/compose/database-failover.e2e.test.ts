@@ -105,7 +105,7 @@ describe.skipIf(!canRun)(
     it.each(['mariadb:10', 'mysql:8'])(
       'refuses the writes of root on a demoted %s',
       async (image) => {
-        const options = ['--only', 'demoted', '--recover-within', '3s', '--verbose'];
+        const options = ['--only', 'demoted', '--verbose'];
         const { code, said } = await answerOf(bankOn(image, 'defaults'), ...options);
         expect(said).toMatch(/INSERT INTO orders.* error 1290/);
         expect(said).not.toContain('s3cret');

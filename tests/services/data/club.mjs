@@ -98,6 +98,22 @@ const ROUTES = {
   lap: async () => {
     await (MENDED ? redis.incr('laps') : redis.set('laps', Number(await redis.get('laps')) + 1));
   },
+  swim: async () => {
+    const swims = Number(await redis.hget('card:0', 'swims'));
+    await (MENDED ? redis.hincrby('card:0', 'swims', 1) : redis.hset('card:0', 'swims', swims + 1));
+    await sql('INSERT INTO receipts DEFAULT VALUES');
+  },
+  /** Its cache is read and overwritten too, and never expires. */
+  score: async () => {
+    await redis.get('points:0');
+    await redis.set('points:0', await sql('UPDATE members SET points = points + 1 RETURNING points'));
+  },
+  /** It writes even if it refuses. */
+  greet: racy(async (query, member) => {
+    await query(`INSERT INTO notices VALUES ('seen')`);
+    if (!(await query('SELECT id FROM members WHERE id = $1', [member]))) return 404;
+    await query('UPDATE members SET points = $1 WHERE id = 0', [(await query('SELECT points FROM members WHERE id = 0')) + 1]);
+  }),
   drink: () =>
     inBar(async (query) => {
       const [{ drinks }] = (await query('SELECT drinks FROM tabs')).rows;

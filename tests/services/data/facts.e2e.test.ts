@@ -44,6 +44,7 @@ it.concurrent.each([
   ['a second credit by a request that fails', ['bonus'], POSTGRESQL, 'members.points'],
   ['a race beside a job that begins early', ['promote'], WITH_WORKER, 'members.tier'],
   ['a lost update in Redis, the only store', ['lap'], ['--on', 'single'], 'key:laps'],
+  ['a lost update in a hash beside a database', ['swim'], WITH_REDIS, 'key:card:*'],
   ['a lost update in a second database', ['drink'], WITH_BAR, 'bar.tabs.drinks'],
 ])(
   'finds %s, and passes the mended form',
@@ -60,12 +61,20 @@ it.concurrent.each([
 it.concurrent.each([
   ['one place for two callers', ['queue'], POSTGRESQL, 'the field place.'],
   ['a stale cache', ['tier', 'upgrade'], WITH_REDIS, 'key:tier:*'],
+  ['a cache that is written through', ['score'], WITH_REDIS, 'key:points:*'],
   ['another free locker', ['locker'], POSTGRESQL, 'other rows'],
   ['numbers in another order', ['numbered'], WITH_REDIS, 'no number is given twice'],
 ])('only warns of %s', async (_, routes, options, words) => {
   expect(await raced(routes, options)).toMatchObject({
     code: 0,
     warnings: expect.arrayContaining([expect.stringContaining(words)]),
+  });
+});
+
+it.concurrent('finds the race of a request whose row only the first preparation makes', async () => {
+  expect(await raced(['greet/1'], PREPARED)).toMatchObject({
+    code: 1,
+    differs: ['members.points'],
   });
 });
 

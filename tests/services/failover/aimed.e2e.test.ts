@@ -46,6 +46,13 @@ it('passes a retry that a unique index stops', LIMIT, async () => {
   });
 });
 
+it('finds a confirmed request that lacks one of its two rows', LIMIT, async () => {
+  expect(await desk('/receipts', ...DATABASE)).toMatchObject({
+    code: 1,
+    bugs: ['data:dropped-work'],
+  });
+});
+
 it('finds a lock that gets its expiry in a second command', LIMIT, async () => {
   expect(await desk('/locked', ...BOTH)).toMatchObject({ code: 2, bugs: ['data:blocked-lock'] });
 });

@@ -17,13 +17,12 @@ const testInOneChain = (options: readonly string[], kinds: readonly FailoverName
   );
 
 it.concurrent('cures stuck instances by closing their stale connections, and goes on', async () => {
-  // The limit ends the wait for a stuck instance, which would otherwise take 90 s.
-  const options = ['--env', 'CLIENT=defaults', '--recover-within', '10s'];
+  const options = ['--env', 'CLIENT=defaults'];
   const test = await testInOneChain(options, ['demoted', 'demoted-data', 'planned']);
   const { code, outcomes, runs, story, stderr } = test;
   expect(outcomes, story).toEqual({
-    demoted: 'late',
-    'demoted-data': 'late',
+    demoted: 'unprepared',
+    'demoted-data': 'unprepared',
     planned: 'recovered',
   });
   const last = runs.find(({ recovery }) => recovery?.failover === 'planned');
@@ -35,10 +34,10 @@ it.concurrent('cures stuck instances by closing their stale connections, and goe
 });
 
 it.concurrent('restarts only the instances if they never connect again', async () => {
-  const options = ['--env', 'CLIENT=gives-up', '--recover-within', '20s'];
+  const options = ['--env', 'CLIENT=gives-up'];
   const test = await testInOneChain(options, ['killed', 'killed-data']);
   const { code, outcomes, story, stderr } = test;
-  expect(outcomes, story).toEqual({ killed: 'late', 'killed-data': 'recovered' });
+  expect(outcomes, story).toEqual({ killed: 'stuck', 'killed-data': 'recovered' });
   expect(stderr.match(/servers starting/g), stderr).toHaveLength(1);
   expect(code).toBe(2);
 });

@@ -4,7 +4,6 @@
 import { expect, it } from 'vitest';
 import { ORDER, testRecovery } from './test-recovery.fixture.ts';
 
-const WITH_LIMIT = [...ORDER, '--recover-within', '10s'];
 const skipping = (...kinds: string[]) => ['--skip', kinds.map((kind) => `recovery/${kind}`).join()];
 
 it.concurrent('passes a service that keeps its registration on any member of etcd', async () => {
@@ -27,13 +26,13 @@ it.concurrent.each([
   ['once', 'closed', 'member-killed'],
   ['one-member', 'member-killed', 'closed'],
 ])('fails the service with the mistake %s in the kind %s', async (mistake, kind, otherKind) => {
-  const options = [...WITH_LIMIT, ...skipping(...LEADER_KINDS, otherKind)];
+  const options = [...ORDER, ...skipping(...LEADER_KINDS, otherKind)];
   const { code, outcomes, runs, story } = await testRecovery(
     'etcd',
     options,
     `registered.mjs ${mistake}`,
   );
-  expect(outcomes, story).toEqual({ [kind]: 'late' });
+  expect(outcomes, story).toEqual({ [kind]: 'stuck' });
   expect(runs[0]?.recovery?.instances.map(({ stoppedParts }) => stoppedParts)).toEqual([
     ['its ephemeral key /services/prices/*'],
     ['its ephemeral key /services/prices/*'],

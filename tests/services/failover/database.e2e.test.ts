@@ -27,14 +27,14 @@ it.concurrent('passes a pool that leaves a killed and a frozen PostgreSQL', asyn
   expect(code).toBe(0);
 });
 
-it.concurrent('fails a single connection to --data at its limit, and skips the unused Redis', async () => {
-  const options = [...SETUP, ...LOAD, '--data', 'postgresql', '--recover-within', '3s'];
+it.concurrent('fails a single connection to --data, and skips the unused Redis', async () => {
+  const options = [...SETUP, ...LOAD, '--data', 'postgresql'];
   const { code, outcomes, story } = await testRecovery(
     'single',
     options,
     'database.mjs one-connection',
     ['closed', 'silent'],
   );
-  expect(outcomes, story).toEqual({ 'closed-data': 'late', 'silent-data': 'late' });
+  expect(outcomes, story).toEqual({ 'closed-data': 'stuck', 'silent-data': 'unprepared' });
   expect(code).toBe(2);
 });

@@ -1,4 +1,4 @@
-// Three routes that go wrong only if a failover comes at one exact write. REMEDY makes them correct.
+// Four routes that go wrong only if a failover comes at one exact write. REMEDY makes them correct.
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,6 +15,7 @@ if (role === 'migrate') {
   const unique = REMEDY ? 'UNIQUE' : '';
   await pool.query(`
     CREATE TABLE tickets (request uuid ${unique});
+    CREATE TABLE receipts (request uuid);
     CREATE TABLE calls (id serial PRIMARY KEY, is_billed boolean DEFAULT false);
     CREATE TABLE fees (call_id int ${unique} REFERENCES calls)`);
   process.exit();
@@ -42,6 +43,13 @@ const routes = {
     if (!(await takeLock())) return 409;
     await addTicket(randomUUID());
     await redis.del('lock:desk');
+    return 201;
+  },
+
+  async '/receipts'() {
+    const id = randomUUID();
+    await addTicket(id);
+    await sql('INSERT INTO receipts VALUES ($1)', id).catch(report);
     return 201;
   },
 

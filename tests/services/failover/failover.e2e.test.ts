@@ -16,13 +16,13 @@ it.concurrent('finds a web service that never reconnects', async () => {
   expect(code).toBe(2);
 });
 
-// The limit ends the wait for a stuck instance, which would otherwise take 90 s.
+// An instance that never comes back is stuck, and not just too slow for the limit.
 it.concurrent('sees the defaults of ioredis survive a killed primary, but not a demoted one', async () => {
   const options = [...ORDER, '--env', 'CLIENT=defaults', '--recover-within', '10s'];
   const kinds = ['slow-election', 'demoted'] as const;
   const test = await testRecovery('managed', [...options, '--health', '/up'], 'web.mjs', kinds);
   const { code, outcomes, runs, story } = test;
-  expect(outcomes, story).toEqual({ 'slow-election': 'recovered', demoted: 'late' });
+  expect(outcomes, story).toEqual({ 'slow-election': 'recovered', demoted: 'unprepared' });
   // This service handles every path as an order, so its health check writes too.
   const demoted = runs.find(({ recovery }) => recovery?.failover === 'demoted')?.recovery;
   expect(demoted?.instances[0]?.health).toMatchObject({ result: 'fails', failure: 'answers 500' });
@@ -30,9 +30,8 @@ it.concurrent('sees the defaults of ioredis survive a killed primary, but not a 
 });
 
 it.concurrent('names the scheduled job that stays dead in a service that answers', async () => {
-  const options = [...ORDER, '--recover-within', '3s'];
   const program = 'web.mjs dead-scheduler';
-  const { code, runs, story } = await testRecovery('managed', options, program, ['killed']);
+  const { code, runs, story } = await testRecovery('managed', ORDER, program, ['killed']);
   expect(runs[0]?.recovery?.instances[0]?.stoppedParts, story).toEqual([
     'ZRANGEBYSCORE schedule:*',
   ]);

@@ -7,10 +7,10 @@ const play = (on: string, form: string, ...options: string[]) =>
   testRecovery(on, [...ORDER, ...options], `impatient.mjs ${form}`, ['long-outage']);
 
 it.concurrent('fails a client that gives up before the outage is over', async () => {
-  const options = ['--outage', '30s', '--recover-within', '3s'];
+  const options = ['--outage', '30s'];
   const { code, outcomes, story, runs } = await play('managed', 'gives-up', ...options);
-  expect(outcomes, story).toEqual({ 'long-outage': 'late' });
-  expect(runs[0]?.advice).toContain('a limit on its attempts');
+  expect(outcomes, story).toEqual({ 'long-outage': 'stuck' });
+  expect(JSON.stringify(runs[0]?.checks)).toContain('a limit on its attempts');
   expect(code).toBe(2);
 });
 

@@ -14,11 +14,11 @@ const SETUP = ['--setup', shellWords(['node', BANK, 'migrate'])];
 
 describe.skipIf(!lookForProgram('mariadbd'))('MySQL (it needs mariadbd)', () => {
   it('is demoted under the open connections of a pool', LIMIT, async () => {
-    const options = [...SETUP, ...ORDER, '--recover-within', '3s'];
+    const options = [...SETUP, ...ORDER];
     const { code, outcomes, story } = await testRecovery('mysql', options, 'bank.mjs defaults', [
       'demoted',
     ]);
-    expect(outcomes, story).toEqual({ demoted: 'late' });
+    expect(outcomes, story).toEqual({ demoted: 'unprepared' });
     expect(story).toContain('1290');
     expect(code).toBe(2);
   });

@@ -21,8 +21,6 @@ const CONFIGURATION = stringify({
   on: 'managed',
   data: 'postgresql',
   request: 'POST /buy',
-  // The limit ends the wait for a stuck instance, which would otherwise take 90 s.
-  'recover-within': '3s',
 });
 
 it('finds the stock that a failover spoils, and the client that stays with the old primary', async () => {
@@ -41,14 +39,14 @@ it('finds the stock that a failover spoils, and the client that stays with the o
   expectRun(runOf(DEMOTED), { verdict: 'unavailable' });
   expect(questions.filter(({ outcome }) => outcome !== 'not-tested')).toMatchObject([
     { id: 'failover', outcome: 'bug' },
-    { id: 'recovery', outcome: 'too-slow' },
+    { id: 'recovery', outcome: 'precaution' },
   ]);
   expect(answer.problems.filter(({ state }) => state !== 'note')).toMatchObject([
     { number: 1, state: 'fails', harm: 'wrong-data', cause: 'bug' },
     {
       number: 2,
       state: 'fails',
-      harm: 'too-slow',
+      harm: 'outage',
       title: expect.stringContaining('(ioredis)'),
       in: [DEMOTED],
     },
