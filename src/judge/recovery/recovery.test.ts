@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../model/verdict.ts';
-import { harmsIn, isPlayed } from './failover-harms.ts';
+import { type FailoverRun, harmsIn } from './failover-harms.ts';
 import { BOTH, FailoverHistory, SERVICE, WORKER } from './failover-history.fixture.ts';
 
 type Act = (history: FailoverHistory, instance: string) => void;
@@ -371,8 +371,8 @@ describe('a limit of 10 s', () => {
     expect(recovery?.text).toContain(words);
   });
 
-  const harmsOf = (result: RunResult) =>
-    isPlayed(result) ? harmsIn(result).map(({ harm }) => harm) : [];
+  const harmsOf = (result: Pick<RunResult, 'recovery'>) =>
+    harmsIn(result as FailoverRun).map(({ harm }) => harm);
 
   it('calls an instance too slow that comes back long after the limit', async () => {
     const result = await play(play(demoted(), 60, readOnly), 3, serves('new')).judge();

@@ -8,12 +8,12 @@
 
 import { coversKey, ignoreValueOf, nameOfFamily } from '../../../model/data-names.ts';
 import { grouped } from '../../../model/grouped.ts';
-import { within } from '../facts/facts.ts';
+import { without } from '../../../model/without.ts';
+import { differingFacts, within } from '../facts/facts.ts';
+import { textOfChange } from '../facts/row-changes.ts';
 import { type ClientOf, fittingSamples, type Result } from './comparison.ts';
 import type { FamilyOf } from './key-families.ts';
-import type { ObservedCall, SerialOrder } from './observation.ts';
-import type { Sample } from './reference.ts';
-import { hasOnlyLostKeys } from './side-effects.ts';
+import type { ObservedCall, Sample, SerialOrder } from './observation.ts';
 
 /** The keys to which the sample's last call has given a new value, after it had read the old one. */
 const overwrittenKeysIn = ({ observation: { calls, keys = [] }, movedKeys }: Sample): string[] => {
@@ -55,6 +55,21 @@ export const evictionsFor = (samples: readonly Sample[], familyOf: FamilyOf): Se
 /** Whether an eviction of this family deletes the key. */
 export const isEvictedWith = (family: string, key: string): boolean =>
   coversKey(ignoreValueOf(family), key);
+
+/**
+ * A cache may lose any entry. It is harmed by a wrong entry, or by an entry that should have gone.
+ */
+export const hasOnlyLostKeys = (sample: Result, trial: Result): boolean => {
+  const surplus = without(trial.changes, sample.changes, textOfChange);
+  const outdated = without(sample.changes, trial.changes, textOfChange).filter(
+    ({ kind }) => kind !== 'new',
+  );
+  return (
+    surplus.every(({ kind }) => kind === 'removed') &&
+    outdated.length <= surplus.length &&
+    differingFacts(sample, trial).relations.length === 0
+  );
+};
 
 /** Whether the calls have got their usual replies, and have left the keys as usual or not at all. */
 export const hasDoneWithout = (

@@ -99,6 +99,19 @@ export interface SerialOrder {
   readonly evicted?: string;
 }
 
+export interface Sample {
+  readonly observation: Observation;
+  readonly order: SerialOrder;
+  /** Equal for samples that should have the same result. */
+  readonly kind: string;
+  /** In milliseconds since 1970. */
+  readonly endedAt: number;
+  /** The keys to which the last call has given another value than the one before it. */
+  readonly movedKeys?: readonly string[] | undefined;
+  /** It is a copy of another sample, with the two sides swapped. */
+  readonly isMirrored?: true;
+}
+
 /**
  * Plays an order on the data of `--setup`. It observes after each call, or else once at the end.
  */

@@ -26,7 +26,7 @@ import { evictionsFor, hasDoneWithout, nameOfEviction, withWritesToData } from '
 import { type FamilyOf, keyFamiliesIn } from './key-families.ts';
 import { patternAmong, rowChangeOfKey } from './key-rows.ts';
 import { refusalsLearnedFrom } from './learned-refusals.ts';
-import type { Observation, ObservedCall, SerialOrder } from './observation.ts';
+import type { Observation, ObservedCall, Sample, SerialOrder } from './observation.ts';
 import { isReplyTable, rowsOfReplies } from './reply-rows.ts';
 
 /** Stands in for a table's name if it is the outcomes of the calls that are irregular. */
@@ -41,17 +41,6 @@ const BRIEF_LIFE: Millis = 10_000;
  * comparison down.
  */
 const MOST_PREPARED_ROWS = 200;
-
-export interface Sample extends Pick<Result, 'movedKeys'> {
-  readonly observation: Observation;
-  readonly order: SerialOrder;
-  /** Equal for samples that should have the same result. */
-  readonly kind: string;
-  /** In milliseconds since 1970. */
-  readonly endedAt: number;
-  /** It is a copy of another sample, with the two sides swapped. */
-  readonly isMirrored?: true;
-}
 
 /** An order that was played without the keys of one family. */
 export type Eviction = Pick<Sample, 'order' | 'observation'>;

@@ -7,15 +7,9 @@ import type { Pair } from '../../../model/app-request.ts';
 import { appRequestsOf, recordsClient, type ServiceOptions } from '../../../model/service.ts';
 import { type RowChange, rowChangesOf, tablesOf } from '../facts/row-changes.ts';
 import type { ClientOf } from './comparison.ts';
-import type { Observation, PlannedCall, SerialOrder } from './observation.ts';
+import type { Observation, PlannedCall, Sample, SerialOrder } from './observation.ts';
 import { hasFollowUp } from './orders.ts';
-import {
-  type Eviction,
-  type KeyRules,
-  type Reference,
-  referenceFrom,
-  type Sample,
-} from './reference.ts';
+import { type Eviction, type KeyRules, type Reference, referenceFrom } from './reference.ts';
 import { SharedRepeats } from './shared-repeats.ts';
 
 const withSidesSwapped = <Whole extends { readonly calls: readonly PlannedCall[] }>(

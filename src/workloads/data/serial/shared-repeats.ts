@@ -11,8 +11,7 @@ import { grouped } from '../../../model/grouped.ts';
 import { textOfRow } from '../../../model/table-changes.ts';
 import { rowChangesOf } from '../facts/row-changes.ts';
 import { shapesOf } from './comparison.ts';
-import type { ObservedCall } from './observation.ts';
-import type { Sample } from './reference.ts';
+import type { ObservedCall, Sample } from './observation.ts';
 
 /** Equal if the last calls of two samples have the same request, reply and writes. */
 const workOf = ({ order, observation }: Sample): string => {

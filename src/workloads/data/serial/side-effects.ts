@@ -5,30 +5,15 @@
 
 import { coversPattern, isKeyName } from '../../../model/data-names.ts';
 import { PLACEHOLDERS } from '../../../model/key-pattern.ts';
-import { without } from '../../../model/without.ts';
 import { differingFacts, listOfFacts, within } from '../facts/facts.ts';
-import { tablesOf, textOfChange } from '../facts/row-changes.ts';
+import { tablesOf } from '../facts/row-changes.ts';
 import { fittingSamples, type Mismatch, mismatchOf, type Result } from './comparison.ts';
+import { hasOnlyLostKeys } from './data-keys.ts';
 import type { Reference } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
 
 /** If more keys without an id differ at once, their names are probably ids, as slugs are. */
 const MOST_SINGLE_KEYS = 3;
-
-/**
- * A cache may lose any entry. It is harmed by a wrong entry, or by an entry that should have gone.
- */
-export const hasOnlyLostKeys = (sample: Result, trial: Result): boolean => {
-  const surplus = without(trial.changes, sample.changes, textOfChange);
-  const outdated = without(sample.changes, trial.changes, textOfChange).filter(
-    ({ kind }) => kind !== 'new',
-  );
-  return (
-    surplus.every(({ kind }) => kind === 'removed') &&
-    outdated.length <= surplus.length &&
-    differingFacts(sample, trial).relations.length === 0
-  );
-};
 
 /** Undefined if nothing differs. A difference in Redis comes before one in the replies. */
 export const mismatchBesideData = (trial: Result, reference: Reference): Mismatch | undefined => {
