@@ -4,7 +4,7 @@ import { effectOf, lastingWrites, mayWrite, transactionOf } from '../../../histo
 import { usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../model/data.ts';
-import { KEY_PREFIX } from '../../../model/data-names.ts';
+import { isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
 import type { Interruption } from '../../../model/interrupted-writes.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { timeIn } from '../../../model/service.ts';
@@ -220,11 +220,16 @@ export class InterruptedWriteTrial {
     };
   }
 
-  /** Whether these tables are all that the request writes, or the user has named one of them. */
+  /**
+   * Whether these are all tables that the request writes, or all its keys if it writes no table, or
+   * the user has named one of them.
+   */
   #isMainWork(tables: readonly string[], { samples }: Reading): boolean {
+    const usual = usualTablesOf(samples);
+    const main = usual.every(isKeyName) ? usual : usual.filter((table) => !isKeyName(table));
     return (
       tables.length > 0 &&
-      (tables.length === usualTablesOf(samples).length ||
+      (main.every((table) => tables.includes(table)) ||
         tables.some((table) => isCounted(table, this.#context.bed.options.count)))
     );
   }
