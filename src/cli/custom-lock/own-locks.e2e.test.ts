@@ -10,9 +10,9 @@
 import { afterAll, expect, it } from 'vitest';
 import type { RunResult } from '../../model/verdict.ts';
 import { MODES } from '../../servers/cluster.fixture.ts';
+import { canRunAsOrdinaryUser, ordinaryUser } from '../../testbed/ordinary-user.fixture.ts';
 import { leftBehind, RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
-import { canRunAsOrdinaryUser, ordinaryUser } from '../../testbed/ordinary-user.fixture.ts';
 import { ownLock } from '../own-locks.fixture.ts';
 
 const SAFE = { verdict: 'holds', asExpected: true } as const;

@@ -317,7 +317,7 @@ export const SERVERS_OPTIONS = {
   allowWrite: {
     flags: '--allow-write <folder>',
     description:
-      "Let your application and your commands change your real files in this folder, and not the test's copy. What they do there is not undone. With `/`, the test makes no copy.",
+      'Let your application and your commands change your real files in this folder, or everywhere with `/`. What they do there is not undone.',
     parse: writableFolders,
     repeats: true,
     topic: 'guard',

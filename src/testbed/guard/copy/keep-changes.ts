@@ -10,7 +10,7 @@ import { homedir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import type { ChangedFiles } from '../../../model/changed-files.ts';
-import type { Millis } from '../../../model/time.ts';
+import { clockFrom, type Millis } from '../../../model/time.ts';
 import { bytesOf, type Change, rawOf } from './find-changes.ts';
 import { isWithin } from './paths.ts';
 
@@ -32,7 +32,7 @@ const makeEmpty = async (folder: string): Promise<void> => {
   await mkdir(parent, { recursive: true, mode: 0o700 });
   for (const path of (await readdir(parent)).map((name) => join(parent, name))) {
     const stats = await stat(path).catch(() => undefined);
-    const isOld = stats !== undefined && Date.now() - stats.mtimeMs > SAVED_FOR;
+    const isOld = stats !== undefined && clockFrom('0').wall() - stats.mtimeMs > SAVED_FOR;
     if (isOld || path === folder) await rm(path, { recursive: true, force: true });
   }
 };

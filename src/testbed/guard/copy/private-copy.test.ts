@@ -31,7 +31,7 @@ const make = (...files: string[]): void => {
 
 beforeEach(() => {
   top = mkdtempSync(join(tmpdir(), 'rlc-test-a b,c:[d]'));
-  make('repo/.git/HEAD', 'repo/api/app.js', 'home/.profile');
+  make('repo/.git/HEAD', 'repo/api/app.js', 'home/.profile', 'tmp/other');
 });
 
 afterEach(() => rmSync(top, { recursive: true }));
@@ -55,7 +55,8 @@ describe.each([
     const asRoot = ['unshare', '--mount', 'sh', '-ec', `${before}\nexec "$@"`, 'as-root'];
     const [program = '', ...words] = [
       ...(who === 'root' ? asRoot : user.wrapper),
-      ...['env', '-C', 'repo/api', `HOME=${pathOf('home')}`, 'XDG_STATE_HOME=', ...variables],
+      ...['env', '-C', 'repo/api', `HOME=${pathOf('home')}`, 'XDG_STATE_HOME='],
+      ...[`TMPDIR=${pathOf('tmp')}`, ...variables],
       ...[process.execPath, PROGRAM, script, ...allow],
     ];
     return JSON.parse(execFileSync(program, words, { cwd: top, encoding: 'utf8' }));
