@@ -1,8 +1,10 @@
 /* Runs a command of the user so that the test is asked before any of its processes opens a
    connection or sends a datagram. That is how the test keeps it away from other servers.
 
-       guard [--sqlite] SOCKET NAME PROGRAM ARGUMENT...    runs the program, and ends as that ends
-       guard --check                                       exits with 0 if this machine allows that
+       guard [--sqlite] SOCKET NAME [--setsid] PROGRAM ARGUMENT...
+           runs the program, with --setsid in a session of its own, and ends as that ends
+       guard --check
+           exits with 0 if this machine allows that
 
    The kernel stops those calls of the program and its descendants, and reports them here (see
    seccomp_unotify(2)). So this also holds for static programs, and after `env -i`. This file
@@ -665,6 +667,10 @@ int main(int count, char **words) {
   pid_t program = fork_restricted();
   if (program == 0) {
     sigprocmask(SIG_SETMASK, &inherited, NULL);
+    if (strcmp(words[3], "--setsid") == 0) {
+      setsid();
+      words++;
+    }
     execvp(words[3], words + 3);
     die("start the program");
   }

@@ -15,7 +15,7 @@ export const nodeUnderGuard = (
 ): Pick<ForkOptions, 'execPath' | 'execArgv'> => {
   if (!guard) return { execArgv: [...execArgv] };
   const [execPath, ...words] = guard;
-  return { execPath, execArgv: [...words, LOCK_MODULE, 'setsid', process.execPath, ...execArgv] };
+  return { execPath, execArgv: [...words, LOCK_MODULE, '--setsid', process.execPath, ...execArgv] };
 };
 
 /**
