@@ -112,7 +112,7 @@ const ROUTES = {
   greet: racy(async (query, member) => {
     await query(`INSERT INTO notices VALUES ('seen')`);
     if (!(await query('SELECT id FROM members WHERE id = $1', [member]))) return 404;
-    await query('UPDATE members SET points = $1 WHERE id = 0', [(await query('SELECT points FROM members WHERE id = 0')) + 1]);
+    await query('INSERT INTO receipts DEFAULT VALUES');
   }),
   drink: () =>
     inBar(async (query) => {

@@ -22,11 +22,11 @@ const raced = async (routes: readonly string[], options: readonly string[]) => {
     ...['--process', `web=${CLUB}`, ...options],
     ...routes.flatMap((route) => ['--request', `POST /${route}`]),
   ]);
-  const { code, findings } = await findingsOf(command);
+  const { code, findings, said } = await findingsOf(command);
   const document = JSON.parse((await command.finished).stdout);
   const warnings = warningsIn(document);
   const { serial } = document.test.data;
-  return { code, differs: findings.flatMap(({ differs }) => differs), warnings, serial };
+  return { code, differs: findings.flatMap(({ differs }) => differs), warnings, serial, said };
 };
 
 afterAll(async () => expect(await leftBehind()).toEqual([]));
@@ -71,10 +71,11 @@ it.concurrent.each([
   });
 });
 
-it.concurrent('finds the race of a request whose row only the first preparation makes', async () => {
+it.concurrent('does not take the 404 on restored data for the usual request', async () => {
+  // Only the first preparation makes the member 1, since the sequence runs on.
   expect(await raced(['greet/1'], PREPARED)).toMatchObject({
-    code: 1,
-    differs: ['members.points'],
+    code: 0,
+    said: expect.stringMatching(/needs fresh servers.*answered 404 on restored data/),
   });
 });
 
