@@ -17,6 +17,7 @@ import { connect } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
+import { FixedClockError } from '../model/fixed-clock.ts';
 import type { FaultSpec } from '../model/scenario.ts';
 import { MODES, withCluster } from '../servers/cluster.fixture.ts';
 import type { Cluster } from '../servers/cluster.ts';
@@ -118,7 +119,12 @@ describe.each(MODES)('faults in %s mode', (mode) => {
             const fault = await aim(cluster, spec);
             await fault.inject();
             if (!landed) await sabotage(cluster);
-            expect([what, (await fault.prove()).proved]).toEqual([what, landed]);
+            // A clock that has stayed where it was ends the run, as one that cannot be moved.
+            const { proved } = await fault.prove().catch((error: unknown) => {
+              if (error instanceof FixedClockError) return { proved: false };
+              throw error;
+            });
+            expect([what, proved]).toEqual([what, landed]);
             // What the sabotage has undone cannot be undone again.
             await fault.heal().catch((error: unknown) => {
               if (landed) throw error;

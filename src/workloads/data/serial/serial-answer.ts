@@ -37,7 +37,12 @@ import { type Reference, THE_REPLIES } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
 import * as words from './serial-words.ts';
 import { byFamily, mismatchBesideData, mismatchInKeys } from './side-effects.ts';
-import { hasRepeatedWholeJob, owedTablesIn, type StoredWork } from './stored-work.ts';
+import {
+  hasRepeatedWholeJob,
+  lacksCallToApi,
+  owedTablesIn,
+  type StoredWork,
+} from './stored-work.ts';
 import { unfinishedWriterOf } from './unfinished-calls.ts';
 import { type Warning, type WarningText, warningFrom } from './warning.ts';
 
@@ -231,6 +236,8 @@ const breaksConfirmation = (evidence: Evidence, mismatch: Mismatch): boolean => 
   // An application may rightly record that an API has failed it, and leave out the rest.
   const hasApiFailed = hitsWork && fault === 'lost-reply';
   if (!interruptsCall(fault) || hasApiFailed || requests.length === 0) return false;
+  const lacksCall = lacksCallToApi(storedWorkOf(evidence, mismatch), evidence.hasIdentity === true);
+  if (lacksCall && options.delivery !== 'at-most-once') return true;
   const lacksWork = tablesOwedIn(evidence, mismatch).length > 0;
   if (!worker) return lacksWork;
   if (isOnlyInQueue(evidence, mismatch)) return false;

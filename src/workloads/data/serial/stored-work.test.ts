@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RequestOutcome } from '../../../model/app-request.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 import type { RowChange } from '../facts/row-changes.ts';
 import type { Result } from './comparison.ts';
 import { EXPIRES } from './key-rows.ts';
@@ -10,7 +11,7 @@ import type { Observation, ObservedCall } from './observation.ts';
 import { callOf, newRow } from './observations.fixture.ts';
 import { Samples } from './samples.ts';
 import { answerOn } from './serial-answer.ts';
-import { owedTablesIn, type Promised } from './stored-work.ts';
+import { lacksCallToApi, owedTablesIn, type Promised } from './stored-work.ts';
 
 const insertOf = (table: string): string => `INSERT ${table}`;
 const inserting = (tables: readonly string[], outcome: RequestOutcome = 'accepted'): ObservedCall =>
@@ -25,6 +26,31 @@ const resultOf = (...calls: ObservedCall[]): Result => ({
 });
 
 const USUAL = inserting(['orders', 'invoices']);
+
+describe('a call to an API', () => {
+  const calling = (count: number, ...calls: ObservedCall[]): Result => {
+    const { changes, ...result } = resultOf(...calls);
+    const effects = Array.from({ length: count }, () => newRow(WORK_NODE, {})).flat();
+    return { ...result, changes: [...changes, ...effects] };
+  };
+  const FAILED = inserting(['orders', 'invoices'], 'unknown');
+  const DONE_ALREADY = inserting([]);
+  const lacksIn = (trial: Result, twice = calling(1, USUAL, DONE_ALREADY)): boolean =>
+    lacksCallToApi(
+      { mismatch: { trial, tables: [WORK_NODE] }, samples: [calling(1, USUAL), twice], queues: [] },
+      false,
+    );
+
+  it('is lacking if a retry confirms the rows of a request that died before it', () => {
+    expect(lacksIn(calling(0, FAILED, DONE_ALREADY))).toBe(true);
+    expect(lacksIn(calling(1, FAILED, DONE_ALREADY))).toBe(false);
+  });
+
+  it('is not owed without a confirmation, or behind a throttle', () => {
+    expect(lacksIn(calling(0, FAILED))).toBe(false);
+    expect(lacksIn(calling(0, USUAL), calling(1, USUAL, USUAL))).toBe(false);
+  });
+});
 
 describe('the tables that a confirmed request owes', () => {
   const owedIn = (

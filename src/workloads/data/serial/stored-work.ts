@@ -177,6 +177,25 @@ export const owedTablesIn = (work: StoredWork, promised: Promised): string[] => 
   return missing.filter((table) => isWork(table) && !mayBeThrottled(table));
 };
 
+/**
+ * Whether a confirmed request has stored its work without its usual call to an API, as when an order
+ * is marked as paid and a crash then prevents the charge.
+ */
+export const lacksCallToApi = (work: StoredWork, hasIdentity: boolean): boolean => {
+  const { mismatch, samples } = work;
+  const callsIn = (result: Result): number => changesIn(result, WORK_NODE).length;
+  const usualCalls = Math.min(...ofSingleRequests(samples).map(callsIn));
+  const usual = usualTablesOf(samples);
+  const isConfirmed = mismatch.trial.calls.at(-1)?.outcome === 'accepted';
+  const hasStored = missingTablesIn(work).length < usual.length;
+  // Behind a throttle, a second request stores its rows and rightly makes no call.
+  const mayBeThrottled =
+    !hasIdentity &&
+    !isConfirmedWithout(usual, samples) &&
+    samples.some((one) => one.calls[1]?.outcome === 'accepted' && callsIn(one) <= usualCalls);
+  return isConfirmed && hasStored && callsIn(mismatch.trial) < usualCalls && !mayBeThrottled;
+};
+
 /** Whether all that the job stores is there twice. If only a part is, that may be a log of attempts. */
 export const hasRepeatedWholeJob = (work: StoredWork): boolean => {
   const tables = jobTablesOf(work.samples).filter((table) => !work.queues.includes(table));
