@@ -10,7 +10,9 @@ import { homedir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import type { ChangedFiles } from '../../../model/changed-files.ts';
+import { RUNS } from '../../../model/runs-folder.ts';
 import { clockFrom, type Millis } from '../../../model/time.ts';
+import { realPathOf } from '../address.ts';
 import { bytesOf, type Change, rawOf } from './find-changes.ts';
 import { isWithin } from './paths.ts';
 
@@ -73,8 +75,12 @@ export const keepChanges = async (
   view: string,
   changes: readonly Change[],
 ): Promise<KeptChanges> => {
+  // The manual offers that folder for output that each test replaces.
+  const output = rawOf(realPathOf(RUNS));
+  const kindOf = ({ kind, path }: Change): Change['kind'] =>
+    kind === 'changed' && isWithin(output, dirname(path)) ? 'added' : kind;
   const pathsOf = (wanted: Change['kind']): string[] =>
-    changes.flatMap(({ kind, path }) => (kind === wanted ? path : []));
+    changes.flatMap((change) => (kindOf(change) === wanted ? change.path : []));
   const errors: unknown[] = [];
   const note = (error: unknown): undefined => void errors.push(error);
   await copyAll(pathsOf('added').map((path) => [`${view}${path}`, path])).catch(note);

@@ -109,6 +109,14 @@ describe.each([
     }
   });
 
+  test("lets a command replace its output in the test's folder, but remove no run", () => {
+    make('repo/api/.redlock-chaos/run/history.jsonl', 'repo/api/.redlock-chaos/report.xml');
+    const script = 'rm -r .redlock-chaos; mkdir .redlock-chaos; echo 2 >.redlock-chaos/report.xml';
+    expect(run(script)).toEqual({ stdout: '', stderr: '', inRun: [], errors: [] });
+    expect(read('repo/api/.redlock-chaos/report.xml')).toBe('2\n');
+    expect(read('repo/api/.redlock-chaos/run/history.jsonl')).toBe('mine');
+  });
+
   test('adds no half of an upgrade, or of a change to an embedded database', () => {
     const packages = 'repo/api/env/lib/site-packages';
     make(

@@ -53,7 +53,7 @@ const sharedPathsOf = ({ allowed, writable, variables }: CopyOptions): string[] 
   const caches = packageCaches(variables)
     .map(realPathOf)
     .filter((cache) => !ofUser.some((folder) => isWithin(cache, folder)));
-  return [realPathOf(RUNS), ...socketsOf(allowed), ...caches, ...writable];
+  return [...socketsOf(allowed), ...caches, ...writable];
 };
 
 /** The root of an overlay shows the owner and the mode of its upper layer. */
@@ -93,6 +93,7 @@ export class PrivateCopy implements AsyncDisposable {
     mkdirSync(store);
     const complaint = await this.#run(['--make', store], ['ns/user', 'ns/mnt', 'cwd']);
     if (complaint !== undefined) return complaint;
+    // The commands may write their output there.
     makeOutputFolder(RUNS);
     const project = foldersUpToRoot(process.cwd()).at(-1) as string;
     this.#plan = planView(project, sharedPathsOf(options));
