@@ -19,6 +19,8 @@ interface Service {
   readonly next: (stored: number | undefined, earlierCalls: number) => number | undefined | 'fails';
   readonly ttl?: number;
   readonly readsKey?: boolean;
+  /** When a request also writes to the database. Default: always. */
+  readonly writesRow?: 'with the key' | 'never';
   readonly data?: KeyRules['data'];
 }
 
@@ -38,7 +40,9 @@ const play = (service: Service, { calls: planned, evicted }: SerialOrder): Obser
     if (evicted && index === planned.length - 1) value = undefined;
     const next = service.next(value, index);
     const overwrittenKeys = service.readsKey === false ? [] : [KEY];
-    calls.push(next === 'fails' ? callOf(side, 'unknown') : { ...callOf(side), overwrittenKeys });
+    const writesRow = !service.writesRow || (service.writesRow !== 'never' && next !== undefined);
+    const call = callOf(side, 'accepted', ...(writesRow ? ['INSERT orders'] : []));
+    calls.push(next === 'fails' ? callOf(side, 'unknown') : { ...call, overwrittenKeys });
     if (next !== 'fails') value = next;
     return observationOf(service, [...calls], value);
   });
@@ -68,6 +72,7 @@ const verdictOnLostUpdate = (service: Service): string => {
   return warnings?.[0]?.kind ?? result;
 };
 
+const ifThere = (stored?: number) => stored && stored - 10;
 const BALANCE: Service = { initial: 100, next: (stored = 0) => stored - 10 };
 
 describe('a lost update of a key beside a database', () => {
@@ -75,6 +80,8 @@ describe('a lost update of a key beside a database', () => {
     ['a request computes its value from the stored one', {}],
     ['a missing key counts as just what the setup stores', { initial: 0 }],
     ['a request fails without it', { next: (stored) => (stored ? stored - 10 : 'fails') }],
+    ['a request without it stores no order', { next: ifThere, writesRow: 'with the key' }],
+    ['no database could stand in for it', { next: ifThere, writesRow: 'never' }],
   ])('is a bug if %s', (_, service) => {
     expect(verdictOnLostUpdate({ ...BALANCE, ...service })).toBe('broken');
   });
@@ -83,7 +90,7 @@ describe('a lost update of a key beside a database', () => {
     ['it expires', { ttl: 3_600_000 }],
     ['the request does not read it', { readsKey: false }],
     ['it is filled from the database', { next: (_, earlierCalls) => 90 - 10 * earlierCalls }],
-    ['it is only updated while it is there', { next: (stored) => stored && stored - 10 }],
+    ['it is only updated while it is there', { next: ifThere }],
     ['the user ignores a part of --state', { data: 'none' }],
   ])('is a warning if %s', (_, service) => {
     expect(verdictOnLostUpdate({ ...BALANCE, ...service })).toBe('keys');

@@ -11,7 +11,7 @@ import { grouped } from '../../../model/grouped.ts';
 import { without } from '../../../model/without.ts';
 import { differingFacts, within } from '../facts/facts.ts';
 import { textOfChange } from '../facts/row-changes.ts';
-import { type ClientOf, fittingSamples, type Result } from './comparison.ts';
+import { type ClientOf, fittingSamples, type Result, shapesOf } from './comparison.ts';
 import type { FamilyOf } from './key-families.ts';
 import type { ObservedCall, Sample, SerialOrder } from './observation.ts';
 
@@ -71,7 +71,11 @@ export const hasOnlyLostKeys = (sample: Result, trial: Result): boolean => {
   );
 };
 
-/** Whether the calls have got their usual replies, and have left the keys as usual or not at all. */
+/**
+ * Whether the calls have got their usual replies, have made their usual writes to the database, and
+ * have left the keys as usual or not at all. A status alone proves little, since a service whose
+ * stock is gone may say "sold out" with 200.
+ */
 export const hasDoneWithout = (
   family: string,
   experiment: Result,
@@ -83,9 +87,14 @@ export const hasDoneWithout = (
     relations: [],
   });
   const outcomesOf = ({ calls }: Result): string => calls.map(({ outcome }) => outcome).join();
+  const writesOf = ({ calls }: Result): string[] => shapesOf(calls.at(-1)?.writes ?? []);
+  const usesDatabase = writesOf(experiment).length > 0 || experiment.calls.at(-1)?.reads.length;
+  const isKeyBack = keysOf(experiment).changes.some(({ kind }) => kind !== 'removed');
+  if (!usesDatabase && !isKeyBack) return false;
   return fittingSamples(experiment, samples, clientOf).some(
     (sample) =>
       outcomesOf(sample) === outcomesOf(experiment) &&
+      writesOf(sample).every((shape) => writesOf(experiment).includes(shape)) &&
       hasOnlyLostKeys(keysOf(sample), keysOf(experiment)),
   );
 };
