@@ -18,7 +18,7 @@ it.each([
   const error = limitError(failure(line), undefined);
   expect(error?.exitCode).toBe(64);
   expect(error?.sentence).toContain("The cause is the test's copy of your files");
-  expect(error?.sentence).toContain(`add --allow-write ${folder}, which`);
+  expect(error?.sentence.split('add: ')[1]).toBe(`--allow-write ${folder}`);
 });
 
 it('blames the temporary folder, and not the user, if the copy has no room', () => {

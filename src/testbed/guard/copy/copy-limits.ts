@@ -95,7 +95,7 @@ const ROOM_ADVICE =
 const adviceOn = ({ pathToAllow }: Limit, named = resolve('file')): string => {
   const path = forOption(pathToAllow(named));
   const files = path === '/' ? 'all your real files' : 'the real files in that folder';
-  return `To go on under the guard, add ${shellWords(['--allow-write', path])}, which lets your commands change ${files}.`;
+  return `To keep the guard, but let your commands change ${files}, add: ${shellWords(['--allow-write', path])}`;
 };
 
 /**
