@@ -330,15 +330,15 @@ const preflightOnUsersServers = async (
 };
 
 /**
- * Chooses the kind of servers from those that `--on` or a module names (`wanted`), or as the only
- * possible kind.
- * @throws UsageError unless that leaves exactly one
+ * Chooses the kind of servers to start, such as `sentinel`.
+ * @param requestedKinds the value of `--on`, or the export `on` of a lock module
+ * @throws UsageError unless exactly one of the possible kinds fits
  */
 export const serversFor = (
   possibleKinds: readonly TopologyKind[],
-  wanted: string | readonly string[] | undefined,
+  requestedKinds: string | readonly string[] | undefined,
 ): TopologyKind => {
-  const namedKinds = typeof wanted === 'string' ? [wanted] : wanted;
+  const namedKinds = typeof requestedKinds === 'string' ? [requestedKinds] : requestedKinds;
   // If nothing is named, every possible kind remains.
   const [kind, ...otherKinds] = possibleKinds.filter(
     (candidate) => namedKinds?.includes(candidate) ?? true,

@@ -196,7 +196,7 @@ export class RunGuard implements AsyncDisposable {
     });
   }
 
-  /** A SQLite file needs that only where no copy protects it. */
+  /** The guard watches SQLite files only if a command could change one outside the copy. */
   #guardsSqlite(commands: readonly string[]): boolean {
     if (this.#copy && !this.#options.program.source.allowWrite?.length) return false;
     projectMayUseSqlite ??= mayUseSqlite('.');

@@ -74,7 +74,10 @@ const filesIn = (folder: string, below = ''): string[] =>
     return entry.isFile() ? [name] : [];
   });
 
-/** Copies all files below `from`, or those that are wanted. A long log loses its middle. */
+/**
+ * Writes a masked copy of each file below `from` whose name passes the filter. Of a long log, only
+ * the start and the end are copied.
+ */
 export function* copyMasked(
   from: string,
   to: string,

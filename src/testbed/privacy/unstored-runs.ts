@@ -25,7 +25,8 @@ export const storeRestAndRemove = (root: string, mask: Mask): void => {
       if (!existsSync(runFolder)) continue;
       finish(copyMasked(join(root, link.slice(0, -LINK.length)), runFolder, mask));
     } catch {
-      // The command is over, so nobody can be told. The real texts must go in any case.
+      // The command has ended, so the error cannot be reported. The unmasked files must still be
+      // removed below.
     }
   }
   rmSync(root, { recursive: true, force: true, maxRetries: 3 });

@@ -34,17 +34,18 @@ const LIMITS: readonly Limit[] = [
   },
   {
     sign: /\bEOVERFLOW\b|value too large for (defined )?data type/i,
-    words: 'cannot change what belongs to another user, or to another group than your first',
+    words:
+      'cannot change a file that belongs to another user, or to a group other than your primary one',
     pathToAllow: dirname,
   },
   {
     sign: /\bEROFS\b|read-only file system/i,
-    words: 'is read-only at a place on which it can put no overlay',
+    words: 'cannot include that folder, and so keeps it read-only',
     pathToAllow: dirname,
   },
   {
     sign: /\bEBUSY\b|resource busy/i,
-    words: 'cannot remove or replace what is a mount point in it',
+    words: 'has mounted that path, and so cannot remove or replace it',
     pathToAllow: dirname,
   },
   {

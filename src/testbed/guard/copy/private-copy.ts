@@ -48,11 +48,11 @@ const socketsOf = (allowed: readonly DatabaseAddress[]): string[] => {
 };
 
 const sharedPathsOf = ({ allowed, writable, variables }: CopyOptions): string[] => {
-  // A variable such as GOCACHE may name any folder.
-  const ofUser = [process.cwd(), homedir(), tmpdir()].map(realPathOf);
+  // GOCACHE may name a folder such as /tmp, whose files would then lose their protection.
+  const protectedFolders = [process.cwd(), homedir(), tmpdir()].map(realPathOf);
   const caches = packageCaches(variables)
     .map(realPathOf)
-    .filter((cache) => !ofUser.some((folder) => isWithin(cache, folder)));
+    .filter((cache) => !protectedFolders.some((folder) => isWithin(cache, folder)));
   return [...socketsOf(allowed), ...caches, ...writable];
 };
 
@@ -93,7 +93,7 @@ export class PrivateCopy implements AsyncDisposable {
     mkdirSync(store);
     const complaint = await this.#run(['--make', store], ['ns/user', 'ns/mnt', 'cwd']);
     if (complaint !== undefined) return complaint;
-    // The commands may write their output there.
+    // A command may write its report into this folder, so it must exist before the copy does.
     makeOutputFolder(RUNS);
     const project = foldersUpToRoot(process.cwd()).at(-1) as string;
     this.#plan = planView(project, sharedPathsOf(options));

@@ -53,7 +53,7 @@ export const overtakesJob = (names: readonly string[], what: string): WarningTex
 
 export const afterKill = (name: string, what: string): WarningText => ({
   kind: 'half-done',
-  text: `When an instance dies during "${name}" and its client retries, the first attempt can leave some of its writes behind. That shows in ${what}. Nobody was told that it had succeeded, but check that something repairs it later. ${NO_BUG}`,
+  text: `When an instance dies during "${name}" and its client retries, the first attempt can leave some of its writes behind. That shows in ${what}. The client got no confirmation for that attempt. Check that your application removes or completes those writes later. ${NO_BUG}`,
 });
 
 export const afterJobInterruption = (
