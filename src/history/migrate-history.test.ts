@@ -37,6 +37,18 @@ it.each([
   expect(conversation(text, answer).map(createMigration())).toMatchObject(facts);
 });
 
+it.each([
+  [{}, { partPeriod: 500, unwatched: ['routine', 'outcome'] }],
+  [{ partPeriod: 5_000 }, { partPeriod: 5_000, unwatched: ['outcome'] }],
+  [
+    { partPeriod: 5_000, judgesOutcome: true },
+    { partPeriod: 5_000, unwatched: [] },
+  ],
+])('says what a roll call with %j has not watched', (stated, expected) => {
+  const calm = { type: 'roll-call', step: 'calm', ...stated } as HistoryEvent;
+  expect(createMigration()(calm)).toMatchObject(expected);
+});
+
 it('reads no text of a line that has its facts', () => {
   const lines = conversation('INCR orders', '0', { keys: ['orders'] });
   expect(lines.map(createMigration())).toEqual(lines);

@@ -10,6 +10,8 @@ import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../model/event
 import type { WorkHarm } from '../model/harm.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { ClientClue } from '../model/recovery-advice.ts';
+import { type Millis, nanosToMillis } from '../model/time.ts';
+import { BUSY_DELAY, STEADY_WORK } from '../model/tolerances.ts';
 import { arrangementOf } from '../model/topology.ts';
 import type { UncountedReason } from '../model/work-count.ts';
 import { classifySql, useOfVerb } from './queries/classify-sql.ts';
@@ -155,7 +157,24 @@ const migratedCheck = ({ warning, ...line }: EventOf<'verify'>): HistoryEvent =>
   return { ...line, ...(warning && { warning: { ...warning, ...(harm && { harm }) } }) };
 };
 
-const migratedResult = (event: HistoryEvent): HistoryEvent => {
+/** With this period, the longest pause of a part is the two seconds that such a test has waited. */
+const UNSTATED_PART_PERIOD: Millis = nanosToMillis(STEADY_WORK - BUSY_DELAY);
+
+/** A roll call that stated no period, or lacked `judgesOutcome`, has watched less. */
+const migratedCalm = ({
+  judgesOutcome,
+  ...line
+}: EventOf<'roll-call'> & { judgesOutcome?: true }): HistoryEvent => ({
+  partPeriod: UNSTATED_PART_PERIOD,
+  ...line,
+  unwatched: [
+    ...(line.partPeriod === undefined ? (['routine'] as const) : []),
+    ...(judgesOutcome ? [] : (['outcome'] as const)),
+  ],
+});
+
+const migratedByItself = (event: HistoryEvent): HistoryEvent => {
+  if (event.type === 'roll-call' && event.step === 'calm') return migratedCalm(event);
   if (event.type === 'count') return migratedCount(event);
   return event.type === 'verify' ? migratedCheck(event) : event;
 };
@@ -182,7 +201,7 @@ export const createMigration = (): ((event: HistoryEvent) => HistoryEvent) => {
       if (!event.keys) textsByQueryId.set(event.id, event.text);
       return migratedQuery(event);
     }
-    if (event.type !== 'reply' && event.type !== 'change') return migratedResult(event);
+    if (event.type !== 'reply' && event.type !== 'change') return migratedByItself(event);
     return textsByQueryId.size > 0
       ? migratedEffect(event, textsByQueryId.get(event.request))
       : event;

@@ -84,8 +84,8 @@ export const wasHeld = (turn: Turn): turn is HeldTurn => turn.entered !== undefi
 
 /**
  * Whether the turn is about this key on the servers. A self-driven program has its own name for a
- * key, such as `7` for `lock:job:7`, and older histories do not record the mapping. So for its
- * turns, `namingsIn` looks for that name as a word of the server's key.
+ * key, such as `7` for `lock:job:7`, and the mapping may be unknown. So for its turns,
+ * `namingsIn` looks for that name as a word of the server's key.
  */
 export const isKeyOf = ({ key: ownName, asker, asked, isInferred }: Turn, key: string): boolean =>
   ownName === key ||

@@ -19,6 +19,7 @@ import {
   HISTORY_VERSION,
   type HistoryEvent,
   MILESTONES,
+  ROLL_CALL_ASPECTS,
   ROLL_CALL_STEPS,
   SIGNS_OF_WORK,
 } from '../model/event.ts';
@@ -274,7 +275,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     isUnused: optional(isTrue),
     afterFailover: optional(isTrue),
     partPeriod: optional(number),
-    judgesOutcome: optional(isTrue),
+    unwatched: optional(list(oneOf(...ROLL_CALL_ASPECTS))),
     control: optional(
       fields({
         request: text,

@@ -39,7 +39,7 @@ export interface WorkFailure extends Moment {
   readonly key?: string;
 }
 
-/** One run of `--load` with a new job. Histories of earlier releases have none. */
+/** One run of `--load` with a new job. */
 export interface JobOffer {
   readonly job: string;
   readonly instance: string;

@@ -60,13 +60,13 @@ export interface QueryLine extends OnConnection {
    */
   readonly shape: string;
   /**
-   * Absent in the lines of older versions. A server that is neither a database nor Redis has them
-   * only in the trials of the data.
+   * Absent if the query was not classified. On a server that is neither a database nor Redis, that
+   * is done only in the trials of the data.
    */
   readonly traits?: QueryTraits;
   /**
-   * The keys and channels of the lock that it names. A very long one ends in `…`. Only the lines of
-   * older versions lack this field.
+   * The keys and channels of the lock that it names. A very long one ends in `…`. Absent if the proxy
+   * cannot read the query.
    */
   readonly keys?: readonly string[];
   /**

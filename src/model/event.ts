@@ -397,7 +397,7 @@ export interface Offer {
 /** The command of an application has ended, and its contender starts it again. */
 export interface Rerun {
   readonly type: 'rerun';
-  /** Its exit code. Absent after a signal, and in older histories. */
+  /** Its exit code. Absent if it is unknown, as after a signal. */
   readonly code?: number;
 }
 
@@ -567,7 +567,7 @@ export interface Milestone {
   readonly step: string;
   readonly what: (typeof MILESTONES)[number];
   readonly node?: string;
-  /** For `promoted`: the former primary. Older versions did not record it. */
+  /** For `promoted`: the former primary, if it is known. */
   readonly replaces?: string;
   readonly round?: RoundKind;
   readonly detail: string;
@@ -619,6 +619,15 @@ export const ROLL_CALL_STEPS = [
   'cut-short',
 ] as const;
 
+/**
+ * What a roll call watches beyond the first sign of work.
+ * - `routine`: it keeps up the load, and waits until each part of the work repeats, and until an
+ *   instance writes again on a connection to the former primary.
+ * - `outcome`: it plays a control for each new refusal, and waits for work that hangs.
+ */
+export const ROLL_CALL_ASPECTS = ['routine', 'outcome'] as const;
+export type RollCallAspect = (typeof ROLL_CALL_ASPECTS)[number];
+
 export interface RollCallLine {
   readonly type: 'roll-call';
   readonly step: (typeof ROLL_CALL_STEPS)[number];
@@ -630,8 +639,8 @@ export interface RollCallLine {
   readonly afterFailover?: true;
   /** calm: the longest period of a part of their work that the test will wait for. */
   readonly partPeriod?: Millis;
-  /** calm: the test will check new refusals, and wait for work that hangs. Earlier releases did not. */
-  readonly judgesOutcome?: true;
+  /** calm: what the test will not watch, so that the judge must not ask for it. */
+  readonly unwatched?: readonly RollCallAspect[];
   readonly control?: RefusalControl;
   readonly locks?: readonly LeftLock[];
 }

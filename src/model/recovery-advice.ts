@@ -51,7 +51,7 @@ export interface DependenciesLine {
   readonly type: 'dependencies';
   readonly instance: string;
   readonly clients: readonly Dependency[];
-  /** Older histories lack it. */
+  /** Absent if it is unknown. */
   readonly project?: ProjectTraits;
 }
 

@@ -8,14 +8,14 @@
 
 import { hasOneHolder } from '../../model/contract.ts';
 import { type Blindness, isBlindness } from '../../model/conversation.ts';
-import type { EventOf, HistoryEvent } from '../../model/event.ts';
+import type { EventOf, HistoryEvent, RollCallAspect } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/incarnation.ts';
 import type { RefusalControl } from '../../model/recovery.ts';
 import type { RunSubject } from '../../model/run-subject.ts';
 import { sum } from '../../model/sum.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
-import { SAME_OCCASION, STEADY_WORK } from '../../model/tolerances.ts';
+import { PART_PERIOD, SAME_OCCASION, STEADY_WORK } from '../../model/tolerances.ts';
 import { instanceInWords } from '../../model/workers.ts';
 import { isGrant } from '../is-grant.ts';
 import type { RunDescription, RunSettings } from '../run-description.ts';
@@ -58,8 +58,6 @@ export class FailoverRecord {
   failedLoads: Load[] = [];
   readonly refusals: Refusals = new Refusals(this);
   readonly locks = new RequestLocks(this.traffic);
-  /** False in the histories of earlier releases. See the field of that name in `RollCallLine`. */
-  judgesOutcome = false;
   readonly holds: OfInstance[] = [];
   /** The ends of processes that the test has not killed. */
   readonly exits: OfInstance[] = [];
@@ -102,7 +100,8 @@ export class FailoverRecord {
   #keysShownAt: Nanos = 0;
   /** Names an instance and a part, if the last such command since the fault was not refused. */
   readonly #granted = new Set<string>();
-  #partPeriod: Millis | undefined;
+  #partPeriod: Millis = PART_PERIOD;
+  #unwatched: readonly RollCallAspect[] = [];
   #statesInCalm: Calm['states'] = new Map();
   /** By connection: the write that a former primary has rejected there, and that is still owed. */
   readonly #rejectedWrites = new Map<number, Part>();
@@ -139,7 +138,12 @@ export class FailoverRecord {
     const to = Math.min(this.#calmUntil, this.lastAt);
     const loads = this.loads.filter(({ at }) => from <= at && at <= to);
     const states = this.#statesInCalm;
-    return { begin, subject, traffic, loads, from, to, states, partPeriod: this.#partPeriod };
+    const watch = { partPeriod: this.#partPeriod, watchesRoutine: this.watches('routine') };
+    return { begin, subject, traffic, loads, from, to, states, ...watch };
+  }
+
+  watches(aspect: RollCallAspect): boolean {
+    return !this.#unwatched.includes(aspect);
   }
 
   /** For how long the test's own process stood still between the roll call's start and this time. */
@@ -250,8 +254,8 @@ export class FailoverRecord {
     const { step, at, instances, control } = line;
     if (step === 'calm') {
       this.#calmSince = at;
-      this.#partPeriod = line.partPeriod;
-      this.judgesOutcome = line.judgesOutcome === true;
+      this.#partPeriod = line.partPeriod ?? PART_PERIOD;
+      this.#unwatched = line.unwatched ?? [];
     }
     if (control) this.#seeControl(control, at);
     if (step === 'no-replica') this.#isRestoringReplica = true;

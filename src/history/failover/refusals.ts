@@ -4,7 +4,7 @@
  * comes without a fault: before this one, or in a *control*, which is a run with the same requests.
  */
 
-import type { EventOf } from '../../model/event.ts';
+import type { EventOf, RollCallAspect } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { RefusalControl } from '../../model/recovery.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -19,7 +19,7 @@ type Refusal = Pick<Load, 'request' | 'reply'>;
 interface Watched {
   readonly loads: readonly Load[];
   readonly calm: { readonly loads: readonly Load[] };
-  readonly judgesOutcome: boolean;
+  watches(aspect: RollCallAspect): boolean;
   commandsOf(instance: string, from: Nanos, to: Nanos): Exchange[];
 }
 
@@ -61,11 +61,11 @@ const cameBeforeFault = (load: Load, record: Watched): boolean => {
   const longest = Math.max(0, ...before);
   if (longest === 0) return false;
   if (servedIn(load, record).length === 0 && needsServer(loads, load, record)) return false;
-  if (!record.judgesOutcome || (before.at(-1) ?? 0) >= LASTING) return true;
+  if (!record.watches('outcome') || (before.at(-1) ?? 0) >= LASTING) return true;
   return (streaksOf(record.loads, load).at(-1) ?? 0) <= 2 * longest + 2;
 };
 
-/** Only a guess, for a run without a control. Such a run of this release gets no check mark. */
+/** Only a guess, for a run without a control. */
 const wasAnsweredWithData = (load: Load, record: Watched): boolean => {
   const served = servedIn(load, record);
   const wasLockedOut = served.some(({ traits, reply }) => traits.takesLock && reply?.refused);
@@ -96,7 +96,7 @@ export class Refusals {
   hasWorked(load: Load): boolean {
     if (load.outcome !== 'refused') return load.outcome === 'accepted';
     if (cameBeforeFault(load, this.#record)) return true;
-    return this.#record.judgesOutcome
+    return this.#record.watches('outcome')
       ? this.#excuses(load)
       : wasAnsweredWithData(load, this.#record);
   }

@@ -5,17 +5,14 @@
  */
 
 import { type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
-import { BUSY_DELAY, PART_PERIOD, SAME_OCCASION, STEADY_WORK } from '../../model/tolerances.ts';
+import { BUSY_DELAY, PART_PERIOD, SAME_OCCASION } from '../../model/tolerances.ts';
 import type { TimeSpan } from '../time-span.ts';
 
 const FEWEST_OCCASIONS = 3;
 
 export interface WatchedTime extends TimeSpan {
-  /**
-   * The longest period of a part that is watched. Absent in the histories of earlier releases, which
-   * have waited only for what came every two seconds.
-   */
-  readonly partPeriod: Millis | undefined;
+  /** The longest period of a part that is watched. */
+  readonly partPeriod: Millis;
 }
 
 type Rhythm =
@@ -25,8 +22,7 @@ type Rhythm =
   | { readonly kind: 'irregular' };
 
 /** A busy machine delays a timer, and many loops add the time of their work to their sleep. */
-export const longestPauseFor = (period: Millis | undefined): Nanos =>
-  period === undefined ? STEADY_WORK : millisToNanos(period) + BUSY_DELAY;
+export const longestPauseFor = (period: Millis): Nanos => millisToNanos(period) + BUSY_DELAY;
 
 const pausesIn = (times: readonly Nanos[]): Nanos[] =>
   times.slice(1).map((at, index) => at - (times[index] as Nanos));
@@ -45,7 +41,7 @@ export const occasionsIn = (times: readonly Nanos[]): Nanos[] => {
 
 const usualRhythmOf = (times: readonly Nanos[], calm: WatchedTime): Rhythm | undefined => {
   const { from, to, partPeriod } = calm;
-  const limit = longestPauseFor(partPeriod && Math.min(partPeriod, PART_PERIOD));
+  const limit = longestPauseFor(Math.min(partPeriod, PART_PERIOD));
   const run = lastRunOf(times, limit);
   const last = run.at(-1) ?? from;
   const longestPause = Math.max(0, ...pausesIn(run));
@@ -58,7 +54,7 @@ const usualRhythmOf = (times: readonly Nanos[], calm: WatchedTime): Rhythm | und
 
 /** The user has stated the period, so one repeat after just that time is enough. */
 const statedRhythmOf = (times: readonly Nanos[], calm: WatchedTime): Rhythm | undefined => {
-  const { to, partPeriod = 0 } = calm;
+  const { to, partPeriod } = calm;
   if (partPeriod <= PART_PERIOD) return undefined;
   const period = millisToNanos(partPeriod);
   const last = times.at(-1) ?? 0;

@@ -54,6 +54,7 @@ export interface Routine {
 
 /** The time before the fault, in which all instances were at work. */
 export interface Calm extends WatchedTime {
+  readonly watchesRoutine: boolean;
   readonly begin: RunSettings;
   readonly subject: RunSubject;
   readonly traffic: Traffic;
@@ -183,8 +184,8 @@ const partOf = (sightings: readonly DatedSighting[], calm: Calm): Part | undefin
   if (rhythm.kind !== 'regular') return undefined;
   const { kind, id, group, family, key } = sightings[0] as DatedSighting;
   const pause = rhythm.longestPause;
-  // Earlier releases, which recorded no period, waited for a command to repeat only in a web service.
-  const mustRepeat = calm.partPeriod !== undefined || calm.subject.kind === 'data';
+  // The requests to a web service repeat in any case, since the test sends them.
+  const mustRepeat = calm.watchesRoutine || calm.subject.kind === 'data';
   const isAttempt = sightings.every(({ isRefusedAttempt }) => isRefusedAttempt);
   const request = requestBehind(sightings, calm);
   return { kind, id, group, family, key, pause, mustRepeat, isAttempt, request };
@@ -226,7 +227,7 @@ const statePartsOf = (peers: readonly string[], calm: Calm): SharedPart[] => {
 };
 
 /** What the test asks of the instance, or sees it do without looking at its commands. */
-const mainPartsOf = (instance: string, { subject, loads, partPeriod = 0 }: Calm): Part[] => {
+const mainPartsOf = (instance: string, { subject, loads, partPeriod }: Calm): Part[] => {
   if (subject.kind !== 'data') {
     const isRare = partPeriod > PART_PERIOD;
     return [{ ...HOLD, pause: isRare ? millisToNanos(partPeriod) : 0, mustRepeat: !isRare }];

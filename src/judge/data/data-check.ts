@@ -275,7 +275,6 @@ export class DataCheck implements Checker {
     }
     const race = this.#races.get(step);
     // A race is to blame only if the same calls leave the data correct when they do not overlap.
-    // Older versions made that control within the trial's step.
     const failsControl = this.#answers.some(
       (control) =>
         control.step === step && control.after === 'control' && control.result !== 'holds',

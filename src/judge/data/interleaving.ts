@@ -37,10 +37,7 @@ export interface Interleaving {
   readonly areToldApart?: boolean;
   /** Both calls went to one instance, and the rival's queries are those sent during the delay. */
   readonly isSplitByTime?: boolean;
-  /**
-   * The signatures of the queries that the two calls usually send. Empty in the histories of older
-   * versions.
-   */
+  /** The signatures of the queries that the two calls usually send. Empty if they are unknown. */
   readonly usual: readonly string[];
   /** The profile of the first call, if the history has it. */
   readonly profile?: CallProfile | undefined;

@@ -114,7 +114,7 @@ const queriesInProof = (lostWrites: LostWrites, calls: Interleaving): Exchange[]
 
 /**
  * A request may rightly make some writes again, such as that to an audit log. If no write names a
- * harmed table, as with a function or in the run of an older version, any of them may be to blame.
+ * harmed table, as with a function, or those tables are unknown, any of them may be to blame.
  */
 const harmfulAmong = (
   writes: readonly Exchange[],

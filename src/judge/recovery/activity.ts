@@ -50,7 +50,7 @@ const stateIn = (step: TimeSpan, marks: readonly WorkMark[]): ActivityState => {
 
 /** The test gives a recovered instance no more work while it waits for a peer, unless it sends requests. */
 const heldBackAt = ({ name, comeback, record }: DrawnInstance): Nanos => {
-  if (record.subject.kind === 'data' && record.calm.partPeriod !== undefined) return NEVER;
+  if (record.subject.kind === 'data' && record.watches('routine')) return NEVER;
   const hasSlowerPeer = [...record.comebacks].some(
     ([other, theirs]) =>
       arePeers(name, other, record.subject) && provedAt(theirs) > provedAt(comeback),

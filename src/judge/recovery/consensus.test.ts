@@ -17,7 +17,7 @@ const renew = (history: FailoverHistory, instance: string, node: string, session
 
 /** Each instance has registered itself, and the leader of the servers has then died. */
 const registered = (): FailoverHistory => {
-  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD }, 5_000);
+  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD });
   for (const instance of BOTH) renew(history, instance, 'old');
   history.ephemeralKeys(REGISTRATIONS, BOTH);
   serve(history, 8, 'old');
@@ -32,7 +32,7 @@ it('lets an instance come back on a server that is not the new leader', async ()
 });
 
 it('takes the heartbeats of a leader that stays in office for its reconnection', async () => {
-  const history = new FailoverHistory({ ...WORKER, ...ON_ETCD }, 5_000);
+  const history = new FailoverHistory({ ...WORKER, ...ON_ETCD });
   const lead = (node: string) => (instance: string) => {
     renew(history, instance, node);
     history.hold(instance);
@@ -79,7 +79,7 @@ it.each([
   ['the keys are of another kind', ['c1', 'c2'], '/locks/asia/*', ['c1', 'c2'], 'open'],
   ['each has only one of its two keys', [...BOTH, ...BOTH], '/shards/asia/*', BOTH, 'open'],
 ])('counts the keys of a role, if %s', async (_, ownersBefore, family, owners, outcome) => {
-  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD }, 5_000);
+  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD });
   for (const instance of BOTH) renew(history, instance, 'old');
   history.ephemeralKeys('/shards/asia/*', ownersBefore);
   serve(history, 8, 'old');
@@ -90,7 +90,7 @@ it.each([
 });
 
 it('does not ask for the key of a single job', async () => {
-  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD }, 5_000);
+  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD });
   renew(history, 'c1', 'old');
   serve(history, 5, 'old');
   history.ephemeralKeys('/jobs/*', ['c1']);
@@ -111,7 +111,7 @@ it('says that an instance knows only the dead server', async () => {
 describe('if nobody leads when the time ends', () => {
   const textIfKeyIsWith = async (sessions: string[]) => {
     const begin = { ...WORKER, ...ON_ETCD, contract: { leader: true } } as const;
-    const history = new FailoverHistory(begin, 5_000);
+    const history = new FailoverHistory(begin);
     for (const instance of BOTH) renew(history, instance, 'old');
     history.ephemeralKeys('report/*', ['c1']);
     history.during(8, () => history.hold('c1', 'report'), ['c1']);
@@ -135,10 +135,7 @@ describe('if nobody leads when the time ends', () => {
 describe('a leader that exits during the failover', () => {
   /** Its key stays until `keyEndsAfter` seconds after the fault, and then its peer leads. */
   const quitting = async (exitsAfter: number, keyEndsAfter: number) => {
-    const history = new FailoverHistory(
-      { ...WORKER, ...ON_ETCD, contract: { leader: true } },
-      5_000,
-    );
+    const history = new FailoverHistory({ ...WORKER, ...ON_ETCD, contract: { leader: true } });
     const lead = (node: string, leader: string) => (instance: string) => {
       renew(history, instance, node, `${instance} on ${node}`);
       if (instance === leader) history.hold(instance);
@@ -177,7 +174,7 @@ describe('a leader that exits during the failover', () => {
 });
 
 it('passes a service whose only command on a silent connection is a heartbeat', async () => {
-  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD, failover: 'silent' }, 5_000);
+  const history = new FailoverHistory({ ...SERVICE, ...ON_ETCD, failover: 'silent' });
   const stayRegistered = (node: string) => (instance: string) => {
     renew(history, instance, node);
     history.request(instance, 200);

@@ -3,12 +3,13 @@
 import { Readable } from 'node:stream';
 import { classifyCommand } from '../../history/queries/classify-command.ts';
 import type { ChangeLine } from '../../model/conversation.ts';
-import type { Begin, RollCallLine } from '../../model/event.ts';
+import { type Begin, HISTORY_VERSION, type RollCallLine } from '../../model/event.ts';
 import { holds } from '../../model/expectation.ts';
 import type { FaultKind } from '../../model/fault-kinds.ts';
 import { patternOfKey } from '../../model/key-pattern.ts';
 import type { QueryTraits } from '../../model/query-traits.ts';
 import type { ClientClue } from '../../model/recovery-advice.ts';
+import { arrangementOf } from '../../model/topology.ts';
 import { checkHistory } from '../check-history.ts';
 
 interface Command {
@@ -42,21 +43,23 @@ export class FailoverHistory {
 
   readonly #families: string[] = [];
 
-  /** Without `partPeriod` or `judgesOutcome`, it is the history of an earlier release. */
-  constructor(subject: Partial<Begin>, partPeriod?: number, judgesOutcome?: true) {
+  constructor(subject: Partial<Begin>, calm: Partial<RollCallLine> = {}) {
     const expectation = holds('each instance works again');
     this.write('conductor', {
-      ...{ type: 'begin', version: 1, scenario: 'recovery-killed', failover: 'killed' },
+      ...{
+        type: 'begin',
+        version: HISTORY_VERSION,
+        scenario: 'recovery-killed',
+        failover: 'killed',
+      },
       ...{ lock: 'node app.js', topology: 'managed', infra: 'local', seed: '1', keys: [] },
       ...{ contenders: BOTH, nodes: ['old', 'new', 'other'], work: true, thresholds: [] },
       ...{ expectation, reference: { lock: 'single', expectation }, origin: '0', startedAt: '' },
       coverage: { faultsMeetLiveLock: false },
+      deciding: arrangementOf(subject.topology ?? 'managed'),
       ...subject,
     });
-    this.step('calm', BOTH, {
-      ...(partPeriod && { partPeriod }),
-      ...(judgesOutcome && { judgesOutcome }),
-    });
+    this.step('calm', BOTH, calm);
   }
 
   get #now(): number {

@@ -18,7 +18,7 @@ type Versions = ProjectTraits['versions'];
 
 /** All that the history shows of the project whose client is stuck. */
 export interface ProjectEvidence {
-  /** Older histories lack it. */
+  /** Undefined if the history does not describe it. */
   readonly project: ProjectTraits | undefined;
   /** By client: the version that its connection has named, which is the true one. */
   readonly announced: Versions;

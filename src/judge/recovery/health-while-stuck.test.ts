@@ -14,7 +14,7 @@ const check = (history: FailoverHistory, failure: string | undefined): void => {
 };
 
 const stuckAfter = (prepare: (history: FailoverHistory) => void): FailoverHistory => {
-  const history = new FailoverHistory(SERVICE, 5_000, true);
+  const history = new FailoverHistory(SERVICE);
   prepare(history);
   serve(history, 8, 'old', 'OK');
   history.failOver('planned-failover');

@@ -76,7 +76,7 @@ export const figuresOf = (
     const sinceFault = ({ at }: { at: number }): boolean => record.faultAt < at && at < waitedUntil;
     // A pool may hand out a silent connection long after the first request has succeeded.
     const hasHung = (load: Load): boolean =>
-      record.judgesOutcome && hasNoReply(load) && load.at < record.endedAt;
+      record.watches('outcome') && hasNoReply(load) && load.at < record.endedAt;
     const failedLoads = own(record.failedLoads).filter(
       (load) => !load.isCutOff && (load.from < (workedAt ?? waitedUntil) || hasHung(load)),
     );

@@ -12,7 +12,7 @@ const uncounted = (why: string, reason: UncountedReason = 'failed'): WorkCount =
   reason,
 });
 
-/** Undefined if the program has no jobs, and for the history of an earlier release. */
+/** Undefined if the program has no jobs, or if only the confirmed ones were recorded. */
 export const countJobs = (run: RunState): WorkCount | undefined => {
   const { subject, work, rollCall } = run;
   if (!subject.jobs) return undefined;

@@ -29,12 +29,12 @@ const usesOnlyFormerPrimary = ({ name, record, from, to }: Laggard): boolean => 
 
 /**
  * The instances that still had a connection to a former primary when the test stopped watching, on
- * which they had written. Earlier releases did not wait for a next write, so their runs have none.
+ * which they had written.
  */
 export const oldWritersIn = (run: RunState): Record<'inUse' | 'idle', string[]> => {
   const record = run.rollCall.afterFailover;
   const writers = { inUse: [] as string[], idle: [] as string[] };
-  if (record?.calm.partPeriod === undefined) return writers;
+  if (!record?.watches('routine')) return writers;
   const to = Math.min(record.endedAt, record.lastAt);
   for (const name of record.comebacks.keys()) {
     const lastCommands = oldWritersOf(name, record, to).flatMap(
@@ -57,10 +57,10 @@ const oldWritersInWords = (run: RunState): string[] => {
   return idle.length > 0 ? ['an unused connection to the former primary is still open'] : [];
 };
 
-/** The work that still hung when the test stopped watching. Earlier releases did not wait for it. */
+/** The work that still hung when the test stopped watching. */
 export const hangingWorkInWords = (run: RunState): string[] => {
   const record = run.rollCall.afterFailover;
-  if (!record?.judgesOutcome) return [];
+  if (!record?.watches('outcome')) return [];
   // After its count, the test stops the instances, which closes their connections before any healing.
   const to = Math.min(record.endedAt, record.count?.at ?? record.lastAt);
   return laggardsAt(to, [...record.comebacks.keys()], run).flatMap((instance) => {

@@ -7,8 +7,7 @@ type Command = Parameters<FailoverHistory['command']>[2];
 
 const HOUR = 3_600_000;
 
-const service = (begin: Partial<Begin> = {}) =>
-  new FailoverHistory({ ...SERVICE, ...begin }, 5_000, true);
+const service = (begin: Partial<Begin> = {}) => new FailoverHistory({ ...SERVICE, ...begin });
 
 /** Each request sends these commands, and gets this status. */
 const serve = (
@@ -107,7 +106,7 @@ describe('a key that stays taken after the fault', () => {
 
   /** The release of c2 is lost, and its lock then refuses each request for this long. */
   const lockedFor = (seconds: number, usual: readonly Command[], history = service()) => {
-    serve(history, 1, 'old', 201, usual).step('calm', BOTH, { judgesOutcome: true });
+    serve(history, 1, 'old', 201, usual).step('calm');
     serve(history, 8, 'old', 201, usual);
     history.request('c2', 500, () => history.command('c2', 'old', usual[0]));
     history.failOver('kill');
@@ -278,7 +277,7 @@ describe('the words for an instance that is not back', () => {
     ['a new lasting connection', false, 'has reached'],
   ])('tell whether a worker has reconnected, if it has %s', async (_, closes, words) => {
     const begin = { ...WORKER, failover: 'closed', topology: 'other', nodes: ['old'] } as const;
-    const history = new FailoverHistory(begin, 5_000, true);
+    const history = new FailoverHistory(begin);
     const send = (instance: string, client: string) => history.command(instance, 'old', { client });
     history.during(8, (instance) => {
       send(instance, 'first');

@@ -38,7 +38,7 @@ const play = (
 };
 
 const failedOver = (calm: Act[], { seconds = 12, period = 5_000, subject = SERVICE } = {}) => {
-  const history = play(new FailoverHistory(subject, period), seconds, 'old', calm);
+  const history = play(new FailoverHistory(subject, { partPeriod: period }), seconds, 'old', calm);
   history.failOver('kill');
   return history;
 };
@@ -173,7 +173,7 @@ describe('an instance does not owe', () => {
   });
 
   it('a command to a server that it used only at its start', async () => {
-    const history = new FailoverHistory(SERVICE, 5_000);
+    const history = new FailoverHistory(SERVICE);
     for (const instance of BOTH) history.command(instance, 'old');
     play(history, 8, 'old', [serves()]).failOver('kill');
     expect((await playOn(history, [serves()], 4))?.outcome).toBe('recovered');
@@ -207,7 +207,7 @@ it('misses a lasting subscription beside ones that are left without a channel', 
     });
     history.command(instance, node, { shape: 'UNSUBSCRIBE', client: 'rpc' });
   };
-  const history = new FailoverHistory(SERVICE, 5_000);
+  const history = new FailoverHistory(SERVICE);
   history.command('c1', 'old', {
     shape: 'SUBSCRIBE',
     key: 'config',
@@ -296,7 +296,7 @@ describe('a connection to the demoted primary that has carried a write', () => {
   const WRITE = { ...READ, shape: 'SET' };
   const reads: Act = (history, instance) => history.command(instance, 'old', READ);
   const demoted = (later: Act[]) => {
-    const history = new FailoverHistory({ ...SERVICE, failover: 'demoted' }, 5_000);
+    const history = new FailoverHistory({ ...SERVICE, failover: 'demoted' });
     history.command('c1', 'old', WRITE);
     play(history, 8, 'old', [ORDERS, reads]).failOver('planned-failover');
     // The client of the requests has left its old connection.

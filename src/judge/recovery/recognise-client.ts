@@ -150,7 +150,7 @@ const byDependencies = (dependencies: Dependencies, isInCode: IsInCode): Candida
 /**
  * @param clue all that the connection's queries have revealed
  * @param dependencies those for this kind of server
- * @param clientsInCode undefined in an older history, whose dependencies then all count as used
+ * @param clientsInCode undefined if they are unknown. All dependencies then count as used.
  * @returns several if the evidence fits each of them
  */
 export const recogniseClient = (

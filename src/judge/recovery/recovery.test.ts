@@ -89,7 +89,6 @@ describe('an instance that works again', () => {
       serves('old', 409, { reply: 'nil' }),
       serves('new', 409, { reply: 'nil' }),
     ],
-    ['has sold out', alsoEnqueues('old'), serves('new', 409)],
     ['follows each MOVED', serves('old'), all(sends('old', { reply: 'MOVED' }), serves('new'))],
     [
       'gets an error of its own script',
@@ -99,6 +98,12 @@ describe('an instance that works again', () => {
     ['only reads from the demoted primary', serves('old'), serves('old')],
   ])('passes if it %s', async (_, before, later) => {
     expect((await soon(failedOver('planned-failover', before), later))?.outcome).toBe('recovered');
+  });
+
+  it('passes if it has sold out, and the test plays no control', async () => {
+    const history = new FailoverHistory(SERVICE, { unwatched: ['outcome'] });
+    play(history, 3, alsoEnqueues('old')).failOver('planned-failover');
+    expect((await soon(history, serves('new', 409)))?.outcome).toBe('recovered');
   });
 });
 

@@ -170,9 +170,9 @@ const detentionExcuse = (
 };
 
 /**
- * Some systems do not tell whether a separate program could run, and old histories do not record
- * it. A short overrun may then be the machine's doing. A longer pause would also have stopped the
- * test's process that drives the program, which records its own pauses everywhere.
+ * Some systems do not tell whether a separate program could run. A short overrun may then be the
+ * machine's doing. A longer pause would also have stopped the test's process that drives the
+ * program, which records its own pauses everywhere.
  */
 const unrecordedPauseExcuse = (
   { hold, leaseEnd, until }: Overrun,

@@ -33,7 +33,7 @@ const MOST_PAUSES = 3;
 const LOOK_INTERVAL: Millis = 250;
 
 const hasEnoughMainWork = ({ holds, leaders }: FailoverRecord, calm: Calm): boolean => {
-  const { loads, from, to, partPeriod = 0 } = calm;
+  const { loads, from, to, partPeriod } = calm;
   if (leaders.size > 0) return true;
   const loadsByRequest = [...grouped(loads, ({ request }) => request).values()];
   const areSlow = to - from >= SLOW_REQUESTS.pauses * longestPauseFor(partPeriod);
@@ -124,7 +124,7 @@ export const watchCalmWork = async (
     const names = roster.inWords(unstarted());
     return { why: `${names} sent nothing to ${server} within ${duration(limit)}` };
   }
-  roster.record({ step: 'calm', instances: roster.alive, partPeriod, judgesOutcome: true });
+  roster.record({ step: 'calm', instances: roster.alive, partPeriod });
   // A record has only the parts of the work that use its own server.
   const previous = earlier.findLast((lap) => lap.begin.failingServer === begin.failingServer);
   const obstacle = await awaitEnoughWork(roster, record, { previous, limit, partPeriod, now });
