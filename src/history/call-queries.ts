@@ -174,7 +174,7 @@ export const locksIn = (queries: readonly Exchange[]): CallLock[] =>
 export const isUnderLock = ({ line }: Exchange, { acquire, release }: CallLock): boolean =>
   acquire.line < line && line < (release?.line ?? Number.POSITIVE_INFINITY);
 
-/** Older histories have no traits for these servers, but their changes show a queue too. */
+/** A query that was not classified has no traits, but its changes show a queue too. */
 const joinsQueue = ({ traits, changes }: Exchange): boolean =>
   traits.takesLock === 'queue' || changes.some(({ queued }) => queued);
 
@@ -193,7 +193,7 @@ export const grantOf = (
   if (!joinsQueue(acquire)) return acquire;
   const later = queries.filter(({ line }) => line > acquire.line);
   const work = later.find((query) => serverOf(query) !== serverOf(acquire));
-  // Older histories take any later query on the queue for the release.
+  // Without traits, any later query on the queue passes for the release.
   const hasLeft = release?.traits.isOnPaths && release.line < (work?.line ?? 0);
   if (!work || hasLeft) return undefined;
   const listsQueue = ({ keys = [], line }: Exchange): boolean =>

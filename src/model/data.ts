@@ -132,7 +132,7 @@ export interface CallQuery {
   readonly notOn?: readonly string[];
   /** It may change data. */
   readonly writes?: true;
-  /** Its purpose. The runs of older versions lack this field, and the ones below. */
+  /** Its purpose, if that is known. */
   readonly role?: QueryPurpose;
   /** Background work sends the same query, so a trap may catch that one instead. */
   readonly isShared?: true;
@@ -288,7 +288,7 @@ export interface CallProfile {
    * The second call was seen to change data too. Redeeming a voucher again, for example, does not.
    */
   readonly repeats: boolean;
-  /** Absent if the test cannot make a new request of this kind, and in older versions. */
+  /** Absent if the test cannot make a new request of this kind, or has not tried to. */
   readonly identity?: RequestIdentity;
   /** The signatures of the queries that idle instances send, such as polls. */
   readonly background: readonly string[];
@@ -296,7 +296,7 @@ export interface CallProfile {
   readonly idleKeys?: readonly string[];
   /** The longest time between two queries of a call. */
   readonly gap: Millis;
-  /** How long a usual call takes until it returns. Absent in the runs of older versions. */
+  /** How long a usual call takes until it returns, if that was measured. */
   readonly duration?: Millis;
   /** The work goes on after the reply, perhaps in another instance. */
   readonly isAsync: boolean;
@@ -443,7 +443,7 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly releasedAt: Nanos;
   /** The server at which the rival's first try stopped. Absent if nothing kept it out. */
   readonly barrier?: string;
-  /** How the rival was kept out. Absent if it was not, and in the runs of older versions. */
+  /** How the rival was kept out. Absent if nothing shows that it was. */
   readonly keptOut?: KeptOut;
   /**
    * The rival's first try looked like an ordinary second call, which finds that the work is already

@@ -83,7 +83,7 @@ export interface Difference {
   readonly order: readonly string[];
   /** The values of `--ignore` that would accept it, such as `column:orders.views`. May be empty. */
   readonly ignorable: readonly string[];
-  /** Absent in the histories of older versions. */
+  /** Absent if they are unknown. */
   readonly traits?: ColumnTraits;
 }
 
@@ -104,8 +104,8 @@ export interface CodeLocation {
   /** The same for the write that depends on that read. */
   readonly write?: readonly CodeFrame[];
   /**
-   * The line to edit, or the lines of the read and of the write if one function has both. The runs
-   * of older versions lack it.
+   * The line to edit, or the lines of the read and of the write if one function has both. The
+   * default is the first of `frames`.
    */
   readonly edit?: readonly CodeFrame[];
   /** This sentence says why there are no frames, or how to get better ones. */

@@ -40,14 +40,14 @@ export interface LostWrites {
   readonly promotedAt: Nanos;
   /** Absent if the data is right, or is wrong in another way. */
   readonly harm?: LostWriteHarm;
-  /** The tables that have this harm. Older versions lack this field, and the next two. */
+  /** The tables that have this harm, if they are known. */
   readonly tables?: readonly string[];
   readonly followUp?: FollowUp;
   /** How long the test has waited for the missing work. */
   readonly waited?: Millis;
   /** When the try of the follow-up began that was judged. The test has undone any earlier one. */
   readonly followedUpAt?: Nanos;
-  /** Absent if correct data would prove nothing, and in the runs of older versions. */
+  /** Without one, correct data proves nothing. */
   readonly witness?: LossWitness;
 }
 

@@ -21,7 +21,7 @@ export interface Occurrence {
   readonly level: (typeof FINDING_LEVELS)[number];
   /** Such as `cancel with pay`. */
   readonly pair: string;
-  /** The fault of the trial that has shown it. Absent for a race, and in earlier releases. */
+  /** The fault of the trial that has shown it. Absent for a race, or if it is unknown. */
   readonly fault?: DataFault;
   /** The columns, tables and keys that differ, and the invariant that has failed. */
   readonly columns: readonly string[];

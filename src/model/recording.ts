@@ -80,7 +80,7 @@ export interface RecordingFacts {
   readonly sticky: readonly string[];
   readonly leftOut: readonly RouteLeftOut[];
   readonly pairs: PairCounts;
-  /** For each raced route, how many of its requests changed data. Earlier releases lack it. */
+  /** For each raced route, how many of its requests changed data, if that was counted. */
   readonly working?: Readonly<Record<string, number>>;
   /** For each route that was raced with itself on the data of other routes, those routes. */
   readonly hosts?: Readonly<Record<string, readonly string[]>>;

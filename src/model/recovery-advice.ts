@@ -77,7 +77,7 @@ export interface FittedRemedy {
 
 export interface RecoveryAdvice extends FittedRemedy {
   readonly need: ClientNeed;
-  /** The instances whose client it is. Absent in the runs of earlier releases. */
+  /** The instances whose client it is, if they are known. */
   readonly instances?: readonly string[];
   /** Absent if the test has not recognised it. */
   readonly client?: RecognisedClient;

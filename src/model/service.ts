@@ -128,13 +128,10 @@ export interface ServiceLocks {
   readonly pattern: string;
   /**
    * The numbers of parts (see `countParts`) of the keys that were seen. A key with another number
-   * is not one of its locks. Absent in the runs of older versions.
+   * is not one of its locks. Absent if they are unknown.
    */
   readonly parts?: readonly number[];
-  /**
-   * The shapes of the queries that were seen to acquire such a key. Absent in the runs of older
-   * versions.
-   */
+  /** The shapes of the queries that were seen to acquire such a key. Absent if they are unknown. */
   readonly acquires?: readonly string[];
   /**
    * The shapes of the queries with which a release begins or ends. Empty if no such query names its

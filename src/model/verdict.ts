@@ -285,7 +285,7 @@ export interface RunResult {
   readonly doubts: readonly string[];
   readonly phases: readonly Phase[];
   readonly versions: Readonly<Record<string, string>>;
-  /** Those of the servers under test, such as `PostgreSQL 18.6`. Older runs lack this field. */
+  /** Those of the servers under test, such as `PostgreSQL 18.6`. Absent if none is known. */
   readonly serverVersions?: readonly string[];
   readonly images: Readonly<Record<string, string>>;
   /** The number of lines in the history. */

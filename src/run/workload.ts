@@ -69,7 +69,7 @@ export interface StoryPlan {
   readonly topology: TopologyKind;
   readonly story: Story;
   readonly expectation: Expectation;
-  /** The expectation for the built-in lock of the same kind. Replays of old runs have none. */
+  /** The expectation for the built-in lock of the same kind, if there is one. */
   readonly reference?: Reference;
   readonly lockOptions: Readonly<Record<string, string>>;
 }

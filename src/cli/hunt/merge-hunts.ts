@@ -24,7 +24,6 @@ const partSchema = z.object({
     total: count,
     lock: z.string(),
     topology: z.string(),
-    // The parts of earlier releases record no options.
     options: z.record(z.string(), z.string()).default({}),
     exitCode: count,
   }),

@@ -50,8 +50,7 @@ const hasUsersServers = (lock: CustomLock | undefined): lock is CustomLock =>
   lock !== undefined && (lock.on === 'other' || runsInContainers(lock.source));
 
 /**
- * A recipe lacks the user's servers if they came from the configuration file, or if it is of an
- * earlier release.
+ * A recipe may lack the user's servers, as when they came from the configuration file.
  * @throws UsageError if the run needs `--server` or `--stack` and lacks it, or the reverse
  */
 const checkServer = (

@@ -22,7 +22,7 @@ export interface Settings {
   readonly language: string;
   /** What the settings cost, in full sentences. */
   readonly note?: string;
-  /** Absent in the reports of earlier versions, whose settings were all code. */
+  /** The default is `code`. */
   readonly form?: Form;
   /** By client: the oldest release on which these settings were measured. */
   readonly since?: Partial<Record<ClientId, string>>;

@@ -1,7 +1,7 @@
 /**
  * Says which question each built-in scenario tests, on which kinds of server. A run normally stores
- * its own question. This table is for cases where only a scenario's name is known: results of
- * earlier releases, and scenarios that were not run.
+ * its own question. This table is for cases where only a scenario's name is known: scenarios
+ * that were not run, and the migration of results.
  */
 import type { Asked } from '../../model/question.ts';
 import type { TopologyKind } from '../../model/topology.ts';

@@ -118,7 +118,7 @@ const proofLine = z.looseObject({
 });
 
 const alias = z.exactOptional(
-  z.string().describe('its id in earlier releases, which other findings may share'),
+  z.string().describe('a second id that also names it, and which other findings may share'),
 );
 
 const columnTraits = z

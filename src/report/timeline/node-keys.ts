@@ -1,7 +1,7 @@
 /**
  * Works out, for the HTML timeline, whose key each server stored, and when. The recorded changes
- * say that exactly. Some servers cannot be watched, and older histories have no changes, so the
- * readings of the key fill in whatever the changes do not show.
+ * say that exactly. Some servers cannot be watched, so the readings of the key fill in whatever the
+ * changes do not show.
  */
 import { type Entry, grantedAt, STORE } from '../../history/entries.ts';
 import type { Grant } from '../../history/holds.ts';

@@ -151,10 +151,7 @@ const holdOfAdvisoryLock = (
     : { ...hold, to: until, end: 'unknown' };
 };
 
-/**
- * An older profile does not say whether a request takes a lock, so assume that it does. Such a
- * profile is recognised by its queries, none of which has a purpose.
- */
+/** If the purposes of its queries are unknown, any of them may take a lock. */
 const mayTakeLock = (profile: CallProfile): boolean =>
   profilesIn(profile).some(
     ({ locks, requests: queries }) =>

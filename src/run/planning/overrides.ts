@@ -31,7 +31,7 @@ export interface Overrides {
   readonly contract?: Contract;
   readonly lockOptions: LockOptions;
   readonly expect?: Expectation;
-  /** Set for a replay. Older runs have not stored what they expected of the built-in lock. */
+  /** Set for a replay. It has what the run has expected of the built-in lock, if that is stored. */
   readonly replay?: { readonly reference?: Reference | undefined };
   /** Added to the thresholds of the story. */
   readonly thresholds?: readonly string[];

@@ -36,7 +36,7 @@ export const isRelease = (
   key: string,
 ): boolean => releases.includes(query.shape) && namesKey(query, key);
 
-/** Without a list of `acquires`, as in runs of older versions, every query may acquire the lock. */
+/** If `acquires` is unknown, every query may acquire the lock. */
 const mayAcquire = ({ acquires }: ServiceLocks, shape: string): boolean =>
   acquires?.includes(shape) ?? true;
 
