@@ -36,8 +36,7 @@ export class ActiveEffects {
     apply: (all: readonly number[]) => void | Promise<void>,
   ): EffectActions {
     const own: Effect = { value };
-    const oneAtATime = this.#queues.get(target) ?? pLimit(1);
-    this.#queues.set(target, oneAtATime);
+    const oneAtATime = this.#queues.getOrInsertComputed(target, () => pLimit(1));
     const change = (effects: ReadonlySet<Effect>): Promise<void> => {
       this.#effects.set(target, effects);
       return oneAtATime(() => apply(this.valuesFor(target)));

@@ -284,7 +284,7 @@ export class Entries {
   #watched({ node = STORE, state, at }: EventOf<'watch'>): void {
     this.#endWatches(at, [node]);
     if (state === 'off') return;
-    this.#watches.set(node, [...(this.#watches.get(node) ?? []), { from: at, to: NEVER }]);
+    this.#watches.getOrInsert(node, []).push({ from: at, to: NEVER });
     this.#open.set(node, new Map());
   }
 

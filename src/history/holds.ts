@@ -303,16 +303,12 @@ export class Holds {
   }
 
   #key(key: string): KeyState {
-    const known = this.#keys.get(key);
-    if (known) return known;
-    const state: KeyState = {
+    return this.#keys.getOrInsertComputed(key, () => ({
       open: [],
       owners: new Owners(this.#servers.isReplicatedQuorum),
       lastGrant: undefined,
       tokens: new Map(),
-    };
-    this.#keys.set(key, state);
-    return state;
+    }));
   }
 
   #invoke(state: ContenderState, event: EventOf<'invoke'>, line: number): void {

@@ -33,8 +33,7 @@ export class Holes {
 
   /** @returns the stored hole, whose `to` the caller may extend */
   add({ writer, from, to }: Hole): Hole {
-    const holes = this.#byWriter.get(writer) ?? [];
-    this.#byWriter.set(writer, holes);
+    const holes = this.#byWriter.getOrInsert(writer, []);
     const last = holes.at(-1);
     if (last && (holes.length >= MAX_HOLES || from < last.to)) {
       last.to = Math.max(last.to, to);

@@ -26,9 +26,7 @@ export class Pauses {
   readonly #byProcess = new Map<string, EventOf<'gap'>[]>();
 
   add(gap: EventOf<'gap'>): void {
-    const gaps = this.#byProcess.get(gap.writer);
-    if (gaps) gaps.push(gap);
-    else this.#byProcess.set(gap.writer, [gap]);
+    this.#byProcess.getOrInsert(gap.writer, []).push(gap);
   }
 
   /** The pauses of the contender and of its program. */

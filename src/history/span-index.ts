@@ -26,8 +26,7 @@ export class SpanIndex<T extends TimeSpan> {
   readonly #byName = new Map<string, Spans<T>>();
 
   add(name: string, span: T): void {
-    const spans = this.#byName.get(name) ?? { all: [], reaching: [] };
-    this.#byName.set(name, spans);
+    const spans = this.#byName.getOrInsert(name, { all: [], reaching: [] });
     const position = spans.all.findLastIndex(({ from }) => from <= span.from) + 1;
     spans.all.splice(position, 0, span);
     // The blocks after the new span have shifted, so their lists must be computed again.

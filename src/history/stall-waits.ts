@@ -39,9 +39,7 @@ export class StallWaits {
       this.#isOverdue = false;
     } else if (isGrant(event, this.#subject)) {
       const process = processOf(event.writer);
-      const times = this.#grantedAt.get(process) ?? [];
-      times.push(event.at);
-      this.#grantedAt.set(process, times);
+      this.#grantedAt.getOrInsert(process, []).push(event.at);
     }
   }
 

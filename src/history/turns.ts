@@ -305,7 +305,7 @@ export class Turns {
     this.#end(event);
     this.all.push(turn);
     this.#byProcess.add(process, turn);
-    this.#open.set(writer, (this.#open.get(writer) ?? new Map()).set(key, turn));
+    this.#open.getOrInsert(writer, new Map()).set(key, turn);
     return turn;
   }
 

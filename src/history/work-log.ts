@@ -174,8 +174,7 @@ export class WorkLog implements Disposable {
   }
 
   #enter(event: EventOf<'enter'>): void {
-    const holds = this.#holds.get(holdKeyOf(event)) ?? [];
-    this.#holds.set(holdKeyOf(event), holds);
+    const holds = this.#holds.getOrInsert(holdKeyOf(event), []);
     this.#holdCount += 1;
     const { writer, incarnation } = event;
     const isInner = holds.length > 0 && this.#options.isReentrant === true;

@@ -3,8 +3,5 @@ export const memoized = <Argument extends object, Result>(
   compute: (argument: Argument) => Result,
 ): ((argument: Argument) => Result) => {
   const results = new WeakMap<Argument, Result>();
-  return (argument) => {
-    if (!results.has(argument)) results.set(argument, compute(argument));
-    return results.get(argument) as Result;
-  };
+  return (argument) => results.getOrInsertComputed(argument, compute);
 };

@@ -25,10 +25,9 @@ const startTicker = (interval: Millis): Ticker => {
  * passed.
  */
 export const every = (interval: Millis, run: () => void): Disposable => {
-  const ticker = tickers.get(interval) ?? startTicker(interval);
+  const ticker = tickers.getOrInsertComputed(interval, () => startTicker(interval));
   // The wrapper keeps two registrations of the same function apart in the set.
   const task = { run };
-  tickers.set(interval, ticker);
   ticker.tasks.add(task);
   return {
     [Symbol.dispose]() {

@@ -170,9 +170,7 @@ export class Comeback {
   }
 
   #note(id: string, at: Nanos): void {
-    const times = this.#sightings.get(id);
-    if (times) times.push(at);
-    else this.#sightings.set(id, [at]);
+    this.#sightings.getOrInsert(id, []).push(at);
   }
 
   #checkStates(at: Nanos): void {

@@ -93,7 +93,7 @@ export class Comebacks {
       // What a fresh instance does is no credit to the old ones.
       for (const peer of isFresh ? [] : this.peersOf(instance)) this.#share(id, comeback, peer, at);
       comeback.show(stoppedWork.some((part) => part.id === id) ? STOPPED_WORK : id, at);
-      this.#shown.set(comeback, (this.#shown.get(comeback) ?? new Set<string>()).add(id));
+      this.#shown.getOrInsert(comeback, new Set()).add(id);
     }
   }
 

@@ -244,7 +244,7 @@ export class FailoverRecord {
     const keysSince = Math.min(this.#calmSince + STEADY_WORK, at - STEADY_WORK / 2);
     for (const instance of new Set(this.sessions.keys.map((keys) => keys.instance))) {
       const keys = this.subject.isSelfDriven ? this.sessions.keysOf(instance, keysSince) : [];
-      listening.set(instance, [...(listening.get(instance) ?? []), ...keys]);
+      listening.getOrInsert(instance, []).push(...keys);
     }
     this.#statesInCalm = listening;
     this.locks.learn(this.calm);

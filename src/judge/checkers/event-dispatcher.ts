@@ -44,7 +44,7 @@ export class EventDispatcher {
         onError: unsubscribe,
       };
       subscriptions.push(subscription);
-      this.#subscriptions.set(kind, [...(this.#subscriptions.get(kind) ?? []), subscription]);
+      this.#subscriptions.getOrInsert(kind, []).push(subscription);
     }
   }
 

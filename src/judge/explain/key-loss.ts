@@ -152,7 +152,7 @@ const describeNodesByTime = (
 ): string => {
   const nodesByTime = new Map<string, string[]>();
   for (const { node, at } of losses) {
-    nodesByTime.set(narrator.at(at), [...(nodesByTime.get(narrator.at(at)) ?? []), node]);
+    nodesByTime.getOrInsert(narrator.at(at), []).push(node);
   }
   return list(
     [...nodesByTime].map(

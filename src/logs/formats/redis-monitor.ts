@@ -327,7 +327,7 @@ export class MonitorLogReader implements LineReader {
    * work.
    */
   #noteLost(key: string, holder: Holder): void {
-    this.#formerHolders.set(key, [...(this.#formerHolders.get(key) ?? []), holder]);
+    this.#formerHolders.getOrInsert(key, []).push(holder);
   }
 
   /** Reports the end of work for the chosen holders among those that have lost the key. */

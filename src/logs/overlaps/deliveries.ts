@@ -19,9 +19,8 @@ export class Deliveries {
    */
   see(type: LogEventType, who: string, key: string, line: LogLine): void {
     if (type === 'refused') {
-      const job = this.#jobs.get(key) ?? { lines: [], failures: 0 };
+      const job = this.#jobs.getOrInsert(key, { lines: [], failures: 0 });
       job.lines.push(line);
-      this.#jobs.set(key, job);
       this.#lastJobByWorker.set(who, key);
     } else if (type === 'failed') {
       const job = this.#jobs.get(key) ?? this.#jobs.get(this.#lastJobByWorker.get(who) ?? '');

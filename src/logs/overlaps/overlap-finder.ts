@@ -520,24 +520,18 @@ export class OverlapFinder {
 
   /** Only the first case of each kind is kept. */
   #addDoubt(kind: DoubtKind, holds: readonly LoggedHold[]): void {
-    const known = this.#doubts.get(kind);
-    if (known) known.count += 1;
-    else this.#doubts.set(kind, { kind, holds, count: 1 });
+    this.#doubts.getOrInsert(kind, { kind, holds, count: 0 }).count += 1;
   }
 
   #stateOf(key: string): KeyState {
-    const known = this.#keys.get(key);
-    if (known) return known;
-    const state: KeyState = {
+    return this.#keys.getOrInsertComputed(key, () => ({
       open: [],
       enters: 0,
       latest: undefined,
       entersAtExit: new Map(),
       releasing: undefined,
       hasFailed: false,
-    };
-    this.#keys.set(key, state);
-    return state;
+    }));
   }
 }
 

@@ -56,10 +56,9 @@ const changeCountsByField = (samples: readonly Sample[]): Map<string, ChangeCoun
       const mayStateChange = !isAdded(name) || name === ADDED.change || name === ADDED.vagueChange;
       const change = mayStateChange ? changeIn(record, name) : undefined;
       if (change !== 'enter' && change !== 'exit') continue;
-      const count = counts.get(name) ?? { enter: 0, exit: 0, length: 0 };
+      const count = counts.getOrInsert(name, { enter: 0, exit: 0, length: 0 });
       count[change] += 1;
       count.length = Math.max(count.length, value.length);
-      counts.set(name, count);
     }
   }
   return counts;

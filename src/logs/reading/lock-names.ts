@@ -109,10 +109,9 @@ const countsOwnTurns = (enters: readonly Sample[], workerFields: readonly string
   const turnNumbersByWorker = new Map<string, number[]>();
   for (const { record } of enters) {
     const name = whoIn(record, { who: workerFields });
-    turnNumbersByWorker.set(name, [
-      ...(turnNumbersByWorker.get(name) ?? []),
-      Number(/\d+$/.exec(record[ADDED.wholeKey] ?? '')?.[0]),
-    ]);
+    turnNumbersByWorker
+      .getOrInsert(name, [])
+      .push(Number(/\d+$/.exec(record[ADDED.wholeKey] ?? '')?.[0]));
   }
   const sequences = [...turnNumbersByWorker.values()];
   return (
@@ -290,7 +289,6 @@ const isFixedPerWorker = (
   const values = new Map<string, string | undefined>();
   return samples.every(({ record }) => {
     const name = whoIn(record, { who: workerFields });
-    if (!values.has(name)) values.set(name, record[field]);
-    return values.get(name) === record[field];
+    return values.getOrInsert(name, record[field]) === record[field];
   });
 };

@@ -381,7 +381,7 @@ const coarsePrecisions = ({ records }: SampledLog, fieldMap: FieldMap): Nanos[] 
   for (const record of records) {
     const time = new LogTimes().read(record[fieldMap.time ?? ''] ?? '');
     const who = whoIn(record, fieldMap);
-    if (time) byWorker.set(who, [...(byWorker.get(who) ?? []), time.precision]);
+    if (time) byWorker.getOrInsert(who, []).push(time.precision);
   }
   return [...byWorker.values()].flatMap((own) =>
     own.length > 1 && Math.min(...own) >= SECOND ? Math.min(...own) : [],

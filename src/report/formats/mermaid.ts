@@ -127,9 +127,7 @@ class Diagram {
    * contain any character.
    */
   #ensureParticipant(name: string): string {
-    const id = this.#participants.get(name) ?? `p${this.#participants.size + 1}`;
-    this.#participants.set(name, id);
-    return id;
+    return this.#participants.getOrInsert(name, `p${this.#participants.size + 1}`);
   }
 
   #addStep(line: string): void {

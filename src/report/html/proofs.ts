@@ -22,10 +22,9 @@ export class Proofs {
 
   async timelineOf(run: RunResult, finding: Finding): Promise<FindingTimeline> {
     if (run.events > MAX_EVENTS) return { zero: 0, holds: [] };
-    const timeline =
-      this.#timelines.get(finding) ?? findingTimelineOf(finding, this.#historyOf(run));
-    this.#timelines.set(finding, timeline);
-    return await timeline;
+    return await this.#timelines.getOrInsertComputed(finding, () =>
+      findingTimelineOf(finding, this.#historyOf(run)),
+    );
   }
 
   /** Empty if there is no finding, or nothing to show of it. */

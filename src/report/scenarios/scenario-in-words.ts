@@ -139,9 +139,7 @@ export const distinctStories = ({ stories }: Scenario): readonly DistinctStory[]
     // a run must see in order to count (`coverage`) is not shown.
     const { expect: _, expectOf: __, coverage: ___, ...actions } = story;
     const fingerprint = JSON.stringify(actions);
-    const existing = storiesByActions.get(fingerprint);
-    if (existing) existing.topologies.push(topology);
-    else storiesByActions.set(fingerprint, { topologies: [topology], story });
+    storiesByActions.getOrInsert(fingerprint, { topologies: [], story }).topologies.push(topology);
   }
   return [...storiesByActions.values()].map(({ topologies, story }) => ({
     where: list(topologies.map(topologyInWords)),

@@ -24,9 +24,8 @@ export class WaitSpans {
   observe(event: HistoryEvent, granted: Grant | undefined): void {
     // A retry continues the contender's wait.
     if (event.type === 'invoke' && event.f === 'acquire') {
-      const keys = this.#since.get(event.writer) ?? new Map<string, Nanos>();
+      const keys = this.#since.getOrInsert(event.writer, new Map());
       if (!keys.has(event.key)) keys.set(event.key, event.at);
-      this.#since.set(event.writer, keys);
     }
     if (granted) this.#end(granted.contender, granted.key, granted.okAt, { granted: true });
     if (event.type === 'stopped') this.#endAll(event.writer, event.at);

@@ -32,9 +32,7 @@ class LineFinder {
   }
 
   #read(block: Block): IndexedLine[] {
-    const lines = this.#linesOfBlocks.get(block) ?? this.#index.read(block);
-    this.#linesOfBlocks.set(block, lines);
-    return lines;
+    return this.#linesOfBlocks.getOrInsertComputed(block, () => this.#index.read(block));
   }
 
   #find(mayHave: (block: Block) => boolean, isWanted: (line: IndexedLine) => boolean) {

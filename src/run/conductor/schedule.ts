@@ -21,8 +21,7 @@ export class Schedule {
 
   observe(event: HistoryEvent): void {
     if (event.type !== 'fault' && event.type !== 'milestone') return;
-    const entry = this.#entries.get(event.step) ?? { step: event.step, at: {} };
-    this.#entries.set(event.step, entry);
+    const entry = this.#entries.getOrInsert(event.step, { step: event.step, at: {} });
     entry.at[event.type === 'fault' ? event.phase : event.what] = Math.round(
       nanosToMillis(event.at),
     );

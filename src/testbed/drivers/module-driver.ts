@@ -144,9 +144,10 @@ export class ModuleDriver implements LockDriver {
   }
 
   asker(number: number): AskerDriver {
-    const asker =
-      this.#askers.get(number) ?? new ModuleAsker(this.#lock, this.#key, this.#use.shared);
-    this.#askers.set(number, asker);
+    const asker = this.#askers.getOrInsertComputed(
+      number,
+      () => new ModuleAsker(this.#lock, this.#key, this.#use.shared),
+    );
     const { shared, innerRelease } = this.#use;
     return innerRelease
       ? reentering(asker, new ModuleAsker(this.#lock, this.#key, shared), innerRelease)

@@ -110,15 +110,15 @@ export class ProgramDriver implements LockDriver {
   }
 
   asker(number: number): ProgramAsker {
-    const asker =
-      this.#askers.get(number) ??
-      new ProgramAsker({
-        send: (line) => void this.#program.leader.stdin?.write(`${line}\n`),
-        endError: () => this.#endError(),
-        hasExited: () => this.#endReason !== undefined || this.#program.hasEnded,
-      });
-    this.#askers.set(number, asker);
-    return asker;
+    return this.#askers.getOrInsertComputed(
+      number,
+      () =>
+        new ProgramAsker({
+          send: (line) => void this.#program.leader.stdin?.write(`${line}\n`),
+          endError: () => this.#endError(),
+          hasExited: () => this.#endReason !== undefined || this.#program.hasEnded,
+        }),
+    );
   }
 
   #end(reason: string): void {

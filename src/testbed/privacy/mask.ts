@@ -112,11 +112,9 @@ export class Mask {
     if (this.isEmpty) return lines;
     // A history repeats a few hundred strings.
     const known = new Map<string, string>();
-    return lines.replace(JSON_STRING, (literal) => {
-      const masked = known.get(literal) ?? this.#literal(literal, hidden);
-      known.set(literal, masked);
-      return masked;
-    });
+    return lines.replace(JSON_STRING, (literal) =>
+      known.getOrInsertComputed(literal, () => this.#literal(literal, hidden)),
+    );
   }
 
   #literal(literal: string, hidden?: Hidden): string {

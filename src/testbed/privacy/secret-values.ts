@@ -118,9 +118,7 @@ export class SecretValues {
       };
       for (let offset = 0; offset + PROBE <= text.length; offset += 1) {
         const probe = probeAt(text, offset);
-        const places = this.#places.get(probe) ?? [];
-        places.push({ secret, offset });
-        this.#places.set(probe, places);
+        this.#places.getOrInsert(probe, []).push({ secret, offset });
       }
     }
     return true;
@@ -167,8 +165,9 @@ export class SecretValues {
 
   /** A result has the path of its folder, which must stay valid. */
   #isOwn(text: string): boolean {
-    const isOwn = this.#ownTexts.get(text) ?? (process.cwd().includes(text) || isOwnWord(text));
-    this.#ownTexts.set(text, isOwn);
-    return isOwn;
+    return this.#ownTexts.getOrInsertComputed(
+      text,
+      () => process.cwd().includes(text) || isOwnWord(text),
+    );
   }
 }

@@ -23,8 +23,7 @@ export class RefusalControls implements AsyncDisposable {
     play: () => Control['result'],
   ): Control['result'] {
     const id = `${server} ${refusalIdOf(question)}`;
-    const controls = this.#controls.get(id) ?? [];
-    this.#controls.set(id, controls);
+    const controls = this.#controls.getOrInsert(id, []);
     // This also meets the controls that other runs add while it waits.
     for (const earlier of controls) {
       const found = await earlier.result;

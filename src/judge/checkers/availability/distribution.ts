@@ -22,8 +22,7 @@ export class Distribution {
   /** `isExact`: false if the value is a lower bound. */
   add(value: Millis, isExact = true): void {
     const index = Math.round(Math.log(Math.max(value, 0.001)) / LOG_BUCKET_WIDTH);
-    const bucket = this.#buckets.get(index) ?? { exact: 0, atLeast: 0 };
-    this.#buckets.set(index, bucket);
+    const bucket = this.#buckets.getOrInsert(index, { exact: 0, atLeast: 0 });
     bucket[isExact ? 'exact' : 'atLeast'] += 1;
     this.#count += 1;
     this.#max = Math.max(this.#max, value);

@@ -124,8 +124,7 @@ export class KeyOwners {
       unconfirmedReleaseAt: undefined,
       releasedAt: undefined,
     };
-    const owned = this.#ownersByIncarnation.get(incarnation) ?? new Map<string, Owner>();
-    this.#ownersByIncarnation.set(incarnation, owned);
+    const owned = this.#ownersByIncarnation.getOrInsert(incarnation, new Map());
     owned.set(key, owner);
     const id = idOf(key, token);
     // Dead owners, which `died` has removed from `#ownersByIncarnation`, are dropped. Their keys

@@ -118,9 +118,8 @@ export class Residue implements Checker {
       if (text === undefined) continue;
       const id = idOf(key, copy.value);
       const finding = this.#findings.add(this.#finding(key, line, text));
-      const reportedByNode = this.#reported.get(id) ?? new Map<string, LeftKey>();
+      const reportedByNode = this.#reported.getOrInsert(id, new Map());
       reportedByNode.set(copy.node, { from, finding });
-      this.#reported.set(id, reportedByNode);
       this.#leftCount += 1;
     }
     this.#findStrays(observed, remainingCopies, line);

@@ -69,8 +69,10 @@ export class ThresholdsCheck implements Checker {
   }
 
   #waited({ contender, from, to, granted }: AcquireWait): void {
-    const ownWaits = this.#waitsByContender.get(contender) ?? new Distribution();
-    this.#waitsByContender.set(contender, ownWaits);
+    const ownWaits = this.#waitsByContender.getOrInsertComputed(
+      contender,
+      () => new Distribution(),
+    );
     // A wait that was not `granted` was broken off, so its length is added as a lower bound.
     for (const waits of [ownWaits, this.#waits]) waits.add(nanosToMillis(to - from), granted);
   }

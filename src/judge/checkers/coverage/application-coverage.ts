@@ -62,8 +62,7 @@ const successorsIn = (holds: readonly Hold[]): ReadonlyMap<Hold, Hold> => {
   // By key and instance: the holds that have no successor yet.
   const unfollowed = new Map<string, Map<string, Set<Hold>>>();
   for (const hold of holds) {
-    const ofKey = unfollowed.get(hold.key) ?? new Map<string, Set<Hold>>();
-    unfollowed.set(hold.key, ofKey);
+    const ofKey = unfollowed.getOrInsert(hold.key, new Map());
     for (const [instance, earlierHolds] of ofKey) {
       if (instance === instanceOf(hold)) continue;
       const ended = [...earlierHolds].filter(({ endLine }) => endLine < hold.enterLine);
@@ -72,7 +71,7 @@ const successorsIn = (holds: readonly Hold[]): ReadonlyMap<Hold, Hold> => {
         successors.set(earlier, hold);
       }
     }
-    ofKey.set(instanceOf(hold), (ofKey.get(instanceOf(hold)) ?? new Set<Hold>()).add(hold));
+    ofKey.getOrInsert(instanceOf(hold), new Set()).add(hold);
   }
   return successors;
 };

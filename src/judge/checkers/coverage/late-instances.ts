@@ -25,10 +25,9 @@ export class LateInstances {
     const asker = this.#askerOf(event);
     if (asker === undefined) return;
     const number = this.#periods.numberAt(event.at);
-    const period = this.#byPeriod.get(number) ?? { instances: new Set(), hasBegun: false };
+    const period = this.#byPeriod.getOrInsert(number, { instances: new Set(), hasBegun: false });
     period.instances.add(processOf(asker));
     period.hasBegun ||= event.type === 'enter';
-    this.#byPeriod.set(number, period);
   }
 
   /** The asker that wants the work, if this event shows one. */

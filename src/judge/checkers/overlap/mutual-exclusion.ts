@@ -284,8 +284,7 @@ export class MutualExclusion implements Checker {
   /** Keeps a finding if it is among the first or the longest. `describe` is called only then. */
   #report(kind: OverlapKind, key: string, length: Nanos, describe: () => OverlapFinding): void {
     const name = `${kind} ${key}`;
-    const reported = this.#reported.get(name) ?? { first: [], longest: undefined };
-    this.#reported.set(name, reported);
+    const reported = this.#reported.getOrInsert(name, { first: [], longest: undefined });
     const isLongest = !reported.longest || length > lengthOf(reported.longest);
     if (reported.first.length >= MOST_FINDINGS && !isLongest) return;
     const finding = describe();

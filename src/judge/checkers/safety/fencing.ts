@@ -38,8 +38,7 @@ export class FencingCheck implements Checker {
     if (granted.fencing === undefined) return;
     this.#tokenCount += 1;
     const token = BigInt(granted.fencing);
-    const tokens = this.#tokens.get(granted.key) ?? new Map<bigint, Grant>();
-    this.#tokens.set(granted.key, tokens);
+    const tokens = this.#tokens.getOrInsert(granted.key, new Map());
     const highestBefore = this.#highestBefore(granted);
     const withSameToken = tokens.get(token);
     if (withSameToken) {
@@ -64,8 +63,7 @@ export class FencingCheck implements Checker {
    */
   #checkOrder(tokenGrant: TokenGrant, highestBefore: TokenGrant | undefined): void {
     const { token, grant } = tokenGrant;
-    const highest = this.#highest.get(grant.key) ?? [];
-    this.#highest.set(grant.key, highest);
+    const highest = this.#highest.getOrInsert(grant.key, []);
     if (highestBefore && highestBefore.token > token) {
       this.#addFinding(
         highestBefore.grant,

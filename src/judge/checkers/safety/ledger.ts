@@ -266,10 +266,7 @@ export class LedgerCheck implements Checker {
       const overwritten = this.#writes.get(value);
       // It is not known yet whether that update counts. `#resumeWaiting` comes back to it.
       if (overwritten?.state === 'open') {
-        this.#waitingStaleWrites.set(value, [
-          ...(this.#waitingStaleWrites.get(value) ?? []),
-          stale,
-        ]);
+        this.#waitingStaleWrites.getOrInsert(value, []).push(stale);
         return;
       }
       if (overwritten?.state !== 'certain') {

@@ -145,7 +145,7 @@ export class OncePer implements Checker {
       let period = earliest;
       while (period < latest && byPeriod.has(`${period} ${hold.key}`)) period += 1;
       const slot = `${period} ${hold.key}`;
-      byPeriod.set(slot, [...(byPeriod.get(slot) ?? []), hold]);
+      byPeriod.getOrInsert(slot, []).push(hold);
     }
     return [...byPeriod.values()].flatMap((jobs) => {
       const [first, second] = jobs;

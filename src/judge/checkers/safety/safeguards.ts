@@ -46,9 +46,8 @@ const reusedToken = (run: RunState): Finding[] => {
     const lastByInstance = new Map<string, JobAttempt>();
     for (const attempt of attempts) {
       const { instance, fencing, began } = attempt;
-      const first = firstByToken.get(fencing) ?? attempt;
+      const first = firstByToken.getOrInsert(fencing, attempt);
       const repeatsOwnLastToken = lastByInstance.get(instance)?.fencing === fencing;
-      firstByToken.set(fencing, first);
       lastByInstance.set(instance, attempt);
       const wasTokenUsedBefore = isOtherCompletedCall(first, attempt);
       // An instance may make several calls in a row under one grant, and so with one token.

@@ -29,7 +29,7 @@ export class TornReads {
       holderIncarnation(hold) === incarnationOf(event);
     const hold = this.#holds.open(event.key).find((open) => open.shared && isOfSameProcess(open));
     if (hold) {
-      this.#reads.set(hold, [...(this.#reads.get(hold) ?? []), { value: event.value, line }]);
+      this.#reads.getOrInsert(hold, []).push({ value: event.value, line });
     }
   }
 

@@ -101,8 +101,7 @@ export class OtherDatabases implements Disposable {
     name: string,
     work: (session: Session, cache: RowCache) => Promise<T>,
   ): Promise<T> {
-    const cache = this.#caches.get(name) ?? new RowCache();
-    this.#caches.set(name, cache);
+    const cache = this.#caches.getOrInsertComputed(name, () => new RowCache());
     return this.#connection.use(async (session) => {
       await session.query(`use ${quotedName(name)}`);
       return work(session, cache);

@@ -84,14 +84,13 @@ export class MysqlTls {
     { client, server }: Sockets,
     sslPacket: Buffer,
   ): Promise<Decrypted | undefined> {
-    const isGenerated =
-      this.#isGenerated.get(node) ??
+    const isGenerated = this.#isGenerated.getOrInsertComputed(node, () =>
       hasGeneratedCertificate(link, sslPacket).catch(() => {
         // A fault may have been in the way, so the next connection looks again.
         this.#isGenerated.delete(node);
         return false;
-      });
-    this.#isGenerated.set(node, isGenerated);
+      }),
+    );
     identity ??= newIdentity();
     const [mayDecrypt, { certificate, secureContext }] = await Promise.all([isGenerated, identity]);
     if (!mayDecrypt || !client.readable || !server.readable) return undefined;

@@ -101,8 +101,7 @@ export class OtherDatabases {
   ): Promise<DatabaseState | undefined> {
     if (size === this.#emptyMaintenanceSize) return new Map();
     if (this.#tooLarge.has(oid)) return undefined;
-    const mirror = this.#mirrors.get(oid) ?? new Mirror();
-    this.#mirrors.set(oid, mirror);
+    const mirror = this.#mirrors.getOrInsertComputed(oid, () => new Mirror());
     try {
       const { tables } =
         mirror.at(moment) ??

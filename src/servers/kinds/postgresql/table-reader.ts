@@ -141,9 +141,7 @@ export class TableReader {
     const copies = new Map<number, Map<string, RowVersion>>();
     const copyAt = (ctid: string): Map<string, RowVersion> => {
       const index = this.#chunkOf(ctid);
-      const copy = copies.get(index) ?? new Map(earlier.get(index));
-      copies.set(index, copy);
-      return copy;
+      return copies.getOrInsertComputed(index, () => new Map(earlier.get(index)));
     };
     for (const { ctid } of removed) copyAt(ctid).delete(ctid);
     for (const version of added) copyAt(version.ctid).set(version.ctid, version);

@@ -298,9 +298,8 @@ const groupNamespaces = (
   for (const [name, service] of services) {
     const namespace = namespaceOf(name, service);
     const group = groupOf(namespace);
-    const members = groups.get(group) ?? [];
+    const members = groups.getOrInsert(group, []);
     if (!members.includes(namespace)) members.push(namespace);
-    groups.set(group, members);
   }
   return groups;
 };

@@ -134,8 +134,7 @@ export class ServerProcesses {
   }
 
   async setProcessControl(node: string, control: ProcessControl, value: Millis): Promise<void> {
-    const values = this.#processControls.get(node) ?? new Map<ProcessControl, Millis>();
-    this.#processControls.set(node, values.set(control, value));
+    const values = this.#processControls.getOrInsert(node, new Map()).set(control, value);
     const container = this.#members.get(node);
     const isDead = (await this.state(node)) === 'exited';
     await setContainerControl(container, node, values, isDead);

@@ -41,8 +41,7 @@ export const findRedis = async (
     .filter(existsSync);
   const others = new Set<string>();
   for (const where of paths) {
-    if (!versions.has(where)) versions.set(where, askForVersion(where));
-    const found = await versions.get(where);
+    const found = await versions.getOrInsertComputed(where, askForVersion);
     if (!found) continue;
     if (isWantedVersion(found, wanted)) {
       return { where, version: found.number, remedy: 'Choose a newer one with --redis-version.' };

@@ -202,9 +202,7 @@ export const keyFamiliesOf = (uses: readonly KeyUse[]): KeyFamily[] => {
       countParts(use.key),
       firstWordOf(use.key),
     ].join(' ');
-    const group = groups.get(name) ?? [];
-    group.push(use);
-    groups.set(name, group);
+    groups.getOrInsert(name, []).push(use);
   }
   const families = [...groups.values()].map((group) => ({
     pattern: commonPatternOf(group.map(({ key }) => key)),

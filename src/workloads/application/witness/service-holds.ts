@@ -68,8 +68,7 @@ export class ServiceHolds {
     at: Nanos,
     safeguards: Safeguards = {},
   ): ServiceHold {
-    const holds = this.#open.get(instance) ?? new Set();
-    this.#open.set(instance, holds);
+    const holds = this.#open.getOrInsert(instance, new Set());
     const lanes = new Set([...holds].map(({ lane }) => lane));
     let lane = 1;
     while (lanes.has(lane)) lane += 1;

@@ -88,12 +88,11 @@ export class WorkWitness implements Disposable {
     // A call does not say which thread has made it.
     const thread = undefined;
     const hold = sharedHold ?? holds.enter(call.instance, key, thread, clock.now(), safeguards);
-    const work = this.#work.get(hold) ?? {
+    const work = this.#work.getOrInsertComputed(hold, () => ({
       token,
       calls: new Set(),
       timer: setTimeout(() => this.finish(hold), USUAL_WORK),
-    };
-    this.#work.set(hold, work);
+    }));
     work.calls.add(call);
     call.onHangUp(() => {
       const wasUnanswered = work.calls.delete(call);

@@ -164,7 +164,7 @@ export class DataBed implements AsyncDisposable {
       if (event.type === 'request') this.comparedData.see(event.traits);
       if (event.type === 'rerun' || event.type === 'death') {
         const instance = event.type === 'death' ? event.contender : event.writer;
-        this.#ends.set(instance, [...(this.#ends.get(instance) ?? []), event.at]);
+        this.#ends.getOrInsert(instance, []).push(event.at);
       }
       // A service that gets requests should never end. A self-driven program may be a command that
       // ends with 0 after each job.

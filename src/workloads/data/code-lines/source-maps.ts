@@ -109,8 +109,7 @@ export class SourceMaps {
     const bundled = this.#pathOfBundled(path, path.replace(BUNDLER_URL, ''));
     if (bundled) return { ...frame, path: bundled };
     if (!JAVASCRIPT.test(path)) return undefined;
-    if (!this.#maps.has(path)) this.#maps.set(path, this.#load(path));
-    const loaded = this.#maps.get(path);
+    const loaded = this.#maps.getOrInsertComputed(path, () => this.#load(path));
     if (!loaded) return undefined;
     const entry = loaded.map.findEntry(line - 1, (column ?? Number.POSITIVE_INFINITY) - 1);
     // For a line that the compiler has added, `findEntry` gives the entry of an earlier line.

@@ -146,8 +146,7 @@ export class Recordings {
   /** @returns whether a new run, with a new recording, is worth a try */
   noteBreak(bed: DataBed, route: string, why: string): boolean {
     const { recording } = this.#ofRuns.get(bed) as RecordingOfRun;
-    const breaks = new Set(this.#breaks.get(route)).add(recording);
-    this.#breaks.set(route, breaks);
+    const breaks = this.#breaks.getOrInsert(route, new Set()).add(recording);
     // With `--record`, there is no second recording: nobody wants to click through the application
     // again in the middle of a test.
     if (breaks.size < MOST_BREAKS && !bed.options.record) {

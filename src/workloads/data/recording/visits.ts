@@ -114,8 +114,7 @@ export class Visits {
   #originOf(token: string, cookies: readonly Field[]): TokenOrigin | undefined {
     const [cookie] = cookies.find(([, value]) => unescaped(value) === token) ?? [];
     if (cookie !== undefined) return { cookie };
-    const handout = this.#handouts.get(token) ?? this.#findHandout(token);
-    this.#handouts.set(token, handout);
+    const handout = this.#handouts.getOrInsertComputed(token, () => this.#findHandout(token));
     return handout === 'own' ? undefined : handout;
   }
 

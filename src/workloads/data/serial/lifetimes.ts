@@ -35,8 +35,6 @@ export class Lifetimes {
 
   /** @param index the position of the `--request` */
   of(index: number): Lifetime {
-    const lifetime = this.#byRequest.get(index) ?? new Lifetime();
-    this.#byRequest.set(index, lifetime);
-    return lifetime;
+    return this.#byRequest.getOrInsertComputed(index, () => new Lifetime());
   }
 }

@@ -157,9 +157,7 @@ export class RepeatCheck {
 
   #samplesOf({ pair, followUp }: TrialRequests, calls: readonly PlannedCall[]): Sample[] {
     const kind = [pair, followUp, calls.map(clientOf).toSorted()].join(';');
-    const samples = this.#samples.get(kind) ?? [];
-    this.#samples.set(kind, samples);
-    return samples;
+    return this.#samples.getOrInsert(kind, []);
   }
 
   /** Plays the orders of these calls ahead, for a trial after which none can be played. */

@@ -180,8 +180,7 @@ export class Samples {
    * pair's own requests say what varies.
    */
   referenceOf(pair: Pair): Reference {
-    const reference =
-      this.#references.get(pair.join()) ??
+    return this.#references.getOrInsertComputed(pair.join(), () =>
       referenceFrom(this.#samplesOf(pair), {
         pair,
         borrowed: this.#borrowed.get(pair.join()) ?? [],
@@ -191,8 +190,7 @@ export class Samples {
         watches: this.#watches,
         clientOf: this.clientsOf(pair),
         period: () => ({ from: this.#began, to: this.#now() }),
-      });
-    this.#references.set(pair.join(), reference);
-    return reference;
+      }),
+    );
   }
 }

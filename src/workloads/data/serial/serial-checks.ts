@@ -56,9 +56,6 @@ export class SerialChecks {
     { purpose, data }: { readonly purpose: string; readonly data: unknown },
     create: () => SerialCheck,
   ): SerialCheck {
-    const checks = this.#checks.get(purpose) ?? new Map<unknown, SerialCheck>();
-    const check = checks.get(data) ?? create();
-    this.#checks.set(purpose, checks.set(data, check));
-    return check;
+    return this.#checks.getOrInsert(purpose, new Map()).getOrInsertComputed(data, create);
   }
 }

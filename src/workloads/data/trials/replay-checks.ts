@@ -137,11 +137,10 @@ export class ReplayChecks {
   }
 
   #knownWritesOf(pair: Pair): Set<string> {
-    const known =
-      this.#knownWrites.get(pair.join()) ??
-      new Set(pair.flatMap((index) => this.#rounds.profileAt(index).first));
-    this.#knownWrites.set(pair.join(), known);
-    return known;
+    return this.#knownWrites.getOrInsertComputed(
+      pair.join(),
+      () => new Set(pair.flatMap((index) => this.#rounds.profileAt(index).first)),
+    );
   }
 
   /**

@@ -221,7 +221,7 @@ const effectsByShape = (
   for (const event of events) {
     const shape = event.type === 'change' ? shapes.get(event.request ?? -1) : undefined;
     if (event.type === 'change' && shape !== undefined) {
-      effects.set(shape, (effects.get(shape) ?? new Set()).add(event.what));
+      effects.getOrInsert(shape, new Set()).add(event.what);
     }
   }
   return effects;

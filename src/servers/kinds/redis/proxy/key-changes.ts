@@ -114,10 +114,9 @@ export class KeyChanges {
   }
 
   #getOrCreateTrackedKey(db: string, key: string): TrackedKey {
-    const keys = this.#tracked.get(db) ?? new Map<string, TrackedKey>();
-    const tracked = keys.get(key) ?? new TrackedKey();
-    this.#tracked.set(db, keys.set(key, tracked));
-    return tracked;
+    return this.#tracked
+      .getOrInsert(db, new Map())
+      .getOrInsertComputed(key, () => new TrackedKey());
   }
 
   /**

@@ -39,8 +39,6 @@ export class KeyFamilies {
     const patterns = this.#patternsByShape.get(shape) ?? new Set();
     if (!patterns.has(pattern) && patterns.size >= MOST_FAMILIES_OF_COMMAND) return 0;
     this.#patternsByShape.set(shape, patterns.add(pattern));
-    const number = this.#numbers.get(pattern) ?? this.#numbers.size + 1;
-    this.#numbers.set(pattern, number);
-    return number;
+    return this.#numbers.getOrInsert(pattern, this.#numbers.size + 1);
   }
 }

@@ -81,11 +81,10 @@ export class RefusalWatch {
 
   /** Returns the function that takes each reply of one connection of the instance `by`. */
   connect(by: string): (command: AnsweredCommand, reply: RespValue) => void {
-    const instance: Instance = this.#instances.get(by) ?? {
+    const instance = this.#instances.getOrInsertComputed(by, () => ({
       workingShapes: new Set(),
       refusals: new Map(),
-    };
-    this.#instances.set(by, instance);
+    }));
     let queued: AnsweredCommand[] = [];
     return (command, reply) => {
       if (command.name === 'MULTI') queued = [];

@@ -44,8 +44,7 @@ export class Subscriptions {
     const [, family, isUnsubscribe] = CONFIRMATION.exec(type) ?? [];
     if (family === undefined) return undefined;
     this.#isResp3 = push.kind === '>';
-    const names = this.#names.get(family) ?? new Set();
-    this.#names.set(family, names);
+    const names = this.#names.getOrInsert(family, new Set());
     if (isUnsubscribe) names.delete(name);
     else names.add(name);
     return { command: type.toUpperCase(), left: names.size };

@@ -62,16 +62,14 @@ export class RunningServices implements StackServices {
 
   templateOf(service: string): Promise<ServiceTemplate> {
     const services = this.#runningStack;
-    const template =
-      this.#templates.get(service) ??
+    return this.#templates.getOrInsertComputed(service, () =>
       ServiceTemplate.of(
         this.#engine,
         service,
         services.container(service),
         services.writtenFilesOf(service),
-      );
-    this.#templates.set(service, template);
-    return template;
+      ),
+    );
   }
 
   async runCommand(command: ServiceCommand, context: CommandContext): Promise<number> {

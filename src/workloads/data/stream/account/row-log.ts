@@ -50,12 +50,11 @@ export class RowLog {
     this.looks.push(look);
     return tables.map((changes) => {
       const { table, key, references = {} } = changes;
-      const seenAt = this.#seenAt.get(table) ?? new Map<string, Nanos>();
-      this.#seenAt.set(table, seenAt);
-      const rows = [...newRowsById(changes)].map(([id, values]) => {
-        if (!seenAt.has(id)) seenAt.set(id, look.ended);
-        return { values, seenAt: seenAt.get(id) as Nanos };
-      });
+      const seenAt = this.#seenAt.getOrInsert(table, new Map());
+      const rows = [...newRowsById(changes)].map(([id, values]) => ({
+        values,
+        seenAt: seenAt.getOrInsert(id, look.ended),
+      }));
       rows.sort((one, other) => one.seenAt - other.seenAt);
       const isWhole = key.length === 0 || rows.length === seenAt.size;
       return { table, key, references, rows, isWhole };
