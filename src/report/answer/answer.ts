@@ -11,7 +11,6 @@ import { type BaselineEntry, PROBLEM_STATES } from '../../model/problem.ts';
 import type { RecheckOutcome } from '../../model/recheck.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { fewRedlockNodesIn } from '../outcome/few-redlock-nodes.ts';
 import { allServersInWords, isCustomLock, versionsInWords } from '../outcome/limits.ts';
 import type { CommandRuns } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
@@ -141,12 +140,6 @@ export const answerOf = (results: CommandRuns): Answer => {
   const failoverRow = situations.questions.find(({ name }) => name === 'failover');
   // A command that an error has ended exits with the code of that error, whatever it had found.
   const ending = problems.filter(({ id }) => id === 'failure');
-  const headline =
-    recheck?.headline ?? headlineOf({ ...results, ...tried, subject, problems }, isOfCustomLock);
-  const fewNodes = fewRedlockNodesIn(runs);
-  // An application's other results, such as a stuck client, do not depend on the number of nodes.
-  const isAboutLock = !test?.data || problems.some(({ topic }) => topic === 'lock');
-  const gaps = recheck ? [{ text: recheck.gap }] : gapsOf(results, tried, subject);
   return {
     results,
     subject,
@@ -154,12 +147,13 @@ export const answerOf = (results: CommandRuns): Answer => {
     servers: allServersInWords(runs),
     versions: versionsInWords(runs),
     exitCode: combineExitCodes((ending.length > 0 ? ending : problems).map((it) => it.exitCode)),
-    headline: fewNodes && isAboutLock ? `${fewNodes.warning}. ${headline}` : headline,
+    headline:
+      recheck?.headline ?? headlineOf({ ...results, ...tried, subject, problems }, isOfCustomLock),
     problems,
     situations,
     failovers: failoversOf(results, all),
     topics: recheck ? [] : topicsOf(results, failoverRow, { subject, problems: all }),
-    gaps: fewNodes ? [{ text: fewNodes.gap }, ...gaps] : gaps,
+    gaps: recheck ? [{ text: recheck.gap }] : gapsOf(results, tried, subject),
     method: recheck?.method ?? methodOf(results),
     obsolete,
     recheck: recheck?.outcome,

@@ -16,6 +16,7 @@ import type { SubjectWords } from '../../model/subject.ts';
 import type { DataFacts, TestFacts } from '../../model/test-facts.ts';
 import { arrangementOf } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { isCustomLock } from '../outcome/limits.ts';
 import { witnessInWords } from '../outcome/run-in-words.ts';
 import { serverNameOf } from '../outcome/server-names.ts';
 import { KNOWN_UNSAFE_IN_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
@@ -262,14 +263,31 @@ const gapsOfRun = ({ runs, isReplay }: CommandRuns, rows: readonly Tried[]): Gap
   ];
 };
 
+const FEWEST_REDLOCK_NODES = 3;
+
+/**
+ * Many projects give a Redlock one Redis on purpose, and some libraries that use it take only one
+ * client. The test cannot tell that from a mistake, so it only says what it has not tried.
+ */
+const gapOfRedlock = (runs: readonly RunResult[]): string | false => {
+  const counts = runs.filter(isCustomLock).flatMap(({ redlockNodes }) => redlockNodes ?? []);
+  const most = Math.max(0, ...counts);
+  return (
+    most > 0 &&
+    most < FEWEST_REDLOCK_NODES &&
+    `Redlock on three or more independent nodes (it had ${most === 1 ? 'one' : 'two'} here; if your production has more, add --on independent, and connect to each address in REDIS_URLS)`
+  );
+};
+
 export const gapsOf = (
   results: CommandRuns,
   { situations: rows }: { readonly situations: readonly Tried[] },
   subject: SubjectWords,
 ): Gap[] => {
   const { runs, test: facts } = results;
-  return (facts ? gapsOfTest({ runs, rows, facts, subject }) : gapsOfRun(results, rows)).flatMap(
-    (gap) => (typeof gap === 'string' && gap !== '' ? { text: gap } : gap || []),
+  const gaps = facts ? gapsOfTest({ runs, rows, facts, subject }) : gapsOfRun(results, rows);
+  return [gapOfRedlock(runs), ...gaps].flatMap((gap) =>
+    typeof gap === 'string' && gap !== '' ? { text: gap } : gap || [],
   ) as Gap[];
 };
 

@@ -118,17 +118,11 @@ describe('a test with an invariant', () => {
   });
 });
 
-it('begins with a Redlock that had too few nodes in all of its runs', () => {
+it('begins with the worst harm, and only lists the nodes that a Redlock lacked', () => {
   const onOneNode = { ...LIMIT, redlockNodes: 1 };
-  expect(headline([onOneNode, SAFE])).toMatch(
-    /^Your Redlock had only one independent Redis node .*three\. Work can run twice/,
-  );
-  expect(headline([onOneNode, { ...SAFE, redlockNodes: 3 }])).not.toContain('Redlock');
-});
-
-it('only lists the missing nodes of an application whose lock has done no harm', () => {
-  const data = { requests: 6, faults: { failover: { trials: 2, held: 2 } } };
-  const answer = answerOf(testOf([passed('calls-in-turn', { redlockNodes: 1 })], { data }));
-  expect(answer.headline).not.toContain('Redlock');
-  expect(answer.gaps[0]?.text).toMatch(/^Redlock on three or more/);
+  const { headline, gaps } = answerOf(testOf([onOneNode, SAFE]));
+  expect(headline).toMatch(/^Work can run twice/);
+  expect(gaps[0]?.text).toMatch(/^Redlock on three or more independent nodes \(it had one here/);
+  const withEnough = answerOf(testOf([onOneNode, { ...SAFE, redlockNodes: 3 }]));
+  expect(JSON.stringify(withEnough.gaps)).not.toContain('Redlock');
 });

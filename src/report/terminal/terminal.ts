@@ -8,7 +8,6 @@ import { wordsOfRuns } from '../../model/subject.ts';
 import type { Phase, RunResult } from '../../model/verdict.ts';
 import { isApplicationBug } from '../answer/data-trials.ts';
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
-import { fewRedlockNodesIn } from '../outcome/few-redlock-nodes.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, limitInWords } from '../outcome/limits.ts';
 import { witnessInWords } from '../outcome/run-in-words.ts';
 import {
@@ -51,7 +50,6 @@ export const renderTerminal = (
   const style = styleOf(options);
   const sections = [
     header(result, style),
-    fewNodesLines(result, style),
     result.phases.flatMap((phase) => phaseLines(phase, style)),
     timeline && timeline.keys.length > 0 && timeline.to > timeline.from
       ? timelineLines(timeline, result, style, options)
@@ -109,11 +107,6 @@ const timelineLines = (
           '',
         );
   return [...drawTimeline(shown, style), ...hint.map((line) => `   ${style.dim(line)}`)];
-};
-
-const fewNodesLines = (result: RunResult, style: Style): string[] => {
-  const warning = fewRedlockNodesIn([result])?.warning;
-  return warning ? wrap(`${warning}.`, style.width, ' ').map(style.yellow) : [];
 };
 
 const titled = (name: string, lines: readonly string[], style: Style): readonly string[] =>

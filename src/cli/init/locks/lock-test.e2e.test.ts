@@ -36,15 +36,14 @@ it.each<[string, Files, string]>([
     },
     `go mod init shop && go get ${REDSYNC}@v4.13.0 && go build -mod=mod .`,
   ],
-])('tests %s on five nodes, and says first if it gets only one', (_, files, install) => {
+])('tests %s on five nodes, and counts one if it gets only one', (_, files, install) => {
   writeProject(files);
   execSync(install, { stdio: 'pipe' });
   expect(redlockChaos('init').status).toBe(0);
 
   const onFive = answerOf('baseline', '--retries', '0');
   expectRuns(onFive.runs, [{ verdict: 'holds', redlockNodes: 5 }]);
-  expect(onFive.answer.headline).not.toContain('Redlock');
 
   const onOne = answerOf('baseline', '--retries', '0', '--on', 'single');
-  expect(onOne.answer.headline).toMatch(/^Your Redlock had only one independent Redis node/);
+  expectRuns(onOne.runs, [{ verdict: 'holds', redlockNodes: 1 }]);
 });
