@@ -6,16 +6,13 @@
 import { askedBy } from '../../model/asked-by.ts';
 import { applicationOf, type CustomLock } from '../../model/custom-lock.ts';
 import type { CallProfile } from '../../model/data.ts';
-import { RedlockChaosError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { scenarioIn } from '../../model/name-tree.ts';
 import { isOnlyFailovers, type QuestionId } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
-import type { Millis } from '../../model/time.ts';
 import { hasAbility } from '../../model/topology.ts';
-import { figureIn } from '../../model/verdict.ts';
-import { withDeadline } from '../../run/conductor/run-deadline.ts';
+import { figureIn, type RunResult } from '../../model/verdict.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
@@ -36,15 +33,21 @@ import type { TestContext } from './test-context.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
 /**
- * The time limit for trying a lock on one Redis. A client that waits for a Sentinel or a cluster
- * may never give up.
+ * What shows that the lock does not work on one Redis, as a clause. That takes servers that were
+ * up, and no grant. A failure after a grant is a finding for the scenarios, and a run without
+ * servers has shown nothing.
  */
-const ONE_REDIS_TRY_LIMIT: Millis = 30_000;
+export const whyNotOnOneRedis = ({ phases, checks, failure }: RunResult): string | undefined => {
+  const hadServers = phases.some(({ name, ok }) => name === 'topology' && ok);
+  const hadGrant = Number(figureIn(checks, ['coverage', 'grants'])) > 0;
+  if (!hadServers || hadGrant) return undefined;
+  return failure ?? 'no attempt succeeded';
+};
 
 /**
  * The scenarios with restarts, network cuts and clock jumps are written for one Redis. A lock for
- * Sentinel or a cluster gets them too if it also works there, which a run without faults shows. An
- * application needs no such run, since its scenarios exist for every form of the servers.
+ * Sentinel or a cluster gets them too, unless a run without faults shows that it does not work
+ * there. An application needs no such run, since its scenarios exist for every form of the servers.
  * @returns the lock, with one Redis among its possible servers if it works there
  */
 const withOneRedis = async (
@@ -62,8 +65,10 @@ const withOneRedis = async (
   if (traits?.waitsForReplicas) return lock;
   const isApplication = applicationOf(traits) !== undefined;
   if (isApplication) return lock;
-  const { infra, publishAddress, env: environment = {} } = flags;
   const widened: LockDefinition = { ...lock, topologies: [...lock.topologies, 'single'] };
+  // A program gets nothing but one address of a managed Redis, just as of one Redis.
+  if (on === 'managed') return widened;
+  const { infra, publishAddress, env: environment = {} } = flags;
   const deployment = {
     mode: await modeFor(infra, { ...flags, say, signal }),
     publishAddress,
@@ -75,17 +80,11 @@ const withOneRedis = async (
     { compose, deployment, environment, pool },
   );
   using _ = await scheduler.admit();
-  using deadline = withDeadline(ONE_REDIS_TRY_LIMIT, signal);
-  const result = await runner
-    .run({ story: faultlessStory, seed: 'fit', signal: deadline.signal })
-    .catch((error: unknown) => {
-      if (!(error instanceof RedlockChaosError)) throw error;
-    });
-  const grantCount = result && figureIn(result.checks, ['coverage', 'grants']);
-  const worksOnOneRedis = result?.failure === undefined && Number(grantCount) > 0;
-  if (worksOnOneRedis) return widened;
+  const result = await runner.run({ story: faultlessStory, seed: 'fit', signal });
+  const why = result && whyNotOnOneRedis(result);
+  if (why === undefined) return widened;
   say(
-    'The lock does not run on one Redis, so the scenarios that need one are left out. To get them, let it fall back on REDIS_URL.',
+    `No instance got the lock on one Redis (${why.replace(/\.$/, '')}), so the scenarios that need one are left out. To get them, let your program fall back on REDIS_URL.`,
   );
   return lock;
 };
