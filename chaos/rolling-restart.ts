@@ -39,7 +39,8 @@ export default defineScenario({
         retry: [150, 300],
         waiting: ['c2'],
         roles: {
-          c1: { hold: [12_000, 12_000], attempts: 1, extend: { every: 2_500, onRefusal: 'leave' } },
+          // A lock that renews by itself may do so only shortly before each of three leases ends.
+          c1: { hold: [16_000, 16_000], attempts: 1, extend: { every: 2_500, onRefusal: 'leave' } },
         },
       },
       steps: [
@@ -50,7 +51,7 @@ export default defineScenario({
         // The second answer belongs to an attempt that could reach all nodes. After a slow restart
         // the holder leaves earlier.
         { name: 'asked', when: { on: 'event', type: 'done', by: 'c2', count: 2 }, let: [] },
-        { name: 'over', when: { on: 'event', type: 'exit', by: 'c1' }, let: [] },
+        { name: 'over', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, let: [] },
       ],
       recovery: { grants: 2, within: 8_000 },
       coverage: { faultsMeetLiveLock: true },

@@ -8,7 +8,7 @@ import { processOf } from '../model/incarnation.ts';
 import { millisToNanos, type Nanos } from '../model/time.ts';
 import { BUSY_DELAY, timeToLearnOfLoss } from '../model/tolerances.ts';
 import type { FaultSpan } from './fault-spans.ts';
-import type { Hold } from './holds.ts';
+import type { Hold } from './hold.ts';
 import type { RunState } from './run-state.ts';
 import { NEVER } from './time-span.ts';
 

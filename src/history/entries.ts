@@ -5,7 +5,7 @@
  * An entry ends when it is removed, gets another owner, or is marked as free.
  *
  * The input is the proxy's `change` lines, which are complete only during a watch. Where there is
- * no watch, key-readings.ts is the fallback.
+ * no watch, unwatched-entries.ts fills in what is known.
  */
 
 import { PROXY } from '../model/conversation.ts';
@@ -24,7 +24,7 @@ import {
 } from './stored-lock.ts';
 import { NEVER } from './time-span.ts';
 import { type Change, shapesOf, type Traffic } from './traffic.ts';
-import { isKeyOf, type Turn } from './turns.ts';
+import { isKeyOf, type Turn } from './turn.ts';
 
 export interface Entry {
   /** The server, or `STORE` if the servers keep one shared store by consensus. */
@@ -62,7 +62,7 @@ export const STORE = '';
 /** Redis commands that write a key whoever owns it. */
 const PLAIN_WRITES = ['SET', 'SETEX', 'PSETEX'];
 
-const latestChangeOf = ({ created, updates }: Entry): Change => updates.at(-1) ?? created;
+export const latestChangeOf = ({ created, updates }: Entry): Change => updates.at(-1) ?? created;
 
 export const renewalsOf = ({ updates, owner }: Entry): Change[] =>
   updates.filter(({ by }) => by === owner);
@@ -253,6 +253,11 @@ export class Entries {
     );
   }
 
+  /** Whether the changes that this server made at this time are recorded. */
+  isWatched(node: string, at: Nanos): boolean {
+    return this.watchedSince(this.#watches.has(STORE) ? STORE : node, at) < NEVER;
+  }
+
   see(event: HistoryEvent, line: number): void {
     if (event.writer !== PROXY) return;
     // A missing line may have been a change, so the watches are no longer complete.
@@ -368,11 +373,14 @@ export class Entries {
     if (this.#openAtWatchEnd.size > 0) this.#openAtWatchEnd.delete(identityOf(created));
     if (by === undefined) this.#authorless.add(key, entry);
     // A replica only repeats its primary's entry, which must not be counted twice.
-    if (replicated) return entry;
-    this.all.push(entry);
-    this.#byKey.add(key, entry);
-    this.#byOwner.add(owner ?? '', entry);
+    if (!replicated) this.add(entry);
     return entry;
+  }
+
+  add(entry: Entry): void {
+    this.all.push(entry);
+    this.#byKey.add(entry.key, entry);
+    this.#byOwner.add(entry.owner ?? '', entry);
   }
 
   /**

@@ -1,24 +1,17 @@
-/**
- * The types of a grant and of the hold that follows it, with functions that compute when the lease
- * ends.
- */
+/** The type of a grant, with functions that compute when its lease ends. */
 
-import type { Claim } from '../model/contract.ts';
 import type { EventOf, NodeAnswer } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { SHORTEST_GAP } from '../model/tolerances.ts';
+import type { Hold } from './hold.ts';
 import type { KeyReading } from './key-readings.ts';
+import type { Moment } from './time-span.ts';
 
-/** A contender removed or extended a key that belonged to another. */
-export interface Theft {
-  /** The grant that the key belonged to. */
-  readonly owner: Grant;
-  readonly node: string;
-  readonly thief: string;
-  /** The thief extended the key, and did not remove it. */
-  readonly extended: boolean;
-  readonly at: Nanos;
-  readonly line: number;
+/** The lock has told its holder that an extension has succeeded. */
+export interface Confirmation extends Moment {
+  /** The line after which that extension certainly began. */
+  readonly beganAfter: number;
+  readonly isReported: boolean;
 }
 
 /** One attempt to extend a lease. */
@@ -38,7 +31,7 @@ export interface LeaseExtension {
   answers: readonly NodeAnswer[];
 }
 
-/** A successful acquire. Only holds.ts writes to it. */
+/** A successful acquire. Only grants.ts and turns.ts write to it. */
 export interface Grant {
   readonly contender: string;
   /** 1 for the contender's first process, 2 after a restart, and so on. */
@@ -52,7 +45,7 @@ export interface Grant {
    * When the contender began to ask for the lock. It is earlier than `invokedAt` if the lock kept
    * waiting, and made several attempts.
    */
-  readonly askedAt: Nanos;
+  askedAt: Nanos;
   readonly invokedAt: Nanos;
   readonly invokeLine: number;
   readonly okAt: Nanos;
@@ -81,7 +74,7 @@ export interface Grant {
    * first reply, if the lock does not report its start.
    */
   pausedInAcquire: boolean;
-  readonly thefts: Theft[];
+  readonly confirmations: Confirmation[];
   /**
    * The readings of its key from the servers, until its hold has ended and another grant has
    * followed.
@@ -95,50 +88,6 @@ export interface Grant {
   releaseConfirmedAt: Nanos;
   /** When a release got any answer. */
   releasedAt: Nanos | undefined;
-}
-
-/** `Claim` adds what decides whether two holds may coexist, such as being a reader. */
-export interface Hold extends Claim {
-  readonly contender: string;
-  readonly incarnation: number;
-  readonly key: string;
-  readonly op: number;
-  /** Undefined in logs of other tools, which have only `enter` and `exit`. */
-  readonly grant: Grant | undefined;
-  /**
-   * For a program that entered without a running lease: when it began to acquire the lock. Its
-   * lease had expired, or it never had one.
-   */
-  readonly keylessSince: Nanos | undefined;
-  readonly enterAt: Nanos;
-  readonly enterLine: number;
-  /**
-   * The last line that proves that the contender was inside: a line of its own, or a `kill` line
-   * about it.
-   */
-  readonly certainLine: number;
-  readonly certainAt: Nanos;
-  /**
-   * `open`: it has not ended, or the history ends first. `death`: the contender died, or its `exit`
-   * is missing.
-   */
-  readonly end: 'open' | 'exit' | 'death';
-  /** The contender left because the lock reported that it was lost. */
-  readonly lossReported: boolean;
-  /**
-   * The latest possible end of its lease, as the servers showed it at the `exit`; undefined if they
-   * were not asked, or did not tell.
-   */
-  readonly leaseEnd: Nanos | undefined;
-  /**
-   * Set if the `exit` was written at an unknown time after the program had left. `killed`: a fault
-   * was killing the program, and its connection closed first.
-   */
-  readonly abandoned: 'left' | 'killed' | undefined;
-  /** The readings that may show its key. For a hold with a grant, those of the grant. */
-  readonly readings: readonly KeyReading[];
-  readonly endAt: Nanos;
-  readonly endLine: number;
 }
 
 /**

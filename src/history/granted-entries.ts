@@ -7,7 +7,8 @@
 import { processOf } from '../model/incarnation.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
 import { type Entry, storesOf } from './entries.ts';
-import type { Grant, Hold } from './holds.ts';
+import type { Grant } from './grant.ts';
+import type { Hold } from './hold.ts';
 import type { RunState } from './run-state.ts';
 import { NEVER } from './time-span.ts';
 

@@ -8,16 +8,14 @@ import type { RunSubject } from '../model/run-subject.ts';
 import { millisToNanos, type Nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
 import { type Entries, type Entry, earliestExpiryOf, expiryOf, renewalsOf } from './entries.ts';
-import type { Hold } from './grant.ts';
+import type { Hold } from './hold.ts';
 import { isStored, keysWith } from './key-readings.ts';
 import type { ServerState } from './server-state.ts';
 import { NEVER } from './time-span.ts';
-import type { Turns } from './turns.ts';
 
 /** The parts of `RunState` that this file needs. */
 interface KeyRecord {
   readonly subject: RunSubject;
-  readonly turns: Turns;
   readonly entries: Entries;
   readonly servers: ServerState;
 }
@@ -26,8 +24,8 @@ interface KeyRecord {
  * The entries with which the servers granted this hold, even if they had ended before its `enter`.
  * Empty if the servers were not watched.
  */
-export const grantedEntriesOf = (hold: Hold, { turns, entries, subject }: KeyRecord): Entry[] => {
-  const turn = turns.of(hold);
+export const grantedEntriesOf = (hold: Hold, { entries, subject }: KeyRecord): Entry[] => {
+  const turn = hold.turn;
   const { earliestGrant, process, key, entered } = turn;
   // A change may be recorded late, but the query behind it never is. So an entry belongs to the
   // grant if its query was sent (`earliestAt`) before the holder entered.

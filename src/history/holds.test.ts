@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Begin, NodeAnswer } from '../model/event.ts';
 import { millisToNanos } from '../model/time.ts';
+import type { HoldChange } from './follow-turns.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
-import type { HoldChange } from './holds.ts';
 import { RunState } from './run-state.ts';
 
 const NODES = ['redis-1'];
@@ -20,10 +20,14 @@ const changes = (
   });
   return events.flatMap((event, index) => run.observe(event, index + 1) ?? []);
 };
-const thefts = (story: HistoryBuilder): readonly string[] =>
-  changes(story)
-    .flatMap(({ granted }) => granted?.thefts ?? [])
-    .map(({ owner, thief, node }) => `${thief} took ${owner.contender}'s on ${node}`);
+const thefts = (story: HistoryBuilder): readonly string[] => {
+  const run = new RunState({ ...(story.events[0] as Begin), ttl: 10_000 });
+  for (const [index, event] of story.events.entries()) run.observe(event, index + 1);
+  run.finish(story.now);
+  return run.thefts.map(
+    ({ thief, victim, entry }) => `${thief} took ${victim.asker}'s on ${entry.node}`,
+  );
+};
 
 /** A release with this answer from each node. */
 const releases = (
@@ -42,7 +46,7 @@ describe('the owner of a key', () => {
     const story = new HistoryBuilder().acquireAndEnter('c1', { nodes: NODES });
     for (let other = 0; other < 300; other += 1) story.turn('c1', `lock:${other}`);
     expect(thefts(releases(story, 'c1', '1'))).toEqual([]);
-    const robbed = new HistoryBuilder().acquire('c1', { nodes: NODES });
+    const robbed = new HistoryBuilder().acquireAndEnter('c1', { nodes: NODES });
     for (let other = 0; other < 300; other += 1) robbed.turn('c3', `lock:${other}`);
     expect(thefts(releases(robbed, 'c2', '1'))).toEqual(["c2 took c1's on redis-1"]);
   });

@@ -15,7 +15,7 @@ export interface Hole {
 
 /** The lines that a finding is based on, and the writers whose other lines could refute it. */
 interface Basis {
-  readonly writers: readonly string[] | 'all';
+  readonly writers: readonly string[];
   readonly lines: readonly number[];
 }
 
@@ -51,9 +51,7 @@ export class Holes {
   mayRefute({ writers, lines }: Basis): boolean {
     const first = Math.min(...lines);
     const last = Math.max(...lines);
-    const relevant =
-      writers === 'all' ? [...this.#byWriter.keys()] : [undefined, ...GLOBAL_WRITERS, ...writers];
-    return relevant.some((writer) =>
+    return [undefined, ...GLOBAL_WRITERS, ...writers].some((writer) =>
       this.#byWriter.get(writer)?.some(({ from, to }) => from <= last && to >= first),
     );
   }

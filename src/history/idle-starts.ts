@@ -6,7 +6,7 @@ import { CONNECT_TIMEOUT } from '../model/tolerances.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import type { LateStart } from './late-starts.ts';
 import type { RunState } from './run-state.ts';
-import type { HeldTurn } from './turns.ts';
+import type { HeldTurn } from './turn.ts';
 
 /** An instance that started during an outage, and did not get the lock although that was free. */
 export interface IdleStart {

@@ -34,11 +34,14 @@ export const isEmpty = ({ nodes }: KeyReading): boolean =>
   Object.values(nodes).every((key) => key === null);
 
 export class KeyReadings {
+  /** The test has read the lock's key at least once. */
+  wereTaken = false;
   readonly #byKey = new SpanIndex<KeyReading>();
 
   add({ key, nodes, from, at }: EventOf<'observed'>, line: number): KeyReading {
     const reading = { key, nodes, from, to: at, at, line };
     this.#byKey.add(key, reading);
+    this.wereTaken = true;
     return reading;
   }
 

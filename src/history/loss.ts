@@ -13,9 +13,18 @@ import { processOf } from '../model/incarnation.ts';
 import { lockNameOf } from '../model/postgres-lock.ts';
 import type { Nanos } from '../model/time.ts';
 import { CLOCK_ERROR, nearlyAll, RECORDING_LAG } from '../model/tolerances.ts';
-import { type Entry, expiryOf, lastWrite, STORE, storedEndOf, storesOf } from './entries.ts';
-import { type Hold, leaseEndAt } from './grant.ts';
+import {
+  type Entry,
+  expiryOf,
+  lastWrite,
+  STORE,
+  storedEndOf,
+  storesOf,
+  wasTakenOver,
+} from './entries.ts';
+import { leaseEndAt } from './grant.ts';
 import { grantedEntriesOf, lastSightingOf, tokenOf } from './held-key.ts';
+import type { Hold } from './hold.ts';
 import { keysWith } from './key-readings.ts';
 import { isRedis } from './quorum.ts';
 import type { RunState } from './run-state.ts';
@@ -85,10 +94,10 @@ export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
 const isFalseExpiryByServerClock = (
   hold: Hold,
   { at, how }: Pick<Loss, 'at' | 'how'>,
-  { begin, faults, turns, traffic, entries }: RunState,
+  { begin, faults, traffic, entries }: RunState,
 ): boolean => {
-  if (how === 'removed' || lockNameOf(turns.of(hold).key)?.form !== 'lease-row') return false;
-  const { process, from, exited } = turns.of(hold);
+  if (how === 'removed' || lockNameOf(hold.turn.key)?.form !== 'lease-row') return false;
+  const { process, from, exited } = hold.turn;
   const wasClockMoved = faults
     .disturbing(process, 'servers', from, at)
     .some(({ kind }) => effectsOf(kind).movesNodeClock);
@@ -206,7 +215,7 @@ const endOf = (entry: Entry, run: RunState): EntryEnd | undefined => {
 
 /** One view for each of the holder's entries that ended before the hold did. */
 const watchedViews = (hold: Hold, run: RunState): View[] => {
-  const { turns, entries, servers } = run;
+  const { entries, servers } = run;
   const granted = grantedEntriesOf(hold, run);
   // The proxy cannot name the author of every entry. If a reading shows the key after all known
   // entries had ended, the hold rests on a grant that is not among them. Their ends then prove no
@@ -214,7 +223,7 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
   const restsOnUnknownEntry =
     hold.grant && granted.every(({ to }) => to < hold.enterAt) && lastSightingOf(hold);
   if (storesOf(granted).size < servers.grantsNeeded || restsOnUnknownEntry) return [];
-  const turn = turns.of(hold);
+  const turn = hold.turn;
   const until = turn.exited?.at ?? entries.end;
   const later = entries
     .ofTurn(turn, hold.enterAt, until)
@@ -292,7 +301,7 @@ const restartOrPromotionViews = (hold: Hold, run: RunState): View[] => {
     }));
 };
 
-const readingViews = (hold: Hold, { begin, holds, faults }: RunState): View[] => {
+const readingViews = (hold: Hold, { begin, grants, faults }: RunState): View[] => {
   const token = tokenOf(hold);
   if (token === undefined) return [];
   /** When each server was last seen with the token. */
@@ -311,8 +320,9 @@ const readingViews = (hold: Hold, { begin, holds, faults }: RunState): View[] =>
     if (lastSeenAt === undefined) return 'absent';
     // Some locks change their value, so a new value may be the holder's too, unless a rival was
     // granted it.
+    const owner = key && grants.withToken(hold.key, key.value)?.contender;
     const isGone =
-      !key || holds.isRivalToken(key.value, hold) || hasRestarted(node, lastSeenAt, at);
+      !key || (owner ?? hold.contender) !== hold.contender || hasRestarted(node, lastSeenAt, at);
     return isGone ? 'gone' : 'unknown';
   };
   return hold.readings.flatMap(({ nodes, from, at, line }) => {
@@ -323,7 +333,7 @@ const readingViews = (hold: Hold, { begin, holds, faults }: RunState): View[] =>
       if (presence === 'own') seenAt.set(node, from);
     }
     // A missing token means nothing unless the lock is known to store its tokens.
-    const isComparable = hold.grant ? holds.storesTokensSince <= line : seenAt.size > 0;
+    const isComparable = hold.grant ? grants.storesTokensSince <= line : seenAt.size > 0;
     return isComparable ? [{ at, line, how: 'missing' as const, servers }] : [];
   });
 };
@@ -379,9 +389,7 @@ const endedWithItsSession = (
 ): boolean => {
   const { contender, grant } = hold;
   // The loss is not normal if the lock has a ttl, or if another contender has stolen it.
-  if (!grant || grant.firstLeaseEnd < NEVER || grant.thefts.some((theft) => theft.at <= at)) {
-    return false;
-  }
+  if (!grant || grant.firstLeaseEnd < NEVER || (entry && wasTakenOver(entry))) return false;
   const wasServerHit = faults
     .disturbing(contender, 'servers', grant.invokedAt, at)
     .some(({ targets }) => targets.some((target) => servers.nodes.includes(target)));

@@ -1,39 +1,40 @@
 /**
  * Everything that is known about a run, as far as its history has been read. The judge's rules
  * consult it, mainly for three things:
- * - Who asked for the lock, and who was in the critical section? `turns` has each attempt, and
- *   `holds` has the proof of each time inside.
- * - What was stored on which server, whose was it, and until when? `entries` knows that where every
- *   change was recorded, and `readings` is the fallback. loss.ts combines both.
+ * - Who asked for the lock, and who was in the critical section? `turns` has each attempt, with its
+ *   grant and its hold.
+ * - Who owned which key on which server, and until when? `entries` knows that, and each query in
+ *   `traffic` has its `meaning`.
  * - What disturbed a process? `faults.disturbing` and `pauses`.
  */
 
-import { type Contract, MUTEX } from '../model/contract.ts';
+import { type Contract, hasOneHolder, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/incarnation.ts';
 import type { RunSubject } from '../model/run-subject.ts';
 import type { Nanos } from '../model/time.ts';
 import { Entries } from './entries.ts';
 import { FaultSpans } from './fault-spans.ts';
+import { type HoldChange, TurnFollower } from './follow-turns.ts';
+import { Grants } from './grants.ts';
 import { rewrittenLeaseEndOf } from './held-key.ts';
-import { type Hold, type HoldChange, Holds } from './holds.ts';
+import type { Hold } from './hold.ts';
+import { Holds } from './holds.ts';
 import { inferTurns } from './inferred/infer-turns.ts';
-import { KeyReadings } from './key-readings.ts';
+import { type KeyReading, KeyReadings } from './key-readings.ts';
 import { LateStarts } from './late-starts.ts';
 import type { LockModel } from './lock-model.ts';
+import { addMeanings } from './meaning.ts';
 import { Pauses } from './pauses.ts';
-import { type AcquireWait, PendingAcquires } from './pending-acquires.ts';
 import { RollCallRecord } from './roll-call.ts';
-import { Rounds } from './rounds.ts';
 import { decodeBegin, type RunDescription, type RunSettings } from './run-description.ts';
 import { ServerState } from './server-state.ts';
 import { StallWaits } from './stall-waits.ts';
+import { type Theft, theftsIn } from './thefts.ts';
 import { Traffic } from './traffic.ts';
 import { Turns } from './turns.ts';
+import { UnwatchedEntries } from './unwatched-entries.ts';
 import { WorkRecord } from './work-record.ts';
-
-/** What one line changed. `waited` is set if a contender stopped waiting for a lock. */
-export type StateChange = HoldChange & { readonly waited?: AcquireWait };
 
 export class RunState implements RunDescription {
   readonly begin: RunSettings;
@@ -43,16 +44,17 @@ export class RunState implements RunDescription {
   readonly faults: FaultSpans;
   readonly pauses = new Pauses();
   readonly servers: ServerState;
-  readonly acquires: PendingAcquires;
+  readonly grants: Grants;
   readonly holds: Holds;
   readonly turns = new Turns();
   /** The jobs of an application. Empty unless the contenders are self-driven. */
   readonly work: WorkRecord;
-  readonly rounds = new Rounds();
   readonly lateStarts = new LateStarts();
   readonly traffic: Traffic;
   readonly entries: Entries;
   readonly readings = new KeyReadings();
+  /** Empty until the last line is read. */
+  thefts: readonly Theft[] = [];
   readonly stallWaits: StallWaits;
   readonly rollCall: RollCallRecord;
   /**
@@ -76,6 +78,8 @@ export class RunState implements RunDescription {
   readonly answeredBefore = new WeakMap<Hold, Nanos>();
   readonly #lastReplyAtByProcess = new Map<string, Nanos>();
   readonly #mayHaveJobs: boolean;
+  readonly #follower = new TurnFollower(this);
+  readonly #unwatchedEntries = new UnwatchedEntries(this);
 
   constructor(firstLine?: Begin) {
     const description = decodeBegin(firstLine);
@@ -92,16 +96,16 @@ export class RunState implements RunDescription {
     this.faults = new FaultSpans(begin.nodes);
     this.work = new WorkRecord(this.faults);
     this.servers = new ServerState(begin, this.faults);
-    this.acquires = new PendingAcquires(begin.ttl);
+    this.grants = new Grants(begin.ttl);
     this.traffic = new Traffic(begin);
     this.entries = new Entries(description, this.traffic, this.pauses);
     this.stallWaits = new StallWaits(description);
     this.rollCall = new RollCallRecord(description);
-    this.holds = new Holds(description, this.faults, this.servers);
+    this.holds = new Holds(begin);
   }
 
   /** @param line its number, from 1 */
-  observe(event: HistoryEvent, line: number): StateChange | undefined {
+  observe(event: HistoryEvent, line: number): HoldChange | undefined {
     if (event.type === 'fault') {
       this.servers.fault(event, this.faults.see(event, line));
     } else if (event.type === 'milestone') {
@@ -109,12 +113,11 @@ export class RunState implements RunDescription {
     } else if (event.type === 'gap') {
       this.pauses.add(event);
     } else if (event.type === 'observed') {
-      this.holds.attach(this.readings.add(event, line));
+      this.#attach(this.readings.add(event, line));
     } else if (event.type === 'kill' && this.#isFinalKill(event)) {
       this.killedAtEnd.set(event.contender, event.at);
     }
     if (this.#provokes(event)) this.provokedLine = Math.min(this.provokedLine, line);
-    this.turns.see(event, line);
     this.lateStarts.see(event, line);
     this.stallWaits.see(event);
     this.rollCall.see(event, line);
@@ -123,15 +126,37 @@ export class RunState implements RunDescription {
     this.traffic.see(event, line);
     this.entries.see(event, line);
     if (event.type === 'change' && event.ttl !== undefined) this.#followRenewal(event);
-    const change = this.holds.observe(event, line);
+    const change = this.#follower.see(event, line);
+    if (this.#needsUnwatchedEntries) this.#unwatchedEntries.see(event, line, change?.granted);
     if (this.subject.kind === 'measured-application') this.#followAnswers(event, change?.opened);
-    const waited = this.acquires.observe(event);
-    return waited ? { ...change, waited } : change;
+    return change;
+  }
+
+  /**
+   * If the preflight did not find the lock on the servers, the keys there are other data. A
+   * self-driven program is judged by its recorded keys all the same.
+   */
+  get hasLockInEntries(): boolean {
+    return !this.subject.isLockNotFound || this.subject.isSelfDriven;
+  }
+
+  /** The answers and readings show an owner only for a lock with one holder that reports its grants. */
+  get #needsUnwatchedEntries(): boolean {
+    return !this.entries.wereWatched && !this.subject.isSelfDriven && hasOneHolder(this.contract);
+  }
+
+  #attach(reading: KeyReading): void {
+    const open = this.holds.open(reading.key);
+    this.grants.attach(reading, open);
+    // A self-driven program has no grants. The key is that of its latest hold, if any.
+    const latest = open.at(-1);
+    if (this.subject.isSelfDriven && latest && reading.from >= latest.enterAt) {
+      latest.readings.push(reading);
+    }
   }
 
   #seeMilestone(event: EventOf<'milestone'>, line: number): void {
     this.servers.milestone(event, line);
-    this.rounds.see(event);
     if (event.what === 'ready') this.readyAt = event.at;
     if (event.what === 'empty') this.emptyAt = event.at;
   }
@@ -146,9 +171,14 @@ export class RunState implements RunDescription {
   finish(at: Nanos): void {
     const { foundLock } = this.subject;
     this.entries.finish(at);
+    if (this.#needsUnwatchedEntries) {
+      for (const entry of this.#unwatchedEntries.finish(at)) this.entries.add(entry);
+    }
     // An application reports no attempts. If the test has detected its lock on the servers, they
     // are reconstructed from its queries.
     if (foundLock) inferTurns(foundLock, this.begin.contenders, this);
+    addMeanings(this);
+    if (this.hasLockInEntries) this.thefts = theftsIn(this);
   }
 
   /** Extends the lease of a holder that has renewed it by writing a new value to its key. */
@@ -158,7 +188,7 @@ export class RunState implements RunDescription {
       // Undefined unless the holder has replaced the value that it was granted.
       const end = rewrittenLeaseEndOf(hold, this);
       if (end !== undefined) {
-        this.holds.renewed(hold.grant, {
+        this.grants.renewed(hold.grant, {
           sentAt: this.traffic.exchange(queryId)?.at ?? at,
           answeredAt: at,
           end,

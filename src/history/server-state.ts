@@ -47,6 +47,8 @@ export class ServerState {
    * run.
    */
   tooFewSince: Nanos | undefined;
+  /** The times without `enoughSince`. */
+  readonly shortages: { readonly from: Nanos; to: Nanos }[] = [];
   readonly #faults: FaultSpans;
 
   constructor(begin: RunSettings, faults: FaultSpans) {
@@ -70,16 +72,6 @@ export class ServerState {
   /** For majority locks: the number of refusals that prevents a grant. */
   get refusalsToBlock(): number | undefined {
     return this.needs === 'majority' ? Math.ceil(this.nodes.length / 2) : undefined;
-  }
-
-  /**
-   * Whether contenders can use the node that was promoted last. A cut of the replication does not
-   * count, since a primary still grants locks then.
-   */
-  get primaryServes(): boolean {
-    const { primary } = this;
-    const faults = this.#faults.lasting.filter(({ kind }) => !effectsOf(kind).cutsReplication);
-    return primary !== undefined && !faults.some((fault) => this.hitBy(fault).includes(primary));
   }
 
   /**
@@ -112,7 +104,11 @@ export class ServerState {
   }
 
   #update(at: Nanos): void {
-    this.enoughSince = this.#areEnoughUntouched() ? (this.enoughSince ?? at) : undefined;
+    const areEnough = this.#areEnoughUntouched();
+    const shortage = this.shortages.at(-1);
+    if (this.enough && !areEnough) this.shortages.push({ from: at, to: NEVER });
+    if (!this.enough && areEnough && shortage) shortage.to = at;
+    this.enoughSince = areEnough ? (this.enoughSince ?? at) : undefined;
     this.tooFewSince = this.#areTooManyStopped() ? (this.tooFewSince ?? at) : undefined;
   }
 

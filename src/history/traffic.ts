@@ -9,6 +9,7 @@ import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { Nanos } from '../model/time.ts';
 import { loneServerFor } from '../model/topology.ts';
+import type { Meaning } from './meaning.ts';
 import { createTraitsReader } from './queries/classify-other.ts';
 import { SpanIndex } from './span-index.ts';
 import { NEVER, type TimeSpan } from './time-span.ts';
@@ -28,6 +29,8 @@ export interface Exchange extends EventOf<'request'>, TimeSpan {
   readonly loneServer?: string | undefined;
   reply?: EventOf<'reply'>;
   readonly changes: Change[];
+  /** What it was for, if it is about the lock. It is known only after the last line. */
+  meaning?: Meaning;
 }
 
 /**

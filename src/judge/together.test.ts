@@ -117,7 +117,7 @@ describe('a late release takes the lock away from its holder', () => {
   it('whichever member it was sent to', async () => {
     const { verdict, outcome } = await judged(released('etcd'));
     expect(verdict).toBe('violated');
-    expect(outcome).toContain("c1 released or extended lock:orders on etcd-1, where it was c2's.");
+    expect(outcome).toContain("c1 deleted lock:orders on etcd-1, and the key was c2's.");
   });
 
   it('and not on a server that has a key of its own', async () => {
@@ -137,6 +137,6 @@ it('what is left behind is seen while a minority is down', async () => {
     .wait(900)
     .observed({ 'etcd-1': 'c1', 'etcd-2': 'c1', 'etcd-3': { error: 'dead' } });
   expect((await judged(story)).checks.find(({ name }) => name === 'residue')?.values).toMatchObject(
-    { left: 2 },
+    { left: 1 },
   );
 });

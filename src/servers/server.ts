@@ -144,7 +144,7 @@ export interface Server extends Connection {
 /**
  * What a server can lose of its data on disk.
  * - `last byte`: the end of its last write, as after a torn write.
- * - `last set`: everything from the last SET on.
+ * - `last set`: everything from the last command on that stores a value, such as SET.
  * - `everything`: all data.
  */
 export const LOSSES = ['last byte', 'last set', 'everything'] as const;

@@ -32,7 +32,7 @@ it('shows how a holder lost its own key, before it deleted that of the next', as
   const { finding, lines } = await findingIn('built-in/late-release.single-plain-del', 'release');
   const [culprit] = finding?.contenders ?? [];
   expect(lines.join('\n')).toMatch(
-    new RegExp(`${culprit} → \\S+ SET .*expires so ${culprit} has lost it.* SET .*DEL`, 's'),
+    new RegExp(`${culprit} → \\S+ asks: SET .*expires so ${culprit} has lost it.* SET .*DEL`, 's'),
   );
 });
 
@@ -81,7 +81,7 @@ it.each<[string, CheckName, RegExp]>([
   [
     'custom/bullmq-closing-unrenewed',
     'mutual-exclusion',
-    /b4cd4b returned a list, and it has \S+:5:lock$/,
+    /asks for \S+ returned a list, and it has \S+:5:lock$/,
   ],
   ['custom/job-done-twice', 'delivery', /script 878b56/],
   ['custom/job-repeated-after-crash', 'delivery', /FOR UPDATE SKIP LOCKED/],

@@ -14,7 +14,7 @@ interface Mutant {
 }
 
 /** The mutants of their duties cover these checks. */
-const FAIL_ONLY_BY_BREACH: readonly string[] = ['delivery', 'data'];
+const FAIL_ONLY_BY_BREACH: readonly string[] = ['delivery', 'data', 'release'];
 
 export const MUTANTS: readonly Mutant[] = [
   ...Object.keys(DUTIES).map((duty) => ({

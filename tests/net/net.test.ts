@@ -42,12 +42,11 @@ const OF_MECHANISMS = PAIRS.filter(isMechanism).map(({ scenario, lock }) =>
   nameOf({ scenario: scenario.name, lock }),
 );
 /**
- * No other verdict of the default check depends on the checks `grant`, `release`, `thresholds`,
+ * No other verdict of the default check depends on the checks `grant`, `thresholds`,
  * `continuity` and `fencing` alone.
  */
 const NEEDED_BY_MUTANTS = [
   'before-the-tap/waiter-dies-early.etcd-service',
-  'before-the-tap/late-release.single-plain-del',
   'before-the-tap/retry-storm-fixed.redlock-reacquire',
   'built-in/lost-connection.postgres-session-reconnected',
   'built-in/baseline.consul-lock-index',

@@ -19,7 +19,7 @@ import { type Entry, releaseOf, renewalShapesOf } from '../entries.ts';
 import { countBefore, SpanIndex } from '../span-index.ts';
 import { type Moment, NEVER } from '../time-span.ts';
 import { type Exchange, shapesOf } from '../traffic.ts';
-import { type HeldTurn, type Turn, wasHeld } from '../turns.ts';
+import { type HeldTurn, type Turn, wasHeld } from '../turn.ts';
 import { type Attempt, attemptsIn, settledAt } from './attempts.ts';
 import {
   activitiesOf,

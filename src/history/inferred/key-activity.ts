@@ -7,7 +7,8 @@ import type { Entries, Entry } from '../entries.ts';
 import { countBefore } from '../span-index.ts';
 import { NEVER } from '../time-span.ts';
 import type { Exchange, Traffic } from '../traffic.ts';
-import type { HeldTurn, Turns } from '../turns.ts';
+import type { HeldTurn } from '../turn.ts';
+import type { Turns } from '../turns.ts';
 
 /** What one process did about one key, in the order of time. */
 export interface KeyActivity {

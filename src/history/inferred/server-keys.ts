@@ -11,7 +11,7 @@ import type { FoundLock } from '../../model/found-lock.ts';
 import { namingsIn } from '../../model/job-lock.ts';
 import { BACKOFF, RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Entry, endedWithoutQuery } from '../entries.ts';
-import type { HeldTurn } from '../turns.ts';
+import type { HeldTurn } from '../turn.ts';
 import type { Evidence } from './key-activity.ts';
 
 export const serverKeysOf = (

@@ -4,7 +4,7 @@
  * ended a holder's lock, as the deletion of its key does.
  */
 
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { Turns } from '../../history/turns.ts';
 import type { Breach } from '../../model/duty.ts';
 import { BREACHES } from '../../model/failures.ts';
@@ -22,9 +22,9 @@ const endedLockOf = (
   hold: Hold,
   next: Hold,
   { breach, contenders }: Finding,
-  turns: Turns,
+  _turns: Turns,
 ): boolean => {
-  const { asker, isInferred, from } = turns.of(hold);
+  const { asker, isInferred, from } = hold.turn;
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
   // The proof of this breach is a shutdown signal and the end of the lock, so it may have no faulty
   // query whose time could be checked.
@@ -46,7 +46,7 @@ export const breachBehind = (
   turns: Turns,
 ): Finding | undefined =>
   breaches.find((finding) => {
-    if (!finding.breach || finding.key !== turns.of(inside).key) return false;
+    if (!finding.breach || finding.key !== inside.turn.key) return false;
     const holds = [inside, entering];
     return isUngranted(finding.breach)
       ? holds.some(({ enterLine }) => finding.lines.includes(enterLine))

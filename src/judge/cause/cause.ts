@@ -7,12 +7,14 @@
  */
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
-import { type Hold, leaseEndAt } from '../../history/holds.ts';
+import { leaseEndAt } from '../../history/grant.ts';
+import type { Hold } from '../../history/hold.ts';
 import { lapseOf, timedExpiryOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { millisToNanos, type Nanos } from '../../model/time.ts';
 import {
   ASSUMED_LEASE,
@@ -283,16 +285,16 @@ const freezeBefore = (lostAt: Nanos, grantedAt: Nanos, run: RunState): FaultSpan
 const deletionOf = ({ earlier, later }: Holders, { keyThefts }: Facts): KeyTheft | undefined =>
   keyThefts.find(
     ({ victim, extended, at, nodes }) =>
-      victim === earlier.grant &&
+      victim === earlier.hold &&
       !extended &&
       at <= later.grant.okAt &&
-      (later.nodes.size === 0 || nodes.some((node) => later.nodes.has(node))),
+      (later.nodes.size === 0 || nodes.length === 0 || nodes.some((node) => later.nodes.has(node))),
   );
 
 /** A theft of the later holder's key, or another contender's extension of the earlier holder's. */
 const otherTheftOf = ({ earlier, later }: Holders, { keyThefts }: Facts): KeyTheft | undefined =>
   keyThefts.find(
-    ({ victim, extended }) => victim === later.grant || (victim === earlier.grant && extended),
+    ({ victim, extended }) => victim === later.hold || (victim === earlier.hold && extended),
   );
 
 /** The cause of an overlap in which both leases were running. */
@@ -310,7 +312,11 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
   const { contender, key, okAt } = earlier.grant;
   const theft = facts.keyThefts.find(
     ({ thief, extended, victim, at }) =>
-      extended && thief === contender && victim.key === key && at > okAt && at < later.grant.okAt,
+      extended &&
+      thief === processOf(contender) &&
+      victim.key === key &&
+      at > okAt &&
+      at < later.grant.okAt,
   );
   if (theft) return { kind: 'stolen-key', theft };
   return keyFate ?? causeFromCircumstances(holders, facts);

@@ -5,7 +5,7 @@
  */
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { canEndLeases, effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';

@@ -5,33 +5,29 @@
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import { leaseOf } from '../../history/held-key.ts';
-import type { Grant, Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import { lastSeenAlive } from '../../history/loss.ts';
+import { isFor } from '../../history/meaning.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Promotion } from '../../history/server-state.ts';
+import { directThefts } from '../../history/thefts.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import { UngrantedEntries } from './ungranted-entries.ts';
 
-/**
- * A release or an extension that hit another contender's key. The record has one `Theft` for each
- * server, and this joins those of one query.
- */
+/** A release or an extension that hit another contender's key, on one server or on several. */
 export interface KeyTheft {
   readonly thief: string;
   /** The query was an extension, and not a release. */
   readonly extended: boolean;
-  readonly victim: Grant;
-  readonly nodes: string[];
+  readonly victim: Hold;
+  readonly nodes: readonly string[];
   readonly at: Nanos;
-  readonly line: number;
 }
 
 export class Facts {
   readonly run: RunState;
   readonly ungrantedEntries: UngrantedEntries;
-  #keyThefts: KeyTheft[] | undefined;
   #renews: boolean | undefined;
 
   constructor(run: RunState) {
@@ -39,17 +35,21 @@ export class Facts {
     this.ungrantedEntries = new UngrantedEntries(run);
   }
 
-  /** In the order of the history. The thefts of one query have the same line. */
+  /** In the order of time. */
   get keyThefts(): readonly KeyTheft[] {
-    if (this.#keyThefts) return this.#keyThefts;
-    const joined: KeyTheft[] = [];
-    for (const { owner: victim, node, ...theft } of this.run.holds.thefts) {
-      const last = joined.at(-1);
-      if (last?.line === theft.line && last.victim === victim) last.nodes.push(node);
-      else joined.push({ ...theft, victim, nodes: [node] });
-    }
-    this.#keyThefts = joined;
-    return joined;
+    const alike = Map.groupBy(
+      directThefts(this.run).sort((one, other) => one.change.at - other.change.at),
+      ({ thief, victim, what }) => `${thief} ${what} ${victim.entered.line}`,
+    );
+    return [...alike.values()].flatMap((ofOne) =>
+      ofOne.slice(0, 1).map(({ thief, what, victim, change }) => ({
+        thief,
+        extended: what === 'renewed',
+        victim: victim.hold,
+        nodes: [...new Set(ofOne.flatMap(({ change }) => change.node ?? []))],
+        at: change.at,
+      })),
+    );
   }
 
   get faults(): readonly FaultSpan[] {
@@ -65,14 +65,17 @@ export class Facts {
    */
   get renews(): boolean {
     const { run } = this;
-    // There are three signs: the lock reported an extension, the test saw the key after its first
-    // lease had ended, or the recorded changes of the key include a renewal.
+    // Without a watch, the lock must have reported an extension, or a reading must have shown the
+    // key after its first lease had ended.
     const wasRenewed = (hold: Hold): boolean =>
-      (hold.grant !== undefined &&
-        (hold.grant.extensions.length > 0 ||
-          lastSeenAlive(hold, run) > hold.grant.firstLeaseEnd)) ||
-      (leaseOf(hold, run)?.renewals.length ?? 0) > 0;
-    this.#renews ??= run.lock.renews || run.holds.all.some(wasRenewed);
+      hold.grant !== undefined &&
+      (hold.grant.extensions.length > 0 || lastSeenAlive(hold, run) > hold.grant.firstLeaseEnd);
+    const isWatched = run.entries.all.some(({ created }) => created.exchange && !created.ephemeral);
+    this.#renews ??=
+      run.lock.renews ||
+      (isWatched
+        ? run.traffic.all.some((query) => isFor('renew', query))
+        : run.holds.all.some(wasRenewed));
     return this.#renews;
   }
 

@@ -4,7 +4,7 @@
  * counts such overlaps as a limit of every lease, and not as a bug.
  */
 
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { millisToNanos } from '../../model/time.ts';
 import { leastRemaining } from '../../model/tolerances.ts';

@@ -5,8 +5,9 @@
 
 import { storesOf } from '../../history/entries.ts';
 import { linksOf } from '../../history/fault-spans.ts';
+import type { Grant } from '../../history/grant.ts';
 import { entriesSetByAcquire } from '../../history/granted-entries.ts';
-import type { Grant, Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { KeyReading } from '../../history/key-readings.ts';
 import { hasKey, isEmpty } from '../../history/key-readings.ts';
 import { NEVER } from '../../history/time-span.ts';

@@ -6,7 +6,7 @@
  * the cause.
  */
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import { leaseEndWith } from '../../history/holds.ts';
+import { leaseEndWith } from '../../history/grant.ts';
 import { isRedis } from '../../history/quorum.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';

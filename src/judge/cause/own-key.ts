@@ -4,7 +4,7 @@
  * may then be the key of the holder before or after.
  */
 
-import type { Grant } from '../../history/holds.ts';
+import type { Grant } from '../../history/grant.ts';
 import { hasKey, isStored, type KeyReading } from '../../history/key-readings.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
@@ -13,9 +13,9 @@ import { CLOCK_ERROR } from '../../model/tolerances.ts';
 
 export type KeyTest = (reading: KeyReading, node: string) => boolean;
 
-export const ownKeyTestOf = (grant: Grant, { holds }: RunState): KeyTest => {
+export const ownKeyTestOf = (grant: Grant, { grants }: RunState): KeyTest => {
   const { key, token, okLine, firstLeaseEnd } = grant;
-  const alike = holds.grants.filter((other) => other.key === key && other.token === token);
+  const alike = grants.all.filter((other) => other.key === key && other.token === token);
   // A server stores a key before its holder reports the grant, so the attempt's start counts.
   const nextStart = alike.find((other) => other.okLine > okLine)?.start ?? NEVER;
   // A replica that has missed a release keeps the previous key, which expires earlier.

@@ -6,7 +6,7 @@
  */
 
 import { leaseOf } from '../../history/held-key.ts';
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';

@@ -147,7 +147,7 @@ const mayBeExiting = (
   { run }: Facts,
 ): boolean =>
   run.faults.shutdownOf(processOf(inside.contender), entering.enterAt) !== undefined &&
-  run.turns.of(inside).exited?.how !== 'done';
+  inside.turn.exited?.how !== 'done';
 
 const isOverlapProved = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   if (mayBeExiting(finding, facts)) return false;

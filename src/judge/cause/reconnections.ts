@@ -4,7 +4,7 @@
  * and a client that reconnects does not get it back.
  */
 
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { processOf } from '../../model/incarnation.ts';

@@ -4,7 +4,7 @@
  */
 
 import { grantedEntriesOf } from '../../history/held-key.ts';
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { ChangeKind } from '../../model/conversation.ts';
 import type { Nanos } from '../../model/time.ts';

@@ -7,7 +7,8 @@
  * grant. So the class follows grants, promotions and demotions, to rule that out.
  */
 
-import type { Grant, Hold } from '../../history/holds.ts';
+import type { Grant } from '../../history/grant.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';

@@ -7,7 +7,7 @@
  * leases were running (`split-brain`), a fault must have changed the servers.
  */
 
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { canEndLeases, effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -47,7 +47,7 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   const { class: overlapClass, cause, overlap } = finding;
   const holds = [overlap.inside, overlap.entering];
   // The test provokes an overrun by making the work outlast the lease, so that counts like a fault.
-  if (overlapClass === 'overrun' && (facts.run.begin.longWork || wasProlonged(overlap, facts)))
+  if (overlapClass === 'overrun' && (facts.run.begin.longWork || wasProlonged(overlap)))
     return true;
   // To treat an error as a grant is the program's own mistake, even if a fault caused that error.
   if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) {
@@ -69,8 +69,8 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
 };
 
 /** Whether the test was keeping the first holder inside when the second entered. */
-const wasProlonged = ({ inside, entering }: Overlap, { run }: Facts): boolean => {
-  const { detained } = run.turns.of(inside);
+const wasProlonged = ({ inside, entering }: Overlap): boolean => {
+  const { detained } = inside.turn;
   return (
     detained !== undefined && detained.from <= entering.enterAt && entering.enterAt <= detained.to
   );

@@ -7,18 +7,18 @@
 import type { RunState } from '../../history/run-state.ts';
 import { Liveness } from './availability/liveness.ts';
 import { LostSignal } from './availability/lost-signal.ts';
-import { Residue } from './availability/residue.ts';
+import { residueCheck } from './availability/residue.ts';
 import { ThresholdsCheck } from './availability/thresholds.ts';
 import type { Checker } from './checker.ts';
 import { Coverage } from './coverage/coverage.ts';
 import { MutualExclusion } from './overlap/mutual-exclusion.ts';
-import { ContinuityCheck } from './safety/continuity.ts';
+import { continuityCheck } from './safety/continuity.ts';
 import { FencingCheck } from './safety/fencing.ts';
 import { GrantCheck } from './safety/grant.ts';
 import { Headcount } from './safety/headcount.ts';
 import { LedgerCheck } from './safety/ledger.ts';
 import { OncePer } from './safety/once-per.ts';
-import { ReleaseCheck } from './safety/release.ts';
+import { releaseCheck } from './safety/release.ts';
 import { callTokensCheck } from './safety/safeguards.ts';
 
 /** `jobCheckers`: further checks for an application that processes a queue of jobs. */
@@ -35,9 +35,9 @@ export const createCheckers = (
   // read from its calls to the test.
   run.subject.holdsAreCalls ? callTokensCheck(run) : new FencingCheck(),
   new GrantCheck(run),
-  new ContinuityCheck(run),
-  new ReleaseCheck(run),
-  new Residue(run),
+  continuityCheck(run),
+  releaseCheck(run),
+  residueCheck(run),
   new Liveness(run),
   new LostSignal(run),
   new ThresholdsCheck(run),

@@ -4,8 +4,9 @@
  *
  * Checkers are pure, with no clock and no I/O, so the same history always gets the same verdict.
  */
-import type { Grant, Hold, InvokedOperation } from '../../history/holds.ts';
-import type { AcquireWait } from '../../history/pending-acquires.ts';
+import type { Grant } from '../../history/grant.ts';
+import type { Hold } from '../../history/hold.ts';
+import type { InvokedOperation } from '../../history/pending-operations.ts';
 import type { EventOf, HistoryEvent, OperationKind } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, CompleteCheckResult } from '../../model/verdict.ts';
@@ -40,11 +41,6 @@ export type Handlers = { readonly [K in LineKind]?: Handler<LineOf<K>> } & {
   /** A hold has begun. */
   readonly opened?: Handler<Hold>;
   readonly granted?: Handler<Grant>;
-  /**
-   * A contender stopped waiting for a lock. Waits that the file leaves open are dispatched after
-   * the last line.
-   */
-  readonly waited?: Handler<AcquireWait>;
   /**
    * Dispatched after the last line, for each operation without an outcome. Open holds are
    * dispatched as `closed` then.

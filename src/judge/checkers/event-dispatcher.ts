@@ -3,7 +3,8 @@
  * `RunState`, and then calls the handlers that subscribed to that kind of line, or to what the line
  * changed, such as the start of a hold. checker.ts lists the possible subscriptions.
  */
-import type { RunState, StateChange } from '../../history/run-state.ts';
+import type { HoldChange } from '../../history/follow-turns.ts';
+import type { RunState } from '../../history/run-state.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from './checker.ts';
@@ -57,22 +58,19 @@ export class EventDispatcher {
     this.#call(isOperation ? `${event.type} ${event.f}` : event.type, event, line);
   }
 
-  #dispatchChange({ closed = [], opened, granted, waited }: StateChange, line: number): void {
+  #dispatchChange({ closed = [], opened, granted }: HoldChange, line: number): void {
     for (const hold of closed) this.#call('closed', hold, line);
     if (opened) this.#call('opened', opened, line);
     if (granted) this.#call('granted', granted, line);
-    if (waited) this.#call('waited', waited, line);
   }
 
   /**
-   * Call it after the last line. It dispatches the holds, operations and waits that are still open.
+   * Call it after the last line. It dispatches the holds and operations that are still open.
    */
   end(line: number): void {
     this.#run.finish(this.lastAt);
-    const { holds, operations } = this.#run.holds.unfinished();
-    for (const hold of holds) this.#call('closed', hold, line);
-    for (const operation of operations) this.#call('unanswered', operation, line);
-    for (const wait of this.#run.acquires.remaining(this.lastAt)) this.#call('waited', wait, line);
+    for (const hold of this.#run.holds.unfinished) this.#call('closed', hold, line);
+    for (const operation of this.#run.grants.unanswered) this.#call('unanswered', operation, line);
   }
 
   #call(kind: string, subject: unknown, line: number): void {

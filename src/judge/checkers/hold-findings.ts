@@ -4,7 +4,8 @@
  * the fields of `Finding`.
  */
 
-import type { Grant, Hold } from '../../history/holds.ts';
+import type { Grant } from '../../history/grant.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { Loss } from '../../history/loss.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';

@@ -4,7 +4,7 @@
  * its lease by itself.
  */
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 

@@ -11,14 +11,17 @@ import { EventDispatcher } from './event-dispatcher.ts';
 
 /** `begin`: fields that replace those of the first line. `before`: the results of other checks. */
 export const runChecker = (
-  Check: new (run: RunState) => Checker,
+  Check: (new (run: RunState) => Checker) | ((run: RunState) => Checker),
   events: readonly HistoryEvent[],
   begin: Partial<Begin> = {},
   before: readonly CheckResult[] = [],
 ): CheckResult => {
   const deciding = arrangementOf(begin.topology ?? '');
   const run = new RunState({ ...(events[0] as Begin), ...(deciding && { deciding }), ...begin });
-  const checker = new Check(run);
+  // Only a class has a prototype, since the functions that create checkers are arrows.
+  const checker: Checker = Check.prototype
+    ? Reflect.construct(Check, [run])
+    : (Check as (run: RunState) => Checker)(run);
   const dispatcher = new EventDispatcher(run);
   dispatcher.add(checker.on);
   for (const [index, event] of events.entries()) dispatcher.dispatch(event, index + 1);

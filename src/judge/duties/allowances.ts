@@ -9,7 +9,7 @@ import { type FaultSpan, linksOf } from '../../history/fault-spans.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
-import type { Turn } from '../../history/turns.ts';
+import type { Turn } from '../../history/turn.ts';
 import { belongsToSession, lockNameOf } from '../../model/postgres-lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
@@ -101,3 +101,10 @@ export const workedOnAfter = (
  */
 export const isWatched = (key: string, { begin: { keys } }: RunState): boolean =>
   keys.length === 0 || keys.includes(key);
+
+/**
+ * Whether a query may concern the lock, for example by acquiring or releasing it. A `burst` counts,
+ * because the proxy cannot tell what it says.
+ */
+export const mayConcernLock = ({ topic }: Exchange): boolean =>
+  topic === 'lock' || topic === 'burst';

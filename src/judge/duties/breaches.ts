@@ -8,11 +8,13 @@
 
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
+import type { Wait } from '../../history/waits.ts';
 import { BREACHES, isSafetyCheck } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { stayHealthy } from './behaviour/healthy-holder.ts';
 import { keepNamesApart } from './behaviour/other-name.ts';
+import { freeAfterRelease } from './behaviour/still-held.ts';
 import { takeOverInTime } from './behaviour/takeover.ts';
 import { keptByConnection, sharedSession } from './connection-locks.ts';
 import { enterOnlyOnGrant } from './enter-on-grant.ts';
@@ -21,13 +23,14 @@ import { heedRefusal } from './heed-refusal.ts';
 import { hungInstance } from './hung-instance.ts';
 import { keepIt } from './keep.ts';
 import { letGo } from './let-go.ts';
-import { lossesIn } from './losses.ts';
+import { type Losses, lossesIn } from './losses.ts';
 import { type Accusation, findingOf } from './proof.ts';
 import { renewAfterFailover } from './renew-after-failover.ts';
 import { keepThroughShutdown } from './shutdown.ts';
 import { stallsIn } from './stalls.ts';
 import { startWithoutServer } from './start-up.ts';
 import { stepDownInTime } from './step-down.ts';
+import { skipTakenServers } from './taken-minority.ts';
 import { touchOnlyYourOwn } from './touch-own.ts';
 import { useMajority } from './unused-majority.ts';
 import { wakeUp } from './wake-up.ts';
@@ -47,29 +50,20 @@ const hasWrongClock = (
 
 type DutyResults = Iterable<Accusation | undefined>;
 
-/**
- * The duties that need a record of the changes on the servers. Their breaches name the query at
- * fault.
- */
-const recordedDuties = (run: RunState): DutyResults[] => {
-  // If the preflight did not find the lock on the servers, the keys that change there are other
-  // data. A self-driven program is judged by its recorded keys all the same.
-  const isLockElsewhere = run.subject.isLockNotFound && !run.subject.isSelfDriven;
-  if (!run.entries.wereWatched || isLockElsewhere) return [];
-  const losses = lossesIn(run);
-  const stalls = stallsIn(run);
+/** The duties that need every change on the servers. Their breaches name the query at fault. */
+const recordedDuties = (run: RunState, losses: Losses, stalls: readonly Wait[]): DutyResults[] => {
   // If a connection has kept its lock, `letGo` is skipped, because it could report the same
   // leftover lock under another name.
   const connectionLeak = keptByConnection(run);
   return [
     enterOnlyOnGrant(run),
-    touchOnlyYourOwn(run),
     heedRefusal(run, losses),
     keepIt(run, losses.watched),
     renewAfterFailover(run),
     connectionLeak ? [connectionLeak] : letGo(run, stalls),
     wakeUp(run, stalls),
     useMajority(run),
+    skipTakenServers(run),
   ];
 };
 
@@ -79,8 +73,11 @@ const recordedDuties = (run: RunState): DutyResults[] => {
  * lock names also looks like the deletion of a foreign key, and a delayed takeover like a stall.
  */
 export const breachesIn = (run: RunState): Finding[] => {
+  const isWatched = run.entries.wereWatched && run.hasLockInEntries;
+  const losses = isWatched ? lossesIn(run) : { watched: [], unreported: [] };
+  const stalls = stallsIn(run);
   const tiers = [
-    // Bugs that the test provoked on purpose, so that their cause is known.
+    // Bugs whose cause shows in a comparison of holds, or in the one event that came before.
     [
       keepNamesApart(run),
       takeOverInTime(run),
@@ -88,9 +85,14 @@ export const breachesIn = (run: RunState): Finding[] => {
       letGoAfterFailure(run),
       startWithoutServer(run),
     ],
-    recordedDuties(run),
+    [touchOnlyYourOwn(run), ...(isWatched ? recordedDuties(run, losses, stalls) : [])],
     // Bugs that are inferred from behaviour, where the servers' record shows no query at fault.
-    [sharedSession(run), stayHealthy(run), stepDownInTime(run)],
+    [
+      sharedSession(run),
+      stayHealthy(run, losses.watched),
+      freeAfterRelease(run, stalls),
+      stepDownInTime(run),
+    ],
   ];
   const breaches =
     tiers.map((duties) => findingsOf(duties, run)).find(({ length }) => length > 0) ?? [];

@@ -10,7 +10,7 @@ import type { Entry } from '../../history/entries.ts';
 import { isPostgres } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { HeldTurn, Turn } from '../../history/turns.ts';
+import type { HeldTurn, Turn } from '../../history/turn.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { span } from '../../model/phrases.ts';
 import { lockNameOf } from '../../model/postgres-lock.ts';

@@ -7,11 +7,11 @@
 import type { Entry } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { Turn } from '../../history/turns.ts';
+import type { Turn } from '../../history/turn.ts';
+import type { Wait } from '../../history/waits.ts';
 import { list, span } from '../../model/phrases.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Accusation, changeLine, exchangeLine } from './proof.ts';
-import type { Stall } from './stalls.ts';
 
 interface Waiter {
   readonly turn: Turn;
@@ -28,7 +28,7 @@ const locationOf = ({ node, created }: Entry): string => `${node} ${created.key}
 
 /** Undefined if the waiters form no cycle. */
 export const deadlockIn = (
-  { from, to, turns: [{ key, process }] }: Stall,
+  { from, to, turns: [{ key, process }] }: Wait,
   run: RunState,
 ): Accusation | undefined => {
   // A correct waiter may leave a free lock alone for `longestWait`, and for as long as its process

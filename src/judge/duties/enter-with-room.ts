@@ -8,7 +8,7 @@ import { storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
-import type { HeldTurn } from '../../history/turns.ts';
+import type { HeldTurn } from '../../history/turn.ts';
 import { blockersOf } from '../../model/contract.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { list } from '../../model/phrases.ts';

@@ -5,11 +5,12 @@
  */
 
 import type { Entry } from '../../history/entries.ts';
-import { renewalShapesOf, storesOf } from '../../history/entries.ts';
+import { storesOf } from '../../history/entries.ts';
+import { isFor } from '../../history/meaning.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import { type Exchange, shapesOf } from '../../history/traffic.ts';
-import { type HeldTurn, type Turn, wasHeld } from '../../history/turns.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import { type HeldTurn, type Turn, wasHeld } from '../../history/turn.ts';
 import { namesKey } from '../../model/conversation.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -111,23 +112,6 @@ const twoIgnoredRenewals = (
     : undefined;
 };
 
-type IsRenewal = (exchange: Exchange) => boolean;
-
-/**
- * Returns a function that recognises renewals by their shape. The shapes are learnt from renewals
- * that succeeded. If none did in this run, a renewal is a refused query that sets an expiry, and
- * whose shape never created or removed an entry.
- */
-const renewalRecogniser = ({ entries, subject }: RunState): IsRenewal => {
-  // The shapes that acquire the lock are excluded. Such a script may also set an expiry, and
-  // another thread of an application may be sending it.
-  const renewalShapes = renewalShapesOf(entries.all, subject.foundLock?.acquires);
-  if (renewalShapes.size > 0) return ({ shape }) => renewalShapes.has(shape);
-  const otherShapes = shapesOf(entries.all.flatMap(({ created, ended }) => [created, ended]));
-  return ({ shape, setsExpiry, reply }) =>
-    setsExpiry === true && !otherShapes.has(shape) && reply?.refused === true;
-};
-
 /**
  * A job ends by itself, but a leader that ignores one refusal leads forever. So for a leader on a
  * single store, one refused renewal is enough evidence.
@@ -144,11 +128,7 @@ const overstayAfter = (renewal: Exchange, turn: HeldTurn, run: RunState): Nanos 
  * The holder had lost its key, and worked on although its renewals changed nothing, or succeeded on
  * only a minority of the servers.
  */
-const ignoredRefusal = (
-  loss: WatchedLoss,
-  isRenewal: IsRenewal,
-  run: RunState,
-): Accusation | undefined => {
+const ignoredRefusal = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
   const { turn, change } = loss;
   const { asker, process, key, exited } = turn;
   const { stores } = run.entries;
@@ -170,7 +150,7 @@ const ignoredRefusal = (
       (exchange) =>
         exchange.reply &&
         !exchange.reply.error &&
-        isRenewal(exchange) &&
+        isFor('renew', exchange) &&
         (hasOneLock || namesKey(exchange, key)),
     );
   const pairsByServer = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
@@ -229,11 +209,9 @@ export function* heedRefusal(
   run: RunState,
   { watched, unreported }: Losses,
 ): Generator<Accusation | undefined> {
-  const isRenewal = renewalRecogniser(run);
   for (const loss of watched) {
     if (loss.turn.wasRefusedExtension || loss.change.by === loss.turn.process) continue;
-    yield silentRetake(loss.turn, changeLine(loss.change), run) ??
-      ignoredRefusal(loss, isRenewal, run);
+    yield silentRetake(loss.turn, changeLine(loss.change), run) ?? ignoredRefusal(loss, run);
   }
   for (const { turn, at, line, without } of unreported) {
     if (!turn.wasRefusedExtension) {

@@ -8,7 +8,7 @@
 import { type Entry, renewalsOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { HeldTurn } from '../../history/turns.ts';
+import { type HeldTurn, reportsItsAttempt } from '../../history/turn.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { millisToNanos } from '../../model/time.ts';
@@ -49,10 +49,9 @@ const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | un
   }
   // The query can be taken for a renewal only if nothing else explains it, such as another attempt
   // or a reconnect. That needs a program that reports its attempts.
-  const reportsAttempts = turn.asked !== undefined && !turn.isInferred;
   const isOnlyTurn = run.turns.ofOwner(entry, entered.at, exited.at).length === 1;
   const wasDisconnected = run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0;
-  if (!reportsAttempts || !isOnlyTurn || wasDisconnected) return undefined;
+  if (!reportsItsAttempt(turn) || !isOnlyTurn || wasDisconnected) return undefined;
   // A short lease may end before the hold begins, and the queries until then are attempts.
   const since = Math.max(entry.ended.earliestAt, entered.at);
   return run.traffic

@@ -5,10 +5,10 @@
 
 import { lastWrite, renewalsOf } from '../../history/entries.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import type { Hold } from '../../history/grant.ts';
+import type { Hold } from '../../history/hold.ts';
 import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { Turn } from '../../history/turns.ts';
+import { reportsItsAttempt, type Turn } from '../../history/turn.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import { OUTPUT_DELAY, REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
@@ -23,9 +23,6 @@ import {
   enterLine,
   exchangeLine,
 } from './proof.ts';
-
-const reportsItsAttempts = ({ asked, isInferred }: Turn): boolean =>
-  asked !== undefined && !isInferred;
 
 /**
  * Whether faults hit only a minority of the servers during the hold, and did not hold up the
@@ -69,7 +66,7 @@ const workedOnUnaware = ({ turn, change }: WatchedLoss, run: RunState): boolean 
   // A lock may give its key up when it cannot renew it, if it tells its holder at once. Without a
   // fault of the holder or the servers, it has no reason to give the key up.
   const isUnprovoked =
-    reportsItsAttempts(turn) &&
+    reportsItsAttempt(turn) &&
     run.faults.disturbing(turn.process, 'servers', turn.from, change.at).length === 0;
   // The holder normally gets time to stop after its lock has signalled the loss. But if the holder
   // reported a further renewal, or finished its work, it got no such signal. Then only the
@@ -116,7 +113,7 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   if (!isOwnDeletion || mayPrecedeHold || mayFollowHold) return undefined;
   if (mayBeSiblingsRelease(loss, run)) return undefined;
   const wasHolderUnaware = workedOnUnaware(loss, run);
-  if (!wasHolderUnaware && !(reportsItsAttempts(turn) && metMinorityFault(loss, run)))
+  if (!wasHolderUnaware && !(reportsItsAttempt(turn) && metMinorityFault(loss, run)))
     return undefined;
   return {
     name: 'continuity:early-release',
@@ -141,7 +138,7 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
  * free then.
  */
 const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
-  const turn = run.turns.of(hold);
+  const turn = hold.turn;
   const { asker, process, key, from, entered, asked } = turn;
   const entry = lossOf(hold, run)?.entry;
   const removal = entry?.ended;

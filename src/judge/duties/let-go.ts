@@ -12,10 +12,11 @@ import {
   storesOf,
   wasTakenOver,
 } from '../../history/entries.ts';
+import { isFor } from '../../history/meaning.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Exchange } from '../../history/traffic.ts';
-import { type HeldTurn, type Turn, wasHeld } from '../../history/turns.ts';
+import { type HeldTurn, type Turn, wasHeld } from '../../history/turn.ts';
+import type { Wait } from '../../history/waits.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { span } from '../../model/phrases.ts';
@@ -30,7 +31,6 @@ import {
   endLine,
   exchangeLine,
 } from './proof.ts';
-import type { Stall } from './stalls.ts';
 import { unnoticedGrant } from './unnoticed-grant.ts';
 
 /** The turns of the entry's owner that were under way when it was created. */
@@ -110,7 +110,7 @@ const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
 };
 
 /** The entry was made for an attempt that is over, or its owner has queued again behind it. */
-const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean => {
+const isAbandoned = (entry: Entry, { from, to }: Wait, run: RunState): boolean => {
   const creatingTurns = creatingTurnsOf(entry, run);
   const hasNewerOwnEntry = run.entries
     .ofKey(entry.key, to)
@@ -140,7 +140,7 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
  * Whether the stall ended because the entry's session got no heartbeat and timed out, as it should.
  * That may take longer than one lease, since a newly elected server starts every lease anew.
  */
-const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunState): boolean =>
+const hasTimedOut = (entry: Entry, { from, to }: Wait, { lock, traffic }: RunState): boolean =>
   lock.timeout !== undefined &&
   endedWithoutQuery(entry) &&
   entry.to <= to + RECORDING_LAG &&
@@ -150,7 +150,7 @@ const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunSt
  * The entry that kept the waiter out for the whole stall. Undefined if the stall was no longer than
  * a dead owner's lock may last, or if too few servers had such an entry.
  */
-const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
+const blockingEntryOf = (stall: Wait, run: RunState): Entry | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
   const pausedFor = run.pauses.timePausedWithProxy(waiter.process, from, to);
@@ -174,7 +174,7 @@ const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
  * since some waiters take over a key that has not changed for a while. So the waiter must have been
  * kept out for as long as the test waited, and must not have taken the key over afterwards.
  */
-const isEndless = (entry: Entry, { from, to, turns: [waiter] }: Stall, run: RunState): boolean => {
+const isEndless = (entry: Entry, { from, to, turns: [waiter] }: Wait, run: RunState): boolean => {
   if (entry.created.ephemeral || lastWrite(entry, to).ttl !== undefined) return false;
   // The test may never give up on an application, which can go on with other keys. So for an
   // application, the stall alone is enough.
@@ -186,7 +186,7 @@ const isEndless = (entry: Entry, { from, to, turns: [waiter] }: Stall, run: RunS
  * A stall was caused by an entry that never expires, or that a live session keeps although nobody
  * uses it.
  */
-const blockingLeftover = (stall: Stall, run: RunState): Accusation | undefined => {
+const blockingLeftover = (stall: Wait, run: RunState): Accusation | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
   const entry = blockingEntryOf(stall, run);
@@ -290,11 +290,6 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const released = ownEntries.find(
     ({ ended, from }) => from < exited.at && ended?.what === 'deleted' && ended.by === process,
   )?.ended;
-  const isRenewal = ({ shape }: Exchange): boolean =>
-    shape !== released?.exchange?.shape &&
-    run.entries.all.some((entry) =>
-      renewalsOf(entry).some(({ exchange }) => exchange?.shape === shape),
-    );
   // The entries that were created after the release, and stayed until they expired. The query must
   // be too late to belong to the acquire, and the process must not have begun another attempt.
   const revived = ownEntries.filter((entry) => {
@@ -308,7 +303,9 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
     ) {
       return false;
     }
-    return run.turns.ofOwner(entry, entered.at, exchange.at).length === 1 && isRenewal(exchange);
+    return (
+      run.turns.ofOwner(entry, entered.at, exchange.at).length === 1 && isFor('renew', exchange)
+    );
   });
   const [entry] = revived;
   if (!released || !entry?.ended || storesOf(revived).size < run.servers.grantsNeeded) {
@@ -328,45 +325,11 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   };
 };
 
-/**
- * In two holds of an application, before any fault, the server refused the release and kept the
- * holder's own key. For other locks, behaviour/healthy-holder.ts finds the same bug.
- */
-const refusedReleases = (run: RunState): Accusation | undefined => {
-  const [first, second] = run.turns.held.flatMap((turn) => {
-    const { release, entered } = turn;
-    if (!release?.unlocks || !release.reply?.refused) return [];
-    const isKept = ({ node, created, to }: Entry): boolean =>
-      node === release.node &&
-      created.earliestAt >= turn.from &&
-      created.earliestAt <= entered.at &&
-      to > turn.to + CLEANUP_TIME;
-    const entry = run.entries.ofTurn(turn, release.at).find(isKept);
-    return entry && run.faults.all.every(({ injectAt }) => injectAt > turn.to)
-      ? [{ turn, release, entry }]
-      : [];
-  });
-  if (!first || !second) return undefined;
-  const { turn, release, entry } = first;
-  return {
-    name: 'residue:still-held',
-    contenders: [turn.asker],
-    key: turn.key,
-    text: `The server refused the release of ${turn.asker}, although the key was its own. The key stayed for ${span(release.at, entry.to)} more. That happened twice, without a fault.`,
-    proof: [
-      changeLine(entry.created),
-      ...endLine(turn),
-      ...[first, second].map((refusal) => exchangeLine(refusal.release, 'and the key stays')),
-    ],
-  };
-};
-
-export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accusation | undefined> {
+export function* letGo(run: RunState, stalls: readonly Wait[]): Generator<Accusation | undefined> {
   for (const entry of run.entries.all)
     yield stillRenewed(entry, run) ??
       countLeftByFailedAttempt(entry, run) ??
       unnoticedGrant(entry, run);
-  yield refusedReleases(run);
   for (const turn of run.turns.held) yield revivedKey(turn, run);
   for (const stall of stalls) yield blockingLeftover(stall, run);
   yield missingRelease(run);

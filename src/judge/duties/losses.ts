@@ -6,7 +6,7 @@ import type { Entry } from '../../history/entries.ts';
 import { type Loss, lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change } from '../../history/traffic.ts';
-import type { HeldTurn } from '../../history/turns.ts';
+import type { HeldTurn } from '../../history/turn.ts';
 
 /** A loss for which the watch recorded the change that removed the key. */
 export interface WatchedLoss {
@@ -29,7 +29,7 @@ export interface Losses {
 export const lossesIn = (run: RunState): Losses => {
   const losses = run.holds.all.flatMap((hold) => {
     const loss = lossOf(hold, run);
-    return loss ? [{ ...loss, hold, turn: run.turns.of(hold) }] : [];
+    return loss ? [{ ...loss, hold, turn: hold.turn }] : [];
   });
   return {
     watched: losses.flatMap(({ hold, turn, entry }) => {

@@ -4,10 +4,11 @@
  */
 
 import { type Entry, lastWrite, releaseOf, storesOf, wasTakenOver } from '../../history/entries.ts';
+import { isFor } from '../../history/meaning.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import { type Exchange, shapesOf } from '../../history/traffic.ts';
-import { type HeldTurn, wasHeld } from '../../history/turns.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import { type HeldTurn, wasHeld } from '../../history/turn.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -69,15 +70,8 @@ const wasHindered = (
   );
 };
 
-/**
- * The holder left and sent no release, so its key stayed until its lease was over. `releaseShapes`
- * are the shapes of the queries that released the lock in other holds.
- */
-const neverReleased = (
-  turn: HeldTurn,
-  releaseShapes: ReadonlySet<string>,
-  run: RunState,
-): Accusation | undefined => {
+/** The holder left and sent no release, so its key stayed until its lease was over. */
+const neverReleased = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
   // The holder must have finished its work, and the test must not have cancelled its release.
   if (exited?.how !== 'done' || turn.gaveUpRelease) return undefined;
@@ -114,7 +108,7 @@ const neverReleased = (
     turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG),
     entry.to,
   );
-  const sentRelease = sent.some(({ shape }) => releaseShapes.has(shape));
+  const sentRelease = sent.some((query) => isFor('release', query));
   if (sentRelease || !entry.ended || wasHindered(turn, entry, sent, run)) return undefined;
   const hasExpired = entry.ended.what === 'expired';
   return {
@@ -137,12 +131,10 @@ const neverReleased = (
 /** The first hold without a release. Its text says how many others there were. */
 export const missingRelease = (run: RunState): Accusation | undefined => {
   // A missing release can be recognised only if some hold has shown what a release looks like.
-  const releaseShapes = shapesOf(run.entries.all.map(releaseOf));
-  if (releaseShapes.size === 0) return undefined;
+  if (!run.entries.all.some((entry) => isFor('release', releaseOf(entry)?.exchange)))
+    return undefined;
   const { held } = run.turns;
-  const [first, ...laterAccusations] = held.flatMap(
-    (turn) => neverReleased(turn, releaseShapes, run) ?? [],
-  );
+  const [first, ...laterAccusations] = held.flatMap((turn) => neverReleased(turn, run) ?? []);
   if (!first || laterAccusations.length === 0) return first;
   return {
     ...first,

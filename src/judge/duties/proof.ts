@@ -5,10 +5,11 @@
 
 import type { Entry } from '../../history/entries.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
+import type { Purpose } from '../../history/meaning.ts';
 import { isRedis } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
-import type { Turn } from '../../history/turns.ts';
+import type { Turn } from '../../history/turn.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { BREACHES, type BreachName, breachClassOf, checkOf } from '../../model/failures.ts';
 import { processOf } from '../../model/incarnation.ts';
@@ -26,13 +27,37 @@ const LATEST_FAULTS_SHOWN = 2;
 const nameOf = ({ key, entry }: Change): string =>
   entry === undefined ? keyInWords(key) : `${entry} in ${key}`;
 
+const PURPOSES_IN_WORDS: Readonly<Record<Purpose, string>> = {
+  ask: 'asks',
+  renew: 'renews',
+  release: 'releases',
+  'clean-up': 'gives back',
+};
+
+/**
+ * What the query is for, followed by its text. The digest of a script tells a reader nothing, so
+ * only the `command` with which it changed the key is shown, as in `releases: DEL orders`.
+ */
+const queryInWords = ({ text, traits, meaning }: Exchange, command: string | undefined): string => {
+  if (!meaning) return scriptInWords(command ? `${text}: ${command}` : text);
+  const deed = PURPOSES_IN_WORDS[meaning.purpose];
+  const shown = traits.verb === 'script' ? command : text;
+  if (shown !== undefined) return `${deed}: ${shown}`;
+  return `${deed}${meaning.purpose === 'ask' ? ' for' : ''} ${keyInWords(meaning.key)}`;
+};
+
 /**
  * A query with its reply, and with its delay if it was slow. `remark` is appended to the outcome.
  */
-export const exchangeLine = (
-  { at, line, by, node, text, reply, changes: [change] }: Exchange,
-  remark?: string,
-): ProofLine => {
+export const exchangeLine = (query: Exchange, remark?: string, command?: string): ProofLine => {
+  const {
+    at,
+    line,
+    by,
+    node,
+    reply,
+    changes: [change],
+  } = query;
   // The change shows when the query reached the server. That separates a delay on the way there
   // from a delay on the way back.
   const lateArrival =
@@ -46,7 +71,7 @@ export const exchangeLine = (
     line,
     actor: by,
     node,
-    text: scriptInWords(text),
+    text: queryInWords(query, command),
     outcome: [replyInWords(reply), lateArrival ?? lateReply, remark]
       .filter((part) => part !== undefined)
       .join(', '),
@@ -73,13 +98,7 @@ const CHANGES_IN_WORDS: Readonly<Record<Change['what'], string>> = {
 /** The line of the query that made the change. If no query did, the line of the change itself. */
 export const changeLine = (change: Change, remark?: string): ProofLine => {
   const { exchange, command, at, line, node = 'servers', what } = change;
-  // If the query was a script, `command` is what the script did to the key, such as `DEL orders`.
-  if (exchange) {
-    return exchangeLine(
-      { ...exchange, text: command ? `${exchange.text}: ${command}` : exchange.text },
-      remark,
-    );
-  }
+  if (exchange) return exchangeLine(exchange, remark, command);
   return {
     at,
     line,

@@ -6,7 +6,7 @@
 import type { RunState } from '../../history/run-state.ts';
 import type { Promotion } from '../../history/server-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { HeldTurn } from '../../history/turns.ts';
+import type { HeldTurn } from '../../history/turn.ts';
 import { span } from '../../model/phrases.ts';
 import { BUSY_DELAY, renewalInterval } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';

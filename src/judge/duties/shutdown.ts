@@ -5,12 +5,12 @@
  * duty "keep it".
  */
 
-import type { Hold } from '../../history/grant.ts';
 import { grantedEntriesOf } from '../../history/held-key.ts';
+import type { Hold } from '../../history/hold.ts';
 import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { HeldTurn } from '../../history/turns.ts';
+import type { HeldTurn } from '../../history/turn.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -52,7 +52,7 @@ const wasLeaseSecure = (
 
 /** The end of the lock as it was recorded on the server, if the holder itself caused it. */
 const watchedEnd = (hold: Hold, run: RunState): LockEnd | undefined => {
-  const turn = run.turns.of(hold);
+  const turn = hold.turn;
   const { entry, how, at = NEVER } = lossOf(hold, run) ?? {};
   if (!entry?.ended) return undefined;
   const end = { at, line: changeLine(entry.ended, 'and the lock is free') };
@@ -73,7 +73,7 @@ const watchedEnd = (hold: Hold, run: RunState): LockEnd | undefined => {
 
 /** Where the lock cannot be seen on the servers, a rival that enters shows that it has ended. */
 const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
-  const { holds, turns, lock } = run;
+  const { holds, lock } = run;
   const rival = holds.all.find(
     (other) => other !== hold && other.key === hold.key && other.endAt > hold.enterAt,
   );
@@ -81,7 +81,7 @@ const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
   // The rival proves something only if the lock should still have been valid. Otherwise it may have
   // got in by an ordinary expiry.
   const wouldHaveLasted =
-    lock.timeout === undefined ? lock.renews : wasLeaseSecure(turns.of(hold), rival.enterAt, run);
+    lock.timeout === undefined ? lock.renews : wasLeaseSecure(hold.turn, rival.enterAt, run);
   if (!wouldHaveLasted) return undefined;
   // A lock that the servers do show is judged by `watchedEnd` alone.
   const isSeenOnServers = lock.evidence === 'grants' || grantedEntriesOf(hold, run).length > 0;
@@ -99,11 +99,11 @@ const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
  * ended.
  */
 export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
-  const { faults, holds, turns, subject, contract } = run;
+  const { faults, holds, subject, contract } = run;
   const hadSigterm = faults.all.some(({ kind }) => effectsOf(kind).terminates);
   if (!hadSigterm || !hasOneHolder(contract)) return;
   for (const hold of holds.all) {
-    const turn = turns.of(hold);
+    const turn = hold.turn;
     const { asker, process, key, exited } = turn;
     const end = watchedEnd(hold, run) ?? endByRival(hold, run);
     const sigterm = end && faults.shutdownOf(process, end.at);

@@ -12,7 +12,7 @@ import {
   instanceOf,
   stepDownDeadline,
 } from '../../history/deposed-leaders.ts';
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Moment } from '../../history/time-span.ts';
 import type { ProofLine } from '../../model/duty.ts';
@@ -42,8 +42,8 @@ const areSideBySide = (one: Hold, other: Hold): boolean => {
 };
 
 /** Whether the servers show this instance as the leader, so that the other one is at fault. */
-const isElected = (hold: Hold, at: Nanos, { entries, turns }: RunState): boolean =>
-  entries.ofKey(turns.of(hold).key, at)[0]?.owner === instanceOf(hold);
+const isElected = (hold: Hold, at: Nanos, { entries }: RunState): boolean =>
+  entries.ofKey(hold.turn.key, at)[0]?.owner === instanceOf(hold);
 
 const accusationOf = (
   { instance, fault, lastHold, takeover }: DeposedLeader,
@@ -60,7 +60,7 @@ const accusationOf = (
   return {
     name: 'continuity:stale-leader',
     contenders: [instance],
-    key: run.turns.of(stale).key,
+    key: stale.turn.key,
     text: `${instanceOf(takeover)} took the lead from ${instance} after "${fault.words}". ${instance} still ${isHoldWholeTerm ? 'led' : 'began new work'} beside ${instanceOf(rightful)} when all faults had been over for ${span(faultsEndedAt(at, run), at)}.`,
     proof: [
       { ...startOf(lastHold), actor: instance, text: 'works as the leader' },

@@ -6,15 +6,17 @@
  * - the servers that are up split their votes, and an attempt waits for the silent servers to
  *   decide;
  * - the error of one server ends the whole attempt.
+ *
+ * taken-minority.ts has the rule for a minority that answers, but has another's key.
  */
 
 import { type Entry, storesOf } from '../../history/entries.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { settledAt } from '../../history/inferred/attempts.ts';
+import { isFor } from '../../history/meaning.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { TimeSpan } from '../../history/time-span.ts';
-import type { Exchange } from '../../history/traffic.ts';
-import type { Turn } from '../../history/turns.ts';
+import { NEVER, type TimeSpan } from '../../history/time-span.ts';
+import type { Turn } from '../../history/turn.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { list, span } from '../../model/phrases.ts';
@@ -23,7 +25,7 @@ import { BACKOFF, leastRemaining, REACTION_TIME } from '../../model/tolerances.t
 import { type Accusation, changeLine, exchangeLine, faultLine } from './proof.ts';
 
 /** Fewer failed attempts than this may be a client that has yet to notice the outage. */
-const FEWEST_FAILURES = 3;
+export const FEWEST_FAILURES = 3;
 
 /** A time in which nothing hindered a process but a minority of silent servers. */
 interface MinorityOutage extends TimeSpan {
@@ -108,9 +110,6 @@ const stalledOutageOf = (
   return gaveUpAt - from > BACKOFF ? outageOf(process, { from, to: gaveUpAt }, run) : undefined;
 };
 
-const isAnsweredBy = (at: Nanos, { reply }: Exchange): boolean =>
-  reply !== undefined && !reply.error && reply.at <= at;
-
 /**
  * The lock had become free on the servers that were up, and the attempt still waited for the
  * replies of the silent ones.
@@ -164,19 +163,17 @@ const votesIn = (
     ...traffic.sentBy(process, from, to),
     ...traffic.connectionsOf(process, from, to),
   ];
-  const queriesToLiveNodes = traffic
+  const asks = traffic
     .lockQueriesOf(process, from, to)
-    .filter(({ node, unlocks }) => !unlocks && !silent.includes(node));
-  const didLiveNodesAccept = queriesToLiveNodes.every(
-    (query) => isAnsweredBy(to, query) && !query.reply?.refused,
+    .filter((query) => isFor('ask', query) && !silent.includes(query.node));
+  const didLiveNodesAccept = asks.every(
+    ({ meaning, reply }) => meaning?.outcome === 'done' && (reply?.at ?? NEVER) <= to,
   );
-  const grants = queriesToLiveNodes.filter(({ changes }) =>
-    changes.some(({ what }) => what === 'created'),
-  );
+  const grants = asks.filter(({ changes }) => changes.some(({ what }) => what === 'created'));
   return {
     triedSilentNode: contacts.some(({ node }) => silent.includes(node)),
     didLiveNodesAccept,
-    liveNodesAsked: new Set(queriesToLiveNodes.map(({ node }) => node)).size,
+    liveNodesAsked: new Set(asks.map(({ node }) => node)).size,
     grants: grants.length,
     duration: to - from,
   };
@@ -192,13 +189,14 @@ const isSilentServerToBlame = (votes: Votes, { servers, lock }: RunState): boole
   return stoppedBeforeMajority || gaveUpTimelyMajority;
 };
 
-/** The attempts within the outage that a silent server has made fail. */
+/** The attempts within the outage, if a silent server has made most of them fail. */
 const failedTurnsIn = (outage: MinorityOutage, run: RunState): Turn[] => {
   const { process, from, to } = outage;
-  return run.turns
+  const attempts = run.turns
     .ofProcess(process, from, to)
-    .filter((turn) => turn.asked && turn.from >= from && turn.to <= to)
-    .filter((turn) => isSilentServerToBlame(votesIn(turn, outage, run), run));
+    .filter((turn) => turn.asked && turn.from >= from && turn.to <= to);
+  const failed = attempts.filter((turn) => isSilentServerToBlame(votesIn(turn, outage, run), run));
+  return 2 * failed.length > attempts.length ? failed : [];
 };
 
 /**
@@ -238,7 +236,6 @@ const needsEveryServer = (outage: MinorityOutage, run: RunState): Accusation | u
 export function* useMajority(run: RunState): Generator<Accusation | undefined> {
   if (run.servers.grantsNeeded === 1) return;
   // These rules need a wait that the test gave up, well past its deadline.
-  if (run.begin.overtime === undefined) return;
   const processes = [...new Set(run.begin.contenders.map(processOf))];
   const outages = run.stallWaits.gaveUpAt.flatMap((at) =>
     processes.flatMap((process) => stalledOutageOf(process, at, run) ?? []),

@@ -11,7 +11,8 @@ import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
-import type { Turn } from '../../history/turns.ts';
+import type { Turn } from '../../history/turn.ts';
+import type { Wait } from '../../history/waits.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
@@ -26,7 +27,6 @@ import {
   errorInWords,
   exchangeLine,
 } from './proof.ts';
-import type { Stall } from './stalls.ts';
 
 /** A waiter may take this many times as long as the slowest handover that met no fault. */
 const ALLOWED_SLOWDOWN = 3;
@@ -45,7 +45,7 @@ interface Opening {
 
 /** Undefined if an entry kept the waiter out until the end, or the servers were not watched. */
 const openingOf = (
-  { from: stalledAt, to, turns: [{ key, process }] }: Stall,
+  { from: stalledAt, to, turns: [{ key, process, from: askedAt }] }: Wait,
   run: RunState,
 ): Opening | undefined => {
   // Only the time in which the changes on all servers were recorded can be judged.
@@ -81,7 +81,11 @@ const openingOf = (
   // queue.
   const oldestLasting = entries.find(lastsToEnd);
   if (oldestLasting) {
-    const isOwnPlace = oldestLasting.created.queued && oldestLasting.owner === process;
+    // An entry that no query of this wait has created is left over from an earlier turn.
+    const hasQueued = run.traffic
+      .lockQueriesOf(process, askedAt, to)
+      .some(({ changes }) => changes.some(({ entry }) => entry === oldestLasting.created.entry));
+    const isOwnPlace = oldestLasting.created.queued && oldestLasting.owner === process && hasQueued;
     // An owner that has queued again waits behind its own abandoned entry.
     const hasQueuedAgain = entries.some(
       (entry) => entry.owner === process && entry.from > oldestLasting.from && lastsToEnd(entry),
@@ -113,7 +117,7 @@ const handoversIn = (run: RunState): Nanos[] =>
 
 /** How long this waiter may leave the free lock alone. */
 const allowedWaitOf = (
-  stall: Stall,
+  stall: Wait,
   { lastBlocker }: Opening,
   handovers: readonly Nanos[],
   run: RunState,
@@ -152,7 +156,7 @@ const allowedWaitOf = (
  * because only the client can load it again.
  */
 const neverGranted = (
-  { to, turns }: Stall,
+  { to, turns }: Wait,
   { from }: Opening,
   allowedWait: Nanos,
   run: RunState,
@@ -198,7 +202,7 @@ const neverGranted = (
  * server answered an attempt without granting the free lock, or another waiter had died before.
  */
 const mayBeQueued = (
-  { turns: [{ process }] }: Stall,
+  { turns: [{ process }] }: Wait,
   { from, place }: Opening,
   sent: readonly Exchange[],
   run: RunState,
@@ -289,7 +293,7 @@ const isListening = ({ process, from }: Turn, to: Nanos, { traffic }: RunState):
 
 /** The waiter slept for longer than `allowedWait` while the lock was free. */
 const lostWakeUp = (
-  stall: Stall,
+  stall: Wait,
   opening: Opening,
   allowedWait: Nanos,
   run: RunState,
@@ -361,10 +365,7 @@ const lostWakeUp = (
 const hasEntryForEachHolder = (run: RunState): boolean =>
   run.holds.all.every((hold) => grantedEntriesOf(hold, run).some(({ created }) => !created.adds));
 
-export function* wakeUp(
-  run: RunState,
-  stalls: readonly Stall[],
-): Generator<Accusation | undefined> {
+export function* wakeUp(run: RunState, stalls: readonly Wait[]): Generator<Accusation | undefined> {
   // A lock for work that is due once in each period (`oncePer`) refuses contenders on purpose.
   if (stalls.length === 0 || run.contract.oncePer) return;
   const deadlocks = stalls.flatMap((stall) => deadlockIn(stall, run) ?? []);

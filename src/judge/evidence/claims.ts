@@ -31,9 +31,10 @@ const ENQUEUES = /^(?:[LR]PUSHX?|XADD|S?PUBLISH)\b/;
 const answeredAt = ({ reply }: Exchange): Nanos => reply?.at ?? Number.POSITIVE_INFINITY;
 
 /** The query that took the lock for this attempt. Empty if the lock is not known. */
-const grantLineOf = ({ began }: JobAttempt, { subject, turns, entries }: RunState): ProofLine[] => {
+const grantLineOf = ({ began }: JobAttempt, { subject, holds, entries }: RunState): ProofLine[] => {
   if (!subject.foundLock) return [];
-  const turn = turns.of({ enterLine: began.line });
+  const turn = holds.all.find(({ enterLine }) => enterLine === began.line)?.turn;
+  if (!turn) return [];
   const entry = entries
     .ofTurn(turn, turn.from - BUSY_DELAY, began.at + BUSY_DELAY)
     .findLast(({ created }) => created.exchange && created.earliestAt <= began.at);

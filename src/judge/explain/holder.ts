@@ -42,12 +42,8 @@ export const describeLateGrant = (holder: Holder, narrator: Narrator): string =>
  * began before `until`, the report mentions it, so that the user does not take the long hold for
  * the bug.
  */
-export const describeDetention = (
-  { hold }: Holder,
-  until: Nanos,
-  { facts }: Narrator,
-): string[] => {
-  const { detained } = facts.run.turns.of(hold);
+export const describeDetention = ({ hold }: Holder, until: Nanos): string[] => {
+  const { detained } = hold.turn;
   return detained && detained.from < until
     ? [`The test kept ${hold.contender} inside, as long work would.`]
     : [];

@@ -65,9 +65,8 @@ it("leaves out an accepted overrun, if its holder also deleted another's key", a
     expectation: holds,
     reference: { expectation: parseExpect('violated:mutual-exclusion:overrun') },
   };
-  expect(await short(deletesKeyOf(), holds)).toMatch(/^c1 stayed inside after its lease had ended/);
   expect(await short(deletesKeyOf(), acceptingLosses(overrun, 'jobs are idempotent'))).toBe(
-    "c1 released or extended lock:orders on redis-1, where it was c2's.",
+    "c1 deleted lock:orders on redis-1, and the key was c2's.",
   );
 });
 

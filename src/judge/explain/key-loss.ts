@@ -36,7 +36,7 @@ export const describeLostLock = (
       : `while ${hold.contender} was inside`;
   return [
     describeGrant(holder, narrator),
-    ...describeDetention(holder, at, narrator),
+    ...describeDetention(holder, at),
     ...(promoted && newPrimary !== undefined
       ? [
           ...describeKeyLeftBehind(holder, newPrimary, at, narrator),

@@ -173,7 +173,7 @@ const describeCause = (
   const { at } = narrator;
   // The test may have kept the first holder inside to provoke a split brain.
   const detention =
-    finding.class === 'split-brain' ? describeDetention(earlier, later.grant.okAt, narrator) : [];
+    finding.class === 'split-brain' ? describeDetention(earlier, later.grant.okAt) : [];
   const gotItToo = `${grantClause(later, narrator, 'the lock')}.`;
   const rightlyGotIt = `So ${later.grant.contender} rightly got the lock ${at(later.grant.okAt)}.`;
   switch (cause.kind) {

@@ -4,7 +4,7 @@
  * of the run's history, because these facts depend on the state at the moment of each fault.
  */
 
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { EventOf } from '../../model/event.ts';
 import { DeadWaiters } from '../checkers/availability/dead-waiters.ts';
@@ -39,7 +39,7 @@ export class PassFacts {
     },
     fault: ({ phase, step }) => {
       if (phase !== 'inject') return;
-      const isLockHeld = this.#run.holds.unfinished().holds.length > 0;
+      const isLockHeld = this.#run.holds.unfinished.length > 0;
       if (isLockHeld) this.stepsWithHolder.add(step);
     },
     milestone: (event) => {

@@ -7,7 +7,7 @@
  */
 
 import { leaseOf } from '../../history/held-key.ts';
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import { lossOf } from '../../history/loss.ts';
 import type { RunDescription } from '../../history/run-description.ts';
 import { NEVER } from '../../history/time-span.ts';

@@ -5,7 +5,8 @@
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import type { Grant, Hold, LeaseExtension } from '../../history/holds.ts';
+import type { Grant, LeaseExtension } from '../../history/grant.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -127,7 +128,7 @@ export class SurvivedFaults {
   #noteFault({ kind, nodes, provedAt }: FaultSpan): void {
     const { silencesNode, movesNodeClock, isolatesPrimary } = effectsOf(kind);
     if (!silencesNode && !movesNodeClock && !isolatesPrimary) return;
-    const grants = this.#run.holds.unfinished().holds.flatMap(({ grant }) => grant ?? []);
+    const grants = this.#run.holds.unfinished.flatMap(({ grant }) => grant ?? []);
     const liveGrants = grants.filter(
       ({ releaseInvokedAt, leaseEnd }) => releaseInvokedAt === undefined && leaseEnd > provedAt,
     );

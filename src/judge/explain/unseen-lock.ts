@@ -8,7 +8,7 @@
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import type { Grant } from '../../history/holds.ts';
+import type { Grant } from '../../history/grant.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { duration, list, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';

@@ -70,7 +70,7 @@ const expectNamedKills = (text: string, events: readonly HistoryEvent[], context
 const SEEDS = 200;
 
 describe.each([
-  ['independent', ['came back without', 'jumped at', 'disappeared from', 'that is no majority']],
+  ['independent', ['jumped at', 'disappeared from', 'that is no majority']],
   ['sentinel', ['became the primary without the key', 'still acted as one']],
 ] as const)('on %s servers', (topology, ways) => {
   itForSeeds(

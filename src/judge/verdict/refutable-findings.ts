@@ -7,18 +7,11 @@
 import type { Holes } from '../../history/holes.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 
-/**
- * The processes whose lines a finding depends on. The check `release` must know who owned a key,
- * which follows from the grants of all contenders.
- */
-const writersBehind = ({ check, contenders }: Finding): readonly string[] | 'all' =>
-  check === 'release' ? 'all' : contenders;
-
 export const withoutRefutableFindings = (check: CheckResult, holes: Holes): CheckResult => {
   const mayBeRefuted = (finding: Finding): boolean =>
     finding.counts &&
     finding.lines.length > 0 &&
-    holes.mayRefute({ writers: writersBehind(finding), lines: finding.lines });
+    holes.mayRefute({ writers: finding.contenders, lines: finding.lines });
   if (check.verdict !== 'fail' || !check.findings.some(mayBeRefuted)) return check;
   const findings = check.findings.map((finding) =>
     mayBeRefuted(finding)

@@ -4,7 +4,7 @@
  * changes do not show.
  */
 import { type Entry, grantedAt, STORE } from '../../history/entries.ts';
-import type { Grant } from '../../history/holds.ts';
+import type { Grant } from '../../history/grant.ts';
 import { isStored } from '../../history/key-readings.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
@@ -83,7 +83,7 @@ const fromReadings = (key: string, authorOf: AuthorOf, run: RunState): NodeKey[]
 
 /** @param run has read the whole history, including the proxy's lines */
 export const nodeKeysIn = (run: RunState): ((key: string) => NodeKey[]) => {
-  const grantsByKey = grouped(run.holds.grants, ({ key }) => key);
+  const grantsByKey = grouped(run.grants.all, ({ key }) => key);
   return (key) => {
     const authorOf = authorsOf(grantsByKey.get(key) ?? [], run.entries.ofKey(key, 0, NEVER));
     return [...fromChanges(key, authorOf, run), ...fromReadings(key, authorOf, run)];

@@ -3,7 +3,7 @@
  * decided by the order of their lines in the history. Their timestamps only decide where the
  * overlap is drawn.
  */
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { Nanos } from '../../model/time.ts';
 import { latestEnd } from './segments.ts';
 

@@ -3,7 +3,7 @@
  * valid, `past-lease` after the lease has expired, and `indeterminate` while we cannot know whether
  * the holder was still alive.
  */
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { Nanos } from '../../model/time.ts';
 
 export type SegmentKind = 'waiting' | 'holding' | 'past-lease' | 'indeterminate';

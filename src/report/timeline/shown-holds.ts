@@ -7,7 +7,7 @@
 import { doneAt } from '../../history/call-effects.ts';
 import { type CallLock, isWork, locksIn } from '../../history/call-queries.ts';
 import { type Entry, grantedAt } from '../../history/entries.ts';
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';

@@ -3,7 +3,7 @@
  * contender with its waits and its holds, and the overlaps. The faults have a lane of their own.
  */
 
-import type { Hold } from '../../history/holds.ts';
+import type { Hold } from '../../history/hold.ts';
 import { RunState } from '../../history/run-state.ts';
 import { PROXY } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';

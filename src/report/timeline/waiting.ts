@@ -2,7 +2,7 @@
  * Finds, for the timeline, the times in which a contender waited: from its first attempt until it
  * got the lock, stopped or died. Feed every event to `observe`, and then call `conclude`.
  */
-import type { Grant } from '../../history/holds.ts';
+import type { Grant } from '../../history/grant.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
 import { decodeBegin } from '../../history/run-description.ts';
-import { Turns } from '../../history/turns.ts';
+import { RunState } from '../../history/run-state.ts';
 import { LiveContention } from './live-contention.ts';
 
 const isMissingAfter = (story: HistoryBuilder): boolean => {
   const contention = new LiveContention(decodeBegin());
-  const turns = new Turns();
+  const run = new RunState();
   for (const [index, event] of story.events.entries()) {
-    turns.see(event, index + 1);
-    contention.observe(event, turns);
+    run.observe(event, index + 1);
+    contention.observe(event, run.turns);
   }
   return contention.isMissing;
 };

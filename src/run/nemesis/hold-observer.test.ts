@@ -1,7 +1,7 @@
 /** Whether a detained holder has tested the lock, event by event. */
 import { expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
-import { Turns } from '../../history/turns.ts';
+import { RunState } from '../../history/run-state.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
 import { HoldObserver } from './hold-observer.ts';
@@ -17,12 +17,12 @@ const ANOTHER = 'another-exit';
 const C3 = 'exit of c3';
 
 class Observer extends HoldObserver {
-  readonly #turns = new Turns();
+  readonly #run = new RunState();
   #lines = 0;
 
   override see(event: HistoryEvent): void {
-    this.#turns.see(event, ++this.#lines);
-    super.see(event, this.#turns);
+    this.#run.observe(event, ++this.#lines);
+    super.see(event, this.#run.turns);
   }
 }
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { RunState } from '../../history/run-state.ts';
 import { Turns } from '../../history/turns.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Step } from '../../model/scenario.ts';
@@ -11,7 +12,7 @@ const line = (at: number, type: string, more = {}) =>
 
 /** c1 asks at 0 s and at 2 s, and enters at once. The fault lands 100 ms later. */
 const latenessAfter = (firstAnswer: object): string | undefined => {
-  const turns = new Turns();
+  const run = new RunState();
   const enter = line(2_000, 'enter');
   for (const event of [
     line(0, 'invoke'),
@@ -19,9 +20,9 @@ const latenessAfter = (firstAnswer: object): string | undefined => {
     line(2_000, 'invoke'),
     enter,
   ]) {
-    turns.see(event, 0);
+    run.observe(event, 0);
   }
-  return whyLate(STEP, enter, millisToNanos(2_100), turns);
+  return whyLate(STEP, enter, millisToNanos(2_100), run.turns);
 };
 
 it('counts from the acquire of a program that reports its grant late', () => {

@@ -278,7 +278,7 @@ export class Nemesis {
       busiestNode: () => busiestNodeIn(watch.run),
       votesOf: (contender) =>
         grantingNodes(
-          watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? {
+          watch.run.grants.all.findLast((grant) => grant.contender === contender) ?? {
             answers: [],
           },
         ),

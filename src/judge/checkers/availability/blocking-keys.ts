@@ -7,6 +7,7 @@
  */
 
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER, type TimeSpan } from '../../../history/time-span.ts';
 import { type EventOf, FOR_EVER } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
@@ -23,8 +24,8 @@ export class BlockingKeys {
    * cluster does that when it elects a leader.
    */
   readonly #leaseRestarts: Nanos[] = [];
-  /** The last death of a contender, apart from the kills that end the run. */
-  #diedAt: Nanos = LONG_AGO;
+  /** The deaths of contenders, apart from the kills that end the run. */
+  readonly #deaths: Nanos[] = [];
   /** The time of the last event of any fault. */
   faultAt: Nanos = LONG_AGO;
   /** The last moment at which a fault may have cut a client off from its session. */
@@ -35,10 +36,10 @@ export class BlockingKeys {
    */
   #observedKey: 'endless' | 'session' | undefined;
   /**
-   * Until when older keys may live, after a server's clock went back. It is infinite until the next
-   * reading of the servers shows their real time to live.
+   * The times in which older keys may live on, after a server's clock went back. The last one is
+   * endless until a grant, or until a reading of the servers shows their real time to live.
    */
-  #prolongedUntil: Nanos = LONG_AGO;
+  readonly #prolongations: { readonly from: Nanos; to: Nanos }[] = [];
 
   constructor(run: RunState) {
     this.#run = run;
@@ -51,10 +52,11 @@ export class BlockingKeys {
       if (what === 'promoted' && this.#run.servers.isReplicatedQuorum) this.#leaseRestarts.push(at);
     },
     death: ({ contender, at }) => {
-      if (!this.#run.killedAtEnd.has(contender)) this.#diedAt = at;
+      if (!this.#run.killedAtEnd.has(contender)) this.#deaths.push(at);
     },
-    'ok acquire': () => {
-      this.#prolongedUntil = LONG_AGO;
+    'ok acquire': ({ at }) => {
+      const last = this.#prolongations.at(-1);
+      if (last) last.to = Math.min(last.to, at);
     },
   };
 
@@ -78,7 +80,8 @@ export class BlockingKeys {
     // A clock that goes back prolongs every lease. That happens when a step of the clock is healed.
     // In a consensus cluster, every phase of the fault counts.
     if (movesNodeClock && (phase === 'healed' || servers.isReplicatedQuorum)) {
-      this.#prolongedUntil = Number.POSITIVE_INFINITY;
+      if (this.#prolongations.at(-1)?.to !== NEVER)
+        this.#prolongations.push({ from: at, to: NEVER });
     }
   }
 
@@ -93,8 +96,9 @@ export class BlockingKeys {
     else this.#observedKey = isSession ? 'session' : undefined;
     // Only a reading of all servers after the last fault shows how long the keys now last.
     const isComplete = from >= this.faultAt && !keys.some((key) => key !== null && 'error' in key);
-    if (this.#prolongedUntil === Number.POSITIVE_INFINITY && isComplete) {
-      this.#prolongedUntil = at + millisToNanos(Math.max(0, ...timesLeft.map((left) => left ?? 0)));
+    const prolongation = this.#prolongations.at(-1);
+    if (prolongation?.to === NEVER && isComplete) {
+      prolongation.to = at + millisToNanos(Math.max(0, ...timesLeft.map((left) => left ?? 0)));
     }
   }
 
@@ -109,12 +113,12 @@ export class BlockingKeys {
     return this.#leaseRestarts.reduce(endAfterElection, lastSign + outlivesOwner);
   }
 
-  /**
-   * When the keys of dead contenders, and the keys that a clock step prolonged, are gone at the
-   * latest.
-   */
-  get until(): Nanos {
-    return Math.max(this.endAfter(this.#diedAt), this.#prolongedUntil);
+  /** The times in which the key of a dead contender, or one that a clock step prolonged, may last. */
+  get times(): TimeSpan[] {
+    return [
+      ...this.#deaths.map((from) => ({ from, to: this.endAfter(from) })),
+      ...this.#prolongations,
+    ];
   }
 
   /**
@@ -123,7 +127,7 @@ export class BlockingKeys {
    */
   excuseAt(at: Nanos): string | undefined {
     if (this.#observedKey === 'endless') return undefined;
-    if (at < this.endAfter(this.#diedAt)) {
+    if (at < this.endAfter(this.#deaths.at(-1) ?? LONG_AGO)) {
       return 'an instance that died may have left its key until then';
     }
     const mayBeOrphaned = this.#observedKey === 'session' && at < this.endAfter(this.#orphanedAt);

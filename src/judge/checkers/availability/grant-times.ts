@@ -3,7 +3,7 @@
  * after a replica was promoted to primary. The liveness check reports these figures, and the user's
  * thresholds can limit them. This file judges nothing itself.
  */
-import type { Grant } from '../../../history/holds.ts';
+import type { Grant } from '../../../history/grant.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, Outcome } from '../../../model/event.ts';
 import { duration } from '../../../model/phrases.ts';
@@ -26,6 +26,7 @@ export class GrantTimes {
   #lastHealing: WaitForGrant | undefined;
   #promotion: WaitForGrant | undefined;
   #lastGrant: Grant | undefined;
+  readonly #waiters = new Set<string>();
   /** Since when contenders have waited without any grant. */
   #waitingSince: Nanos | undefined;
   #lastFailureAt: Nanos = 0;
@@ -38,13 +39,15 @@ export class GrantTimes {
 
   readonly on: Handlers = {
     granted: (grant) => this.#granted(grant),
-    'invoke acquire': ({ at }) => {
+    'invoke acquire': ({ writer, at }) => {
+      this.#waiters.add(writer);
       this.#waitingSince ??= at;
     },
-    'ok acquire': ({ at }) => {
+    'ok acquire': ({ writer, at }) => {
+      this.#waiters.delete(writer);
       this.#measureWait(at);
       // If other contenders still want the lock, a new wait begins at once.
-      this.#waitingSince = this.#run.acquires.any ? at : undefined;
+      this.#waitingSince = this.#waiters.size > 0 ? at : undefined;
     },
     'fail acquire': (event) => this.#failed(event),
     'info acquire': (event) => this.#failed(event),
@@ -52,9 +55,9 @@ export class GrantTimes {
       this.#hasUnansweredAcquire ||= event.f === 'acquire';
     },
     // A contender no longer waits once the test holds it back (`gate`), or it stops or dies.
-    gate: () => this.#endWaitIfNobodyAsks(),
-    stopped: () => this.#endWaitIfNobodyAsks(),
-    death: () => this.#endWaitIfNobodyAsks(),
+    gate: ({ writer, gate }) => gate === 'acquire' && this.#withdraw(writer),
+    stopped: ({ writer }) => this.#withdraw(writer),
+    death: ({ contender }) => this.#withdraw(contender),
     milestone: (event) => this.#milestone(event),
     fault: ({ phase, step, at }) => {
       if (phase !== 'healed') return;
@@ -71,8 +74,9 @@ export class GrantTimes {
     return this.#lastGrant !== undefined;
   }
 
-  #endWaitIfNobodyAsks(): void {
-    if (!this.#run.acquires.any) this.#waitingSince = undefined;
+  #withdraw(contender: string): void {
+    this.#waiters.delete(contender);
+    if (this.#waiters.size === 0) this.#waitingSince = undefined;
   }
 
   #measureWait(until: Nanos): void {

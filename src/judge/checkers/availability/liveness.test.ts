@@ -365,18 +365,18 @@ describe('liveness', () => {
     });
   });
 
-  it('fails for an attempt pending over 3 ttl while nobody was inside', () => {
+  it('fails for an attempt pending for over a lease and a backoff while nobody was inside', () => {
     const story = new HistoryBuilder();
     const op = story.invoke('c1', 'acquire');
-    story.wait(3_500).line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'late' });
-    expect(check(story)).toMatchObject({ verdict: 'fail', values: { hanging: 1 } });
+    story.wait(6_500).line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'late' });
+    expect(check(story)).toMatchObject({ verdict: 'fail', values: { standstills: 1 } });
   });
 
   it('lets an attempt wait for as long as another is inside', () => {
     const story = new HistoryBuilder().acquireAndEnter('c2');
     const op = story.invoke('c1', 'acquire');
     story
-      .wait(5_000)
+      .wait(8_000)
       .exitAndRelease('c2')
       .line('c1', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c1' });
     expect(check(story).verdict).toBe('pass');
@@ -385,7 +385,7 @@ describe('liveness', () => {
   it('lets an attempt fail late while another has been inside all along', () => {
     const story = new HistoryBuilder().acquireAndEnter('c2');
     const op = story.invoke('c1', 'acquire');
-    story.wait(5_000).line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'late' });
+    story.wait(8_000).line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'late' });
     expect(check(story).verdict).toBe('pass');
   });
 
@@ -395,24 +395,24 @@ describe('liveness', () => {
       const op = story.invoke('c1', 'acquire');
       for (let extended = 0; extended < extensions; extended += 1) story.wait(900).extend('c2');
       return story
-        .wait(3_500 - 900 * extensions)
+        .wait(8_000 - 900 * extensions)
         .line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'late' });
     };
     expect(check(waits(3)).verdict).toBe('pass');
-    expect(check(waits(0).wait(4_000)).verdict).toBe('pass');
+    expect(check(waits(0)).verdict).toBe('fail');
     const story = new HistoryBuilder().acquire('c2');
     const op = story.invoke('c1', 'acquire');
-    story.wait(4_500).line('c1', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c1' });
+    story.wait(7_500).line('c1', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c1' });
     const result = check(story);
     expect(result).toMatchObject({ verdict: 'fail', values: { hanging: 1 } });
     expect(result.findings[0]?.text).toMatch(
-      /took 4\.5 s, 3\.5 s of it while nobody else held it\.$/,
+      /^Nobody was granted lock:orders for 6\.5 s, though c1 wanted it/,
     );
   });
 
   it('fails for one that is still pending at the end', () => {
     const story = new HistoryBuilder();
     story.invoke('c1', 'acquire');
-    expect(check(story.wait(4_000).refused('c2')).verdict).toBe('fail');
+    expect(check(story.wait(7_000).refused('c2')).verdict).toBe('fail');
   });
 });

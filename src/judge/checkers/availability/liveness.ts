@@ -1,7 +1,7 @@
 /**
  * The check `liveness`: contenders that want the lock must get it. It collects these findings:
  * - A missed recovery: after healing its faults, the test waited for new grants, and too few came.
- * - A standstill or a hanging attempt, from stalls.ts.
+ * - A standstill, from standstills.ts.
  * - A slow recovery or a lost schedule, which fail nothing, from slow-recovery.ts and
  *   lost-schedule.ts.
  * - A semaphore that has lost permits, or a lease that failed work left to expire.
@@ -10,12 +10,13 @@
  * of failing the lock.
  */
 
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { type MissedRecovery, missedRecovery, RECOVERY } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import type { Moment, TimeSpan } from '../../../history/time-span.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
-import { duration, plural } from '../../../model/phrases.ts';
+import { duration, list, plural, span } from '../../../model/phrases.ts';
 import { SUBJECT_WORDS, subjectOfHistory } from '../../../model/subject.ts';
 import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
@@ -24,13 +25,14 @@ import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { MOST_FINDINGS } from '../first-findings.ts';
 import type { StallFinding } from '../hold-findings.ts';
 import { BlockingKeys } from './blocking-keys.ts';
+import { DeadWaiters } from './dead-waiters.ts';
 import { GrantTimes } from './grant-times.ts';
 import { waitedOutLease } from './left-lease.ts';
 import { LostPermits } from './lost-permits.ts';
 import { lostSchedule } from './lost-schedule.ts';
 import { SilentServers } from './silent-servers.ts';
-import { SlowRecovery } from './slow-recovery.ts';
-import { HANGING_LEASES, Stalls } from './stalls.ts';
+import { SlowRecovery, type SlowWait } from './slow-recovery.ts';
+import { circumstancesOf, type Standstill, standstillsIn } from './standstills.ts';
 import { stoppedWork } from './stopped-work.ts';
 
 /**
@@ -57,7 +59,7 @@ const keptPace = (holds: readonly Hold[], from: Nanos, to: Nanos): boolean => {
  * exactly once. After a fault, that is the likelier explanation only if it was working through a
  * backlog, with no pause between its jobs.
  */
-const mayHaveDrained = ({ subject, turns, holds, faults }: RunState): boolean => {
+const mayHaveDrained = ({ subject, holds, faults }: RunState): boolean => {
   if (subject.kind !== 'measured-application') return false;
   // An application that takes and releases a lock around each piece of work is no job queue.
   if (subject.locksEachPieceOfWork) return false;
@@ -66,9 +68,7 @@ const mayHaveDrained = ({ subject, turns, holds, faults }: RunState): boolean =>
   const jobs = [...grouped(holds.all, ({ key }) => key).values()];
   return (
     jobs.length > 1 &&
-    jobs.every(
-      (tries) => tries.filter((hold) => turns.of(hold).exited?.how === 'done').length === 1,
-    )
+    jobs.every((tries) => tries.filter((hold) => hold.turn.exited?.how === 'done').length === 1)
   );
 };
 
@@ -78,15 +78,12 @@ export class Liveness implements Checker {
   readonly #run: RunState;
   readonly #blockingKeys: BlockingKeys;
   readonly #silentServers: SilentServers;
-  readonly #stalls: Stalls;
+  readonly #deadWaiters: DeadWaiters;
   readonly #grantTimes: GrantTimes;
   readonly #lostPermits: LostPermits;
   readonly #slowRecovery: SlowRecovery;
-  /**
-   * The lines of the scenario's steps that timed out since the last grant. They are added to the
-   * finding of a missed recovery, which explains them.
-   */
-  #missedSteps: number[] = [];
+  /** The scenario's waits that timed out. A stall at that time explains them. */
+  readonly #missed: (Moment & { readonly isRecovery: boolean })[] = [];
   readonly #deaths: EventOf<'death'>[] = [];
   /** The time of the last grant or confirmed extension. */
   #workedAt: Nanos = Number.NEGATIVE_INFINITY;
@@ -103,25 +100,24 @@ export class Liveness implements Checker {
     this.#run = run;
     this.#blockingKeys = new BlockingKeys(run);
     this.#silentServers = new SilentServers(run);
-    this.#stalls = new Stalls(run, this.#silentServers, this.#blockingKeys);
+    this.#deadWaiters = new DeadWaiters(run);
     this.#grantTimes = new GrantTimes(run);
     this.#lostPermits = new LostPermits(run, this.#blockingKeys);
     this.#slowRecovery = new SlowRecovery(run, this.#blockingKeys);
     this.on = inOrder(
       this.#blockingKeys.on,
       this.#silentServers.on,
-      this.#stalls.on,
       this.#grantTimes.on,
       this.#lostPermits.on,
       this.#slowRecovery.on,
       {
         granted: ({ okAt }) => {
           this.#workedAt = okAt;
-          this.#missedSteps = [];
         },
         'ok extend': ({ at }) => {
           this.#workedAt = at;
         },
+        observed: (event) => this.#deadWaiters.observed(event),
         death: (event) => {
           this.#deaths.push(event);
         },
@@ -133,7 +129,8 @@ export class Liveness implements Checker {
           if (event.step === RECOVERY && this.#mayRecoverYet) this.#missedRecovery = undefined;
           const missed = missedRecovery(event);
           if (missed) this.#judgeRecovery(missed, event, line);
-          else if (event.what === 'missed') this.#missedSteps.push(line);
+          if (event.what === 'missed')
+            this.#missed.push({ at: event.at, line, isRecovery: !!missed });
         },
       },
     );
@@ -163,11 +160,15 @@ export class Liveness implements Checker {
     const sinceLastEntry = at - (this.#run.holds.all.at(-1)?.enterAt ?? 0);
     const lasts = millisToNanos(within) >= BACKOFF && sinceLastEntry > this.#run.lock.longestWait;
     this.#isOnlySlow = seen > 0 && keptPace(this.#run.holds.all, from, at);
+    const lastGrantLine = this.#run.grants.all.at(-1)?.okLine ?? 0;
+    const stepsSinceLastGrant = this.#missed.filter(
+      (step) => !step.isRecovery && step.line > lastGrantLine,
+    );
     this.#missedRecovery = {
       check: this.name,
       text: this.#missedRecoveryText({ seen, wanted, within }, detail, why !== undefined),
       contenders: [],
-      lines: [...this.#missedSteps, line],
+      lines: [...stepsSinceLastGrant.map((step) => step.line), line],
       counts: why === undefined,
       lasts,
       ...(why !== undefined && { why }),
@@ -232,8 +233,56 @@ export class Liveness implements Checker {
     return hasJustAsked && restarted.length > 0 && new Set(restarted).size === restarted.length;
   }
 
+  #findingOf(standstill: Standstill): StallFinding & TimeSpan {
+    const { key, contenders, from, to, lines, lasts } = standstill;
+    // The waiters are stopped a moment after the scenario has given up.
+    const missed = this.#missed.filter(({ at }) => at >= from && at <= to + BUSY_DELAY);
+    const sentences = [
+      `Nobody was granted ${key} for ${span(from, to)}, though ${circumstancesOf(standstill, this.#run)}`,
+      this.#deadWaiters.inWords,
+      missed.some(({ isRecovery }) => !isRecovery) &&
+        'Because of that, the scenario could not go on.',
+    ];
+    const why = this.#silentServers.excuse(from, to);
+    return {
+      check: this.name,
+      text: sentences.filter(Boolean).join(' '),
+      key,
+      contenders,
+      from,
+      to,
+      lines: [...new Set([...lines, ...missed.map(({ line }) => line)])].sort((a, b) => a - b),
+      lasts,
+      counts: why === undefined,
+      ...(why && { why }),
+    };
+  }
+
+  /**
+   * The test may wait beyond its deadlines. If it gave up on none of a standstill's waiters, they
+   * were at worst slow, which fails nothing.
+   */
+  #standstills() {
+    const { stallWaits } = this.#run;
+    const { slow = [], final = [] } = Object.groupBy(
+      standstillsIn(this.#run, this.#blockingKeys),
+      ({ contenders, from }) =>
+        contenders.every((waiter) => stallWaits.mayBeSlow(waiter, from)) ? 'slow' : 'final',
+    );
+    return {
+      standstills: final.map((standstill) => this.#findingOf(standstill)),
+      hanging: final.filter(({ hangs }) => hangs).length,
+      slow: slow
+        .filter(({ lasts, from, to }) => !lasts && !this.#silentServers.excuse(from, to))
+        .map(({ contenders, from, to, lines }): SlowWait => {
+          const text = `${list(contenders)} left the free lock alone for ${span(from, to)}.`;
+          return { text, contenders, from, to, lines };
+        }),
+    };
+  }
+
   conclude(lastAt: Nanos) {
-    const { hanging, standstills, slow } = this.#stalls.conclude(lastAt);
+    const { hanging, standstills, slow } = this.#standstills();
     const { measured, values, by } = this.#grantTimes.conclude(lastAt);
     const leftLease = waitedOutLease(this.#run);
     // A lost schedule explains the missed recovery, and is reported in its place.
@@ -241,7 +290,6 @@ export class Liveness implements Checker {
     const findings = [
       leftLease,
       scheduleLoss ? undefined : this.#missedRecovery,
-      ...hanging.slice(0, MOST_FINDINGS),
       ...standstills.slice(0, MOST_FINDINGS),
       this.#lostPermits.finding,
     ].filter((finding) => finding !== undefined);
@@ -259,9 +307,9 @@ export class Liveness implements Checker {
           what: 'working again after the faults',
           value: 'only after a new start',
         }) ??
-        this.#failureSummary(standstillLengths, hanging.length) ??
+        this.#failureSummary(standstillLengths) ??
         (leftLease ? { what: 'the lock after failed work', value: 'left to expire' } : measured),
-      values: { hanging: hanging.length, standstills: standstillLengths.length, ...values },
+      values: { hanging, standstills: standstillLengths.length, ...values },
       by,
       findings: caveat ? [...findings, caveat] : findings,
     } as const;
@@ -274,10 +322,7 @@ export class Liveness implements Checker {
   }
 
   /** The most important failure, in words for the report. Undefined if there is none. */
-  #failureSummary(
-    standstillLengths: readonly Nanos[],
-    hangingCount: number,
-  ): CheckResult['measured'] | undefined {
+  #failureSummary(standstillLengths: readonly Nanos[]): CheckResult['measured'] | undefined {
     if (this.#missedRecovery) {
       if (this.#isOnlySlow) return { what: 'working as fast as demanded', value: 'no' };
       return {
@@ -286,17 +331,10 @@ export class Liveness implements Checker {
       };
     }
     if (this.#lostPermits.finding) return { what: 'permits at the end', value: 'some are lost' };
-    if (standstillLengths.length > 0) {
-      return {
-        what: plural(standstillLengths.length, 'standstill'),
-        value: `${duration(nanosToMillis(Math.max(...standstillLengths)))} at most`,
-      };
-    }
-    return hangingCount > 0
-      ? {
-          what: plural(hangingCount, 'attempt hung', 'attempts hung'),
-          value: `over ${HANGING_LEASES} ttl`,
-        }
-      : undefined;
+    if (standstillLengths.length === 0) return undefined;
+    return {
+      what: plural(standstillLengths.length, 'standstill'),
+      value: `${duration(nanosToMillis(Math.max(...standstillLengths)))} at most`,
+    };
   }
 }

@@ -60,7 +60,7 @@ export class LostPermits {
   };
 
   #refused(key: string, at: Nanos, line: number): void {
-    if (this.#start && this.#run.holds.isFree(key)) this.#refusal = { key, at, line };
+    if (this.#start && this.#run.holds.isFree(key, at)) this.#refusal = { key, at, line };
   }
 
   #neverFull({ at }: EventOf<'milestone'>, line: number): void {
@@ -71,7 +71,7 @@ export class LostPermits {
     // A dead holder's permit is rightly taken until its lease ends, so the refusals must go on
     // beyond that.
     const blockedUntil = Math.max(
-      this.#blockingKeys.until,
+      ...this.#blockingKeys.times.map(({ to }) => to),
       this.#blockingKeys.endAfter(this.#blockingKeys.faultAt),
     );
     // A waiter may sleep for `BACKOFF` between two attempts, so the refusals must go on for at

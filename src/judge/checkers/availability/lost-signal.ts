@@ -4,7 +4,8 @@
  * alarms. The check only informs, but the user can limit that time with a threshold.
  */
 
-import { type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
+import { possibleLeaseEnd } from '../../../history/grant.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { earlyLossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
@@ -38,13 +39,13 @@ export class LostSignal implements Checker {
   readonly on: Handlers = {
     closed: (hold) => this.#closed(hold),
     'fail extend': (event) => {
-      const hold = this.#run.holds.latestGrantOf(event)?.hold;
+      const hold = this.#run.grants.latestOf(event)?.hold;
       if (hold && !this.#toldAt.has(hold)) this.#toldAt.set(hold, event.at);
     },
     // A successful extension cancels an earlier refusal, unless another contender had been granted
     // the lock before that refusal.
     'ok extend': (event) => {
-      const hold = this.#toldAt.size > 0 ? this.#run.holds.latestGrantOf(event)?.hold : undefined;
+      const hold = this.#toldAt.size > 0 ? this.#run.grants.latestOf(event)?.hold : undefined;
       if (hold && (this.#toldAt.get(hold) ?? 0) < this.#takenAt(hold)) this.#toldAt.delete(hold);
     },
   };
@@ -54,10 +55,10 @@ export class LostSignal implements Checker {
    * several holders, another grant takes nothing from this one.
    */
   #takenAt({ grant, key, enterLine }: Hold): Nanos {
-    const { holds, contract } = this.#run;
+    const { grants, contract } = this.#run;
     if (!grant || !hasOneHolder(contract)) return NEVER;
-    const laterGrants = holds.grants.slice(
-      holds.grants.findLastIndex(({ okLine }) => okLine < enterLine) + 1,
+    const laterGrants = grants.all.slice(
+      grants.all.findLastIndex(({ okLine }) => okLine < enterLine) + 1,
     );
     return (
       laterGrants.find((other) => other.key === key && other.invokeLine > grant.okLine)?.okAt ??

@@ -5,7 +5,7 @@
  * 2. An instance that holds nothing and keeps repeating that query is waiting.
  * 3. It waits for a permit, and not for work, if most holds begin right after another has ended.
  */
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
-import type { Begin, NodeAnswer } from '../../../model/event.ts';
+import type { Begin } from '../../../model/event.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { Liveness } from './liveness.ts';
 
@@ -169,25 +169,13 @@ describe('a standstill', () => {
   });
 
   it('is one while a holder outstays its lease, if no server has its key any more', () => {
-    const outstayed = (answers: readonly NodeAnswer[]) => {
-      const story = new HistoryBuilder().acquireAndEnter('c1');
-      for (let second = 0; second < 8; second += 1) {
-        const op = story.wait(1_000).invoke('c2', 'acquire');
-        story.line('c2', {
-          type: 'fail',
-          op,
-          f: 'acquire',
-          key: KEY,
-          reason: 'it still waits for the lock',
-          answers,
-        });
-      }
-      return check(story.exitAndRelease('c1').turn('c2')).values;
+    const outstayed = (key: string | null) => {
+      const story = new HistoryBuilder().acquireAndEnter('c1').observed({ 'redis-1': 'c1' });
+      asks(story.wait(1_000).observed({ 'redis-1': key }), 8, 'c2');
+      return check(story.exitAndRelease('c1').turn('c2'), 'single').values;
     };
-    expect(outstayed([])).toMatchObject({ standstills: 1 });
-    expect(outstayed([{ node: 'redis-1', said: 'refused', at: 0 }])).toMatchObject({
-      standstills: 0,
-    });
+    expect(outstayed(null)).toMatchObject({ standstills: 1 });
+    expect(outstayed('c1')).toMatchObject({ standstills: 0 });
   });
 
   it('is not known where the machine did not run the proxy for much of the time', () => {

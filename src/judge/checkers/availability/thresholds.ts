@@ -5,8 +5,10 @@
  * nothing to measure is neither met nor missed.
  */
 
-import type { AcquireWait } from '../../../history/pending-acquires.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
+import { reportsItsAttempt, type Turn } from '../../../history/turn.ts';
+import { successOf, waitsIn } from '../../../history/waits.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { METRICS, type Metric, parseThreshold, type Threshold } from '../../../model/threshold.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
@@ -39,6 +41,7 @@ type Measured = Pick<CheckResult, 'name' | 'values'>;
 
 export class ThresholdsCheck implements Checker {
   readonly name = 'thresholds';
+  readonly #run: RunState;
   readonly #thresholds: readonly Threshold[];
   readonly #waits = new Distribution();
   readonly #waitsByContender = new Map<string, Distribution>();
@@ -47,13 +50,12 @@ export class ThresholdsCheck implements Checker {
   #firstGrantAt: Nanos | undefined;
   #lastAnswerAt: Nanos = 0;
 
-  constructor({ begin }: RunState) {
-    this.#thresholds = begin.thresholds.map(parseThreshold);
+  constructor(run: RunState) {
+    this.#run = run;
+    this.#thresholds = run.begin.thresholds.map(parseThreshold);
   }
 
-  /** One wait may span many refused acquires. */
   readonly on: Handlers = {
-    waited: (wait) => this.#waited(wait),
     'ok acquire': ({ at }) => {
       this.#grants += 1;
       this.#firstGrantAt ??= at;
@@ -68,13 +70,27 @@ export class ThresholdsCheck implements Checker {
     this.#lastAnswerAt = at;
   }
 
-  #waited({ contender, from, to, granted }: AcquireWait): void {
-    const ownWaits = this.#waitsByContender.getOrInsertComputed(
-      contender,
-      () => new Distribution(),
-    );
-    // A wait that was not `granted` was broken off, so its length is added as a lower bound.
-    for (const waits of [ownWaits, this.#waits]) waits.add(nanosToMillis(to - from), granted);
+  /** One wait may span many refused acquires, also of several keys. */
+  #measureWaits(lastAt: Nanos): void {
+    const { turns } = this.#run;
+    const diedAt = ({ process, from }: Turn): Nanos =>
+      turns.firstDeathAfter(process, from)?.at ?? NEVER;
+    const isBreak = (last: Turn, next: Turn): boolean =>
+      last.withdrewAt !== undefined || diedAt(last) < next.from;
+    for (const { from, lastTurn } of waitsIn(this.#run, isBreak)) {
+      const grantedAt = successOf(lastTurn);
+      const to = grantedAt ?? lastTurn.withdrewAt ?? lastAt;
+      // A death ends a wait at an unknown time.
+      if (!reportsItsAttempt(lastTurn) || diedAt(lastTurn) <= to) continue;
+      const own = this.#waitsByContender.getOrInsertComputed(
+        lastTurn.asker,
+        () => new Distribution(),
+      );
+      // A wait without a grant was broken off, so its length is added as a lower bound.
+      for (const waits of [own, this.#waits]) {
+        waits.add(nanosToMillis(to - from), grantedAt !== undefined);
+      }
+    }
   }
 
   /**
@@ -87,9 +103,10 @@ export class ThresholdsCheck implements Checker {
     return length > 0 ? (this.#grants - 1) / (length / 1e9) : null;
   }
 
-  conclude(_: Nanos, before: readonly Measured[]) {
+  conclude(lastAt: Nanos, before: readonly Measured[]) {
+    this.#measureWaits(lastAt);
     const figures = {
-      ...waitsIn(this.#waits),
+      ...figuresOf(this.#waits),
       successPercent: this.#attempts === 0 ? null : (100 * this.#grants) / this.#attempts,
       grantsPerSecond: this.#rate(),
     };
@@ -121,7 +138,7 @@ export class ThresholdsCheck implements Checker {
       by: Object.fromEntries(
         [...this.#waitsByContender].map(([contender, waits]) => [
           contender,
-          rounded(waitsIn(waits)),
+          rounded(figuresOf(waits)),
         ]),
       ),
       findings,
@@ -178,7 +195,7 @@ const findingsOf = (
   ];
 };
 
-const waitsIn = (waits: Distribution) => ({
+const figuresOf = (waits: Distribution) => ({
   waits: waits.count,
   p50Millis: waits.quantile(0.5) ?? null,
   p90Millis: waits.quantile(0.9) ?? null,

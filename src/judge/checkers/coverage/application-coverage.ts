@@ -9,10 +9,10 @@
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
 import { grantedEntriesOf } from '../../../history/held-key.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { isRedis } from '../../../history/quorum.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { Turn } from '../../../history/turns.ts';
+import type { Turn } from '../../../history/turn.ts';
 import { canEndLeases, effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { keyInProse, span } from '../../../model/phrases.ts';
@@ -333,7 +333,7 @@ export class ApplicationCoverage implements CoverageRule {
     const { turns, traffic } = this.#run;
     // `asked` is set if the attempt itself is known. A rival's turn that began and ended within
     // this hold was refused.
-    const { key, process } = turns.of(hold);
+    const { key, process } = hold.turn;
     const isAnswered = (rival: Turn): boolean =>
       traffic
         .lockQueriesOf(rival.process, rival.from, rival.to)

@@ -7,7 +7,9 @@
  * its last line comes after the attempt's first.
  */
 
-import type { Hold, Holds, InvokedOperation } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
+import type { Holds } from '../../../history/holds.ts';
+import type { InvokedOperation } from '../../../history/pending-operations.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { blockersOf, type Contract } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';

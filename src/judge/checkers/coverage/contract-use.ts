@@ -2,7 +2,7 @@
  * Checks that a run has exercised its lock's contract: a semaphore must have been full at some
  * time, and a read-write lock must have had both readers and writers.
  */
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 
 export class ContractUse {
@@ -15,8 +15,8 @@ export class ContractUse {
     this.#run = run;
   }
 
-  opened({ key, shared }: Hold): void {
-    this.#wasFull ||= !this.#run.holds.isFree(key);
+  opened({ key, shared, enterAt }: Hold): void {
+    this.#wasFull ||= !this.#run.holds.isFree(key, enterAt);
     if (shared) this.#hadReader = true;
     else this.#hadWriter = true;
   }

@@ -5,7 +5,7 @@
  * the fault has tested all that there is to test.
  */
 
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';

@@ -8,7 +8,8 @@
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
-import type { Grant, Hold } from '../../../history/holds.ts';
+import type { Grant } from '../../../history/grant.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { ServerState } from '../../../history/server-state.ts';
 import type { Outcome } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';

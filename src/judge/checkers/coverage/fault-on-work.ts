@@ -8,7 +8,7 @@
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { canEndLeases, effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { list } from '../../../model/phrases.ts';

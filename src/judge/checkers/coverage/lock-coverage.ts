@@ -6,8 +6,10 @@
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
-import type { Grant, Hold, InvokedOperation } from '../../../history/holds.ts';
+import type { Grant } from '../../../history/grant.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { lossOf } from '../../../history/loss.ts';
+import type { InvokedOperation } from '../../../history/pending-operations.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
@@ -136,7 +138,7 @@ export class LockCoverage implements CoverageRule {
   }
 
   #answered(event: Outcome): void {
-    const { endedOperation } = this.#run.holds;
+    const { endedOperation } = this.#run.grants;
     const isContended = this.#countAttempt(endedOperation);
     if (this.#unsettledFaults.length === 0) return;
     // A semaphore or a read-write lock that grants a place while it has room has not been tested.
@@ -179,7 +181,7 @@ export class LockCoverage implements CoverageRule {
   }
 
   #fault(event: EventOf<'fault'>): void {
-    const { begin, lock, faults, servers, holds } = this.#run;
+    const { begin, lock, faults, servers, holds, grants } = this.#run;
     this.#unreadyServers.serversChanged();
     const span = faults.of(event.step);
     if (!span || event.phase !== 'inject' || !mustMeet(begin.coverage, event.step)) return;
@@ -187,9 +189,8 @@ export class LockCoverage implements CoverageRule {
     for (const grant of this.#latestGrants.values()) {
       if (isLive(grant, event.at, this.#run)) fault.noteGrant(grant);
     }
-    const unfinished = holds.unfinished();
-    for (const hold of unfinished.holds) fault.noteHold(hold);
-    for (const { event: invocation } of unfinished.operations) {
+    for (const hold of holds.unfinished) fault.noteHold(hold);
+    for (const { event: invocation } of grants.unanswered) {
       fault.noteUse(invocation.writer, invocation.at);
     }
     this.#faults.set(span, fault);
@@ -201,7 +202,7 @@ export class LockCoverage implements CoverageRule {
       // Nothing shows which server granted a later lock. So if the lock was refused before the
       // fault, later holds say nothing about that fault, and it is not followed any further.
       if (this.#refusedSteps.has(event.step)) return;
-      this.#unreadyServers.injected(span, unfinished.holds);
+      this.#unreadyServers.injected(span, holds.unfinished);
     }
     this.#unsettledFaults = [...this.#unsettledFaults, fault];
   }
@@ -239,7 +240,7 @@ export class LockCoverage implements CoverageRule {
   }
 
   #whyUncontended(): string | undefined {
-    const { all, grants } = this.#run.holds;
+    const { all } = this.#run.holds;
     // Without recorded attempts, a key that two contenders held is the only sign of contention.
     if (this.#attemptCount === 0 && all.length > 0) {
       const lastHolders = new Map(all.map(({ key, contender }) => [key, contender]));
@@ -248,7 +249,7 @@ export class LockCoverage implements CoverageRule {
         ? undefined
         : 'No two instances ever had the same lock, so nothing was tested. Let them use one key.';
     }
-    if (grants.length === 0) {
+    if (this.#run.grants.all.length === 0) {
       return "Nobody was ever granted the lock, so nothing was tested. Run the scenario `baseline`, and read `logs` in the run's folder.";
     }
     // A holder that left when a fault threatened its lock has passed the test without any rival.
@@ -273,7 +274,7 @@ export class LockCoverage implements CoverageRule {
     const uncontended = !hasCheckFailed(before, 'mutual-exclusion') && this.#whyUncontended();
     // A lock that lets nobody in cannot get through its scenario, which is then no gap.
     const isAvailable = !hasCheckFailed(before, 'liveness');
-    const grants = this.#run.holds.grants.length;
+    const grants = this.#run.grants.all.length;
     return {
       measured: this.#measured(faults, grants),
       values: {

@@ -6,7 +6,7 @@
  * is doing job 7, and c2 takes the new job 8 meanwhile. Then c2 was looking for work, and would
  * have got job 7 if its lock had failed.
  */
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 

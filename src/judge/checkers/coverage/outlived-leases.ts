@@ -7,7 +7,8 @@
  *   lease.
  */
 
-import { type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
+import { possibleLeaseEnd } from '../../../history/grant.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { earlyLossOf, lastSeenAlive } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { TimeSpan } from '../../../history/time-span.ts';

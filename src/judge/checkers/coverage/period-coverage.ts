@@ -4,7 +4,7 @@
  * every required fault must have met such work.
  */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';

@@ -6,7 +6,7 @@
  */
 
 import { leaseOf } from '../../../history/held-key.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';

@@ -3,7 +3,7 @@
  * holder off from some of its servers, to see what its lock does about that. If the holder leaves
  * because its renewal also timed out on healthy servers, the run does not answer that question.
  */
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Outcome } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';

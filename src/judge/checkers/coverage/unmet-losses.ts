@@ -4,8 +4,9 @@
  * The loss is called "unmet" because no rival met the holder.
  */
 
+import { leaseEndAt } from '../../../history/grant.ts';
 import { leaseOf } from '../../../history/held-key.ts';
-import { type Hold, leaseEndAt } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { Loss } from '../../../history/loss.ts';
 import { earlyLossOf, lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -42,14 +43,16 @@ const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
   const { contender, key, grant, lossReported, endAt, certainAt, certainLine } = hold;
   const loss = earlyLossOf(hold, run);
   if (!grant || !loss) return undefined;
-  const hasLeftInTime = lossReported && endAt - loss.at <= TIME_TO_LEAVE;
+  // The key may have gone before the holder entered.
+  const unprotectedSince = Math.max(loss.at, hold.enterAt);
+  const hasLeftInTime = lossReported && endAt - unprotectedSince <= TIME_TO_LEAVE;
   // Unless the holder was certainly still inside, its own release may have removed the key.
   const mayHaveLeftBefore = certainLine < loss.line || certainAt < loss.at;
   if (hasLeftInTime || mayHaveLeftBefore) return undefined;
   const how = loss.promoted
     ? `${list(loss.without)} had become the primary without its key`
     : `its key was gone from ${list(loss.without)}`;
-  const text = `${contender} lost ${key} while its lease ran: ${how}. It was inside for another ${span(loss.at, certainAt)}, and only luck kept everybody else out. Treat it as an overlap.`;
+  const text = `${contender} lost ${key} while its lease ran: ${how}. It was inside for another ${span(unprotectedSince, certainAt)}, and only luck kept everybody else out. Treat it as an overlap.`;
   return {
     ...lossFinding(hold, loss, text),
     loss: { ...loss, hold, grant, leaseEnd: leaseEndAt(grant, loss.at) },

@@ -9,7 +9,7 @@
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import type { Nanos } from '../../../model/time.ts';

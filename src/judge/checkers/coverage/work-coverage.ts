@@ -10,7 +10,7 @@
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import { leaseOf } from '../../../history/held-key.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../../history/history-builder.fixture.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { RunState } from '../../../history/run-state.ts';
 import type { Begin } from '../../../model/event.ts';
 import { millisToNanos } from '../../../model/time.ts';

@@ -8,7 +8,7 @@
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import { leaseOf } from '../../../history/held-key.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { canEndLeases, effectsOf } from '../../../model/fault-kinds.ts';
@@ -153,12 +153,7 @@ export const excuseOfApplication = (
   // start of its turn on.
   const holdUps = expiredHold
     ? run.faults
-        .disturbing(
-          processOf(expiredHold.contender),
-          'links',
-          run.turns.of(expiredHold).from,
-          later.enterAt,
-        )
+        .disturbing(processOf(expiredHold.contender), 'links', expiredHold.turn.from, later.enterAt)
         .filter(({ kind }) => effectsOf(kind).stallsHolder)
     : [...holdUpsOf(earlier, later, run), ...holdUpsAt(later, earlier.enterAt, run)];
   // The test prolongs a hold if the work calls the work address. A lease that is not renewed may

@@ -5,7 +5,7 @@
  * network fault.
  */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER, type TimeSpan } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';

@@ -8,8 +8,9 @@
  * began to acquire it (`keylessSince`).
  */
 
+import { type Grant, possibleLeaseEnd } from '../../../history/grant.ts';
 import { leaseOf } from '../../../history/held-key.ts';
-import { type Grant, type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
@@ -64,9 +65,9 @@ const lastFreePeriodStart = (
   { key, enterAt }: Hold,
   length: Nanos,
   since: Nanos,
-  { holds }: RunState,
+  run: RunState,
 ): Nanos | undefined => {
-  const grants = holds.grants.filter(
+  const grants = run.grants.all.filter(
     (grant) => grant.key === key && grant.start < enterAt && endOf(grant, enterAt) > since,
   );
   let freeSince = since;

@@ -5,7 +5,7 @@
  */
 import { type FaultSpan, longestOf } from '../../../history/fault-spans.ts';
 import { lastSightingOf, leaseOf } from '../../../history/held-key.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';

@@ -8,7 +8,7 @@
  * when one holder was dying. An excused overlap is reported, but does not fail the lock.
  */
 
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { overlongInWords } from '../../../history/overlong-fault.ts';
 import { resentInWords, resentQueryBefore } from '../../../history/resent-query.ts';
 import type { RunState } from '../../../history/run-state.ts';

@@ -7,20 +7,21 @@
  */
 
 import { longestOf } from '../../../history/fault-spans.ts';
-import { grantingNodes } from '../../../history/grant.ts';
-import { hasOnlyExpiredKeys } from '../../../history/granted-entries.ts';
-import { lastRenewalOf, lastSightingOf } from '../../../history/held-key.ts';
 import {
   decisionOf,
   type Grant,
   type GrantDecision,
-  type Hold,
+  grantingNodes,
   type LeaseExtension,
   leaseEndWith,
-} from '../../../history/holds.ts';
+} from '../../../history/grant.ts';
+import { hasOnlyExpiredKeys } from '../../../history/granted-entries.ts';
+import { lastRenewalOf, lastSightingOf } from '../../../history/held-key.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { HoldSource } from '../../../history/lock-model.ts';
 import { lapseOf, lastSeenAlive, lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { stolenAt } from '../../../history/thefts.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { PROXY } from '../../../model/conversation.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
@@ -79,6 +80,7 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
       : 'split-brain';
   }
   const bothInsideAt = Math.max(earlierHold.enterAt, laterHold.enterAt);
+  const wasStolen = [earlier, later].some((grant) => stolenAt(grant, run) < bothInsideAt);
   const possibleExtensions = earlier.extensions.filter((extension) =>
     mayHaveTakenEffect(extension, earlier, later, run),
   );
@@ -108,11 +110,8 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
   // overlap is classified four times: for the earliest and the latest such moment, each with the
   // shortest and the longest lease. The class is known only if all four agree.
   const [firstClass, ...otherClasses] = (['earliest', 'latest'] as const).flatMap((when) => {
-    const decided = [
-      { grant: earlier, ...decisionOf(earlier, when) },
-      { grant: later, ...decisionOf(later, when) },
-    ] as const;
-    return [shortest, longest].map((course) => classAsDecided(decided, course, bothInsideAt));
+    const decided = [decisionOf(earlier, when), decisionOf(later, when)] as const;
+    return [shortest, longest].map((course) => classAsDecided(decided, course, wasStolen));
   });
   return firstClass !== undefined && otherClasses.every((other) => other === firstClass)
     ? firstClass
@@ -144,11 +143,6 @@ export const isOneKey = (hold: Hold, earlier: Grant, later: Grant, run: RunState
   (lossOf(hold, run)?.at ?? NEVER) > later.okAt &&
   grantingNodes(earlier).some((node) => grantingNodes(later).includes(node));
 
-/** A grant, with one assumption about when the lock decided it and when its lease ended. */
-interface DecidedGrant extends GrantDecision {
-  readonly grant: Grant;
-}
-
 /**
  * A possible course of the earlier lease: the extensions that took effect, and when it ended
  * regardless of them.
@@ -162,17 +156,15 @@ interface LeaseCourse {
 
 /** The class under one assumption about the two grants, and one course of the earlier lease. */
 const classAsDecided = (
-  decided: readonly [earlier: DecidedGrant, later: DecidedGrant],
+  decided: readonly [earlier: GrantDecision, later: GrantDecision],
   { extensions, aliveAt, endedAt }: LeaseCourse,
-  bothInsideAt: Nanos,
+  wasStolen: boolean,
 ): OverlapClass => {
   if (decided.some(({ at, leaseEnd }) => leaseEnd <= at)) return 'expired-grant';
   const [earlier, later] = decided;
   const earlierExpiredAt = Math.max(aliveAt, leaseEndWith(extensions, later.at, earlier.leaseEnd));
   if (Math.min(endedAt, earlierExpiredAt) <= later.at) return 'overrun';
-  return decided.some(({ grant }) => grant.thefts.some((theft) => theft.at < bothInsideAt))
-    ? 'chained'
-    : 'split-brain';
+  return wasStolen ? 'chained' : 'split-brain';
 };
 
 /**
@@ -196,7 +188,7 @@ const endWithoutLease = (hold: Hold, earlier: Grant, later: Grant, run: RunState
     return Math.min(leasedAt + hiddenLease, later.okAt);
   }
   // A key that was stolen, or that the servers may have lost, did not end legitimately.
-  if (earlier.thefts.length > 0 || mayHaveForgotten(earlier.invokeLine, later.okLine, run)) {
+  if (stolenAt(earlier, run) < NEVER || mayHaveForgotten(earlier.invokeLine, later.okLine, run)) {
     return NEVER;
   }
   const isLost = lossOf(hold, run) !== undefined;
@@ -219,7 +211,7 @@ const didFaultHitHolder = (
 export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Nanos | undefined => {
   if (
     !run.lock.mayEndWithConnection ||
-    earlier.thefts.length > 0 ||
+    stolenAt(earlier, run) < NEVER ||
     !didFaultHitHolder(earlier, later, run)
   ) {
     return undefined;

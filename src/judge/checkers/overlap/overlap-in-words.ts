@@ -3,7 +3,7 @@
  * for 2 s: the earlier lease had ended."
  */
 
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { keyInProse, list, plural, span } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';

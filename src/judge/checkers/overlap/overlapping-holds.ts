@@ -6,7 +6,7 @@
  * Only the order of the lines in the history is used, and no clock.
  */
 import { grantingNodes } from '../../../history/grant.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { blockersOf, type Contract, conflicts, permitsFor } from '../../../model/contract.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 

@@ -26,10 +26,18 @@ describe('overlaps in histories that nobody wrote by hand', () => {
     for (const seed of seeds) {
       const { events } = randomHistory(seed, { early: 0.1, deaths: true, unusual: true });
       const naive = naiveOverlaps(events);
-      expect(found(events), `seed ${seed}`).toEqual(
-        naive.map(({ kind, lines }) => `${kind}: ${lines.join(', ')}`).toSorted(),
+      const expected = naive.map(({ kind, lines }) => `${kind}: ${lines.join(', ')}`);
+      const overlaps = found(events);
+      // The naive checker also sees a theft where a server has granted the lock to both.
+      const withoutThefts = (all: readonly string[]) =>
+        all.map((overlap) => overlap.replace('chained', 'split-brain')).toSorted();
+      expect(withoutThefts(overlaps), `seed ${seed}`).toEqual(withoutThefts(expected));
+      expect(expected, `seed ${seed}`).toEqual(
+        expect.arrayContaining(overlaps.filter((overlap) => overlap.startsWith('chained'))),
       );
-      for (const { kind } of naive) seen.set(kind, (seen.get(kind) ?? 0) + 1);
+      for (const [kind = ''] of overlaps.map((overlap) => overlap.split(':'))) {
+        seen.set(kind, (seen.get(kind) ?? 0) + 1);
+      }
     }
     for (const kind of [...OVERLAP_CLASSES, 'indeterminate']) {
       expect(seen.get(kind), kind).toBeGreaterThan(seeds.length / 15);

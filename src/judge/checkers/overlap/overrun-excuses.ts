@@ -7,7 +7,7 @@
  * it as a phrase for the report, or undefined if it does not apply.
  */
 
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { lapseOf, timedExpiryOf } from '../../../history/loss.ts';
 import { overlongInWords } from '../../../history/overlong-fault.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -157,7 +157,7 @@ const detentionExcuse = (
   const isCutOff = run.faults.disturbing(hold.contender, 'servers', leaseEnd, leaseEnd).length > 0;
   if (isCutOff && reference?.kind === 'violations' && reference.avoidable) return undefined;
   // A detention ends at `NEVER` if the test never let the holder go.
-  const { detained } = run.turns.of(hold);
+  const { detained } = hold.turn;
   const detainedFor =
     detained && detained.to < NEVER ? lengthWithin(detained, leaseStart, until) : 0;
   // A lock without a ttl that ended within half of its session did not simply run out, so the

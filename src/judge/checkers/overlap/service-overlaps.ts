@@ -5,7 +5,7 @@
  */
 import { longestOf } from '../../../history/fault-spans.ts';
 import { leaseOf } from '../../../history/held-key.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { lapseOf, lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';

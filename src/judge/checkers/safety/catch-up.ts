@@ -8,7 +8,7 @@
  */
 
 import { longestOf } from '../../../history/fault-spans.ts';
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { processOf } from '../../../model/incarnation.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder } from '../../../history/history-builder.fixture.ts';
 import { runChecker } from '../run-checker.fixture.ts';
-import { ContinuityCheck } from './continuity.ts';
+import { continuityCheck } from './continuity.ts';
 
 const check = (story: HistoryBuilder) =>
-  runChecker(ContinuityCheck, story.finish(), { topology: 'single', ttl: 1_000 });
+  runChecker(continuityCheck, story.finish(), { topology: 'single', ttl: 1_000 });
 
 describe('continuity', () => {
   it('passes where a lease that nobody took is extended', () => {

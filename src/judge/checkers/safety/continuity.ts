@@ -5,26 +5,21 @@
  * changed the data.
  */
 
-import { grantingNodes } from '../../../history/grant.ts';
-import type { Grant } from '../../../history/holds.ts';
+import { type Grant, grantingNodes } from '../../../history/grant.ts';
 import { isEmpty } from '../../../history/key-readings.ts';
 import { lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { NEVER } from '../../../history/time-span.ts';
+import { type Moment, NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
-import type { EventOf } from '../../../model/event.ts';
 import { plural } from '../../../model/phrases.ts';
-import type { Nanos } from '../../../model/time.ts';
-import type { CheckVerdict } from '../../../model/verdict.ts';
-import type { Checker, Handlers } from '../checker.ts';
-import { FirstFindings } from '../first-findings.ts';
+import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
+import type { Checker } from '../checker.ts';
+import { MOST_FINDINGS } from '../first-findings.ts';
 
 /** Why a lease had ended before its extension was sent. */
-interface Interruption {
+interface Interruption extends Moment {
   readonly words: string;
   readonly contenders: readonly string[];
-  readonly line: number;
-  readonly at: Nanos;
 }
 
 /** Whether two grants came from entirely different servers, as from an old and a new primary. */
@@ -35,130 +30,84 @@ const areFromDifferentServers = (one: Grant, other: Grant): boolean => {
 };
 
 /**
- * The order of the history's lines proves an interruption in one of two ways. Another contender
- * began its attempt after this grant, was granted the lock, and entered before the extension was
- * sent. Or the test read all servers between the grant and the extension, and none had the key.
+ * The first hold of a grant that was asked for after this one. An earlier attempt may have been
+ * granted first, and so proves nothing.
  */
-export class ContinuityCheck implements Checker {
-  readonly name = 'continuity';
-  readonly #run: RunState;
-  readonly #hasTtl: boolean;
-  /** For each grant, the line of its program's latest report of a renewal. */
-  readonly #reportLines = new Map<Grant, number>();
-  readonly #findings = new FirstFindings();
-  #extensionCount = 0;
-  /** Extensions that succeeded across an interruption. */
-  #bridgedCount = 0;
+const laterHoldOf = (grant: Grant, later: readonly Grant[], run: RunState): Interruption[] => {
+  // If a new primary granted the other hold, the old primary still has this key, and rightly
+  // extends it. The nodes of a consensus cluster share one state, so there the node does not matter.
+  const other = later.find(
+    (candidate) =>
+      candidate.hold &&
+      candidate.key === grant.key &&
+      candidate.invokeLine > grant.okLine &&
+      (run.servers.isReplicatedQuorum || !areFromDifferentServers(grant, candidate)),
+  );
+  if (!other?.hold || !hasOneHolder(run.contract)) return [];
+  const { contender, okAt: at, hold } = other;
+  return [{ words: `${contender} had held it`, contenders: [contender], line: hold.enterLine, at }];
+};
 
-  constructor(run: RunState) {
-    this.#run = run;
-    this.#hasTtl = run.begin.ttl !== undefined;
-  }
+/** A lock may repair the loss of its key on some servers, but cannot extend one that none has. */
+const absenceOf = ({ hold }: Grant, run: RunState): Interruption[] => {
+  const reading = hold?.readings.find(isEmpty);
+  // An empty reading counts only if the holder is known to have lost its key by then.
+  if (!hold || !reading || (lossOf(hold, run)?.at ?? NEVER) > reading.at) return [];
+  const { line, at } = reading;
+  return [{ words: 'the key was gone from every node', contenders: [], line, at }];
+};
 
-  readonly on: Handlers = { 'ok extend': (event, line) => this.#extended(event, line) };
-
-  /**
-   * The first hold of a later grant, as an interruption of this one. If the key may have several
-   * holders, such a hold proves nothing.
-   */
-  #laterHoldOf(grant: Grant): Interruption | undefined {
-    const { holds, contract, servers } = this.#run;
-    if (!hasOneHolder(contract)) return undefined;
-    const laterHolds = holds.all.slice(
-      holds.all.findLastIndex(({ enterLine }) => enterLine < grant.okLine) + 1,
-    );
-    for (const { grant: other, key, enterLine } of laterHolds) {
-      // An attempt that began before this grant may have been granted first, so it proves nothing.
-      if (!other || key !== grant.key || other.invokeLine <= grant.okLine || other === grant) {
-        continue;
-      }
-      // If a new primary granted the other hold, the old primary still has this key, and rightly
-      // extends it. The nodes of a consensus cluster share one state, so there the node does not
-      // matter.
-      if (servers.isReplicatedQuorum || !areFromDifferentServers(grant, other)) {
-        return {
-          words: `${other.contender} had held it`,
-          contenders: [other.contender],
-          line: enterLine,
-          at: other.okAt,
-        };
-      }
-    }
-    return undefined;
-  }
-
-  /**
-   * The first time that the key was on no server, as an interruption. A lock may repair the loss of
-   * its key on some servers, but cannot rightly extend a key that none has.
-   */
-  #absenceOf({ hold }: Grant): Interruption | undefined {
-    // An empty reading counts only if the holder is known to have lost its key by then.
-    const emptyReading = hold?.readings.find(isEmpty);
-    if (!hold || !emptyReading || (lossOf(hold, this.#run)?.at ?? NEVER) > emptyReading.at) {
-      return undefined;
-    }
-    return {
-      words: 'the key was gone from every node',
-      contenders: [],
-      line: emptyReading.line,
-      at: emptyReading.at,
-    };
-  }
-
-  #extended(event: EventOf<'ok'>, line: number): void {
-    const { writer, key, at } = event;
-    const { holds } = this.#run;
-    const grant = holds.latestGrantOf(event);
-    this.#extensionCount += 1;
-    // Once the holder has left or begun to release, it no longer relies on the extension.
-    if (
-      !grant ||
-      grant.releaseInvokedAt !== undefined ||
-      (grant.hold && grant.hold.end !== 'open')
-    ) {
-      return;
-    }
-    const invoked = holds.endedOperation;
-    // The line after which the extension certainly began. If a program only reports its renewals,
-    // that is its previous report. The present one may be much later than the renewal, if the
-    // program was paused in between.
-    const beganAfter = invoked?.event.reported
-      ? (this.#reportLines.get(grant) ?? grant.okLine)
-      : (invoked?.line ?? 0);
-    if (invoked?.event.reported) this.#reportLines.set(grant, line);
-    const [interruption] = [this.#laterHoldOf(grant) ?? [], this.#absenceOf(grant) ?? []]
-      .flat()
-      .toSorted((one, other) => one.line - other.line);
-    if (!interruption || interruption.line > beganAfter) return;
-    this.#bridgedCount += 1;
-    this.#findings.add({
-      check: this.name,
-      text: `${writer}'s extension of ${key} succeeded, though ${interruption.words} since it was granted.`,
+/** The order of the lines proves that an extension began after the interruption. */
+const bridgesOf = (grant: Grant, index: number, run: RunState): Finding[] => {
+  const { contender, key, okLine, hold, releaseInvokedAt = NEVER } = grant;
+  // Once the holder has left or begun to release, it no longer relies on an extension.
+  const leftLine = hold && hold.end !== 'open' ? hold.endLine : NEVER;
+  const reliedOn = grant.confirmations.filter(
+    ({ at, line }) => line < leftLine && at < releaseInvokedAt,
+  );
+  const lastLine = reliedOn.at(-1)?.line;
+  if (lastLine === undefined) return [];
+  const { all } = run.grants;
+  let end = index + 1;
+  while ((all[end]?.okLine ?? NEVER) < lastLine) end += 1;
+  const [interruption] = [
+    ...laterHoldOf(grant, all.slice(index + 1, end), run),
+    ...absenceOf(grant, run),
+  ].sort((one, other) => one.line - other.line);
+  if (!interruption) return [];
+  return reliedOn
+    .filter(({ beganAfter }) => interruption.line <= beganAfter)
+    .map(({ at, line }) => ({
+      check: 'continuity',
+      text: `${contender}'s extension of ${key} succeeded, though ${interruption.words} since it was granted.`,
       key,
-      contenders: [writer, ...interruption.contenders],
+      contenders: [contender, ...interruption.contenders],
       from: interruption.at,
       to: at,
-      lines: [grant.okLine, interruption.line, line],
+      lines: [okLine, interruption.line, line],
       counts: true,
-    });
-  }
+    }));
+};
 
-  #summary(): string {
-    if (this.#extensionCount === 0) return 'nothing to judge';
-    return this.#bridgedCount > 0
-      ? `${this.#bridgedCount} of a lease that was lost`
-      : 'none of a lost lease';
-  }
-
+export const continuityCheck = (run: RunState): Checker => ({
+  name: 'continuity',
+  on: {},
   conclude() {
-    const unlessFailed: CheckVerdict = this.#hasTtl && this.#extensionCount > 0 ? 'pass' : 'info';
-    const verdict: CheckVerdict = this.#bridgedCount > 0 ? 'fail' : unlessFailed;
+    const { all } = run.grants;
+    const extensions = all.reduce((sum, { confirmations }) => sum + confirmations.length, 0);
+    const findings = all.flatMap((grant, index) => bridgesOf(grant, index, run));
+    const bridged = findings.length;
+    const unlessFailed: CheckVerdict = run.lock.lease && extensions > 0 ? 'pass' : 'info';
+    const summary = bridged > 0 ? `${bridged} of a lease that was lost` : 'none of a lost lease';
     return {
-      name: this.name,
-      verdict,
-      measured: { what: plural(this.#extensionCount, 'extension'), value: this.#summary() },
-      values: { extensions: this.#extensionCount, bridged: this.#bridgedCount },
-      findings: this.#findings.all,
-    } as const;
-  }
-}
+      name: 'continuity',
+      verdict: bridged > 0 ? 'fail' : unlessFailed,
+      measured: {
+        what: plural(extensions, 'extension'),
+        value: extensions === 0 ? 'nothing to judge' : summary,
+      },
+      values: { extensions, bridged },
+      findings: findings.slice(0, MOST_FINDINGS),
+    };
+  },
+});

@@ -3,7 +3,7 @@
  * a higher token than that grant. "Before" and "after" are decided by the order of the lines in the
  * run's history.
  */
-import type { Grant } from '../../../history/holds.ts';
+import type { Grant } from '../../../history/grant.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';

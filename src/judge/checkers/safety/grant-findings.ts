@@ -1,9 +1,9 @@
 /**
- * Collects the findings of the checks `fencing` and `release`, which are about grants. It keeps the
+ * Collects the findings of the check `fencing`, which are about grants. It keeps the
  * first hundred. A finding that may have caused an overlap is marked with `ofOverlap`, so that the
  * verdict treats the two as one failure.
  */
-import type { Grant } from '../../../history/holds.ts';
+import type { Grant } from '../../../history/grant.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { MOST_FINDINGS } from '../first-findings.ts';

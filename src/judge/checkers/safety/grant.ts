@@ -5,7 +5,14 @@
  * time that any grant had left.
  */
 
-import { decisionOf, type Grant, type GrantDecision } from '../../../history/holds.ts';
+import {
+  decisionOf,
+  type Grant,
+  type GrantDecision,
+  grantingNodes,
+} from '../../../history/grant.ts';
+import { entriesSetByAcquire } from '../../../history/granted-entries.ts';
+import { lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type Millis, millisToNanos, nanosToMillis } from '../../../model/time.ts';
@@ -16,8 +23,25 @@ import { FirstFindings } from '../first-findings.ts';
 
 const timeLeft = ({ at, leaseEnd }: GrantDecision): Millis => nanosToMillis(leaseEnd - at);
 
+/**
+ * The grants of a majority had expired before the last server answered. The lease of such a lock
+ * looks new, since the key on that server is.
+ */
+const expiredVotesOf = (grant: Grant, run: RunState): GrantDecision | undefined => {
+  const { hold, answers } = grant;
+  const { areIndependent, grantsNeeded } = run.servers;
+  if (!hold || !areIndependent || answers.length === 0) return undefined;
+  if (grantingNodes(grant).length >= grantsNeeded) return undefined;
+  const loss = lossOf(hold, run);
+  const at = Math.max(
+    ...entriesSetByAcquire(grant, run).map(({ created }) => created.exchange?.reply?.at ?? 0),
+  );
+  return loss?.how === 'expired' && loss.at < at ? { at, leaseEnd: loss.at } : undefined;
+};
+
 export class GrantCheck implements Checker {
   readonly name = 'grant';
+  readonly #run: RunState;
   readonly #ttl: Millis | undefined;
   readonly #findings = new FirstFindings();
   readonly #grants: readonly Grant[];
@@ -30,9 +54,10 @@ export class GrantCheck implements Checker {
   /** The least time left at an `exit`; negative if a holder left after the end of its lease. */
   #minTimeLeftAtExit = Number.POSITIVE_INFINITY;
 
-  constructor({ begin, holds }: RunState) {
-    this.#grants = holds.grants;
-    this.#ttl = begin.ttl;
+  constructor(run: RunState) {
+    this.#run = run;
+    this.#grants = run.grants.all;
+    this.#ttl = run.begin.ttl;
   }
 
   readonly on: Handlers = {
@@ -51,8 +76,9 @@ export class GrantCheck implements Checker {
     // If the process was paused during its acquire, it is unknown whether the lock accepted the
     // grant before or after that pause. If the lease was over at the latest possible time but not
     // at the earliest, the grant cannot be judged.
-    const leaseLeft = timeLeft(decisionOf(grant, 'latest'));
-    if (leaseLeft <= 0 && timeLeft(decisionOf(grant, 'earliest')) > 0) {
+    const expired = expiredVotesOf(grant, this.#run);
+    const leaseLeft = timeLeft(expired ?? decisionOf(grant, 'latest'));
+    if (!expired && leaseLeft <= 0 && timeLeft(decisionOf(grant, 'earliest')) > 0) {
       this.#undeterminedCount += 1;
       return;
     }

@@ -6,7 +6,7 @@
  * For a semaphore, this takes the place and the name of the check `ledger`, which looks for lost
  * updates and so needs a single holder.
  */
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { holderIncarnation } from '../../../model/incarnation.ts';
@@ -44,7 +44,7 @@ export class Headcount implements Checker {
   #countUsers({ key, value = '' }: EventOf<'ok'>, line: number): void {
     const names = value.split(' ');
     // A hold must have lasted for the whole read.
-    const sentLine = this.#run.holds.endedOperation?.line ?? line;
+    const sentLine = this.#run.grants.endedOperation?.line ?? line;
     const users = this.#run.holds
       .open(key)
       .filter((hold) => hold.enterLine < sentLine && names.includes(holderIncarnation(hold)));

@@ -7,7 +7,9 @@
  * but replaces B, so it is stale, and the update B is lost.
  */
 
-import type { Hold, Holds } from '../../../history/holds.ts';
+import type { Grants } from '../../../history/grants.ts';
+import type { Hold } from '../../../history/hold.ts';
+import type { Holds } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Begin, EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/incarnation.ts';
@@ -58,6 +60,7 @@ interface Write {
 export class LedgerCheck implements Checker {
   readonly name = 'ledger';
   readonly #holds: Holds;
+  readonly #grants: Grants;
   /** The ledger checks fencing tokens, and refuses the queries of an outdated holder. */
   readonly #fenced: boolean;
   /**
@@ -95,7 +98,8 @@ export class LedgerCheck implements Checker {
     indeterminate: 0,
   };
 
-  constructor({ begin, holds }: RunState) {
+  constructor({ begin, holds, grants }: RunState) {
+    this.#grants = grants;
     this.#holds = holds;
     this.#tornReads = new TornReads(holds);
     this.#fenced = begin.fenced ?? false;
@@ -128,7 +132,7 @@ export class LedgerCheck implements Checker {
 
   /** The write to which the present line is the answer. */
   #answeredWrite(): Write | undefined {
-    return this.#writes.get(this.#holds.endedOperation?.event.value ?? '');
+    return this.#writes.get(this.#grants.endedOperation?.event.value ?? '');
   }
 
   #invoked(event: EventOf<'invoke'>, line: number): void {

@@ -11,7 +11,7 @@
  * since the schedule began.
  */
 
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { withEffect } from '../../../history/work-record.ts';

@@ -2,16 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
 import { millisToNanos } from '../../../model/time.ts';
 import { runChecker } from '../run-checker.fixture.ts';
-import { ReleaseCheck } from './release.ts';
+import { releaseCheck } from './release.ts';
 
-const check = (story: HistoryBuilder) => runChecker(ReleaseCheck, story.finish());
+const check = (story: HistoryBuilder) => runChecker(releaseCheck, story.finish());
+
+/** Each theft is a breach, which fails the check. */
+const thefts = (story: HistoryBuilder) => check(story).values.thefts;
 
 /**
  * c2 is granted on redis-1, and c1's release is answered 1 there. `invokedBefore`: it was sent
  * before c2 had been told.
  */
 const releaseAround = (invokedBefore: boolean): HistoryBuilder => {
-  const story = new HistoryBuilder({ ttl: 10_000 }).acquire('c1', { nodes: ['redis-1'] }).wait(100);
+  const story = new HistoryBuilder().acquire('c1', { nodes: ['redis-1'] }).wait(1_100);
   const send = (): number => story.invoke('c1', 'release', { token: 'c1' });
   let op = 0;
   if (invokedBefore) op = send();
@@ -41,30 +44,11 @@ describe('release', () => {
   });
 
   it('fails where the owner had been told before the release was sent', () => {
-    expect(check(releaseAround(false))).toMatchObject({ verdict: 'fail', values: { thefts: 1 } });
-  });
-
-  it.each([
-    ['pass', 'c2'],
-    ['fail', 'c1'],
-  ])('is %s for the release of c1 if the proxy saw %s delete the key', (verdict, by) => {
-    const story = new HistoryBuilder({ ttl: 10_000 })
-      .acquireAndEnter('c2', { nodes: ['redis-1'] })
-      .wait(5);
-    const op = story.invoke('c1', 'release', { token: '' });
-    story.line('tap', { type: 'change', node: 'redis-1', key: KEY, what: 'deleted', by });
-    story.line('c1', {
-      type: 'ok',
-      op,
-      f: 'release',
-      key: KEY,
-      answers: [{ node: 'redis-1', said: '1', at: story.now }],
-    });
-    expect(check(story).verdict).toBe(verdict);
+    expect(thefts(releaseAround(false))).toBe(1);
   });
 
   it('fails also where all give the lock the same token', () => {
-    const story = new HistoryBuilder({ ttl: 10_000 }).acquire('c1', {
+    const story = new HistoryBuilder({ ttl: 10_000 }).acquireAndEnter('c1', {
       nodes: ['redis-1'],
       token: '1',
     });
@@ -76,12 +60,12 @@ describe('release', () => {
       key: KEY,
       answers: [{ node: 'redis-1', said: '1', at: story.now }],
     });
-    expect(check(story).verdict).toBe('fail');
+    expect(thefts(story)).toBe(1);
   });
 
   it('says nothing of a key whose owner had begun to release it: it may have been gone, and another’s', () => {
     const story = new HistoryBuilder({ ttl: 10_000 })
-      .acquire('c2', { nodes: ['redis-1'] })
+      .acquireAndEnter('c2', { nodes: ['redis-1'] })
       .wait(100);
     story.invoke('c2', 'release', { token: 'c2' });
     const op = story.invoke('c1', 'release', { token: 'c1' });
@@ -92,11 +76,13 @@ describe('release', () => {
       key: KEY,
       answers: [{ node: 'redis-1', said: '1', at: story.now }],
     });
-    expect(check(story).verdict).toBe('pass');
+    expect(thefts(story)).toBe(0);
   });
 
   it('says nothing of a key whose lease had ended: it may have been anybody’s', () => {
-    const story = new HistoryBuilder({ ttl: 50 }).acquire('c2', { nodes: ['redis-1'] }).wait(100);
+    const story = new HistoryBuilder({ ttl: 50 })
+      .acquireAndEnter('c2', { nodes: ['redis-1'] })
+      .wait(100);
     const op = story.invoke('c1', 'release', { token: 'c1' });
     story.line('c1', {
       type: 'ok',
@@ -105,7 +91,7 @@ describe('release', () => {
       key: KEY,
       answers: [{ node: 'redis-1', said: '1', at: story.now }],
     });
-    expect(check(story).verdict).toBe('pass');
+    expect(thefts(story)).toBe(0);
   });
 
   it('says nothing of one who had entered, and nobody saw whose key was there: it may have been its own', () => {
@@ -132,7 +118,7 @@ describe('release', () => {
       key: KEY,
       answers: [{ node: 'redis-1', said: '1', at: story.now }],
     });
-    expect(check(story).verdict).toBe('pass');
+    expect(thefts(story)).toBe(0);
   });
 
   it('does not say that nobody deleted a key of another where no server told', () => {

@@ -7,7 +7,7 @@
  * Here a hold is the time for which its call is open.
  */
 
-import type { Hold } from '../../../history/grant.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { dataLossIn } from '../../../history/jobs.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { JobAttempt } from '../../../history/work-record.ts';

@@ -3,7 +3,8 @@
  * a writer got in. Each reader reads the ledger at the start and at the end of its hold, and the
  * two values must be equal.
  */
-import type { Hold, Holds } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
+import type { Holds } from '../../../history/holds.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { holderIncarnation, incarnationOf } from '../../../model/incarnation.ts';
 import type { Finding } from '../../../model/verdict.ts';

@@ -3,7 +3,6 @@
  * themselves.
  */
 import { describe, expect, it } from 'vitest';
-import type { RoundKind } from '../../../model/trial.ts';
 import { Talk } from '../talk.fixture.ts';
 
 /** A lock that renews, on a server that nothing watches. */
@@ -12,19 +11,9 @@ class Probe extends Talk {
     super({ ttl: 3_000, renewed: true, nodes: [] });
   }
 
-  round(round?: RoundKind): this {
-    return this.line('nemesis', {
-      type: 'milestone',
-      step: 'probe',
-      what: round ? 'probing' : 'settled',
-      detail: '',
-      ...(round && { round }),
-    });
-  }
-
-  /** c1 dies, and c2 asks a lease later. It is refused for `refused`, and then sleeps. */
-  takeover(round: RoundKind, refused: number, sleep = 500): this {
-    this.ask('c1').enter('c1').round(round).wait(10);
+  /** c1 dies after its work, and c2 asks a lease later. It is refused for `refused`, and then sleeps. */
+  takeover(work: number, refused: number, sleep = 500): this {
+    this.ask('c1').enter('c1').wait(work);
     this.during(
       'c1',
       () => this.line('conductor', { type: 'kill', contender: 'c1', of: 1, reason: '' }),
@@ -41,7 +30,7 @@ class Probe extends Talk {
   }
 
   loss(meanwhile: (probe: this) => unknown = () => {}): this {
-    this.round('health').wait(10).ask('c1').enter('c1').wait(2_000);
+    this.wait(10).ask('c1').enter('c1').wait(2_000);
     meanwhile(this);
     return this.lose('c1').wait(10);
   }
@@ -66,24 +55,21 @@ describe('a slow takeover after long work', () => {
       [],
     ],
   ])('%s', (_, { short, fresh, long, sleep }, breaches) => {
-    const probe = new Probe()
-      .takeover('takeover-after-work', short)
-      .takeover('fresh-takeover', 0)
-      .takeover('fresh-takeover', fresh);
-    expect(probe.takeover('takeover-after-work', long, sleep).round().breaches).toEqual(breaches);
+    const probe = new Probe().takeover(3_000, short).takeover(10, 0).takeover(10, fresh);
+    expect(probe.takeover(9_000, long, sleep).breaches).toEqual(breaches);
   });
 });
 
 describe('a reported loss', () => {
   it('is a bug only if it repeats', () => {
-    expect(new Probe().loss().round().breaches).toEqual([]);
-    expect(new Probe().loss().loss().round().breaches).toEqual(['continuity:needless-loss']);
+    expect(new Probe().loss().breaches).toEqual([]);
+    expect(new Probe().loss().loss().breaches).toEqual(['continuity:needless-loss']);
   });
 
   it.each<[string, (probe: Probe) => unknown]>([
     ['a fault', (probe) => probe.disconnect('c1')],
     ['a slow reply', (probe) => probe.send('c1', 'PEXPIRE', undefined).wait(900).answer('c1', '1')],
   ])('is none after %s', (_, disturb) => {
-    expect(new Probe().loss().loss(disturb).round().breaches).toEqual([]);
+    expect(new Probe().loss().loss(disturb).breaches).toEqual([]);
   });
 });

@@ -1,37 +1,105 @@
 /**
- * Finds bugs that show without any fault, in the experiments `health` (a holder works for a long
- * time) and `release` (a rival asks for the lock after a release). A correct lock that renews its
- * lease stays with its holder. Once its release has returned, it is free, and reports no further
- * renewal or loss.
+ * Finds bugs that show without any fault. A correct lock that renews its lease stays with its
+ * holder, and says so. Once its release has returned, it reports no further renewal or loss.
  */
 
-import type { Round } from '../../../history/rounds.ts';
+import { expiryOf, lastWrite, storedEndOf, storesOf } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { HeldTurn } from '../../../history/turns.ts';
+import { NEVER } from '../../../history/time-span.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import { type HeldTurn, reportsItsAttempt } from '../../../history/turn.ts';
 import { span } from '../../../model/phrases.ts';
-import { millisToNanos } from '../../../model/time.ts';
-import { BACKOFF, BUSY_DELAY, REACTION_TIME } from '../../../model/tolerances.ts';
-import { lossesIn } from '../losses.ts';
 import {
-  type Accusation,
-  askLine,
-  changeLine,
-  endLine,
-  enterLine,
-  exchangeLine,
-} from '../proof.ts';
-import { calmHoldsIn, holdsIn, mayConcernLock } from './calm-holds.ts';
+  ASSUMED_LEASE,
+  BUSY_DELAY,
+  leastRemaining,
+  REACTION_TIME,
+  renewalInterval,
+} from '../../../model/tolerances.ts';
+import type { WatchedLoss } from '../losses.ts';
+import { type Accusation, askLine, changeLine, endLine, enterLine } from '../proof.ts';
+
+/**
+ * Whether only the lock itself can be to blame for the end of this hold. Pauses and slow replies
+ * matter only in its last lease period, which decides whether the holder keeps its lock.
+ */
+const isCalm = (turn: HeldTurn, run: RunState): boolean => {
+  const { process, entered, exited } = turn;
+  if (!exited || !reportsItsAttempt(turn)) return false;
+  const lease = run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE;
+  const to = exited.at;
+  // One lease before the end, but not before the hold began. Both limits have a small margin.
+  const from = Math.max(entered.at - REACTION_TIME, to - lease - BUSY_DELAY);
+  // This is much shorter than the renewal interval, because a lock may time a query out long before
+  // its next renewal is due.
+  const harmlessDelay = renewalInterval(lease) / 2;
+  const isTroubled = ({ at, reply, listens, topic }: Exchange): boolean => {
+    // A query that listens for a change, such as a blocking read, is meant to wait.
+    if (listens) return false;
+    // A missing reply counts only for a query about the lock.
+    if (reply === undefined && topic !== 'lock') return false;
+    return Math.min(reply?.at ?? NEVER, to) - at > harmlessDelay;
+  };
+  // A client may learn of a fault a whole lease after its end, for example that its session is gone.
+  const isUntouched = run.faults.disturbing(process, 'servers', turn.from - lease, to).length === 0;
+  return (
+    isUntouched &&
+    run.pauses.timePausedWithProxy(process, from, to) < harmlessDelay &&
+    !run.traffic.sentBy(process, from, to).some(isTroubled)
+  );
+};
+
+/**
+ * The lock reported a loss while the servers had its key for most of a lease more, and no query
+ * can have made it think so. One such hold is a proof.
+ */
+const falseAlarm = (turn: HeldTurn, run: RunState): Accusation | undefined => {
+  const { asker, process, key, entered, exited } = turn;
+  const { lease } = run.lock;
+  if (exited?.how !== 'lost' || lease === undefined || !isCalm(turn, run)) return undefined;
+  const standing = run.entries.ofTurn(turn, exited.at).filter((entry) => {
+    const { earliestAt, ttl } = lastWrite(entry, exited.at);
+    const end = Math.min(earliestAt + lease, expiryOf(entry), storedEndOf(entry) ?? NEVER);
+    return ttl !== undefined && end - exited.at > leastRemaining(lease);
+  });
+  const [entry] = standing;
+  if (!entry || storesOf(standing).size < run.servers.grantsNeeded) return undefined;
+  // A client may have given up a query whose reply the history shows to be only a little late.
+  const sentInHold = run.traffic.sentBy(process, entered.at, exited.at);
+  const isQuiet =
+    sentInHold.every(({ meaning }) => meaning?.purpose === 'release') &&
+    run.traffic.disconnectsOf(process, turn.from, exited.at).length === 0;
+  if (!isQuiet) return undefined;
+  const waited = entered.at - turn.from;
+  const hasWaitedLong = waited > leastRemaining(lease);
+  return {
+    name: 'continuity:needless-loss',
+    contenders: [asker],
+    key,
+    text: `${asker} ${hasWaitedLong ? `had waited ${span(0, waited)} for the lock, and ` : ''}reported it lost after ${span(entered.at, exited.at)} of work. It still had its key, and no fault had touched it.`,
+    advice: hasWaitedLong
+      ? 'Count the lease from the start of the attempt that has won, and not from the start of the wait.'
+      : undefined,
+    proof: [
+      ...askLine(turn),
+      changeLine(entry.created),
+      ...enterLine(turn),
+      ...endLine(turn).map((line) => ({ ...line, outcome: 'and its key is still there' })),
+    ],
+  };
+};
 
 /** A lock that renews its lease lost it, or reported it lost, in two undisturbed holds. */
-const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | undefined => {
-  const losses = run.lock.renews && holds.length > 0 ? lossesIn(run).watched : [];
-  const [first, second] = holds.flatMap((turn) => {
-    const change = losses.find((loss) => loss.turn === turn)?.change;
-    const reportedLostAt = turn.exited?.how === 'lost' ? turn.exited.at : undefined;
-    const at = change?.at ?? reportedLostAt;
-    return at === undefined ? [] : [{ turn, change, after: span(turn.entered.at, at) }];
+const repeatedLoss = (losses: readonly WatchedLoss[], run: RunState): Accusation | undefined => {
+  if (!run.lock.renews) return undefined;
+  const changes = new Map(losses.map(({ turn, change }) => [turn, change]));
+  const [first, second] = run.turns.held.flatMap((turn) => {
+    const change = changes.get(turn);
+    const at = change?.at ?? (turn.exited?.how === 'lost' ? turn.exited.at : undefined);
+    const isNeedless = at !== undefined && !turn.isExtendedOnDemand && isCalm(turn, run);
+    return isNeedless ? [{ turn, change, after: span(turn.entered.at, at) }] : [];
   });
-  if (!run.lock.renews || !first || !second) return undefined;
+  if (!first || !second) return undefined;
   const { asker, key } = first.turn;
   return {
     name: 'continuity:needless-loss',
@@ -50,12 +118,13 @@ const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | u
  * In two holds, the lock reported a loss or a renewal well after its release had returned. A report
  * that was already under way during the release does not count.
  */
-const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusation | undefined => {
-  const [first, second] = holds.flatMap((turn) => {
+const lateReport = (run: RunState): Accusation | undefined => {
+  const [first, second] = run.turns.held.flatMap((turn) => {
     const { lateReport: report, process, exited, to } = turn;
-    if (!report || exited?.how !== 'done') return [];
+    if (!report || exited?.how !== 'done' || !isCalm(turn, run)) return [];
+    if (run.faults.disturbing(process, 'servers', exited.at, report.at).length > 0) return [];
     // A pause of the process, or of the proxy, delays a report through no fault of the lock.
-    const pausedFor = pauses.timePausedWithProxy(process, to, report.at);
+    const pausedFor = run.pauses.timePausedWithProxy(process, to, report.at);
     return report.at - to - pausedFor > REACTION_TIME ? [{ turn, report }] : [];
   });
   if (!first || !second) return undefined;
@@ -72,52 +141,11 @@ const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusatio
   };
 };
 
-/**
- * The lock stayed taken after its release had returned. The rival began to ask only after the
- * release, so no backoff or missed signal explains its wait. Elections and once-per-period locks
- * are exempt, because they stay taken on purpose.
- */
-const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
-  const [holder, nextHold] = holdsIn(round, run);
-  const rival =
-    holder &&
-    run.turns.all.find(({ from, process }) => from > holder.to && process !== holder.process);
-  if (holder?.exited?.how !== 'done' || !rival || run.faults.all.length > 0) return undefined;
-  const staysTakenOnPurpose = run.contract.leader || run.contract.oncePer;
-  if (staysTakenOnPurpose) return undefined;
-  // The rival waited until the next hold, or until the experiment gave up.
-  const end = nextHold?.entered.at ?? round.to;
-  // A query that the rival sent well before the end of its wait shows that it really asked, and was
-  // kept out.
-  const refusedQuery = run.traffic
-    .sentBy(rival.process, rival.from, end - BUSY_DELAY)
-    .findLast(mayConcernLock);
-  if (!refusedQuery) return undefined;
-  const keptOutFor = end - holder.to - run.pauses.longest(rival.process, holder.to, end);
-  // The rival may sleep between two attempts (`BACKOFF`), and some servers keep a lock closed for a
-  // while after its session has ended (`lockDelay`).
-  if (keptOutFor < BACKOFF + millisToNanos(run.begin.lockDelay ?? 0)) return undefined;
-  // The holder's last query about the lock after it has left is its release.
-  const release = run.traffic
-    .sentBy(holder.process, holder.exited.at, end)
-    .findLast(mayConcernLock);
-  return {
-    name: 'residue:still-held',
-    contenders: [holder.asker, rival.asker],
-    key: holder.key,
-    text: `${holder.asker} finished its release${release ? '' : ' without sending a request'}. ${rival.asker} asked afterwards, and stayed out for ${span(rival.from, end)} without any fault.`,
-    proof: [
-      ...enterLine(holder),
-      ...endLine(holder),
-      ...(release ? [exchangeLine(release)] : []),
-      ...askLine(rival).map((line) => ({ ...line, outcome: `waits for ${span(line.at, end)}` })),
-    ],
-  };
-};
-
-export function* stayHealthy(run: RunState): Generator<Accusation | undefined> {
-  const holds = run.rounds.of('health').flatMap((round) => calmHoldsIn(round, run));
-  yield needlessLoss(holds, run);
-  yield lateReport(holds, run);
-  for (const round of run.rounds.of('release')) yield stillHeld(round, run);
+export function* stayHealthy(
+  run: RunState,
+  losses: readonly WatchedLoss[],
+): Generator<Accusation | undefined> {
+  for (const turn of run.turns.held) yield falseAlarm(turn, run);
+  yield repeatedLoss(losses, run);
+  yield lateReport(run);
 }

@@ -1,62 +1,66 @@
 /**
  * Finds a lock that mixes up its names, such as one whose release of `invoices` also frees
- * `orders`. The test runs two kinds of round, in which a holder stays in the critical section while
- * a second contender asks for the same name:
- * - In `one-name`, the control, nothing else happens. The lock must keep the second one out.
- * - In `two-names`, a third contender, the neighbour, uses another name meanwhile.
- *
- * If the second contender gets in only then, the use of the other name has let it in.
+ * `orders`. The evidence is a comparison within one run. While no other name is in use, a holder
+ * keeps its rival out. A rival gets in beside a holder only after a third contender, the neighbour,
+ * has used another name.
  */
 
-import type { Round } from '../../../history/rounds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
+import { type HeldTurn, reportsItsAttempt, wasHeld } from '../../../history/turn.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
 import { leastRemaining } from '../../../model/tolerances.ts';
 import { type Accusation, endLine, enterLine, exchangeLine } from '../proof.ts';
-import { holdsIn } from './calm-holds.ts';
 
-/**
- * Finds an intrusion: the round's second holder of this key entered before the first had left. The
- * result has one element or none.
- */
-const intrusionIn = (round: Round, key: string, run: RunState) => {
-  const holds = holdsIn(round, run);
-  const [holder, intruder] = holds.filter((turn) => turn.key === key);
-  if (!holder?.exited || !intruder) return [];
-  const mayHaveLeftFirst =
-    holder.exited.how === 'left' || holder.exited.line < intruder.entered.line;
-  if (mayHaveLeftFirst) return [];
-  return [
-    {
-      holder,
-      intruder,
-      neighbour: holds.find((turn) => turn.key !== key && turn.from < intruder.entered.at),
-    },
-  ];
+/** A hold during which a rival began to ask. */
+interface Challenge {
+  readonly holder: HeldTurn;
+  /** The holder of another name between the holder's attempt and the end of the challenge. */
+  readonly neighbour: HeldTurn | undefined;
+  /** The rival, if it entered while the holder was certainly inside. */
+  readonly intruder: HeldTurn | undefined;
+}
+
+/** Only the time before the first fault counts. */
+const challengesIn = ({ turns, faults }: RunState): Challenge[] => {
+  const until = faults.all[0]?.injectAt ?? NEVER;
+  const held = turns.held.filter((turn) => reportsItsAttempt(turn) && turn.entered.at < until);
+  if (new Set(held.map(({ key }) => key)).size < 2) return [];
+  const processes = [...new Set(turns.all.map(({ process }) => process))];
+  return held.flatMap((holder) => {
+    const { key, from, entered, exited } = holder;
+    if (!exited || exited.how === 'left') return [];
+    const meanwhile = processes.flatMap((process) => turns.ofProcess(process, from, exited.at));
+    const rivals = meanwhile.filter((turn) => turn.key === key && turn.from > entered.at);
+    const intruder = rivals
+      .filter(wasHeld)
+      .find((turn) => turn.entered.line < exited.line && turn.entered.at < until);
+    const neighbour = meanwhile
+      .filter(wasHeld)
+      .find((turn) => turn.key !== key && turn.from < (intruder?.entered.at ?? exited.at));
+    return rivals.length > 0 ? [{ holder, neighbour, intruder }] : [];
+  });
 };
 
-/** Yields the first intrusion that neither a fault nor an expired lease can explain. */
+/** Yields the first intrusion that an expired lease cannot explain. */
 export function* keepNamesApart(run: RunState): Generator<Accusation | undefined> {
-  const [control] = run.rounds.of('one-name');
-  const key = control && holdsIn(control, run)[0]?.key;
-  // A lock that already fails the control has a different bug.
-  if (!control || key === undefined || intrusionIn(control, key, run).length > 0) return;
+  const challenges = hasOneHolder(run.contract) ? challengesIn(run) : [];
+  const controls = challenges.filter(({ neighbour }) => !neighbour);
+  // A lock that lets a rival in without any other name has a different bug.
+  if (controls.length === 0 || controls.some(({ intruder }) => intruder)) return;
   // The age before which the holder's lock cannot have expired. A lease that the lock keeps in its
   // key's value (`hiddenLease`) counts only half, since its last renewal may be half a lease old.
   const shortestLease = Math.min(
     run.lock.earliestExpiry,
     leastRemaining(run.lock.hiddenLease ?? NEVER),
   );
-  const [intrusion] = run.rounds
-    .of('two-names')
-    .flatMap((round) => intrusionIn(round, key, run))
-    .filter(
-      ({ holder, intruder: { entered } }) =>
-        entered.at - holder.from < shortestLease &&
-        run.faults.between(0, entered.line).length === 0,
-    );
-  if (!intrusion?.neighbour) return;
-  const { holder, intruder, neighbour } = intrusion;
+  const { holder, intruder, neighbour } =
+    challenges.find(
+      (challenge) =>
+        (challenge.intruder?.entered.at ?? NEVER) - challenge.holder.from < shortestLease,
+    ) ?? {};
+  if (!holder || !intruder || !neighbour) return;
+  const { key } = holder;
   const sent = run.traffic.lockQueriesOf(intruder.process, intruder.from, intruder.entered.at);
   // The query that granted the lock to the intruder is its last one that changed the key. If none
   // did, it may be a successful SQL write that hit the other name's row, whose changes are not

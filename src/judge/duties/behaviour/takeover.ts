@@ -2,19 +2,18 @@
  * Finds locks that stay taken for too long after their holder has died. A takeover is the time from
  * that death until a rival gets the lock, and it should not depend on what happened before.
  *
- * The test kills holders in several rounds. As a control, it kills "fresh" holders right after they
- * have entered. This file compares the other rounds with those:
+ * The rules compare the takeovers of one run:
  * - `growingLease`: a fresh takeover takes 3 s, but one after some work takes 9 s, and one after
  *   more work takes 27 s. Such a lock may be adding each renewal to the previous expiry.
  * - `keptAlive`: the lock is free only once a second process is killed, which kept renewing it.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
-import type { Round } from '../../../history/rounds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
-import { type HeldTurn, type Turn, wasHeld } from '../../../history/turns.ts';
+import { type HeldTurn, reportsItsAttempt, type Turn, wasHeld } from '../../../history/turn.ts';
 import type { ProofLine } from '../../../model/duty.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
 import { span } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import {
@@ -24,9 +23,8 @@ import {
   leastRemaining,
   REACTION_TIME,
 } from '../../../model/tolerances.ts';
-import type { RoundKind } from '../../../model/trial.ts';
+import { mayConcernLock } from '../allowances.ts';
 import { type Accusation, askLine, endLine, enterLine } from '../proof.ts';
-import { mayConcernLock } from './calm-holds.ts';
 
 interface Takeover {
   readonly holder: HeldTurn;
@@ -44,25 +42,47 @@ interface Takeover {
   readonly maxDelay: Nanos;
   /** The kill of a further contender during the wait. */
   readonly secondKill: FaultSpan | undefined;
+  /** What the holder's process had done before its death. */
+  readonly before: { readonly work: Nanos; readonly wait: Nanos; readonly holds: number };
 }
 
-/** The takeover of this round. Empty if no holder was killed, or if nobody asked for its lock. */
-const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
-  const [kill, secondKill] = run.faults.all.filter(
-    ({ injectAt }) => injectAt >= from && injectAt < to,
+const activityOf = (holder: HeldTurn, diedAt: Nanos, { turns }: RunState): Takeover['before'] => {
+  const { process, entered } = holder;
+  const startedAt =
+    turns.deaths.findLast(({ contender, at }) => contender === process && at < holder.from)?.at ??
+    0;
+  const earlier = turns
+    .ofProcess(process, startedAt + 1, holder.from)
+    .filter((turn) => turn !== holder);
+  const lastHold = earlier.findLastIndex((turn) => wasHeld(turn) || turn.withdrewAt !== undefined);
+  return {
+    work: diedAt - entered.at,
+    wait: entered.at - (earlier[lastHold + 1] ?? holder).from,
+    holds: earlier.filter(wasHeld).length,
+  };
+};
+
+/**
+ * Empty unless the holder was killed, a rival asked for its lock, and no other fault than a kill
+ * came between its attempt and the end of that wait.
+ */
+const takeoverFrom = (holder: HeldTurn, run: RunState): Takeover[] => {
+  const { key, process, died, exited } = holder;
+  if (!died || exited?.how !== 'died' || !reportsItsAttempt(holder)) return [];
+  const later = run.turns.all.filter((turn) => turn.key === key && turn.to > died.at);
+  const heir = run.turns.held.find((turn) => turn.key === key && turn.entered.at > died.at);
+  const attempts = later.filter(({ from }) => from <= (heir?.from ?? NEVER));
+  const [firstAttempt] = attempts;
+  const lastAttempt = heir ?? attempts.at(-1);
+  if (!firstAttempt || !lastAttempt) return [];
+  const end = Math.min(heir?.entered.at ?? lastAttempt.to, run.entries.end);
+  const faults = run.faults.all.filter(
+    ({ kind, injectAt, healedAt }) =>
+      injectAt < end && (effectsOf(kind).killsContender ? injectAt : healedAt) > holder.from,
   );
-  const holder = run.turns.held.find(
-    ({ process, died }) =>
-      died && died.at >= from && died.at < to && kill?.targets.includes(process),
-  );
-  const attempts = run.turns.all.filter(
-    (turn) => turn.from > from && turn.from < to && turn.key === holder?.key,
-  );
-  const firstAttempt = attempts[0];
-  const lastAttempt = attempts.find(wasHeld) ?? attempts.at(-1);
-  if (!holder?.died || !firstAttempt || !lastAttempt) return [];
-  // The wait ended when the rival entered, or else with the round.
-  const end = Math.min(lastAttempt.entered?.at ?? NEVER, to);
+  const [kill, secondKill] = faults;
+  const hasOnlyKills = faults.every(({ kind }) => effectsOf(kind).killsContender);
+  if (!kill?.targets.includes(process) || !hasOnlyKills) return [];
   // The lock became free at some unknown time before `end`. Two facts show until when it was still
   // taken. Both allow for the time in which the rival's process, or the proxy, was paused.
   const pausedAtEnd = run.pauses.timePausedWithProxy(firstAttempt.process, end - BUSY_DELAY, end);
@@ -77,8 +97,12 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
     .findLast(mayConcernLock);
   // Second, a rival sleeps for at most `BACKOFF` between attempts, so the lock was not free for
   // longer.
-  const certainlyTakenUntil = Math.max(lastRefusedQuery?.at ?? 0, end - BACKOFF - pausedInTotal);
-  const diedAt = holder.died.at;
+  const awakeAt = end - BACKOFF - pausedInTotal;
+  const certainlyTakenUntil = Math.max(
+    lastRefusedQuery?.at ?? 0,
+    awakeAt > firstAttempt.from ? awakeAt : 0,
+  );
+  const diedAt = died.at;
   return [
     {
       holder,
@@ -86,14 +110,12 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
       firstAttempt,
       lastAttempt,
       minDelay: certainlyTakenUntil - diedAt,
-      maxDelay: end < to ? end - diedAt : NEVER,
+      maxDelay: heir ? end - diedAt : NEVER,
       secondKill,
+      before: activityOf(holder, diedAt, run),
     },
   ];
 };
-
-const takeoversOf = (kind: RoundKind, run: RunState): Takeover[] =>
-  run.rounds.of(kind).flatMap((round) => takeoverIn(round, run));
 
 const proofLinesOf = (
   { holder, firstAttempt, lastAttempt, minDelay, maxDelay }: Takeover,
@@ -122,8 +144,8 @@ interface Control {
 }
 
 /** Undefined unless there were at least two fresh takeovers, and all of them succeeded. */
-const controlOf = (run: RunState): Control | undefined => {
-  const [fastest, ...slowerTakeovers] = takeoversOf('fresh-takeover', run).toSorted(
+const controlOf = (fresh: readonly Takeover[]): Control | undefined => {
+  const [fastest, ...slowerTakeovers] = fresh.toSorted(
     (one, other) => one.maxDelay - other.maxDelay,
   );
   const slowest = slowerTakeovers.at(-1);
@@ -132,42 +154,57 @@ const controlOf = (run: RunState): Control | undefined => {
     : undefined;
 };
 
-/** How a report describes the first and the second round of each cause. */
+/** How a report describes the first and the second takeover of each cause. */
 const CAUSES_IN_WORDS = {
   wait: ['a long wait', 'a longer wait'],
   holds: ['several holds', 'more holds'],
 } as const;
 
+type Activity = keyof Takeover['before'];
+
+/** Less than this is what any holder does before it can be killed. */
+const LEAST_ACTIVITY: Readonly<Record<Activity, number>> = {
+  work: REACTION_TIME,
+  wait: REACTION_TIME,
+  holds: 2,
+};
+
 /**
  * The delay grows with what the holder did before its death: its work, its wait for the lock, or
- * its earlier holds. The first round must be slower than normal, and the second round, which has
- * more of that cause, must be clearly slower again.
+ * its earlier holds. The first takeover must be slower than those of fresher holders, and a second
+ * one, which has more of that cause, must be clearly slower again.
  */
 const growingLease = (
-  cause: 'work' | keyof typeof CAUSES_IN_WORDS,
-  { slowest, maxNormalDelay }: Control,
+  cause: Activity,
+  first: Takeover,
+  takeovers: readonly Takeover[],
   run: RunState,
 ): Accusation | undefined => {
-  const [firstRound, secondRound] = takeoversOf(`takeover-after-${cause}`, run);
+  const activity = first.before[cause];
+  if (activity < LEAST_ACTIVITY[cause]) return undefined;
+  const control = controlOf(takeovers.filter(({ before }) => before[cause] <= activity / 2));
+  if (!control || first.maxDelay <= control.maxNormalDelay) return undefined;
   // A holder dies at any point between two renewals, so equal leases can give unequal delays. They
   // may differ by half of the time for which a dead holder's lock can last.
   const tolerance = Math.max(BUSY_DELAY, leastRemaining(run.lock.orphanLifetime));
-  if (!firstRound || !secondRound) return undefined;
-  if (firstRound.maxDelay <= maxNormalDelay) return undefined;
-  if (secondRound.minDelay <= firstRound.maxDelay + tolerance) return undefined;
+  const second = takeovers.find(
+    ({ before, minDelay }) => before[cause] > activity && minDelay > first.maxDelay + tolerance,
+  );
+  if (!second) return undefined;
+  const { slowest } = control;
   const circumstanceOf = (takeover: Takeover): string =>
     cause === 'work'
       ? `after ${span(takeover.holder.entered.at, takeover.diedAt)} of work`
-      : `after ${CAUSES_IN_WORDS[cause][takeover === firstRound ? 0 : 1]}`;
+      : `after ${CAUSES_IN_WORDS[cause][takeover === first ? 0 : 1]}`;
   return {
     name: 'residue:growing-lease',
-    contenders: [firstRound.holder.asker],
-    key: firstRound.holder.key,
-    text: `A fresh holder's lock was free ${span(0, slowest.maxDelay)} after its death. That took ${span(0, firstRound.maxDelay)} ${circumstanceOf(firstRound)}, and over ${span(0, secondRound.minDelay)} ${circumstanceOf(secondRound)}.`,
+    contenders: [first.holder.asker],
+    key: first.holder.key,
+    text: `A fresh holder's lock was free ${span(0, slowest.maxDelay)} after its death. That took ${span(0, first.maxDelay)} ${circumstanceOf(first)}, and over ${span(0, second.minDelay)} ${circumstanceOf(second)}.`,
     proof: [
-      ...proofLinesOf(firstRound, circumstanceOf(firstRound)),
+      ...proofLinesOf(first, circumstanceOf(first)),
       ...proofLinesOf(slowest, 'just after it entered'),
-      ...proofLinesOf(secondRound, circumstanceOf(secondRound)),
+      ...proofLinesOf(second, circumstanceOf(second)),
     ],
     // `findingOf` would add the kills to the proof, which already shows the deaths.
     faultsSince: NEVER,
@@ -181,12 +218,17 @@ const growingLease = (
  */
 const keptAlive = (
   takeover: Takeover,
-  { usesOtherName }: { readonly usesOtherName: boolean },
   { slowest, maxNormalDelay }: Control,
+  { turns, faults }: RunState,
 ): Accusation | undefined => {
   const { holder, diedAt, minDelay, maxDelay, secondKill } = takeover;
   const culprit = secondKill?.targets[0];
   if (!secondKill || culprit === undefined) return undefined;
+  const ownTurns = turns.ofProcess(culprit, diedAt, secondKill.injectAt);
+  const usesOtherName = ownTurns.length > 0;
+  const wasHitEarlier = faults.disturbing(culprit, 'servers', 0, holder.from).length > 0;
+  const isSuspect = usesOtherName ? ownTurns.every(({ key }) => key !== holder.key) : wasHitEarlier;
+  if (!isSuspect) return undefined;
   const culpritLivedFor = secondKill.injectAt - diedAt;
   const stayedTakenTooLong = Math.min(minDelay, culpritLivedFor) > maxNormalDelay + BUSY_DELAY;
   const endedWithCulprit =
@@ -210,15 +252,11 @@ const keptAlive = (
 };
 
 export function* takeOverInTime(run: RunState): Generator<Accusation | undefined> {
-  const control = controlOf(run);
-  if (!control) return;
-  yield growingLease('work', control, run) ??
-    growingLease('wait', control, run) ??
-    growingLease('holds', control, run);
-  for (const takeover of takeoversOf('takeover-after-fault', run)) {
-    yield keptAlive(takeover, { usesOtherName: false }, control);
+  const takeovers = run.turns.held.flatMap((holder) => takeoverFrom(holder, run));
+  const unaided = takeovers.filter(({ secondKill }) => !secondKill);
+  for (const cause of ['work', 'wait', 'holds'] as const) {
+    for (const takeover of unaided) yield growingLease(cause, takeover, unaided, run);
   }
-  for (const takeover of takeoversOf('takeover-beside-name', run)) {
-    yield keptAlive(takeover, { usesOtherName: true }, control);
-  }
+  const control = controlOf(unaided);
+  for (const takeover of takeovers) yield control && keptAlive(takeover, control, run);
 }

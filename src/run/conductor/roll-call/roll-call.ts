@@ -17,7 +17,7 @@
 
 import { periodLengthOf, timeForLockOf } from '../../../history/roll-call.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { type Turn, wasHeld } from '../../../history/turns.ts';
+import { type Turn, wasHeld } from '../../../history/turn.ts';
 import { RARE_WORK } from '../../../model/application.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';

@@ -59,13 +59,16 @@ const incrementalFile = (manifest: string): string => {
   return `${FOLDER}/${name}`;
 };
 
+/** A lock may store its key with any other command, such as SET or HINCRBY. */
+const STORES_NO_VALUE = /^(?:SELECT|MULTI|EXEC|DEL|UNLINK|PERSIST|P?EXPIRE(?:AT)?)$/;
+
 /** How many bytes of the file survive. */
 const whereToCut = (file: Buffer, loss: DiskLoss): number => {
   if (loss === 'everything') return 0;
   if (loss === 'last byte') return file.length - 1;
-  // The remaining kind of loss, `last set`, removes the last SET and everything after it.
-  const lastSet = commandsIn(file).findLast(({ name }) => name === 'SET');
-  if (!lastSet) throw new InfrastructureError('the append-only file holds no SET');
+  // The remaining kind of loss, `last set`, removes the last write of a value and all that follows.
+  const lastSet = commandsIn(file).findLast(({ name }) => !STORES_NO_VALUE.test(name));
+  if (!lastSet) throw new InfrastructureError('the append-only file holds no write of a value');
   return lastSet.offset;
 };
 

@@ -2,7 +2,7 @@
 
 import type { Entry } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { HeldTurn } from '../../../history/turns.ts';
+import type { HeldTurn } from '../../../history/turn.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import { rivalQueriesFor } from './key-guards-work.ts';
 import { type Candidate, keysByWorkOf } from './lock-candidates.ts';

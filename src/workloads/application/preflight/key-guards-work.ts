@@ -11,7 +11,7 @@ import type { Entry } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { HeldTurn } from '../../../history/turns.ts';
+import type { HeldTurn } from '../../../history/turn.ts';
 import { namesKey } from '../../../model/conversation.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Nanos } from '../../../model/time.ts';

@@ -8,7 +8,7 @@
 import type { Entry } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Change } from '../../../history/traffic.ts';
-import type { HeldTurn } from '../../../history/turns.ts';
+import type { HeldTurn } from '../../../history/turn.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { namingsIn } from '../../../model/job-lock.ts';
 import { matchesPattern } from '../../../model/service.ts';

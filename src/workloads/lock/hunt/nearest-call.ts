@@ -3,7 +3,7 @@
  * result as its "closest call", so that a user can see how hard the lock was pressed.
  */
 
-import type { Hold } from '../../../history/holds.ts';
+import type { Hold } from '../../../history/hold.ts';
 import { HistoryReader, type HistorySource } from '../../../history/read-history.ts';
 import { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';

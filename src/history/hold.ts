@@ -1,15 +1,16 @@
 /**
- * The mutable form of a hold, which holds.ts updates while it reads a history. If a process dies in
- * the critical section, the history lacks the exact end of its hold. So a hold counts as certain
- * only up to the last line that proves that its contender was alive. Overlaps are judged by that
- * certain part.
+ * A hold is the part of a turn that its contender spends in the critical section. If a process dies
+ * there, the history lacks the exact end of its hold. So a hold counts as certain only up to the
+ * last line that proves that its contender was alive. Overlaps are judged by that certain part.
  */
 
+import type { Claim } from '../model/contract.ts';
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
-import type { Grant, Hold } from './grant.ts';
+import type { Grant } from './grant.ts';
 import type { KeyReading } from './key-readings.ts';
 import type { Moment } from './time-span.ts';
+import type { HeldTurn } from './turn.ts';
 
 /**
  * The last sign of life of a contender: a line of its own, or a `kill` line about it, which is
@@ -38,6 +39,7 @@ export class LastSign implements Moment {
 
 /** What the lines before an `enter` say about it. */
 interface EnterContext {
+  readonly turn: HeldTurn;
   readonly grant: Grant | undefined;
   readonly keylessSince: Nanos | undefined;
   /** The program reports its own `enter` and `exit`, and nothing else. */
@@ -46,22 +48,44 @@ interface EnterContext {
   readonly period: number | undefined;
 }
 
-export class OpenHold implements Hold {
+/** `Claim` adds what decides whether two holds may coexist, such as being a reader. */
+export class Hold implements Claim {
   readonly contender: string;
   readonly incarnation: number;
   readonly key: string;
   readonly op: number;
+  /** An application may do several pieces of work, and so have several holds, in one turn. */
+  turn: HeldTurn;
+  /** Undefined if the history has only its `enter` and `exit`. */
   readonly grant: Grant | undefined;
+  /**
+   * For a program that entered without a running lease: when it began to acquire the lock. Its
+   * lease had expired, or it never had one.
+   */
   readonly keylessSince: Nanos | undefined;
   readonly shared: boolean | undefined;
   readonly permits: number | undefined;
   readonly period: number | undefined;
   readonly enterAt: Nanos;
   readonly enterLine: number;
-  end: Hold['end'] = 'open';
+  /**
+   * `open`: it has not ended, or the history ends first. `death`: the contender died, or its `exit`
+   * is missing.
+   */
+  end: 'open' | 'exit' | 'death' = 'open';
+  /** The contender left because the lock reported that it was lost. */
   lossReported = false;
+  /**
+   * The latest possible end of its lease, as the servers showed it at the `exit`; undefined if they
+   * were not asked, or did not tell.
+   */
   leaseEnd: Nanos | undefined;
-  abandoned: Hold['abandoned'];
+  /**
+   * Set if the `exit` was written at an unknown time after the program had left. `killed`: a fault
+   * was killing the program, and its connection closed first.
+   */
+  abandoned: 'left' | 'killed' | undefined;
+  /** The readings that may show its key. For a hold with a grant, those of the grant. */
   readonly readings: KeyReading[];
   endAt: Nanos;
   endLine: number;
@@ -80,12 +104,13 @@ export class OpenHold implements Hold {
     { writer, incarnation, key, op, at, program, shared, permits }: EventOf<'enter'>,
     line: number,
     sign: LastSign,
-    { grant, keylessSince, selfReported, period }: EnterContext,
+    { turn, grant, keylessSince, selfReported, period }: EnterContext,
   ) {
     this.contender = writer;
     this.incarnation = incarnation;
     this.key = key;
     this.op = op;
+    this.turn = turn;
     this.grant = grant;
     this.readings = grant?.readings ?? [];
     this.keylessSince = keylessSince;
@@ -100,6 +125,10 @@ export class OpenHold implements Hold {
     this.#certainUntil = this.#isProgram ? { line, at } : sign;
   }
 
+  /**
+   * The last line that proves that the contender was inside: a line of its own, or a `kill` line
+   * about it.
+   */
   get certainLine(): number {
     return this.#certainUntil.line;
   }

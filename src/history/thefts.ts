@@ -1,0 +1,227 @@
+/**
+ * Finds the thefts of a run: the changes by which a contender deleted, overwrote or prolonged the
+ * entry of another holder. Most helpers rule out legitimate changes, such as the takeover of an
+ * expired record.
+ */
+
+import { hasOneHolder } from '../model/contract.ts';
+import { namesKey } from '../model/conversation.ts';
+import { lockNameOf } from '../model/postgres-lock.ts';
+import { millisToNanos, type Nanos } from '../model/time.ts';
+import { CLOCK_ERROR, leastRemaining, RECORDING_LAG } from '../model/tolerances.ts';
+import { type Entry, expiryOf, lastWrite } from './entries.ts';
+import type { Grant } from './grant.ts';
+import { isFor } from './meaning.ts';
+import type { RunState } from './run-state.ts';
+import { certainlyAhead } from './stored-lock.ts';
+import { NEVER } from './time-span.ts';
+import type { Change, Exchange } from './traffic.ts';
+import { type HeldTurn, wasHeld } from './turn.ts';
+
+export interface Theft {
+  readonly thief: string;
+  readonly victim: HeldTurn;
+  readonly entry: Entry;
+  readonly what: 'deleted' | 'overwritten' | 'renewed';
+  readonly change: Change;
+}
+
+/** The turn whose hold depended on this entry at that time, if any. */
+const turnDependingOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
+  run.turns
+    .ofOwner(entry, at)
+    .filter(wasHeld)
+    .find((turn) => {
+      // The hold depends on its newest entry on that server, and on any other that the same query
+      // created.
+      const latest = run.entries
+        .ofTurn(turn, entry.from, Math.max(at, turn.entered.at))
+        .findLast(({ node }) => node === entry.node);
+      return (
+        at < (turn.exited?.at ?? NEVER) &&
+        (latest === entry || latest?.created.request === entry.created.request)
+      );
+    });
+
+/** Whether the entry is a table row without an end time. Its lease counts from its last write. */
+const isRowWithoutEnd = ({ key }: Entry): boolean => lockNameOf(key)?.form === 'record';
+
+/**
+ * The age from which a lock may regard this entry as expired, counted from its owner's last write.
+ * To allow for error, that is only half of the known lease (`leastRemaining`). If the lease is
+ * unknown, the entry is protected only for a moment (`RECORDING_LAG`).
+ */
+const earliestExpiryAgeOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
+  const hasTimeInValue = stored?.isDated;
+  if (!stored || !hasTimeInValue) {
+    const isTtlTheLease = ttl !== undefined && lock.hiddenLease === undefined;
+    return isTtlTheLease ? leastRemaining(millisToNanos(ttl)) : RECORDING_LAG;
+  }
+  // The time in the value may be the real end of the lease, and the time to live only a clean-up.
+  // The shorter of the two counts.
+  const storedLease = stored.end ? certainlyAhead(stored.end) : 0;
+  return Math.max(
+    RECORDING_LAG,
+    leastRemaining(millisToNanos(Math.min(storedLease, ttl ?? storedLease))),
+  );
+};
+
+/**
+ * Whether the change may be a legitimate takeover. A contender that acquires may find a record that
+ * has expired by the lock's own rule, which the servers do not know.
+ */
+const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
+  const sentAt = change.earliestAt;
+  const turns = run.turns.ofOwner({ owner: change.by, key: entry.key }, sentAt);
+  // A self-driven program does not report its attempts, so any query may belong to one.
+  const hasUnknownPurpose = run.subject.isSelfDriven && !turns.some(({ asked }) => asked);
+  const isAcquiring =
+    hasUnknownPurpose || turns.some(({ entered }) => sentAt < (entered?.at ?? NEVER));
+  const write = lastWrite(entry, change.at);
+  // A table may also be cleared of old rows in the background.
+  if (!isAcquiring) {
+    return (
+      isRowWithoutEnd(entry) && !turns.some(wasHeld) && change.at - write.earliestAt > RECORDING_LAG
+    );
+  }
+  // A semaphore may keep its free permits in a list. Taking the last permit deletes that list.
+  const mayBeListOfPermits =
+    run.contract.permits && entry.created.adds && entry.created.entry === undefined;
+  if (mayBeListOfPermits) return true;
+  // The entry may look expired because a fault has moved a clock, or because it is old enough.
+  return (
+    run.faults.movedClockFor(change.by ?? '', write.at, change.at) ||
+    change.at - write.earliestAt > earliestExpiryAgeOf(entry, write, run)
+  );
+};
+
+/** Whether the change made the entry last longer than its owner had set it to. */
+const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
+  if (isRowWithoutEnd(entry)) return true;
+  // The previous write to the entry.
+  const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
+  if (ttl === undefined) return false;
+  const newTtl = change.ttl ?? Number.POSITIVE_INFINITY;
+  // A waiter that finds a key without an expiry may set one as a repair, just when the owner sets
+  // its own.
+  const mayBeRepair =
+    entry.created.ttl === undefined &&
+    !run.turns.ofOwner({ owner: change.by, key: entry.key }, change.earliestAt).some(wasHeld);
+  // This write came later than the previous one, and set at least the same time to live. So the
+  // expiry has moved on, whatever the clocks say.
+  const restartsLease = newTtl >= ttl && !change.adds && !mayBeRepair;
+  // Otherwise the old and the new expiry are compared, which are exact only to `CLOCK_ERROR`. For a
+  // row on PostgreSQL, it is enough that the expiry did not clearly move back. For any other key,
+  // it must clearly have moved on.
+  const isPostgresLock = lockNameOf(entry.key) !== undefined;
+  const margin = isPostgresLock ? -CLOCK_ERROR : CLOCK_ERROR;
+  if (!restartsLease && change.at + millisToNanos(newTtl) < at + millisToNanos(ttl) + margin) {
+    return false;
+  }
+  // A key with entries of several contenders has one time to live. A contender that has its own
+  // entry in the key may renew that, although this prolongs the others too.
+  return !run.entries
+    .ofKey(entry.key, change.at, change.at + CLOCK_ERROR)
+    .some(({ owner, node, from }) => owner === change.by && node === entry.node && from < entry.to);
+};
+
+/**
+ * For a lock with several holders: whether this entry is the victim's alone, so that no other
+ * contender may write to it.
+ */
+const belongsToOneHolder = (
+  { created, key }: Entry,
+  victim: HeldTurn | undefined,
+  { by, earliestAt }: Change,
+  { contract, turns }: RunState,
+): boolean => {
+  // Holders may share the lock's main key, the parts of a key, and a count.
+  const isMainKey = created.key === key;
+  const isPartOfKey = created.entry !== undefined;
+  if (isMainKey || isPartOfKey || created.adds) return false;
+  // Work that is due once in each period has a key for each period. A contender may swap that key's
+  // value just to see whether it is the first, so its write counts only if it then enters.
+  if (contract.oncePer) return turns.ofOwner({ owner: by, key }, earliestAt).some(wasHeld);
+  // The separate key of a read-write lock's writer has one holder. A `shared` holder is a reader.
+  return contract.readWrite === true && !victim?.shared;
+};
+
+/**
+ * Whether the change only stores the result of finished work, in a record that outlasts the work.
+ * Even if that write comes late, it does not shorten the key's life, so it lets nobody in.
+ */
+const storesResult = (
+  change: Change,
+  entry: Entry,
+  { subject, turns, traffic }: RunState,
+): boolean => {
+  const { what, by, at, earliestAt, ttl = Number.POSITIVE_INFINITY } = change;
+  const leavesLockTakenAfterWork = subject.foundLock?.tenure === 'period';
+  const shortensLife = at + millisToNanos(ttl) < expiryOf(entry);
+  if (what !== 'overwritten' || !leavesLockTakenAfterWork || shortensLife) return false;
+  // The end of the writer's last hold.
+  const exited = turns
+    .ofOwner({ owner: by, key: entry.key }, 0, earliestAt)
+    .findLast(wasHeld)?.exited;
+  if (by === undefined || !exited || exited.how === 'died' || exited.at > earliestAt) return false;
+  // Only the first write after the work can be its result. If the process has since had another
+  // write answered, or has sent a query that acquires the lock, it has begun its next turn.
+  const beginsNextTurn = (query: Exchange): boolean =>
+    query.changes.some(({ key }) => key === entry.key)
+      ? query.reply !== undefined
+      : subject.foundLock?.acquires.includes(query.shape) === true && namesKey(query, entry.key);
+  return !traffic
+    .lockQueriesOf(by, exited.at, earliestAt)
+    .some((query) => query !== change.exchange && beginsNextTurn(query));
+};
+
+/**
+ * The holder that a change by another contender has wronged. Undefined if the change is legitimate.
+ */
+const victimOf = (change: Change, entry: Entry, run: RunState): HeldTurn | undefined => {
+  const { what } = change;
+  const victim = turnDependingOn(entry, change.at, run);
+  const mayBeSharedWrite =
+    what !== 'deleted' &&
+    !hasOneHolder(run.contract) &&
+    !belongsToOneHolder(entry, victim, change, run);
+  if (!victim || mayBeSharedWrite) return undefined;
+  const isHarmless =
+    what === 'renewed' ? !prolongs(change, entry, run) : mayTakeOver(change, entry, run);
+  return isHarmless || storesResult(change, entry, run) ? undefined : victim;
+};
+
+const theftBy = (change: Change, entry: Entry, run: RunState): Theft[] => {
+  const { by: thief, what } = change;
+  if (thief === undefined || thief === entry.owner) return [];
+  if (what !== 'deleted' && what !== 'overwritten' && what !== 'renewed') return [];
+  const victim = victimOf(change, entry, run);
+  return victim ? [{ thief, victim, entry, what, change }] : [];
+};
+
+/** In the order of the stolen entries. Call it after the last line. */
+export const theftsIn = (run: RunState): Theft[] =>
+  run.entries.all.flatMap((entry) =>
+    [
+      ...entry.updates.filter(({ what }) => what === 'renewed'),
+      ...(entry.ended ? [entry.ended] : []),
+    ].flatMap((change) => theftBy(change, entry, run)),
+  );
+
+/**
+ * The thefts by a release or a renewal that was sent when the key was already another's. The others
+ * are made by an attempt, or by a query that a fault has held up.
+ */
+export const directThefts = ({ thefts }: RunState): Theft[] =>
+  thefts.filter(
+    ({ entry, change: { exchange, earliestAt } }) =>
+      earliestAt >= entry.from &&
+      (exchange ? isFor('release', exchange) || isFor('renew', exchange) : true),
+  );
+
+/** When one of those thefts first hit the key of this grant; else `NEVER`. */
+export const stolenAt = ({ hold }: Grant, run: RunState): Nanos =>
+  directThefts(run)
+    .filter(({ victim }) => victim === hold?.turn)
+    // A watch may report a change only after the next holder has entered.
+    .reduce((first, { change }) => Math.min(first, change.exchange?.at ?? change.at), NEVER);
