@@ -61,6 +61,14 @@ it.each([
   expect([exitCode, problems[0]?.id, problems[0]?.state]).toEqual([0, id, 'accepted']);
 });
 
+it('a baseline of problems still has its entries, and accepts the problems of its report', async () => {
+  const { baseline, ...stored } = storedReport('6c41a57-redlock-with-baseline');
+  const results = await asDocument(stored, 'report');
+  const { problems } = answerOf({ ...results, baseline: baselineOf('6c41a57') });
+  expect(problems.filter(({ state }) => state === 'accepted').length).toBeGreaterThan(0);
+  expect(baselineOf('6c41a57')?.entries).toEqual(baseline.entries);
+});
+
 it('a baseline of scenarios still accepts their failures, and no others', async () => {
   const { runs } = await opened('c67d909-runs');
   const baseline = baselineOf('34338f3');
