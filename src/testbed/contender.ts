@@ -49,16 +49,15 @@ export const errorOfFailure = (
 export class Contender {
   readonly name: string;
   readonly incarnation: number;
+  readonly #ready = Promise.withResolvers<void>();
+  readonly #ended = Promise.withResolvers<void>();
   /** Resolves when it has connected. Rejects with an InfrastructureError if it ends before. */
-  readonly ready: Promise<void>;
+  readonly ready = this.#ready.promise;
   /** Resolves when it has ended, and its last message was read. */
-  readonly ended: Promise<void>;
+  readonly ended = this.#ended.promise;
   readonly host: ContenderHost;
   readonly #options: ContenderOptions;
   readonly #replies = new Map<number, (reply: ContenderReply) => void>();
-  #resolveReady = (): void => {};
-  #rejectReady = (_: Error): void => {};
-  #resolveEnded = (): void => {};
   #alive = true;
   #wasKilledByUs = false;
   /** A user's module runs in the contender's own process. */
@@ -76,14 +75,7 @@ export class Contender {
     this.#options = options;
     this.name = options.name;
     this.incarnation = options.incarnation;
-    this.ready = new Promise((resolve, reject) => {
-      this.#resolveReady = resolve;
-      this.#rejectReady = reject;
-    });
     this.ready.catch(() => {}); // it may reject before anybody awaits it
-    this.ended = new Promise((resolve) => {
-      this.#resolveEnded = resolve;
-    });
     this.host = options.openHost({
       onMessage: (message) => this.#receive(message),
       onExit: () => {
@@ -92,17 +84,17 @@ export class Contender {
       onClose: (code, signal) => {
         // `onClose` follows `onExit`, once the last message has been read. We resolve first, since
         // recording the death throws on a full disk.
-        this.#resolveEnded();
+        this.#ended.resolve();
         this.#incarnationEnded(code, signal);
       },
       onError: (cause) => {
         this.#alive = false;
-        this.#rejectReady(
+        this.#ready.reject(
           new InfrastructureError(`instance ${this.name} could not be started: ${cause.message}`, {
             cause,
           }),
         );
-        this.#resolveEnded();
+        this.#ended.resolve();
       },
     });
   }
@@ -126,7 +118,7 @@ export class Contender {
   #receive(message: FromContender): void {
     switch (message.type) {
       case 'ready':
-        this.#resolveReady();
+        this.#ready.resolve();
         break;
       case 'wrote':
         this.#options.onWrite();
@@ -147,7 +139,7 @@ export class Contender {
         break;
       case 'ended':
         this.#programEnd = message;
-        this.#rejectReady(new CrashError(`${this.name}: ${message.message}`, message.lastLines));
+        this.#ready.reject(new CrashError(`${this.name}: ${message.message}`, message.lastLines));
         break;
       // These are about the process, and not about this contender's part in the run.
       case 'idle':
@@ -158,7 +150,7 @@ export class Contender {
       case 'failed':
         this.#lineCount = message.count;
         this.#failure = this.#failureWith(message.message, message.isOfProgram);
-        this.#rejectReady(errorOfFailure(this.#failure));
+        this.#ready.reject(errorOfFailure(this.#failure));
         break;
     }
   }
@@ -170,7 +162,7 @@ export class Contender {
   #incarnationEnded(code: number | null, signal: NodeJS.Signals | null): void {
     const hasModuleExited = this.#runsModule && signal === null;
     // This has no effect if `ready` has settled already.
-    this.#rejectReady(
+    this.#ready.reject(
       new (hasModuleExited ? ProgramError : InfrastructureError)(
         `instance ${this.name} ended before it was ready (${signal ?? `code ${code}`})`,
         {

@@ -194,14 +194,8 @@ const testDataAndLock = async (
   const { source, recovery } = settings;
   const testTheLock = (lockSignal: AbortSignal, data: DataTestCoverage = {}): Promise<void> =>
     testLock({ ...settings, data, signal: lockSignal }, test);
-  let endRestOfTest = (): void => {};
-  const restOfTest = new Promise<void>((resolve) => {
-    endRestOfTest = resolve;
-  });
-  let setTrialCost = (_cost: TrialCost): void => {};
-  const trialCost = new Promise<TrialCost>((resolve) => {
-    setTrialCost = resolve;
-  });
+  const { promise: restOfTest, resolve: endRestOfTest } = Promise.withResolvers<void>();
+  const { promise: trialCost, resolve: setTrialCost } = Promise.withResolvers<TrialCost>();
   const beginRecovery = (working: WorkingService): void => {
     test.startTurns.measured(working.startCost);
     beginRecoveryOfService(working, recovery, test.context.flags, { restOfTest, trialCost });

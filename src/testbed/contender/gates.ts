@@ -4,6 +4,7 @@
  * history.
  */
 
+import { addAbortListener } from 'node:events';
 import type { GateLine, GateName } from '../../model/event.ts';
 import type { Millis } from '../../model/time.ts';
 
@@ -26,10 +27,7 @@ export class Gates {
 
   close(gate: GateName, atMost?: Millis): void {
     if (this.#closed.has(gate)) return;
-    let open = (): void => {};
-    const opened = new Promise<void>((resolve) => {
-      open = resolve;
-    });
+    const { promise: opened, resolve: open } = Promise.withResolvers<void>();
     this.#closed.set(gate, { atMost, open, opened });
   }
 
@@ -50,18 +48,10 @@ export class Gates {
     const closed = this.#closed.get(gate);
     if (!closed) return;
     this.#record({ type: 'gate', gate, state: 'waiting' });
-    let timer: NodeJS.Timeout | undefined;
-    const timedOut = new Promise<void>((resolve) => {
-      if (closed.atMost !== undefined) timer = setTimeout(resolve, closed.atMost);
-    });
-    let abandon = (): void => {};
-    const abandoned = new Promise<void>((resolve) => {
-      abandon = resolve;
-      signal?.addEventListener('abort', abandon, { once: true });
-      if (signal?.aborted) resolve();
-    });
-    await Promise.race([closed.opened, timedOut, abandoned]).then(this.#whenUnpaused);
-    signal?.removeEventListener('abort', abandon);
+    const { promise: givenUp, resolve: giveUp } = Promise.withResolvers<unknown>();
+    const timer = closed.atMost === undefined ? undefined : setTimeout(giveUp, closed.atMost);
+    using _ = signal && addAbortListener(signal, giveUp);
+    await Promise.race([closed.opened, givenUp]).then(this.#whenUnpaused);
     clearTimeout(timer);
     this.#record({ type: 'gate', gate, state: 'passed', ...(signal?.aborted && { early: true }) });
   }

@@ -43,15 +43,11 @@ export class Run {
    * from then on.
    */
   readonly death = new AbortController();
-  #start = (): void => {};
+  readonly #started = Promise.withResolvers<void>();
   /** Resolves when the scenario begins. */
-  readonly started = new Promise<void>((resolve) => {
-    this.#start = resolve;
-  });
-  #recover = (): void => {};
-  readonly recovery = new Promise<void>((resolve) => {
-    this.#recover = resolve;
-  });
+  readonly started = this.#started.promise;
+  readonly #recovery = Promise.withResolvers<void>();
+  readonly recovery = this.#recovery.promise;
   /**
    * Starts recording the times in which the contender could not run. run-contender.ts sets this.
    */
@@ -79,7 +75,7 @@ export class Run {
     switch (message.type) {
       case 'go':
         this.watchPauses();
-        this.#start();
+        this.#started.resolve();
         break;
       case 'recover':
         this.#beginRecovery();
@@ -165,7 +161,7 @@ export class Run {
    */
   finish(): void {
     this.#beginRecovery();
-    this.#start();
+    this.#started.resolve();
     this.stop.abort();
   }
 
@@ -180,6 +176,6 @@ export class Run {
 
   #beginRecovery(): void {
     for (const { gates } of this.askers) gates.openAll();
-    this.#recover();
+    this.#recovery.resolve();
   }
 }

@@ -104,7 +104,7 @@ export class ServerWatch implements KeyWatch {
     const { node, locks, sessions, write } = this.#options;
     // `sessions.onNews` wakes the loop below. It is also called when a client's statement is
     // answered.
-    const timer = setInterval(() => sessions.onNews(), LOOK_INTERVAL);
+    using _timer = setInterval(() => sessions.onNews(), LOOK_INTERVAL);
     this.#onLooked = [onAttached];
     // Advisory locks and locked rows are found only by polling. So that no short hold is missed,
     // each client's next statement then waits for a look.
@@ -112,9 +112,8 @@ export class ServerWatch implements KeyWatch {
     write({ type: 'watch', node, state: 'on' });
     try {
       while (!this.#closed.signal.aborted) {
-        const news = new Promise<void>((resolve) => {
-          sessions.onNews = resolve;
-        });
+        const news = Promise.withResolvers<void>();
+        sessions.onNews = news.resolve;
         // This look sees the effects of the statements that are answered by now. Afterwards they
         // are settled: they can explain no later change, and their clients may go on.
         const answered = sessions.answered();
@@ -122,10 +121,9 @@ export class ServerWatch implements KeyWatch {
         for (const look of looks) await look();
         sessions.settle(answered);
         for (const resolve of waiting) resolve();
-        await news;
+        await news.promise;
       }
     } finally {
-      clearInterval(timer);
       this.#onLooked = undefined;
       write({ type: 'watch', node, state: 'off' });
       sessions.awaitLooks(false);

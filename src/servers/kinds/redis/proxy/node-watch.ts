@@ -47,9 +47,9 @@ const replicationStreamIn = (replication: string): string | undefined =>
 
 export class NodeWatch implements KeyWatch {
   readonly senders = new Senders();
-  readonly attached: Promise<void>;
+  readonly #attached = Promise.withResolvers<void>();
+  readonly attached = this.#attached.promise;
   readonly #options: NodeWatchOptions;
-  #resolveAttached = (): void => {};
   #connection: AdminConnection | undefined;
   /** A second connection for INFO, which a subscribed connection may not send. */
   #replicationConnection: AdminConnection | undefined;
@@ -63,9 +63,6 @@ export class NodeWatch implements KeyWatch {
 
   constructor(options: NodeWatchOptions) {
     this.#options = options;
-    this.attached = new Promise((resolve) => {
-      this.#resolveAttached = resolve;
-    });
     // A key that only matches a pattern is recorded from when a query may have locked it. `reveal`
     // then reports what the key contains at that moment.
     options.keys.onFollow((key) => this.#changes?.reveal(key));
@@ -128,7 +125,7 @@ export class NodeWatch implements KeyWatch {
       onLost: () => this.attachAgain(),
     });
     if (mayReplicate) this.#followReplication(replicationStreamIn(reading.replication));
-    this.#resolveAttached();
+    this.#attached.resolve();
   }
 
   /** Handles a line of MONITOR or a keyspace event. Returns false for an ordinary reply. */
@@ -180,7 +177,7 @@ export class NodeWatch implements KeyWatch {
     this.#detach();
     if (wasOn) this.#options.write({ type: 'watch', node: this.#options.node, state: 'off' });
     this.#timer = setTimeout(() => this.#attach(), wasOn ? 0 : RETRY_DELAY);
-    this.#resolveAttached();
+    this.#attached.resolve();
   }
 
   #detach(): void {

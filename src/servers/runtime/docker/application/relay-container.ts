@@ -115,13 +115,15 @@ const namespaceOptionsOf = (
   };
 };
 
+const relayError = (failure: string): InfrastructureError =>
+  new InfrastructureError(`the relay of an instance has failed: ${failure}`);
+
 export class RelayContainer implements Disposable {
   readonly container: Container;
   readonly #stream: Duplex;
   readonly #forwards: readonly Forward[];
   readonly #tunnel: Tunnel<FromRelay, ToRelay>;
-  readonly #ready: Promise<void>;
-  #settleReady: (failure?: string) => void = () => {};
+  readonly #ready = Promise.withResolvers<void>();
   /** Takes the test's requests. It listens only while the instance does. */
   readonly #entrance: Server;
   /** Undefined while the instance does not run, and if it gets no requests. */
@@ -155,19 +157,13 @@ export class RelayContainer implements Disposable {
     // The test has reserved the port. If listening fails all the same, that shows as a timeout
     // while waiting for the instance.
     this.#entrance.on('error', () => {});
-    this.#ready = new Promise((resolve, reject) => {
-      this.#settleReady = (failure) =>
-        failure === undefined
-          ? resolve()
-          : reject(new InfrastructureError(`the relay of an instance has failed: ${failure}`));
-    });
-    this.#ready.catch(() => {}); // it may reject before anybody awaits it
+    this.#ready.promise.catch(() => {}); // it may reject before anybody awaits it
     let stderr = '';
     void followOutput(container, stream, (name, chunk) => {
       if (name === 'stdout') this.#tunnel.receive(chunk);
       else stderr += String(chunk);
     }).then(() => {
-      this.#settleReady(lastLineOf(stderr));
+      this.#ready.reject(relayError(lastLineOf(stderr)));
       this[Symbol.dispose]();
     });
   }
@@ -196,7 +192,7 @@ export class RelayContainer implements Disposable {
       relay.#onLookup = onLookup;
       if (onLookup) relay.#tunnel.tell({ type: 'watch-lookups' });
       relay.#tunnel.tell({ type: 'listen', addresses: forwards.map(({ inside }) => inside) });
-      await within(READY_LIMIT, name, relay.#ready, signal);
+      await within(READY_LIMIT, name, relay.#ready.promise, signal);
       return relay;
     };
     const forwards: Forward[] = sharedPorts.map((port) => ({
@@ -271,10 +267,10 @@ export class RelayContainer implements Disposable {
         this.#onLookup?.(message.name);
         break;
       case 'ready':
-        this.#settleReady();
+        this.#ready.resolve();
         break;
       case 'failed':
-        this.#settleReady(message.reason);
+        this.#ready.reject(relayError(message.reason));
         break;
       case 'accepted': {
         const { host, port } = (this.#forwards[message.index] as Forward).outside;
