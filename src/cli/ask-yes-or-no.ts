@@ -6,7 +6,7 @@ import { escapeText } from '../report/text/escape.ts';
 export const readLine = async (signal: AbortSignal): Promise<string> => {
   // Without an `output`, readline leaves the terminal in its normal mode: Ctrl-C is a signal, and
   // typing is echoed.
-  const reader = createInterface({ input: process.stdin });
+  using reader = createInterface({ input: process.stdin });
   try {
     const [line = ''] = await Promise.race([
       once(reader, 'line', { signal }),
@@ -16,8 +16,6 @@ export const readLine = async (signal: AbortSignal): Promise<string> => {
   } catch (error) {
     signal.throwIfAborted();
     throw error;
-  } finally {
-    reader.close();
   }
 };
 

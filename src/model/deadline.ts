@@ -36,6 +36,13 @@ export const abortedAfter = (limit: Millis, signal?: AbortSignal): AbortSignal =
   return signal ? AbortSignal.any([late.signal, signal]) : late.signal;
 };
 
+/** Declare it with `using`, and it ends the waits that have lost a race when its block ends. */
+export class ScopedAbort extends AbortController implements Disposable {
+  [Symbol.dispose](): void {
+    this.abort();
+  }
+}
+
 /**
  * Resolves with the result of `work`, or rejects after `limit` with an InfrastructureError that
  * names `what`. The work itself is not stopped. `what` may also be a function that creates the

@@ -3,6 +3,7 @@
  * file declares its options, validates them, and hands the work to a child process.
  */
 
+import { addAbortListener } from 'node:events';
 import type { ContractFlags } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { CatalogueName, ScenarioName, TreeName } from '../../model/name-tree.ts';
@@ -301,14 +302,11 @@ const runInChildProcess = async (
   const { ChildProgram } = await import('../../servers/runtime/child-program.ts');
   await using program = new ChildProgram('bin/run-for-test');
   // `release` closes the channel to the child, which then cleans up and exits.
-  const stop = (): void => program.release();
-  signal?.addEventListener('abort', stop, { once: true });
+  using _ = signal && addAbortListener(signal, () => program.release());
   try {
     return await program.call<LockTestAnswer>(order);
   } catch (error) {
     signal?.throwIfAborted();
     throw error;
-  } finally {
-    signal?.removeEventListener('abort', stop);
   }
 };

@@ -33,21 +33,17 @@ export const askPeriod = async (
   output.write(
     `\n The logs can be judged if ${escapeText(list(suggestion.conditions))}.\n${PROMPT}`,
   );
-  const reader = createInterface({ input });
-  try {
-    for await (const line of reader) {
-      const oncePer = line.trim();
-      if (oncePer === '') break;
-      try {
-        parsePeriod(oncePer);
-        return { ...suggestion.answer, oncePer };
-      } catch (error) {
-        if (!(error instanceof UsageError)) throw error;
-        output.write(` Type a part of the calendar, such as 10s, 15m, 1h, 1d or 1w.\n${PROMPT}`);
-      }
+  using reader = createInterface({ input });
+  for await (const line of reader) {
+    const oncePer = line.trim();
+    if (oncePer === '') break;
+    try {
+      parsePeriod(oncePer);
+      return { ...suggestion.answer, oncePer };
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      output.write(` Type a part of the calendar, such as 10s, 15m, 1h, 1d or 1w.\n${PROMPT}`);
     }
-    return undefined;
-  } finally {
-    reader.close();
   }
+  return undefined;
 };

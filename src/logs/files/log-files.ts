@@ -5,11 +5,10 @@
 import {
   appendFileSync,
   createReadStream,
-  mkdtempSync,
+  mkdtempDisposableSync,
   openSync,
   readdirSync,
   readSync,
-  rmSync,
   statSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -252,10 +251,6 @@ export const copiedLog = async (
  * ends, even by a crash.
  */
 const unnamedFile = (): number => {
-  const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-'));
-  try {
-    return openSync(join(folder, 'log'), 'w+');
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'redlock-chaos-'));
+  return openSync(join(folder.path, 'log'), 'w+');
 };

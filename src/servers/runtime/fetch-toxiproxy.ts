@@ -4,7 +4,7 @@
  * Go if that fails.
  */
 import { execFile } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempDisposableSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { InfrastructureError, messageOf } from '../../model/errors.ts';
@@ -48,38 +48,34 @@ export const fetchToxiproxy = async (
   mkdirSync(bin, { recursive: true });
   // The temporary folder is on the same disk as the target, so the rename is atomic, and a run sees
   // the whole program or none.
-  const folder = mkdtempSync(join(bin, 'toxiproxy-'));
+  using folder = mkdtempDisposableSync(join(bin, 'toxiproxy-'));
+  say(`Fetching toxiproxy-server ${VERSION}`);
+  const downloaded = join(folder.path, 'toxiproxy-server');
   try {
-    say(`Fetching toxiproxy-server ${VERSION}`);
-    const downloaded = join(folder, 'toxiproxy-server');
-    try {
-      await download(url, downloaded);
-      renameSync(downloaded, target);
-      return target;
-    } catch (cause) {
-      const reason = `its release cannot be fetched (${reasonOf(cause)})`;
-      const go = lookForProgram('go');
-      if (go === undefined) {
-        throw new InfrastructureError(
-          `toxiproxy-server: ${reason}, and there is no Go to build it`,
-          { ...manualSteps, cause },
-        );
-      }
-      say(`toxiproxy-server: ${reason}. Building it with Go, which takes half a minute`);
-      // cgo is turned off, since there may be no C compiler.
-      const env = { ...process.env, GOBIN: folder, CGO_ENABLED: '0' };
-      await promisify(execFile)(go, ['install', SET_VERSION, MODULE], { env }).catch(
-        (cause: unknown) => {
-          throw new InfrastructureError(`toxiproxy-server cannot be built: ${messageOf(cause)}`, {
-            ...manualSteps,
-            cause,
-          });
-        },
-      );
-      renameSync(join(folder, 'server'), target); // Go names it after its folder
-      return target;
+    await download(url, downloaded);
+    renameSync(downloaded, target);
+    return target;
+  } catch (cause) {
+    const reason = `its release cannot be fetched (${reasonOf(cause)})`;
+    const go = lookForProgram('go');
+    if (go === undefined) {
+      throw new InfrastructureError(`toxiproxy-server: ${reason}, and there is no Go to build it`, {
+        ...manualSteps,
+        cause,
+      });
     }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+    say(`toxiproxy-server: ${reason}. Building it with Go, which takes half a minute`);
+    // cgo is turned off, since there may be no C compiler.
+    const env = { ...process.env, GOBIN: folder.path, CGO_ENABLED: '0' };
+    await promisify(execFile)(go, ['install', SET_VERSION, MODULE], { env }).catch(
+      (cause: unknown) => {
+        throw new InfrastructureError(`toxiproxy-server cannot be built: ${messageOf(cause)}`, {
+          ...manualSteps,
+          cause,
+        });
+      },
+    );
+    renameSync(join(folder.path, 'server'), target); // Go names it after its folder
+    return target;
   }
 };

@@ -10,7 +10,7 @@
 
 import { startsWithStory } from '../../model/application.ts';
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
-import { pause } from '../../model/deadline.ts';
+import { pause, ScopedAbort } from '../../model/deadline.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
 import type { Millis } from '../../model/time.ts';
 import { EndedError } from '../drivers/driver.ts';
@@ -60,7 +60,7 @@ const runUntilExit = async (
     context.onDiscovery,
   );
   const { service } = instance;
-  const ended = new AbortController();
+  using ended = new ScopedAbort();
   const stop = AbortSignal.any([context.stop, ended.signal]);
   const serve = async (): Promise<never> => {
     if (!hasOwnWork(customLock)) {
@@ -83,8 +83,6 @@ const runUntilExit = async (
     await Promise.race([stopped, service.ended, serve()]);
   } catch (error) {
     if (!context.stop.aborted) throw error;
-  } finally {
-    ended.abort();
   }
 };
 

@@ -4,9 +4,10 @@
  * instance writes its output.
  */
 
-import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CrashError } from '../../model/errors.ts';
+import { tailOf } from '../../model/file-part.ts';
 import { lastLineInWords, lastLinesIn, showWait } from '../../model/long-wait.ts';
 import { duration, list } from '../../model/phrases.ts';
 import { serviceOutputOf } from '../../model/service.ts';
@@ -19,17 +20,8 @@ const TAIL_BYTES = 65_536;
  * The end of an instance's output. Empty if the instance has not been started yet.
  * @param since leaves out this many bytes at its beginning
  */
-export const endOfOutput = (file: string, since = 0): string => {
-  if (!existsSync(file)) return '';
-  const descriptor = openSync(file, 'r');
-  try {
-    const bytes = Buffer.alloc(TAIL_BYTES);
-    const from = Math.max(since, fstatSync(descriptor).size - TAIL_BYTES);
-    return bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, TAIL_BYTES, from));
-  } finally {
-    closeSync(descriptor);
-  }
-};
+export const endOfOutput = (file: string, since = 0): string =>
+  existsSync(file) ? tailOf(file, TAIL_BYTES, since) : '';
 
 /**
  * Shows "waiting for c1 to start" until it is disposed of.

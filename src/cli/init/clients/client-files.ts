@@ -2,8 +2,10 @@
  * Lists and reads the files in which `init` looks for a client. `ProjectFiles` does not fit, since
  * it leaves out the folders of tests, and files as large as many a Postman collection.
  */
-import { closeSync, type Dirent, openSync, readdirSync, readSync, statSync } from 'node:fs';
+
+import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
+import { bytesAt } from '../../../model/file-part.ts';
 import { decodeText } from '../../../model/text-encoding.ts';
 
 const FOREIGN_FOLDER =
@@ -60,13 +62,7 @@ export const readText = (path: string, firstBytes?: number): string | undefined 
     const stats = statSync(path);
     const length = firstBytes ?? stats.size;
     if (!stats.isFile() || length > LARGEST_FILE_BYTES) return undefined;
-    const bytes = Buffer.alloc(length);
-    const descriptor = openSync(path, 'r');
-    try {
-      return decodeText(bytes.subarray(0, readSync(descriptor, bytes))).replace(/\r\n?/g, '\n');
-    } finally {
-      closeSync(descriptor);
-    }
+    return decodeText(bytesAt(path, 0, length)).replace(/\r\n?/g, '\n');
   } catch {
     return undefined;
   }

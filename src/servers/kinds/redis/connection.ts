@@ -5,7 +5,7 @@
  */
 import { once } from 'node:events';
 import { Redis } from 'ioredis';
-import { namedWithin, pause, within } from '../../../model/deadline.ts';
+import { namedWithin, pause, ScopedAbort, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { Connection } from '../../server.ts';
@@ -87,14 +87,10 @@ export class RedisConnection implements Connection {
    * even if no server listens.
    */
   async #waitForConnection(signal: AbortSignal): Promise<void> {
-    const stop = new AbortController();
+    using stop = new ScopedAbort();
     const ready = once(this.#redis, 'ready', { signal: stop.signal });
     ready.catch(() => {});
-    try {
-      await Promise.race([ready, pause(RECONNECT_DELAY, signal)]);
-    } finally {
-      stop.abort();
-    }
+    await Promise.race([ready, pause(RECONNECT_DELAY, signal)]);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -3,6 +3,7 @@
  * commands that ZooKeeper calls four-letter words, such as `ruok`, which need no session.
  * `SessionConnection` keeps a real client session, for example to check a network fault with pings.
  */
+import { addAbortListener } from 'node:events';
 import { connect } from 'node:net';
 import { abortedAfter, namedWithin, within } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
@@ -31,20 +32,15 @@ const sendWord = async (
   signal: AbortSignal,
 ): Promise<string> => {
   const socket = connect({ host, port });
-  const stop = (): unknown => socket.destroy();
-  signal.addEventListener('abort', stop, { once: true });
-  try {
-    socket.write(word);
-    let answer = '';
-    for await (const chunk of socket) {
-      answer += String(chunk);
-      if (isComplete(answer)) break;
-    }
-    return answer;
-  } finally {
-    signal.removeEventListener('abort', stop);
-    socket.destroy();
+  using _ = addAbortListener(signal, () => socket.destroy());
+  socket.write(word);
+  let answer = '';
+  // The loop destroys the socket, however it ends.
+  for await (const chunk of socket) {
+    answer += String(chunk);
+    if (isComplete(answer)) break;
   }
+  return answer;
 };
 
 export class FourLetterConnection implements Connection {

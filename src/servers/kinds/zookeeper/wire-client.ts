@@ -6,6 +6,7 @@
  * Each message is its length, followed by big-endian fields. A query begins with its xid and the
  * code of its operation, and a reply with that xid, a zxid and an error code.
  */
+import { addAbortListener } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
@@ -146,8 +147,9 @@ export class ZookeeperConnection {
     signal: AbortSignal,
   ): Promise<ZookeeperConnection> {
     const socket = connect({ host, port, noDelay: true });
-    const stop = (): unknown => socket.destroy(new Error('no answer to the handshake'));
-    signal.addEventListener('abort', stop, { once: true });
+    using _ = addAbortListener(signal, () =>
+      socket.destroy(new Error('no answer to the handshake')),
+    );
     try {
       // The id 0 with a password of zeros asks for a new session.
       const { id = 0n, password = Buffer.alloc(PASSWORD_SIZE) } = session ?? {};
@@ -181,8 +183,6 @@ export class ZookeeperConnection {
     } catch (error) {
       socket.destroy();
       throw error;
-    } finally {
-      signal.removeEventListener('abort', stop);
     }
   }
 

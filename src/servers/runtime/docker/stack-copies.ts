@@ -10,6 +10,7 @@
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { Container, MountSettings } from 'dockerode';
+import { ScopedAbort } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../../model/errors.ts';
 import type { IsolateOptions } from '../stack/isolate.ts';
 import type { PathCopy } from '../stack/mounts.ts';
@@ -62,7 +63,7 @@ export class StackCopier {
     // archive.
     await using from = await this.#mount({ Type: 'bind', Source: source, ReadOnly: true });
     await using to = await this.#mount({ Type: 'volume', Source: volume });
-    const ended = new AbortController();
+    using ended = new ScopedAbort();
     const stop = AbortSignal.any([signal, ended.signal]);
     async function* withSizeLimit(
       archive: AsyncIterable<Buffer | string>,
@@ -97,8 +98,6 @@ export class StackCopier {
     } catch (error) {
       stop.throwIfAborted(); // reports the size limit, not the broken request that it caused
       throw error;
-    } finally {
-      ended.abort();
     }
   }
 

@@ -1,6 +1,6 @@
 /** Runs Docker Compose, as the plugin of `docker` or as the standalone program. */
 import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { addAbortListener, once } from 'node:events';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import { kill } from '../process-table.ts';
@@ -136,10 +136,8 @@ export const runCompose = async (
     if (child.pid !== undefined) kill(-child.pid);
   };
   child.once('exit', endGroup);
-  signal.addEventListener('abort', endGroup);
-  const [code] = await once(child, 'close').finally(() =>
-    signal.removeEventListener('abort', endGroup),
-  );
+  using _ = addAbortListener(signal, endGroup);
+  const [code] = await once(child, 'close');
   signal.throwIfAborted();
   if (code !== 0) {
     throw new InfrastructureError(`docker compose ${words[0]}: ${lastLineOf(output)}`);

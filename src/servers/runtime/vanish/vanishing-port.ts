@@ -1,7 +1,7 @@
 /** Lets a TCP listener and its connections drop every packet, as if their host had vanished. */
 
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -95,13 +95,9 @@ export class VanishingPort {
       return;
     }
     // Some package managers drop the permission to execute a file.
-    const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-'));
-    try {
-      const copy = join(folder, 'drop-packets');
-      writeFileSync(copy, readFileSync(program), { mode: 0o700 });
-      runDropper(copy, mode, sockets);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'redlock-chaos-'));
+    const copy = join(folder.path, 'drop-packets');
+    writeFileSync(copy, readFileSync(program), { mode: 0o700 });
+    runDropper(copy, mode, sockets);
   }
 }

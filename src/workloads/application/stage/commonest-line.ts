@@ -3,10 +3,11 @@
  * stopped working, the report quotes that line, since it is usually the error that explains why.
  */
 
-import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Standstill } from '../../../model/event.ts';
+import { tailOf } from '../../../model/file-part.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
 
@@ -21,21 +22,6 @@ const LOOKS_LIKE_ERROR = /err|exception|fail|lock|cannot|can't/i;
  */
 const NEARLY_AS_OFTEN = 0.9;
 
-const tailOf = (file: string): string => {
-  const descriptor = openSync(file, 'r');
-  try {
-    const { size } = fstatSync(descriptor);
-    const bytes = Buffer.alloc(Math.min(size, MOST_BYTES_READ));
-    return bytes.toString(
-      'utf8',
-      0,
-      readSync(descriptor, bytes, 0, bytes.length, size - bytes.length),
-    );
-  } finally {
-    closeSync(descriptor);
-  }
-};
-
 /**
  * The latest lines of these instances, without colours.
  * @param logs the folder with their output
@@ -44,7 +30,7 @@ export const linesPrintedBy = (instances: readonly string[], logs: string): stri
   instances
     .map((instance) => join(logs, serviceOutputOf(instance)))
     .flatMap((file) =>
-      existsSync(file) ? stripVTControlCharacters(tailOf(file)).split('\n') : [],
+      existsSync(file) ? stripVTControlCharacters(tailOf(file, MOST_BYTES_READ)).split('\n') : [],
     );
 
 /** Lines that differ only in their numbers count as one. */

@@ -1,6 +1,7 @@
 /** Reads what an instance prints from a certain moment on. */
 
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
+import { bytesAt } from '../../../model/file-part.ts';
 
 const MOST_BYTES = 2_000_000;
 
@@ -11,13 +12,6 @@ export const watchOutput = (file: string): (() => string) => {
   const start = sizeOf(file);
   return () => {
     const length = Math.min(sizeOf(file) - start, MOST_BYTES);
-    if (length <= 0) return '';
-    const buffer = Buffer.alloc(length);
-    const descriptor = openSync(file, 'r');
-    try {
-      return buffer.toString('utf8', 0, readSync(descriptor, buffer, 0, length, start));
-    } finally {
-      closeSync(descriptor);
-    }
+    return length > 0 ? bytesAt(file, start, length).toString() : '';
   };
 };
