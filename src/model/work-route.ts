@@ -60,7 +60,7 @@ export const callPatternOf = (text: string): CallPattern => {
     .split(/(\{key\}|\*)/)
     .map((part) => {
       if (part === KEY) return '([^/]+)';
-      return part === '*' ? '[^/]+' : part.replaceAll(/[^\w/]/g, '\\$&');
+      return part === '*' ? '[^/]+' : RegExp.escape(part);
     });
   const pattern = new RegExp(`^${parts.join('')}$`);
   return {

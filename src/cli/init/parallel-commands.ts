@@ -71,7 +71,7 @@ const scriptParts = (task: string, scripts: Scripts, wildcard: string): Part[] =
   const [, pattern = '', excluded, rest = ''] = /^([^\s(]*)(?:\(!([^)]*)\))?(.*)/.exec(task) ?? [];
   const source = pattern
     .split(/(\*+)/)
-    .map((piece) => ({ '*': wildcard, '**': '.*' })[piece] ?? piece.replace(/\W/g, '\\$&'))
+    .map((piece) => ({ '*': wildcard, '**': '.*' })[piece] ?? RegExp.escape(piece))
     .join('');
   const isExcluded = (name: string) => excluded?.split('|').some((word) => name.includes(word));
   return [...scripts.keys()]

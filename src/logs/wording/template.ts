@@ -14,6 +14,7 @@ const OPENERS = '"\'([`<';
 export const isTemplate = (text: string): boolean =>
   /\{(?:[*$]|(?:key|who)(?:\.\.\.)?)\}/.test(text);
 
+/** Users read and edit these patterns, and `RegExp.escape` would turn their spaces into `\x20`. */
 export const escapePattern = (text: string): string =>
   text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 

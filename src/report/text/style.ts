@@ -2,6 +2,7 @@
  * The `Style` that all terminal reports draw with: the line width, the signs and the colours. It
  * adapts to the terminal, falling back to plain text without colour, and to ASCII without Unicode.
  */
+import { type InspectColor, styleText } from 'node:util';
 import { escapeText, escapeToAscii } from './escape.ts';
 
 export interface TerminalOptions {
@@ -45,9 +46,9 @@ export interface Style {
 
 export const styleOf = ({ width, color, unicode, docs = 'docs' }: TerminalOptions): Style => {
   const paint =
-    (open: number, close: number) =>
+    (format: InspectColor) =>
     (text: string): string =>
-      color && text !== '' ? `\u001b[${open}m${text}\u001b[${close}m` : text;
+      color && text !== '' ? styleText(format, text, { validateStream: false }) : text;
   return {
     // A terminal without a size reports 0.
     width: Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, width || DEFAULT_WIDTH)),
@@ -61,10 +62,10 @@ export const styleOf = ({ width, color, unicode, docs = 'docs' }: TerminalOption
     times: unicode ? '×' : 'x',
     page: (name) => `${docs}/${name}`,
     text: unicode ? escapeText : escapeToAscii,
-    bold: paint(1, 22),
-    dim: paint(2, 22),
-    red: paint(31, 39),
-    green: paint(32, 39),
-    yellow: paint(33, 39),
+    bold: paint('bold'),
+    dim: paint('dim'),
+    red: paint('red'),
+    green: paint('green'),
+    yellow: paint('yellow'),
   };
 };

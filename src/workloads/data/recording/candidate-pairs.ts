@@ -66,7 +66,7 @@ const differInHeaders = (one: RecordedRequest, other: RecordedRequest): boolean 
   lookAlike(one, other) && one.message.head.fields.join() !== other.message.head.fields.join();
 
 const countOfSharedIds = (one: RecordedRequest, other: RecordedRequest): number =>
-  [...one.ids].filter((id) => other.ids.has(id)).length;
+  one.ids.intersection(other.ids).size;
 
 /** The earlier requests that are the likeliest to have made this one fail. */
 export const obstaclesOf = (

@@ -17,9 +17,7 @@ export const checkRoutePattern = (flag: string, pattern: string): void => {
 };
 
 const sourceOf = (segment: string): string =>
-  PARAMETER.test(segment)
-    ? '[^/]+'
-    : segment.replaceAll(/[^\w*]/g, '\\$&').replaceAll(/\*+/g, '.*');
+  PARAMETER.test(segment) ? '[^/]+' : segment.split(/\*+/).map(RegExp.escape).join('.*');
 
 /**
  * Letter case and a slash at the end make no difference.

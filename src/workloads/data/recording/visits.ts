@@ -72,7 +72,7 @@ const textOf = ({ fields, body }: RawAnswer): string =>
   ].join('\n');
 
 const tokensAfter = (label: string, text: string): string[] =>
-  text.match(new RegExp(`(?<=${label.replaceAll(/\W/g, '\\$&')})${TOKEN}`, 'g')) ?? [];
+  text.match(new RegExp(`(?<=${RegExp.escape(label)})${TOKEN}`, 'g')) ?? [];
 
 const labelsOf = (token: string, reply: string): Label[] => {
   const start = reply.indexOf(token);

@@ -38,7 +38,7 @@ const tryRoute = async (candidates: RouteCandidates, check: Check): Promise<Chos
 /** A route goes first if no chosen one uses its server, which would otherwise stay untested. */
 const nextAmong = (waiting: readonly RouteCandidates[], chosen: readonly Chosen[]) => {
   const used = new Set(chosen.flatMap(({ candidate }) => [...candidate.stores]));
-  const addsStore = ([{ stores }]: RouteCandidates) => [...stores].some((one) => !used.has(one));
+  const addsStore = ([{ stores }]: RouteCandidates) => !stores.isSubsetOf(used);
   return waiting.find(addsStore) ?? waiting[0];
 };
 
