@@ -13,11 +13,15 @@ export class Slots {
     this.#free = atOnce;
   }
 
+  get isFull(): boolean {
+    return this.#free === 0;
+  }
+
   get hasQueue(): boolean {
     return this.#urgent.length + this.#waiting.length > 0;
   }
 
-  /** Waits for a slot. Disposing of the result frees it. */
+  /** Waits for a slot. Disposing of the result for the first time frees it. */
   async take(isUrgent = false): Promise<Disposable> {
     if (this.#free > 0) {
       this.#free -= 1;

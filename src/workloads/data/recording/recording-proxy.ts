@@ -15,6 +15,7 @@ import {
   headOf,
   type RequestHead,
 } from '../../../servers/http-passing.ts';
+import { Slots } from '../../../testbed/slots.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { isIdle } from '../calls/readiness.ts';
@@ -25,7 +26,6 @@ import type { JobFollower } from './job-follower.ts';
 import type { RecordedRequest } from './recording.ts';
 import { headersForClient } from './redirects.ts';
 import { LARGEST_BODY } from './request-list.ts';
-import { TurnQueue } from './turn-queue.ts';
 
 /** A request keeps others waiting for at most this long, even if its instance is busy. */
 const LONGEST_TURN: Millis = 2_000;
@@ -62,7 +62,7 @@ export class RecordingProxy implements AsyncDisposable {
   /** The queries that came while no request had its turn. */
   readonly strays: Exchange[] = [];
   readonly #options: ProxyOptions;
-  readonly #turns = new TurnQueue();
+  readonly #turns = new Slots(1);
   readonly #underWay = new Set<Promise<void>>();
   #forwarder!: HttpForwarder;
   #saved: SavedData;
@@ -115,7 +115,7 @@ export class RecordingProxy implements AsyncDisposable {
   async #endOfTurn(from: Nanos, isOver: () => boolean): Promise<void> {
     const { bed } = this.#options;
     const isInTheWay = async (): Promise<boolean> =>
-      this.#turns.hasWaiters &&
+      this.#turns.hasQueue &&
       bed.since(from) > PROMPT_REPLY &&
       (bed.since(from) > LONGEST_TURN || (await isIdle(bed, VICTIM)));
     await bed.until(() => isOver() || isInTheWay(), Number.POSITIVE_INFINITY);
@@ -133,7 +133,7 @@ export class RecordingProxy implements AsyncDisposable {
     });
     // A page asks for hundreds of files at once. So a safe request that directly follows another
     // turn reuses the latest saved data, instead of saving it again.
-    const isOneOfMany = isSafe && this.#turns.isTaken;
+    const isOneOfMany = isSafe && this.#turns.isFull;
     using turn = await this.#turns.take();
     const before = isOneOfMany ? this.#saved : await this.#save();
     this.#noteStrays();

@@ -12,6 +12,7 @@ import {
 } from '../../../model/recording.ts';
 import { recordsClient, type ServiceOptions } from '../../../model/service.ts';
 import type { Nanos } from '../../../model/time.ts';
+import { Slots } from '../../../testbed/slots.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
 import type { Candidates } from './candidate-pairs.ts';
@@ -22,7 +23,6 @@ import { type OnClientEnd, type RecordingTerminal, recordClient } from './record
 import type { Recording } from './recording.ts';
 import { runPrepare } from './run-client.ts';
 import { type RecordingScope, scopeOfShard } from './scope.ts';
-import { TurnQueue } from './turn-queue.ts';
 
 /** A route is given up when its replay has broken in this many recordings, with no trial in between. */
 const MOST_BREAKS = 3;
@@ -48,7 +48,7 @@ export class Recordings {
    * The client runs only once at a time, because two of its processes may disturb each other, for
    * example by writing the same files.
    */
-  readonly #turns = new TurnQueue();
+  readonly #turns = new Slots(1);
   /** For each route, the recordings in which it has broken. Many runs may notice one break. */
   readonly #breaks = new Map<string, Set<Recording>>();
   readonly #outdated = new WeakSet<Recording>();

@@ -7,6 +7,7 @@ import { SIDES, type Side } from '../../../../model/app-request.ts';
 import { abortedAfter } from '../../../../model/deadline.ts';
 import type { StreamedRoutes } from '../../../../model/recovery.ts';
 import { startLimitOf } from '../../../../model/service.ts';
+import { Slots } from '../../../../testbed/slots.ts';
 import { asStoreError, StoreError } from '../../../../testbed/stores.ts';
 import type { Caller } from '../../calls/callers.ts';
 import type { DataBed } from '../../calls/data-bed.ts';
@@ -15,7 +16,6 @@ import { HOMES } from '../../clients/clients.ts';
 import { sendRaw } from '../../clients/raw-request.ts';
 import type { Recording } from '../../recording/recording.ts';
 import type { Recordings } from '../../recording/recordings.ts';
-import { TurnQueue } from '../../recording/turn-queue.ts';
 import type { RequestStream } from '../request-stream.ts';
 import { candidatesIn } from './candidates.ts';
 import { type Choice, chooseRequests } from './choose-requests.ts';
@@ -45,7 +45,7 @@ export class StreamedClient {
   readonly onWarning: Listeners['onWarning'];
   readonly #recordings: Recordings;
   readonly #onChoice: Listeners['onChoice'];
-  readonly #turns = new TurnQueue();
+  readonly #turns = new Slots(1);
   #choice: (Choice & { readonly recording: Recording }) | undefined;
 
   constructor(recordings: Recordings, { onChoice, onWarning }: Listeners = {}) {
