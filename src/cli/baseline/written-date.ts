@@ -5,16 +5,13 @@
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
-const padded = (part: number): string => String(part).padStart(2, '0');
-
-const DAY = 86_400_000;
-
 /** The date as `YYYY-MM-DD`, or undefined if the calendar has no such day. */
 const isoDate = (year: number, month: number, day: number): string | undefined => {
-  const daysInMonth = (Date.UTC(year, month, 1) - Date.UTC(year, month - 1, 1)) / DAY;
-  return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth
-    ? `${year}-${padded(month)}-${padded(day)}`
-    : undefined;
+  try {
+    return new Temporal.PlainDate(year, month, day).toString();
+  } catch {
+    return undefined;
+  }
 };
 
 /**

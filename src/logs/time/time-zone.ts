@@ -6,17 +6,14 @@
  * UTC.
  */
 import { UsageError } from '../../model/errors.ts';
-import { isoDate } from '../../model/time.ts';
 
 const OFFSET = /^(?:UTC|GMT)?([+-])(\d\d?):?(\d\d)?$/i;
-const formats = new Map<string, Intl.DateTimeFormat>();
 
-const formatIn = (zone: string): Intl.DateTimeFormat => {
-  const known = formats.get(zone);
-  if (known) return known;
-  const format = new Intl.DateTimeFormat('en', { timeZone: zone, timeZoneName: 'longOffset' });
-  formats.set(zone, format);
-  return format;
+/** `Temporal` takes an offset only with two digits for the hours, and without `UTC` before it. */
+const inZone = (zone: string, millis: number): Temporal.ZonedDateTime => {
+  const [, sign, hours = '', minutes = '00'] = OFFSET.exec(zone) ?? [];
+  const id = sign ? `${sign}${hours.padStart(2, '0')}:${minutes}` : zone;
+  return Temporal.Instant.fromEpochMilliseconds(Math.floor(millis)).toZonedDateTimeISO(id);
 };
 
 /**
@@ -24,9 +21,10 @@ const formatIn = (zone: string): Intl.DateTimeFormat => {
  * @throws UsageError if there is no such zone
  */
 export const timeZone = (name: string): string => {
-  if (OFFSET.test(name)) return name;
   try {
-    return formatIn(name).resolvedOptions().timeZone;
+    if (OFFSET.test(name)) return inZone(name, 0).timeZoneId;
+    // Unlike `Temporal`, `Intl` also knows names such as PST.
+    return new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions().timeZone;
   } catch {
     throw new UsageError(`--zone ${name}: there is no such time zone`, {
       hint: 'Such as Europe/Berlin, UTC or +01:00.',
@@ -34,31 +32,21 @@ export const timeZone = (name: string): string => {
   }
 };
 
+const MINUTE_IN_NANOS = 60e9;
 const HOUR = 3_600_000;
 const DAY = 86_400_000;
-/** A cache by zone and quarter of an hour, since asking `Intl` takes longer than reading a line. */
+/** A cache by zone and quarter of an hour, since asking `Temporal` takes longer than reading a line. */
 const offsets = new Map<string, number>();
 const MOST_CACHED_OFFSETS = 10_000;
 
 /** The zone's offset in minutes east of Greenwich, at a moment given in milliseconds since 1970. */
 const offsetAtMoment = (zone: string, millis: number): number => {
   const name = `${zone} ${Math.floor((4 * millis) / HOUR)}`;
-  const known = offsets.get(name);
-  if (known !== undefined) return known;
   if (offsets.size >= MOST_CACHED_OFFSETS) offsets.clear();
-  const offset = readOffset(zone, millis);
-  offsets.set(name, offset);
-  return offset;
-};
-
-const readOffset = (zone: string, millis: number): number => {
-  const text = OFFSET.test(zone)
-    ? zone
-    : (formatIn(zone)
-        .formatToParts(millis)
-        .find(({ type }) => type === 'timeZoneName')?.value ?? '');
-  const [, sign, hours = '0', minutes = '0'] = OFFSET.exec(text) ?? [];
-  return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
+  return offsets.getOrInsertComputed(
+    name,
+    () => inZone(zone, millis).offsetNanoseconds / MINUTE_IN_NANOS,
+  );
 };
 
 /** The zone's offset in minutes east of Greenwich when its clocks show this wall time. */
@@ -85,16 +73,12 @@ export const mayComeTwice = (wall: number, zone: string | undefined): boolean =>
     const firstMoment = wall - offsetAtMoment(zone, wall - DAY) * 60_000;
     return offsetAtMoment(zone, firstMoment) > offsetAtMoment(zone, firstMoment + HOUR);
   }
-  const month = isoDate(wall).slice(5, 7);
-  const dayOfMonth = Number(isoDate(wall).slice(8, 10));
+  // This runs for every line, so the cheap test comes first.
   const hours = (wall % DAY) / HOUR;
-  return (
-    isSunday(wall) &&
-    hours >= 1 &&
-    hours < 3 &&
-    ((month === '10' && dayOfMonth > 24) || (month === '11' && dayOfMonth < 8))
-  );
+  if (hours < 1 || hours >= 3) return false;
+  const date = new Date(wall);
+  const month = date.getUTCMonth() + 1;
+  const day = date.getUTCDate();
+  const isSunday = date.getUTCDay() === 0;
+  return isSunday && ((month === 10 && day > 24) || (month === 11 && day < 8));
 };
-
-/** 1970 began on a Thursday. */
-const isSunday = (wall: number): boolean => (Math.floor(wall / DAY) + 4) % 7 === 0;
