@@ -34,6 +34,14 @@ it.each([
     'REDIS_HOST={host} REDIS_PORT={port} REDIS_PASSWORD="" ./jobs',
   ],
   [
+    "./jobs --redis-host a --redis-password 's3cret;1' --redis-port 7000",
+    "./jobs --redis-host {host} --redis-password '' --redis-port {port}",
+  ],
+  [
+    "sh -c 'redis-cli -h a -p 7000 ping; ./jobs -p 1'",
+    "sh -c 'redis-cli -h {host} -p {port} ping; ./jobs -p 1'",
+  ],
+  [
     'redis-cli -h a -p 7000 ping && ./jobs -p 1',
     'redis-cli -h {host} -p {port} ping && ./jobs -p 1',
   ],

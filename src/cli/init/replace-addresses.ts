@@ -2,8 +2,11 @@
  * Rewrites a command that `init` copies from the project, so that it leads to the test's servers.
  * The variables and the options of a command get the same values as the variables of a `.env`.
  */
+
+import { parse } from 'unbash';
 import { placeholderNamesIn } from '../../model/placeholder.ts';
 import { LISTEN } from '../../model/service.ts';
+import { commandsIn } from '../../model/shell-script.ts';
 import { isOnMongo, type Servers } from './dependencies.ts';
 import { mongoValues } from './variables/mongo-variables.ts';
 import {
@@ -26,7 +29,20 @@ const REDIS_ADDRESS =
   /(?<=(?:^|[\s"'=]|:-))[\w.-]+:6379\b|(?<=(?:redis|valkey)[\w-]*[= ]["']?)[\w.-]+:\d{4,5}\b/gi;
 const LISTEN_PORT =
   /(?<=\s(?:-b|-S|--bind|--listen|--http|runserver)[= ]["']?(?:tcp:\/\/)?(?:0\.0\.0\.0|127\.0\.0\.1|localhost|\[::\])?:)\d+/;
-const STEP_SEPARATOR = /(&&|\|\|?|;| & )/;
+
+/** Where the commands of a script begin, including those in the quotes after `sh -c`. */
+const commandStartsIn = (script: string): number[] =>
+  commandsIn(parse(script)).flatMap(({ pos, args }) => {
+    const inner = args.find(
+      ({ text }, index) => /^["']/.test(text) && /^-\w*c$/.test(args[index - 1]?.text ?? ''),
+    );
+    if (!inner) return pos;
+    return [pos, ...commandStartsIn(inner.text.slice(1, -1)).map((at) => inner.pos + 1 + at)];
+  });
+
+/** Cuts a script before each command. Together, the steps are the script again. */
+const stepsOf = (script: string): string[] =>
+  [0, ...commandStartsIn(script)].map((from, index, all) => script.slice(from, all[index + 1]));
 
 const settingsIn = (step: string) => {
   // In other commands, these short options may mean anything.
@@ -46,7 +62,7 @@ const urlVariable = (value: string): ProjectVariable => ({ name: 'ADDRESS', valu
 
 /** What a command says about its servers, in the form of variables. */
 export const variablesInCommand = (command: string): ProjectVariable[] => [
-  ...command.split(STEP_SEPARATOR).flatMap(settingsIn),
+  ...stepsOf(command).flatMap(settingsIn),
   ...(command.match(URL) ?? []).map(urlVariable),
 ];
 
@@ -92,7 +108,7 @@ const withUrlsReplaced = (command: string, servers: Servers): string =>
 
 /** An address for which the test has no placeholder stays as it is. */
 export const withTestServers = (command: string, servers: Servers): string => {
-  const steps = command.split(STEP_SEPARATOR).map((step) => withSettingsReplaced(step, servers));
+  const steps = stepsOf(command).map((step) => withSettingsReplaced(step, servers));
   const replaced = withUrlsReplaced(steps.join(''), servers);
   return servers.hasRedis ? replaced.replace(REDIS_ADDRESS, '{server}') : replaced;
 };
