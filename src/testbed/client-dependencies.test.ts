@@ -130,6 +130,8 @@ const boot = (version: string) => artifact('spring-boot-starter-parent', version
 it.each([
   ['pom.xml', artifact('HikariCP', '5.0.1'), '5.0.1'],
   ['pom.xml', `<pool>6.3.0</pool>${artifact('HikariCP', '$'.concat('{pool}'))}`, '6.3.0'],
+  ['pom.xml', `<!-- ${artifact('HikariCP', '4.0.3')} -->${artifact('HikariCP', '5.0.1')}`, '5.0.1'],
+  ['pom.xml', '<version>5.0.1</version><artifactId>HikariCP</artifactId>', '5.0.1'],
   ['pom.xml', boot('3.4.5'), '5'],
   ['pom.xml', boot('3.5.0'), undefined],
   ['pom.xml', `${boot('3.4.5')}<hikaricp.version>6.2.1</hikaricp.version>`, '6.2.1'],

@@ -2,6 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
+import { SaxesParser } from 'saxes';
 import { parse as parseToml } from 'smol-toml';
 import { isOlder } from '../model/clients/versions.ts';
 import { isRecord } from '../model/is-record.ts';
@@ -120,7 +121,6 @@ export const goPackagesIn = (files: ProjectFiles): FindPackage => {
   return (name) => modules.get(name);
 };
 
-const IN_POM = /<artifactId>([\w.-]+)<\/artifactId>\s*<version>([^<]+)</g;
 const IN_GRADLE = /:([\w.-]+):(\d[\w.]*)['"]/g;
 const BOOT_PLUGIN = /org\.springframework\.(boot)['")]+ version ['"](\d[\w.]*)/g;
 const BOOT = ['spring-boot-starter-parent', 'spring-boot-dependencies', 'boot'];
@@ -149,13 +149,42 @@ const jarsIn = (files: ProjectFiles, words: readonly string[]): [string, Package
       return name && version ? [[name, { version, file: 'the class path' }]] : [];
     });
 
+/** For each element of an XML file, the texts of its children by their names in lower case. */
+const elementsIn = (xml: string): Map<string, string>[] => {
+  const elements = [new Map<string, string>()];
+  const open = [...elements];
+  let text = '';
+  const parser = new SaxesParser({ fragment: true });
+  // A flaw, such as an unknown entity, must not hide the other elements.
+  parser.on('error', () => {});
+  parser.on('text', (more) => {
+    text += more;
+  });
+  parser.on('opentag', () => {
+    const children = new Map<string, string>();
+    elements.push(children);
+    open.push(children);
+    text = '';
+  });
+  parser.on('closetag', ({ name }) => {
+    open.pop();
+    open.at(-1)?.set(name.toLowerCase(), text.trim());
+  });
+  parser.write(xml.replace(/^<\?xml.*?>/s, '')).close();
+  return elements;
+};
+
 /** @param words those of the instance's command, which may have a class path */
 export const javaPackagesIn = (files: ProjectFiles, words: readonly string[]): FindPackage => {
-  const pom = files.read('pom.xml').toLowerCase();
-  const property = (name: string) => pom.split(`<${name}>`)[1]?.split('<')[0];
+  const pom = elementsIn(files.read('pom.xml'));
+  const property = (name: string) => pom.find((children) => children.has(name))?.get(name);
   const pins = [
     ...jarsIn(files, words),
-    ...pinsIn(files, 'pom.xml', IN_POM),
+    ...pom.flatMap((children): [string, Package][] => {
+      const name = children.get('artifactid');
+      const version = children.get('version');
+      return name && version ? [[name, { version, file: 'pom.xml' }]] : [];
+    }),
     ...['build.gradle', 'build.gradle.kts'].flatMap((file) =>
       [IN_GRADLE, BOOT_PLUGIN].flatMap((pin) => pinsIn(files, file, pin)),
     ),
