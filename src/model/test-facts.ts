@@ -51,10 +51,7 @@ export interface TestFacts {
   readonly timeSpent?: TimeSpent;
   /** Present if the time ran out after the test had measured its pace. */
   readonly timeNeeded?: TimeNeeded;
-  /**
-   * The scenario of the first run, if its failure has ended the test. The report of a stored test
-   * may name any scenario here.
-   */
+  /** The scenario of the first run, if its failure has ended the test. */
   readonly endedBy?: string;
   /** Says which commands of the program Redis has kept refusing, and how to get them. */
   readonly refusedCommands?: string;

@@ -161,10 +161,8 @@ it('says where the parameters of a URL go, and which version they need', async (
   );
 });
 
-it.each<[string, RecoveryAdvice['remedy']]>([
-  ['a new report', { kind: 'unfit', reason: 'version', since }],
-  ['a report that has stored them', { ...IN_URL, lines: ['?a=1'] }],
-])('prints no lines for a version that is too old, in %s', async (_, remedy) => {
+it('prints no lines for a version that is too old', async () => {
+  const remedy = { kind: 'unfit', reason: 'version', since } as const;
   const run = await stuckRun('frozen', { ...ADVICE, remedy, olderVersions: { ioredis: '5.3.2' } });
   expect(adviceLinesOf(run)).toEqual([
     expect.stringContaining('no settings for your ioredis 5.3.2. Ours need at least ioredis 5.4.2'),

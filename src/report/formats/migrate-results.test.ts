@@ -8,6 +8,15 @@ it('says what has stopped in an instance that only lists its parts', () => {
   });
 });
 
+it('drops the settings for which the project was too old', () => {
+  const remedy = { kind: 'settings', version: '5.4.2', lines: ['?a=1'] };
+  const advice = { client: { name: 'ioredis' }, remedy, olderVersions: { ioredis: '5.3.2' } };
+  const unfit = { kind: 'unfit', reason: 'version', since: { ioredis: '5.4.2' } };
+  expect(migratedResult({ recovery: { clientAdvice: [advice] } })).toMatchObject({
+    recovery: { clientAdvice: [{ remedy: unfit }] },
+  });
+});
+
 it('gives a run the situation of its built-in scenario', () => {
   expect(migratedResult({ scenario: 'latency', topology: 'single' })).toMatchObject({
     asked: { question: 'slow-request', mild: true },

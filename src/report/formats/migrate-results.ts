@@ -59,6 +59,14 @@ const migratedInstance = (instance: Stored): Stored => {
 
 const NAMES_AND_FIGURES = /^.*?(?= crashed)| with ".*"|\d+|s\b/g;
 
+/** The lines of settings were stored although the project was too old for them. */
+const migratedAdvice = (advice: Stored): Stored => {
+  const { client, remedy, olderVersions } = advice;
+  if (remedy?.kind !== 'settings' || !olderVersions || !client) return advice;
+  const { since = { [client.name]: remedy.version } } = remedy;
+  return { ...advice, remedy: { kind: 'unfit', reason: 'version', since } };
+};
+
 const migratedRecovery = (recovery: Stored): Stored => {
   const { outcome, text, clientAdvice, work } = recovery;
   // Before there were remarks, only a crash gave a recovered run its advice.
@@ -66,6 +74,7 @@ const migratedRecovery = (recovery: Stored): Stored => {
     recovery['remarks'] ?? (clientAdvice && outcome === 'recovered' ? [text] : undefined);
   return changed(recovery, {
     instances: each(recovery['instances'], migratedInstance),
+    clientAdvice: each(clientAdvice, migratedAdvice),
     remarks: remarks?.map((clause: string) => ({
       kind: clause.replaceAll(NAMES_AND_FIGURES, '').trim(),
       text: clause,

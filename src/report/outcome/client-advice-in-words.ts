@@ -82,12 +82,6 @@ const paragraphOf = (alike: SomeAdvice): AdviceParagraph => {
   const measured = `${client.name} ${remedy.version}`;
   switch (remedy.kind) {
     case 'settings':
-      if (olderVersions) {
-        // An earlier report stored the lines although the project was too old for them.
-        const { since = { [client.name]: remedy.version } } = remedy;
-        const misfit = misfitInWords({ kind: 'unfit', reason: 'version', since }, alike[0]);
-        return { text: `${needs} ${misfit}` };
-      }
       return settingsParagraphOf(alike, measured, remedy);
     case 'defaults-recover':
       // An upgrade of the wrong library could break the right one.
