@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { FAILURE_CLASSES } from '../../judge/verdict/failure-class.ts';
+import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
 import type { DataFault } from '../../model/data.ts';
 import { STANDALONE_DATABASES } from '../../model/data.ts';
 import { FAILOVER_IDS, type FailoverId, type FailoverName } from '../../model/failovers.ts';
@@ -15,12 +15,7 @@ import { HARM_NAMES } from '../../model/harm.ts';
 import { HEALTH_RESULTS } from '../../model/health-check.ts';
 import { FINDING_LEVELS } from '../../model/occurrence.ts';
 import { PROBLEM_STATES } from '../../model/problem.ts';
-import {
-  QUESTION_IDS,
-  type QuestionId,
-  SITUATION_IDS,
-  type SituationId,
-} from '../../model/question.ts';
+import { QUESTION_IDS, type QuestionId, SITUATION_IDS } from '../../model/question.ts';
 import { RECHECK_OUTCOMES } from '../../model/recheck.ts';
 import { RECOVERY_OUTCOMES, UNTRIED_REASONS } from '../../model/recovery.ts';
 import type { Witness } from '../../model/service.ts';
@@ -30,7 +25,6 @@ import { PRODUCTS, type TopologyKind } from '../../model/topology.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import { WITNESS_NAMES } from '../../model/witness.ts';
 import { DOCUMENT_VERSION, type Runs } from '../report.ts';
-import type { JsonDocument, SituationOutcome } from './json.ts';
 import { recheckSchema } from './recheck-schema.ts';
 import { recordingSchema } from './recording-schema.ts';
 import { recoveryActivity, recoveryAdvice, recoveryOverlap, workCount } from './recovery-schema.ts';
@@ -840,10 +834,12 @@ const entries = z.array(
 
 const groups = z.looseObject({ bugs: entries, precautions: entries, limits: entries });
 
+export type SituationOutcome = FailureClass | 'survives' | 'not-tested';
+
 /** How one lock did in one situation. */
 const answer = z.looseObject({
   lock: z.string(),
-  id: nameOf<SituationId>(SITUATION_IDS.join(', ')),
+  id: nameOf<string>(SITUATION_IDS.join(', ')),
   question: z.string().describe('in words, after "what if"'),
   outcome: nameOf<SituationOutcome>(`${FAILURE_CLASSES.join(', ')}, survives or not-tested`),
   accepted: z.exactOptional(z.literal(true).describe('every failure was accepted or expected')),
@@ -965,22 +961,32 @@ export const resultsSchema = z.looseObject({
   ),
 }) satisfies z.ZodType<Runs>;
 
-const documentSchema: z.ZodType<JsonDocument> = resultsSchema
-  .extend({
-    answer: commandAnswer,
-    totals,
-    groups: groups.describe('the problems of custom locks, by what would fix them'),
-    questions: z.array(answer).describe('the result of each group, for each custom lock'),
-    withoutFault: z.exactOptional(
-      z
-        .array(answer.pick({ lock: true, outcome: true, text: true, runs: true }))
-        .describe('the failures of each custom lock that need no fault'),
-    ),
-    trials: z.array(trials).describe('all runs of one scenario and lock as one'),
-    findings: z.exactOptional(
-      z.array(testFinding).describe('of `test`: what it has found in the data, the worst first'),
-    ),
-  })
+/** What a report adds for its readers. */
+const derivedFields = z.object({
+  answer: commandAnswer,
+  totals,
+  groups: groups.describe('the problems of custom locks, by what would fix them'),
+  questions: z.array(answer).describe('the result of each group, for each custom lock'),
+  withoutFault: z.exactOptional(
+    z
+      .array(answer.pick({ lock: true, outcome: true, text: true, runs: true }))
+      .describe('the failures of each custom lock that need no fault'),
+  ),
+  trials: z.array(trials).describe('all runs of one scenario and lock as one'),
+  findings: z.exactOptional(
+    z.array(testFinding).describe('of `test`: what it has found in the data, the worst first'),
+  ),
+});
+
+/** Makes a parsed type readonly, and removes the unknown fields that its loose objects allow. */
+type Known<T> = T extends readonly unknown[]
+  ? { readonly [Index in keyof T]: Known<T[Index]> }
+  : { readonly [Key in keyof T as string extends Key ? never : Key]: Known<T[Key]> };
+
+export type DerivedFields = Known<z.output<typeof derivedFields>> & { readonly schema: number };
+
+const documentSchema = resultsSchema
+  .extend(derivedFields.shape)
   .meta({ title: 'The JSON document of redlock-chaos' });
 
 /** The document's schema as JSON Schema, which is the content of docs/runs.schema.json. */

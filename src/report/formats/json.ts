@@ -4,86 +4,21 @@
  */
 
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
-import type { Difference } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
-import type { RecheckOutcome } from '../../model/recheck.ts';
 import { type Answer, answerOf } from '../answer/answer.ts';
-import { findingsAmong, type JoinedFinding } from '../answer/findings.ts';
-import { type DecidedProblem, hasResult, resultInWords, type Tried } from '../answer/problem.ts';
+import { findingsAmong } from '../answer/findings.ts';
+import { hasResult, resultInWords, type Tried } from '../answer/problem.ts';
 import { NO_FAULT } from '../answer/scenario-problems.ts';
 import { isCustomLock } from '../outcome/limits.ts';
-import { type Totals, totalsOf } from '../outcome/totals.ts';
-import { asTrials, type TrialSummary } from '../outcome/trials.ts';
+import { totalsOf } from '../outcome/totals.ts';
+import { asTrials } from '../outcome/trials.ts';
 import { type CommandRuns, DOCUMENT_VERSION, type Runs } from '../report.ts';
+import type { DerivedFields, SituationOutcome } from './document-schema.ts';
 
-/** One cause of failures, with the runs that show it. */
-export interface GroupEntry {
-  readonly name: string;
-  readonly title: string;
-  readonly advice: readonly string[];
-  /** Set if the serial check has found the bug. */
-  readonly difference?: Difference;
-  /** Marks an entry of `bugs` whose runs failed although nothing proves a bug. */
-  readonly causeUnknown?: true;
-  readonly scenarios: readonly string[];
-  /** Indexes into the document's `runs`. */
-  readonly runs: readonly number[];
-}
+export type JsonDocument = Runs & DerivedFields;
 
-export type SituationOutcome = FailureClass | 'survives' | 'not-tested';
-
-/** How one lock did in one situation, such as a paused holder. */
-export interface QuestionEntry {
-  readonly lock: string;
-  readonly id: string;
-  readonly question: string;
-  readonly outcome: SituationOutcome;
-  /** The user has accepted each of its problems. */
-  readonly accepted?: true;
-  readonly text: string;
-  /** Indexes into the document's `runs`. */
-  readonly runs: readonly number[];
-  /** The scenarios for this question that were not run. */
-  readonly skipped: readonly string[];
-  /** Present if the application has workers, and the situation hits a single instance. */
-  readonly roles?: readonly ({ readonly role: string } & Pick<
-    QuestionEntry,
-    'question' | 'outcome' | 'text'
-  >)[];
-}
-
-type ProblemEntry = Pick<
-  DecidedProblem,
-  'number' | 'id' | 'state' | 'harm' | 'exitCode' | 'title' | 'effects' | 'reason'
-> & {
-  readonly cause?: FailureClass;
-  /** The situations, kinds of failover or pairs of requests that show it. */
-  readonly in: readonly string[];
-  readonly runs: readonly number[];
-};
-
-export interface JsonDocument extends Runs {
-  readonly schema: number;
-  readonly answer: {
-    readonly exitCode: number;
-    readonly headline: string;
-    readonly problems: readonly ProblemEntry[];
-    readonly tried: readonly Pick<Tried, 'name' | 'role' | 'result' | 'text' | 'problems'>[];
-    /** How the command has checked, and what it has left out. */
-    readonly notes: readonly string[];
-    readonly recheck?: RecheckOutcome;
-  };
-  /** What `test` has found in the data, the worst first. Absent if it has found nothing. */
-  readonly findings?: readonly JoinedFinding[];
-  readonly totals: Totals;
-  /** The problems of custom locks, by what would mend them. */
-  readonly groups: Readonly<Record<'bugs' | 'precautions' | 'limits', readonly GroupEntry[]>>;
-  readonly questions: readonly QuestionEntry[];
-  /** The failures of each custom lock that need no fault. Absent if there are none. */
-  readonly withoutFault?: readonly Pick<QuestionEntry, 'lock' | 'outcome' | 'text' | 'runs'>[];
-  /** A summary of the runs of each scenario and lock, in order of first appearance. */
-  readonly trials: readonly TrialSummary[];
-}
+type GroupEntry = DerivedFields['groups']['bugs'][number];
+type QuestionEntry = DerivedFields['questions'][number];
 
 const indexesOf = (some: CommandRuns['runs'], { runs }: CommandRuns): number[] =>
   some.map((run) => runs.indexOf(run));
@@ -183,7 +118,10 @@ const answerEntryOf = (answer: Answer): JsonDocument['answer'] => {
 };
 
 /** `--ignore` leaves a bug out, and the baseline gives it a reason. */
-const findingsOf = ({ results: { test }, problems }: Answer): JoinedFinding[] =>
+const findingsOf = ({
+  results: { test },
+  problems,
+}: Answer): NonNullable<DerivedFields['findings']> =>
   findingsAmong(test?.data?.occurrences ?? [])
     .filter(({ level, breach }) => level !== 'bug' || !test?.ignored.includes(breach.name))
     .map((finding) => {
@@ -217,7 +155,7 @@ export const renderJson = (results: Runs): string => {
     version,
     answerId,
     answer: answerEntryOf(answer),
-    totals: totalsOf({ runs, skipped }),
+    totals: totalsOf({ runs, skipped }) satisfies DerivedFields['totals'],
     runs,
     skipped,
     groups: {
@@ -227,7 +165,7 @@ export const renderJson = (results: Runs): string => {
     },
     questions: situations.filter(({ id }) => id !== NO_FAULT),
     withoutFault: withoutFault.length > 0 ? withoutFault : undefined,
-    trials: asTrials(runs),
+    trials: asTrials(runs) satisfies DerivedFields['trials'],
     ...{ failure, failureCode, shard, baseline, occasional, unmeasured, isRepeat, isReplay, test },
     findings: findings.length > 0 ? findings : undefined,
   };
