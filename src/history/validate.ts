@@ -4,7 +4,7 @@
  * allowed. model/event.ts explains what the fields mean.
  *
  * The checks run for every line, so they are small predicates that combine, as in
- * `fields({ key: text })`. Only the rare, large `begin` and `call-profile` lines use zod.
+ * `fields({ key: text })`. Only rare and large values, such as the `begin` line, use zod.
  */
 
 import { z } from 'zod';
@@ -14,6 +14,7 @@ import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
 import { DATA_FAULT_NAMES, KEPT_OUT, VERIFY_MOMENTS, VERIFY_RESULTS } from '../model/data.ts';
 import { callProfileSchema, raceCauseSchema } from '../model/data-schema.ts';
 import { DELIVERIES } from '../model/delivery.ts';
+import { codeLocation, difference } from '../model/duty-schema.ts';
 import {
   type Body,
   HISTORY_VERSION,
@@ -74,6 +75,10 @@ const values =
   (each: FieldTest): FieldTest =>
   (value) =>
     object(value) && Object.values(value as object).every(each);
+const matches =
+  (schema: z.ZodType): FieldTest =>
+  (value) =>
+    schema.safeParse(value).success;
 
 const answers = optional(
   list(
@@ -170,12 +175,8 @@ const begin = z.object({
   coverage: z.object({ faultsMeetLiveLock: z.union([z.boolean(), z.array(z.string())]) }),
 });
 
-const codeFrames = list(
-  fields({ file: text, line: count, function: optional(text), isOutside: optional(isTrue) }),
-);
-
 const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
-  begin: (value) => begin.safeParse(value).success,
+  begin: matches(begin),
   invoke: fields({
     ...operation,
     token: optional(text),
@@ -510,36 +511,15 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
       }),
     ),
     repeat: optional(fields({ route: text, effects: list(fields({ copy: text, at: number })) })),
-    difference: optional(
-      fields({
-        rows: list(fields({ what: text, inTurn: text, atOnce: text })),
-        order: list(text),
-        ignorable: list(text),
-        traits: optional(
-          fields({
-            timestamps: list(text),
-            counters: optional(list(fields({ what: text, change: text }))),
-            writtenBack: optional(list(text)),
-            contested: optional(list(text)),
-          }),
-        ),
-      }),
-    ),
+    difference: optional(matches(difference)),
   }),
-  'call-profile': fields({ profile: (value) => callProfileSchema.safeParse(value).success }),
+  'call-profile': fields({ profile: matches(callProfileSchema) }),
   'tap-full': () => true,
   end: fields({
     counts: values(count),
     about: optional(list(text)),
     omitted: optional(values(count)),
-    code: optional(
-      fields({
-        frames: codeFrames,
-        write: optional(codeFrames),
-        edit: optional(codeFrames),
-        hint: optional(text),
-      }),
-    ),
+    code: optional(matches(codeLocation)),
   }),
 };
 
