@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import type { TestFacts } from '../../src/model/test-facts.ts';
 import { renderHtml } from '../../src/report/html/html.ts';
-import type { Picture } from '../../src/report/html/picture.ts';
+import type { Picture } from '../../src/report/html/picture-data.ts';
 import { reported } from '../../src/report/reported.fixture.ts';
 import { result } from '../../src/report/result.fixture.ts';
 import { judgedOutcome } from '../../src/run/conductor/outcome.ts';

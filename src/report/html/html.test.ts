@@ -7,7 +7,7 @@ import type { Reported } from '../report.ts';
 import { hostile, repeated, reported } from '../reported.fixture.ts';
 import { result } from '../result.fixture.ts';
 import { renderHtml } from './html.ts';
-import type { Picture } from './picture.ts';
+import type { Picture } from './picture-data.ts';
 
 const page = async (all: Reported): Promise<string> => {
   const pieces: string[] = [];

@@ -7,58 +7,8 @@ import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { NemesisMark } from '../timeline/nemesis-marks.ts';
 import type { NodeKey } from '../timeline/node-keys.ts';
-import type { ContenderPause } from '../timeline/pauses.ts';
-import type { SegmentKind } from '../timeline/segments.ts';
 import type { KeyTimeline, Timeline } from '../timeline/timeline.ts';
-
-/** Milliseconds since the workload began. */
-type PictureTime = number;
-
-/**
- * What a bar shows: a phase of waiting for or holding the lock, a pause of the process, a fault, or
- * the time in which a server stored the lock's key (`key`), or at least was seen with it
- * (`seen-key`). A trial of the data also has requests and queries, of which one may be `delayed` by
- * the test, and one the `deciding` write.
- */
-export type BarKind =
-  | SegmentKind
-  | ContenderPause
-  | NemesisMark['kind']
-  | 'key'
-  | 'seen-key'
-  | 'request'
-  | 'query'
-  | 'delayed'
-  | 'deciding';
-export type Bar = readonly [kind: BarKind, from: PictureTime, to: PictureTime, label?: string];
-
-export interface PictureLane {
-  readonly name: string;
-  /** The lock's key, which is empty in a trial of the data. Absent for lanes of faults. */
-  readonly key?: string;
-  /** In order of time. */
-  readonly bars: readonly Bar[];
-}
-
-export interface Picture {
-  /**
-   * Decides the words of the legend. It is `work` for an application, where the test sees only when
-   * each instance works, and `requests` for a trial of the data.
-   */
-  readonly shows: 'lock' | 'work' | 'requests';
-  readonly from: PictureTime;
-  readonly to: PictureTime;
-  readonly lanes: readonly PictureLane[];
-  /** `certain` is false if one of the two holders may already have been dead. */
-  readonly overlaps: readonly {
-    readonly key: string;
-    readonly from: PictureTime;
-    readonly to: PictureTime;
-    readonly certain: boolean;
-  }[];
-  /** Each successful acquire, with how long it waited. */
-  readonly waits: readonly (readonly [at: PictureTime, waited: PictureTime])[];
-}
+import type { Bar, Picture, PictureLane, PictureTime } from './picture-data.ts';
 
 /** From nanoseconds to milliseconds since `zero`, with two decimals. */
 export const pictureTimeFrom =

@@ -7,14 +7,8 @@ import type { Proof } from '../../model/duty.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { FindingTimeline, TrialTimeline } from '../timeline/finding-timeline.ts';
-import {
-  type Bar,
-  type BarKind,
-  faultLanes,
-  type Picture,
-  type PictureLane,
-  pictureTimeFrom,
-} from './picture.ts';
+import { faultLanes, pictureTimeFrom } from './picture.ts';
+import type { Bar, BarKind, Picture, PictureLane } from './picture-data.ts';
 import { DECIDING_LABELS } from './sequence-diagram.ts';
 
 export const trialPictureOf = (

@@ -5,7 +5,7 @@
  */
 
 import uPlot from 'uplot';
-import type { Picture } from '../picture.ts';
+import type { Picture } from '../picture-data.ts';
 import { colorOf } from './colors.ts';
 
 export interface ChartContext {

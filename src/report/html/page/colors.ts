@@ -2,7 +2,7 @@
  * Browser code of the HTML report: the colours of the timeline, and what they mean. They are read
  * from the page's CSS variables, so they follow the reader's light or dark theme.
  */
-import type { BarKind, Picture } from '../picture.ts';
+import type { BarKind, Picture } from '../picture-data.ts';
 
 export const colorOf = (name: string): string =>
   getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();

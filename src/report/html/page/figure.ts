@@ -5,7 +5,7 @@
  */
 
 import type uPlot from 'uplot';
-import type { Picture } from '../picture.ts';
+import type { Picture } from '../picture-data.ts';
 import { type ChartContext, marginFor } from './chart.ts';
 import { MEANINGS } from './colors.ts';
 import { Lanes, seconds } from './lanes.ts';

@@ -3,7 +3,7 @@
  * axes, zooming and the cursor. colors.ts says what each kind of bar means.
  */
 import type uPlot from 'uplot';
-import type { Bar, Picture, PictureLane } from '../picture.ts';
+import type { Bar, Picture, PictureLane } from '../picture-data.ts';
 import { axis, CHARACTER_WIDTH, type ChartContext, LABEL_GAP, makeChart } from './chart.ts';
 import { colorOf, colorOfBar, MEANINGS } from './colors.ts';
 

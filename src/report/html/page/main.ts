@@ -2,7 +2,7 @@
  * The entry point of the script that is embedded in the HTML report. It draws the timeline of each
  * run when its row is first opened, opens the row that a link points to, and adds the search field.
  */
-import type { Picture } from '../picture.ts';
+import type { Picture } from '../picture-data.ts';
 import 'uplot/dist/uPlot.min.css';
 import { RunFigure } from './figure.ts';
 import './page.css';

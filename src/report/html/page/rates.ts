@@ -4,7 +4,7 @@
  * behind both.
  */
 import type uPlot from 'uplot';
-import type { Picture } from '../picture.ts';
+import type { Picture } from '../picture-data.ts';
 import { axis, type ChartContext, makeChart } from './chart.ts';
 import { colorOf } from './colors.ts';
 
