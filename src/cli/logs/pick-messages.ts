@@ -65,7 +65,7 @@ export const pickMessages = async (
   output.write(' Type numbers, 0 for none, or Enter for those in brackets.\n');
   // Without an `output`, readline leaves the terminal in its normal mode: Ctrl-C is a signal, and
   // typing is echoed.
-  const reader = createInterface({ input });
+  using reader = createInterface({ input });
   const lines = reader[Symbol.asyncIterator]();
   const picks: Partial<Record<AskedChange, MessageShape[]>> = {};
   const ask = async (change: AskedChange): Promise<MessageShape[] | undefined> => {
@@ -82,14 +82,10 @@ export const pickMessages = async (
       output.write(` Type numbers from 1 to ${messages.length}, and use each number only once.\n`);
     }
   };
-  try {
-    for (const change of ASKED_CHANGES) {
-      const picked = await ask(change);
-      if (!picked) return undefined;
-      picks[change] = picked;
-    }
-  } finally {
-    reader.close();
+  for (const change of ASKED_CHANGES) {
+    const picked = await ask(change);
+    if (!picked) return undefined;
+    picks[change] = picked;
   }
   // There may be several ways to read the lock's name from these messages. `optionsFor` lists the
   // narrowest first.

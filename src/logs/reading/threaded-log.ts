@@ -69,7 +69,7 @@ export class ThreadedLog implements LogStream {
   }
 
   async *batches(): AsyncGenerator<EventBatch> {
-    const thread = new Worker(programOf('src/logs/log-thread'), { workerData: this.#task });
+    await using thread = new Worker(programOf('src/logs/log-thread'), { workerData: this.#task });
     const failed = new AbortController();
     thread.once('error', (error) => failed.abort(error));
     let workerNames: readonly string[] = [];
@@ -93,8 +93,6 @@ export class ThreadedLog implements LogStream {
       }
     } catch (error) {
       throw failed.signal.aborted ? failed.signal.reason : error;
-    } finally {
-      await thread.terminate();
     }
   }
 }

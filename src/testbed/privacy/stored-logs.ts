@@ -3,16 +3,9 @@
  * run lasts, its own logs stay whole, since their readers remember positions in them.
  */
 
-import {
-  closeSync,
-  cpSync,
-  openSync,
-  readdirSync,
-  readSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { bytesAt } from '../../model/file-part.ts';
 
 const HEAD_BYTES = 64 * 1_024;
 const TAIL_BYTES = 2 * 1_024 * 1_024;
@@ -28,14 +21,8 @@ export const isLog = (name: string): boolean => /\.(?:log|out)$/.test(name);
 export const shortened = (file: string): Buffer | undefined => {
   const { size } = statSync(file);
   if (!isLog(file) || size <= MOST_BYTES) return undefined;
-  const descriptor = openSync(file, 'r');
-  using _ = { [Symbol.dispose]: () => closeSync(descriptor) };
-  const read = (position: number, length: number): Buffer => {
-    const bytes = Buffer.alloc(length);
-    return bytes.subarray(0, readSync(descriptor, bytes, 0, length, position));
-  };
-  const start = read(0, HEAD_BYTES);
-  const end = read(size - TAIL_BYTES, TAIL_BYTES);
+  const start = bytesAt(file, 0, HEAD_BYTES);
+  const end = bytesAt(file, size - TAIL_BYTES, TAIL_BYTES);
   const head = start.subarray(0, start.lastIndexOf('\n') + 1);
   const tail = end.subarray(end.includes('\n') ? end.indexOf('\n') + 1 : end.length);
   const note = `[redlock-chaos has left out ${size - head.length - tail.length} bytes here]\n`;
