@@ -247,7 +247,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   gap: fields({ from: number, to: number, cpu: number, program: optional(isTrue) }),
   started: fields({ pid: count }),
   stopped: fields({ pid: count }),
-  error: fields({ message: text }),
+  error: fields({ message: text, programEnd: optional(fields({ code: optional(count) })) }),
   kill: fields({ contender: text, of: count, reason: text }),
   death: fields({ contender: text, of: count }),
   fault: fields({

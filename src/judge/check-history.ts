@@ -29,6 +29,7 @@ import { DataCheck, discountedFailuresIn } from './data/data-check.ts';
 import { breachesIn, withBreaches } from './duties/breaches.ts';
 import { DeliveryCheck } from './duties/delivery.ts';
 import { withRollCall } from './duties/hung-instance.ts';
+import { OwnEnds } from './duties/own-ends.ts';
 import { Evidence } from './evidence/evidence.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
@@ -50,6 +51,7 @@ import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
 import { type Judgement, judge } from './verdict/judge.ts';
 import { mistakesAmong } from './verdict/mistakes.ts';
+import { withOnset } from './verdict/onset.ts';
 import { RedlockNodes } from './verdict/redlock-nodes.ts';
 import { withoutRefutableFindings } from './verdict/refutable-findings.ts';
 
@@ -93,7 +95,9 @@ const observersOf = (begin: Begin | undefined) => {
   const blindSpot = new BlindSpot(run);
   const evidence = new Evidence(run);
   const redlockNodes = new RedlockNodes(run);
+  const ownEnds = new OwnEnds(run);
   for (const { on } of [
+    ownEnds,
     redlockNodes,
     blindSpot,
     evidence,
@@ -116,6 +120,7 @@ const observersOf = (begin: Begin | undefined) => {
     blindSpot,
     evidence,
     redlockNodes,
+    ownEnds,
   };
 };
 
@@ -172,10 +177,10 @@ export const checkHistory = async (
     // Discount the findings that a missing line or an unrecorded query could refute.
     const reliable = blindSpot.reliablePartOf(withoutRefutableFindings(result, reader.holes));
     const check = withRollCall(withBreaches(reliable, breaches), facts.run.rollCall);
-    return {
-      ...check,
-      findings: check.findings.map((finding) => withTiming(diagnose(finding, facts), facts.run)),
-    };
+    const findings = check.findings.map((finding) =>
+      withOnset(withTiming(diagnose(finding, facts), facts.run), facts.run),
+    );
+    return observers.ownEnds.addTo({ ...check, findings });
   });
   const checks = [
     ...withRecovery(checksOfCheckers, recovery),

@@ -486,6 +486,8 @@ export interface ContenderLifecycle<T extends 'started' | 'stopped'> {
 export interface ContenderError {
   readonly type: 'error';
   readonly message: string;
+  /** The user's program has ended by itself. `code` is its exit code, if it has exited. */
+  readonly programEnd?: { readonly code?: number };
 }
 
 /** Written before a contender is killed on purpose, by the nemesis or by the conductor. */

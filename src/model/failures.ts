@@ -860,6 +860,12 @@ export const PRECAUTIONS = {
     advice: () =>
       'Retry a failed check of the lock for as long as its session is sure to be valid, and only then stop the work. A holder that must quit should end its session first, or else the others wait until that expires.',
   },
+  'no-lasting-standby': {
+    title: 'Its standbys give up and exit, so nobody takes over if the leader dies',
+    inShort: 'let a standby wait for as long as the leader lives',
+    advice: () =>
+      "Let a standby wait for the lock without a time limit, or ask again when its wait ends. If a supervisor restarts it instead, accept this problem, and check that it does so after this exit code. systemd's Restart=on-failure and Docker's on-failure restart nothing after code 0.",
+  },
   'no-short-lease': {
     title: 'A lock whose release is lost keeps every request out for the rest of a long lease',
     inShort: 'use a short lease, and renew it while the work goes on',

@@ -512,7 +512,7 @@ export const restartsFromDisk = (topology: TopologyKind, story: Story): boolean 
  * A story can provoke failures although none of its steps is a fault: its work may outlast the
  * lease, or it may have trials.
  */
-export const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrials(story);
+const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrials(story);
 
 /** `story.random` would add faults that are chosen during the run. */
 export const isFaultless = (story: Story): boolean =>

@@ -61,6 +61,9 @@ export interface RepeatedError {
 
 export type FaultTiming = 'before-faults' | 'after-faults';
 
+/** The instance has sent no query of the lock since a hold that ended in this way. */
+export type Onset = 'silent-after-loss' | 'silent-after-failed-work' | 'silent-after-work';
+
 /** One thing that a check found, with its place in the history. */
 export interface Finding {
   readonly check: CheckName;
@@ -102,6 +105,8 @@ export interface Finding {
    * - `after-faults`: it began when the faults were over. It may still be a late effect of one.
    */
   readonly timing?: FaultTiming;
+  /** How the instance came to block its lock, or to hang. Only a proved bug has it. */
+  readonly onset?: Onset;
   /**
    * The rule that the lock broke, and the lines that prove it. This is always a bug, and never a
    * limit that all locks of its kind have.
@@ -128,6 +133,10 @@ export interface Finding {
 
 /** The caveat of a lock or an instance that recovers, but only after its deadline. */
 export const SLOW = 'slow';
+/** The caveat of an instance that has ended by itself, and that the test has started again. */
+export const RESTARTED = 'restarted';
+/** The caveat of a standby that has ended while it waited for the lock, without any fault. */
+export const GIVES_UP = 'standby gives up';
 
 export const caveatsIn = (checks: readonly CheckResult[]): Finding[] =>
   checks.flatMap(({ findings }) => findings.filter(({ caveat }) => caveat));
@@ -283,6 +292,8 @@ export interface RunResult {
   readonly advice?: string;
   /** What kept the run from counting: unproved faults, missed triggers, damage of the file. */
   readonly doubts: readonly string[];
+  /** The bug that this inconclusive run has proved, and that kept its scenario from going on. */
+  readonly preventedBy?: string;
   readonly phases: readonly Phase[];
   readonly versions: Readonly<Record<string, string>>;
   /** Those of the servers under test, such as `PostgreSQL 18.6`. Absent if none is known. */

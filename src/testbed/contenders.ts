@@ -80,7 +80,7 @@ export interface ContendersOptions {
    * Whether the user's program may end by itself now. It is then restarted, as systemd would do.
    * `wasAcquiring`: it was waiting for the lock.
    */
-  readonly mayEnd?: (wasAcquiring: boolean) => boolean;
+  readonly mayEnd?: (wasAcquiring: boolean, name: string) => boolean;
   /** A program may rightly exit for as long as its server is away, and that can take minutes. */
   readonly restartsWithoutLimit?: boolean;
   /** Whether the user's lock is a program or a module. Undefined for a built-in lock. */
@@ -184,7 +184,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (this.#finishing) return true;
     const { restartsWithoutLimit, mayEnd } = this.#options;
     const hasRestartLeft = restartsWithoutLimit || incarnation < MAX_INCARNATIONS;
-    if (!hasRestartLeft || !mayEnd?.(wasAcquiring)) return false;
+    if (!hasRestartLeft || !mayEnd?.(wasAcquiring, name)) return false;
     this.restart(name).catch(() => {}); // its error is recorded in the history
     // The program ended just before a fault paused it. That pause still lasts, so it applies to the
     // new incarnation.

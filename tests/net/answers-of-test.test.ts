@@ -6,9 +6,12 @@ import { result } from '../../src/report/result.fixture.ts';
 import { judgedOutcome } from '../../src/run/conductor/outcome.ts';
 import { judgeHistory } from './histories.ts';
 
-const answerTo = async (history: string) => {
-  const judged = judgedOutcome(await judgeHistory(history));
-  return answerOf(testOf([result({ ...judged, scenario: 'baseline', lock: 'python worker.py' })]));
+const answerTo = async (...histories: string[]) => {
+  const runs = histories.map(async (history) => {
+    const judged = judgedOutcome(await judgeHistory(history));
+    return result({ ...judged, scenario: 'baseline', lock: 'python worker.py' });
+  });
+  return answerOf(testOf(await Promise.all(runs)));
 };
 
 it.each([
@@ -27,4 +30,27 @@ it('blames the death of the leader if a listening candidate fails the roll call 
   expect(rows.filter(({ result }) => result === 'troubled')).toMatchObject([
     { name: 'holder-dies', label: 'bug' },
   ]);
+});
+
+it('blames the death of the leader for a standby that gives up in a run without faults', async () => {
+  const { problems, situations, exitCode } = await answerTo('mended/standby-gives-up');
+  expect({ ids: problems.map(({ id }) => id), exitCode }).toEqual({
+    ids: ['no-lasting-standby'],
+    exitCode: 2,
+  });
+  expect(situations.rows.filter(({ result }) => result === 'troubled')).toMatchObject([
+    { name: 'holder-dies', label: 'missing precaution' },
+  ]);
+});
+
+it('lists a hang under the abandoned entry, if both follow a loss without a release', async () => {
+  const { problems } = await answerTo(
+    'mended/hang-after-reported-loss',
+    'mended/entry-abandoned-after-reported-loss',
+  );
+  expect(problems[0]).toMatchObject({
+    id: 'residue:abandoned-entry',
+    alias: 'liveness:hung-instance',
+    runs: { length: 2 },
+  });
 });

@@ -19,7 +19,7 @@ const stall = stallIn('mended/redlock-gives-up-at-dead-server');
 
 it('recognises the stall of a bug that has been proved', async () => {
   const bug = 'liveness:needs-every-server';
-  expect(await knownBugBehind(stall, new Set([bug]))).toBe(bug);
+  expect(await knownBugBehind(stall, new Set([bug]))).toEqual({ name: bug, isShown: true });
 });
 
 it('keeps waiting for the stall of a different bug', async () => {

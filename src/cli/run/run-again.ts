@@ -6,6 +6,7 @@
 
 import { list, plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { isCustomLock } from '../../report/outcome/limits.ts';
 import {
   hasOpenOverlap,
   isLostLock,
@@ -48,6 +49,8 @@ export const repeatUntilAnswered = async (
     if (decisiveRun(runs).verdict !== 'inconclusive') return false;
     // An error, such as a server that does not start, cut the run short.
     if (latest.failure !== undefined) return false;
+    // The bug would keep the next try from going on too, and a pass would hide it.
+    if (latest.preventedBy !== undefined && isCustomLock(latest)) return false;
     // If nobody could get the lock although its servers were usable, the run has found something,
     // and is not repeated.
     return !stoodStill(latest);

@@ -117,8 +117,7 @@ export const makeTestRuns = async (
     say: (line) => void report(() => progress.detail(line)),
     forecastConfirmed,
     isNeeded: () => !signal.aborted,
-    // A bug that needs no fault would spoil a retry just as it has spoiled the first try.
-    mayRetry: () => !signal.aborted && !record.hasBugWithoutFault,
+    mayRetry: () => !signal.aborted,
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
   const planRecorded = report(() => record.expect(cells));

@@ -6,6 +6,7 @@
 
 import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
+import { mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
 import { InterruptedError } from '../../model/errors.ts';
 import type { FailoverName } from '../../model/failovers.ts';
@@ -34,6 +35,7 @@ import {
 } from '../../model/test-facts.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { bugsWithoutFault } from '../../report/answer/blame.ts';
 import { isOnlyOverlap } from '../../report/answer/data-trials.ts';
 import { classOf } from '../../report/outcome/verdict-in-words.ts';
 import type { CommandRuns } from '../../report/report.ts';
@@ -45,13 +47,13 @@ import type { CommandContext } from '../run/run-context.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { type Cell, occasionalAmong } from '../selection/selection.ts';
 import { skippedRunOf, unfitPairOf } from '../selection/unfit-pairs.ts';
-import { bugsOf, showsBugWithoutFault, spoiledRuns } from './bug-without-fault.ts';
 
 /** Whether the run broke off (`failure`) before it showed a bug, so that it says nothing. */
 const brokeOffWithoutBug = (result: RunResult): boolean =>
   result.failure !== undefined && classOf(result) !== 'bug';
 
-const FAILS_WITHOUT_FAULT = 'a bug that needs no fault hides the answer, so fix that first';
+const bugsOf = (result: RunResult) => (classOf(result) === 'bug' ? mistakesOf(result) : []);
+
 const HANGS_AT_START = 'an instance hung in its first attempt, before any fault';
 
 export class TestRecord {
@@ -83,7 +85,6 @@ export class TestRecord {
   readonly signal = this.#earlyEnd.signal;
   /** The run that ended the test early, if any. */
   #endingRun: RunResult | undefined;
-  #runWithBugWithoutFault: RunResult | undefined;
   /** The runs of the finds. They are keyed by folder, since one run may show several bugs. */
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
@@ -169,12 +170,6 @@ export class TestRecord {
     // data is tested, its invariant decides whether that is a bug.
     if (this.#data && isOnlyOverlap(result)) return;
     this.#announce(result);
-    if (showsBugWithoutFault(result, cell.plan.story, this.knownBugs))
-      this.#runWithBugWithoutFault ??= result;
-  }
-
-  get hasBugWithoutFault(): boolean {
-    return this.#runWithBugWithoutFault !== undefined;
   }
 
   /** The preflight has shown a failure, so no run follows. */
@@ -207,9 +202,9 @@ export class TestRecord {
    * fails the situation already, or if this one needs no fault at all.
    */
   needsProof(bug: string, situation: QuestionId): boolean {
-    const faultlessBugs = this.#runWithBugWithoutFault ? bugsOf(this.#runWithBugWithoutFault) : [];
-    if (faultlessBugs.some(({ name }) => name === bug)) return false;
-    const isAnswered = [...this.#context.record.runs.runs, ...this.#finds.values()]
+    const runs = [...this.#context.record.runs.runs, ...this.#finds.values()];
+    if (bugsWithoutFault(runs).includes(bug)) return false;
+    const isAnswered = runs
       .filter(({ asked }) => asked?.question === situation)
       .flatMap(bugsOf)
       .some(({ name }) => name === bug || this.failingBugs.has(name));
@@ -345,27 +340,18 @@ export class TestRecord {
 
   /**
    * Everything that the report needs, as far as it is known. It changes nothing, so the live
-   * display calls it too. Scenarios that show only the effects of a bug without a fault are listed
-   * as skipped.
+   * display calls it too.
    */
   conclude(isOutOfTime: boolean): CommandRuns & { readonly test: TestFacts } {
     const { runs, skipped, ...rest } = this.#context.record.runs;
     const allRuns = [...runs, ...this.#finds.values()];
-    const spoiled =
-      this.#runWithBugWithoutFault &&
-      spoiledRuns(this.#runWithBugWithoutFault, allRuns, this.knownBugs);
     // Once the lock is known to hang, a hang in the warm-up is no reason to blame the machine.
     const canHang = [...this.failingBugs].some((name) => checkOf(name) === 'liveness');
-    const whyUnanswered = (run: RunResult): string | undefined => {
-      if (run.recovery) return undefined;
-      if (spoiled?.has(run)) return FAILS_WITHOUT_FAULT;
-      const hungInWarmUp = run.failure?.includes(FIRST_ACQUIRE);
-      return canHang && hungInWarmUp ? HANGS_AT_START : undefined;
-    };
-    const unanswered = [...this.#finished].flatMap(([cell, run]) => {
-      const failure = whyUnanswered(run);
-      return failure ? skippedRunOf(unfitPairOf(cell, { ...run, failure })) : [];
-    });
+    const hungAtStart = ({ recovery, failure }: RunResult): boolean =>
+      canHang && !recovery && failure?.includes(FIRST_ACQUIRE) === true;
+    const unanswered = [...this.#finished].flatMap(([cell, run]) =>
+      hungAtStart(run) ? skippedRunOf(unfitPairOf(cell, { ...run, failure: HANGS_AT_START })) : [],
+    );
     const unfinished = this.#cells?.filter((cell) => !this.#finished.has(cell));
     const refusedAddresses = this.#context.commandGuard.refusals.all;
     const test = {
@@ -384,7 +370,7 @@ export class TestRecord {
     };
     return {
       ...rest,
-      runs: allRuns.filter((run) => whyUnanswered(run) === undefined),
+      runs: allRuns.filter((run) => !hungAtStart(run)),
       skipped: [...skipped, ...unanswered],
       baseline: this.baseline,
       occasional: occasionalAmong(this.#cells ?? []),
@@ -405,8 +391,6 @@ export class TestRecord {
       // Many findings about the data have the same name, so only the id identifies such a finding.
       const isKnown = breach?.label ? this.#findingIds.has(breach.label.id) : this.bugs.has(name);
       if (isKnown) continue;
-      // Without a proof of its own, it may only be a symptom of the bug that needs no fault.
-      if (this.#runWithBugWithoutFault && !breach) continue;
       this.bugs.add(name);
       if (breach?.label) this.#findingIds.add(breach.label.id);
       if (this.knownBugs.includes(name)) continue;

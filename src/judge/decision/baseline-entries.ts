@@ -67,7 +67,9 @@ export const entryFor = (
   const { where, run, harm, columns } = sighting;
   const accepts = (entry: BaselineEntry): boolean =>
     isAbout(entry, problem, sighting) &&
-    (isIn(entry, where) || (run !== undefined && namesScenario(entry, run.scenario))) &&
+    // Whoever accepts a bug also accepts that it keeps other scenarios from going on.
+    (isIn(entry, where) ||
+      (run !== undefined && (run.wasPrevented || namesScenario(entry, run.scenario)))) &&
     byHarm(entry.harm ?? harm, harm) <= 0 &&
     unknownColumns(entry.columns, columns).length === 0;
   // Whoever has accepted what a lock showed in one test must not be failed by chance in the next.

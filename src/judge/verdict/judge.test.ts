@@ -263,3 +263,25 @@ describe('what keeps a run from counting', () => {
     expect(await check(story)).toMatchObject({ verdict: 'holds', exitCode: 0, doubts: [] });
   });
 });
+
+describe('a scenario that could not go on', () => {
+  const breach = { name: 'residue:no-expiry', advice: '', proof: [] } as const;
+  const finding = { check: 'residue', text: '', contenders: [], lines: [5], counts: true } as const;
+  const residue: CheckResult = {
+    ...{ name: 'residue', verdict: 'fail', measured: { what: '', value: '' }, values: {} },
+    findings: [{ ...finding, breach }],
+  };
+
+  it.each([
+    ['after a bug had blocked the lock', 9, [], breach.name],
+    ['before that bug', 3, [], undefined],
+    ['in a run whose fault was not proved', 9, ['It was not proved.'], undefined],
+  ])('names the bug that prevented it, if it missed a step %s', (_, line, unproved, bug) => {
+    const missed = [{ text: 'Nobody entered.', line, afterFault: true }];
+    const { verdict, preventedBy } = judge(
+      { checks: [residue], damage: [], unproved, missed },
+      { kind: 'violations', required: [], allowed: [], orUnavailable: true },
+    );
+    expect([verdict, preventedBy]).toEqual(['inconclusive', bug]);
+  });
+});

@@ -13,7 +13,7 @@
 import type { Damage } from '../../history/damage.ts';
 import { EXIT } from '../../model/errors.ts';
 import type { Expectation, Violation } from '../../model/expectation.ts';
-import { CHECKS, type FailureConsequence } from '../../model/failures.ts';
+import { BREACHES, CHECKS, type FailureConsequence, isSafetyCheck } from '../../model/failures.ts';
 import { type CheckResult, type Finding, figureIn, type Verdict } from '../../model/verdict.ts';
 import { isStoppedWork } from '../checkers/hold-findings.ts';
 import { expectationInWords, violationInWords } from './expectation-in-words.ts';
@@ -56,6 +56,8 @@ export interface Judgement {
   readonly failures?: readonly Finding[];
   /** Reasons why the run is inconclusive. */
   readonly doubts: readonly string[];
+  /** The bug that kept the scenario from going on, if the run is inconclusive only for that. */
+  readonly preventedBy?: string;
 }
 
 /** What the checks found, sorted by what it means for the run. */
@@ -72,6 +74,8 @@ interface Observations {
   readonly unknown: readonly string[];
   /** Why the run proves nothing. */
   readonly inconclusive: readonly string[];
+  /** None of those reasons lies with the test, or with the machine. */
+  readonly hasOnlyGaps: boolean;
 }
 
 export const judge = (input: JudgeInput, statedExpectation: Expectation): Judgement => {
@@ -85,6 +89,8 @@ export const judge = (input: JudgeInput, statedExpectation: Expectation): Judgem
     .filter(({ breach }) => breach)
     .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
   const accepted = asExpected && failures ? whyAccepted(verdict, observed, expectation) : undefined;
+  const preventedBy =
+    verdict === 'inconclusive' && observed.hasOnlyGaps ? obstacleAmong(breaches, input) : undefined;
   return {
     verdict,
     expected: expectationInWords(statedExpectation),
@@ -95,7 +101,23 @@ export const judge = (input: JudgeInput, statedExpectation: Expectation): Judgem
     unexpected: observed.unexpected,
     ...(failures && { failures: [...breaches, ...failures] }),
     doubts: [...observed.unknown, ...observed.inconclusive],
+    ...(preventedBy !== undefined && { preventedBy }),
   };
+};
+
+/**
+ * The first bug that has blocked the lock, or taken it from its holder, before the scenario missed
+ * a step.
+ */
+const obstacleAmong = (
+  breaches: readonly Finding[],
+  { missed = [], overlong = [] }: JudgeInput,
+): string | undefined => {
+  const missedLine = missed[0]?.line ?? Number.POSITIVE_INFINITY;
+  const isObstacle = ({ check, breach, lines }: Finding): boolean =>
+    (!isSafetyCheck(check) || (breach !== undefined && BREACHES[breach.name].endsLock)) &&
+    lines.every((line) => line < missedLine);
+  return overlong.length > 0 ? undefined : breaches.find(isObstacle)?.breach?.name;
 };
 
 const observationsOf = (input: JudgeInput, expectation: Expectation): Observations => {
@@ -132,6 +154,12 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
     hasRequiredViolations(breaches, expectation);
   const gapsAreIrrelevant = failsByStall || showsItsBreach;
   const checksBesideCoverage = checks.filter(({ name }) => CHECKS[name].decides !== 'validity');
+  const reasonsBesideGaps = [
+    ...unproved,
+    ...reasonsOfChecks(checksBesideCoverage, 'inconclusive'),
+    // These checks only inform, and are not supposed to fail.
+    ...reasonsOfChecks(failedChecksDeciding('nothing'), 'fail'),
+  ];
   return {
     overlaps,
     violations,
@@ -144,11 +172,9 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
       ),
       ...reasonsOfChecks(checks, 'unknown'),
     ],
+    hasOnlyGaps: reasonsBesideGaps.length === 0,
     inconclusive: [
-      ...unproved,
-      ...reasonsOfChecks(checksBesideCoverage, 'inconclusive'),
-      // These checks only inform, and are not supposed to fail.
-      ...reasonsOfChecks(failedChecksDeciding('nothing'), 'fail'),
+      ...reasonsBesideGaps,
       ...(gapsAreIrrelevant ? [] : gapsOfScenario(input, stalls, expectation)),
     ],
   };

@@ -14,14 +14,15 @@ import type { RunResult } from '../../model/verdict.ts';
 import { allServersInWords, isCustomLock, versionsInWords } from '../outcome/limits.ts';
 import type { CommandRuns } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
+import { caveatProblemsOf } from './caveat-problems.ts';
 import { failoverProblemsOf } from './failover-problems.ts';
 import { failoversOf, type TriedFailover, topicsOf } from './failovers.ts';
 import { findingProblemsOf } from './finding-problems.ts';
 import { occurrencesInRun } from './findings.ts';
 import { type Gap, gapsOf, methodOf } from './gaps.ts';
 import { headlineOf } from './headline.ts';
-import { jobProblemsOf } from './job-problems.ts';
 import { notesOf, obsoleteEntries } from './notes.ts';
+import { oneForEachCause } from './one-cause.ts';
 import { openQuestionsOf } from './open-questions.ts';
 import { type DecidedProblem, type ExplainedProblem, limitsLast, type Tried } from './problem.ts';
 import { recheckOf } from './recheck.ts';
@@ -63,14 +64,15 @@ const problemsFoundIn = (results: CommandRuns): ExplainedProblem[] => {
   const { test, runs } = results;
   const occurrences = test ? (test.data?.occurrences ?? []) : runs.flatMap(occurrencesInRun);
   const folders = occurrences.map(({ folder }) => folder);
+  const ofScenarios = scenarioProblemsOf(
+    results,
+    ({ breach }, { folder }) => breach?.label !== undefined && folders.includes(basename(folder)),
+  );
   const problems = [
     ...findingProblemsOf(occurrences, results),
-    ...scenarioProblemsOf(
-      results,
-      ({ breach }, { folder }) => breach?.label !== undefined && folders.includes(basename(folder)),
-    ),
+    ...oneForEachCause(ofScenarios, results),
     ...failoverProblemsOf(results),
-    ...jobProblemsOf(results),
+    ...oneForEachCause(caveatProblemsOf(results), results),
   ];
   const hasSeveralLocks = runs.some(({ lock }) => lock !== runs[0]?.lock);
   return problems.map((problem) => {

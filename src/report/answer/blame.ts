@@ -54,6 +54,10 @@ const needsNoFault = (mistake: Mistake, result: RunResult): boolean => {
   );
 };
 
+/** The names of the mistakes that one of these runs shows without any fault. */
+export const bugsWithoutFault = (runs: readonly RunResult[]): string[] =>
+  runs.flatMap((run) => mistakesOf(run).flatMap((one) => (needsNoFault(one, run) ? one.name : [])));
+
 const cameAfterFaults = (mistake: Mistake, result: RunResult): boolean =>
   findingsBehind(mistake, result).every(({ timing }) => timing === 'after-faults');
 
@@ -66,18 +70,15 @@ export interface Blame {
 
 /** @param runs all runs of one lock */
 export const blameAmong = (runs: readonly RunResult[]): Blame => {
-  const sightings = runs.flatMap((run) => mistakesOf(run).map((mistake) => ({ run, mistake })));
-  const faultless = sightings.filter(({ run, mistake }) => needsNoFault(mistake, run));
-  const provoked = sightings.filter(({ run, mistake }) => !cameAfterFaults(mistake, run));
-  const isUnrelated = (mistake: Mistake, result: RunResult): boolean => {
-    const isSame = (other: (typeof sightings)[number]) => other.mistake.name === mistake.name;
-    return (
-      faultless.some(isSame) ||
-      (!isDataBug(mistake) && cameAfterFaults(mistake, result) && provoked.some(isSame))
-    );
-  };
+  const faultless = bugsWithoutFault(runs);
+  const provoked = runs.flatMap((run) =>
+    mistakesOf(run).flatMap((mistake) => (cameAfterFaults(mistake, run) ? [] : mistake.name)),
+  );
+  const isUnrelated = (mistake: Mistake, run: RunResult): boolean =>
+    faultless.includes(mistake.name) ||
+    (!isDataBug(mistake) && cameAfterFaults(mistake, run) && provoked.includes(mistake.name));
   return {
-    withoutFault: [...new Set(faultless.map(({ run }) => run))],
+    withoutFault: runs.filter((run) => bugsWithoutFault([run]).length > 0),
     unrelated: runs.filter(
       (run) =>
         mistakesOf(run).length > 0 && mistakesOf(run).every((mistake) => isUnrelated(mistake, run)),

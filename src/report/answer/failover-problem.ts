@@ -10,8 +10,8 @@ import type { InstanceRecovery } from '../../model/recovery.ts';
 import { measuresOff } from '../../model/work-count.ts';
 import { type AdviceParagraph, leadingFirst } from '../outcome/advice-paragraph.ts';
 import { cellNameOf } from '../outcome/server-names.ts';
+import { replayOffers } from './one-cause.ts';
 import type { ExplainedProblem } from './problem.ts';
-import { replayOffers } from './scenario-problems.ts';
 
 export type SomeHarms<One = FailoverHarm> = readonly [One, ...One[]];
 

@@ -5,6 +5,7 @@ import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import type { Breach, Proof } from '../../model/duty.ts';
 import { type Harm, worstHarm } from '../../model/harm.ts';
 import type { Problem } from '../../model/problem.ts';
+import type { QuestionId } from '../../model/question.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 import type { AdviceParagraph } from '../outcome/advice-paragraph.ts';
 
@@ -20,6 +21,8 @@ export interface ExplainedProblem extends Problem {
   readonly inShort?: string | undefined;
   /** The row below the failovers that refers to it. */
   readonly topic?: 'work' | 'lock' | undefined;
+  /** The only row that refers to it. Default: the rows of its runs. */
+  readonly situation?: QuestionId;
   /** Short sentences on what the user would notice, the most important first. */
   readonly effects: readonly string[];
   /** Further sentences on what the test has seen. */

@@ -1,16 +1,13 @@
-/** Turns the runs of scenarios into problems. All runs that show one cause share a problem. */
+/** Turns the runs of scenarios into problems, each of one run. */
 
-import { basename } from 'node:path';
 import { isBreakdown, isUnfit } from '../../judge/verdict/exit-code.ts';
 import { type FailureClass, hasFailed } from '../../judge/verdict/failure-class.ts';
 import { harmOf, harmOfMistake, type Mistake, mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { failsWithoutFault, outcomesOf } from '../../judge/verdict/outcomes.ts';
 import { EXIT } from '../../model/errors.ts';
-import { grouped } from '../../model/grouped.ts';
 import { HARMS, type Harm } from '../../model/harm.ts';
-import { asClause, asSentence, list } from '../../model/phrases.ts';
+import { asClause, asSentence } from '../../model/phrases.ts';
 import type { Sighting } from '../../model/problem.ts';
-import { RUNS } from '../../model/runs-folder.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
 import { type DataFacts, SWEEP_PREFIX } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -18,7 +15,7 @@ import { IGNORE_OFFER, ignoreOptionOf } from '../outcome/difference-in-words.ts'
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
 import { findingBehind } from '../outcome/finding-behind.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, limitInWords } from '../outcome/limits.ts';
-import { replayCommand, runNameOf, shortTitleOf } from '../outcome/run-in-words.ts';
+import { runNameOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { classOf, prefersPass, verdictWord } from '../outcome/verdict-in-words.ts';
 import { whyOf } from '../outcome/why-in-words.ts';
@@ -26,18 +23,9 @@ import type { CommandRuns } from '../report.ts';
 import { type Blame, blameAmong } from './blame.ts';
 import { dataSurvives, isApplicationBug, isDataBug, isHarmless } from './data-trials.ts';
 import { askedIn } from './evidence.ts';
-import { type ExplainedProblem, NO_DETAILS, type Offer } from './problem.ts';
+import { type ExplainedProblem, NO_DETAILS } from './problem.ts';
 
 export const NO_FAULT = 'no-fault';
-
-/** More runs than these only repeat what the first have shown. */
-const MOST_REPLAYS = 3;
-
-export const replayOffers = (runs: readonly RunResult[]): Offer[] =>
-  runs
-    .filter(({ scenario }) => scenario !== '')
-    .slice(0, MOST_REPLAYS)
-    .map((run) => ['To check a fix:', replayCommand(`${RUNS}/${basename(run.folder)}`, run)]);
 
 /** The sweep names its runs after the step that happened to show a bug first. */
 const placeOf = (run: RunResult): string =>
@@ -52,6 +40,7 @@ export const sightingIn = (run: RunResult, harm: Harm, isOccasional = false): Si
     topology: run.topology,
     outcomes: failsWithoutFault(run) ? [] : outcomesOf(run),
     isOccasional,
+    ...(run.preventedBy !== undefined && isCustomLock(run) && { wasPrevented: true }),
   },
   excuse: run.accepted,
 });
@@ -61,24 +50,6 @@ export const ifInWords = (run: RunResult): string => {
   const question = askedIn(run)?.question;
   return question ? ` if ${wordsOfRuns([run]).situations[question]}` : ` in ${runNameOf(run)}`;
 };
-
-/** Two races have the same name, and without the id of a finding only their titles differ. */
-const causeOf = ({ id, name, title, runs }: ExplainedProblem): string =>
-  JSON.stringify([id, runs[0]?.lock, name && title]);
-
-/** Joins problems of one run each. The first of a cause keeps its words and its proof. */
-export const joinedByCause = (problems: readonly ExplainedProblem[]): ExplainedProblem[] =>
-  [...grouped(problems, causeOf).values()].map((alike) => {
-    const runs = [...new Set(alike.flatMap((one) => one.runs))];
-    const names = [...new Set(runs.map(runNameOf))].filter(Boolean);
-    return {
-      ...alike[0],
-      sightings: alike.flatMap(({ sightings }) => sightings),
-      effects: [...alike[0].effects, ...(names.length > 0 ? [`It shows in ${list(names)}.`] : [])],
-      offers: [...alike[0].offers, ...replayOffers(runs)],
-      runs,
-    };
-  });
 
 const newsOfBug = (mistake: Mistake, run: RunResult, harm: Harm): string => {
   const { noun, judged, isUnsafe } = wordsOfRuns([run]);
@@ -170,7 +141,10 @@ const problemOfSurprise = (run: RunResult): ExplainedProblem => ({
   runs: [run],
 });
 
-const problemWithoutResult = (run: RunResult): ExplainedProblem => {
+/** A run that its own bug has kept from going on is no open question. */
+const problemWithoutResult = (run: RunResult, context: Context): ExplainedProblem => {
+  const obstacle = mistakesOf(run).find(({ name }) => name === run.preventedBy);
+  if (obstacle && isCustomLock(run)) return problemOfFailure(run, 'bug', obstacle, context);
   const isError = isBreakdown(run.exitCode) && !isUnfit(run);
   const harm = isError ? 'error' : 'unanswered';
   return {
@@ -220,9 +194,9 @@ export const scenarioProblemsOf = (
         .map((mistake) => problemOfFailure(run, cause, mistake, context));
     }
     if (hasFailed(run) && !isCustomLock(run)) return [problemOfSurprise(run)];
-    return hasResult(run, test?.data) ? [] : [problemWithoutResult(run)];
+    return hasResult(run, test?.data) ? [] : [problemWithoutResult(run, context)];
   };
   // An error that a server kept returning often explains a mistake, so its proof is preferred.
   const rankOf = ({ finding }: ExplainedProblem): number => Number(!finding?.repeatedErrors);
-  return joinedByCause(runs.flatMap(problemsOfRun).sort((a, b) => rankOf(a) - rankOf(b)));
+  return runs.flatMap(problemsOfRun).sort((a, b) => rankOf(a) - rankOf(b));
 };

@@ -49,7 +49,9 @@ const DATA_SURVIVES = 'the data survives';
 const untested = (text: string): Outcome => ({ result: 'untested', text });
 
 const shownBy = (runs: readonly RunResult[], { problems }: Context): ExplainedProblem[] =>
-  problems.filter((problem) => problem.runs.some((run) => runs.includes(run)));
+  problems.filter(
+    ({ situation, runs: own }) => !situation && own.some((run) => runs.includes(run)),
+  );
 
 /** Each bug of the data is proved once, so its run may belong to another situation. */
 const problemsOfTrials = (id: QuestionId | undefined, context: Context): ExplainedProblem[] => {
@@ -157,7 +159,11 @@ const rowOf = (id: QuestionId, context: Context): Tried => {
   const evidence = evidenceOn(id, context, (run) => hasPassed(run) || isHarmless(run, data));
   // A failure that this fault did not cause says nothing about this question.
   const related = evidence.runs.filter((run) => !blame.unrelated.includes(run));
-  const problems = [...shownBy(related, context), ...problemsOfTrials(id, context)];
+  const problems = [
+    ...shownBy(related, context),
+    ...context.problems.filter(({ situation }) => situation === id),
+    ...problemsOfTrials(id, context),
+  ];
   return {
     name: id,
     question: subject.situations[id],

@@ -23,7 +23,7 @@ import type { Witness } from '../../model/service.ts';
 import { SUBJECTS, type Subject } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { PRODUCTS, type TopologyKind } from '../../model/topology.ts';
-import type { FaultTiming, RunResult } from '../../model/verdict.ts';
+import type { FaultTiming, Onset, RunResult } from '../../model/verdict.ts';
 import { WITNESS_NAMES } from '../../model/witness.ts';
 import { DOCUMENT_VERSION, type Runs } from '../report.ts';
 import { recheckSchema } from './recheck-schema.ts';
@@ -560,6 +560,9 @@ const finding = z.looseObject({
   harm: z.exactOptional(harm.describe('what the caveat has done to the work')),
   isSeenOnce: z.exactOptional(z.literal(true).describe('its notice is of an unconfirmed failure')),
   withoutFault: z.exactOptional(z.literal(true).describe('no fault brought it about')),
+  onset: z.exactOptional(
+    nameOf<Onset>('how the hold ended after which its instance sent no query of the lock'),
+  ),
   timing: z.exactOptional(
     nameOf<FaultTiming>('if no fault acted while it came about: before-faults or after-faults'),
   ),
@@ -649,6 +652,9 @@ const runSchema: z.ZodType<RunResult> = z.looseObject({
   subject: z.exactOptional(nameOf<Subject>(`what was tested: ${SUBJECTS.join(', ')}`)),
   seenAtEnd: z.exactOptional(
     z.string().describe('for how long no instance had worked when the run broke off'),
+  ),
+  preventedBy: z.exactOptional(
+    z.string().describe('the bug that this run proves, and that kept its scenario from going on'),
   ),
   redlockNodes: z.exactOptional(
     z.int().describe('how many independent Redis nodes the lock had, if it is a Redlock'),
@@ -804,6 +810,7 @@ const skip = z.looseObject({
   hint: z.exactOptional(z.string().describe('what would let it run')),
   asked: z.exactOptional(asked),
   hasStalled: z.exactOptional(z.literal(true).describe('it was ended during a known stall')),
+  preventedBy: z.exactOptional(z.string().describe('the bug that its own history showed by then')),
 });
 
 const shard = z.looseObject({

@@ -10,6 +10,7 @@ import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventsBetween } from '../../history/tail.ts';
+import { leaderBeside } from '../../judge/duties/own-ends.ts';
 import { hidesHolds, isBlindness, MOST_PROXY_BYTES_OF_DATA } from '../../model/conversation.ts';
 import { DATA_NODE } from '../../model/data.ts';
 import {
@@ -473,16 +474,17 @@ export class Conductor implements Disposable {
     const { plan, folder, deployment, environment, origin, signal, progress, pool } = this.#options;
     const { story, topology, workload } = plan;
     const contenders = contenderNames(story.workload.contenders);
-    // A user's program that exits is restarted, as a process manager would do, but only if it had a
-    // reason to exit:
-    // - It was waiting for the lock.
+    // A user's program that exits is restarted, as a process manager would do, and the judge
+    // reports that. Its exit ends the run with an error, unless it had one of these reasons:
+    // - It was waiting for the lock, or was a standby beside a leader.
     // - A fault has begun.
     // - The story has trials, or work that outlasts the lease. The lease may then be over at the
     //   release, which makes redis-py raise an exception.
     // - It has collided with its peer at their start.
     const mayHaveCollided = startCollisionsIn(this.#history.watch);
-    const mayEnd = (wasAcquiring: boolean): boolean =>
+    const mayEnd = (wasAcquiring: boolean, name: string): boolean =>
       wasAcquiring ||
+      leaderBeside(name, this.#history.watch.run) !== undefined ||
       this.#history.tally.faulted ||
       isLongWork(story) ||
       hasTrials(story) ||

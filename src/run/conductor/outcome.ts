@@ -88,6 +88,7 @@ export const judgedOutcome = (judged: Judged) =>
     ...(judged.causeUnknown && { causeUnknown: judged.causeUnknown }),
     ...(judged.advice !== undefined && { advice: judged.advice }),
     doubts: judged.doubts,
+    ...(judged.preventedBy !== undefined && { preventedBy: judged.preventedBy }),
   }) satisfies Partial<RunResult>;
 
 type Outcome = ReturnType<typeof judgedOutcome>;
@@ -96,7 +97,7 @@ type Outcome = ReturnType<typeof judgedOutcome>;
  * Violations in a partial history are real, but it cannot show that the lock holds, or fails only
  * as expected. So a pass becomes inconclusive, and the user's acceptance of a failure is dropped.
  */
-const cutShort = ({ accepted: _, ...outcome }: Outcome): Outcome => ({
+const cutShort = ({ accepted: _, preventedBy: _bug, ...outcome }: Outcome): Outcome => ({
   ...outcome,
   verdict: outcome.verdict === 'holds' ? 'inconclusive' : outcome.verdict,
   asExpected: false,

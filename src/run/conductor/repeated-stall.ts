@@ -26,7 +26,17 @@ import type { RunHistory } from './run-history.ts';
 
 const LOOK_INTERVAL: Millis = 1_000;
 
-const skipErrorFor = (bug: string): UsageError => new UsageError(repeatedStallInWords(bug));
+interface KnownBug {
+  readonly name: string;
+  /** The history of this run shows it. Otherwise the run has only stalled as that bug would make it. */
+  readonly isShown: boolean;
+}
+
+const skipErrorFor = ({ name, isShown }: KnownBug): UsageError =>
+  new UsageError(
+    repeatedStallInWords(name),
+    isShown ? {} : { hint: 'This run stalled too, and was ended before it could show why' },
+  );
 
 export const hasRepeatedStall = ({ failure }: Pick<RunResult, 'failure'>): boolean =>
   bugOfRepeatedStall(failure) !== undefined;
@@ -54,7 +64,7 @@ interface Stall {
 export const knownBugBehind = async (
   { history, from, to, hasIdleInstance }: Stall,
   knownBugs: ReadonlySet<string>,
-): Promise<string | undefined> => {
+): Promise<KnownBug | undefined> => {
   const wholeLines = history.slice(0, history.lastIndexOf('\n') + 1);
   const ending = GIVING_UP.map(
     (body, index) =>
@@ -65,11 +75,11 @@ export const knownBugBehind = async (
     .flatMap(({ name, findings }) => (isSafetyCheck(name) ? [] : findings))
     .flatMap(({ breach, to: end = to }) => (breach ? { name: breach.name, end } : []));
   if (bugs.some(({ name }) => !knownBugs.has(name))) return undefined;
-  // Only the roll call's experiment could prove these bugs, so no forecast shows them. If one of
-  // them is known, an idle instance is taken to have it too.
-  const rollCallBreaches = hasIdleInstance ? ROLL_CALL_BREACHES : [];
   const bugDuringStall = bugs.find(({ end }) => end >= from);
-  return bugDuringStall?.name ?? rollCallBreaches.find((name) => knownBugs.has(name));
+  if (bugDuringStall) return { name: bugDuringStall.name, isShown: true };
+  // Only the roll call's experiment could prove these bugs, so no forecast shows them.
+  const name = hasIdleInstance ? ROLL_CALL_BREACHES.find((one) => knownBugs.has(one)) : undefined;
+  return name && { name, isShown: false };
 };
 
 const NEEDS_EVERY_SERVER: BreachName = 'liveness:needs-every-server';
@@ -105,7 +115,7 @@ export const awaitRepeatedStall = async (
   for (;;) {
     await pause(LOOK_INTERVAL, signal);
     if (hasFailedInOutage && knownBugs.has(NEEDS_EVERY_SERVER))
-      return skipErrorFor(NEEDS_EVERY_SERVER);
+      return skipErrorFor({ name: NEEDS_EVERY_SERVER, isShown: false });
     const now = clock.now();
     const quietTime = nanosToMillis(now - lastActivityAt);
     const knowsStallingBug = [...knownBugs].some((name) => !isSafetyCheck(checkOf(name)));

@@ -271,10 +271,10 @@ const runOwnWork = async (
  * incarnation.
  */
 export const reportEnd = (
-  { message, wasAcquiring, lastLines }: EndedError,
+  { message, wasAcquiring, lastLines, code }: EndedError,
   run: Run,
 ): Promise<void> => {
-  const count = run.end({ type: 'error', message });
+  const count = run.end({ type: 'error', message, programEnd: code === undefined ? {} : { code } });
   run.finish(); // ends the loops of its other askers
   return run.tell({ type: 'ended', message, wasAcquiring, lastLines, count });
 };

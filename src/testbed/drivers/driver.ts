@@ -57,7 +57,7 @@ export class EndedError extends Error {
    */
   readonly wasAcquiring: boolean;
 
-  /** The exit code of a service. */
+  /** Undefined unless the program has exited. */
   readonly code: number | undefined;
 
   /** The end of the program's output. */

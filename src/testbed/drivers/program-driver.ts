@@ -59,6 +59,7 @@ export class ProgramDriver implements LockDriver {
   #unwrittenLog = '';
   /** Set when the program has exited, or has broken the protocol. */
   #endReason: string | undefined;
+  #exitCode: number | undefined;
   #entersUnasked = false;
   /** The first invalid detail of an `enter`, such as `fencing=none`. */
   #unreadable: string | undefined;
@@ -87,9 +88,10 @@ export class ProgramDriver implements LockDriver {
     const closed = new Promise((resolve) =>
       program.leader.once('close', resolve).once('error', resolve),
     );
-    this.#closed = Promise.all([program.ended, closed]).then(([{ how }]) => {
+    this.#closed = Promise.all([program.ended, closed]).then(([{ how, code }]) => {
       for (const line of [...errorLines.end(), ...lines.end()]) this.#log(line);
       this.#flush();
+      if (this.#endReason === undefined) this.#exitCode = code;
       this.#end(how);
     });
   }
@@ -143,7 +145,12 @@ export class ProgramDriver implements LockDriver {
       this.#tail.summary ??
       `it printed nothing${askers.some(({ asks }) => asks) ? ' but its messages' : ''}`;
     const wasAcquiring = askers.some(({ isAcquiring }) => isAcquiring);
-    return new EndedError(`${this.#endReason}; ${output}`, wasAcquiring, [...this.#tail.lines]);
+    return new EndedError(
+      `${this.#endReason}; ${output}`,
+      wasAcquiring,
+      [...this.#tail.lines],
+      this.#exitCode,
+    );
   }
 
   #handleLine(line: string): void {

@@ -1,16 +1,24 @@
-/** Turns the caveats of runs into problems. A caveat fails no check, but may harm the user's jobs. */
+/** Turns the caveats of runs into problems. A caveat fails no check, but may harm the user's work. */
 
+import { PRECAUTIONS } from '../../model/failures.ts';
 import type { Harm } from '../../model/harm.ts';
 import { WAITING_JOB } from '../../model/job-trials.ts';
 import { asSentence } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
-import { caveatsIn, type Finding, type RunResult, SLOW } from '../../model/verdict.ts';
+import {
+  caveatsIn,
+  type Finding,
+  GIVES_UP,
+  RESTARTED,
+  type RunResult,
+  SLOW,
+} from '../../model/verdict.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { classOf } from '../outcome/verdict-in-words.ts';
 import type { CommandRuns } from '../report.ts';
 import { hasPassed } from './evidence.ts';
 import type { ExplainedProblem } from './problem.ts';
-import { ifInWords, joinedByCause, sightingIn } from './scenario-problems.ts';
+import { ifInWords, sightingIn } from './scenario-problems.ts';
 
 const EFFECTS: Readonly<Partial<Record<Harm, string>>> = {
   lost: 'a confirmed job is lost',
@@ -19,6 +27,8 @@ const EFFECTS: Readonly<Partial<Record<Harm, string>>> = {
   blocked: 'no job runs until an instance is started',
   slow: 'the work goes on, but late',
 };
+
+const STANDBY = 'no-lasting-standby';
 
 const OUTBOX =
   'store each job in your database, in the transaction that causes it, and enqueue it again until it is marked as done (an outbox). That costs a table and a periodic task, and a job may then run twice';
@@ -61,10 +71,38 @@ const problemOfCaveat = (run: RunResult, finding: Finding): ExplainedProblem => 
   };
 };
 
+/** Any run may show a standby that gives up, but the harm comes when the leader dies. */
+const problemOfStandby = (run: RunResult, finding: Finding): ExplainedProblem => {
+  const problem = problemOfCaveat(run, finding);
+  const situation = 'holder-dies';
+  return {
+    ...problem,
+    id: STANDBY,
+    cause: 'precaution',
+    title: PRECAUTIONS[STANDBY].title,
+    inShort: 'the standbys have given up, so nobody takes over',
+    topic: undefined,
+    situation,
+    sightings: problem.sightings.map((sighting) => ({ ...sighting, where: situation })),
+    advice: [{ text: PRECAUTIONS[STANDBY].advice() }],
+  };
+};
+
+const noteOnRestart = (run: RunResult, finding: Finding): ExplainedProblem => ({
+  ...problemOfCaveat(run, finding),
+  id: RESTARTED,
+  title: 'An instance ended by itself, and the test started it again, as a supervisor would',
+  topic: undefined,
+  seen: [],
+  proof: undefined,
+});
+
+const endOf = ({ evidence }: Finding): string | undefined => evidence?.proof.at(-1)?.text;
+
 const losesJob = ({ checks }: RunResult): boolean =>
   caveatsIn(checks).some(({ harm }) => harm === 'lost');
 
-export const jobProblemsOf = ({ runs: all }: CommandRuns): ExplainedProblem[] => {
+export const caveatProblemsOf = ({ runs: all }: CommandRuns): ExplainedProblem[] => {
   const isOfWaitingJob = ({ scenario }: RunResult): boolean => scenario === WAITING_JOB;
   // Only that scenario gives an outbox its whole deadline, and shows the write that was forgotten.
   const waiting = all.filter(isOfWaitingJob);
@@ -77,11 +115,16 @@ export const jobProblemsOf = ({ runs: all }: CommandRuns): ExplainedProblem[] =>
   const runs = [...new Set([...waiting, ...all])].filter(
     (run) => isCustomLock(run) && !run.recovery,
   );
-  return joinedByCause(
-    runs.flatMap((run) =>
-      caveatsIn(run.checks)
-        .filter((finding) => isReported(run, finding))
-        .map((finding) => problemOfCaveat(run, finding)),
-    ),
+  const caveats = runs.flatMap((run) => caveatsIn(run.checks).map((finding) => ({ run, finding })));
+  // A standby that a fault has touched is not accused. If it ends in the same way, that is no news.
+  const knownEnds = caveats.flatMap(({ finding }) =>
+    finding.caveat === GIVES_UP ? endOf(finding) : [],
   );
+  return caveats.flatMap(({ run, finding }) => {
+    if (finding.caveat === GIVES_UP) return problemOfStandby(run, finding);
+    if (finding.caveat === RESTARTED) {
+      return knownEnds.includes(endOf(finding)) ? [] : noteOnRestart(run, finding);
+    }
+    return isReported(run, finding) ? problemOfCaveat(run, finding) : [];
+  });
 };

@@ -1,0 +1,107 @@
+/**
+ * Makes one problem of each cause, whatever it leads to. It is the only place that lists a run under
+ * a bug, and it does so only by what that run has shown itself:
+ *
+ * - Runs that show the same mistake, or end with the same error, share a problem.
+ * - An instance that hangs is a symptom. It belongs to a bug that has the same onset.
+ * - A scenario that a bug has kept from going on is named under that bug.
+ */
+
+import { basename } from 'node:path';
+import type { BreachName } from '../../model/failures.ts';
+import { grouped } from '../../model/grouped.ts';
+import { asClause, list } from '../../model/phrases.ts';
+import { RUNS } from '../../model/runs-folder.ts';
+import type { Onset, RunResult } from '../../model/verdict.ts';
+import { replayCommand, runNameOf } from '../outcome/run-in-words.ts';
+import type { CommandRuns } from '../report.ts';
+import { type ExplainedProblem, harmOfProblem, type Offer } from './problem.ts';
+
+/** More runs than these only repeat what the first have shown. */
+const MOST_REPLAYS = 3;
+
+export const replayOffers = (runs: readonly RunResult[]): Offer[] =>
+  runs
+    .filter(({ scenario }) => scenario !== '')
+    .slice(0, MOST_REPLAYS)
+    .map((run) => ['To check a fix:', replayCommand(`${RUNS}/${basename(run.folder)}`, run)]);
+
+/** Its proof shows that an instance has stopped, and not why. */
+const SYMPTOM: BreachName = 'liveness:hung-instance';
+
+const ONSETS_IN_WORDS: Readonly<Record<Onset, string>> = {
+  'silent-after-loss': 'after it had reported the lock as lost',
+  'silent-after-failed-work': 'after its work had failed',
+  'silent-after-work': 'after its work had ended',
+};
+
+const lockOf = ({ runs }: ExplainedProblem): string | undefined => runs[0]?.lock;
+
+/** The problem itself, unless it is a symptom of one of the others. */
+const causeOf = (problem: ExplainedProblem, all: readonly ExplainedProblem[]): ExplainedProblem => {
+  const onset = problem.id === SYMPTOM && problem.finding?.onset;
+  const isCause = (other: ExplainedProblem): boolean =>
+    other.id !== SYMPTOM && other.finding?.onset === onset && lockOf(other) === lockOf(problem);
+  return (onset && all.find(isCause)) || problem;
+};
+
+const namesOf = (problems: readonly ExplainedProblem[]): string[] =>
+  [...new Set(problems.flatMap(({ runs }) => runs.map(runNameOf)))].filter(Boolean);
+
+const wasPrevented = ({ sightings }: ExplainedProblem): boolean =>
+  sightings.some(({ run }) => run?.wasPrevented);
+
+/** The first problem that is no symptom keeps its words and its proof. */
+const joined = (alike: readonly ExplainedProblem[], { skipped }: CommandRuns): ExplainedProblem => {
+  const first = alike.find(({ id }) => id !== SYMPTOM) ?? (alike[0] as ExplainedProblem);
+  const symptom = alike.find(({ id }) => id === SYMPTOM && id !== first.id);
+  const onset = symptom?.finding?.onset;
+  const runs = [...new Set([first, ...alike].flatMap((one) => one.runs))];
+  const shown = namesOf(alike.filter((one) => !wasPrevented(one)));
+  const prevented = [
+    ...namesOf(alike.filter(wasPrevented)),
+    ...skipped.flatMap(({ scenario, lock, preventedBy }) =>
+      preventedBy === first.id && lock === lockOf(first) ? scenario : [],
+    ),
+  ];
+  return {
+    ...first,
+    // So an entry of the baseline for either of them goes on accepting what it did.
+    ...(symptom && { alias: symptom.id }),
+    sightings: alike.flatMap(({ sightings }) => sightings),
+    effects: [
+      ...first.effects,
+      ...(shown.length > 0 ? [`It shows in ${list(shown)}.`] : []),
+      ...(prevented.length > 0 ? [`It has kept ${list(prevented)} from going on.`] : []),
+    ],
+    seen: [
+      ...first.seen,
+      ...(symptom && onset
+        ? [
+            `In ${list(namesOf([symptom]))}, ${asClause(symptom.title)}. In both runs, the instance sent no query of the lock ${ONSETS_IN_WORDS[onset]}.`,
+          ]
+        : []),
+    ],
+    offers: [...first.offers, ...replayOffers(runs)],
+    runs,
+  };
+};
+
+/** @param problems each of one run */
+export const oneForEachCause = (
+  problems: readonly ExplainedProblem[],
+  results: CommandRuns,
+): ExplainedProblem[] => {
+  // `--ignore` takes the name of a problem, which an ignored symptom must therefore keep.
+  const possibleCauses = results.test?.ignored.includes(SYMPTOM) ? [] : problems;
+  const keyOf = (problem: ExplainedProblem): string => {
+    const { id, name, title } = causeOf(problem, possibleCauses);
+    const [run] = problem.runs;
+    if (harmOfProblem(problem) === 'error' && run?.failure !== undefined) {
+      return JSON.stringify([run.failure.replace(/^instance \S+: /, ''), run.lock]);
+    }
+    // Two races have the same name, and without the id of a finding only their titles differ.
+    return JSON.stringify([id, lockOf(problem), name && title]);
+  };
+  return [...grouped(problems, keyOf).values()].map((alike) => joined(alike, results));
+};
