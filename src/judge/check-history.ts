@@ -180,13 +180,13 @@ export const checkHistory = async (
     const findings = check.findings.map((finding) =>
       withOnset(withTiming(diagnose(finding, facts), facts.run), facts.run),
     );
-    return observers.ownEnds.addTo({ ...check, findings });
+    return { ...check, findings };
   });
   const checks = [
     ...withRecovery(checksOfCheckers, recovery),
     ...checksOfStoredWork(facts.run),
   ].map((check) => ({
-    ...check,
+    ...observers.ownEnds.addTo(check),
     decides: CHECKS[check.name].decides,
   }));
   const input = { checks, damage: reader.damage, ...reasons };

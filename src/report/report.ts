@@ -29,8 +29,6 @@ export interface SkippedRun {
   readonly asked?: Asked;
   /** It was ended during a stall through a known bug, which no pass of another scenario may hide. */
   readonly hasStalled?: true;
-  /** The name of that bug, if the run's own history has shown it. */
-  readonly preventedBy?: string;
 }
 
 /** The runs of one command. */

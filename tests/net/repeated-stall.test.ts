@@ -11,7 +11,6 @@ const stallIn = (name: string) => {
     history: `${lines.slice(0, deadline).join('\n')}\n`,
     from: 0,
     to: at,
-    hasIdleInstance: false,
   };
 };
 
@@ -19,10 +18,10 @@ const stall = stallIn('mended/redlock-gives-up-at-dead-server');
 
 it('recognises the stall of a bug that has been proved', async () => {
   const bug = 'liveness:needs-every-server';
-  expect(await knownBugBehind(stall, new Set([bug]))).toEqual({ name: bug, isShown: true });
+  expect(await knownBugBehind(stall, new Set([bug]))).toBe(bug);
 });
 
 it('keeps waiting for the stall of a different bug', async () => {
   const known = new Set(['liveness:hung-instance']);
-  expect(await knownBugBehind({ ...stall, hasIdleInstance: true }, known)).toBeUndefined();
+  expect(await knownBugBehind(stall, known)).toBeUndefined();
 });

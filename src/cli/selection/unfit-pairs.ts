@@ -10,7 +10,7 @@ import { askedByScenario } from '../../model/asked-by.ts';
 import { type RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { askedByJobTrial } from '../../model/job-trials.ts';
 import { UnfitError } from '../../model/objection.ts';
-import { bugOfRepeatedStall, repeatedStallInWords } from '../../model/repeated-stall.ts';
+import { bugOfRepeatedStall } from '../../model/repeated-stall.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { SkippedRun } from '../../report/report.ts';
@@ -55,9 +55,6 @@ export const skippedRunOf = ({ scenario, lock, error }: UnfitPair): SkippedRun =
   const { message, hint } = error;
   // The report lists the scenario's situation as untested.
   const asked = askedByScenario(scenario) ?? askedByJobTrial(name);
-  const bug = bugOfRepeatedStall(message);
-  // A stall whose cause the run has not shown has a further sentence, which says so.
-  const isBugShown = bug !== undefined && message === repeatedStallInWords(bug);
   return {
     scenario: name,
     lock,
@@ -65,8 +62,7 @@ export const skippedRunOf = ({ scenario, lock, error }: UnfitPair): SkippedRun =
     ...(hint !== undefined && { hint }),
     ...(error instanceof UnfitError && { inShort: error.inShort }),
     ...(asked && { asked }),
-    ...(bug !== undefined && { hasStalled: true }),
-    ...(isBugShown && { preventedBy: bug }),
+    ...(bugOfRepeatedStall(message) !== undefined && { hasStalled: true }),
   };
 };
 

@@ -10,7 +10,6 @@
 import type { RunState } from '../../history/run-state.ts';
 import type { Moment } from '../../history/time-span.ts';
 import type { ProofLine } from '../../model/duty.ts';
-import type { Stamp } from '../../model/event.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -36,11 +35,16 @@ interface End extends Moment {
   readonly code: number | undefined;
 }
 
-const endLine = ({ at, line, instance, how }: End): ProofLine => ({
-  at,
-  line,
-  actor: instance,
-  text: `ends by itself: ${how}`,
+/** @param background the lines of the proof before the end */
+const findingOf = ({ instance, at, line, how }: End, background: readonly ProofLine[] = []) => ({
+  check: 'liveness' as const,
+  contenders: [instance],
+  from: at,
+  to: at,
+  lines: [line],
+  counts: false,
+  why: 'the test starts it again, as a supervisor would',
+  evidence: { proof: [...background, { at, line, actor: instance, text: `ends: ${how}` }] },
 });
 
 export class OwnEnds {
@@ -48,7 +52,7 @@ export class OwnEnds {
   /** By instance: when its previous process ended. */
   readonly #lastEndAt = new Map<string, Nanos>();
   /** By instance: an end that no start has followed yet. */
-  readonly #unrestarted = new Map<string, End>();
+  readonly #unrestarted = new Map<string, Finding | undefined>();
   #firstRestart: Finding | undefined;
   #firstStandby: Finding | undefined;
 
@@ -57,68 +61,51 @@ export class OwnEnds {
   }
 
   readonly on: Handlers = {
-    error: (event, line) => {
-      if (!event.programEnd) return;
-      const end = this.#ended(event, line, event.message, event.programEnd.code);
-      if (end) this.#unrestarted.set(end.instance, end);
+    error: ({ writer, at, message, programEnd }, line) => {
+      if (!programEnd) return;
+      const instance = processOf(writer);
+      const end = { instance, at, line, how: message.replace(/\.$/, ''), code: programEnd.code };
+      this.#unrestarted.set(instance, this.#ended(end));
     },
-    started: ({ writer }) => this.#restarted(this.#unrestarted.get(processOf(writer))),
-    // A command that ends after each job, as one of cron does, is meant to be started again.
-    rerun: (event, line) => {
-      if (!this.#run.subject.leadership.isStated || this.#run.subject.isPeriodic) return;
-      const { code } = event;
+    started: ({ writer }) => {
+      this.#firstRestart ??= this.#unrestarted.get(processOf(writer));
+    },
+    rerun: ({ writer, at, code }, line) => {
+      // A command that ends after each job, as one of cron does, is meant to be started again.
+      const { leadership, isPeriodic } = this.#run.subject;
+      if (!leadership.isStated || isPeriodic) return;
       const how = code === undefined ? 'a signal ended it' : `it ended with code ${code}`;
-      this.#restarted(this.#ended(event, line, how, code));
+      const restart = this.#ended({ instance: processOf(writer), at, line, how, code });
+      this.#firstRestart ??= restart;
     },
     kill: ({ contender, at }) => void this.#lastEndAt.set(processOf(contender), at),
   };
 
-  /** Undefined if the test has asked for this end, or if a standby has given up. */
-  #ended({ writer, at }: Stamp, line: number, how: string, code?: number): End | undefined {
-    const end = { instance: processOf(writer), at, line, how: how.replace(/\.$/, ''), code };
-    const standby = this.#findingOfStandby(end, this.#lastEndAt.get(end.instance) ?? 0);
-    this.#lastEndAt.set(end.instance, at);
+  /** @returns the finding of its restart, unless that needs no note */
+  #ended(end: End): Finding | undefined {
+    const { instance, at, how } = end;
+    const { begin, faults } = this.#run;
+    const standby = this.#findingOfStandby(end, this.#lastEndAt.get(instance) ?? 0);
+    this.#lastEndAt.set(instance, at);
     this.#firstStandby ??= standby;
-    return standby || this.#run.faults.shutdownOf(end.instance, at) ? undefined : end;
+    // judge/recovery reports the crashes that follow a failover.
+    const isOfFailover = begin.failover !== undefined && faults.all.length > 0;
+    if (standby || isOfFailover || faults.shutdownOf(instance, at)) return undefined;
+    return { ...findingOf(end), text: `${instance} ended by itself: ${how}.`, caveat: RESTARTED };
   }
 
   #findingOfStandby(end: End, since: Nanos): Finding | undefined {
-    const { instance, at, line, how, code } = end;
+    const { instance, at, how, code } = end;
     const { faults, turns } = this.#run;
     const leader = leaderBeside(instance, this.#run);
     const hasLed = turns.held.some((hold) => hold.process === instance && hold.entered.at > since);
     const isDisturbed = faults.disturbing(instance, 'servers', since, at).length > 0;
     if (!leader || hasLed || isDisturbed || code === undefined) return undefined;
-    const supervisor = code === 0 ? 'a supervisor that also restarts after code 0' : 'a supervisor';
     return {
-      check: 'liveness',
+      ...findingOf(end, enterLine(leader)),
       text: `${instance} was a standby, and gave up when ${leader.process} had led for ${span(leader.entered.at, at)}: ${how}. No fault had touched it.`,
-      contenders: [instance],
-      from: leader.entered.at,
-      to: at,
-      lines: [leader.entered.line, line],
-      counts: false,
-      why: `the test starts it again, as ${supervisor} would`,
       caveat: GIVES_UP,
       harm: 'blocked',
-      evidence: { proof: [...enterLine(leader), endLine(end)] },
-    };
-  }
-
-  #restarted(end: End | undefined): void {
-    if (!end) return;
-    const { instance, at, line, how } = end;
-    this.#firstRestart ??= {
-      check: 'liveness',
-      text: `${instance} ended by itself: ${how}.`,
-      contenders: [instance],
-      from: at,
-      to: at,
-      lines: [line],
-      counts: false,
-      why: 'the test has started it again, as a supervisor would',
-      caveat: RESTARTED,
-      evidence: { proof: [endLine(end)] },
     };
   }
 

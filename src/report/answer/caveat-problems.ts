@@ -112,9 +112,7 @@ export const caveatProblemsOf = ({ runs: all }: CommandRuns): ExplainedProblem[]
     // A job that runs twice during an overlap belongs to the problem of that overlap.
     return classOf(run) === undefined;
   };
-  const runs = [...new Set([...waiting, ...all])].filter(
-    (run) => isCustomLock(run) && !run.recovery,
-  );
+  const runs = [...new Set([...waiting, ...all])].filter(isCustomLock);
   const caveats = runs.flatMap((run) => caveatsIn(run.checks).map((finding) => ({ run, finding })));
   // A standby that a fault has touched is not accused. If it ends in the same way, that is no news.
   const knownEnds = caveats.flatMap(({ finding }) =>
@@ -125,6 +123,6 @@ export const caveatProblemsOf = ({ runs: all }: CommandRuns): ExplainedProblem[]
     if (finding.caveat === RESTARTED) {
       return knownEnds.includes(endOf(finding)) ? [] : noteOnRestart(run, finding);
     }
-    return isReported(run, finding) ? problemOfCaveat(run, finding) : [];
+    return !run.recovery && isReported(run, finding) ? problemOfCaveat(run, finding) : [];
   });
 };

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { withAccepted } from '../../judge/decision/baseline-changes.ts';
 import type { BreachName } from '../../model/failures.ts';
 import type { BaselineEntry } from '../../model/problem.ts';
+import { repeatedStallInWords } from '../../model/repeated-stall.ts';
 import type { Onset, RunResult } from '../../model/verdict.ts';
 import { failed, LOCK, passed, testOf, unproved } from '../custom-lock.fixture.ts';
 import type { Reported } from '../report.ts';
@@ -85,10 +86,9 @@ describe('a scenario that a bug prevents', () => {
   });
 
   it('is listed there too if the test has not waited for the same stall again', () => {
-    const skip = { lock: LOCK, reason: '', hasStalled: true } as const;
     const skipped = [
-      { ...skip, scenario: 'partition', preventedBy: LEFT },
-      { ...skip, scenario: 'latency' },
+      { lock: LOCK, scenario: 'partition', reason: repeatedStallInWords(LEFT) },
+      { lock: LOCK, scenario: 'latency', reason: 'it needs a lease' },
     ];
     const [problem] = answerTo([leftover], [], { skipped }).problems;
     expect(problem?.effects.at(-1)).toBe('It has kept partition from going on.');

@@ -11,6 +11,7 @@ import { basename } from 'node:path';
 import type { BreachName } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { asClause, list } from '../../model/phrases.ts';
+import { bugOfRepeatedStall } from '../../model/repeated-stall.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import type { Onset, RunResult } from '../../model/verdict.ts';
 import { replayCommand, runNameOf } from '../outcome/run-in-words.ts';
@@ -60,8 +61,8 @@ const joined = (alike: readonly ExplainedProblem[], { skipped }: CommandRuns): E
   const shown = namesOf(alike.filter((one) => !wasPrevented(one)));
   const prevented = [
     ...namesOf(alike.filter(wasPrevented)),
-    ...skipped.flatMap(({ scenario, lock, preventedBy }) =>
-      preventedBy === first.id && lock === lockOf(first) ? scenario : [],
+    ...skipped.flatMap(({ scenario, lock, reason }) =>
+      bugOfRepeatedStall(reason) === first.id && lock === lockOf(first) ? scenario : [],
     ),
   ];
   return {

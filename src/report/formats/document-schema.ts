@@ -810,7 +810,6 @@ const skip = z.looseObject({
   hint: z.exactOptional(z.string().describe('what would let it run')),
   asked: z.exactOptional(asked),
   hasStalled: z.exactOptional(z.literal(true).describe('it was ended during a known stall')),
-  preventedBy: z.exactOptional(z.string().describe('the bug that its own history showed by then')),
 });
 
 const shard = z.looseObject({
