@@ -63,7 +63,7 @@ export class UnwatchedEntries {
       };
       if (said === 'granted')
         this.#create(changeOf(event, { ...fields, what: 'created' }), granted);
-      if (said !== '1') continue;
+      if (said !== '1' || (event.f !== 'extend' && event.f !== 'release')) continue;
       const what = event.f === 'extend' ? 'renewed' : 'deleted';
       this.#apply(changeOf(event, { ...fields, what }), event);
     }
