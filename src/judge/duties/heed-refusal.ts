@@ -23,7 +23,7 @@ import {
   timeToStepDown,
 } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
-import type { Losses, WatchedLoss } from './losses.ts';
+import type { Losses } from './losses.ts';
 import {
   type Accusation,
   asDecidingWrite,
@@ -97,7 +97,7 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
  */
 const twoIgnoredRenewals = (
   exchanges: readonly Exchange[],
-  { turn }: WatchedLoss,
+  turn: HeldTurn,
   run: RunState,
 ): readonly Exchange[] | undefined => {
   const [first] = exchanges;
@@ -128,24 +128,28 @@ const overstayAfter = (renewal: Exchange, turn: HeldTurn, run: RunState): Nanos 
  * The holder had lost its key, and worked on although its renewals changed nothing, or succeeded on
  * only a minority of the servers.
  */
-const ignoredRefusal = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
-  const { turn, change } = loss;
+const ignoredRefusal = (
+  turn: HeldTurn,
+  loss: ProofLine,
+  lostAt: Nanos,
+  run: RunState,
+): Accusation | undefined => {
   const { asker, process, key, exited } = turn;
   const { stores } = run.entries;
   const quorum = run.servers.grantsNeeded;
   const end = exited?.at ?? run.entries.end;
   // The renewals must be this hold's: its attempt is recorded, and the process has no other turn.
-  const hasOtherTurn = run.turns.ofOwner({ owner: process, key }, change.at, end).length > 1;
+  const hasOtherTurn = run.turns.ofOwner({ owner: process, key }, lostAt, end).length > 1;
   if (hasOtherTurn || !turn.asked) return undefined;
   // A holder that has the key on enough servers again may rightly renew it.
-  const ownEntries = run.entries.ofTurn(turn, change.at, end);
-  const storesWithKey = storesOf(ownEntries.filter(({ to }) => to > change.at + ROUND_TRIP));
+  const ownEntries = run.entries.ofTurn(turn, lostAt, end);
+  const storesWithKey = storesOf(ownEntries.filter(({ to }) => to > lostAt + ROUND_TRIP));
   if (storesWithKey.size >= quorum) return undefined;
   // An application may hold several locks at once. A renewal must then name this key.
   const hasOneLock =
-    !turn.isInferred || run.turns.ofProcess(process, change.at, end).filter(wasHeld).length === 1;
+    !turn.isInferred || run.turns.ofProcess(process, lostAt, end).filter(wasHeld).length === 1;
   const answeredRenewals = run.traffic
-    .lockQueriesOf(process, change.at, end)
+    .lockQueriesOf(process, lostAt, end)
     .filter(
       (exchange) =>
         exchange.reply &&
@@ -155,7 +159,7 @@ const ignoredRefusal = (loss: WatchedLoss, run: RunState): Accusation | undefine
     );
   const pairsByServer = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
     [...grouped(exchanges, ({ node }) => node).values()]
-      .flatMap((ofNode) => [twoIgnoredRenewals(ofNode, loss, run) ?? []])
+      .flatMap((ofNode) => [twoIgnoredRenewals(ofNode, turn, run) ?? []])
       .filter(({ length }) => length > 0);
   // Each list has one pair of renewals for each server that refused them, or accepted them.
   const refusedPairs = pairsByServer(
@@ -167,7 +171,7 @@ const ignoredRefusal = (loss: WatchedLoss, run: RunState): Accusation | undefine
     key,
     proof: [
       ...enterLine(turn),
-      changeLine(change),
+      loss,
       ...shownQueries.map((exchange) => exchangeLine(exchange, remark)),
       ...endLine(turn),
     ],
@@ -209,17 +213,17 @@ export function* heedRefusal(
   run: RunState,
   { watched, unreported }: Losses,
 ): Generator<Accusation | undefined> {
-  for (const loss of watched) {
-    if (loss.turn.wasRefusedExtension || loss.change.by === loss.turn.process) continue;
-    yield silentRetake(loss.turn, changeLine(loss.change), run) ?? ignoredRefusal(loss, run);
-  }
-  for (const { turn, at, line, without } of unreported) {
-    if (!turn.wasRefusedExtension) {
-      yield silentRetake(
-        turn,
-        { at, line, actor: list(without), text: `${turn.key} is gone` },
-        run,
-      );
-    }
+  const losses = [
+    ...watched
+      .filter(({ turn, change }) => change.by !== turn.process)
+      .map(({ turn, change }) => ({ turn, lostAt: change.at, line: changeLine(change) })),
+    ...unreported.map(({ turn, at, line, without }) => ({
+      turn,
+      lostAt: at,
+      line: { at, line, actor: list(without), text: `${turn.key} is gone` },
+    })),
+  ];
+  for (const { turn, lostAt, line } of losses.filter((loss) => !loss.turn.wasRefusedExtension)) {
+    yield silentRetake(turn, line, run) ?? ignoredRefusal(turn, line, lostAt, run);
   }
 }

@@ -14,7 +14,7 @@ import {
   violationNamed,
 } from '../../model/failures.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
-import { type Cause, type DiagnosedOverlap, reconnectionIn } from '../cause/cause.ts';
+import { type Cause, type DiagnosedOverlap, isDiagnosed, reconnectionIn } from '../cause/cause.ts';
 import { skewBehind } from '../cause/clock-skew.ts';
 import type { Facts } from '../cause/facts.ts';
 import { areRepeatsOfCutOffWork, precautionBehind } from '../cause/precaution.ts';
@@ -150,7 +150,13 @@ const adviceOn = (
   if (hasBreach) return {};
   const ofWholeRun = precautionOfRun(mistake, checks, facts);
   if (ofWholeRun) return { precaution: ofWholeRun, advice: precautionAdvice(ofWholeRun, facts) };
-  const leadingOverlap = overlap && mistake === violationInWords(overlap) ? overlap : undefined;
+  // The overlap that the report explains may be a limit, and another one the mistake.
+  const leadingOverlap = [
+    overlap ?? [],
+    checks.flatMap(({ findings }) => findings.filter(isDiagnosed)),
+  ]
+    .flat()
+    .find((candidate) => violationInWords(candidate) === mistake);
   if (leadingOverlap && reconnectionIn(leadingOverlap.cause)) return { advice: NO_RECONNECTION };
   // The check `grant` fails if the lock was granted with a lease that was already over.
   const precaution =

@@ -3,7 +3,7 @@
  * themselves.
  */
 import { describe, expect, it } from 'vitest';
-import { Talk } from '../talk.fixture.ts';
+import { RENEWED, Talk } from '../talk.fixture.ts';
 
 /** A lock that renews, on a server that nothing watches. */
 class Probe extends Talk {
@@ -71,5 +71,36 @@ describe('a reported loss', () => {
     ['a slow reply', (probe) => probe.send('c1', 'PEXPIRE', undefined).wait(900).answer('c1', '1')],
   ])('is none after %s', (_, disturb) => {
     expect(new Probe().loss().loss(disturb).breaches).toEqual([]);
+  });
+});
+
+describe('a loss that is reported while the key is there', () => {
+  const reported = (
+    before: (talk: Talk) => unknown,
+    during: (talk: Talk) => unknown = () => {},
+  ) => {
+    const talk = new Talk();
+    before(talk);
+    during(talk.take('c1'));
+    return talk.lose('c1').breaches;
+  };
+  const nothing = () => {};
+
+  it('is a bug at once, in any run', () => {
+    expect(reported(nothing)).toEqual(['continuity:needless-loss']);
+    const longAfterFault = (talk: Talk) => talk.disconnect('c1').wait(2_000);
+    expect(reported(longAfterFault)).toEqual(['continuity:needless-loss']);
+  });
+
+  it.each<[string, (talk: Talk) => unknown]>([
+    ['its lease is half over', (talk) => talk.wait(600)],
+    ['it may have given up a renewal', (talk) => talk.send('c1', 'PEXPIRE', '1', RENEWED)],
+    ['it has lost a connection', (talk) => talk.disconnect('c1')],
+  ])('is none if %s', (_, during) => {
+    expect(reported(nothing, during)).toEqual([]);
+  });
+
+  it('is none just after a fault, of which its client may only now have learnt', () => {
+    expect(reported((talk) => talk.disconnect('c1'))).toEqual([]);
   });
 });
