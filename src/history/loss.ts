@@ -301,7 +301,7 @@ const restartOrPromotionViews = (hold: Hold, run: RunState): View[] => {
     }));
 };
 
-const readingViews = (hold: Hold, { begin, grants, faults }: RunState): View[] => {
+const readingViews = (hold: Hold, { begin, grants, faults, entries }: RunState): View[] => {
   const token = tokenOf(hold);
   if (token === undefined) return [];
   /** When each server was last seen with the token. */
@@ -316,6 +316,9 @@ const readingViews = (hold: Hold, { begin, grants, faults }: RunState): View[] =
   const presenceOf = (node: string, key: ObservedKey, at: Nanos): Presence => {
     if (key !== null && 'error' in key) return 'unknown';
     if (key?.value === token) return 'own';
+    // A lock may write another value to each server, and only a watch knows who wrote it.
+    const isOwnEntry = (entry: Entry): boolean => entry.node === node && !!entry.created.exchange;
+    if (key && entries.ofTurn(hold.turn, at).some(isOwnEntry)) return 'own';
     const lastSeenAt = seenAt.get(node);
     if (lastSeenAt === undefined) return 'absent';
     // Some locks change their value, so a new value may be the holder's too, unless a rival was
