@@ -4,7 +4,7 @@
  */
 
 import { CommanderError } from 'commander';
-import { EXIT, failureOf, RedlockChaosError } from '../model/errors.ts';
+import { EXIT, errorsIn, failureOf, messageOf, RedlockChaosError } from '../model/errors.ts';
 import type { Scenario } from '../model/scenario.ts';
 import { escapeText } from '../report/text/escape.ts';
 import { withStartOver } from '../testbed/guard/start-over.ts';
@@ -30,7 +30,8 @@ export const main = async (
   try {
     // If the guard turns out not to work with the user's program, the command runs again without it.
     await withStartOver(runCommand);
-  } catch (error) {
+  } catch (thrown) {
+    const [error, ...whileCleaningUp] = errorsIn(thrown);
     explainUnfinished(failureOf(error));
     if (error instanceof CommanderError) {
       // commander has already printed the help or its error message.
@@ -45,5 +46,6 @@ export const main = async (
       );
       process.exitCode = EXIT.infrastructure;
     }
+    for (const other of whileCleaningUp) say(`The clean-up failed too: ${messageOf(other)}`);
   }
 };

@@ -126,6 +126,15 @@ export class InternalError extends InfrastructureError {
   }
 }
 
+/**
+ * If `await using` meets further errors while it cleans up, it throws one SuppressedError that
+ * wraps them all. This unwraps them, and the one that was thrown first comes first.
+ */
+export const errorsIn = (thrown: unknown): unknown[] =>
+  thrown instanceof SuppressedError
+    ? [thrown.suppressed, thrown.error].flatMap(errorsIn)
+    : [thrown];
+
 /** Gets an internal error that has spoiled one run. The command goes on with its other runs. */
 export type OnInternalError = (error: InternalError) => void;
 
@@ -136,9 +145,10 @@ export type OnInternalError = (error: InternalError) => void;
  */
 export const reportingTo =
   (report: OnInternalError) =>
-  (error: unknown): undefined => {
+  (thrown: unknown): undefined => {
+    const [error] = errorsIn(thrown);
     if (error instanceof InternalError) report(error);
-    else if (error instanceof RedlockChaosError) throw error;
+    else if (error instanceof RedlockChaosError) throw thrown;
     else report(new InternalError(error));
   };
 

@@ -1,6 +1,6 @@
 /** Lets a guard end all runs of a command, such as `test`, and have that command begin again. */
 
-import { BypassError } from '../../model/errors.ts';
+import { BypassError, errorsIn } from '../../model/errors.ts';
 
 export class StartOverError extends BypassError {
   /** Removes the cause of this error, or throws. It is called when all runs have ended. */
@@ -11,15 +11,6 @@ export class StartOverError extends BypassError {
     this.prepare = prepare;
   }
 }
-
-/**
- * If `await using` meets a second error while it cleans up, it throws one SuppressedError that
- * wraps both.
- */
-const errorsIn = (thrown: unknown): unknown[] =>
-  thrown instanceof Error && 'suppressed' in thrown && 'error' in thrown
-    ? [thrown.suppressed, thrown.error].flatMap(errorsIn)
-    : [thrown];
 
 /** Runs the command, and runs it again after each StartOverError. */
 export const withStartOver = async <T>(command: () => Promise<T>): Promise<T> => {
