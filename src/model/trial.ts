@@ -78,10 +78,7 @@ export type TrialLength = (typeof TRIAL_LENGTHS)[number] | Millis;
  */
 export const PROBES = ['release', 'health', 'takeover', 'names', 'readers'] as const;
 
-/**
- * The rounds of the probes, as the history names them. `fresh-takeover` and `one-name` are control
- * experiments, with which the other rounds are compared.
- */
+/** The rounds of the probes, as the history names them. No rule of the judge depends on them. */
 export const ROUNDS = [
   'release',
   'health',

@@ -11,10 +11,7 @@ export interface ProbeStage extends TrialStage {
   readonly clock: Clock;
   readonly contenders: ContenderControl;
   readonly turns: Turns;
-  /**
-   * Writes into the history that a round of the experiment begins. The rounds are compared when the
-   * run is judged.
-   */
+  /** Writes into the history that a round of the experiment begins, for those who read it. */
   readonly begin: (round: RoundKind) => void;
   readonly kill: Kill;
 }

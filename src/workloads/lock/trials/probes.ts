@@ -3,8 +3,7 @@
  * example, the probe `release` lets one contender release the lock, and checks that another can
  * then take it.
  *
- * A probe only directs the contenders, and `begin` marks each of its rounds in the history, which
- * is judged later.
+ * A probe only directs the contenders. The judge reads its run like any other.
  *
  * Both `cast.take` and `aftermath.take` let a contender enter. The first returns whether it did so
  * in time, and the second throws if not.
