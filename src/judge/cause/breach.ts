@@ -5,7 +5,6 @@
  */
 
 import type { Hold } from '../../history/hold.ts';
-import type { Turns } from '../../history/turns.ts';
 import type { Breach } from '../../model/duty.ts';
 import { BREACHES } from '../../model/failures.ts';
 import type { Finding } from '../../model/verdict.ts';
@@ -18,12 +17,7 @@ export const isUngranted = ({ name }: Breach): boolean =>
  * Whether this breach ended the lock of `hold` before `next` began. The last of a breach's
  * contenders is the one that it harmed.
  */
-const endedLockOf = (
-  hold: Hold,
-  next: Hold,
-  { breach, contenders }: Finding,
-  _turns: Turns,
-): boolean => {
+const endedLockOf = (hold: Hold, next: Hold, { breach, contenders }: Finding): boolean => {
   const { asker, isInferred, from } = hold.turn;
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
   // The proof of this breach is a shutdown signal and the end of the lock, so it may have no faulty
@@ -43,12 +37,11 @@ const endedLockOf = (
 export const breachBehind = (
   { overlap: { inside, entering } }: OverlapFinding,
   breaches: readonly Finding[],
-  turns: Turns,
 ): Finding | undefined =>
   breaches.find((finding) => {
     if (!finding.breach || finding.key !== inside.turn.key) return false;
     const holds = [inside, entering];
     return isUngranted(finding.breach)
       ? holds.some(({ enterLine }) => finding.lines.includes(enterLine))
-      : holds.some((hold) => endedLockOf(hold, entering, finding, turns));
+      : holds.some((hold) => endedLockOf(hold, entering, finding));
   });

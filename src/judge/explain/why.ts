@@ -111,8 +111,8 @@ export const explainOverlap = (
   narrator: Narrator,
 ): Explanation => {
   const { checks } = judged;
-  const { turns, begin, contract } = narrator.facts.run;
-  const causingBreach = breachBehind(overlap, breachesOf(checks), turns);
+  const { begin, contract } = narrator.facts.run;
+  const causingBreach = breachBehind(overlap, breachesOf(checks));
   const account = accountOf(overlap, causingBreach, judged, narrator);
   const { before, after, main } = otherFindingsOf(overlap, causingBreach, judged);
   const dataSentences = describeTestData(overlap, checks, begin);

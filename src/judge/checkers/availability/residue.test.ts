@@ -45,7 +45,7 @@ describe('residue', () => {
     );
     expect(result).toMatchObject({ verdict: 'fail', values: { left: 2, withoutTtl: 0 } });
     expect(result.findings[0]?.text).toMatch(
-      /^lock:orders on redis-1 was still there 6\d\d ms after c1 had finished its release\.$/,
+      /^lock:orders on redis-1 was still there 6\d\d ms after c1 had finished with the lock\.$/,
     );
   });
 

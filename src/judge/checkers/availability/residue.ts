@@ -82,7 +82,7 @@ const faultOf = (leftover: Leftover, run: RunState): string | undefined => {
   const left = `${entry.created.key} ${placeOf(entry)}`;
   const hasDied = turns.some(({ died }) => died);
   if (!hasDied && !wasHindered(leftover, run)) {
-    const end = turns.some(wasHeld) ? 'its release' : 'a failed attempt';
+    const end = turns.some(wasHeld) ? 'with the lock' : 'a failed attempt';
     const after =
       entry.owner === undefined
         ? 'the last attempt that may have set it. No instance was granted it'
