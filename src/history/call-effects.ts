@@ -9,7 +9,8 @@ import { coversKey } from '../model/data-names.ts';
 import { grouped } from '../model/grouped.ts';
 import type { Nanos } from '../model/time.ts';
 import { WORK_NODE } from '../model/work-route.ts';
-import { type CallLock, deletesKeys, hasSucceeded, locksIn, useOf } from './call-queries.ts';
+import { deletesKeys, hasSucceeded, useOf } from './call-queries.ts';
+import { type LockUse, locksIn } from './lock-uses.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
@@ -89,7 +90,7 @@ export const transactionOf = (query: Exchange, sent: readonly Exchange[]): Excha
   sent.filter((other) => shareTransaction(other, query));
 
 /** A client of ZooKeeper creates the znodes above its lock if they may be missing. */
-const createsParentOf = ({ traits, keys: [path] = [] }: Exchange, { key }: CallLock): boolean =>
+const createsParentOf = ({ traits, keys: [path] = [] }: Exchange, { key }: LockUse): boolean =>
   traits.verb === 'create' && `${key}/`.startsWith(`${path}/`);
 
 export const lockQueriesIn = (queries: readonly Exchange[]): Exchange[] =>

@@ -214,7 +214,7 @@ export class FailoverRecord {
     const roundsBefore = comeback?.roundCount;
     this.#seeCount(event, line);
     if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
-    if (event.type === 'change' && this.#calmUntil === NEVER) this.locks.see(event);
+    if (event.type === 'change' && this.#calmUntil === NEVER) this.locks.see(event, line);
     if (event.type === 'reply') this.#seeReply(event, line, comeback);
     if (event.type === 'connection' && event.state === 'closed') this.#seeClosing(event);
     this.#showKeys(event);

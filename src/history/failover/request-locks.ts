@@ -8,6 +8,7 @@ import type { EventOf } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
+import { changesOf, locksIn } from '../lock-uses.ts';
 import type { TimeSpan } from '../time-span.ts';
 import type { Exchange, Traffic } from '../traffic.ts';
 import type { Calm } from './routine.ts';
@@ -108,11 +109,6 @@ const blockadesOf = (key: string, commands: readonly Exchange[], lock: RequestLo
 
 export class RequestLocks {
   readonly #traffic: Traffic;
-  /** By key, while it exists. */
-  readonly #holds = new Map<string, { acquire: Exchange; lease: Millis | undefined }>();
-  /** By the command that creates the key. */
-  readonly #candidates = new Map<string, RequestLock>();
-  readonly #releasedKeys = new Set<string>();
   #all: readonly RequestLock[] = [];
 
   constructor(traffic: Traffic) {
@@ -125,34 +121,26 @@ export class RequestLocks {
   }
 
   /** Call it with each change before the fault. */
-  see({ key, what, request, ttl, replicated }: EventOf<'change'>): void {
-    if (replicated) return;
-    const command = this.#traffic.exchange(request);
-    const hold = this.#holds.get(key);
-    if (what === 'created' && command && keyOf(command) === key) {
-      this.#holds.set(key, { acquire: command, lease: ttl });
-    } else if (hold && what === 'deleted' && command && keyOf(command) === key) {
-      this.#noteRelease(key, hold.acquire, command, hold.lease);
-      this.#holds.delete(key);
-    } else if (hold) {
-      hold.lease = ttl ?? hold.lease;
-    }
-  }
-
-  #noteRelease(key: string, acquire: Exchange, release: Exchange, lease: Millis | undefined): void {
-    const mayRefuse = acquire.traits.takesLock === 'key' || acquire.traits.use === 'unknown';
-    if (!mayRefuse || isLike(acquire, release)) return;
-    const { id } = sightingOfKey(acquire);
-    const known = this.#candidates.get(id);
-    const isShared = known?.isShared === true || this.#releasedKeys.has(key);
-    this.#releasedKeys.add(key);
-    // The history has only a sample of the changes, so this hold may lack the one with its lease.
-    const knownLease = known?.lease ?? Number.POSITIVE_INFINITY;
-    this.#candidates.set(id, { acquire, release, lease: lease ?? knownLease, isShared });
+  see(change: EventOf<'change'>, line: number): void {
+    const exchange = this.#traffic.exchange(change.request);
+    exchange?.changes.push({ ...change, line, exchange, earliestAt: exchange.at });
   }
 
   learn(calm: Calm): void {
-    this.#all = [...this.#candidates.values()].filter((lock) => isUsuallyReleased(lock, calm));
+    // The history has only a sample of the changes, so a use may lack its release or its lease.
+    const uses = locksIn(this.#traffic.all).flatMap(({ acquire, release, key, lease }) => {
+      const isSeen = release && changesOf(release, key).length > 0 && !isLike(acquire, release);
+      return isSeen && !acquire.traits.isOnPaths && keyOf(acquire) === key
+        ? { acquire, release, lease }
+        : [];
+    });
+    this.#all = [...grouped(uses, ({ acquire }) => sightingOfKey(acquire).id).values()]
+      .map((alike) => ({
+        ...(alike.at(-1) ?? alike[0]),
+        lease: alike.findLast(({ lease }) => lease)?.lease ?? Number.POSITIVE_INFINITY,
+        isShared: new Set(alike.map(({ acquire }) => keyOf(acquire))).size < alike.length,
+      }))
+      .filter((lock) => isUsuallyReleased(lock, calm));
   }
 
   /** Whether one of the locks has refused this request. */

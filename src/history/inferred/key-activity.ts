@@ -1,9 +1,9 @@
 /** Groups the queries, entries and holds of an application by process and by lock key. */
 
-import { namesKey } from '../../model/conversation.ts';
 import type { RunSubject } from '../../model/run-subject.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Entries, Entry } from '../entries.ts';
+import { keysAmong } from '../lock-uses.ts';
 import { countBefore } from '../span-index.ts';
 import { NEVER } from '../time-span.ts';
 import type { Exchange, Traffic } from '../traffic.ts';
@@ -27,19 +27,10 @@ export interface Evidence {
   readonly traffic: Traffic;
 }
 
-/**
- * The `known` keys that a query has changed or names. It may name a key in full, by a beginning
- * that ends in `…`, or by a place in the key's queue, such as `/orders/lock-0001`.
- */
+/** The `known` keys of a query. It may name a place in a key's queue, such as `/orders/lock-0001`. */
 const keysOf = (query: Exchange, known: ReadonlySet<string>): Set<string> => {
-  const named = (query.keys ?? []).flatMap((name) =>
-    name.endsWith('…')
-      ? [...known].filter((key) => namesKey(query, key))
-      : [name, name.replace(/\/[^/]*$/, '')],
-  );
-  return new Set(
-    [...named, ...query.changes.map(({ key }) => key)].filter((key) => known.has(key)),
-  );
+  const queues = new Set(query.keys?.map((name) => name.replace(/\/[^/]*$/, '')));
+  return keysAmong(known, query).union(queues.intersection(known));
 };
 
 /** One activity for each process and key. `serverKeys` has the key on the servers for each hold. */

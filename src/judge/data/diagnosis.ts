@@ -3,7 +3,8 @@
  * recorded queries prove one.
  */
 
-import { namesPath, useOf } from '../../history/call-queries.ts';
+import { useOf } from '../../history/call-queries.ts';
+import { namesPath } from '../../history/lock-uses.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { namesKey } from '../../model/conversation.ts';

@@ -5,7 +5,8 @@
  */
 
 import { doneAt, effectOf, targetOf } from '../../history/call-effects.ts';
-import { hasSucceeded, locksIn, useOf } from '../../history/call-queries.ts';
+import { hasSucceeded, useOf } from '../../history/call-queries.ts';
+import { locksIn } from '../../history/lock-uses.ts';
 import { type Exchange, serverOf } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
 import type { Interleaving } from './interleaving.ts';

@@ -1,7 +1,7 @@
 /** The remedies that depend on the kind of lock, in the words of the server that has it. */
 
 import { lastingWrites } from '../../history/call-effects.ts';
-import { type CallLock, locksIn } from '../../history/call-queries.ts';
+import { type LockUse, locksIn } from '../../history/lock-uses.ts';
 import type { Exchange } from '../../history/traffic.ts';
 
 interface Token {
@@ -52,7 +52,7 @@ export const lateTokenAdvice = (topology: string): string => {
 export const USE_TRANSACTION_LOCK =
   'Take it with pg_advisory_xact_lock, in the same transaction as the read and the write.';
 
-export const sessionLocksIn = (call: readonly Exchange[]): CallLock[] =>
+export const sessionLocksIn = (call: readonly Exchange[]): LockUse[] =>
   locksIn(call).filter(({ acquire }) => acquire.traits.takesLock === 'session');
 
 /** Undefined unless the call has written on another connection than that of its advisory lock. */

@@ -12,7 +12,8 @@ import {
   touches,
   writesCache,
 } from '../../history/call-effects.ts';
-import { hasSucceeded, locksIn, signatureOf, useOf, usesRows } from '../../history/call-queries.ts';
+import { hasSucceeded, signatureOf, useOf, usesRows } from '../../history/call-queries.ts';
+import { locksIn } from '../../history/lock-uses.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';

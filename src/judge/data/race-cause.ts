@@ -13,7 +13,8 @@ import {
   touches,
   transactionOf,
 } from '../../history/call-effects.ts';
-import { locksIn, locksRows, useOf } from '../../history/call-queries.ts';
+import { locksRows, useOf } from '../../history/call-queries.ts';
+import { locksIn } from '../../history/lock-uses.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { RaceCause } from '../../model/data.ts';

@@ -5,7 +5,7 @@
  */
 
 import { doneAt } from '../../history/call-effects.ts';
-import type { CallLock } from '../../history/call-queries.ts';
+import type { LockUse } from '../../history/lock-uses.ts';
 import { arrangementOf } from '../../model/topology.ts';
 import type { Diagnosis, Remark } from './call-mistake.ts';
 import type { Interleaving } from './interleaving.ts';
@@ -14,7 +14,7 @@ import { staleWriteIn } from './stale-write.ts';
 
 const ADVICE = `This advisory lock belongs to a session of PostgreSQL. In transaction mode, PgBouncer lends that session to other clients between transactions, so they get the lock too. ${USE_TRANSACTION_LOCK}`;
 
-const isGrantedDuring = ({ acquire }: CallLock, earlier: CallLock): boolean =>
+const isGrantedDuring = ({ acquire }: LockUse, earlier: LockUse): boolean =>
   acquire.shape === earlier.acquire.shape &&
   doneAt(earlier.acquire) < doneAt(acquire) &&
   doneAt(acquire) < (earlier.release ? doneAt(earlier.release) : Number.POSITIVE_INFINITY);

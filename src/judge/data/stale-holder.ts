@@ -1,6 +1,6 @@
 /** Explains a trial in which the first call went on after its lock had ended. */
 
-import { type CallLock, grantOf, locksIn } from '../../history/call-queries.ts';
+import { grantOf, type LockUse, locksIn } from '../../history/lock-uses.ts';
 import { type Change, type Exchange, serverOf } from '../../history/traffic.ts';
 import { isServerFault } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
@@ -125,7 +125,7 @@ const remarksOnGrants = (
     const { key, acquire } = second;
     const createsKey = ({ changes }: Exchange): boolean =>
       changes.some((change) => change.key === key && change.what === 'created');
-    const isSameLock = (lock: CallLock): boolean =>
+    const isSameLock = (lock: LockUse): boolean =>
       lock.key === key && lock.acquire.shape === acquire.shape;
     const earlier = first.find(createsKey) ?? locksIn(first).find(isSameLock)?.acquire;
     return earlier && grantOf(second, rival) ? { earlier, second, key } : [];

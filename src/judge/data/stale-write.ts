@@ -13,7 +13,8 @@ import {
   targetOf,
   touches,
 } from '../../history/call-effects.ts';
-import { locksIn, useOf } from '../../history/call-queries.ts';
+import { useOf } from '../../history/call-queries.ts';
+import { locksIn } from '../../history/lock-uses.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { Remark } from './call-mistake.ts';
 import { remedyOf, type StaleRead } from './choose-remedy.ts';

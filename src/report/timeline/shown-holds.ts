@@ -5,9 +5,10 @@
  */
 
 import { doneAt } from '../../history/call-effects.ts';
-import { type CallLock, isWork, locksIn } from '../../history/call-queries.ts';
+import { isWork } from '../../history/call-queries.ts';
 import { type Entry, grantedAt } from '../../history/entries.ts';
 import type { Hold } from '../../history/hold.ts';
+import { type LockUse, locksIn } from '../../history/lock-uses.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -127,7 +128,7 @@ export const holdsAround = (finding: Finding, window: TimeSpan, run: RunState): 
 
 /** An advisory lock ends with its release, its transaction or its connection. */
 const holdOfAdvisoryLock = (
-  lock: CallLock,
+  lock: LockUse,
   { to: until, answeredLate }: TrialOfHolds,
   { traffic }: RunState,
 ): ShownHold => {
@@ -164,7 +165,7 @@ const mayTakeLock = (profile: CallProfile): boolean =>
  */
 const endOfWork = (
   { holder, key, from }: ShownHold,
-  locks: readonly CallLock[],
+  locks: readonly LockUse[],
   { requests }: TrialOfHolds,
   { traffic, turns }: RunState,
 ): Nanos => {
@@ -192,7 +193,7 @@ export const holdsInTrial = (
   run: RunState,
 ): ShownHold[] => {
   if (profile && !mayTakeLock(profile)) return [];
-  const locksSince = (from: Nanos): CallLock[] =>
+  const locksSince = (from: Nanos): LockUse[] =>
     run.begin.contenders.flatMap((instance) =>
       locksIn(run.traffic.sentBy(instance, from, trial.to).slice(-QUERIES_SEARCHED)),
     );

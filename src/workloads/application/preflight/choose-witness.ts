@@ -25,7 +25,7 @@ import {
   type KeyFamily,
   keyUsesIn,
   looksLikeLock,
-} from './key-uses.ts';
+} from './key-families.ts';
 import { type SeenLog, seenLogOf } from './seen-log.ts';
 import { needsWitness, whichLock, wrongName } from './service-refusals.ts';
 import {
@@ -57,7 +57,7 @@ export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => 
   if (bed.hasCalls) return true;
   const { asks: printsTry } = await bed.contenders.traits(FIRST_INSTANCE);
   if (printsTry) return false;
-  if (keyUsesIn(bed.events).filter(looksLikeLock).length > 1) return true;
+  if (keyUsesIn(bed.run.traffic.all).filter(looksLikeLock).length > 1) return true;
   const lines = bed.linesOf(FIRST_INSTANCE).slice(-MOST_LINES);
   // Only the number of holds matters here, so the lines need no real time of reading (`wall`).
   const log = await seenLogOf(
@@ -119,7 +119,9 @@ const isReleasedByOtherInstance = async (
   if (!uses.every(changesConnection)) return false;
   await bed.startInstance(SECOND_INSTANCE);
   const usesSince = (since: number) =>
-    familyMatching(pattern, keyUsesIn(bed.events, pattern)).uses.filter(({ from }) => from > since);
+    familyMatching(pattern, keyUsesIn(bed.run.traffic.all, pattern)).uses.filter(
+      ({ from }) => from > since,
+    );
   const joined = await bed.next(
     'a second instance',
     (event) => event.type === 'request' && event.by !== FIRST_INSTANCE,

@@ -13,9 +13,9 @@ import { belongsToSession, keyInWords, lockNameOf } from '../../../model/postgre
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { AGREEING_SHARE } from './confirm-candidate.ts';
+import { commonPatternOf } from './key-families.ts';
 import { guardsWork } from './key-guards-work.ts';
 import { type Candidate, firstExpiryOf, isContested, keysByWorkOf } from './lock-candidates.ts';
-import { commonPatternOf } from './lock-forms.ts';
 
 export interface SeenLock {
   readonly lock: FoundLock;

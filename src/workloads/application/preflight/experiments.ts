@@ -222,7 +222,7 @@ export class ApplicationExperiments {
   async #withSeenLock(results: ExperimentResults): Promise<ExperimentResults> {
     const { bed, options } = this.#options;
     await bed.catchUp();
-    return { ...results, seenLock: findLock(bed.history.watch.run, { pattern: options.key }) };
+    return { ...results, seenLock: findLock(bed.run, { pattern: options.key }) };
   }
 
   async #nextEnter(
@@ -307,7 +307,7 @@ export class ApplicationExperiments {
     const limit =
       Math.max(takeoverLimitOf(askedTtl), timeIn('--job-deadline', options.jobDeadline) ?? 0) +
       intervalOf(before);
-    const expiresInTime = bed.history.watch.run.entries
+    const expiresInTime = bed.run.entries
       .ofProcess(instanceOf(victim), bed.now)
       .some((entry) => expiryOf(entry) < victim.at + millisToNanos(limit));
     const isResultPredictable =
@@ -375,7 +375,7 @@ export class ApplicationExperiments {
     const resultsWith = (longWork: LongWork | undefined): Promise<ExperimentResults> =>
       this.#withSeenLock({ ...before, longWork });
     if (!holder) return resultsWith(undefined);
-    const { traffic, entries } = bed.history.watch.run;
+    const { traffic, entries } = bed.run;
     const keptLock = (): LongWork => ({
       wasSilent: traffic.sentBy(instanceOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0,
     });

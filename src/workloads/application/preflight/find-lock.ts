@@ -24,8 +24,8 @@ import {
   candidatesIn,
   firstExpiryOf,
   isContested,
+  isLockEntry,
   isNamedAfterWork,
-  isTakenAsLock,
   keysByWorkOf,
   overlaps,
 } from './lock-candidates.ts';
@@ -40,7 +40,7 @@ const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
   const hasEnd = firstExpiryOf(sighting.entry) !== undefined || ended?.what === 'deleted';
   // `created.entry` is set for a field or a member, and `adds` marks a write such as INCR or RPUSH.
   const isPlainKey = created.entry === undefined && !created.adds;
-  return isTakenAsLock(sighting) || (isPlainKey && hasEnd && isContested(sighting, run));
+  return isLockEntry(sighting) || (isPlainKey && hasEnd && isContested(sighting, run));
 };
 
 /**
@@ -60,7 +60,7 @@ const isRecordOfJobs = (candidate: Candidate): boolean => {
   const isLeased = ({ hold, entry }: Sighting): boolean =>
     entry.created.ephemeral === true || (firstExpiryOf(entry)?.earliestAt ?? NEVER) < hold.to;
   const isGivenBack =
-    sightings.every(isTakenAsLock) && sightings.some(({ entry }) => releaseOf(entry));
+    sightings.every(isLockEntry) && sightings.some(({ entry }) => releaseOf(entry));
   const hasKeyPerHold =
     new Set(keysByWorkOf(candidate).values()).size > Math.max(2, sightings.length / 2);
   const areMostUnleased = 2 * sightings.filter(isLeased).length < sightings.length;
@@ -74,7 +74,7 @@ const isRecordOfJobs = (candidate: Candidate): boolean => {
 const scoresOf = (candidate: Candidate, run: RunState): number[] => {
   const { sightings } = candidate;
   return [
-    Number(sightings.some(isTakenAsLock)),
+    Number(sightings.some(isLockEntry)),
     // Rivals ask for the lock itself, but never get as far as a marker that is set under it.
     Number(
       sightings.some((sighting) => isReleasedOrRenewed(sighting) && isContested(sighting, run)),
@@ -97,7 +97,7 @@ const compareScores = (a: readonly number[], b: readonly number[]): number =>
 
 /** Whether a dead instance still has some lock, which need not be that of its work. */
 export const hasLeftLock = (instance: string, { entries }: RunState): boolean =>
-  entries.open.some((entry) => entry.owner === instance && isTakenAsLock({ entry }));
+  entries.open.some((entry) => entry.owner === instance && isLockEntry({ entry }));
 
 /**
  * Whether the key is used as a lock is, and has failed: each holder takes it for one piece of work,

@@ -6,6 +6,7 @@
  */
 
 import type { Entry } from '../../../history/entries.ts';
+import { isTakenAsLock } from '../../../history/lock-uses.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Change } from '../../../history/traffic.ts';
 import type { HeldTurn } from '../../../history/turn.ts';
@@ -14,7 +15,6 @@ import { namingsIn } from '../../../model/job-lock.ts';
 import { matchesPattern } from '../../../model/service.ts';
 import { BUSY_DELAY, OUTPUT_DELAY, RECORDING_LAG } from '../../../model/tolerances.ts';
 import { rivalQueriesFor, type Sighting } from './key-guards-work.ts';
-import { mayExclude } from './lock-forms.ts';
 
 export interface Candidate {
   readonly sightings: readonly Sighting[];
@@ -112,7 +112,7 @@ const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined 
       [];
     // Of a key's entries, one stands for all: it may have several fields, or be on several servers.
     return [...grouped(ofKey, ({ hold }) => hold).values()].flatMap(
-      (ofHold) => ofHold.find(isTakenAsLock) ?? ofHold[0],
+      (ofHold) => ofHold.find(isLockEntry) ?? ofHold[0],
     );
   });
   return chosen.every(({ length }) => length > 0) ? chosen.flat() : undefined;
@@ -154,9 +154,11 @@ export const firstExpiryOf = ({ created, updates }: Entry): Change | undefined =
  * Whether the entry was created as a lock is: under a condition, or in a session. A cache or a
  * status is not.
  */
-export const isTakenAsLock = ({ entry }: Pick<Sighting, 'entry'>): boolean =>
-  entry.created.ephemeral === true ||
-  mayExclude(entry.created.exchange?.shape ?? '', firstExpiryOf(entry) !== undefined);
+export const isLockEntry = ({ entry }: Pick<Sighting, 'entry'>): boolean => {
+  const { ephemeral, exchange } = entry.created;
+  const hasLease = firstExpiryOf(entry) !== undefined;
+  return ephemeral === true || (exchange !== undefined && isTakenAsLock(exchange, hasLease));
+};
 
 /** Only the keys that match `pattern` are considered. */
 export const candidatesIn = (run: RunState, pattern: string, trustsNames: boolean): Candidate[] => {

@@ -153,7 +153,7 @@ const findLockAfter = async (
   const { bed, on: topology, options, contract } = context;
   const next = await awaitHoldAfter(context, since);
   await bed.catchUp();
-  const lock = findLock(bed.history.watch.run, {
+  const lock = findLock(bed.run, {
     pattern: options.key,
     isAlone: true,
     // Only one instance is running, so no rival can confirm a key. On Redis, a key that is named

@@ -38,7 +38,7 @@ export class RowScout implements Disposable {
       // A job that never comes again has no later hold that could confirm its lock.
       const recurs =
         event.type === 'enter' &&
-        bed.history.watch.run.turns.held.filter(({ key }) => key === event.key).length > 1;
+        bed.run.turns.held.filter(({ key }) => key === event.key).length > 1;
       if (recurs) void this.look(event);
     });
   }

@@ -7,7 +7,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { LISTEN, type ServiceOptions } from '../../../model/service.ts';
 import type { SeenCall } from '../../../testbed/work-address/call-route.ts';
-import type { KeyFamily } from './key-uses.ts';
+import type { KeyFamily } from './key-families.ts';
 import type { SeenLog } from './seen-log.ts';
 
 const LOAD_HINT = `If it is a web service, give \`test\` a request that changes data, such as --request 'POST /orders'. To send it requests from a command of your own, let it listen on ${LISTEN}, and add --load 'curl -X POST http://127.0.0.1:${LISTEN}/orders'.`;

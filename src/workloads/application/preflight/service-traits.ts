@@ -26,14 +26,17 @@ import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../
 import {
   busiestOf,
   familyMatching,
+  isRenewed,
   type KeyFamily,
   type KeyUse,
   keyFamiliesOf,
   looksLikeLock,
+  mayBeShared,
   mostAtOnce,
+  releaseShapesOf,
   timeHeld,
   usualHoldOf,
-} from './key-uses.ts';
+} from './key-families.ts';
 import type { SeenLog } from './seen-log.ts';
 
 /** A key that was held this often counts as recurring. */
@@ -148,7 +151,7 @@ export const whyHoldsAreUnseen = (
   { pattern, uses }: KeyFamily,
   { service }: LockTraits,
 ): string | undefined => {
-  if (uses.some(({ mayBeShared }) => mayBeShared)) {
+  if (uses.some(mayBeShared)) {
     return `keeps ${pattern} as a semaphore or a read-write lock does, and requests do not show how many may hold it`;
   }
   const showsEnd = service?.log !== undefined || (service?.locks?.releases.length ?? 0) > 0;
@@ -185,7 +188,7 @@ export const serviceOnRedis = (
 ): LockTraits => {
   const { pattern, uses } = family;
   const log = logOf(family, seenLog);
-  const releases = [...new Set(uses.flatMap((use) => use.releases.map(({ shape }) => shape)))];
+  const releases = [...new Set(uses.flatMap(releaseShapesOf))];
   const acquires = [...new Set(uses.map(({ acquire }) => acquire.shape))];
   // If one shape both acquires and releases, a later run could not tell the two apart.
   const showsReleases = releases.length > 0 && !releases.some((shape) => acquires.includes(shape));
@@ -210,7 +213,7 @@ export const serviceOnRedis = (
       log?.outlastsRelease ? (seenLog?.usualHold ?? 0) : 0,
     ),
     ...leaseOf(family),
-    ...(uses.some(({ isRenewed }) => isRenewed) && { renews: true }),
+    ...(uses.some(isRenewed) && { renews: true }),
     ...(isQueue && { isQueue }),
     // What later runs record on the servers. The tenure `work` means a release after each piece of
     // work.

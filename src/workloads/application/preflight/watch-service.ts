@@ -22,7 +22,7 @@ import {
   keyFamiliesOf,
   keyUsesIn,
   looksLikeLock,
-} from './key-uses.ts';
+} from './key-families.ts';
 import { type SeenLog, seenLogOf, type TimedLine } from './seen-log.ts';
 import { noHoldSeen, type Observation, whichCall } from './service-refusals.ts';
 import { chooseKeyFamily, hasSeenEnough, otherLockFamiliesOf } from './service-traits.ts';
@@ -335,7 +335,7 @@ const mayBeHousekeeping = (
 const readHolds = async (context: ServiceContext, output: Output) => {
   const { bed, on, options } = context;
   const startedAt = bed.now;
-  const uses = hasAbility(on, 'redis') ? keyUsesIn(bed.events, options.key) : [];
+  const uses = hasAbility(on, 'redis') ? keyUsesIn(bed.run.traffic.all, options.key) : [];
   const log = await seenLogOf(output.lines, options);
   const readTime = nanosToMillis(bed.now - startedAt);
   return {

@@ -1,6 +1,7 @@
 /** Plays the trial that takes its lock from a background loop. */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
+import { isGrant } from '../../../history/lock-uses.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../model/data.ts';
 import type { LeaderLock } from '../../../model/interrupted-writes.ts';
@@ -21,7 +22,6 @@ import {
 import { LaggingFailover } from '../lost-writes/lagging-failover.ts';
 import { repeatedTablesIn } from '../serial/stored-work.ts';
 import type { Round } from '../trials/round.ts';
-import { isGrant } from './learn-leader-lock.ts';
 
 /** An instance may ask for the lock only twice a minute. */
 const ELECTION_LIMIT: Millis = 35_000;

@@ -1,6 +1,6 @@
 /** Finds the lock under which a background loop does the work of a request. */
 
-import { deletesKeys, hasSucceeded, useOf } from '../../../history/call-queries.ts';
+import { grantsIn } from '../../../history/lock-uses.ts';
 import { type Exchange, serverOf } from '../../../history/traffic.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import { grouped } from '../../../model/grouped.ts';
@@ -10,28 +10,14 @@ import { WORK_NODE } from '../../../model/work-route.ts';
 
 const hasKey = ({ keys = [] }: Exchange): boolean => keys.length > 0;
 
-const isScriptOnOneKey = (query: Exchange): boolean =>
-  useOf(query) === 'unknown' && query.keys?.length === 1;
+/**
+ * The trial can take an advisory lock or a key of Redis from its holder. A script with several keys
+ * is more likely to be that of a queue.
+ */
+const mayElectLeader = ({ traits, keys = [] }: Exchange): boolean =>
+  traits.takesLock === 'session' || (!traits.isOnPaths && keys.length === 1);
 
-const asksForLock = (query: Exchange): boolean =>
-  query.traits.takesLock === 'session' ||
-  query.traits.takesLock === 'key' ||
-  isScriptOnOneKey(query);
-
-/** The reply of a script does not say what it has done, but the server reports its new key. */
-export const isGrant = (query: Exchange): boolean =>
-  query.traits.takesLock
-    ? hasSucceeded(query)
-    : query.changes.some(({ what }) => what === 'created');
-
-const releases = (query: Exchange, grant: Exchange): boolean => {
-  const [key] = grant.keys ?? [];
-  if (query.by !== grant.by || query.line < grant.line) return false;
-  if (key === undefined)
-    return query.traits.releasesLock === true && query.connection === grant.connection;
-  const hasDeleted = deletesKeys(query) || query.changes.some(({ what }) => what === 'deleted');
-  return hasDeleted && query.keys?.includes(key) === true;
-};
+const lockAskedBy = (query: Exchange): string => `${serverOf(query)} ${query.shape} ${query.keys}`;
 
 const isFirstWriteOfWork = ({ role, isQueue, isFirstOnly, isShared, node }: CallQuery): boolean =>
   (role === 'statement' || role === 'write' || role === 'command') &&
@@ -56,31 +42,28 @@ export const leaderLockIn = (
         shape === query.shape &&
         (!hasKey(query) || touches.includes(keyFamilyOf(query))),
     );
-  const attempts = sent.filter((query) => asksForLock(query) && !isOfRequest(query));
-  const locks = grouped(attempts, (query) => `${serverOf(query)} ${query.shape} ${query.keys}`);
-  for (const ofLock of locks.values()) {
-    const grants = ofLock.filter(isGrant);
-    const [first] = grants;
-    if (!first || ofLock.every(({ by }) => by === first.by)) continue;
-    const releaseOf = (grant: Exchange) => sent.find((query) => releases(query, grant));
+  const grants = grantsIn(sent).filter(
+    ({ acquire }) => mayElectLeader(acquire) && !isOfRequest(acquire),
+  );
+  for (const [lock, uses] of grouped(grants, ({ acquire }) => lockAskedBy(acquire))) {
+    const [{ acquire: first, lease, release }] = uses;
+    if (!sent.some((query) => query.by !== first.by && lockAskedBy(query) === lock)) continue;
     const isUnderLock = (write: Exchange): boolean => {
-      const grant = grants.findLast(({ line }) => line < write.line);
-      if (grant?.by !== write.by) return false;
-      const release = releaseOf(grant);
-      return release ? release.line > write.line : hasKey(grant) || isOpen(grant);
+      const use = uses.findLast(({ acquire }) => acquire.line < write.line);
+      if (use?.acquire.by !== write.by) return false;
+      return use.release ? use.release.line > write.line : hasKey(first) || isOpen(use.acquire);
     };
     const write = places.findIndex((place) => {
       const writes = sent.filter(({ shape }) => shape === place.shape);
       return isFirstWriteOfWork(place) && writes.length > 0 && writes.every(isUnderLock);
     });
     if (write === -1) continue;
-    const lease = first.changes.findLast(({ ttl }) => ttl !== undefined)?.ttl;
     return {
       node: serverOf(first),
       shape: first.shape,
       ...(hasKey(first) && { key: keyFamilyOf(first) }),
       ...(lease !== undefined && { lease }),
-      ...(releaseOf(first) && { isPerRound: true }),
+      ...(release && { isPerRound: true }),
       write,
     };
   }

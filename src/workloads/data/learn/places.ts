@@ -16,14 +16,8 @@ import {
   touches,
   writesCache,
 } from '../../../history/call-effects.ts';
-import {
-  isSql,
-  isUnderLock,
-  locksIn,
-  signatureOf,
-  useOf,
-  usesRows,
-} from '../../../history/call-queries.ts';
+import { isSql, signatureOf, useOf, usesRows } from '../../../history/call-queries.ts';
+import { isUnderLock, locksIn } from '../../../history/lock-uses.ts';
 import { type Exchange, serverOf } from '../../../history/traffic.ts';
 import { sessionOf } from '../../../model/conversation.ts';
 import type { CallProfile, CallQuery, QueryPurpose } from '../../../model/data.ts';

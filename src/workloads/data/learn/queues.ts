@@ -7,7 +7,8 @@
 
 import { withoutBackground } from '../../../history/background.ts';
 import { lastingWrites, mayWrite, transactionOf } from '../../../history/call-effects.ts';
-import { isWork, locksIn, usesRows } from '../../../history/call-queries.ts';
+import { isWork, usesRows } from '../../../history/call-queries.ts';
+import { locksIn } from '../../../history/lock-uses.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';

@@ -5,10 +5,11 @@
  */
 
 import { lastingWrites, touches } from '../../../history/call-effects.ts';
-import { type CallLock, isUnderLock, locksIn, useOf } from '../../../history/call-queries.ts';
+import { useOf } from '../../../history/call-queries.ts';
+import { isUnderLock, type LockUse, locksIn } from '../../../history/lock-uses.ts';
 import { type Exchange, serverOf } from '../../../history/traffic.ts';
 
-const readsAfter = (lock: CallLock, queries: readonly Exchange[]): Exchange[] => {
+const readsAfter = (lock: LockUse, queries: readonly Exchange[]): Exchange[] => {
   const isAtLock = (query: Exchange): boolean => serverOf(query) === serverOf(lock.acquire);
   const underLock = queries.filter((query) => isUnderLock(query, lock));
   const writes = lastingWrites(queries).filter((write) => underLock.includes(write));

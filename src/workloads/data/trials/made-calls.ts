@@ -16,12 +16,12 @@ import {
 import {
   deletesKeys,
   hasSucceeded,
-  locksIn,
   missingFrom,
   signatureOf,
   useOf,
   usesRows,
 } from '../../../history/call-queries.ts';
+import { locksIn } from '../../../history/lock-uses.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';

@@ -71,8 +71,7 @@ export const awaitEntry = async (
   instance: string,
   limit: Millis,
 ): Promise<Nanos | undefined> => {
-  const enteredAt = () =>
-    bed.history.watch.run.turns.inside.find(({ asker }) => asker === instance)?.entered?.at;
+  const enteredAt = () => bed.run.turns.inside.find(({ asker }) => asker === instance)?.entered?.at;
   await bed.contenders.gate(instance, 'exit', 'closed', HOLD_LIMIT);
   bed.mark();
   await bed.contenders.gate(instance, 'acquire', 'open');
@@ -86,7 +85,7 @@ export const awaitEntry = async (
 export const release = async (bed: PreflightBed, instance: string): Promise<void> => {
   // A successful turn stays open until its release is over.
   const hasReleased = (): boolean =>
-    !bed.history.watch.run.turns.open.some(({ asker, entered }) => asker === instance && entered);
+    !bed.run.turns.open.some(({ asker, entered }) => asker === instance && entered);
   await bed.contenders.gate(instance, 'acquire', 'closed');
   await bed.contenders.gate(instance, 'exit', 'open');
   bed.mark();

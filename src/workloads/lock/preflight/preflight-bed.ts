@@ -7,6 +7,7 @@
 
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RunState } from '../../../history/run-state.ts';
 import type { Contract } from '../../../model/contract.ts';
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
@@ -401,6 +402,11 @@ export class PreflightBed implements AsyncDisposable {
 
   get history(): LiveHistory {
     return this.#history;
+  }
+
+  /** What the events so far add up to, such as who holds the lock. */
+  get run(): RunState {
+    return this.#history.watch.run;
   }
 
   /** The file with the output of the first instance, if it is a service. */

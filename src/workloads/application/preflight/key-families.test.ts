@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import { RunState } from '../../../history/run-state.ts';
+import type { HistoryEvent } from '../../../model/event.ts';
 import { ProxyLines } from '../witness/proxy-lines.fixture.ts';
-import { isHandedOver, keyUsesIn } from './key-uses.ts';
-import { commonPatternOf } from './lock-forms.ts';
+import { commonPatternOf, isHandedOver, keyUsesIn } from './key-families.ts';
 import {
   chooseKeyFamily,
   otherLockFamiliesOf,
@@ -9,8 +10,15 @@ import {
   whyHoldsAreUnseen,
 } from './service-traits.ts';
 
+const usesIn = (events: readonly HistoryEvent[], key?: string) => {
+  const run = new RunState();
+  const watch = new ProxyLines().line({ type: 'watch', node: 'redis-1', state: 'on' });
+  for (const [index, event] of [...watch.events, ...events].entries()) run.observe(event, index);
+  return keyUsesIn(run.traffic.all, key);
+};
+
 const traitsOf = ({ events }: ProxyLines, key?: string) => {
-  const uses = keyUsesIn(events, key);
+  const uses = usesIn(events, key);
   const kind = chooseKeyFamily(uses, undefined, key === undefined ? {} : { key });
   return kind && serviceOnRedis(kind, { uses, log: undefined, loadedAt: undefined });
 };
@@ -97,6 +105,24 @@ it('finds one holder at a time if a release overtakes an earlier query of anothe
   ).toBe('a');
 });
 
+it('takes no late EXPIRE after SETNX for a renewal', () => {
+  const lines = new ProxyLines()
+    .calls('c1', 'SETNX', 'a', { what: 'created' })
+    .wait(200)
+    .calls('c1', 'EXPIRE', 'a', { what: 'renewed', ttl: 1_000 });
+  const traits = traitsOf(lines.releases('c1', 'a'));
+  expect([traits?.ownTtl, traits?.renews]).toEqual([1_000, undefined]);
+});
+
+it('finds no release that a run could recognise in a script that computes its key', () => {
+  const key = 'jobs:1:lock';
+  const lines = new ProxyLines()
+    .calls('c1', 'script 111111', 'jobs', { what: 'created', key, ttl: 1_000 })
+    .wait(100)
+    .calls('c1', 'script 222222', 'jobs', { what: 'deleted', key });
+  expect(traitsOf(lines)).toMatchObject({ isQueue: true, service: { locks: { releases: [] } } });
+});
+
 it('refuses a semaphore', () => {
   const lines = new ProxyLines().calls('c1', 'script 444444', 'api', {
     what: 'created',
@@ -105,7 +131,7 @@ it('refuses a semaphore', () => {
     ttl: 1_000,
   });
   const kind = chooseKeyFamily(
-    keyUsesIn(lines.wait(100).calls('c1', 'ZREM', 'api', { what: 'deleted', entry: 'x' }).events),
+    usesIn(lines.wait(100).calls('c1', 'ZREM', 'api', { what: 'deleted', entry: 'x' }).events),
     undefined,
     {},
   );
@@ -138,7 +164,7 @@ it('finds a second lock that the user may mean, and no brief one', () => {
     .releases('c1', 'order:7')
     .takes('c1', 'mutex')
     .releases('c1', 'mutex');
-  const uses = keyUsesIn(lines.takes('c1', 'stock:1').wait(100).releases('c1', 'stock:1').events);
+  const uses = usesIn(lines.takes('c1', 'stock:1').wait(100).releases('c1', 'stock:1').events);
   const kind = chooseKeyFamily(uses, undefined, {});
   expect(kind && otherLockFamiliesOf(kind, uses).map(({ pattern }) => pattern)).toEqual([
     'stock:*',
@@ -153,5 +179,5 @@ it('sees that another instance has released a key', () => {
     .takes('c1', 'job:7')
     .wait(100)
     .releases('c1', 'job:7');
-  expect(keyUsesIn(lines.events).map(isHandedOver)).toEqual([true, false]);
+  expect(usesIn(lines.events).map(isHandedOver)).toEqual([true, false]);
 });
