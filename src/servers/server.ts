@@ -62,17 +62,6 @@ export interface ServerProcess {
   readonly keys?: number;
 }
 
-/** A notification of Redis about a key: `set`, `del`, `expired`, … */
-export interface KeyEvent {
-  readonly key: string;
-  readonly what: string;
-}
-
-export interface KeyEvents extends AsyncDisposable {
-  /** All events since the start, in order. */
-  events(): Promise<readonly KeyEvent[]>;
-}
-
 /**
  * The admin link to a server. Each method has a deadline, and throws an InfrastructureError that
  * names the server.
@@ -130,13 +119,6 @@ export interface Server extends Connection {
    * @throws InfrastructureError while the server has no quorum
    */
   ephemeralKeys?(): Promise<ReadonlyMap<string, string>>;
-  /**
-   * How often clients have waited until their writes were on its replicas (WAIT), or on a disk
-   * (WAITAOF).
-   */
-  waits?(until: WaitTarget): Promise<number>;
-  /** Records what happens to keys from now on. */
-  keyEvents?(): Promise<KeyEvents>;
   /** The session that holds a key. Undefined if none does, or it belongs to another server. */
   session?(key: string): Promise<LockSession | undefined>;
 }
@@ -149,8 +131,6 @@ export interface Server extends Connection {
  */
 export const LOSSES = ['last byte', 'last set', 'everything'] as const;
 export type DiskLoss = (typeof LOSSES)[number];
-
-export type WaitTarget = 'replicas' | 'disk';
 
 /** A client's session on the server, with which its locks end. */
 export interface LockSession {

@@ -18,18 +18,15 @@ import {
   type ClockReading,
   type DiskLoss,
   exactReading,
-  type KeyEvents,
   type Persistence,
   type Probe,
   type Replication,
   type Server,
   type ServerProcess,
-  type WaitTarget,
 } from '../../server.ts';
 import { loseLastWrites } from './append-only-file.ts';
 import { RedisConnection } from './connection.ts';
 import { evictionOf } from './eviction.ts';
-import { RedisKeyEvents } from './key-events.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
 /**
@@ -264,16 +261,6 @@ export class RedisServer extends RedisConnection implements Server {
     return words.flatMap((field, index) =>
       index % 2 === 0 ? [[`${key} ${field}`, words[index + 1] ?? ''] as const] : [],
     );
-  }
-
-  /** How often clients have called WAITAOF (for `disk`), or else WAIT. */
-  async waits(until: WaitTarget): Promise<number> {
-    const calls = until === 'disk' ? /^cmdstat_waitaof:calls=(\d+)/m : /^cmdstat_wait:calls=(\d+)/m;
-    return Number(calls.exec(await this.info('commandstats'))?.[1] ?? 0);
-  }
-
-  keyEvents(): Promise<KeyEvents> {
-    return RedisKeyEvents.open(this, this.#endpoint);
   }
 
   /**

@@ -7,7 +7,6 @@
  * 4. its queries to Redis, from the one that takes a key to the one that releases it.
  */
 
-import type { LockTraits } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import type { ServiceLog, ServiceTraits } from '../../../model/service.ts';
@@ -26,6 +25,7 @@ import {
   keyUsesIn,
   looksLikeLock,
 } from './key-families.ts';
+import type { LockFacts } from './read-lock.ts';
 import { type SeenLog, seenLogOf } from './seen-log.ts';
 import { needsWitness, whichLock, wrongName } from './service-refusals.ts';
 import {
@@ -69,7 +69,7 @@ export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => 
 
 type Choice =
   // The witness is the queries to Redis, which have already shown all traits of the lock.
-  | { readonly lockSeenInQueries: LockTraits }
+  | { readonly lockSeenInQueries: LockFacts }
   // Only the witness is known. The lock has yet to be read from the servers, or measured.
   | { readonly service: ServiceTraits; readonly mayServersShowLock: boolean };
 
@@ -160,7 +160,7 @@ const observeOnRedis = async (
   context: ServiceContext,
   family: KeyFamily,
   activity: InstanceActivity,
-): Promise<LockTraits | undefined> => {
+): Promise<LockFacts | undefined> => {
   const { name, options, contract, say } = context;
   const traits = serviceOnRedis(family, activity);
   const { log, busiestKey: recurringKey } = traits.service ?? {};

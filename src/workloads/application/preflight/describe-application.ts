@@ -8,7 +8,7 @@ import { RedlockChaosError } from '../../../model/errors.ts';
 import { runsInContainers } from '../../../model/roles.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from '../../lock/preflight/bypass-checks.ts';
-import type { ServersInUse } from '../../lock/preflight/server-inspector.ts';
+import type { ServersInUse } from '../../lock/preflight/preflight-bed.ts';
 import { conclude, type ExperimentResults, measuredInWords } from './conclusions.ts';
 import type { LockFacts } from './read-lock.ts';
 import { noWorkLeft } from './service-refusals.ts';
@@ -92,8 +92,7 @@ export const describeFromFacts = async (
   facts: LockFacts,
 ): Promise<DescribedApplication> => {
   await checkUsesProxies(session);
-  const anyKey = undefined;
-  const servers = await session.bed.servers.serversInUse(anyKey);
+  const servers = await session.bed.serversInUse();
   // `withIgnoredSigterm` may send the signal to find out, and so end an instance. That is why it
   // comes last.
   const allFacts = runsInContainers(session.program)

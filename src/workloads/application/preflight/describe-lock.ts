@@ -41,6 +41,9 @@ export interface SeenLock {
  */
 const LEASE_STEP: Millis = 50;
 
+export const toLeaseStep = (time: Millis): Millis =>
+  Math.max(1, Math.round(time / LEASE_STEP)) * LEASE_STEP;
+
 const MOST_EXACT_KEYS = 16;
 
 /**
@@ -87,7 +90,7 @@ export const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
       : ttl - Math.max(0, nanosToMillis(hold.from - at));
   });
   const usual = upperMedian(remainingTtls);
-  return usual === undefined ? undefined : Math.max(1, Math.round(usual / LEASE_STEP)) * LEASE_STEP;
+  return usual === undefined ? undefined : toLeaseStep(usual);
 };
 
 /**

@@ -24,7 +24,7 @@ import { Readiness } from '../stage/readiness.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { conclude, type ExperimentResults, intervalOf, type LongWork } from './conclusions.ts';
 import { findLock, hasLeftLock } from './find-lock.ts';
-import { backOffIn, type Pace, paceOf } from './pace.ts';
+import { backOffIn, paceOf } from './pace.ts';
 import type { RowScout } from './row-scout.ts';
 import type { ServiceContext } from './watch-service.ts';
 
@@ -79,6 +79,7 @@ interface Measurement {
   readonly results: ExperimentResults;
 }
 
+type Finding = Partial<ExperimentResults>;
 type Kill = NonNullable<ExperimentResults['kill']>;
 
 const isEnter = (event: HistoryEvent): event is Enter => event.type === 'enter';
@@ -87,10 +88,13 @@ const instanceOf = ({ writer }: HistoryEvent): string => processOf(writer);
 export class ApplicationExperiments {
   readonly #options: ExperimentContext;
   readonly #readiness: Readiness;
+  /** What the experiments have shown so far. */
+  #known: ExperimentResults;
 
   constructor(options: ExperimentContext) {
     const { bed, witness } = options;
     this.#options = options;
+    this.#known = { service: options.service, worksOnce: false };
     this.#readiness = new Readiness({
       startLimit: startLimitOf(options.options),
       logs: options.bed.logs,
@@ -104,42 +108,37 @@ export class ApplicationExperiments {
   }
 
   async measureRecurringWork(): Promise<Measurement | OneTimeWork | BlockedTakeover> {
-    const { service, contract } = this.#options;
-    const measured = (results: ExperimentResults): Measurement => ({
+    const { service, contract, measuresOnlyPace } = this.#options;
+    const measured = async (last?: Finding): Promise<Measurement> => ({
       kind: 'measured',
-      results: this.#withRerunsAndSleep(results),
+      results: await this.#results(last),
     });
     // For work that is due once per period, the scenarios need only the period's length. Each
     // experiment would also take a whole period.
-    if (contract?.oncePer)
-      return measured({ service, worksOnce: false, period: contract.oncePer.length });
+    if (contract?.oncePer) return measured({ period: contract.oncePer.length });
 
     // The log of a leader shows one long term, and so no pace.
     const hasPace = service.log?.leader === undefined;
     if (hasPace && !(await this.#worksAgain())) return { kind: 'one-time-work', service };
     await this.#start(SECOND_INSTANCE);
-    const beforeKill = {
-      service,
-      worksOnce: false,
-      pace: hasPace ? await this.#watchPace() : undefined,
-    };
+    if (hasPace) await this.#watchPace();
     // Two holds have overlapped without a fault. The runs will report that, and no experiment could
     // tell more.
-    if (beforeKill.pace?.overlaps || this.#options.measuresOnlyPace)
-      return measured(await this.#withSeenLock(beforeKill));
+    if (this.#known.pace?.overlaps || measuresOnlyPace) return measured();
 
     const victim = await this.#keepNextHolder();
-    if (!victim) return measured(await this.#withStoppedWork(beforeKill));
-    const heir = await this.#killAndAwaitHeir(victim, beforeKill);
+    if (!victim) return measured({ hasStoppedWorking: true });
+    const heir = await this.#killAndAwaitHeir(victim);
     const kill = { victimAt: victim.at, heirAt: heir?.at };
-    const afterKill = await this.#withSeenLock({ ...beforeKill, kill });
+    this.#note({ kill });
+    await this.#options.bed.catchUp();
     if (!heir && this.#mayBlockLongWork(victim)) return { kind: 'blocked-takeover', service, kill };
     // The long work needs a call that can be left unanswered, and a lock that can be taken again.
-    if (!service.callsWork) return measured(afterKill);
-    if (!heir) return measured(await this.#withHangUp(afterKill, victim));
+    if (!service.callsWork) return measured();
+    if (!heir) return measured({ longWork: await this.#awaitHangUp(victim) });
 
-    const timing = await this.#restartAsRival(victim, afterKill);
-    return measured(await this.#watchLongWork(afterKill, await this.#keepNextHolder(), timing));
+    const timing = await this.#restartAsRival(victim);
+    return measured({ longWork: await this.#watchLongWork(await this.#keepNextHolder(), timing) });
   }
 
   /**
@@ -148,24 +147,21 @@ export class ApplicationExperiments {
    */
   async measureOneTimeWork(): Promise<ExperimentResults> {
     const { bed, witness, service, options } = this.#options;
-    const beforeKill = { service, worksOnce: true };
+    this.#note({ worksOnce: true });
     await bed.startInstance(SECOND_INSTANCE);
     const firstHolder = this.#keepNextHolder(Math.max(HOLDER_LIMIT, startLimitOf(options)));
     bed.contenders.go();
     const victim = await firstHolder;
-    if (!victim) return this.#withStoppedWork(beforeKill);
+    if (!victim) return this.#results({ hasStoppedWorking: true });
 
-    const heir = await this.#killAndAwaitHeir(victim, beforeKill);
+    const heir = await this.#killAndAwaitHeir(victim);
     if (heir) witness.keep(heir);
-    const afterKill = await this.#withSeenLock({
-      ...beforeKill,
-      kill: { victimAt: victim.at, heirAt: heir?.at },
-    });
-    if (!heir || !service.callsWork) return this.#withRerunsAndSleep(afterKill);
+    this.#note({ kill: { victimAt: victim.at, heirAt: heir?.at } });
+    if (!heir || !service.callsWork) return this.#results();
 
-    const timing = await this.#restartAsRival(victim, afterKill);
+    const timing = await this.#restartAsRival(victim);
     const timeAlone = nanosToMillis(bed.now - heir.at);
-    return this.#withRerunsAndSleep(await this.#watchLongWork(afterKill, heir, timing, timeAlone));
+    return this.#results({ longWork: await this.#watchLongWork(heir, timing, timeAlone) });
   }
 
   /**
@@ -173,31 +169,35 @@ export class ApplicationExperiments {
    * the dead holder's lock blocked that experiment.
    */
   async measureLongWork(kill: Kill): Promise<ExperimentResults> {
-    const known = { service: this.#options.service, worksOnce: false };
-    if (!(await this.#worksAgain())) return this.#withStoppedWork(known);
+    if (!(await this.#worksAgain())) return this.#results({ hasStoppedWorking: true });
     await this.#start(SECOND_INSTANCE);
-    const paced = { ...known, pace: await this.#watchPace() };
-    if (paced.pace.overlaps) return this.#withRerunsAndSleep(await this.#withSeenLock(paced));
-    const timing = { lease: undefined, interval: intervalOf(paced) };
-    const holder = await this.#keepNextHolder();
-    return this.#withRerunsAndSleep(await this.#watchLongWork({ ...paced, kill }, holder, timing));
+    await this.#watchPace();
+    if (this.#known.pace?.overlaps) return this.#results();
+    this.#note({ kill });
+    const timing = { lease: undefined, interval: intervalOf(this.#known) };
+    return this.#results({
+      longWork: await this.#watchLongWork(await this.#keepNextHolder(), timing),
+    });
   }
 
-  #withStoppedWork(results: ExperimentResults): Promise<ExperimentResults> {
-    return this.#withSeenLock({ ...results, hasStoppedWorking: true, hasRerun: this.#hasRerun });
+  #note(finding: Finding): void {
+    this.#known = { ...this.#known, ...finding };
   }
 
-  #withRerunsAndSleep(results: ExperimentResults): ExperimentResults {
-    const { events, history } = this.#options.bed;
+  /**
+   * The results so far, with a last or a likely finding. The lock is searched for each time, since
+   * what the rival did in the latest experiment may confirm a key, or refute it.
+   */
+  async #results(finding?: Finding): Promise<ExperimentResults> {
+    const { bed, options } = this.#options;
+    await bed.catchUp();
     return {
-      ...results,
-      hasRerun: this.#hasRerun,
-      longestSleep: backOffIn(events, history.watch.run),
+      ...this.#known,
+      ...finding,
+      hasRerun: bed.events.some(({ type }) => type === 'rerun'),
+      longestSleep: backOffIn(bed.events, bed.run),
+      seenLock: findLock(bed.run, { pattern: options.key }),
     };
-  }
-
-  get #hasRerun(): boolean {
-    return this.#options.bed.events.some(({ type }) => type === 'rerun');
   }
 
   #hasWorkGoneOnAfter(victim: Enter): boolean {
@@ -211,31 +211,11 @@ export class ApplicationExperiments {
    * servers.
    */
   #mayBlockLongWork(victim: Enter): boolean {
-    const { history } = this.#options.bed;
     return (
       this.#options.service.callsWork === true &&
       this.#hasWorkGoneOnAfter(victim) &&
-      hasLeftLock(instanceOf(victim), history.watch.run)
+      hasLeftLock(instanceOf(victim), this.#options.bed.run)
     );
-  }
-
-  async #withSeenLock(results: ExperimentResults): Promise<ExperimentResults> {
-    const { bed, options } = this.#options;
-    await bed.catchUp();
-    return { ...results, seenLock: findLock(bed.run, { pattern: options.key }) };
-  }
-
-  async #nextEnter(
-    progressText: string,
-    matches: (event: Enter) => boolean,
-    limit: Millis,
-  ): Promise<Enter | undefined> {
-    const event = await this.#options.bed.next(
-      progressText,
-      (candidate) => isEnter(candidate) && matches(candidate),
-      limit,
-    );
-    return event && isEnter(event) ? event : undefined;
   }
 
   async #start(instance: string): Promise<void> {
@@ -257,7 +237,7 @@ export class ApplicationExperiments {
     return again !== undefined && isEnter(again);
   }
 
-  async #watchPace(): Promise<Pace> {
+  async #watchPace(): Promise<void> {
     const { bed } = this.#options;
     // The second instance gets some time for a hold of its own. No interval between holds is known
     // yet.
@@ -266,10 +246,10 @@ export class ApplicationExperiments {
     bed.mark();
     const since = bed.now;
     let holds = 0;
-    await this.#nextEnter('both instances to work', () => ++holds >= PACE_HOLDS, PACE_TIME);
+    await bed.nextEnter('both instances to work', () => ++holds >= PACE_HOLDS, PACE_TIME);
     holds = 0;
-    await this.#nextEnter('both instances to work', () => ++holds >= 2, 2 * WORK_LIMIT);
-    return paceOf(bed.events, since);
+    await bed.nextEnter('both instances to work', () => ++holds >= 2, 2 * WORK_LIMIT);
+    this.#note({ pace: paceOf(bed.run, since) });
   }
 
   /**
@@ -282,14 +262,15 @@ export class ApplicationExperiments {
     const isOpen = ({ op }: Enter): boolean => bed.history.workLog.inside.has(op);
     const leader = service.log?.leader ? bed.events.filter(isEnter).findLast(isOpen) : undefined;
     bed.mark();
-    const enter = leader ?? (await this.#nextEnter('a holder', isOpen, limit));
+    const enter = leader ?? (await bed.nextEnter('a holder', isOpen, limit));
     if (!enter) return undefined;
     witness.keep(enter);
     // A leader entered long ago. The experiments measure from the moment at which they begin.
     return { ...enter, at: leader ? bed.now : enter.at };
   }
 
-  async #killAndAwaitHeir(victim: Enter, before: ExperimentResults): Promise<Enter | undefined> {
+  async #killAndAwaitHeir(victim: Enter): Promise<Enter | undefined> {
+    const before = this.#known;
     const { bed, scout, askedTtl, options, onForecast } = this.#options;
     // The scout searches for the lock's row by itself only when the same work begins a second time.
     // That never happens with one-time work or a leader, so we ask it now.
@@ -299,7 +280,7 @@ export class ApplicationExperiments {
     const isHeir = (enter: Enter): boolean =>
       enter.key === victim.key && instanceOf(enter) !== instanceOf(victim);
     const progressText = 'another instance to take over from a killed holder';
-    const promptHeir = await this.#nextEnter(progressText, isHeir, USUAL_TAKEOVER);
+    const promptHeir = await bed.nextEnter(progressText, isHeir, USUAL_TAKEOVER);
     if (promptHeir) return promptHeir;
 
     // The takeover is late. The wait goes on up to the full limit, but if none of the victim's keys
@@ -313,18 +294,17 @@ export class ApplicationExperiments {
     const isResultPredictable =
       !expiresInTime && !before.worksOnce && !this.#mayBlockLongWork(victim);
     if (isResultPredictable) {
-      const kill = { victimAt: victim.at, heirAt: undefined };
-      await onForecast(this.#withRerunsAndSleep(await this.#withSeenLock({ ...before, kill })));
+      await onForecast(await this.#results({ kill: { victimAt: victim.at, heirAt: undefined } }));
     }
-    return this.#nextEnter(progressText, isHeir, limit - USUAL_TAKEOVER);
+    return bed.nextEnter(progressText, isHeir, limit - USUAL_TAKEOVER);
   }
 
   /**
    * Starts the killed instance again, as the rival for the long work.
    * @returns the lease that the kill suggests, which decides how long the long work must last
    */
-  async #restartAsRival(victim: Enter, afterKill: ExperimentResults): Promise<LeaseTiming> {
-    const measured = conclude(this.#withRerunsAndSleep(afterKill));
+  async #restartAsRival(victim: Enter): Promise<LeaseTiming> {
+    const measured = conclude(await this.#results());
     const { application } = measured;
     await this.#start(instanceOf(victim));
     if (application.takesTurns) {
@@ -341,12 +321,12 @@ export class ApplicationExperiments {
    * Without a takeover there is no lease to outlast, but other jobs may go on. One of them is kept
    * inside to see whether it has a timeout, which the scenarios would otherwise take for a loss.
    */
-  async #withHangUp(before: ExperimentResults, victim: Enter): Promise<ExperimentResults> {
+  async #awaitHangUp(victim: Enter): Promise<LongWork | undefined> {
     const { bed, witness } = this.#options;
-    if (!this.#hasWorkGoneOnAfter(victim)) return before;
-    const timing = { lease: undefined, interval: intervalOf(before) };
+    if (!this.#hasWorkGoneOnAfter(victim)) return undefined;
+    const timing = { lease: undefined, interval: intervalOf(this.#known) };
     const holder = await this.#keepNextHolder(patienceOf(timing));
-    if (!holder) return before;
+    if (!holder) return undefined;
     // Scenarios keep a holder for about this patience, and longer if their fault is slow to act.
     const limit = 2 * patienceOf(timing);
     const exit = await bed.next(
@@ -355,8 +335,7 @@ export class ApplicationExperiments {
       limit,
     );
     witness.finish(holder);
-    if (!exit) return before;
-    return { ...before, longWork: { hangsUpAfter: Math.ceil(nanosToMillis(exit.at - holder.at)) } };
+    return exit && { hangsUpAfter: Math.ceil(nanosToMillis(exit.at - holder.at)) };
   }
 
   /**
@@ -364,17 +343,12 @@ export class ApplicationExperiments {
    * @param alone how long the holder had worked before the rival started
    */
   async #watchLongWork(
-    before: ExperimentResults,
     holder: Enter | undefined,
     timing: LeaseTiming,
     alone = 0,
-  ): Promise<ExperimentResults> {
+  ): Promise<LongWork | undefined> {
     const { bed, onForecast } = this.#options;
-    // The lock is searched for again, since what the rival did during the long work may confirm a
-    // key, or refute it.
-    const resultsWith = (longWork: LongWork | undefined): Promise<ExperimentResults> =>
-      this.#withSeenLock({ ...before, longWork });
-    if (!holder) return resultsWith(undefined);
+    if (!holder) return undefined;
     const { traffic, entries } = bed.run;
     const keptLock = (): LongWork => ({
       wasSilent: traffic.sentBy(instanceOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0,
@@ -402,7 +376,7 @@ export class ApplicationExperiments {
         lease + nanosToMillis(BUSY_DELAY),
       );
       if (!first || !endsLongWork(first)) {
-        await onForecast(this.#withRerunsAndSleep(await resultsWith(keptLock())));
+        await onForecast(await this.#results({ longWork: keptLock() }));
       }
     }
     const end = await bed.next(
@@ -410,10 +384,8 @@ export class ApplicationExperiments {
       endsLongWork,
       Math.max(0, nanosToMillis(until - bed.now)),
     );
-    if (!end) return resultsWith(keptLock());
+    if (!end) return keptLock();
     const after = Math.ceil(nanosToMillis(end.at - holder.at));
-    return resultsWith(
-      end.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after },
-    );
+    return end.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after };
   }
 }

@@ -27,8 +27,8 @@ import {
   isLockEntry,
   isNamedAfterWork,
   keysByWorkOf,
-  overlaps,
 } from './lock-candidates.ts';
+import { overlapsAny } from './pace.ts';
 
 /**
  * A lock is normally taken with one conditional query, but a faulty one may check and write in two.
@@ -105,7 +105,7 @@ export const hasLeftLock = (instance: string, { entries }: RunState): boolean =>
  * the overlap. A queue's keys are left out, since the record of a job is used in the same way.
  */
 const isBrokenLock = ({ sightings }: Candidate, { lock }: SeenLock, run: RunState): boolean =>
-  hasPhases(lock) && sightings.some((sighting) => overlaps(sighting, run));
+  hasPhases(lock) && sightings.some(({ hold }) => overlapsAny(hold, run.turns.held));
 
 interface Search {
   /** The keys that the user has named. */

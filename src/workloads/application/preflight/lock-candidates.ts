@@ -15,6 +15,7 @@ import { namingsIn } from '../../../model/job-lock.ts';
 import { matchesPattern } from '../../../model/service.ts';
 import { BUSY_DELAY, OUTPUT_DELAY, RECORDING_LAG } from '../../../model/tolerances.ts';
 import { rivalQueriesFor, type Sighting } from './key-guards-work.ts';
+import { overlapsAny } from './pace.ts';
 
 export interface Candidate {
   readonly sightings: readonly Sighting[];
@@ -65,13 +66,6 @@ const lastsThroughWork = ({ hold, entry }: Sighting): boolean =>
   entry.ended?.what === 'expired' ||
   entry.to >= hold.from + Math.min((hold.to - hold.from) / 2, BUSY_DELAY);
 
-/** Whether the same work was done twice at once during this hold. */
-export const overlaps = ({ hold }: Sighting, { turns }: RunState): boolean =>
-  turns.held.some(
-    (other) =>
-      other !== hold && other.key === hold.key && other.from < hold.to && hold.from < other.to,
-  );
-
 /**
  * Drops the entries that do not guard their work. An entry that lasts through the work is kept.
  *
@@ -82,7 +76,7 @@ export const overlaps = ({ hold }: Sighting, { turns }: RunState): boolean =>
  */
 const guardingAmong = (sightings: readonly Sighting[], run: RunState): Sighting[] => {
   const plausible = sightings.filter(
-    (sighting) => lastsThroughWork(sighting) || overlaps(sighting, run),
+    (sighting) => lastsThroughWork(sighting) || overlapsAny(sighting.hold, run.turns.held),
   );
   // With how many different pieces of work the sighting's key was seen.
   const countWork = ({ entry: { key } }: Sighting, among: readonly Sighting[]): number =>

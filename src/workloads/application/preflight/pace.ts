@@ -5,6 +5,7 @@
  */
 
 import type { RunState } from '../../../history/run-state.ts';
+import type { HeldTurn } from '../../../history/turn.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { upperMedian } from '../../../model/median.ts';
@@ -21,38 +22,30 @@ export interface Pace {
   readonly takesTurns: boolean;
 }
 
-/** Measures the holds that began at or after `since`. */
-export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
-  // The holds that have not ended, by their `op`.
-  const openHolds = new Map<number, EventOf<'enter'>>();
-  const lengths: Nanos[] = [];
-  let restingSince: Nanos | undefined;
-  let interval = 0;
-  let overlaps = false;
-  for (const event of events) {
-    if (event.type === 'enter' && event.at >= since) {
-      if (openHolds.size === 0 && restingSince !== undefined) {
-        interval = Math.max(interval, event.at - restingSince);
-      }
-      overlaps ||= [...openHolds.values()].some(({ key }) => key === event.key);
-      openHolds.set(event.op, event);
-    }
-    const enter = event.type === 'exit' ? openHolds.get(event.op) : undefined;
-    if (!enter) continue;
-    openHolds.delete(enter.op);
-    lengths.push(event.at - enter.at);
-    restingSince = event.at;
-  }
-  const medianLength = upperMedian(lengths) ?? 0;
-  // This counts the holds before `since` too.
-  const holders = new Set(
-    events.flatMap(({ type, writer }) => (type === 'enter' ? processOf(writer) : [])),
+/** Whether the same work was done twice at once during this hold. */
+export const overlapsAny = (hold: HeldTurn, holds: readonly HeldTurn[]): boolean =>
+  holds.some(
+    (other) =>
+      other !== hold && other.key === hold.key && other.from < hold.to && hold.from < other.to,
   );
+
+/** Measures the holds that began at or after `since`. */
+export const paceOf = (run: RunState, since: Nanos): Pace => {
+  const { held } = run.turns;
+  const holds = held.filter(({ from }) => from >= since);
+  let busyUntil = holds[0]?.from ?? since;
+  let interval = 0;
+  for (const { from, to } of holds) {
+    interval = Math.max(interval, from - busyUntil);
+    busyUntil = Math.max(busyUntil, to);
+  }
+  const lengths = holds.flatMap(({ from, to, exited }) => (exited ? to - from : []));
   return {
     interval: Math.ceil(nanosToMillis(interval)),
-    usualHold: Math.ceil(nanosToMillis(medianLength)),
-    overlaps,
-    takesTurns: holders.size > 1,
+    usualHold: Math.ceil(nanosToMillis(upperMedian(lengths) ?? 0)),
+    overlaps: holds.some((hold) => overlapsAny(hold, holds)),
+    // This counts the holds before `since` too.
+    takesTurns: new Set(held.map(({ process }) => process)).size > 1,
   };
 };
 

@@ -16,7 +16,7 @@ import { namesOfJob } from '../../../model/job-lock.ts';
 import { AS_REQUESTED, encodeLease, fixedAt, NO_LEASE } from '../../../model/lease.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { hasAbility } from '../../../model/topology.ts';
-import { expires, removedKeys, roundedLease } from '../../lock/preflight/observed-keys.ts';
+import { expires, observedLeaseOf, removedKeys } from '../../lock/preflight/observed-keys.ts';
 import { EVENTS_HINT, unreadableWorkLog } from '../../lock/preflight/outcome.ts';
 import type { Keys } from '../../lock/preflight/server-inspector.ts';
 import type { LockEntries } from '../../lock/preflight/shared-lock.ts';
@@ -49,18 +49,8 @@ interface Reading {
   readonly data: readonly LockEntries[];
 }
 
-const awaitHoldAfter = async (
-  { bed }: ServiceContext,
-  since: Nanos,
-  limit = NEXT_HOLD_LIMIT,
-): Promise<Enter | undefined> => {
-  const event = await bed.next(
-    'its next hold',
-    ({ type, at }) => type === 'enter' && at >= since,
-    limit,
-  );
-  return event?.type === 'enter' ? event : undefined;
-};
+const awaitHoldAfter = ({ bed }: ServiceContext, since: Nanos, limit = NEXT_HOLD_LIMIT) =>
+  bed.nextEnter('its next hold', ({ at }) => at >= since, limit);
 
 const awaitExit = async ({ bed, name }: ServiceContext, { op, key }: Enter): Promise<Nanos> => {
   const exit = await bed.next(
@@ -104,19 +94,6 @@ const takeReading = async (
 };
 
 /**
- * A reading shows only what is left of a lease. The recorded changes of the key, if there are any,
- * show all of it. The result is -1 for a key that never expires. An `ephemeral` change belongs to a
- * session, and shows no lease of the key.
- */
-const longestLeaseOf = (key: string, keys: Keys, events: readonly HistoryEvent[]): Millis =>
-  Math.max(
-    ...(keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease),
-    ...events.flatMap((event) =>
-      event.type === 'change' && event.key === key && !event.ephemeral ? (event.ttl ?? []) : [],
-    ),
-  );
-
-/**
  * A job queue may store other keys that expire. The lock's lease is the one that the preflight
  * asked for, or else the longest.
  */
@@ -130,9 +107,9 @@ const leaseIn = async (
   // leader's key, one with other holders, or one that stays for the rest of its period.
   const isRemovedAtRelease = expiring.length > 0 && hasOneHolder(contract) && !contract.leader;
   const lockKeys = isRemovedAtRelease ? await removedKeys(bed, expiring) : expiring;
-  const leases = lockKeys.map((key) =>
-    roundedLease(longestLeaseOf(key, keys, bed.events), askedTtl),
-  );
+  // An `ephemeral` change belongs to a session, and shows no lease of the key.
+  const changes = bed.events.filter((event) => event.type === 'change' && !event.ephemeral);
+  const leases = lockKeys.map((key) => observedLeaseOf([keys], key, changes, askedTtl));
   if (leases.length === 0) return encodeLease(NO_LEASE);
   if (leases.some(({ kind }) => kind === 'requested')) return encodeLease(AS_REQUESTED);
   const longest = Math.max(...leases.map((lease) => (lease.kind === 'fixed' ? lease.length : 0)));

@@ -5,6 +5,7 @@
  * its lines come late, from a buffer.
  */
 
+import { upperMedian } from '../../../model/median.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { isEnd, type LockMessage, messageReader, recogniseLog } from '../witness/service-log.ts';
@@ -121,8 +122,7 @@ export const seenLogOf = async (
   const first = messages.find(({ type }) => saysInside(type));
   if (!first) return undefined;
   const { holds, insideSince, repeatsEntry } = pairMessages(messages, isOfLeader);
-  const usualHold =
-    holds.toSorted((a, b) => a.length - b.length)[Math.floor(holds.length / 2)]?.length ?? 0;
+  const usualHold = upperMedian(holds.map(({ length }) => length)) ?? 0;
   const hasTimes = messages.every(({ age }) => age !== undefined);
   const isBuffered = hasTimes
     ? 2 * messages.filter(({ age = 0 }) => age > LONGEST_LINE_DELAY).length > messages.length

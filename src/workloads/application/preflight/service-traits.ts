@@ -6,7 +6,7 @@
 
 import { NEVER } from '../../../history/time-span.ts';
 import { namesKey } from '../../../model/conversation.ts';
-import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
+import { PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { namingsIn } from '../../../model/job-lock.ts';
 import {
@@ -23,6 +23,7 @@ import type { Period } from '../../../model/period.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { countParts, type ServiceLog, type ServiceOptions } from '../../../model/service.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { toLeaseStep } from './describe-lock.ts';
 import {
   busiestOf,
   familyMatching,
@@ -37,6 +38,7 @@ import {
   timeHeld,
   usualHoldOf,
 } from './key-families.ts';
+import type { LockFacts } from './read-lock.ts';
 import type { SeenLog } from './seen-log.ts';
 
 /** A key that was held this often counts as recurring. */
@@ -45,10 +47,6 @@ const RECURRING_USES = 3;
 const RECURRENCE_WAIT = millisToNanos(3_000);
 /** Replaces `RECURRENCE_WAIT` if the preflight has seen only one key, or fewer than three uses. */
 const LONG_RECURRENCE_WAIT = millisToNanos(10_000);
-/**
- * A lease is rounded to this, since a server reports only what is left a moment after the grant.
- */
-const LEASE_STEP: Millis = 50;
 
 /** A log message that directly follows the release comes within this time. */
 const LOG_DELAY: Millis = 50;
@@ -127,7 +125,7 @@ export const hasSeenEnough = ({ uses }: KeyFamily, since: Nanos, now: Nanos): bo
 const leaseOf = ({ uses }: KeyFamily): StoredLease => {
   const leases = uses.flatMap(({ lease }) => lease ?? []);
   if (leases.length === 0) return encodeLease(NO_LEASE);
-  const length = Math.max(1, Math.round(Math.max(...leases) / LEASE_STEP)) * LEASE_STEP;
+  const length = toLeaseStep(Math.max(...leases));
   return encodeLease(length === PREFLIGHT_TTL ? AS_REQUESTED : fixedAt(length));
 };
 
@@ -149,7 +147,7 @@ const logOf = (family: KeyFamily, log: SeenLog | undefined): ServiceLog | undefi
  */
 export const whyHoldsAreUnseen = (
   { pattern, uses }: KeyFamily,
-  { service }: LockTraits,
+  { service }: LockFacts,
 ): string | undefined => {
   if (uses.some(mayBeShared)) {
     return `keeps ${pattern} as a semaphore or a read-write lock does, and requests do not show how many may hold it`;
@@ -185,7 +183,7 @@ export const whyNoPeriodicJob = (
 export const serviceOnRedis = (
   family: KeyFamily,
   { log: seenLog, loadedAt }: SeenOnRedis,
-): LockTraits => {
+): LockFacts => {
   const { pattern, uses } = family;
   const log = logOf(family, seenLog);
   const releases = [...new Set(uses.flatMap(releaseShapesOf))];
@@ -202,11 +200,6 @@ export const serviceOnRedis = (
   return {
     // The name of the lock in reports.
     word: pattern,
-    // `key`, `extends`, `sameValue` and `fenced` apply only to a lock that the test calls itself.
-    key: '',
-    extends: false,
-    sameValue: false,
-    fenced: false,
     jobDuration: Math.max(
       1,
       usualHoldOf(uses),
@@ -237,7 +230,7 @@ const whyLogIsUnused = ({ flaw, hasTimes }: SeenLog): string =>
   flaw ??
   (hasTimes ? 'its lines do not name these keys' : 'its lines have no time in milliseconds');
 
-const witnessInWords = ({ service }: LockTraits, log: SeenLog | undefined): string => {
+const witnessInWords = ({ service }: LockFacts, log: SeenLog | undefined): string => {
   if (service?.log) return 'Its log shows who holds the lock.';
   const aboutLog =
     log && log.holds.length > 0 ? `, and its log does not: ${whyLogIsUnused(log)}` : '';
@@ -250,7 +243,7 @@ const LEASE_IS_VARIED =
 export const locksInWords = (
   name: string,
   { pattern, uses }: KeyFamily,
-  traits: LockTraits,
+  traits: LockFacts,
   seen: SeenOnRedis,
 ): string[] => {
   const { renews, jobDuration = 0, service, isQueue } = traits;

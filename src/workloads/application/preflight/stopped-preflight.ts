@@ -115,8 +115,7 @@ export const judgeStoppedWork = async (
   customLock: CustomLock,
   { deployment, compose }: PreflightOptions,
 ): Promise<RunResult | undefined> => {
-  // Only the names of all servers are needed, so no key of the lock is passed.
-  const { all: nodes } = await bed.servers.serversInUse(undefined);
+  const nodes = bed.servers.names;
   const { events, now, origin } = bed;
   const { clock, watch } = bed.history;
   const application = applicationOf(customLock.traits);

@@ -400,11 +400,11 @@ const awaitReportedHold = async (
   const { bed, name } = context;
   // The progress line shows the start for as long as that lasts.
   const what = isStarting ? undefined : 'its first work';
-  const event = await bed.next(what, ({ type }) => type === 'enter', limit);
+  const event = await bed.nextEnter(what, () => true, limit);
   checkObservable(context, event !== undefined);
   if (event && usesWorkAddressAsApi(context)) {
     await bed.rest(CALLS_WAIT);
     throw whichCall(name, [...bed.work.seen.values()]);
   }
-  return event?.type === 'enter' ? event : undefined;
+  return event;
 };

@@ -7,26 +7,21 @@
  * when it releases. Its key is `lock:orders`.
  */
 
+import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { encodeLease, fixedAt, type Lease } from '../../../model/lease.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-import {
-  didNotWait,
-  endHold,
-  HOLD_LIMIT,
-  holdAgain,
-  reportedTraits,
-  type StatedTraits,
-  UNGATED_HOLD,
-} from './first-instance.ts';
-import { awaitEntry, handTo, keepsLockInWords } from './lease-experiments.ts';
+import { reportedTraits, type StatedTraits, UNGATED_HOLD } from './first-instance.ts';
+import { keepsLockInWords } from './lease-experiments.ts';
+import { didNotWait, endHold, HANDOVER_LIMIT, handTo, holdAgain, keepsRivalOut } from './moves.ts';
 import {
   changedKeys,
   hasExpired,
-  keyGoneBeforeEnter,
   keyOfLock,
+  lastRemoval,
   noKeyFound,
   observedLeaseOf,
   RELEASE_LIMIT,
@@ -42,18 +37,34 @@ import {
 } from './preflight-bed.ts';
 import { checkSecondInstanceAsks } from './second-instance.ts';
 import { shortLeaseOn } from './seen-lease.ts';
-import type { EventsByNode, Keys } from './server-inspector.ts';
+import type { Keys } from './server-inspector.ts';
 
-export interface FirstHold {
+export interface SeenTraits {
   readonly kind: 'seen';
+  readonly traits: LockTraits;
+}
+
+/**
+ * The traits of a lock that gets no second hold. Its `sameValue` and `fenced` are not examined, and
+ * stay false.
+ */
+const afterOneHold = (
+  stated: StatedTraits & Pick<LockTraits, 'key' | 'keepsLock'>,
+  lease: Lease,
+): SeenTraits => ({
+  kind: 'seen',
+  traits: { ...stated, ...encodeLease(lease), sameValue: false, fenced: false },
+});
+
+/** A hold after which the lock can be taken again. */
+export interface FirstHold {
+  readonly kind: 'released';
   readonly reported: StatedTraits;
   /** The lock's key on the servers. */
   readonly key: string;
   readonly keysDuringHold: Keys;
   /** How long the instance took to get the lock. */
   readonly acquireTime: Millis;
-  /** The lock stayed taken after its release. */
-  readonly keepsLock?: true;
 }
 
 /** The keys on the servers while the first instance has the lock. */
@@ -77,12 +88,11 @@ export const inspectFirstHold = async (
   keysBefore: Keys,
   enter: EventOf<'enter'>,
   { contract: statedContract, say, ttl }: PreflightOptions,
-): Promise<FirstHold | UnseenLock> => {
+): Promise<FirstHold | SeenTraits | UnseenLock> => {
   const { servers, contenders } = bed;
   const invokedAt = bed.events.find((event) => event.type === 'invoke')?.at ?? enter.at;
   const acquireTime = nanosToMillis(enter.at - invokedAt);
   const keysAtEntry = await servers.keys();
-  const keyEventsAtEntry = await servers.keyEvents();
   // A program that does not wait for the order to release gets the time to show that.
   await bed.rest(UNGATED_HOLD);
   let reported = await reportedTraits(contenders, name, statedContract);
@@ -91,30 +101,27 @@ export const inspectFirstHold = async (
   const { held, candidates, areRecords } = heldKeys;
   // Only its removal at the release tells the lock's row from other data.
   if (areRecords && (candidates.length === 0 || mayKeepKey(reported))) return UNSEEN;
-  if (candidates.length === 0) {
-    await checkMissingKey(bed, name, on, { printedName, invokedAt, acquireTime, keyEventsAtEntry });
-    return UNSEEN;
-  }
+  if (candidates.length === 0) return explainMissingKey(bed, name, on, reported, acquireTime);
   bed.startSecondInstance(leaseOfSecondInstance(on, printedName, heldKeys, ttl));
   await endHold(bed, name, printedName);
 
   let released = mayKeepKey(reported) ? candidates : await awaitRelease(bed, printedName, heldKeys);
   if (areRecords && released.length !== 1) return UNSEEN;
-  const hold = { kind: 'seen', keysDuringHold: held, acquireTime } as const;
   if (released.length === 0) {
-    const reason = await whyKeysStay(bed, name, on, printedName, candidates);
-    if (reason === 'other-data') return UNSEEN;
-    if (reason === 'kept-lock') {
-      // That is a bug for a run to prove, so the preflight accepts the lock.
-      say(keepsLockInWords(name));
-      return { ...hold, reported, key: keyOfLock(printedName, held, candidates), keepsLock: true };
-    }
+    const outcome = await explainStayingKeys(bed, name, on, { reported, ...heldKeys }, say);
+    if (outcome !== 'election') return outcome;
     say(`${name} does not release its record, so it is tested as an election (--leader).`);
     reported = { ...reported, contract: { ...reported.contract, leader: true } };
     released = candidates;
   }
   await checkWaitsForOrders(bed, name, printedName, acquireTime);
-  return { ...hold, reported, key: keyOfLock(printedName, held, released) };
+  const key = keyOfLock(printedName, held, released);
+  if (!reported.contract?.oncePer) {
+    return { kind: 'released', reported, key, keysDuringHold: held, acquireTime };
+  }
+  // The lock is not granted again before the next period.
+  await checkSecondInstanceAsks(bed, name, printedName);
+  return afterOneHold({ ...reported, key }, observedLeaseOf([held], key));
 };
 
 /**
@@ -122,68 +129,71 @@ export const inspectFirstHold = async (
  * election is assumed only on the kinds of server where most locks are elections.
  * @throws UsageError if nothing explains it
  */
-const whyKeysStay = async (
+const explainStayingKeys = async (
   bed: PreflightBed,
   name: string,
   on: TopologyKind,
-  printedName: string,
-  candidates: readonly string[],
-): Promise<'kept-lock' | 'other-data' | 'election'> => {
+  { reported, held, candidates }: HeldKeys & Pick<FirstHold, 'reported'>,
+  say: (line: string) => void,
+): Promise<SeenTraits | UnseenLock | 'election'> => {
+  const { word: printedName } = reported;
   const hasElections = clientsOf(on)?.hasElections;
   if (!hasElections && (await blocksSecondInstance(bed, name, printedName))) {
     bed.ruleOutRefusals(`${name} has finished its release, and the lock stays taken`);
-    return 'kept-lock';
+    // That is a bug for a run to prove, with a lease that is long enough to show it.
+    say(keepsLockInWords(name));
+    const key = keyOfLock(printedName, held, candidates);
+    const lease = observedLeaseOf([held], key);
+    const longLease = lease.kind === 'requested' ? fixedAt(PREFLIGHT_TTL) : lease;
+    return afterOneHold({ ...reported, key, keepsLock: true }, longLease);
   }
   // If the second instance got the lock although the keys have stayed, they are other data, such as
   // a counter. In a database, the real lock may always be some other row.
-  if (bed.servers.hasRecords || (!hasElections && hasReleased(bed))) return 'other-data';
+  if (bed.servers.hasRecords || (!hasElections && hasReleased(bed))) return UNSEEN;
   if (!hasElections) throw keyStaysError(name, candidates[0]);
   return 'election';
 };
 
-interface HoldWithoutKey {
-  readonly printedName: string;
-  /** When the test ordered the first instance to acquire the lock. */
-  readonly invokedAt: Nanos;
-  readonly acquireTime: Millis;
-  readonly keyEventsAtEntry: EventsByNode;
-}
-
 /**
  * The first instance has the lock, and no key shows that. A lock need not be a key: it can be a
- * subscription, for example. This ends the hold.
+ * subscription, for example.
  * @throws UsageError if the program has a mistake that explains the missing key
  */
-const checkMissingKey = async (
+const explainMissingKey = async (
   bed: PreflightBed,
   name: string,
   on: TopologyKind,
-  { printedName, invokedAt, acquireTime, keyEventsAtEntry }: HoldWithoutKey,
-): Promise<void> => {
-  const hasAskedServers = bed.events.some(({ type, at }) => type === 'request' && at >= invokedAt);
-  const keyGoneError = keyGoneBeforeEnter(name, printedName, keyEventsAtEntry);
-  // A key was removed before the entry. It was the lock only if a second instance can now get in.
-  const wasLockLost =
-    keyGoneError && (await admitsSecondInstance(bed, name, printedName, acquireTime));
-  await endHold(bed, name, printedName);
-  if (wasLockLost) throw keyGoneError;
-  if (!hasAskedServers) throw noKeyFound(name, on);
-};
-
-/** Starts the second instance, and tells whether it enters while the first one is inside. */
-const admitsSecondInstance = async (
-  bed: PreflightBed,
-  name: string,
-  printedName: string,
+  reported: StatedTraits,
   acquireTime: Millis,
-): Promise<boolean> => {
-  bed.startSecondInstance();
-  await checkSecondInstanceAsks(bed, name, printedName);
-  const limit = FREE_LOCK_GRANT_TIME + 2 * acquireTime;
-  return (
-    (await awaitEntry(bed, 'a second instance to be kept out', SECOND_INSTANCE, limit)) !==
-    undefined
-  );
+): Promise<SeenTraits | UnseenLock> => {
+  const { word: printedName, contract } = reported;
+  const invokedAt = bed.events.find(({ type }) => type === 'invoke')?.at ?? 0;
+  const hasAskedServers = bed.run.traffic.sentBy(FIRST_INSTANCE, invokedAt, bed.now).length > 0;
+  const removal = await lastRemoval(bed, printedName);
+  // A program that does not wait for the test has left by now, which explains a missing key too.
+  if (removal && bed.run.turns.isInside(FIRST_INSTANCE)) {
+    const { key, node = 'its servers', what } = removal;
+    // A reentrant lock is acquired twice and released once before the instance enters. If that has
+    // removed the key, the lock has broken the very promise under test, which a run must judge.
+    if (contract?.reentrant && what === 'deleted') {
+      return afterOneHold({ ...reported, key }, observedLeaseOf([], key, bed.events));
+    }
+    // The key was the lock only if a second instance can now get in.
+    bed.startSecondInstance();
+    await checkSecondInstanceAsks(bed, name, printedName);
+    if (!(await keepsRivalOut(bed, FREE_LOCK_GRANT_TIME + 2 * acquireTime))) {
+      await endHold(bed, name, printedName);
+      throw new UsageError(
+        `${name} printed \`enter ${printedName}\` after its key ${key} on ${node} had ${what === 'deleted' ? 'been deleted' : what}`,
+        {
+          hint: 'Is its lease too short, or does an inner function release the lock? Test a lock that its holder takes twice with --reentrant.',
+        },
+      );
+    }
+  }
+  await endHold(bed, name, printedName);
+  if (!hasAskedServers) throw noKeyFound(name, on);
+  return UNSEEN;
 };
 
 /**
@@ -225,14 +235,8 @@ const findCandidates = async (
   const { servers } = bed;
   let held = keysAtEntry;
   let candidates = changedKeys(keysBefore, held);
-  // Servers may report late that a lease has ended, so their events are read anew each time.
-  for (
-    let holds = 1;
-    holds < MOST_HOLDS &&
-    candidates.length === 0 &&
-    hasExpired(printedName, await servers.keyEvents());
-    holds += 1
-  ) {
+  for (let holds = 1; holds < MOST_HOLDS && candidates.length === 0; holds += 1) {
+    if (!(await hasExpired(bed, printedName))) break;
     await endHold(bed, name, printedName);
     held = await holdAgain(bed);
     candidates = changedKeys(keysBefore, held);
@@ -271,7 +275,7 @@ const checkWaitsForOrders = async (
   acquireTime: Millis,
 ): Promise<void> => {
   await bed.rest(
-    UNGATED_HOLD + Math.min(acquireTime, HOLD_LIMIT),
+    UNGATED_HOLD + Math.min(acquireTime, HANDOVER_LIMIT),
     'a sign that it enters without permission',
   );
   if ((await bed.contenders.traits(FIRST_INSTANCE)).entersUnasked)
@@ -296,7 +300,7 @@ const blocksSecondInstance = async (
   if (!hasReleased(bed)) return false;
   await checkSecondInstanceAsks(bed, name, printedName);
   const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, FREE_LOCK_GRANT_TIME);
-  return secondEnteredAt === undefined || hasExpired(printedName, await bed.servers.keyEvents());
+  return secondEnteredAt === undefined || hasExpired(bed, printedName);
 };
 
 /**

@@ -1,7 +1,6 @@
 /**
- * The basic steps by which a preflight directs the first instance: wait for its first grant, read
- * what it reports, let it release, and let it acquire again. A step that fails tells the user what
- * the program did wrong.
+ * The first step of a lock's preflight: waits for the first grant, and reads what the instance
+ * reports. A step that fails tells the user what the program did wrong.
  */
 
 import { type Contract, isMutex } from '../../../model/contract.ts';
@@ -12,9 +11,10 @@ import { processOf } from '../../../model/incarnation.ts';
 import { list } from '../../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
-import { RELEASE_LIMIT } from './observed-keys.ts';
+import { checkLinksAreUsed } from './bypass-checks.ts';
 import {
   APPLICATION,
+  APPLICATION_WITH_EVENTS,
   type ApplicationFound,
   type LockPreflightOptions,
   unreadableWorkLog,
@@ -22,10 +22,7 @@ import {
 } from './outcome.ts';
 import { FIRST_INSTANCE, type PreflightBed } from './preflight-bed.ts';
 import { isRefusedAcquire } from './second-instance.ts';
-import type { Keys } from './server-inspector.ts';
 
-/** A gate that the preflight has closed keeps a holder inside for at most this long. */
-export const HOLD_LIMIT: Millis = 120_000;
 /** A program that does not wait for the order to release ends its hold within this time. */
 export const UNGATED_HOLD: Millis = 200;
 
@@ -38,11 +35,6 @@ export const FIRST_GRANT = 'its first instance to get the lock, and to print `en
 export class AbandonedAttemptError extends InfrastructureError {}
 
 export const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
-export const isExit = ({ type }: HistoryEvent): boolean => type === 'exit';
-
-/** Only a program that writes the events file names its holds after jobs, as in `c1/job-7`. */
-export const isFromEventsFile = ({ writer }: EventOf<'enter'>): boolean =>
-  processOf(writer) !== writer;
 
 /**
  * What the program and the user state about the lock, without the fields that only show mistakes.
@@ -83,7 +75,7 @@ export const reportedTraits = async (
   return { ...reported, ...(!isMutex(contract) && { contract }) };
 };
 
-export interface FirstGrant {
+interface FirstGrant {
   readonly kind: 'granted';
   readonly enter: EventOf<'enter'>;
 }
@@ -117,9 +109,12 @@ export const firstEnter = async (
     if (!isApplication) warnIfRefused();
     return isApplication;
   });
-  if (enter?.type === 'enter') return { kind: 'granted', enter };
   if (isApplication) return APPLICATION;
-  throw noGrantError(bed, name, mayBeApplication);
+  if (enter?.type !== 'enter') throw noGrantError(bed, name, mayBeApplication);
+  await checkLinksAreUsed(bed, name, say);
+  // Only a program that writes the events file names its holds after jobs, as in `c1/job-7`.
+  const isFromEventsFile = processOf(enter.writer) !== enter.writer;
+  return isFromEventsFile ? APPLICATION_WITH_EVENTS : { kind: 'granted', enter };
 };
 
 /**
@@ -169,28 +164,6 @@ const noGrantError = (
   );
 };
 
-/**
- * Lets the first instance release the lock. Its acquire gate stays closed until a later step, such
- * as `holdAgain`, opens it, so that the servers show its key going away.
- * @throws UsageError if it has left its critical section without waiting for the order
- */
-export const endHold = async (
-  bed: PreflightBed,
-  name: string,
-  printedName: string,
-): Promise<void> => {
-  await bed.contenders.gate(FIRST_INSTANCE, 'acquire', 'closed');
-  await bed.contenders.gate(FIRST_INSTANCE, 'exit', 'open');
-  await bed.next('its holder to leave', isExit, RELEASE_LIMIT);
-  const hadLeftByItself = bed.events.some((event) => event.type === 'exit' && event.left);
-  if (hadLeftByItself) throw didNotWait(name, printedName);
-};
-
-export const didNotWait = (name: string, printedName: string): UsageError =>
-  new UsageError(`${name} did not wait after \`enter ${printedName}\``, {
-    hint: 'Read a line from standard input before the release: it ends the critical section.',
-  });
-
 /** @throws UsageError if a confined lock has tried to use any other key than its own */
 export const checkConfined = async (bed: PreflightBed, name: string): Promise<void> => {
   const refused = await bed.refusedAccess();
@@ -201,17 +174,4 @@ export const checkConfined = async (bed: PreflightBed, name: string): Promise<vo
       hint: 'Give the lock exactly that name, without a prefix.',
     },
   );
-};
-
-/**
- * Lets the first instance take the lock again and stay inside.
- * @returns the keys on the servers then
- */
-export const holdAgain = async (bed: PreflightBed, limit = RELEASE_LIMIT): Promise<Keys> => {
-  await bed.contenders.gate(FIRST_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
-  // The mark makes `next` ignore the `enter` of the earlier hold.
-  bed.mark();
-  await bed.contenders.gate(FIRST_INSTANCE, 'acquire', 'open');
-  await bed.next('its first instance to get the lock again', isEnter, limit);
-  return bed.servers.keys();
 };

@@ -23,7 +23,8 @@ import {
   REACTION_TIME,
 } from '../../../model/tolerances.ts';
 import { isExtended } from '../../../run/planning/story-steps.ts';
-import { contentIn, RELEASE_LIMIT } from './observed-keys.ts';
+import { awaitEntry, handTo, keepsRivalOut, release } from './moves.ts';
+import { contentIn } from './observed-keys.ts';
 import {
   FIRST_INSTANCE,
   type PreflightBed,
@@ -32,8 +33,6 @@ import {
 } from './preflight-bed.ts';
 import type { Keys } from './server-inspector.ts';
 
-/** A closed exit gate keeps a holder in its critical section for at most this long. */
-const HOLD_LIMIT: Millis = 300_000;
 /**
  * If the lock does not keep the second instance out, that instance enters within this time, plus
  * twice the time that the first one took.
@@ -56,56 +55,6 @@ const LATE_EXPIRY: Millis = 5_000;
  */
 const CONNECTION_CLOSE_TIME: Millis = 1_500;
 const LOOK_INTERVAL: Millis = 100;
-
-const otherInstance = (instance: string): string =>
-  instance === FIRST_INSTANCE ? SECOND_INSTANCE : FIRST_INSTANCE;
-
-/**
- * Lets the instance ask for the lock, and keeps it in its critical section once it has it.
- * @param what completes the progress message "waiting for"
- * @returns when it entered, or undefined if it did not within the limit
- */
-export const awaitEntry = async (
-  bed: PreflightBed,
-  what: string,
-  instance: string,
-  limit: Millis,
-): Promise<Nanos | undefined> => {
-  const enteredAt = () => bed.run.turns.inside.find(({ asker }) => asker === instance)?.entered?.at;
-  await bed.contenders.gate(instance, 'exit', 'closed', HOLD_LIMIT);
-  bed.mark();
-  await bed.contenders.gate(instance, 'acquire', 'open');
-  return (
-    enteredAt() ??
-    (await bed.next(what, ({ writer, type }) => writer === instance && type === 'enter', limit))?.at
-  );
-};
-
-/** Lets the instance release the lock, if it has it, and keeps it from another attempt. */
-export const release = async (bed: PreflightBed, instance: string): Promise<void> => {
-  // A successful turn stays open until its release is over.
-  const hasReleased = (): boolean =>
-    !bed.run.turns.open.some(({ asker, entered }) => asker === instance && entered);
-  await bed.contenders.gate(instance, 'acquire', 'closed');
-  await bed.contenders.gate(instance, 'exit', 'open');
-  bed.mark();
-  if (!hasReleased()) {
-    await bed.next('its holder to release the lock', hasReleased, 3 * RELEASE_LIMIT);
-  }
-};
-
-/**
- * Lets the other instance release the lock, and this one take it.
- * @returns when it entered, or undefined if it did not within the limit
- */
-export const handTo = async (
-  bed: PreflightBed,
-  instance: string,
-  limit: Millis,
-): Promise<Nanos | undefined> => {
-  await release(bed, otherInstance(instance));
-  return awaitEntry(bed, 'an instance to get the released lock', instance, limit);
-};
 
 /** How a lock ends without its holder. */
 export type LockEnd =
@@ -181,29 +130,6 @@ const freshHold = async (
   return at;
 };
 
-interface FirstHold {
-  readonly enteredAt: Nanos;
-  /** A rival that the lock does not keep out enters within this time. */
-  readonly intrusionLimit: Millis;
-}
-
-const beginFirstHold = async (bed: PreflightBed, experiment: Experiment): Promise<FirstHold> => {
-  const askedAt = bed.now;
-  const enteredAt = await freshHold(bed, experiment, FIRST_INSTANCE);
-  const intrusionLimit = Math.min(
-    experiment.askedTtl / 2,
-    INTRUSION_LIMIT + 2 * nanosToMillis(enteredAt - askedAt),
-  );
-  return { enteredAt, intrusionLimit };
-};
-
-/** The experiments mean something only if the lock keeps the second instance out. */
-const keepsRivalOut = async (bed: PreflightBed, time: Millis): Promise<boolean> =>
-  (await awaitEntry(bed, 'its second instance to be refused', SECOND_INSTANCE, time)) === undefined;
-
-const killHolder = ({ contenders }: PreflightBed) =>
-  contenders.kill(FIRST_INSTANCE, 'the preflight killed it');
-
 const awaitTakeover = (bed: PreflightBed, limit: Millis): Promise<Nanos | undefined> =>
   awaitEntry(bed, 'the lock of a killed holder to end', SECOND_INSTANCE, limit);
 
@@ -225,60 +151,40 @@ const outlivesHolder = async (bed: PreflightBed, key: string): Promise<boolean> 
  * @throws UsageError if a free lock is not granted
  */
 export const measureEnd = async (bed: PreflightBed, experiment: Experiment): Promise<LockEnd> => {
-  const hold = await beginFirstHold(bed, experiment);
-  return experiment.key === undefined
-    ? measureWithoutKey(bed, experiment, hold)
-    : measureWithKey(bed, experiment, hold, experiment.key);
-};
-
-/** All three experiments, for a lock that shows only in when the rival enters. */
-const measureWithoutKey = async (
-  bed: PreflightBed,
-  experiment: Experiment,
-  { enteredAt, intrusionLimit }: FirstHold,
-): Promise<LockEnd> => {
-  if (!(await keepsRivalOut(bed, intrusionLimit))) return { by: 'unexclusive' };
+  const { askedTtl, key, limit } = experiment;
+  const askedAt = bed.now;
+  const enteredAt = await freshHold(bed, experiment, FIRST_INSTANCE);
+  // A rival that the lock does not keep out enters within this time.
+  const intrusionLimit = Math.min(
+    askedTtl / 2,
+    INTRUSION_LIMIT + 2 * nanosToMillis(enteredAt - askedAt),
+  );
+  // The search for a key has already shown whether the rival is kept out.
+  if (!(await keepsRivalOut(bed, key === undefined ? intrusionLimit : LOOK_INTERVAL))) {
+    return { by: 'unexclusive' };
+  }
 
   const killedAt = bed.now;
-  await killHolder(bed);
-  const takenAt = await awaitTakeover(bed, experiment.limit);
+  await bed.contenders.kill(FIRST_INSTANCE, 'the preflight killed it');
+  const keyOutlivedHolder = key !== undefined && (await outlivesHolder(bed, key));
+  const takenAt = await awaitTakeover(bed, limit);
   if (takenAt === undefined) return { by: 'nothing' };
-  const bounds = leaseBoundsBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
   const afterKill = nanosToMillis(takenAt - killedAt);
-
-  const work = await workPastLease(bed, experiment, bounds, intrusionLimit);
-  const endsWithHolder = work.lostAt === undefined && afterKill < CONNECTION_CLOSE_TIME;
-  return endsWithHolder
-    ? measureWithStoppedHolder(bed, work.from, afterKill)
-    : leaseShownBy(work, bounds);
-};
-
-/** The first two experiments, for a lock whose key the servers show. */
-const measureWithKey = async (
-  bed: PreflightBed,
-  experiment: Experiment,
-  { enteredAt, intrusionLimit }: FirstHold,
-  key: string,
-): Promise<LockEnd> => {
-  if (!(await keepsRivalOut(bed, LOOK_INTERVAL))) return { by: 'unexclusive' };
-
-  await killHolder(bed);
-  const keyOutlivedHolder = await outlivesHolder(bed, key);
-  const takenAt = await awaitTakeover(bed, experiment.limit);
-  if (takenAt === undefined) return { by: 'nothing' };
   const timed = leaseBoundsBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
   // A rival that asks only now and then enters late even if the lock was free at once. So a lease
   // needs other evidence: a late refusal, or a key that has outlived its holder. Such a key is
   // taken to have lasted for at least half of the time until the rival entered.
-  const refusedFor = timed.minLease;
-  const keyLastedFor = keyOutlivedHolder ? leastRemaining(timed.maxLease) : 0;
-  if (refusedFor < CONNECTION_CLOSE_TIME && keyLastedFor < CONNECTION_CLOSE_TIME) {
-    return { by: 'connection' };
-  }
-  const bounds = { ...timed, minLease: Math.max(refusedFor, keyLastedFor) };
+  const minLease = Math.max(timed.minLease, keyOutlivedHolder ? leastRemaining(timed.maxLease) : 0);
+  if (key !== undefined && minLease < CONNECTION_CLOSE_TIME) return { by: 'connection' };
 
-  const work = await workPastLease(bed, experiment, bounds, intrusionLimit);
-  return leaseShownBy(work, bounds);
+  const { from, lostAt } = await workPastLease(bed, experiment, timed.maxLease, intrusionLimit);
+  if (lostAt !== undefined) {
+    const maxLease = Math.max(timed.maxLease, nanosToMillis(lostAt - from));
+    return { by: 'lease', minLease, maxLease, renews: false };
+  }
+  return key === undefined && afterKill < CONNECTION_CLOSE_TIME
+    ? measureWithStoppedHolder(bed, from, afterKill)
+    : { ...timed, minLease, renews: true };
 };
 
 interface LongWork {
@@ -291,7 +197,7 @@ interface LongWork {
 const workPastLease = async (
   bed: PreflightBed,
   experiment: Experiment,
-  { maxLease }: LeaseBounds,
+  maxLease: Millis,
   intrusionLimit: Millis,
 ): Promise<LongWork> => {
   await Promise.all([FIRST_INSTANCE, SECOND_INSTANCE].map((instance) => release(bed, instance)));
@@ -312,12 +218,6 @@ const workPastLease = async (
     workTime,
   );
   return { from, lostAt };
-};
-
-const leaseShownBy = ({ from, lostAt }: LongWork, bounds: LeaseBounds): LockEnd => {
-  if (lostAt === undefined) return { ...bounds, renews: true };
-  const maxLease = Math.max(bounds.maxLease, nanosToMillis(lostAt - from));
-  return { ...bounds, maxLease, renews: false };
 };
 
 /**

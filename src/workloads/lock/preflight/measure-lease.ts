@@ -18,30 +18,18 @@ import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
-import { checkBytesWereSent, checkLinksAreUsed } from './bypass-checks.ts';
+import { checkBytesWereSent } from './bypass-checks.ts';
 import {
-  endHold,
   FIRST_GRANT,
   firstEnter,
   isEnter,
-  isFromEventsFile,
   reportedTraits,
   SILENT_WAIT,
   UNGATED_HOLD,
 } from './first-instance.ts';
-import {
-  handTo,
-  isLeaseNeeded,
-  keepsLockInWords,
-  LONGEST_LEASE,
-  measureEnd,
-} from './lease-experiments.ts';
-import {
-  APPLICATION,
-  APPLICATION_WITH_EVENTS,
-  type ApplicationFound,
-  type LockPreflightOptions,
-} from './outcome.ts';
+import { isLeaseNeeded, keepsLockInWords, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
+import { endHold, handTo, keepInside } from './moves.ts';
+import { APPLICATION, type ApplicationFound, type LockPreflightOptions } from './outcome.ts';
 import {
   FIRST_INSTANCE,
   PreflightBed,
@@ -62,8 +50,6 @@ const SHORTEST_TTL: Millis = 4_000;
  * holder inside for less than half of its lease.
  */
 const CONTAINER_RESTART_TTL: Millis = 20_000;
-/** The test keeps a holder in its critical section for at most this long. */
-const HOLD_LIMIT: Millis = 300_000;
 
 /** How the lock ends without its holder. A lease that is too long to wait for counts as none. */
 type LeaseBehaviour = StoredLease & Pick<LockTraits, 'renews' | 'keepsLock' | 'endsWithConnection'>;
@@ -192,7 +178,7 @@ const findTraits = async (
   );
   await bed.prepare(source, on, workload);
   const { contenders } = bed;
-  await contenders.gate(FIRST_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
+  await keepInside(bed, FIRST_INSTANCE);
   const began = bed.now;
   contenders.go();
   const firstHold = async () => {
@@ -210,9 +196,7 @@ const findTraits = async (
   });
   if (start.kind === 'application') return start;
   const { enter } = start;
-  await checkLinksAreUsed(bed, name, say);
   checkBytesWereSent(bed, name);
-  if (isFromEventsFile(enter)) return APPLICATION_WITH_EVENTS;
   // A program that does not wait for the order to release gets the time to show that.
   await bed.rest(UNGATED_HOLD);
   const reported = await reportedTraits(contenders, name, options.contract);

@@ -13,7 +13,7 @@ import { ARRANGEMENTS, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import type { LockSession } from '../../../servers/server.ts';
 import type { PreflightBed } from './preflight-bed.ts';
-import type { EventsByNode, Keys } from './server-inspector.ts';
+import type { Keys } from './server-inspector.ts';
 
 /** A release shows on the servers within this time. */
 export const RELEASE_LIMIT: Millis = 5_000;
@@ -67,67 +67,23 @@ export const keyOfLock = (printedName: string, held: Keys, released: readonly st
   return released.toSorted(compare)[0] ?? '';
 };
 
-/** The servers' events that remove a key, each with the words that complete "the key had". */
-const REMOVAL_WORDS: Readonly<Record<string, string>> = { del: 'been deleted', expired: 'expired' };
-
-/** The latest removal of a key that contains the printed name, or else of any key. */
-const lastRemovalIn = (printedName: string, events: EventsByNode) => {
-  const removals = [...events].flatMap(([node, eventsOfNode]) =>
-    eventsOfNode.flatMap(({ key, what }) =>
-      REMOVAL_WORDS[what] ? [{ node, key, how: REMOVAL_WORDS[what] }] : [],
-    ),
+/**
+ * The latest recorded removal of a key that contains the printed name, or else of any key. It shows
+ * a key that was gone before a reading could.
+ */
+export const lastRemoval = async (
+  bed: PreflightBed,
+  printedName: string,
+): Promise<EventOf<'change'> | undefined> => {
+  await bed.catchUp();
+  const removals = bed.events.flatMap((event) =>
+    event.type === 'change' && ['deleted', 'expired'].includes(event.what) ? event : [],
   );
   return removals.findLast(({ key }) => key.includes(printedName)) ?? removals.at(-1);
 };
 
-export const hasExpired = (printedName: string, events: EventsByNode): boolean =>
-  lastRemovalIn(printedName, events)?.how === REMOVAL_WORDS['expired'];
-
-/**
- * The error for a key that was gone before the program reported its grant. Undefined where no
- * server reports such a key.
- */
-export const keyGoneBeforeEnter = (
-  name: string,
-  printedName: string,
-  events: EventsByNode,
-): UsageError | undefined => {
-  const removal = lastRemovalIn(printedName, events);
-  return (
-    removal &&
-    new UsageError(
-      `${name} printed \`enter ${printedName}\` after its key ${removal.key} on ${removal.node} had ${removal.how}`,
-      {
-        hint: 'Is its lease too short, or does an inner function release the lock? Test a lock that its holder takes twice with --reentrant.',
-      },
-    )
-  );
-};
-
-/**
- * The key and lease of a lock that the program itself removed before it entered its critical
- * section. Undefined if the events show no such removal.
- */
-export const releasedBeforeEnter = (
-  printedName: string,
-  events: readonly HistoryEvent[],
-  enter: EventOf<'enter'>,
-): Pick<LockTraits, 'key' | 'ownTtl'> | undefined => {
-  // A change of a key may be recorded late, so it is dated by the query that caused it.
-  const queriesBeforeEnter = new Set(
-    events.flatMap((event) => (event.type === 'request' && event.at <= enter.at ? event.id : [])),
-  );
-  const changes = events.flatMap((event) =>
-    event.type === 'change' && queriesBeforeEnter.has(event.request ?? -1) ? event : [],
-  );
-  const removed = changes.flatMap(({ key, what }) => (what === 'deleted' ? key : []));
-  const key = removed.findLast((name) => name.includes(printedName)) ?? removed.at(-1);
-  if (key === undefined) return undefined;
-  const longestTtl = Math.max(
-    ...changes.map((change) => (change.key === key ? (change.ttl ?? FOR_EVER) : FOR_EVER)),
-  );
-  return { key, ...encodeLease(roundedLease(longestTtl)) };
-};
+export const hasExpired = async (bed: PreflightBed, printedName: string): Promise<boolean> =>
+  (await lastRemoval(bed, printedName))?.what === 'expired';
 
 /**
  * Polls the servers until the condition is true of some of these keys, and returns those. The
@@ -176,16 +132,21 @@ export const roundedLease = (longestTtl: Millis, asked = PREFLIGHT_TTL): Lease =
 
 /**
  * The lease that these readings show. Some servers report its full length (`lease`), and the others
- * only what is left of it (`pttl`).
+ * only what is left of it (`pttl`). The recorded changes among `events` show all of it.
  */
-export const observedLeaseOf = (readings: readonly Keys[], key: string): Lease =>
-  roundedLease(
-    Math.max(
-      ...readings.flatMap((keys) =>
-        (keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease),
-      ),
-    ),
+export const observedLeaseOf = (
+  readings: readonly Keys[],
+  key: string,
+  events: readonly HistoryEvent[] = [],
+  asked = PREFLIGHT_TTL,
+): Lease => {
+  const states = readings.flatMap((keys) => keys.get(key) ?? []);
+  const recorded = events.flatMap((event) =>
+    event.type === 'change' && event.key === key ? (event.ttl ?? []) : [],
   );
+  const read = states.map(({ pttl = FOR_EVER, lease = pttl }) => lease);
+  return roundedLease(Math.max(...read, ...recorded), asked);
+};
 
 /** A holder that renews its session does so before this share of the session's time is over. */
 const RENEWAL_SHARE = 0.75;

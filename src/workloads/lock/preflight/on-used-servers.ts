@@ -14,7 +14,7 @@ import type { TopologyKind } from '../../../model/topology.ts';
 import { measureUnseenLock } from './measure-lease.ts';
 import type { ObservedLock } from './observe-lock.ts';
 import type { LockPreflightOptions, UnseenLock } from './outcome.ts';
-import type { ServersInUse } from './server-inspector.ts';
+import type { ServersInUse } from './preflight-bed.ts';
 
 /** Runs one preflight of the program or module, on fresh servers. */
 type Observe = (options: LockPreflightOptions) => Promise<ObservedLock | UnseenLock>;

@@ -17,7 +17,7 @@ import {
   TooLateError,
   UsageError,
 } from '../../../model/errors.ts';
-import type { HistoryEvent } from '../../../model/event.ts';
+import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { RUNS } from '../../../model/runs-folder.ts';
 import type { ContenderSettings, Story } from '../../../model/scenario.ts';
@@ -87,6 +87,12 @@ export interface PreflightOptions {
   readonly confinedOn?: number;
   /** The number of independent servers, where the lock uses fewer than there are. */
   readonly servers?: number;
+}
+
+/** The names of all servers that can keep locks, and of those that this lock has written to. */
+export interface ServersInUse {
+  readonly all: readonly string[];
+  readonly used: readonly string[];
 }
 
 const FAILURE_POLL_INTERVAL: Millis = 100;
@@ -236,6 +242,16 @@ export class PreflightBed implements AsyncDisposable {
     return new Set(this.events.flatMap((event) => (event.type === 'request' ? [event.node] : [])));
   }
 
+  /** The servers on which this key has changed, or any key if it is undefined. */
+  async serversInUse(key?: string): Promise<ServersInUse> {
+    await this.catchUp();
+    const written = this.events.flatMap((event) =>
+      event.type === 'change' && event.key === (key ?? event.key) ? event.node : [],
+    );
+    const all = this.servers.names;
+    return { all, used: all.filter((node) => written.includes(node)) };
+  }
+
   /** Lets the proxy watch these locks too, on servers that do not report every key. */
   async watchKeys(keys: readonly string[]): Promise<void> {
     await this.#testbed?.proxy.watchKeys(keys);
@@ -318,7 +334,7 @@ export class PreflightBed implements AsyncDisposable {
         .map((link) => link.disable()),
     );
     this.#inspector = new ServerInspector(cluster, isConfined ? lockName : undefined);
-    await this.#inspector.start();
+    await this.#inspector.confine();
     // `CONFINED` has the credentials of a Redis user that may use only the lock's key.
     const confinedServersFor = (name: string): LockServers => {
       const servers = cluster.serversFor(name);
@@ -467,6 +483,16 @@ export class PreflightBed implements AsyncDisposable {
     }
   }
 
+  /** Like `next`, for the start of a hold. */
+  async nextEnter(
+    what: string | undefined,
+    matches: (enter: EventOf<'enter'>) => boolean,
+    limit: Millis,
+  ): Promise<EventOf<'enter'> | undefined> {
+    const event = await this.next(what, (one) => one.type === 'enter' && matches(one), limit);
+    return event?.type === 'enter' ? event : undefined;
+  }
+
   /**
    * Like `next`, but it waits for as long as the instance prints or uses processor time, up to two
    * minutes. `shouldStop` is called about once a second, and can end the wait.
@@ -546,7 +572,6 @@ export class PreflightBed implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#sayIfRedisIsUnused();
-    await this.#inspector?.[Symbol.asyncDispose]();
     await this.#testbed?.[Symbol.asyncDispose]();
     await this.#runtime[Symbol.asyncDispose]();
     this.#history[Symbol.dispose]();

@@ -10,10 +10,11 @@ import { encodeLease } from '../../../model/lease.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
-import type { FirstHold } from './first-hold.ts';
-import { checkConfined, HOLD_LIMIT, holdAgain } from './first-instance.ts';
+import type { FirstHold, SeenTraits } from './first-hold.ts';
+import { checkConfined } from './first-instance.ts';
 import { isLeaseNeeded } from './lease-experiments.ts';
 import { leaseInValue, mayReadValue } from './lease-in-value.ts';
+import { HANDOVER_LIMIT, holdAgain } from './moves.ts';
 import {
   contentIn,
   expires,
@@ -27,18 +28,13 @@ import { UNSEEN, type UnseenLock } from './outcome.ts';
 import { type PreflightBed, type PreflightOptions, SECOND_INSTANCE } from './preflight-bed.ts';
 import { checkSecondInstanceAsks, competeForLock } from './second-instance.ts';
 import { completeLease } from './seen-lease.ts';
-import type { Keys, ServerInspector } from './server-inspector.ts';
+import type { Keys } from './server-inspector.ts';
 
 /**
  * Scenarios keep contenders waiting in a queue this long, so the preflight checks whether a waiter
  * gives up sooner.
  */
 const QUEUE_WATCH_TIME: Millis = 2_500;
-
-export interface SeenTraits {
-  readonly kind: 'seen';
-  readonly traits: LockTraits;
-}
 
 /** The lock is unseen after all if its row in a database turns out not to show who has it. */
 export const inspectSecondHold = async (
@@ -56,7 +52,7 @@ export const inspectSecondHold = async (
   const keysWhenFree = await servers.keys();
   // A leader need not release its lock, so it may have to wait until its own earlier lease has
   // ended.
-  const keysInSecondHold = await holdAgain(bed, contract.leader ? HOLD_LIMIT : RELEASE_LIMIT);
+  const keysInSecondHold = await holdAgain(bed, contract.leader ? HANDOVER_LIMIT : RELEASE_LIMIT);
   const value = valueIn(keysInSecondHold, key);
   // A row is the lock only if the second hold writes it again. Otherwise each hold, or each
   // instance, has a row of its own.
@@ -108,7 +104,6 @@ export const inspectSecondHold = async (
     ? await bed.restartingPrograms(() => completeLease(bed, lock, shownLease))
     : shownLease;
   await checkConfined(bed, name);
-  const durability = await durabilityOf(servers);
   const traits: LockTraits = {
     ...reported,
     key,
@@ -117,7 +112,7 @@ export const inspectSecondHold = async (
     sameValue:
       repeatsValue && (valueOfSecondInstance === undefined || valueOfSecondInstance === value),
     ...waiterTraits,
-    ...durability,
+    ...durabilityOf(bed),
     fenced: bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined),
     ...(isConfined && { confined: true }),
   };
@@ -161,9 +156,8 @@ const minWatchTimeOn = (on: TopologyKind): Millis =>
 const isPermanent = (keys: Keys, key: string): boolean => keys.has(key) && !expires(keys, key);
 
 /** Whether the lock waits until its key is on replicas or on a disk, as with WAIT and WAITAOF. */
-const durabilityOf = async (
-  servers: ServerInspector,
-): Promise<Pick<LockTraits, 'waitsForReplicas' | 'waitsForDisk'>> => {
-  if (await servers.hasWaitedFor('disk')) return { waitsForReplicas: true, waitsForDisk: true };
-  return (await servers.hasWaitedFor('replicas')) ? { waitsForReplicas: true } : {};
+const durabilityOf = (bed: PreflightBed): Pick<LockTraits, 'waitsForReplicas' | 'waitsForDisk'> => {
+  const shapes = new Set(bed.run.traffic.all.map(({ shape }) => shape));
+  if (shapes.has('WAITAOF')) return { waitsForReplicas: true, waitsForDisk: true };
+  return shapes.has('WAIT') ? { waitsForReplicas: true } : {};
 };

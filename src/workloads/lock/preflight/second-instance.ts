@@ -6,18 +6,15 @@
 
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
-import { pause } from '../../../model/deadline.ts';
 import { ProgramError, UsageError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
-import { handTo, release } from './lease-experiments.ts';
+import { HANDOVER_LIMIT, handTo, letAsk, release } from './moves.ts';
 import { valueIn } from './observed-keys.ts';
 import { FIRST_INSTANCE, type PreflightBed, SECOND_INSTANCE } from './preflight-bed.ts';
 import { entriesOfHolders, type LockEntries } from './shared-lock.ts';
 
-/** The longest time for which the second instance is kept inside, or is awaited after a release. */
-const HOLD_LIMIT: Millis = 120_000;
 /**
  * A lock that does not keep the second instance out lets it in within this time, plus twice the
  * time that the first instance took.
@@ -25,7 +22,6 @@ const HOLD_LIMIT: Millis = 120_000;
 const GRANT_MARGIN: Millis = 300;
 /** The longest wait for the second instance to get in, however slow the first one was. */
 const GRANT_LIMIT: Millis = 10_000;
-const QUEUE_POLL_INTERVAL: Millis = 20;
 
 /** Whether an acquire has ended without the lock, rather than going on waiting. */
 export const isRefusedAcquire = (event: HistoryEvent): boolean =>
@@ -128,45 +124,21 @@ export interface SecondInstanceTraits extends Pick<LockTraits, 'givesUp' | 'queu
   readonly value?: string | undefined;
 }
 
-/** Whether the second instance gets an entry on a server while it waits, as in a queue. */
-const joinsQueue = async (
-  bed: PreflightBed,
-  before: EntriesByNode,
-  signal: AbortSignal,
-): Promise<boolean> => {
-  while (!signal.aborted) {
-    const reading = await bed.servers.entries();
-    const hasNewEntry = [...reading].some(([node, entries]) =>
-      [...entries.keys()].some((entry) => !before.get(node)?.has(entry)),
-    );
-    if (hasNewEntry) return true;
-    await pause(QUEUE_POLL_INTERVAL, signal).catch(() => {});
-  }
-  return false;
-};
-
 /** Lets the second instance ask for the lock while the first one holds it. */
 export const competeForLock = async (
   bed: PreflightBed,
   name: string,
   { acquireTime, key, handOver, minWatchTime, contract, say }: Competition,
 ): Promise<SecondInstanceTraits> => {
-  const { contenders } = bed;
   const entriesOfFirstHolder = await bed.servers.entries();
-  bed.mark();
-  await contenders.gate(SECOND_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
-  const answered = new AbortController();
-  const queued = joinsQueue(bed, entriesOfFirstHolder, answered.signal);
-  await contenders.gate(SECOND_INSTANCE, 'acquire', 'open');
-  const answer = await bed
-    .next(
-      'its second instance to be refused',
-      (event) =>
-        event.writer === SECOND_INSTANCE && (event.type === 'enter' || isRefusedAcquire(event)),
-      Math.max(minWatchTime, Math.min(GRANT_LIMIT, GRANT_MARGIN + 2 * acquireTime)),
-    )
-    .finally(() => answered.abort());
-  const queues = await queued;
+  const askedAt = bed.now;
+  await letAsk(bed, SECOND_INSTANCE);
+  const answer = await bed.next(
+    'its second instance to be refused',
+    (event) =>
+      event.writer === SECOND_INSTANCE && (event.type === 'enter' || isRefusedAcquire(event)),
+    Math.max(minWatchTime, Math.min(GRANT_LIMIT, GRANT_MARGIN + 2 * acquireTime)),
+  );
   if (answer?.type === 'enter') {
     // Two holders are fine for a semaphore or a read lock. In a mutex they are a bug for the runs
     // to prove.
@@ -175,14 +147,20 @@ export const competeForLock = async (
     say(`${name} let two instances in at once without a fault. ${SEMAPHORE_QUESTION}`);
     return {};
   }
+  await bed.catchUp();
+  // A waiter in a queue gets an entry of its own.
+  const queues = bed.run.entries.all.some(
+    ({ owner, created }) =>
+      owner === SECOND_INSTANCE && created.what === 'created' && created.at > askedAt,
+  );
   // The second instance has not entered. It was refused if there is an answer, and is still waiting
   // otherwise.
   const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };
   if (!handOver) return traits;
-  const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, HOLD_LIMIT);
+  const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, HANDOVER_LIMIT);
   if (secondEnteredAt === undefined) {
     throw new ProgramError(
-      `${name}: the second instance did not get the lock within ${HOLD_LIMIT / 1_000} s after the first released it`,
+      `${name}: the second instance did not get the lock within ${HANDOVER_LIMIT / 1_000} s after the first released it`,
     );
   }
   const value = valueIn(await bed.servers.keys(), key);

@@ -16,8 +16,9 @@ import { nearlyAll, SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { ARRANGEMENTS, hasAbility } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-import { handTo, isLeaseRenewed, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
+import { isLeaseRenewed, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
 import { mayReadValue } from './lease-in-value.ts';
+import { handTo } from './moves.ts';
 import { changedKeys, keyOfLock } from './observed-keys.ts';
 import { type PreflightBed, SECOND_INSTANCE } from './preflight-bed.ts';
 import { renewalTimeIn } from './renewal-time.ts';
@@ -158,6 +159,6 @@ const experimentOnLease = async (
 /** How many servers must have the key for the lock to be held. */
 const quorumOf = async (bed: PreflightBed, on: TopologyKind, key: string): Promise<number> => {
   if (ARRANGEMENTS[on].grants !== 'majority') return 1;
-  const { used } = await bed.servers.serversInUse(key);
+  const { used } = await bed.serversInUse(key);
   return Math.floor(used.length / 2) + 1;
 };

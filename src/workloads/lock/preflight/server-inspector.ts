@@ -1,7 +1,8 @@
 /**
  * Lets a preflight read the servers directly, to see what the user's lock stores there: its keys,
- * their values and leases, its sessions, and which servers it uses. It works for every kind of
- * server that the test knows. What a kind cannot show comes back empty.
+ * their values and leases, and its sessions. The proxy cannot show all that, since it records no
+ * value in a preflight, and does not watch every kind of server. What a kind cannot show comes back
+ * empty.
  *
  * A "key" is whatever may be a lock on that kind of server, such as a Redis key, a znode, or a row
  * or advisory lock of PostgreSQL.
@@ -12,13 +13,7 @@ import { sum } from '../../../model/sum.ts';
 import type { Cluster } from '../../../servers/cluster.ts';
 import { confineTo, refusedTo } from '../../../servers/kinds/redis/confined.ts';
 import { redisOf } from '../../../servers/kinds/redis/server.ts';
-import type {
-  KeyEvent,
-  KeyEvents,
-  LockSession,
-  Server,
-  WaitTarget,
-} from '../../../servers/server.ts';
+import type { LockSession, Server } from '../../../servers/server.ts';
 import type { LockEntries } from './shared-lock.ts';
 
 /** The state of a key that exists, as opposed to a missing key (`null`) or a failed read. */
@@ -27,26 +22,14 @@ type StoredKey = Extract<ObservedKey, { readonly value: string }>;
 /** The state of each key on each server that has it. */
 export type Keys = ReadonlyMap<string, readonly StoredKey[]>;
 
-/** What has happened to keys, such as a deletion or an expiry, by the name of the server. */
-export type EventsByNode = ReadonlyMap<string, readonly KeyEvent[]>;
-
-/** The names of all servers that can keep locks, and of those that this lock has written to. */
-export interface ServersInUse {
-  readonly all: readonly string[];
-  readonly used: readonly string[];
-}
-
-export class ServerInspector implements AsyncDisposable {
+export class ServerInspector {
   readonly #cluster: Cluster;
-  readonly #keyEvents = new Map<string, KeyEvents>();
   readonly #onlyKey: string | undefined;
   /**
    * Whether a reading lists only what looks like a lock (`keys`), or a database's ordinary rows
    * (`records`).
    */
   #listing: 'keys' | 'records' = 'keys';
-  /** How many WAIT and WAITAOF commands the servers had counted before the lock was used. */
-  #earlierWaits = { replicas: 0, disk: 0 };
 
   /** @param onlyKey the key to which the lock is confined, if any */
   constructor(cluster: Cluster, onlyKey: string | undefined) {
@@ -54,21 +37,16 @@ export class ServerInspector implements AsyncDisposable {
     this.#onlyKey = onlyKey;
   }
 
-  /** Confines the lock if that was asked for, and records key events from now on. */
-  async start(): Promise<void> {
-    const { lockNodes } = this.#cluster;
+  /** Confines the lock if that was asked for. */
+  async confine(): Promise<void> {
     const onlyKey = this.#onlyKey;
-    if (onlyKey !== undefined) {
-      await Promise.all(lockNodes.map((node) => confineTo(redisOf(node), onlyKey)));
-    }
-    for (const { name, server } of lockNodes) {
-      const events = await server.keyEvents?.();
-      if (events) this.#keyEvents.set(name, events);
-    }
-    this.#earlierWaits = {
-      replicas: await this.#countWaits('replicas'),
-      disk: await this.#countWaits('disk'),
-    };
+    if (onlyKey === undefined) return;
+    await Promise.all(this.#cluster.lockNodes.map((node) => confineTo(redisOf(node), onlyKey)));
+  }
+
+  /** The names of all servers that can keep locks. */
+  get names(): string[] {
+    return this.#cluster.lockNodes.map(({ name }) => name);
   }
 
   /** Whether a lock may hide among ordinary data on these servers. */
@@ -85,7 +63,7 @@ export class ServerInspector implements AsyncDisposable {
   }
 
   async keys(): Promise<Keys> {
-    const names = await this.#names(this.#listing);
+    const names = await this.#list(this.#listing);
     const keys = new Map<string, readonly StoredKey[]>();
     for (const key of names) {
       const states = Object.values(await this.#cluster.observe(key));
@@ -102,11 +80,11 @@ export class ServerInspector implements AsyncDisposable {
    * records.
    */
   async possibleLocks(): Promise<string[]> {
-    const locks = await this.#names('keys');
-    return locks.length > 0 ? locks : this.#names('records');
+    const locks = await this.#list('keys');
+    return locks.length > 0 ? locks : this.#list('records');
   }
 
-  async #names(listing: 'keys' | 'records'): Promise<string[]> {
+  async #list(listing: 'keys' | 'records'): Promise<string[]> {
     const namesByServer = await Promise.all(
       this.#cluster.lockNodes.map(({ server }) => server[listing]?.() ?? []),
     );
@@ -121,26 +99,6 @@ export class ServerInspector implements AsyncDisposable {
     return new Map(await Promise.all(entries));
   }
 
-  async keyEvents(): Promise<EventsByNode> {
-    return new Map(
-      await Promise.all(
-        [...this.#keyEvents].map(async ([node, events]) => [node, await events.events()] as const),
-      ),
-    );
-  }
-
-  /**
-   * The servers that have had the lock's key, or any key if it is undefined. A server that reports
-   * no key events counts as used.
-   */
-  async serversInUse(key: string | undefined): Promise<ServersInUse> {
-    const events = await this.keyEvents();
-    const isUsed = (node: string): boolean =>
-      events.get(node)?.some((event) => key === undefined || event.key === key) ?? true;
-    const all = this.#cluster.lockNodes.map(({ name }) => name);
-    return { all, used: all.filter(isUsed) };
-  }
-
   /**
    * The session that holds a key, on servers whose locks belong to sessions. Each server counts
    * only the renewals that it received itself, so the counts are added up.
@@ -153,17 +111,6 @@ export class ServerInspector implements AsyncDisposable {
     const renewals = sessions.flatMap((session) => session.renewals ?? []);
     return (
       sessions[0] && { ...sessions[0], ...(renewals.length > 0 && { renewals: sum(renewals) }) }
-    );
-  }
-
-  /** Whether the lock has made a server wait for its replicas, or for its disk. */
-  async hasWaitedFor(target: WaitTarget): Promise<boolean> {
-    return (await this.#countWaits(target)) > this.#earlierWaits[target];
-  }
-
-  async #countWaits(target: WaitTarget): Promise<number> {
-    return sum(
-      await Promise.all(this.#cluster.lockNodes.map(({ server }) => server.waits?.(target) ?? 0)),
     );
   }
 
@@ -184,10 +131,6 @@ export class ServerInspector implements AsyncDisposable {
     return this.#cluster.lockNodes.find(({ name }) =>
       this.#cluster.directAddresses(name).some((address) => connections?.has(address)),
     )?.name;
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const events of this.#keyEvents.values()) await events[Symbol.asyncDispose]();
   }
 }
 

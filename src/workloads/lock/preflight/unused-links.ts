@@ -11,13 +11,12 @@ import type { ContenderSettings } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
 import { checkBytesWereSent } from './bypass-checks.ts';
-import { endHold, isEnter } from './first-instance.ts';
+import { isEnter } from './first-instance.ts';
+import { endHold, keepInside } from './moves.ts';
 import { FIRST_INSTANCE, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
 
 /** The program has this long to get the lock, plus twice the time that it took before. */
 const GRANT_MARGIN: Millis = 2_000;
-/** The test keeps the holder in its critical section for at most this long. */
-const HOLD_LIMIT: Millis = 60_000;
 
 /** What the preflight has seen with all links open. */
 export interface LinkUse {
@@ -50,7 +49,7 @@ export const checkUnusedLinks = async (
   bed.blocked = usedServers;
   await bed.restartingPrograms(async () => {
     await bed.prepare(source, 'other', workload);
-    await bed.contenders.gate(FIRST_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
+    await keepInside(bed, FIRST_INSTANCE);
     bed.contenders.go();
     const limit = GRANT_MARGIN + 2 * timeToGrant;
     const enter = await bed.next(`its first instance to turn to ${list(unused)}`, isEnter, limit);
