@@ -17,6 +17,7 @@ import {
   type PreflightBed,
   SECOND_INSTANCE,
 } from '../../lock/preflight/preflight-bed.ts';
+import type { LockFacts } from './describe-lock.ts';
 import {
   changesConnection,
   familyMatching,
@@ -25,7 +26,6 @@ import {
   keyUsesIn,
   looksLikeLock,
 } from './key-families.ts';
-import type { LockFacts } from './read-lock.ts';
 import { type SeenLog, seenLogOf } from './seen-log.ts';
 import { needsWitness, whichLock, wrongName } from './service-refusals.ts';
 import {

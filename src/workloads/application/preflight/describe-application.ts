@@ -10,7 +10,7 @@ import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from '../../lock/preflight/bypass-checks.ts';
 import type { ServersInUse } from '../../lock/preflight/preflight-bed.ts';
 import { conclude, type ExperimentResults, measuredInWords } from './conclusions.ts';
-import type { LockFacts } from './read-lock.ts';
+import type { LockFacts } from './describe-lock.ts';
 import { noWorkLeft } from './service-refusals.ts';
 import type { PreflightSession } from './session.ts';
 import { judgeStoppedWork, StoppedWorkError } from './stopped-preflight.ts';

@@ -5,6 +5,7 @@
 
 import { type Entry, releaseOf } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import type { LockTraits } from '../../../model/custom-lock.ts';
 import type { FoundLock, Tenure } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { upperMedian } from '../../../model/median.ts';
@@ -16,6 +17,9 @@ import { AGREEING_SHARE } from './confirm-candidate.ts';
 import { commonPatternOf } from './key-families.ts';
 import { guardsWork } from './key-guards-work.ts';
 import { type Candidate, firstExpiryOf, isContested, keysByWorkOf } from './lock-candidates.ts';
+
+/** The traits that a preflight can find for an application. */
+export type LockFacts = Omit<LockTraits, 'key' | 'extends' | 'sameValue' | 'fenced'>;
 
 export interface SeenLock {
   readonly lock: FoundLock;

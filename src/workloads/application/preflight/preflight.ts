@@ -20,8 +20,9 @@ import {
   describeFromFacts,
   forecast,
 } from './describe-application.ts';
+import type { LockFacts } from './describe-lock.ts';
 import { ApplicationExperiments, type BlockedTakeover, type OneTimeWork } from './experiments.ts';
-import { type LockFacts, readLock } from './read-lock.ts';
+import { readLock } from './read-lock.ts';
 import { RowScout } from './row-scout.ts';
 import { needsClaims, needsWitness } from './service-refusals.ts';
 import {

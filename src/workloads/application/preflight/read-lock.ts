@@ -20,6 +20,7 @@ import { expires, observedLeaseOf, removedKeys } from '../../lock/preflight/obse
 import { EVENTS_HINT, unreadableWorkLog } from '../../lock/preflight/outcome.ts';
 import type { Keys } from '../../lock/preflight/server-inspector.ts';
 import type { LockEntries } from '../../lock/preflight/shared-lock.ts';
+import type { LockFacts } from './describe-lock.ts';
 import { findLock } from './find-lock.ts';
 import type { RowScout } from './row-scout.ts';
 import type { ServiceContext } from './watch-service.ts';
@@ -167,9 +168,6 @@ const isFromQueue = (
     (next?.type === 'enter' && next.key !== enter.key && isStored(next.key))
   );
 };
-
-/** The traits that a preflight can find for an application. */
-export type LockFacts = Omit<LockTraits, 'key' | 'extends' | 'sameValue' | 'fenced'>;
 
 /**
  * Reads the holds from `since` on. Undefined if the servers store no key during a hold.

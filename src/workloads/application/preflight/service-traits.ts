@@ -23,7 +23,7 @@ import type { Period } from '../../../model/period.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { countParts, type ServiceLog, type ServiceOptions } from '../../../model/service.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
-import { toLeaseStep } from './describe-lock.ts';
+import { type LockFacts, toLeaseStep } from './describe-lock.ts';
 import {
   busiestOf,
   familyMatching,
@@ -38,7 +38,6 @@ import {
   timeHeld,
   usualHoldOf,
 } from './key-families.ts';
-import type { LockFacts } from './read-lock.ts';
 import type { SeenLog } from './seen-log.ts';
 
 /** A key that was held this often counts as recurring. */
