@@ -140,7 +140,13 @@ module.exports = {
     home('chokidar', '^src/cli/watch/'),
     home('open', '^src/cli/output/page\\.ts$'),
     home('ora', '^src/report/terminal/progress\\.ts$'),
-    { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
+    {
+      name: 'no-circles',
+      severity: 'error',
+      from: {},
+      // A turn, its grant and its hold are one record, whose three types name each other.
+      to: { circular: true, via: { pathNot: '^src/history/(turn|grant|hold)\\.ts$' } },
+    },
     {
       name: 'no-orphans',
       severity: 'error',

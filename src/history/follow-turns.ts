@@ -18,8 +18,8 @@ import { endedIncarnation, incarnationOf, processOf } from '../model/incarnation
 import type { Nanos } from '../model/time.ts';
 import type { Grant } from './grant.ts';
 import { Hold, LastSign } from './hold.ts';
-import type { RunState } from './run-state.ts';
 import { type Moment, NEVER } from './time-span.ts';
+import type { Timeline } from './timeline.ts';
 import type { HeldTurn, Turn } from './turn.ts';
 
 /** What one line has changed. */
@@ -58,11 +58,6 @@ const exitKindOf = ({
   if (lost) return 'lost';
   return rejected ? 'failed' : 'done';
 };
-
-type Timeline = Pick<
-  RunState,
-  'subject' | 'lock' | 'faults' | 'servers' | 'turns' | 'holds' | 'grants'
->;
 
 export class TurnFollower {
   readonly #run: Timeline;

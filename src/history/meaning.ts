@@ -12,20 +12,11 @@
 import { namesKey } from '../model/conversation.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Entries, Entry } from './entries.ts';
-import type { RunState } from './run-state.ts';
 import { NEVER } from './time-span.ts';
-import type { Exchange, Traffic } from './traffic.ts';
+import type { Timeline } from './timeline.ts';
+import type { Exchange, Meaning, Purpose, Traffic } from './traffic.ts';
 import type { Turn } from './turn.ts';
 import type { Turns } from './turns.ts';
-
-export type Purpose = 'ask' | 'renew' | 'release' | 'clean-up';
-
-export interface Meaning {
-  readonly purpose: Purpose;
-  readonly key: string;
-  /** `unknown` after an error or without a reply, since the sender cannot tell what happened. */
-  readonly outcome: 'done' | 'refused' | 'unknown';
-}
 
 export const isFor = (purpose: Purpose, query: Exchange | undefined): boolean =>
   query?.meaning?.purpose === purpose;
@@ -177,7 +168,7 @@ const outcomeOf = (
 };
 
 /** Gives the queries their `meaning`. Call it after the last line, since changes come late. */
-export const addMeanings = ({ traffic, entries, turns, subject }: RunState): void => {
+export const addMeanings = ({ traffic, entries, turns, subject }: Timeline): void => {
   if (turns.all.length === 0) return;
   const queries = lockQueriesIn(traffic, entries, turns);
   const habits = new Habits(queries, subject.foundLock?.acquires);

@@ -12,9 +12,9 @@ import { CLOCK_ERROR, leastRemaining, RECORDING_LAG } from '../model/tolerances.
 import { type Entry, expiryOf, lastWrite } from './entries.ts';
 import type { Grant } from './grant.ts';
 import { isFor } from './meaning.ts';
-import type { RunState } from './run-state.ts';
 import { certainlyAhead } from './stored-lock.ts';
 import { NEVER } from './time-span.ts';
+import type { Timeline } from './timeline.ts';
 import type { Change, Exchange } from './traffic.ts';
 import { type HeldTurn, wasHeld } from './turn.ts';
 
@@ -27,7 +27,7 @@ export interface Theft {
 }
 
 /** The turn whose hold depended on this entry at that time, if any. */
-const turnDependingOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
+const turnDependingOn = (entry: Entry, at: Nanos, run: Timeline): HeldTurn | undefined =>
   run.turns
     .ofOwner(entry, at)
     .filter(wasHeld)
@@ -51,7 +51,7 @@ const isRowWithoutEnd = ({ key }: Entry): boolean => lockNameOf(key)?.form === '
  * To allow for error, that is only half of the known lease (`leastRemaining`). If the lease is
  * unknown, the entry is protected only for a moment (`RECORDING_LAG`).
  */
-const earliestExpiryAgeOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
+const earliestExpiryAgeOf = ({ stored }: Entry, { ttl }: Change, { lock }: Timeline): Nanos => {
   const hasTimeInValue = stored?.isDated;
   if (!stored || !hasTimeInValue) {
     const isTtlTheLease = ttl !== undefined && lock.hiddenLease === undefined;
@@ -70,7 +70,7 @@ const earliestExpiryAgeOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunSt
  * Whether the change may be a legitimate takeover. A contender that acquires may find a record that
  * has expired by the lock's own rule, which the servers do not know.
  */
-const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
+const mayTakeOver = (change: Change, entry: Entry, run: Timeline): boolean => {
   const sentAt = change.earliestAt;
   const turns = run.turns.ofOwner({ owner: change.by, key: entry.key }, sentAt);
   // A self-driven program does not report its attempts, so any query may belong to one.
@@ -96,7 +96,7 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
 };
 
 /** Whether the change made the entry last longer than its owner had set it to. */
-const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
+const prolongs = (change: Change, entry: Entry, run: Timeline): boolean => {
   if (isRowWithoutEnd(entry)) return true;
   // The previous write to the entry.
   const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
@@ -133,7 +133,7 @@ const belongsToOneHolder = (
   { created, key }: Entry,
   victim: HeldTurn | undefined,
   { by, earliestAt }: Change,
-  { contract, turns }: RunState,
+  { contract, turns }: Timeline,
 ): boolean => {
   // Holders may share the lock's main key, the parts of a key, and a count.
   const isMainKey = created.key === key;
@@ -153,7 +153,7 @@ const belongsToOneHolder = (
 const storesResult = (
   change: Change,
   entry: Entry,
-  { subject, turns, traffic }: RunState,
+  { subject, turns, traffic }: Timeline,
 ): boolean => {
   const { what, by, at, earliestAt, ttl = Number.POSITIVE_INFINITY } = change;
   const leavesLockTakenAfterWork = subject.foundLock?.tenure === 'period';
@@ -178,7 +178,7 @@ const storesResult = (
 /**
  * The holder that a change by another contender has wronged. Undefined if the change is legitimate.
  */
-const victimOf = (change: Change, entry: Entry, run: RunState): HeldTurn | undefined => {
+const victimOf = (change: Change, entry: Entry, run: Timeline): HeldTurn | undefined => {
   const { what } = change;
   const victim = turnDependingOn(entry, change.at, run);
   const mayBeSharedWrite =
@@ -191,7 +191,7 @@ const victimOf = (change: Change, entry: Entry, run: RunState): HeldTurn | undef
   return isHarmless || storesResult(change, entry, run) ? undefined : victim;
 };
 
-const theftBy = (change: Change, entry: Entry, run: RunState): Theft[] => {
+const theftBy = (change: Change, entry: Entry, run: Timeline): Theft[] => {
   const { by: thief, what } = change;
   if (thief === undefined || thief === entry.owner) return [];
   if (what !== 'deleted' && what !== 'overwritten' && what !== 'renewed') return [];
@@ -200,7 +200,7 @@ const theftBy = (change: Change, entry: Entry, run: RunState): Theft[] => {
 };
 
 /** In the order of the stolen entries. Call it after the last line. */
-export const theftsIn = (run: RunState): Theft[] =>
+export const theftsIn = (run: Timeline): Theft[] =>
   run.entries.all.flatMap((entry) =>
     [
       ...entry.updates.filter(({ what }) => what === 'renewed'),
@@ -208,11 +208,15 @@ export const theftsIn = (run: RunState): Theft[] =>
     ].flatMap((change) => theftBy(change, entry, run)),
   );
 
+interface WithThefts {
+  readonly thefts: readonly Theft[];
+}
+
 /**
  * The thefts by a release or a renewal that was sent when the key was already another's. The others
  * are made by an attempt, or by a query that a fault has held up.
  */
-export const directThefts = ({ thefts }: RunState): Theft[] =>
+export const directThefts = ({ thefts }: WithThefts): Theft[] =>
   thefts.filter(
     ({ entry, change: { exchange, earliestAt } }) =>
       earliestAt >= entry.from &&
@@ -220,7 +224,7 @@ export const directThefts = ({ thefts }: RunState): Theft[] =>
   );
 
 /** When one of those thefts first hit the key of this grant; else `NEVER`. */
-export const stolenAt = ({ hold }: Grant, run: RunState): Nanos =>
+export const stolenAt = ({ hold }: Grant, run: WithThefts): Nanos =>
   directThefts(run)
     .filter(({ victim }) => victim === hold?.turn)
     // A watch may report a change only after the next holder has entered.

@@ -9,10 +9,18 @@ import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { Nanos } from '../model/time.ts';
 import { loneServerFor } from '../model/topology.ts';
-import type { Meaning } from './meaning.ts';
 import { createTraitsReader } from './queries/classify-other.ts';
 import { SpanIndex } from './span-index.ts';
 import { NEVER, type TimeSpan } from './time-span.ts';
+
+export type Purpose = 'ask' | 'renew' | 'release' | 'clean-up';
+
+export interface Meaning {
+  readonly purpose: Purpose;
+  readonly key: string;
+  /** `unknown` after an error or without a reply, since the sender cannot tell what happened. */
+  readonly outcome: 'done' | 'refused' | 'unknown';
+}
 
 /**
  * `from` and `to` are both the time at which the query was sent, so that a `SpanIndex` can find it.

@@ -13,8 +13,8 @@ import type { Nanos } from '../model/time.ts';
 import { type Entry, earliestExpiryOf, STORE } from './entries.ts';
 import { type Grant, grantingNodes } from './grant.ts';
 import { isStored } from './key-readings.ts';
-import type { RunState } from './run-state.ts';
 import { NEVER } from './time-span.ts';
+import type { Timeline } from './timeline.ts';
 import type { Change } from './traffic.ts';
 import type { Turn } from './turn.ts';
 
@@ -32,14 +32,14 @@ const changeOf = (event: HistoryEvent, fields: ChangeFields): Change => {
 };
 
 export class UnwatchedEntries {
-  readonly #run: RunState;
+  readonly #run: Timeline;
   readonly #all: SeenEntry[] = [];
   /** By key and store: the entry that was seen there last. */
   readonly #latest = new Map<string, SeenEntry>();
   /** By key: the entries without an expiry that its last reading has shown. */
   readonly #endless = new Map<string, SeenEntry[]>();
 
-  constructor(run: RunState) {
+  constructor(run: Timeline) {
     this.#run = run;
   }
 

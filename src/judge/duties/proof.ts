@@ -5,10 +5,9 @@
 
 import type { Entry } from '../../history/entries.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import type { Purpose } from '../../history/meaning.ts';
 import { isRedis } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { Change, Exchange } from '../../history/traffic.ts';
+import type { Change, Exchange, Purpose } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turn.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { BREACHES, type BreachName, breachClassOf, checkOf } from '../../model/failures.ts';

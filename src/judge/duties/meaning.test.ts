@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { CREATED, DELETED, RENEWED, Talk } from '../judge/duties/talk.fixture.ts';
-import { KEY } from './history-builder.fixture.ts';
+import { KEY } from '../../history/history-builder.fixture.ts';
+import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
 
 /** What the queries of a contender were for, and how they came out. */
 const meaningsOf = (process: string, talk: Talk): string[] =>
