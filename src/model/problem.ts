@@ -24,6 +24,8 @@ export interface Sighting {
     /** The problem has kept the scenario from going on, so the run has not tested its situation. */
     readonly wasPrevented?: true;
   };
+  /** The id of the problem that this is by itself, if it is only a symptom of the present one. */
+  readonly symptom?: string;
   /** The user's reason, if it was accepted while it ran, as by `--accept`. */
   readonly excuse?: string | undefined;
 }

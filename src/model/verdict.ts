@@ -105,7 +105,7 @@ export interface Finding {
    * - `after-faults`: it began when the faults were over. It may still be a late effect of one.
    */
   readonly timing?: FaultTiming;
-  /** How the instance came to block its lock, or to hang. Only a proved bug has it. */
+  /** How an instance came to block its lock, or to hang. */
   readonly onset?: Onset;
   /**
    * The rule that the lock broke, and the lines that prove it. This is always a bug, and never a

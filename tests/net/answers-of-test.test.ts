@@ -43,14 +43,11 @@ it('blames the death of the leader for a standby that gives up in a run without 
   ]);
 });
 
-it('lists a hang under the abandoned entry, if both follow a loss without a release', async () => {
+it('lists a hang and a standstill under the abandoned entry that has the same onset', async () => {
   const { problems } = await answerTo(
     'mended/hang-after-reported-loss',
+    'mended/standstill-after-reported-loss',
     'mended/entry-abandoned-after-reported-loss',
   );
-  expect(problems[0]).toMatchObject({
-    id: 'residue:abandoned-entry',
-    alias: 'liveness:hung-instance',
-    runs: { length: 2 },
-  });
+  expect(problems).toMatchObject([{ id: 'residue:abandoned-entry', runs: { length: 3 } }]);
 });

@@ -50,8 +50,10 @@ export const withAccepted = (
   const all = [...entries];
   for (const problem of problems) {
     for (const sighting of worthAccepting(problem.remaining)) {
-      const known = all.find((entry) => entry.problem && isAbout(entry, problem, sighting));
-      const entry = widened(known ?? newEntry(problem, sighting), sighting, acceptance);
+      // A symptom gets an entry of its own, since the next test may show it without its cause.
+      const own = { ...problem, id: sighting.symptom ?? problem.id };
+      const known = all.find((entry) => entry.problem && isAbout(entry, own, sighting));
+      const entry = widened(known ?? newEntry(own, sighting), sighting, acceptance);
       all[known ? all.indexOf(known) : all.length] = entry;
     }
   }

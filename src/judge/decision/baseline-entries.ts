@@ -55,7 +55,7 @@ export const isAbout = (
 ): boolean => {
   if (!isOfLock(entry, sighting.run)) return false;
   if (entry.problem === undefined) return hasOutcomes(entry, sighting);
-  return entry.problem === id || entry.problem === alias || entry.alias === id;
+  return [id, alias, sighting.symptom].includes(entry.problem) || entry.alias === id;
 };
 
 /** Undefined if the problem is new, or shows in a further place or column, or does a worse harm. */

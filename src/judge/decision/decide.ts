@@ -25,7 +25,7 @@ export interface Decision {
 
 const reasonFor = (problem: Problem, sighting: Sighting, rules: Rules): string | undefined => {
   if (!isAcceptable(sighting)) return undefined;
-  if (problem.name !== undefined && rules.ignored.includes(problem.name))
+  if (rules.ignored.some((name) => name === problem.name || name === sighting.symptom))
     return '--ignore names it';
   return sighting.excuse ?? entryFor(problem, sighting, rules.entries)?.reason;
 };

@@ -9,6 +9,7 @@ import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { isSafetyCheck } from '../../model/failures.ts';
 import { processOf } from '../../model/incarnation.ts';
+import type { Nanos } from '../../model/time.ts';
 import type { Finding, Onset } from '../../model/verdict.ts';
 
 const ONSETS: Readonly<Record<string, Onset>> = {
@@ -17,19 +18,26 @@ const ONSETS: Readonly<Record<string, Onset>> = {
   done: 'silent-after-work',
 };
 
-/** Marks a proved bug whose instance has sent no query of the lock since its last hold ended. */
-export const withOnset = (finding: Finding, { turns, traffic }: RunState): Finding => {
-  const { breach, check, contenders: [accused] = [], to = NEVER } = finding;
-  if (!breach || isSafetyCheck(check) || accused === undefined) return finding;
-  const instance = processOf(accused);
+const onsetOf = (instance: string, to: Nanos, { turns, traffic }: RunState): Onset | undefined => {
   const hold = turns.held.findLast(
     ({ process, entered }) => process === instance && entered.at < to,
   );
-  const onset = hold?.exited && ONSETS[hold.exited.how];
-  if (!hold?.exited || !onset) return finding;
+  if (!hold?.exited || hold.died) return undefined;
   // Silence shows nothing on a server whose queries the test cannot read.
   const isSilent =
     traffic.lockQueriesOf(instance, 0, hold.entered.at).length > 0 &&
     traffic.lockQueriesOf(instance, hold.exited.at, to).length === 0;
-  return isSilent ? { ...finding, onset } : finding;
+  return isSilent ? ONSETS[hold.exited.how] : undefined;
+};
+
+/**
+ * Marks a blocked lock or a hang, if the accused instance has sent no query of the lock since its
+ * last hold ended. A standstill without a proof accuses nobody, so any instance can show its onset.
+ */
+export const withOnset = (finding: Finding, run: RunState): Finding => {
+  const { breach, check, counts, contenders, to = NEVER } = finding;
+  if (!counts || (breach ? isSafetyCheck(check) : check !== 'liveness')) return finding;
+  const suspects = breach ? contenders.slice(0, 1) : run.begin.contenders;
+  const onset = suspects.map((name) => onsetOf(processOf(name), to, run)).find(Boolean);
+  return onset ? { ...finding, onset } : finding;
 };

@@ -60,6 +60,13 @@ describe('an instance that hangs', () => {
     expect(answerTo([hang, leftover], entries).exitCode).toBe(0);
   });
 
+  it('stays ignored by its own name, which does not hide its cause', () => {
+    const exitCodeWith = (entries: BaselineEntry[]) =>
+      answerOf(testOf([hang, leftover], { ignored: [HUNG] }, { baseline: { file: '', entries } }))
+        .exitCode;
+    expect([exitCodeWith(accepting([leftover])), exitCodeWith([])]).toEqual([0, 2]);
+  });
+
   it('stays accepted in a test that does not show its cause', () => {
     expect(answerTo([hang], accepting([hang, leftover])).exitCode).toBe(0);
   });

@@ -3,14 +3,13 @@
  * a bug, and it does so only by what that run has shown itself:
  *
  * - Runs that show the same mistake, or end with the same error, share a problem.
- * - An instance that hangs is a symptom. It belongs to a bug that has the same onset.
+ * - A hang or a standstill is a symptom. It belongs to a bug that has the same onset.
  * - A scenario that a bug has kept from going on is named under that bug.
  */
 
 import { basename } from 'node:path';
-import type { BreachName } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
-import { asClause, list } from '../../model/phrases.ts';
+import { list } from '../../model/phrases.ts';
 import { bugOfRepeatedStall } from '../../model/repeated-stall.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import type { Onset, RunResult } from '../../model/verdict.ts';
@@ -27,8 +26,9 @@ export const replayOffers = (runs: readonly RunResult[]): Offer[] =>
     .slice(0, MOST_REPLAYS)
     .map((run) => ['To check a fix:', replayCommand(`${RUNS}/${basename(run.folder)}`, run)]);
 
-/** Its proof shows that an instance has stopped, and not why. */
-const SYMPTOM: BreachName = 'liveness:hung-instance';
+/** They show that an instance or the lock has stopped, and not why. */
+const isSymptom = ({ id }: ExplainedProblem): boolean =>
+  ['liveness:hung-instance', 'liveness', 'cause-unknown:liveness'].includes(id);
 
 const ONSETS_IN_WORDS: Readonly<Record<Onset, string>> = {
   'silent-after-loss': 'after it had reported the lock as lost',
@@ -40,9 +40,12 @@ const lockOf = ({ runs }: ExplainedProblem): string | undefined => runs[0]?.lock
 
 /** The problem itself, unless it is a symptom of one of the others. */
 const causeOf = (problem: ExplainedProblem, all: readonly ExplainedProblem[]): ExplainedProblem => {
-  const onset = problem.id === SYMPTOM && problem.finding?.onset;
+  const onset = isSymptom(problem) && problem.finding?.onset;
   const isCause = (other: ExplainedProblem): boolean =>
-    other.id !== SYMPTOM && other.finding?.onset === onset && lockOf(other) === lockOf(problem);
+    other.cause === 'bug' &&
+    !isSymptom(other) &&
+    other.finding?.onset === onset &&
+    lockOf(other) === lockOf(problem);
   return (onset && all.find(isCause)) || problem;
 };
 
@@ -54,9 +57,9 @@ const wasPrevented = ({ sightings }: ExplainedProblem): boolean =>
 
 /** The first problem that is no symptom keeps its words and its proof. */
 const joined = (alike: readonly ExplainedProblem[], { skipped }: CommandRuns): ExplainedProblem => {
-  const first = alike.find(({ id }) => id !== SYMPTOM) ?? (alike[0] as ExplainedProblem);
-  const symptom = alike.find(({ id }) => id === SYMPTOM && id !== first.id);
-  const onset = symptom?.finding?.onset;
+  const first = alike.find((one) => !isSymptom(one)) ?? (alike[0] as ExplainedProblem);
+  const symptoms = alike.filter((one) => isSymptom(one) && one.id !== first.id);
+  const onset = symptoms[0]?.finding?.onset;
   const runs = [...new Set([first, ...alike].flatMap((one) => one.runs))];
   const shown = namesOf(alike.filter((one) => !wasPrevented(one)));
   const prevented = [
@@ -67,9 +70,9 @@ const joined = (alike: readonly ExplainedProblem[], { skipped }: CommandRuns): E
   ];
   return {
     ...first,
-    // So an entry of the baseline for either of them goes on accepting what it did.
-    ...(symptom && { alias: symptom.id }),
-    sightings: alike.flatMap(({ sightings }) => sightings),
+    sightings: alike.flatMap((one) =>
+      one.sightings.map((seen) => (symptoms.includes(one) ? { ...seen, symptom: one.id } : seen)),
+    ),
     effects: [
       ...first.effects,
       ...(shown.length > 0 ? [`It shows in ${list(shown)}.`] : []),
@@ -77,9 +80,9 @@ const joined = (alike: readonly ExplainedProblem[], { skipped }: CommandRuns): E
     ],
     seen: [
       ...first.seen,
-      ...(symptom && onset
+      ...(onset
         ? [
-            `In ${list(namesOf([symptom]))}, ${asClause(symptom.title)}. In both runs, the instance sent no query of the lock ${ONSETS_IN_WORDS[onset]}.`,
+            `In ${list(namesOf(symptoms))}, the work stopped without this proof. But there too, an instance sent no query of the lock ${ONSETS_IN_WORDS[onset]}.`,
           ]
         : []),
     ],
@@ -93,10 +96,8 @@ export const oneForEachCause = (
   problems: readonly ExplainedProblem[],
   results: CommandRuns,
 ): ExplainedProblem[] => {
-  // `--ignore` takes the name of a problem, which an ignored symptom must therefore keep.
-  const possibleCauses = results.test?.ignored.includes(SYMPTOM) ? [] : problems;
   const keyOf = (problem: ExplainedProblem): string => {
-    const { id, name, title } = causeOf(problem, possibleCauses);
+    const { id, name, title } = causeOf(problem, problems);
     const [run] = problem.runs;
     if (harmOfProblem(problem) === 'error' && run?.failure !== undefined) {
       return JSON.stringify([run.failure.replace(/^instance \S+: /, ''), run.lock]);
