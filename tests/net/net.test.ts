@@ -24,6 +24,7 @@ const FIELDS = [
   'ofOverlap',
   'withoutFault',
   'timing',
+  'onset',
   'caveat',
   'harm',
   'isSeenOnce',

@@ -9,7 +9,7 @@ import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { isSafetyCheck } from '../../model/failures.ts';
 import { processOf } from '../../model/incarnation.ts';
-import type { Nanos } from '../../model/time.ts';
+import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { Finding, Onset } from '../../model/verdict.ts';
 
 const ONSETS: Readonly<Record<string, Onset>> = {
@@ -18,16 +18,17 @@ const ONSETS: Readonly<Record<string, Onset>> = {
   done: 'silent-after-work',
 };
 
-const onsetOf = (instance: string, to: Nanos, { turns, traffic }: RunState): Onset | undefined => {
-  const hold = turns.held.findLast(
-    ({ process, entered }) => process === instance && entered.at < to,
-  );
+const onsetOf = (instance: string, run: RunState): Onset | undefined => {
+  const { turns, traffic, faults, entries } = run;
+  const hold = turns.held.findLast(({ process }) => process === instance);
   if (!hold?.exited || hold.died) return undefined;
-  // Silence shows nothing on a server whose queries the test cannot read.
-  const isSilent =
-    traffic.lockQueriesOf(instance, 0, hold.entered.at).length > 0 &&
-    traffic.lockQueriesOf(instance, hold.exited.at, to).length === 0;
-  return isSilent ? ONSETS[hold.exited.how] : undefined;
+  // Silence shows nothing while a fault may swallow the queries, or if the test cannot read them.
+  const hadItsChance =
+    hold.exited.at < entries.end - BUSY_DELAY &&
+    faults.disturbing(instance, 'servers', entries.end - BUSY_DELAY).length === 0 &&
+    traffic.lockQueriesOf(instance, 0, hold.entered.at).length > 0;
+  const isSilent = traffic.lockQueriesOf(instance, hold.exited.at, NEVER).length === 0;
+  return hadItsChance && isSilent ? ONSETS[hold.exited.how] : undefined;
 };
 
 /**
@@ -35,9 +36,9 @@ const onsetOf = (instance: string, to: Nanos, { turns, traffic }: RunState): Ons
  * last hold ended. A standstill without a proof accuses nobody, so any instance can show its onset.
  */
 export const withOnset = (finding: Finding, run: RunState): Finding => {
-  const { breach, check, counts, contenders, to = NEVER } = finding;
+  const { breach, check, counts, contenders } = finding;
   if (!counts || (breach ? isSafetyCheck(check) : check !== 'liveness')) return finding;
   const suspects = breach ? contenders.slice(0, 1) : run.begin.contenders;
-  const onset = suspects.map((name) => onsetOf(processOf(name), to, run)).find(Boolean);
+  const onset = suspects.map((name) => onsetOf(processOf(name), run)).find(Boolean);
   return onset ? { ...finding, onset } : finding;
 };
