@@ -99,6 +99,13 @@ export class FaultSpans {
     return this.all.findLast((fault) => fault.step === step);
   }
 
+  /** The last time before `until` at which a fault began, ended or was proved. */
+  lastChangeBefore(until: Nanos): Nanos {
+    return this.all
+      .flatMap(({ injectAt, provedAt, healAt, healedAt }) => [injectAt, provedAt, healAt, healedAt])
+      .reduce((latest, at) => (at < until ? Math.max(latest, at) : latest), -NEVER);
+  }
+
   /** The faults that may have acted between these lines. */
   between(fromLine: number, toLine: number): readonly FaultSpan[] {
     return this.all.filter(

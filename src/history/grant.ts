@@ -1,6 +1,6 @@
 /** The type of a grant, with functions that compute when its lease ends. */
 
-import type { EventOf, NodeAnswer } from '../model/event.ts';
+import type { EventOf, NodeAnswer, Outcome } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { SHORTEST_GAP } from '../model/tolerances.ts';
 import type { Hold } from './hold.ts';
@@ -75,6 +75,8 @@ export interface Grant {
    */
   pausedInAcquire: boolean;
   readonly confirmations: Confirmation[];
+  /** The extensions that were refused (`fail`), or whose outcome is unknown (`info`). */
+  readonly failedExtensions: (Outcome & Moment)[];
   /**
    * The readings of its key from the servers, until its hold has ended and another grant has
    * followed.

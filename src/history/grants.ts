@@ -16,7 +16,11 @@ import {
 } from './grant.ts';
 import type { Hold } from './hold.ts';
 import { type KeyReading, keysWith } from './key-readings.ts';
-import { type InvokedOperation, PendingOperations } from './pending-operations.ts';
+import {
+  type EndedOperation,
+  type InvokedOperation,
+  PendingOperations,
+} from './pending-operations.ts';
 import { type Moment, NEVER } from './time-span.ts';
 
 /** What is known about one process of a contender. A restart begins a new state. */
@@ -43,6 +47,10 @@ const endingAfter = <T>(items: readonly T[], moment: Nanos, endOf: (item: T) => 
 export class Grants {
   /** In the order of their `ok` lines. */
   readonly all: Grant[] = [];
+  /** In the order of their outcomes. A turn has several if its lock goes on trying. */
+  readonly acquires: EndedOperation[] = [];
+  /** The successful reads of the protected data. */
+  readonly reads: EndedOperation<EventOf<'ok'>>[] = [];
   /** If the last line was an outcome: the operation that it ended. */
   endedOperation: InvokedOperation | undefined;
   /**
@@ -136,6 +144,9 @@ export class Grants {
 
   #outcome(state: ContenderState, event: Outcome, line: number): Grant | undefined {
     this.endedOperation = state.pending.end(event);
+    const ended = { invoked: this.endedOperation, outcome: event, line };
+    if (event.f === 'acquire') this.acquires.push(ended);
+    if (event.f === 'read' && event.type === 'ok') this.reads.push({ ...ended, outcome: event });
     if (event.f === 'extend') this.#extended(state, event, line);
     if (event.f === 'release') this.#released(state, event);
     return event.f === 'acquire' && event.type === 'ok'
@@ -172,6 +183,7 @@ export class Grants {
       extensions: [],
       pausedInAcquire: false,
       confirmations: [],
+      failedExtensions: [],
       readings: [],
       hold: undefined,
       releaseInvokedAt: undefined,
@@ -199,6 +211,7 @@ export class Grants {
   #extended(state: ContenderState, event: Outcome, line: number): void {
     const grant = state.latestGrants.get(event.key);
     if (grant && event.type === 'ok') this.#confirmed(grant, { at: event.at, line });
+    else grant?.failedExtensions.push({ ...event, line });
     const index = grant?.extensions.findLastIndex(({ op }) => op === event.op) ?? -1;
     const extension = grant?.extensions[index];
     if (!grant || !extension) return;

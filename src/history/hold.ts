@@ -9,7 +9,7 @@ import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Grant } from './grant.ts';
 import type { KeyReading } from './key-readings.ts';
-import type { Moment } from './time-span.ts';
+import { type Moment, NEVER } from './time-span.ts';
 import type { HeldTurn } from './turn.ts';
 
 /**
@@ -87,6 +87,8 @@ export class Hold implements Claim {
   abandoned: 'left' | 'killed' | undefined;
   /** The readings that may show its key. For a hold with a grant, those of the grant. */
   readonly readings: KeyReading[];
+  /** The hold of the same key that began next. */
+  next: Hold | undefined;
   endAt: Nanos;
   endLine: number;
   /**
@@ -135,6 +137,17 @@ export class Hold implements Claim {
 
   get certainAt(): Nanos {
     return this.#certainUntil.at;
+  }
+
+  /** Whether it had begun and not yet ended at this line. */
+  isOpenAt(line: number): boolean {
+    return this.enterLine <= line && (this.end === 'open' || line < this.endLine);
+  }
+
+  /** Until when a rival could meet its holder, who may have died long before that was recorded. */
+  get insideUntil(): Moment {
+    if (this.end === 'open') return { at: NEVER, line: NEVER };
+    return this.end === 'exit' ? { at: this.endAt, line: this.endLine } : this.#certainUntil;
   }
 
   /** Extends the certain part of a program's hold to a line that proves that it was inside. */

@@ -5,6 +5,8 @@ import type { Nanos } from '../model/time.ts';
 import type { Hold } from './hold.ts';
 import type { RunSettings } from './run-description.ts';
 import { RunPeriods } from './run-periods.ts';
+import { SpanIndex } from './span-index.ts';
+import { NEVER } from './time-span.ts';
 
 const NONE: readonly Hold[] = [];
 
@@ -15,6 +17,10 @@ export class Holds {
   readonly periods: RunPeriods | undefined;
   readonly #contract: Contract;
   readonly #openByKey = new Map<string, Hold[]>();
+  readonly #latestByKey = new Map<string, Hold>();
+  /** Its spans are line numbers. It is filled on demand, since most ends are known only later. */
+  readonly #byLines = new SpanIndex<{ hold: Hold; from: number; to: number }>();
+  #indexedCount = 0;
 
   constructor(begin: RunSettings) {
     this.#contract = begin.contract ?? MUTEX;
@@ -23,6 +29,16 @@ export class Holds {
 
   open(key: string): readonly Hold[] {
     return this.#openByKey.get(key) ?? NONE;
+  }
+
+  /** The holds of a key that were open at some point between these lines. Ask after the last line. */
+  between(key: string, fromLine: number, toLine = fromLine): Hold[] {
+    for (; this.#indexedCount < this.all.length; this.#indexedCount += 1) {
+      const hold = this.all[this.#indexedCount] as Hold;
+      const to = hold.end === 'open' ? NEVER : hold.endLine;
+      this.#byLines.add(hold.key, { hold, from: hold.enterLine, to });
+    }
+    return this.#byLines.touching(key, fromLine, toLine).map(({ hold }) => hold);
   }
 
   /** The holds of all keys that have no end, as of the last line. */
@@ -46,6 +62,9 @@ export class Holds {
 
   add(hold: Hold): void {
     this.all.push(hold);
+    const previous = this.#latestByKey.get(hold.key);
+    if (previous) previous.next = hold;
+    this.#latestByKey.set(hold.key, hold);
     this.#openByKey.getOrInsert(hold.key, []).push(hold);
   }
 

@@ -10,6 +10,14 @@ export interface InvokedOperation {
   readonly line: number;
 }
 
+export interface EndedOperation<O extends Outcome = Outcome> {
+  /** Undefined if the history lacks its `invoke` line. */
+  readonly invoked: InvokedOperation | undefined;
+  readonly outcome: O;
+  /** The line of the outcome. */
+  readonly line: number;
+}
+
 export class PendingOperations {
   /**
    * The latest operation is kept outside the list for speed: filling and emptying a list for each

@@ -13,6 +13,7 @@ import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/incarnation.ts';
 import type { RunSubject } from '../model/run-subject.ts';
 import type { Nanos } from '../model/time.ts';
+import { ControlLines } from './control-lines.ts';
 import { Entries } from './entries.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { type HoldChange, TurnFollower } from './follow-turns.ts';
@@ -50,6 +51,7 @@ export class RunState implements RunDescription {
   /** The jobs of an application. Empty unless the contenders are self-driven. */
   readonly work: WorkRecord;
   readonly lateStarts = new LateStarts();
+  readonly controlLines = new ControlLines();
   readonly traffic: Traffic;
   readonly entries: Entries;
   readonly readings = new KeyReadings();
@@ -107,7 +109,8 @@ export class RunState implements RunDescription {
   /** @param line its number, from 1 */
   observe(event: HistoryEvent, line: number): HoldChange | undefined {
     if (event.type === 'fault') {
-      this.servers.fault(event, this.faults.see(event, line));
+      this.faults.see(event, line);
+      this.servers.fault(event);
     } else if (event.type === 'milestone') {
       this.#seeMilestone(event, line);
     } else if (event.type === 'gap') {
@@ -119,6 +122,7 @@ export class RunState implements RunDescription {
     }
     if (this.#provokes(event)) this.provokedLine = Math.min(this.provokedLine, line);
     this.lateStarts.see(event, line);
+    this.controlLines.see(event, line);
     this.stallWaits.see(event);
     this.rollCall.see(event, line);
     if (this.#mayHaveJobs) this.work.see(event, line);

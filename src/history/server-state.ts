@@ -33,11 +33,6 @@ export class ServerState {
   readonly areIndependent: boolean;
   readonly promotions: Promotion[] = [];
   /**
-   * The node promoted last. Undefined while any node may be the primary: before the first
-   * promotion, and after a fault has hit that node.
-   */
-  primary: string | undefined;
-  /**
    * Since when no fault of any kind has touched the servers that the lock needs; undefined while
    * one does.
    */
@@ -64,6 +59,29 @@ export class ServerState {
     return this.promotions.at(-1);
   }
 
+  /**
+   * The node promoted last before this line. Undefined while any node may be the primary: before
+   * the first promotion, and after a fault of that node, since no line need show its successor.
+   */
+  primaryAt(line: number): string | undefined {
+    const promotion = this.promotions.findLast((candidate) => candidate.line <= line);
+    if (!promotion) return undefined;
+    const wasHit = this.#faults
+      .between(promotion.line, line)
+      .some(
+        (fault) => fault.injectLine > promotion.line && this.hitBy(fault).includes(promotion.node),
+      );
+    return wasHit ? undefined : promotion.node;
+  }
+
+  get primary(): string | undefined {
+    return this.primaryAt(NEVER);
+  }
+
+  hadEnoughAt(at: Nanos): boolean {
+    return !this.shortages.some(({ from, to }) => from <= at && at < to);
+  }
+
   /** Whether enough servers are free of faults now. */
   get enough(): boolean {
     return this.enoughSince !== undefined;
@@ -83,23 +101,13 @@ export class ServerState {
     return nodes.length === 0 && !targets.every(isContenderName) ? this.nodes : nodes;
   }
 
-  fault({ phase, at }: EventOf<'fault'>, fault: FaultSpan | undefined): void {
-    // After a fault of the primary, another node may be promoted without a `milestone` line.
-    if (
-      fault &&
-      phase === 'inject' &&
-      this.primary !== undefined &&
-      this.hitBy(fault).includes(this.primary)
-    ) {
-      this.primary = undefined;
-    }
+  fault({ at }: EventOf<'fault'>): void {
     this.#update(at);
   }
 
   milestone({ what, node, at }: EventOf<'milestone'>, line: number): void {
     if (what !== 'promoted' || node === undefined) return;
     this.promotions.push({ node, at, line });
-    this.primary = node;
     this.#update(at);
   }
 

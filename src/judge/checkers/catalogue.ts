@@ -10,7 +10,7 @@ import { LostSignal } from './availability/lost-signal.ts';
 import { residueCheck } from './availability/residue.ts';
 import { ThresholdsCheck } from './availability/thresholds.ts';
 import type { Checker } from './checker.ts';
-import { Coverage } from './coverage/coverage.ts';
+import { coverageCheck } from './coverage/coverage.ts';
 import { MutualExclusion } from './overlap/mutual-exclusion.ts';
 import { continuityCheck } from './safety/continuity.ts';
 import { FencingCheck } from './safety/fencing.ts';
@@ -41,5 +41,5 @@ export const createCheckers = (
   new Liveness(run),
   new LostSignal(run),
   new ThresholdsCheck(run),
-  new Coverage(run),
+  coverageCheck(run),
 ];

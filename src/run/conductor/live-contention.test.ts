@@ -1,17 +1,12 @@
 import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
-import { decodeBegin } from '../../history/run-description.ts';
 import { RunState } from '../../history/run-state.ts';
-import { LiveContention } from './live-contention.ts';
+import { isContentionMissing } from './live-contention.ts';
 
 const isMissingAfter = (story: HistoryBuilder): boolean => {
-  const contention = new LiveContention(decodeBegin());
   const run = new RunState();
-  for (const [index, event] of story.events.entries()) {
-    run.observe(event, index + 1);
-    contention.observe(event, run.turns);
-  }
-  return contention.isMissing;
+  for (const [index, event] of story.events.entries()) run.observe(event, index + 1);
+  return isContentionMissing(run);
 };
 
 it('is missing while one contender alone takes the lock', () => {

@@ -5,65 +5,31 @@
  * recorded events.
  */
 
-import type { RunDescription } from '../../history/run-description.ts';
-import { RunPeriods } from '../../history/run-periods.ts';
-import type { Turns } from '../../history/turns.ts';
-import { Handovers } from '../../judge/checkers/coverage/handovers.ts';
-import { LateInstances } from '../../judge/checkers/coverage/late-instances.ts';
-import type { HistoryEvent } from '../../model/event.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { promptHandoversIn } from '../../judge/checkers/coverage/handovers.ts';
+import { contendedPeriodsIn } from '../../judge/checkers/coverage/period-coverage.ts';
 
-export class LiveContention {
-  #hasAsked = false;
-  #hasEntered = false;
-  #hasSeenWaiter = false;
-  /**
-   * Counts the times that a key passed to another contender so promptly that it must have been
-   * waiting. It is set only for programs that choose their own keys, and report no attempts.
-   */
-  readonly #handovers: Handovers | undefined;
+/** Whether an attempt has waited, or was refused, while another asker was inside. */
+const hasSeenWaiter = ({ turns }: RunState): boolean => {
+  const processes = [...new Set(turns.all.map(({ process }) => process))];
+  return turns.held.some(({ key, hold }) =>
+    processes
+      .flatMap((process) => turns.ofProcess(process, hold.enterAt, hold.insideUntil.at))
+      .some(
+        (turn) => turn.key === key && turn.asked && (turn.entered?.at ?? turn.to) > hold.enterAt,
+      ),
+  );
+};
 
-  /** Counts the periods in which a second contender asked. It is set only for periodic work. */
-  readonly #lateInstances: LateInstances | undefined;
-
-  /** The modes of a read-write lock that have not been granted yet. */
-  readonly #unusedModes: Set<'shared' | 'exclusive'>;
-
-  constructor({ begin, subject }: RunDescription) {
-    const { contract } = begin;
-    this.#lateInstances =
-      contract?.oncePer &&
-      new LateInstances(new RunPeriods(contract.oncePer, begin), subject.isSelfDriven);
-    this.#unusedModes = new Set(contract?.readWrite ? ['shared', 'exclusive'] : []);
-    this.#handovers = subject.choosesKeys ? new Handovers() : undefined;
-  }
-
-  /** @param turns must already include this event */
-  observe(event: HistoryEvent, turns: Turns): void {
-    this.#lateInstances?.see(event);
-    if (event.type === 'exit') this.#handovers?.exited(event);
-    if (event.type === 'enter') {
-      this.#handovers?.entered(event);
-      this.#hasEntered = true;
-      this.#unusedModes.delete(event.shared ? 'shared' : 'exclusive');
-    } else if (event.type === 'invoke' && event.f === 'acquire') {
-      this.#hasAsked = true;
-    } else {
-      return;
-    }
-    // Somebody is inside, and another attempt on the same key has not got in yet.
-    this.#hasSeenWaiter ||= turns.inside.some(({ key }) =>
-      turns.open.some((turn) => turn.key === key && !turn.entered),
-    );
-  }
-
-  /**
-   * Whether contention has not been seen yet, and is worth waiting for. That is never so for a job
-   * queue, which reports no attempts, nor for an optimistic lock, which has no holder.
-   */
-  get isMissing(): boolean {
-    if (this.#unusedModes.size > 0) return true;
-    if (this.#lateInstances) return this.#lateInstances.contendedPeriods === 0;
-    if (this.#handovers) return this.#handovers.contended === 0;
-    return this.#hasAsked && this.#hasEntered && !this.#hasSeenWaiter;
-  }
-}
+/**
+ * Whether contention has not been seen yet, and is worth waiting for. That is never so for a job
+ * queue, which reports no attempts, nor for an optimistic lock, which has no holder.
+ */
+export const isContentionMissing = (run: RunState): boolean => {
+  const { contract, holds, subject, turns } = run;
+  const modes = new Set(holds.all.map(({ shared }) => shared === true));
+  if (contract.readWrite && modes.size < 2) return true;
+  if (holds.periods) return contendedPeriodsIn(holds.periods, run) === 0;
+  if (subject.choosesKeys) return promptHandoversIn(run) === 0;
+  return turns.all.some(({ asked }) => asked) && holds.all.length > 0 && !hasSeenWaiter(run);
+};

@@ -12,7 +12,6 @@ import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import type { Overtime } from '../nemesis/overtime.ts';
 import { fillPermits } from './fill-permits.ts';
 import { watchDeposedLeaders } from './leader-watch.ts';
-import { LiveContention } from './live-contention.ts';
 import { awaitRecovery } from './recovery.ts';
 import { isStallProved, overtimeOf, type RecoveryPhase } from './recovery-phase.ts';
 import { FailoverRollCall } from './roll-call/failover-roll-call.ts';
@@ -27,7 +26,6 @@ export class LockRecovery implements RecoveryPhase {
   readonly #context: StoryContext;
   readonly #log: NemesisLog;
   readonly #faults: InjectedFaults;
-  readonly #contention: LiveContention;
   #rollCall: RollCall | undefined;
   #hasRecovered = false;
   #hasIdleInstance = false;
@@ -39,9 +37,7 @@ export class LockRecovery implements RecoveryPhase {
     this.#context = context;
     this.#log = log;
     this.#faults = faults;
-    this.#contention = new LiveContention(watch.run);
     watch.onEvent((event) => {
-      this.#contention.observe(event, watch.run.turns);
       if (['enter', 'exit', 'fault'].includes(event.type)) this.#lastActivityAt = event.at;
     });
     this.overtime = overtimeOf(context, log);
@@ -82,7 +78,6 @@ export class LockRecovery implements RecoveryPhase {
       alreadyWaited: this.#timeStalled(),
       begin,
       contenders: stage.contenders ?? contenders,
-      contention: this.#contention,
       overtime: this.overtime,
       watch,
       log: this.#log,

@@ -8,13 +8,15 @@ import { isGrant } from '../../history/is-grant.ts';
 import type { LockModel } from '../../history/lock-model.ts';
 import { missedInWords, RECOVERY } from '../../history/recovery.ts';
 import type { RunSettings } from '../../history/run-description.ts';
+import { until } from '../../model/deadline.ts';
 import { NO_FURTHER_GRANTS, type Story } from '../../model/scenario.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
+import { unlessLate } from '../../testbed/unless-late.ts';
 import type { Watch } from '../../testbed/watch.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import type { Overtime } from '../nemesis/overtime.ts';
-import type { LiveContention } from './live-contention.ts';
+import { isContentionMissing } from './live-contention.ts';
 
 /** Long enough for a program to be started again, and to ask for the lock. */
 const CONTENTION_LIMIT: Millis = 10_000;
@@ -39,7 +41,6 @@ export interface RecoveryOptions {
   readonly alreadyWaited: Millis;
   readonly begin: RunSettings;
   readonly contenders: Pick<ContenderControl, 'recover'>;
-  readonly contention: LiveContention;
   readonly overtime: Overtime;
   readonly watch: Watch;
   readonly log: NemesisLog;
@@ -56,7 +57,6 @@ export const awaitRecovery = async ({
   alreadyWaited,
   begin,
   contenders,
-  contention,
   overtime,
   watch,
   log,
@@ -95,6 +95,13 @@ export const awaitRecovery = async ({
   }
   // Programs that a fault has ended come back one by one. The first may take all these grants
   // alone, which would prove nothing. So wait until another has competed with it.
-  if (recovered) await watch.until(() => !contention.isMissing, CONTENTION_LIMIT, signal);
+  if (recovered) {
+    // The question reads all holds, which is too slow to ask it after each line.
+    const hasContention = async (): Promise<true | undefined> => {
+      watch.look();
+      return isContentionMissing(watch.run) ? undefined : true;
+    };
+    await unlessLate(until(CONTENTION_LIMIT, 'contention', hasContention, signal), false, signal);
+  }
   return recovered;
 };

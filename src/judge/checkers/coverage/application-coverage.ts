@@ -14,24 +14,20 @@ import { isRedis } from '../../../history/quorum.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Turn } from '../../../history/turn.ts';
 import { canEndLeases, effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/incarnation.ts';
 import { keyInProse, span } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, renewalInterval } from '../../../model/tolerances.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
-import type { Handlers } from '../checker.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 import {
   type Assessment,
   type CoverageRule,
-  type FaultCoverage,
   type FaultOutcome,
+  faultCoverageOf,
   hasCheckFailed,
 } from './coverage-rule.ts';
-import { isPromptHandover } from './handovers.ts';
-
-const instanceOf = ({ contender }: Hold): string => processOf(contender);
+import { instanceOf, isPrompt } from './handovers.ts';
 
 /** The instances that a fault singles out. Empty for a fault of servers, or of all links. */
 const victimsOf = (fault: FaultSpan): readonly string[] => [
@@ -85,8 +81,7 @@ interface TestedHold {
   readonly ownFaults: readonly FaultSpan[];
 }
 
-export class ApplicationCoverage implements CoverageRule {
-  readonly target = 'a holder';
+class ApplicationCoverage {
   readonly #run: RunState;
   /** Before the run, the application was seen to take a free lock within this time. */
   readonly #takeoverInterval: Nanos;
@@ -94,34 +89,27 @@ export class ApplicationCoverage implements CoverageRule {
    * The holds in which the scenario kept the holder inside. The last one is judged, and so is each
    * during which a server was lost.
    */
-  readonly #detained: Hold[] = [];
-  /** The servers' successful replies to the instances. */
-  readonly #replies: { readonly instance: string; readonly at: Nanos }[] = [];
+  readonly #detained: readonly Hold[];
   /**
    * When the scenario's last step began. A fault that is healed only after this counts as lasting
    * to the end, although a leader's hold goes on beyond that healing.
    */
-  #lastStepAt: Nanos = 0;
+  readonly #lastStepAt: Nanos;
 
   constructor(run: RunState) {
     this.#run = run;
     this.#takeoverInterval = millisToNanos(run.subject.timing?.interval ?? 0);
+    this.#detained = run.controlLines
+      .of('kept')
+      .flatMap(
+        ({ op, line }) =>
+          run.holds.all.findLast((hold) => hold.op === op && hold.enterLine < line) ?? [],
+      );
+    this.#lastStepAt =
+      run.controlLines.of('milestone').findLast(({ what }) => what === 'triggered')?.at ?? 0;
   }
 
-  readonly on: Handlers = {
-    kept: ({ op }) => {
-      const hold = this.#run.holds.all.findLast((candidate) => candidate.op === op);
-      if (hold) this.#detained.push(hold);
-    },
-    milestone: ({ what, at }) => {
-      if (what === 'triggered') this.#lastStepAt = at;
-    },
-    reply: ({ by, at, error }) => {
-      if (!error) this.#replies.push({ instance: by, at });
-    },
-  };
-
-  outcomeOf(fault: FaultSpan): FaultOutcome {
+  #outcomeOf(fault: FaultSpan): FaultOutcome {
     // The loss of a server tests something only if a holder is kept inside through it.
     const candidates = effectsOf(fault.kind).silencesNode ? this.#detained : this.#run.holds.all;
     const met = candidates.some((hold) => faultMeetsHold(fault, hold));
@@ -216,16 +204,12 @@ export class ApplicationCoverage implements CoverageRule {
    * back, so that a rival is the first to reach servers that may have lost the lock.
    */
   #hasLeftFirst(hold: Hold): boolean {
-    const { faults, holds } = this.#run;
+    const { faults } = this.#run;
     const kinds = faults.all.filter((fault) => faultMeetsHold(fault, hold)).map(({ kind }) => kind);
     const rivalHadHeadStart =
       kinds.some((kind) => effectsOf(kind).stallsHolder) && kinds.some(canEndLeases);
-    const next = holds.all.find(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt);
     return (
-      rivalHadHeadStart &&
-      this.#endOf(hold) === 'left' &&
-      next !== undefined &&
-      next.enterAt > hold.endAt
+      rivalHadHeadStart && this.#endOf(hold) === 'left' && (hold.next?.enterAt ?? 0) > hold.endAt
     );
   }
 
@@ -235,7 +219,7 @@ export class ApplicationCoverage implements CoverageRule {
    * loses the job too, and no instance can repeat it then.
    */
   #hasLostLock({ hold, faultsDuring }: TestedHold): boolean {
-    const { begin, servers, holds } = this.#run;
+    const { begin, servers } = this.#run;
     if (
       servers.promotion &&
       faultsDuring.some(
@@ -247,11 +231,7 @@ export class ApplicationCoverage implements CoverageRule {
     const hasRestarted =
       isRedis(begin) &&
       faultsDuring.some(({ kind, healAt }) => effectsOf(kind).losesKeys && healAt < hold.endAt);
-    return (
-      hasRestarted &&
-      !this.#hasKeptKey(hold) &&
-      holds.all.some(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt)
-    );
+    return hasRestarted && !this.#hasKeptKey(hold) && hold.next !== undefined;
   }
 
   /** Whether each server that granted the lock was seen to restart with it, from its disk. */
@@ -297,11 +277,9 @@ export class ApplicationCoverage implements CoverageRule {
    */
   #hasPromptHandover(tested: TestedHold): boolean {
     if (this.#mustOutlastLease(tested) || this.#callsWorkAddress) return false;
-    const isPrompt = ([hold, next]: [Hold, Hold]): boolean =>
-      isPromptHandover(hold.enterAt, hold.endAt, next.enterAt);
     return (
       tested.faultsDuring.every(({ kind }) => effectsOf(kind).delaysLinks) &&
-      [...tested.successors].some(isPrompt)
+      [...tested.successors].some(([hold, next]) => isPrompt(hold, next))
     );
   }
 
@@ -364,9 +342,14 @@ export class ApplicationCoverage implements CoverageRule {
           enterAt > from && enterAt < hold.endAt + this.#takeoverInterval + BUSY_DELAY,
       );
     }
-    const hasAsked = this.#replies.some(
-      ({ instance, at }) => instance !== instanceOf(hold) && at > from && at < hold.endAt,
-    );
+    const { begin, traffic } = this.#run;
+    const hasAsked = begin.contenders
+      .filter((instance) => instance !== instanceOf(hold))
+      .flatMap((instance) => [
+        ...traffic.sentBy(instance, 0, hold.endAt).flatMap(({ reply }) => reply ?? []),
+        ...traffic.notificationsTo(instance, from, hold.endAt),
+      ])
+      .some(({ at, error }) => !error && at > from && at < hold.endAt);
     // A waiter that blocks on the server sends nothing. It shows itself when it takes over, or by
     // the reply that it had to wait for.
     return (
@@ -431,7 +414,8 @@ export class ApplicationCoverage implements CoverageRule {
     return 'Its lease is not renewed, so the test could not keep it longer: use a longer lease.';
   }
 
-  assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
+  assess(before: readonly CheckResult[]): Assessment {
+    const faults = faultCoverageOf(this.#run, 'a holder', (fault) => this.#outcomeOf(fault));
     const { all } = this.#run.holds;
     // A scenario that delays an instance may keep nobody inside. Its first hold is judged then.
     const testedHold = this.#detained.at(-1) ?? (this.#hasSlowInstance ? all[0] : undefined);
@@ -448,6 +432,7 @@ export class ApplicationCoverage implements CoverageRule {
     const successor = testedHold && successors.get(testedHold);
     const length = testedHold ? testedHold.endAt - testedHold.enterAt : 0;
     return {
+      faults,
       measured: { what: 'the tested holder was inside for', value: span(0, length) },
       values: {
         grants: all.length,
@@ -482,3 +467,6 @@ export class ApplicationCoverage implements CoverageRule {
     return wasAbandoned === isLeader ? 'finished' : 'left';
   }
 }
+
+export const applicationCoverage: CoverageRule = (run, before) =>
+  new ApplicationCoverage(run).assess(before);

@@ -4,10 +4,8 @@
  */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { CoverageDemand } from '../../../model/event.ts';
 import type { CheckName } from '../../../model/failures.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
-import type { Handlers } from '../checker.ts';
 
 /**
  * A reason why the run proves nothing. It is a plain sentence unless it cites lines of the history.
@@ -16,7 +14,7 @@ export type CoverageGap = string | Finding;
 
 export interface FaultOutcome {
   /**
-   * The fault came at the right moment: it hit the rule's `target`, such as a lock that was in use.
+   * The fault came at the right moment: it hit its target, such as a lock that was in use.
    */
   readonly met: boolean;
   /**
@@ -40,6 +38,7 @@ export interface FaultCoverage {
 
 /** A rule's conclusion about the whole run. */
 export interface Assessment extends Pick<CheckResult, 'measured'> {
+  readonly faults: FaultCoverage;
   /** `attempts` is null if the history does not record them. */
   readonly values: CheckResult['values'] & {
     readonly grants: number;
@@ -50,23 +49,38 @@ export interface Assessment extends Pick<CheckResult, 'measured'> {
   readonly gaps: readonly CoverageGap[];
 }
 
-/** Both methods are called after the last line. */
-export interface CoverageRule {
-  readonly on: Handlers;
-  /** What a fault has to meet, such as `a live lock`. */
-  readonly target: string;
-  outcomeOf(fault: FaultSpan, before: readonly CheckResult[]): FaultOutcome;
-  assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment;
-}
+/** @param before the results of the earlier checks */
+export type CoverageRule = (run: RunState, before: readonly CheckResult[]) => Assessment;
 
-/**
- * Whether the scenario demands that the fault of this step meets its target. The demand is a
- * boolean for all faults, or a list of step names.
- */
-export const mustMeet = (
-  { faultsMeetLiveLock: required }: CoverageDemand,
-  step: string,
-): boolean => (typeof required === 'boolean' ? required : required.includes(step));
+/** The scenario demands that all faults meet their target, or none, or those of certain steps. */
+export const requiredFaultsOf = ({ begin, faults }: RunState): FaultSpan[] => {
+  const demand = begin.coverage.faultsMeetLiveLock;
+  return faults.all.filter(({ step }) =>
+    typeof demand === 'boolean' ? demand : demand.includes(step),
+  );
+};
+
+/** @param target what a fault has to meet, such as `a live lock` */
+export const faultCoverageOf = (
+  run: RunState,
+  target: string,
+  outcomeOf: (fault: FaultSpan) => FaultOutcome,
+): FaultCoverage => {
+  const outcomes = requiredFaultsOf(run).map(outcomeOf);
+  // Only a named step can be reported as never injected.
+  const demand = run.begin.coverage.faultsMeetLiveLock;
+  const namedSteps = typeof demand === 'boolean' ? [] : demand;
+  return {
+    required: outcomes.length,
+    met: outcomes.filter(({ met }) => met).length,
+    gaps: outcomes
+      .toSorted((one, other) => Number(one.met) - Number(other.met))
+      .flatMap(({ gap }) => gap ?? []),
+    neverInjected: namedSteps
+      .filter((step) => !run.faults.of(step))
+      .map((step) => `The fault of step "${step}" never came, and it was to meet ${target}.`),
+  };
+};
 
 export const gapAt = (lines: readonly number[], text: string): Finding => ({
   check: 'coverage',

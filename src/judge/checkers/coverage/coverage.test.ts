@@ -5,12 +5,12 @@ import { millisToNanos } from '../../../model/time.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { MutualExclusion } from '../overlap/mutual-exclusion.ts';
 import { runChecker } from '../run-checker.fixture.ts';
-import { Coverage } from './coverage.ts';
+import { coverageCheck } from './coverage.ts';
 
 const NODES = ['redis-1', 'redis-2', 'redis-3'];
 
 const check = (story: HistoryBuilder, faultsMeetLiveLock: boolean | readonly string[] = true) =>
-  runChecker(Coverage, story.finish(), {
+  runChecker(coverageCheck, story.finish(), {
     coverage: { faultsMeetLiveLock },
     topology: 'independent',
     nodes: NODES,
@@ -42,7 +42,7 @@ describe('coverage', () => {
     const events = story.exitAndRelease('c1').exitAndRelease('c2').finish();
     const overlap = runChecker(MutualExclusion, events);
     expect(overlap.verdict).toBe('fail');
-    expect(runChecker(Coverage, events, {}, [overlap])).toMatchObject({
+    expect(runChecker(coverageCheck, events, {}, [overlap])).toMatchObject({
       verdict: 'pass',
       values: { contended: 0 },
     });
@@ -59,7 +59,7 @@ describe('coverage', () => {
         nodes: NODES,
         stores: 'compare',
       } as const;
-      return runChecker(Coverage, story.acquire('c1').finish(), begin);
+      return runChecker(coverageCheck, story.acquire('c1').finish(), begin);
     };
 
     it('two contend who have read the same', () => {
@@ -207,7 +207,7 @@ describe('coverage', () => {
         longWork: true,
       } as const;
       return runChecker(
-        Coverage,
+        coverageCheck,
         story.line('c1', { type: 'exit', op: 1, key: KEY, lost: true }).finish(),
         begin,
       );
@@ -258,7 +258,7 @@ describe('coverage', () => {
         expectation,
       };
       return (story: HistoryBuilder) =>
-        runChecker(Coverage, story.finish(), { ...begin, ...(longWork && { longWork }) });
+        runChecker(coverageCheck, story.finish(), { ...begin, ...(longWork && { longWork }) });
     };
     const outlived = (): HistoryBuilder =>
       new HistoryBuilder({ ttl: 3_000 })
@@ -289,7 +289,7 @@ describe('coverage', () => {
           ttl: 3_000,
           reference,
         };
-        return runChecker(Coverage, outlived().finish(), begin).verdict;
+        return runChecker(coverageCheck, outlived().finish(), begin).verdict;
       };
       expect([expecting(true), expecting(false)]).toEqual(['inconclusive', 'pass']);
     });
@@ -342,7 +342,7 @@ describe('coverage', () => {
       before: readonly CheckResult[] = [],
     ) =>
       runChecker(
-        Coverage,
+        coverageCheck,
         story.finish(),
         {
           coverage: { faultsMeetLiveLock: false },

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
 import type { Begin, NodeAnswer } from '../../../model/event.ts';
 import { runChecker } from '../run-checker.fixture.ts';
-import { Coverage } from './coverage.ts';
+import { coverageCheck } from './coverage.ts';
 
 type Said = Readonly<Record<number, NodeAnswer['said']>>;
 
@@ -75,7 +75,7 @@ class Servers {
     );
 
   judged = (story: HistoryBuilder) =>
-    runChecker(Coverage, story.finish(), {
+    runChecker(coverageCheck, story.finish(), {
       coverage: { faultsMeetLiveLock: true },
       topology: this.#topology,
       nodes: this.#nodes,
@@ -242,7 +242,7 @@ describe('a fault that takes away the only server', () => {
       nodes: ['redis-1'],
     };
     expect(
-      runChecker(Coverage, fault(killed(), ['proved']).exitAndRelease('c1').finish(), begin, [
+      runChecker(coverageCheck, fault(killed(), ['proved']).exitAndRelease('c1').finish(), begin, [
         unavailable,
       ]).verdict,
     ).toBe('pass');

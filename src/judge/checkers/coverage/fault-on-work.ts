@@ -2,202 +2,157 @@
  * Decides whether one injected fault has tested the lock of programs that report only their work,
  * and not their attempts at the lock.
  *
- * The fault has `met` the lock if it came while an instance was at work in a hold. It has tested
- * the lock if another instance could then have taken over that work. The evidence is that another
+ * The fault has met the lock if it came while an instance was at work in a hold. It has tested the
+ * lock if another instance could then have taken over that work. The evidence is that another
  * instance took new work meanwhile, waited for the same key, or asked a server for it.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
+import { leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/hold.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
+import { blockersOf } from '../../../model/contract.ts';
 import { canEndLeases, effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/incarnation.ts';
 import { list } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
-import type { Nanos } from '../../../model/time.ts';
-import { NewWork } from './new-work.ts';
-import type { AnsweredRival } from './service-keys.ts';
+import type { CheckResult } from '../../../model/verdict.ts';
+import { hasCountingOverlap } from '../hold-findings.ts';
+import { type FaultOutcome, remedyForIdleFault } from './coverage-rule.ts';
+import { beganBeside, instanceOf, isFollowedPromptly, newJobsIn } from './handovers.ts';
+import { isAnsweredBy, type RivalQueries, takenAt } from './service-keys.ts';
 
-interface RunAtFault {
-  /** The scenario expects that no instance gets the lock. */
-  readonly isOutage: boolean;
-  /** Enough servers are left to grant a lock. */
-  readonly hasEnoughServers: boolean;
-  /** Contenders whose programs have not been started. */
-  readonly unstarted: ReadonlySet<string>;
-  /**
-   * The instances choose their own keys, and no queue hands out jobs. Only another instance's query
-   * for a held key can then show whether that lock was lost.
-   */
-  readonly needsRival: boolean;
-  /** The locks have a lease, and the history does not show their keys. */
-  readonly isUnwatched: boolean;
-}
+const NAMES_SHOWN = 3;
 
-export class FaultOnWork {
-  readonly fault: FaultSpan;
-  /**
-   * The fault can harm only the locks that existed at its start. Later leases count by the stepped
-   * clock, or come from servers that it did not hit.
-   */
-  readonly #harmsOnlyExistingLocks: boolean;
-  readonly #silencesServer: boolean;
-  /**
-   * The fault may have removed keys that the history does not show. A queue may hand out a job that
-   * lost its lock only at its next check, so the loss can stay unnoticed.
-   */
-  readonly #mayLoseUnseen: boolean;
-  /** The fault may have removed keys, and only a rival's query for the same key can show that. */
-  readonly #needsRival: boolean;
-  /** An outage tests the instances that ask during it, whether or not one was at work. */
-  readonly #isOutage: boolean;
-  /**
-   * For a fault of network links: the contenders that own them, as long as none of their programs
-   * has started.
-   */
-  #unstartedTargets: readonly string[];
-  /** The contenders that the fault hit, until one of them is known to have been at work. */
-  #idleTargets: readonly string[];
-  /** The jobs that the fault hit, by their holder's name, such as `c1/job-7`. */
-  readonly #hitJobs = new Set<string>();
-  readonly #newWork = new NewWork();
-  /**
-   * Keys whose last holder was hit, and left while the servers could have let another instance in.
-   * If a waiter then takes such a key, the fault has tested the lock.
-   */
-  readonly #leftKeys = new Set<string>();
-  /** For each hold whose key the fault may have removed: the first query of a rival after it. */
-  readonly #rivalQueries = new Map<Hold, AnsweredRival>();
-  /** Keys whose holder died after its SIGTERM. Their takeover is the test. */
-  readonly #orphanedKeys = new Set<string>();
-  #isTested = false;
+const someOf = (names: readonly string[]): string =>
+  list([...new Set(names)].slice(0, NAMES_SHOWN));
 
-  constructor(
-    fault: FaultSpan,
-    { isOutage, needsRival, hasEnoughServers, unstarted, isUnwatched }: RunAtFault,
-  ) {
-    this.#isOutage = isOutage;
-    this.fault = fault;
-    const { movesNodeClock, evictsKeys, silencesNode } = effectsOf(fault.kind);
-    this.#harmsOnlyExistingLocks =
-      (movesNodeClock ?? evictsKeys) === true || (silencesNode !== undefined && !hasEnoughServers);
-    const mayLoseKeys = this.#harmsOnlyExistingLocks && canEndLeases(fault.kind);
-    this.#mayLoseUnseen = isUnwatched && mayLoseKeys;
-    this.#needsRival = needsRival && mayLoseKeys;
-    this.#silencesServer = silencesNode !== undefined;
-    const owners = ownersOfLinks(fault);
-    this.#unstartedTargets = owners.every((owner) => unstarted.has(owner)) ? owners : [];
-    this.#idleTargets = fault.targets.filter(isContenderName);
-  }
+/**
+ * The contenders whose own links the fault hit, if none of their programs ran while it acted. A
+ * program is started when the test lets its contender pass the gate.
+ */
+const unstartedTargetsOf = (fault: FaultSpan, { controlLines }: RunState): readonly string[] => {
+  const owners = ownersOfLinks(fault);
+  const isUnstarted = (owner: string): boolean => {
+    const last = controlLines
+      .of('gate')
+      .findLast(({ writer, at }) => writer === owner && at < fault.healAt);
+    return last?.state === 'waiting' && last.line < fault.injectLine;
+  };
+  return owners.every(isUnstarted) ? owners : [];
+};
 
-  /**
-   * The fault hit work, or was an outage. If it was aimed at particular instances, one of them must
-   * have been running and at work.
-   */
-  get met(): boolean {
-    return (
-      (this.#isOutage || this.#hitJobs.size + this.#orphanedKeys.size > 0) &&
-      this.#unstartedTargets.length === 0 &&
-      this.#idleTargets.length === 0
-    );
-  }
+/**
+ * Whether the fault can harm only the locks that existed at its start. Later leases count by the
+ * stepped clock, or come from servers that it did not hit.
+ */
+const harmsOnlyExistingLocks = ({ kind, injectAt }: FaultSpan, { servers }: RunState): boolean => {
+  const { movesNodeClock, evictsKeys, silencesNode } = effectsOf(kind);
+  return (
+    Boolean(movesNodeClock ?? evictsKeys) || (!!silencesNode && !servers.hadEnoughAt(injectAt))
+  );
+};
 
-  started(contender: string, at: Nanos): void {
-    if (at < this.fault.healAt && this.#unstartedTargets.includes(contender)) {
-      this.#unstartedTargets = [];
-    }
-  }
+/**
+ * The holds which show that the servers were granting locks under the fault: a new job, the
+ * takeover of a job that another instance is still doing, or any where instances choose their keys.
+ */
+const grantsUnder = ({ kind, provedAt, healAt }: FaultSpan, run: RunState): Hold[] => {
+  const { holds, subject, contract } = run;
+  const newJobs = new Set(newJobsIn(run));
+  const isTakeover = (hold: Hold): boolean =>
+    blockersOf(contract, hold, holds.between(hold.key, hold.enterLine)).length > 0;
+  // A clock that is set right again revives the expired keys that nobody has read.
+  const until = effectsOf(kind).movesNodeClock ? healAt : NEVER;
+  return holds.all
+    .filter(({ enterAt }) => enterAt > provedAt && enterAt < until)
+    .filter((hold) => subject.choosesKeys || newJobs.has(hold) || isTakeover(hold));
+};
 
-  opened({ key }: Hold): void {
-    this.#isTested ||= this.#orphanedKeys.has(key);
-  }
+/** Whether a waiter took the key after this holder had left it to servers that were able to grant. */
+const wasHandedOverUnder = ({ kind, provedAt }: FaultSpan, hold: Hold, run: RunState): boolean =>
+  hold.endAt > provedAt &&
+  (!effectsOf(kind).silencesNode || run.servers.hadEnoughAt(hold.endAt)) &&
+  isFollowedPromptly(hold);
 
-  /** An instance began new work, which shows that the servers were granting locks. */
-  tookNewWork(hold: Hold): void {
-    const { kind, provedAt, healAt } = this.fault;
-    // After a step of a clock, new work counts only until the healing. A clock that is set right
-    // again revives the expired keys that nobody has read.
-    if (hold.enterAt > provedAt && (!effectsOf(kind).movesNodeClock || hold.enterAt < healAt)) {
-      this.#newWork.taken(hold);
-    }
-  }
+/** An outage tests the instances that ask during it, whether or not one was at work. */
+const isOutage = ({ begin }: RunState): boolean => begin.expectation.kind === 'unavailable';
 
-  /**
-   * Another instance was waiting for this key when its holder left, so the lock had kept it out.
-   */
-  waitedFor(key: string): void {
-    this.#isTested ||= this.#leftKeys.has(key);
-  }
-
-  /** A server has answered another instance's query for the key of an open hold. */
-  askedDuring(rival: AnsweredRival): void {
-    const { hold, at } = rival;
-    if (at <= this.fault.provedAt || !this.#mayHaveHit(hold)) return;
-    // If the key may be gone, the answer need not have been a refusal. `judgeRivalQueries` decides
-    // that later.
-    if (!this.#needsRival) this.#isTested = true;
-    else if (!this.#rivalQueries.has(hold)) this.#rivalQueries.set(hold, rival);
-  }
-
-  /**
-   * Counts the fault as tested if one rival's query was decisive. A rival that got the key just as
-   * its holder left is not. Call it after the last line of the history.
-   */
-  judgeRivalQueries(isDecisive: (rival: AnsweredRival) => boolean): void {
-    this.#isTested ||= [...this.#rivalQueries.values()].some(isDecisive);
-  }
-
-  #mayHaveHit({ enterAt }: Hold): boolean {
-    const { provedAt, healedAt } = this.fault;
-    return enterAt < (this.#harmsOnlyExistingLocks ? Math.min(provedAt, healedAt) : healedAt);
-  }
-
-  /**
-   * A hold has ended. `showsRivals`: the history has the queries for the hold's key, so a rival can
-   * be seen directly. Otherwise a handover has to do, in which another instance takes the key right
-   * after its release (see `waitedFor`).
-   */
-  closed(hold: Hold, hasEnoughServers: boolean, showsRivals: boolean): void {
-    this.#leftKeys.delete(hold.key);
-    const { injectAt, provedAt } = this.fault;
-    if (hold.endAt <= injectAt || !this.#mayHaveHit(hold)) return;
-    if (this.#idleTargets.includes(processOf(hold.contender))) this.#idleTargets = [];
-    if (
-      hold.end === 'death' &&
-      effectsOf(this.fault.kind).terminates &&
-      this.fault.targets.includes(processOf(hold.contender))
-    ) {
-      this.#orphanedKeys.add(hold.key);
-    }
+const holdsHitBy = (fault: FaultSpan, run: RunState) => {
+  const { kind, targets, injectAt, provedAt, healedAt } = fault;
+  const until = harmsOnlyExistingLocks(fault, run) ? Math.min(provedAt, healedAt) : healedAt;
+  const exposed = run.holds.all.filter(({ enterAt }) => enterAt < until);
+  const hit = exposed.filter(({ endAt }) => endAt > injectAt);
+  const ofTargets = hit.filter((hold) => targets.includes(instanceOf(hold)));
+  return {
+    exposed,
+    ofTargets,
     // Only an `exit` proves that a program had worked until then.
-    if (hold.end !== 'exit') return;
-    this.#hitJobs.add(hold.contender);
-    const couldAdmitRival = hold.endAt > provedAt && (hasEnoughServers || !this.#silencesServer);
-    const acceptsHandover = !(this.#needsRival && showsRivals);
-    if (couldAdmitRival && acceptsHandover) this.#leftKeys.add(hold.key);
-    this.#isTested ||= !this.#needsRival && this.#newWork.wasTakenDuring(hold);
-  }
+    finished: hit.filter(({ end }) => end === 'exit'),
+    // If a holder died after its SIGTERM, the takeover of its key is the test.
+    orphaned: ofTargets.filter(({ end }) => end === 'death' && effectsOf(kind).terminates),
+  };
+};
 
-  /**
-   * Why the fault has tested nothing; undefined if it has tested the lock. A fault whose effect was
-   * never proved is reported elsewhere.
-   * @param remedy what to do if no instance was working
-   */
-  whyUntested(remedy: string): string | undefined {
-    const { words, provedAt } = this.fault;
-    if (this.#unstartedTargets.length > 0) {
-      return `"${words}" came while no instance was working: ${list(this.#unstartedTargets)} had not been let in yet. ${remedy}`;
-    }
-    if (!this.met) return `"${words}" came while no instance was working. ${remedy}`;
-    if (this.#mayLoseUnseen) {
-      return `Nothing shows whether the jobs kept their locks through "${words}". Give \`key\` or \`who\` the name that stands in the lock's key on Redis, such as the job's id.`;
-    }
-    if (this.#isOutage || this.#isTested || !Number.isFinite(provedAt)) return undefined;
-    if (this.#orphanedKeys.size > 0) {
-      return `After "${words}" no instance took over ${list([...this.#orphanedKeys].slice(0, 3))} before the run ended. Add --delivery to wait for each job.`;
-    }
-    if (this.#needsRival) {
-      return `After "${words}" no other instance was refused a key that was held, so nothing shows whether its holder kept it. Add a --load that asks for the same key each time, or use a longer lease.`;
-    }
-    return `After "${words}" nobody else took new work before ${list([...this.#hitJobs].slice(0, 3))} had left: is the work too short? Let a job last about 10 s.`;
+const whyUntested = (
+  fault: FaultSpan,
+  rivalQueries: RivalQueries,
+  run: RunState,
+  before: readonly CheckResult[],
+): string | undefined => {
+  const { words, kind, provedAt } = fault;
+  const { exposed, finished, orphaned } = holdsHitBy(fault, run);
+  // A queue may hand out a job that lost its lock only at its next check, so the loss of a key that
+  // the history does not show can stay unnoticed.
+  const mayLoseKeys = harmsOnlyExistingLocks(fault, run) && canEndLeases(kind);
+  if (mayLoseKeys && run.lock.isUnwatched) {
+    return `Nothing shows whether the jobs kept their locks through "${words}". Give \`key\` or \`who\` the name that stands in the lock's key on Redis, such as the job's id.`;
   }
-}
+  // A fault whose effect was never proved is reported elsewhere.
+  if (isOutage(run) || provedAt === NEVER) return undefined;
+
+  // If no queue hands out jobs, only a rival's query for a held key can show whether it was lost.
+  const needsRival = mayLoseKeys && run.subject.witness !== undefined && run.subject.choosesKeys;
+  const wasAskedFor = (hold: Hold): boolean => {
+    const queries = rivalQueries.get(hold) ?? [];
+    // A rival that got the key just as its holder left was not kept out, and has shown no overlap.
+    const mustBeRefused = needsRival && !hasCountingOverlap(before);
+    const until = Math.min(
+      hold.insideUntil.at,
+      mustBeRefused ? takenAt(hold, queries, run) : NEVER,
+    );
+    return queries.some((query) => query.at > provedAt && isAnsweredBy(query, until));
+  };
+  // If the servers showed the hold's lease, the queries of rivals for its key are known too.
+  const needsOnlyHandover = (hold: Hold): boolean => !needsRival || !leaseOf(hold, run);
+  const isTested =
+    exposed.some(wasAskedFor) ||
+    orphaned.some(({ next }) => next) ||
+    finished.some((hold) => wasHandedOverUnder(fault, hold, run) && needsOnlyHandover(hold)) ||
+    (!needsRival && finished.some(beganBeside(grantsUnder(fault, run))));
+  if (isTested) return undefined;
+  if (orphaned.length > 0) {
+    return `After "${words}" no instance took over ${someOf(orphaned.map(({ key }) => key))} before the run ended. Add --delivery to wait for each job.`;
+  }
+  return needsRival
+    ? `After "${words}" no other instance was refused a key that was held, so nothing shows whether its holder kept it. Add a --load that asks for the same key each time, or use a longer lease.`
+    : `After "${words}" nobody else took new work before ${someOf(finished.map(({ contender }) => contender))} had left: is the work too short? Let a job last about 10 s.`;
+};
+
+export const faultOnWork = (
+  fault: FaultSpan,
+  rivalQueries: RivalQueries,
+  run: RunState,
+  before: readonly CheckResult[],
+): FaultOutcome => {
+  const { ofTargets, finished, orphaned } = holdsHitBy(fault, run);
+  const unstarted = unstartedTargetsOf(fault, run);
+  const wereTargetsIdle = fault.targets.some(isContenderName) && ofTargets.length === 0;
+  const hasMetWork = isOutage(run) || finished.length + orphaned.length > 0;
+  if (hasMetWork && !wereTargetsIdle && unstarted.length === 0) {
+    return { met: true, gap: whyUntested(fault, rivalQueries, run, before) };
+  }
+  const who = unstarted.length > 0 ? `: ${list(unstarted)} had not been let in yet` : '';
+  const gap = `"${fault.words}" came while no instance was working${who}. ${remedyForIdleFault(run)}`;
+  return { met: false, gap };
+};

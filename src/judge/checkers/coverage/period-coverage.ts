@@ -9,139 +9,118 @@ import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { plural } from '../../../model/phrases.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
-import type { CheckResult } from '../../../model/verdict.ts';
-import { type Handlers, inOrder } from '../checker.ts';
 import {
-  type Assessment,
   type CoverageGap,
   type CoverageRule,
-  type FaultCoverage,
   type FaultOutcome,
+  faultCoverageOf,
   hasCheckFailed,
 } from './coverage-rule.ts';
-import { LateInstances } from './late-instances.ts';
-import { LostPeriod } from './lost-period.ts';
+import { isFailoverUntested } from './lost-period.ts';
 
-export class PeriodCoverage implements CoverageRule {
-  readonly target = 'a job';
-  readonly on: Handlers;
-  readonly #run: RunState;
-  readonly #lateInstances: LateInstances;
-  readonly #lostPeriod: LostPeriod;
-  readonly #periods: RunPeriods;
-  #attempts = 0;
-
-  constructor(run: RunState, periods: RunPeriods) {
-    this.#run = run;
-    this.#periods = periods;
-    this.#lateInstances = new LateInstances(periods, run.subject.isSelfDriven);
-    this.#lostPeriod = new LostPeriod(run, periods);
-    this.on = inOrder(this.#lostPeriod.on, {
-      enter: (event) => this.#lateInstances.see(event),
-      'invoke acquire': () => {
-        this.#attempts += 1;
-      },
-      'fail acquire': (event) => this.#lateInstances.see(event),
-      request: (event) => this.#lateInstances.see(event),
-    });
+/**
+ * Counts the periods in which one instance began the work, and a second one wanted it too. That
+ * instance either entered as well, or was refused. The refusals of a self-driven program are
+ * unknown, so any query that it sends to the servers counts as wanting the work.
+ */
+export const contendedPeriodsIn = (periods: RunPeriods, run: RunState): number => {
+  const { holds, grants, traffic, subject } = run;
+  const askers = new Map<number, Set<string>>();
+  for (const { contender, enterAt } of holds.all) {
+    askers.getOrInsert(periods.numberAt(enterAt), new Set()).add(processOf(contender));
   }
-
-  /**
-   * Whether a job began while the fault acted, or earlier in the period in which the fault came.
-   * Each job is one of the run's `holds`.
-   */
-  #hasMetWork({ injectAt, healAt }: FaultSpan): boolean {
-    const from = Math.min(
-      this.#periods.startOf(this.#periods.numberAt(injectAt)),
-      this.#scheduledSince(injectAt),
-    );
-    return this.#run.holds.all.some(({ enterAt }) => enterAt >= from && enterAt < healAt);
+  const add = (asker: string, at: Nanos) => askers.get(periods.numberAt(at))?.add(processOf(asker));
+  for (const { outcome } of grants.acquires) {
+    if (outcome.type === 'fail') add(outcome.writer, outcome.at);
   }
+  for (const { by, at } of subject.isSelfDriven ? traffic.all : []) add(by, at);
+  return [...askers.values()].filter(({ size }) => size > 1).length;
+};
 
-  /**
-   * The earliest time at which the job of the period around `at` can have begun. The timer of a
-   * user's application need not follow the calendar, so its period may have begun a whole period
-   * earlier. That timer also stands still while a fault holds its instance back. Other programs
-   * follow the calendar, which the caller allows for, so `at` is returned for them.
-   */
-  #scheduledSince(at: Nanos): Nanos {
-    const { subject, faults } = this.#run;
-    if (subject.kind !== 'measured-application') return at;
-    const holdUp = faults.all.find(
-      ({ kind, injectAt, healAt }) => effectsOf(kind).stallsHolder && injectAt <= at && at < healAt,
-    );
-    return (holdUp?.injectAt ?? at) - millisToNanos(this.#periods.period.length);
+/**
+ * The earliest time at which the job of the period around `at` can have begun. The timer of a
+ * user's application need not follow the calendar, so its period may have begun a whole period
+ * earlier. That timer also stands still while a fault holds its instance back.
+ */
+const scheduledSince = (at: Nanos, periods: RunPeriods, { subject, faults }: RunState): Nanos => {
+  const start = periods.startOf(periods.numberAt(at));
+  if (subject.kind !== 'measured-application') return start;
+  const holdUp = faults.all.find(
+    ({ kind, injectAt, healAt }) => effectsOf(kind).stallsHolder && injectAt <= at && at < healAt,
+  );
+  return Math.min(start, (holdUp?.injectAt ?? at) - millisToNanos(periods.period.length));
+};
+
+/**
+ * Whether no server answered any instance after a fault that loses keys, so that none could repeat
+ * the job. An application's delayed query may die with its server, and its paused timer may skip
+ * the period.
+ */
+const lacksRival = ({ kind, provedAt }: FaultSpan, run: RunState): boolean => {
+  const { begin, subject, traffic, servers } = run;
+  if (subject.kind !== 'measured-application' || !effectsOf(kind).losesKeys) return false;
+  const queries = begin.contenders.flatMap((instance) => traffic.sentBy(instance, 0, NEVER));
+  return !queries.some(
+    ({ reply }) => reply && !reply.error && reply.at > (servers.promotion?.at ?? provedAt),
+  );
+};
+
+/** A fault meets a job that begins while it acts, or that began earlier in the same period. */
+const faultOnJob = (fault: FaultSpan, periods: RunPeriods, run: RunState): FaultOutcome => {
+  const { words, kind, injectAt, healAt } = fault;
+  const from = scheduledSince(injectAt, periods, run);
+  if (!run.holds.all.some(({ enterAt }) => enterAt >= from && enterAt < healAt)) {
+    return { met: false, gap: `"${words}" came in a period without work.` };
   }
-
-  outcomeOf(fault: FaultSpan): FaultOutcome {
-    if (!this.#hasMetWork(fault)) {
-      return { met: false, gap: `"${fault.words}" came in a period without work.` };
-    }
-    // The test may see a killed instance abandon its work before it sees the death.
-    const wasKilled = ({ end, abandoned }: Hold): boolean =>
-      end === 'death' || abandoned === 'killed';
-    const killedNoWorker =
-      effectsOf(fault.kind).killsContender && !this.#run.holds.all.some(wasKilled);
-    if (killedNoWorker) {
-      return {
-        met: true,
-        gap: `"${fault.words}" came while no instance was working: is the work too short?`,
-      };
-    }
+  // The test may see a killed instance abandon its work before it sees the death.
+  const wasKilled = ({ end, abandoned }: Hold): boolean =>
+    end === 'death' || abandoned === 'killed';
+  if (effectsOf(kind).killsContender && !run.holds.all.some(wasKilled)) {
     return {
       met: true,
-      gap: this.#lacksRival(fault)
-        ? `No instance was answered after "${fault.words}", so none could repeat the job.`
-        : undefined,
+      gap: `"${words}" came while no instance was working: is the work too short?`,
     };
   }
+  return lacksRival(fault, run)
+    ? { met: true, gap: `No instance was answered after "${words}", so none could repeat the job.` }
+    : { met: true };
+};
 
-  /**
-   * Whether no server answered any instance after a fault that loses keys, so that none could
-   * repeat the job. An application's delayed query may die with its server, and its paused timer
-   * may skip the period.
-   */
-  #lacksRival({ kind, provedAt }: FaultSpan): boolean {
-    const { begin, subject, traffic, servers } = this.#run;
-    if (subject.kind !== 'measured-application' || !effectsOf(kind).losesKeys) return false;
-    const queries = begin.contenders.flatMap((instance) => traffic.sentBy(instance, 0, NEVER));
-    return !queries.some(
-      ({ reply }) => reply && !reply.error && reply.at > (servers.promotion?.at ?? provedAt),
-    );
-  }
-
-  assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
-    const { subject, holds } = this.#run;
-    const { contendedPeriods } = this.#lateInstances;
-    const hasFinished = holds.all.some(({ end }) => end === 'exit');
+export const periodCoverage =
+  (periods: RunPeriods): CoverageRule =>
+  (run, before) => {
+    const { subject, holds, grants } = run;
+    const faults = faultCoverageOf(run, 'a job', (fault) => faultOnJob(fault, periods, run));
+    const contended = contendedPeriodsIn(periods, run);
     // A lock that has failed needs no further proof that it was tested.
     const needsRival = !hasCheckFailed(before, 'liveness') && !hasCheckFailed(before, 'once-per');
     const gaps: CoverageGap[] = [];
-    if (!hasFinished) {
+    if (!holds.all.some(({ end }) => end === 'exit')) {
       gaps.push('No job was finished, so nothing was tested.');
-    } else if (needsRival && contendedPeriods === 0) {
+    } else if (needsRival && contended === 0) {
       gaps.push(
         'No second instance was seen to ask for work that had begun, so nothing was tested. Check that every instance has the timer.',
       );
     }
-    if (needsRival && this.#lostPeriod.isUntested) {
+    if (needsRival && isFailoverUntested(periods, run)) {
       gaps.push(
         'The period ended before an instance asked the new primary for its work, so the failover tested nothing. Give --once-per a longer period, and delay your timer by TIMER_OFFSET_MS.',
       );
     }
     return {
+      faults,
       measured: {
         what: 'periods in which a second instance asked',
-        value: `${contendedPeriods}, with ${plural(holds.all.length, 'job')}`,
+        value: `${contended}, with ${plural(holds.all.length, 'job')}`,
       },
       values: {
         grants: holds.all.length,
-        attempts: subject.isSelfDriven ? null : this.#attempts,
-        contended: contendedPeriods,
+        attempts: subject.isSelfDriven ? null : grants.acquires.length,
+        contended,
       },
       gaps: [...gaps, ...faults.gaps, ...faults.neverInjected],
     };
-  }
-}
+  };

@@ -8,97 +8,61 @@
 import { leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { EventOf } from '../../../model/event.ts';
-import { processOf } from '../../../model/incarnation.ts';
+import { NEVER } from '../../../history/time-span.ts';
+import type { Exchange } from '../../../history/traffic.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { instanceOf } from './handovers.ts';
 
-/** A query of another instance for the key of an open hold. */
-export interface RivalQuery {
-  readonly hold: Hold;
-  readonly at: Nanos;
-}
+/** For each hold: the queries of other instances for its key that were sent while it lasted. */
+export type RivalQueries = ReadonlyMap<Hold, readonly Exchange[]>;
 
-export interface AnsweredRival extends RivalQuery {
-  readonly answeredAt: Nanos;
-}
+/** Empty unless the run tests a service. */
+export const rivalQueriesIn = ({ subject, traffic, holds }: RunState): RivalQueries => {
+  const byHold = new Map<Hold, Exchange[]>();
+  for (const query of subject.witness ? traffic.all : []) {
+    const { keys = [], by, line } = query;
+    const hold = keys
+      .flatMap((key) => holds.between(key, line))
+      .find((open) => instanceOf(open) !== by);
+    if (hold) byHold.getOrInsert(hold, []).push(query);
+  }
+  return byHold;
+};
 
-/** An id that matches no query. */
-const UNKNOWN_QUERY = -1;
+export const isAnsweredBy = ({ reply }: Exchange, until: Nanos): boolean =>
+  reply !== undefined && !reply.error && reply.at < until;
+
+/** When a rival sent the first query that created the held key. The holder had lost it by then. */
+export const takenAt = (hold: Hold, queries: readonly Exchange[], run: RunState): Nanos => {
+  // A lock that needs several servers is not granted by one of them.
+  if (run.servers.grantsNeeded > 1) return NEVER;
+  const createsKey = ({ changes }: Exchange): boolean =>
+    changes.some(({ what, key }) => what === 'created' && key === hold.key);
+  return queries.find(createsKey)?.at ?? NEVER;
+};
 
 const countKeys = (holds: readonly Hold[]): number => new Set(holds.map(({ key }) => key)).size;
 
-export class ServiceKeys {
-  readonly #run: RunState;
-  /** By the id of the query. */
-  readonly #rivalQueries = new Map<number, RivalQuery>();
-  readonly #contendedHolds = new Set<Hold>();
-  /** For each hold whose key another instance has taken over: when that instance sent the query. */
-  readonly #takenAt = new WeakMap<Hold, Nanos>();
-
-  constructor(run: RunState) {
-    this.#run = run;
-  }
-
-  queried({ id, by, keys = [], at }: EventOf<'request'>): void {
-    const holds = keys.flatMap((key) => this.#run.holds.open(key));
-    const hold = holds.find(({ contender }) => processOf(contender) !== by);
-    if (hold) this.#rivalQueries.set(id, { hold, at });
-  }
-
-  /** @returns the answered query, if it was a rival's and the hold still lasts */
-  answered({
-    request: queryId = UNKNOWN_QUERY,
-    error,
-    at,
-  }: EventOf<'reply'>): AnsweredRival | undefined {
-    const rival = this.#rivalQueries.get(queryId);
-    if (!rival || error || rival.hold.end !== 'open') return undefined;
-    this.#contendedHolds.add(rival.hold);
-    return { ...rival, answeredAt: at };
-  }
-
-  /** If a rival's query created the held key, the holder had lost it. */
-  changed({ what, key, request: queryId = UNKNOWN_QUERY }: EventOf<'change'>): void {
-    const rival = this.#rivalQueries.get(queryId);
-    // A lock that needs several servers is not granted by one of them.
-    if (what !== 'created' || rival?.hold.key !== key || this.#run.servers.grantsNeeded > 1) return;
-    this.#takenAt.set(rival.hold, Math.min(rival.at, this.#takenAt.get(rival.hold) ?? rival.at));
-  }
-
-  /**
-   * Whether the rival was answered while the holder still had its key, and so must have been
-   * refused. The end of a hold may be read late, so ask after the last line.
-   */
-  wasKeptOut({ hold, answeredAt }: AnsweredRival): boolean {
-    return answeredAt < Math.min(hold.endAt, this.#takenAt.get(hold) ?? hold.endAt);
-  }
-
-  /** Holds during which a server answered another instance's query for their key. */
-  get contended(): number {
-    return this.#contendedHolds.size;
-  }
-
-  /** The figures for the report: the keys, and the longest hold that was not renewed. */
-  get values(): Readonly<Record<string, number>> {
-    const { begin, faults, holds } = this.#run;
-    const { ttl } = begin;
-    // From the grant to the exit. 0 unless the hold ended regularly, and the servers showed a lease
-    // without renewals.
-    const unrenewedLength = (hold: Hold): Nanos => {
-      const lease = hold.end === 'exit' && !hold.abandoned ? leaseOf(hold, this.#run) : undefined;
-      return lease?.renewals.length === 0 ? hold.certainAt - lease.grantedAt : 0;
-    };
-    // In a run with faults, the test makes holds longer, so their length says nothing about the
-    // service.
-    const longest =
-      faults.all.length > 0
-        ? 0
-        : holds.all.reduce((max, hold) => Math.max(max, unrenewedLength(hold)), 0);
-    return {
-      keys: countKeys(holds.all),
-      contendedKeys: countKeys([...this.#contendedHolds]),
-      ...(ttl !== undefined &&
-        longest > 0 && { longestHoldMillis: Math.round(nanosToMillis(longest)), leaseMillis: ttl }),
-    };
-  }
-}
+/** The figures for the report: the keys, and the longest hold that was not renewed. */
+export const keyFiguresOf = (contended: readonly Hold[], run: RunState): Record<string, number> => {
+  const { begin, faults, holds } = run;
+  const { ttl } = begin;
+  // From the grant to the exit. 0 unless the hold ended regularly, and the servers showed a lease
+  // without renewals.
+  const unrenewedLength = (hold: Hold): Nanos => {
+    const lease = hold.end === 'exit' && !hold.abandoned ? leaseOf(hold, run) : undefined;
+    return lease?.renewals.length === 0 ? hold.certainAt - lease.grantedAt : 0;
+  };
+  // In a run with faults, the test makes holds longer, so their length says nothing about the
+  // service.
+  const longest =
+    faults.all.length > 0
+      ? 0
+      : holds.all.reduce((max, hold) => Math.max(max, unrenewedLength(hold)), 0);
+  return {
+    keys: countKeys(holds.all),
+    contendedKeys: countKeys(contended),
+    ...(ttl !== undefined &&
+      longest > 0 && { longestHoldMillis: Math.round(nanosToMillis(longest)), leaseMillis: ttl }),
+  };
+};

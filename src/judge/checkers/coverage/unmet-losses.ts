@@ -1,32 +1,39 @@
 /**
  * Finds holders that lost their lock and worked on, although no second holder entered. Others could
  * have entered, and only luck kept them out, so the check `coverage` does not let such a run pass.
- * The loss is called "unmet" because no rival met the holder.
+ * The loss is called "unmet" because no rival met the holder. Either its key was gone while its
+ * lease ran, or the scenario tests the end of a lease, and the holder worked past that end.
  */
 
-import { leaseEndAt } from '../../../history/grant.ts';
+import { leaseEndAt, possibleLeaseEnd } from '../../../history/grant.ts';
 import { leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/hold.ts';
-import type { Loss } from '../../../history/loss.ts';
-import { earlyLossOf, lossOf } from '../../../history/loss.ts';
+import { earlyLossOf, lastSeenAlive, lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { hasOneHolder } from '../../../model/contract.ts';
+import type { Moment } from '../../../history/time-span.ts';
+import { blockersOf, hasOneHolder } from '../../../model/contract.ts';
 import type { Expectation } from '../../../model/expectation.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { list, span } from '../../../model/phrases.ts';
-import { ROUND_TRIP, TIME_TO_LEAVE } from '../../../model/tolerances.ts';
+import { millisToNanos } from '../../../model/time.ts';
+import { ROUND_TRIP, SERVER_DELAY, TIME_TO_LEAVE } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { MOST_FINDINGS } from '../first-findings.ts';
 import { hasCountingOverlap, isOverlap, type LossFinding } from '../hold-findings.ts';
 import { pauseBehindOverrun } from '../overlap/service-overlaps.ts';
-import { allowsOverrun } from './outlived-leases.ts';
+
+/**
+ * The test looks for a lock's own renewals on the servers at intervals of this share of a lease.
+ * The known end of a lease may be that much too early, unless it was read at the end of the hold.
+ */
+const OBSERVATION_INTERVAL = 1 / 4;
 
 const findingsOfCheck = (check: string, results: readonly CheckResult[]): readonly Finding[] =>
   results.flatMap(({ name, findings }) => (name === check ? findings : []));
 
 const lossFinding = (
   { key, contender, enterLine, certainAt, certainLine }: Hold,
-  { at, line }: Loss,
+  { at, line }: Pick<Moment, 'at'> & Partial<Moment>,
   text: string,
 ): Finding => ({
   check: 'coverage',
@@ -35,7 +42,7 @@ const lossFinding = (
   contenders: [contender],
   from: at,
   to: certainAt,
-  lines: [enterLine, line, certainLine],
+  lines: [enterLine, ...(line === undefined ? [] : [line]), certainLine],
   counts: true,
 });
 
@@ -59,14 +66,8 @@ const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
   };
 };
 
-/**
- * The unmet losses of a lock whose grants are recorded. They are superfluous if a lost lock caused
- * an overlap, or if nobody could get the lock anyway.
- */
-export const unmetLossesOfGrants = (
-  run: RunState,
-  before: readonly CheckResult[],
-): readonly Finding[] => {
+/** They are superfluous if a lost lock caused an overlap, or if nobody could get the lock anyway. */
+const earlyLossesIn = (run: RunState, before: readonly CheckResult[]): Finding[] => {
   const overlaps = findingsOfCheck('mutual-exclusion', before);
   // An overrun follows from the regular end of a lease, and not from an early loss.
   const hasLossCausedOverlap = overlaps.some(
@@ -87,8 +88,48 @@ export const unmetLossesOfGrants = (
     .flatMap((hold) =>
       overlappingEnterLines.has(hold.enterLine) ? [] : (lossOfGrant(hold, run) ?? []),
     )
-    .filter((finding) => !standstills.some((standstill) => isMostlyDuring(finding, standstill)))
-    .slice(0, MOST_FINDINGS);
+    .filter((finding) => !standstills.some((standstill) => isMostlyDuring(finding, standstill)));
+};
+
+/** With long work, a holder must neither work past its lease, nor be stopped long before its end. */
+const unfitLeaseOf = (hold: Hold, run: RunState): Finding | undefined => {
+  const { contender, key, grant, enterAt, certainAt, endAt, endLine, leaseEnd: endAtExit } = hold;
+  const { longWork, ttl = 0 } = run.begin;
+  // If a rival is inside, the check `mutual-exclusion` reports the overlap.
+  if (!grant || blockersOf(run.contract, hold, run.holds.between(key, endLine)).length > 0) {
+    return undefined;
+  }
+  // A lock may renew its lease without reporting it, so the lease lasted at least until its key was
+  // last seen.
+  const leaseEnd =
+    endAtExit ?? Math.max(possibleLeaseEnd(grant, certainAt), lastSeenAlive(hold, run));
+  const isExact = endAtExit !== undefined;
+  const tolerance = Math.max(
+    millisToNanos(ttl) * OBSERVATION_INTERVAL,
+    longWork ? 0 : SERVER_DELAY,
+  );
+  const to = isExact ? endAt : certainAt;
+  if (to - leaseEnd > (isExact ? 0 : tolerance)) {
+    const text = `${contender} worked for ${span(enterAt, to)}, and its lease of ${key} had ended ${isExact ? 'at least ' : ''}${span(leaseEnd, to)} before: nothing renewed it, and only luck kept everybody else out. Renew the lease, and stop the work when it ends.`;
+    return { ...lossFinding(hold, { at: leaseEnd }, text), to };
+  }
+  const wasStoppedEarly = longWork && hold.lossReported && !isExact && leaseEnd - endAt > tolerance;
+  if (!wasStoppedEarly || earlyLossOf(hold, run)) return undefined;
+  const text = `${contender} had to stop its work after ${span(enterAt, endAt)}: its lock said that it had lost ${key}, and still had it. So no work outlasted a lease. Check how the lock renews its lease.`;
+  return { ...lossFinding(hold, { at: enterAt }, text), to: endAt };
+};
+
+/** The unmet losses of a lock whose grants are recorded. */
+export const unmetLossesOfGrants = (run: RunState, before: readonly CheckResult[]): Finding[] => {
+  const { longWork, expectation, reference } = run.begin;
+  const testsEndOfLease =
+    (longWork || (reference && isAvoidableOverrun(reference.expectation))) &&
+    !allowsOverrun(expectation) &&
+    !hasCountingOverlap(before);
+  return [
+    ...earlyLossesIn(run, before),
+    ...(testsEndOfLease ? run.holds.all.flatMap((hold) => unfitLeaseOf(hold, run) ?? []) : []),
+  ].slice(0, MOST_FINDINGS);
 };
 
 const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
@@ -151,4 +192,25 @@ const allowsOverlaps = (expectation: Expectation): boolean =>
     expectation.required.length === 0 &&
     expectation.allowed.some(
       (violation) => violation.check === 'mutual-exclusion' && violation.class !== 'overrun',
+    ));
+
+/**
+ * Whether the reference lock outlives its lease in this scenario, although a better lock would not.
+ */
+const isAvoidableOverrun = (expectation: Expectation): boolean =>
+  expectation.kind === 'violations' &&
+  expectation.avoidable === true &&
+  expectation.required.some((violation) => violation.class === 'overrun');
+
+/**
+ * Whether the run may have an overrun. The scenario may allow any outcome or that violation, or the
+ * user may have `accepted` it as a known failure. A violation without a class stands for every kind
+ * of overlap.
+ */
+const allowsOverrun = (expectation: Expectation): boolean =>
+  expectation.kind === 'any' ||
+  (expectation.kind === 'violations' &&
+    [...expectation.allowed, ...(expectation.accepted?.violations ?? [])].some(
+      (violation) =>
+        violation.check === 'mutual-exclusion' && (violation.class ?? 'overrun') === 'overrun',
     ));

@@ -10,69 +10,28 @@
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/hold.ts';
-import type { EventOf } from '../../../model/event.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import type { Nanos } from '../../../model/time.ts';
 import { SERVER_DELAY } from '../../../model/tolerances.ts';
 
-/** A hold that was open when a server was killed. */
-interface HitHold {
-  readonly fault: FaultSpan;
-  readonly hold: Hold;
-  /** Since the latest change to the servers, the lock has refused another contender. */
-  wasRefused: boolean;
-  /** When the next hold began; `Infinity` until one does. */
-  nextEnterAt: Nanos;
-}
+const wereReadyDuring = ({ endAt, next }: Hold, { faults, grants }: RunState): boolean => {
+  // A refusal says nothing about the servers once another fault has begun or ended.
+  const changedAt = faults.lastChangeBefore(endAt);
+  // A failed attempt is no refusal if the lock's acquire goes on waiting.
+  const wasRefused = grants.acquires.some(
+    ({ outcome }) =>
+      outcome.type === 'fail' && !outcome.waits && outcome.at > changedAt && outcome.at < endAt,
+  );
+  return wasRefused || (next?.enterAt ?? NEVER) <= endAt + SERVER_DELAY;
+};
 
-export class UnreadyServers {
-  readonly #hitHolds: HitHold[] = [];
-
-  /** `holds`: the holds that are open when the fault begins. */
-  injected(fault: FaultSpan, holds: readonly Hold[]): void {
-    const killsServer = effectsOf(fault.kind).losesKeys;
-    if (!killsServer) return;
-    for (const hold of holds) {
-      this.#hitHolds.push({
-        fault,
-        hold,
-        wasRefused: false,
-        nextEnterAt: Number.POSITIVE_INFINITY,
-      });
-    }
-  }
-
-  get #open(): readonly HitHold[] {
-    return this.#hitHolds.filter(({ hold }) => hold.end === 'open');
-  }
-
-  /** A fault began or ended, so earlier refusals no longer show that the servers are ready. */
-  serversChanged(): void {
-    for (const hit of this.#open) hit.wasRefused = false;
-  }
-
-  /** An attempt has failed. That is no refusal if the lock's acquire goes on waiting. */
-  failed({ waits }: EventOf<'fail'>): void {
-    if (!waits) {
-      for (const hit of this.#open) hit.wasRefused = true;
-    }
-  }
-
-  opened({ enterAt }: Hold): void {
-    for (const hit of this.#hitHolds) hit.nextEnterAt = Math.min(hit.nextEnterAt, enterAt);
-  }
-
-  /**
-   * The holder that the test released before the servers were seen to be ready after this fault, if
-   * any.
-   */
-  releasedEarly(fault: FaultSpan): string | undefined {
-    // A holder that left because its lock reported a loss was not released by the test.
-    const isEarly = ({ hold, wasRefused, nextEnterAt }: HitHold): boolean =>
-      hold.end === 'exit' &&
-      !hold.lossReported &&
-      !wasRefused &&
-      nextEnterAt > hold.endAt + SERVER_DELAY;
-    return this.#hitHolds.find((hit) => hit.fault === fault && isEarly(hit))?.hold.contender;
-  }
-}
+/** The hold that the test ended before the servers were seen to be ready after this fault. */
+export const releasedEarly = ({ kind, injectLine }: FaultSpan, run: RunState): Hold | undefined => {
+  if (!effectsOf(kind).losesKeys) return undefined;
+  // A holder that left because its lock reported a loss was not released by the test.
+  const wasReleased = ({ end, lossReported }: Hold): boolean => end === 'exit' && !lossReported;
+  return run.holds.all.find(
+    (hold) => hold.isOpenAt(injectLine) && wasReleased(hold) && !wereReadyDuring(hold, run),
+  );
+};
