@@ -10,7 +10,10 @@ import { SpanIndex } from './span-index.ts';
 import type { Moment, TimeSpan } from './time-span.ts';
 
 /** `from` is the time of its first query, and `to` that of its last answer. */
-export interface KeyReading extends Pick<EventOf<'observed'>, 'key' | 'nodes'>, TimeSpan, Moment {}
+export interface KeyReading
+  extends Pick<EventOf<'observed'>, 'key' | 'nodes' | 'deadInQueue'>,
+    TimeSpan,
+    Moment {}
 
 /** A key that the server had, as opposed to a missing key or an error. */
 export type StoredKey = Extract<ObservedKey, { readonly value: string }>;
@@ -34,14 +37,17 @@ export const isEmpty = ({ nodes }: KeyReading): boolean =>
   Object.values(nodes).every((key) => key === null);
 
 export class KeyReadings {
-  /** The test has read the lock's key at least once. */
-  wereTaken = false;
+  readonly all: KeyReading[] = [];
   readonly #byKey = new SpanIndex<KeyReading>();
 
-  add({ key, nodes, from, at }: EventOf<'observed'>, line: number): KeyReading {
-    const reading = { key, nodes, from, to: at, at, line };
+  get wereTaken(): boolean {
+    return this.all.length > 0;
+  }
+
+  add({ key, nodes, deadInQueue, from, at }: EventOf<'observed'>, line: number): KeyReading {
+    const reading = { key, nodes, ...(deadInQueue && { deadInQueue }), from, to: at, at, line };
     this.#byKey.add(key, reading);
-    this.wereTaken = true;
+    this.all.push(reading);
     return reading;
   }
 

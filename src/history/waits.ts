@@ -22,6 +22,10 @@ export interface Wait extends TimeSpan {
 export const successOf = ({ grant, entered }: Turn): Nanos | undefined =>
   grant?.okAt ?? entered?.at;
 
+/** A restarted asker has the name of the dead one, but does not go on with its wait. */
+export const hasDiedBetween = (last: Turn, next: Turn, { turns }: RunState): boolean =>
+  (turns.firstDeathAfter(last.process, last.from)?.at ?? NEVER) < next.from;
+
 /** A wait ends with a grant, or between two attempts that `isBreak` separates. */
 export const waitsIn = (run: RunState, isBreak: (last: Turn, next: Turn) => boolean): Wait[] => {
   const waits: { from: Nanos; to: Nanos; turns: [Turn, ...Turn[]]; lastTurn: Turn }[] = [];

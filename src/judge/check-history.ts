@@ -33,7 +33,6 @@ import { OwnEnds } from './duties/own-ends.ts';
 import { Evidence } from './evidence/evidence.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
-import { PassFacts } from './explain/pass-facts.ts';
 import { seenAtEndOf } from './explain/seen-at-end.ts';
 import { type Explanation, explainOverlap, explainWithoutOverlap } from './explain/why.ts';
 import { jobTrialCheckers } from './jobs/job-trial.ts';
@@ -83,14 +82,12 @@ const checkersOf = (run: RunState): Checker[] => [
 
 /**
  * Creates everything that follows the lines of a history. Without `begin`, there are no checkers.
- * `passFacts` collects what the lock has survived, to explain a pass. `blindSpot` notes when the
- * proxy failed to record queries.
+ * `blindSpot` notes when the proxy failed to record queries.
  */
 const observersOf = (begin: Begin | undefined) => {
   const run = new RunState(begin);
   const dispatcher = new EventDispatcher(run);
   const facts = new Facts(run);
-  const passFacts = new PassFacts(run);
   const inconclusiveReasons = new InconclusiveReasons(run);
   const blindSpot = new BlindSpot(run);
   const evidence = new Evidence(run);
@@ -102,8 +99,6 @@ const observersOf = (begin: Begin | undefined) => {
     blindSpot,
     evidence,
     facts.ungrantedEntries,
-    passFacts,
-    passFacts.survivedFaults,
     inconclusiveReasons,
   ]) {
     dispatcher.add(on);
@@ -115,7 +110,6 @@ const observersOf = (begin: Begin | undefined) => {
     dispatcher,
     checkers,
     facts,
-    passFacts,
     inconclusiveReasons,
     blindSpot,
     evidence,
@@ -157,8 +151,7 @@ export const checkHistory = async (
     if (event.type === 'reply') observers.evidence.on.reply?.(event, line);
     if (event.type === 'printed') observers.evidence.on.printed?.(event, line);
   });
-  const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot, evidence } =
-    observers;
+  const { dispatcher, checkers, facts, inconclusiveReasons, blindSpot, evidence } = observers;
   dispatcher.end(reader.count);
   // A breach may be proved by the absence of a line, such as a release that never came. So breaches
   // are sought only if the file is undamaged, or merely ends early (`no-end`) or in the middle of a
@@ -213,7 +206,7 @@ export const checkHistory = async (
   const explanation = overlap
     ? explainOverlap(overlap, judged, narrator)
     : (recoveryResult ?? {
-        outcome: explainWithoutOverlap(judged, passFacts, narrator),
+        outcome: explainWithoutOverlap(judged, narrator),
       });
   const needsExplanation = judged.causeUnknown || Boolean(judged.mistakes?.length);
   const isExplained = breaches.length > 0 || judged.precaution !== undefined || !needsExplanation;

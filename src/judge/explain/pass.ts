@@ -9,27 +9,24 @@
 
 import type { EventOf } from '../../model/event.ts';
 import type { CheckName } from '../../model/failures.ts';
+import { grouped } from '../../model/grouped.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import {
   type BlockedQueue,
   entriesInWords,
+  longestBlockedQueueIn,
   waitersOf,
 } from '../checkers/availability/dead-waiters.ts';
 import { endedWithConnection } from '../checkers/coverage/ended-with-connection.ts';
 import { describeApplicationPass } from './application.ts';
 import { describeKeptPromise } from './kept-promise.ts';
 import type { Narrator } from './narrator.ts';
-import type { PassFacts } from './pass-facts.ts';
 import { describeServicePass } from './service.ts';
-import { describeHit, type SurvivedFault } from './survived-faults.ts';
+import { describeHit, type SurvivedFault, survivedFaultIn } from './survived-faults.ts';
 import { describeSurvivedKills, survivedKills } from './unseen-lock.ts';
 
-export const describePass = (
-  checks: readonly CheckResult[],
-  passFacts: PassFacts,
-  narrator: Narrator,
-): string[] => {
+export const describePass = (checks: readonly CheckResult[], narrator: Narrator): string[] => {
   const { facts } = narrator;
   const figureOf = (check: CheckName, name: string): number =>
     Number(checks.find((result) => result.name === check)?.values[name] ?? 0);
@@ -87,31 +84,32 @@ export const describePass = (
   }
   return [
     `${plural(grants, 'grant')}, and never two inside at once. Others asked for the lock ${plural(contended, 'time')} while it was held.`,
-    ...describeSurvival(passFacts, narrator),
+    ...describeSurvival(narrator),
   ];
 };
 
-const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] => {
+const describeSurvival = (narrator: Narrator): string[] => {
   const { facts, at } = narrator;
-  const { survived } = passFacts.survivedFaults;
-  const { longest: blockedQueue } = passFacts.deadWaiters;
-  const { leftInTime, refusals } = passFacts;
+  const { run } = facts;
+  const [fault] = run.faults.all;
+  const survived = survivedFaultIn(run);
+  const blockedQueue = longestBlockedQueueIn(run);
+  const leftInTime =
+    fault &&
+    run.holds.all.find(({ lossReported, endAt }) => lossReported && endAt > fault.injectAt);
+  const refusals = run.controlLines.of('milestone').filter(({ what }) => what === 'refused');
   // `kills` is set only for a lock that the servers do not show. Its sentences also mention the
   // `refusals`, which are the times at which the lock granted nothing during a fault.
-  const kills = survivedKills(passFacts, facts);
+  const kills = survivedKills(facts);
   const refusal = kills ? undefined : refusals.at(-1);
   const sentences: string[] = [];
-  if (survived && survived.attempts > 0) {
-    sentences.push(...describeSurvivedFault(survived, narrator));
-  }
+  if (survived) sentences.push(...describeSurvivedFault(survived, narrator));
   if (refusal) sentences.push(...describeRefusal(refusal, narrator));
   if (leftInTime) {
     sentences.push(
       `${leftInTime.contender}'s lock reported a possible loss, and ${leftInTime.contender} left ${at(leftInTime.endAt)}.`,
     );
   }
-  const { run } = facts;
-  const [fault] = run.faults.all;
   const ended =
     fault && run.holds.all.find((hold) => endedWithConnection(hold, fault.injectAt, run));
   if (ended) {
@@ -119,7 +117,7 @@ const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] =>
       `The process of ${ended.contender} ended ${at(ended.endAt)}, as soon as its connection broke, so it did not work on without its lock.`,
     );
   }
-  if (kills) sentences.push(...describeSurvivedKills(kills, passFacts, facts));
+  if (kills) sentences.push(...describeSurvivedKills(kills, leftInTime !== undefined, facts));
   if (blockedQueue) sentences.push(...describeBlockedQueue(blockedQueue, narrator));
   return sentences;
 };
@@ -140,10 +138,11 @@ const describeRefusal = ({ at, detail }: EventOf<'milestone'>, { facts }: Narrat
  * key, and refused others 12 times."
  */
 const describeSurvivedFault = (survived: SurvivedFault, narrator: Narrator): string[] => {
-  const { grant, nodes, hits, attempts, unanswered, refused, refusedBy, lostOn, ended } = survived;
+  const { grant, nodes, hits, attempts, unanswered, refused, stillRefusing, ended } = survived;
   const { contender, key } = grant;
-  const faults = [...hits].map(([kind, hit]) => describeHit(kind, [...hit]));
-  const stillRefusing = nodes.filter((node) => refusedBy.has(node) && !lostOn.has(node));
+  const faults = [...grouped(hits, ({ kind }) => kind)].map(([kind, ofKind]) =>
+    describeHit(kind, [...new Set(ofKind.flatMap((fault) => fault.nodes))]),
+  );
   const until = ended ? ` before ${contender} ${ended.how} ${narrator.at(ended.at)}` : '';
   // The servers of a consensus cluster all have the same keys, so they are not listed.
   const where = narrator.facts.run.servers.isReplicatedQuorum ? '' : ` on ${narrator.nodes(nodes)}`;

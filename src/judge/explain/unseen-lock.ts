@@ -13,9 +13,9 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { duration, list, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from '../cause/facts.ts';
+import { refusedStepsIn } from '../checkers/coverage/fault-on-lock.ts';
 import { mayHaveExpired } from '../checkers/overlap/inferred-class.ts';
 import type { Narrator } from './narrator.ts';
-import type { PassFacts } from './pass-facts.ts';
 
 /** Only the kill of a server has the effect `losesKeys`. */
 const killsOf = ({ faults }: Facts): readonly FaultSpan[] =>
@@ -83,18 +83,16 @@ export interface SurvivedKills {
 
 /**
  * Undefined unless the lock is `unseen` on its servers, and a kill tested it. Before a kill, the
- * test waits for a holder. If one came, the kill's step is in `stepsWithHolder`. If the lock
- * granted nothing, the step is in `refusals`.
+ * test waits for a holder. Either one comes, or the lock refuses everybody.
  */
-export const survivedKills = (
-  { stepsWithHolder, refusals }: PassFacts,
-  facts: Facts,
-): SurvivedKills | undefined => {
+export const survivedKills = (facts: Facts): SurvivedKills | undefined => {
   if (facts.run.lock.evidence !== 'unseen') return undefined;
   const otherServerCount = facts.run.servers.nodes.length - 1;
-  const withHolder = killsOf(facts).filter(({ step }) => stepsWithHolder.has(step));
+  const withHolder = killsOf(facts).filter(({ injectLine }) =>
+    facts.run.holds.all.some((hold) => hold.isOpenAt(injectLine)),
+  );
   const killsAfterRefusal = killsOf(facts).filter(({ step }) =>
-    refusals.some((refusal) => refusal.step === step),
+    refusedStepsIn(facts.run).includes(step),
   );
   if (withHolder.length + killsAfterRefusal.length === 0) return undefined;
   return {
@@ -111,7 +109,7 @@ export const survivedKills = (
 /** What a pass has shown about the kills, and what it has not. */
 export const describeSurvivedKills = (
   kills: SurvivedKills,
-  { leftInTime }: PassFacts,
+  leftInTime: boolean,
   facts: Facts,
 ): string[] => {
   const { withHolder, grantedAlone, refusedAlone } = kills;

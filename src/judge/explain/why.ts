@@ -24,7 +24,6 @@ import {
   summariseOverlap,
 } from './overlap.ts';
 import { describePass } from './pass.ts';
-import type { PassFacts } from './pass-facts.ts';
 import { describeTestData } from './test-data.ts';
 
 const FINDINGS_SHOWN = 3;
@@ -133,11 +132,7 @@ export const explainOverlap = (
 };
 
 /** The "doubts" in the messages are the report's list of reasons why a run proves nothing. */
-export const explainWithoutOverlap = (
-  judged: JudgedChecks,
-  passFacts: PassFacts,
-  narrator: Narrator,
-): string[] => {
+export const explainWithoutOverlap = (judged: JudgedChecks, narrator: Narrator): string[] => {
   const { checks, verdict, violations } = judged;
   if (violations.length > 0 || verdict === 'unavailable') {
     // A failed trial is repeated to confirm it, and both findings have the same text. Show it once.
@@ -153,7 +148,7 @@ export const explainWithoutOverlap = (
   }
   if (verdict === 'holds' && narrator.facts.run.subject.jobs?.trial)
     return describeJobTrial(checks);
-  if (verdict === 'holds') return describePass(checks, passFacts, narrator);
+  if (verdict === 'holds') return describePass(checks, narrator);
   // One kind of inconclusive run can be explained: a holder lost its lock, but no other client
   // happened to enter.
   const lost = findingsOf(checks, 'coverage').find(isLoss);

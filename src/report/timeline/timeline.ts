@@ -5,6 +5,7 @@
 
 import type { Hold } from '../../history/hold.ts';
 import { RunState } from '../../history/run-state.ts';
+import { hasDiedBetween, successOf, waitsIn } from '../../history/waits.ts';
 import { PROXY } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -14,7 +15,6 @@ import { type NemesisMark, NemesisMarks } from './nemesis-marks.ts';
 import { type OverlapSpan, overlapSpanOf } from './overlap-spans.ts';
 import { type Pause, pausesIn } from './pauses.ts';
 import { type Segment, segmentsOf } from './segments.ts';
-import { WaitSpans } from './waiting.ts';
 
 export interface TimelineLane {
   readonly contender: string;
@@ -71,6 +71,18 @@ const isDrawn = ({ writer, type }: HistoryEvent): boolean =>
   type === 'kill' ||
   (writer !== 'conductor' && writer !== PROXY && type !== 'started' && type !== 'stopped');
 
+/** A wait lasts from the first attempt until its contender got the lock, withdrew or died. */
+const waitsOf = (run: RunState, end: Nanos) =>
+  waitsIn(run, (last, next) => last.key !== next.key || hasDiedBetween(last, next, run)).map(
+    ({ from, lastTurn }) => {
+      const { asker: contender, process, key, grant, withdrewAt = end } = lastTurn;
+      const diedAt = run.turns.firstDeathAfter(process, from)?.at ?? end;
+      const to = Math.max(from, successOf(lastTurn) ?? Math.min(withdrewAt, diedAt));
+      const wait: Segment = { kind: 'waiting', from, to, ...(grant && { granted: true }) };
+      return { contender, key, segments: [wait] };
+    },
+  );
+
 /**
  * If `events` are only a window of a long history, `before` holds the beginning of the history and
  * the earlier faults.
@@ -89,12 +101,11 @@ export const buildTimeline = (
     from,
   );
   const run = new RunState(begin);
-  const waiting = new WaitSpans();
   const nemesis = new NemesisMarks();
   const overlapping: (readonly [first: Hold, second: Hold])[] = [];
   for (const [index, event] of allEvents.entries()) nemesis.observe(event, index + 1);
   shownEvents.forEach((event, index) => {
-    const { granted, opened } = run.observe(event, index + 1) ?? {};
+    const { opened } = run.observe(event, index + 1) ?? {};
     if (opened) {
       // `opened` is the hold that this event begins. Its rivals are the open holds that the lock
       // should have kept apart from it.
@@ -102,15 +113,10 @@ export const buildTimeline = (
         overlapping.push([rival, opened]);
       }
     }
-    waiting.observe(event, granted);
   });
 
   const activities = [
-    ...waiting.conclude(to).map(({ contender, key, ...wait }) => ({
-      contender,
-      key,
-      segments: [{ kind: 'waiting' as const, ...wait }],
-    })),
+    ...waitsOf(run, to),
     ...run.holds.all.map((hold) => ({
       contender: hold.contender,
       key: hold.key,

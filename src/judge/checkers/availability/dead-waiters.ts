@@ -1,10 +1,11 @@
 /**
- * Tracks the queue entries of contenders that died while they waited for a fair lock. Such an entry
+ * Finds the queue entries of contenders that died while they waited for a fair lock. Such an entry
  * can keep everybody out although the lock itself is free. The test finds these entries when it
  * reads the servers, and reports name them as the cause of a long wait.
  */
+import { isEmpty, type KeyReading } from '../../../history/key-readings.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { EventOf, QueueEntry } from '../../../model/event.ts';
+import type { QueueEntry } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 
@@ -15,53 +16,29 @@ export interface BlockedQueue {
   readonly to: Nanos;
 }
 
-export class DeadWaiters {
-  readonly #run: RunState;
-  /** The dead contenders' entries at the last reading of the servers. */
-  #entries: readonly QueueEntry[] = [];
-  /**
-   * Since when the lock has been seen free while dead contenders were in its queue. A grant resets
-   * it.
-   */
-  #freeAt: Nanos | undefined;
-  #longest: BlockedQueue | undefined;
+/** The test kills the remaining contenders at the end of the run, and their entries mean nothing. */
+const readingsBeforeEnd = ({ readings, killedAtEnd }: RunState): KeyReading[] => {
+  const end = Math.min(...killedAtEnd.values());
+  return readings.all.filter(({ at }) => at < end);
+};
 
-  constructor(run: RunState) {
-    this.#run = run;
-  }
+/** A blockage counts only once a grant has ended it. */
+export const longestBlockedQueueIn = (run: RunState): BlockedQueue | undefined =>
+  readingsBeforeEnd(run)
+    .flatMap((reading) => {
+      const { deadInQueue: entries = [], from, line } = reading;
+      const isBlocked = entries.length > 0 && isEmpty(reading);
+      const grant = isBlocked && run.grants.all.find(({ okLine }) => okLine > line);
+      return grant ? { entries, from, to: grant.okAt } : [];
+    })
+    .sort((one, other) => other.to - other.from - (one.to - one.from))[0];
 
-  observed({ from, nodes, deadInQueue = [] }: EventOf<'observed'>): void {
-    // The test kills the remaining contenders at the end of the run, and their entries mean
-    // nothing.
-    if (this.#run.killedAtEnd.size > 0) return;
-    this.#entries = deadInQueue;
-    const isLockFree = Object.values(nodes).every((key) => key === null);
-    if (deadInQueue.length > 0 && isLockFree) {
-      this.#freeAt ??= from;
-    }
-  }
-
-  granted(to: Nanos): void {
-    const from = this.#freeAt;
-    this.#freeAt = undefined;
-    if (from === undefined) return;
-    const { longest } = this;
-    if (!longest || to - from > longest.to - longest.from) {
-      this.#longest = { entries: this.#entries, from, to };
-    }
-  }
-
-  /** The longest blockage of the queue. A blockage counts only once a grant has ended it. */
-  get longest(): BlockedQueue | undefined {
-    return this.#longest;
-  }
-
-  /** A sentence about the entries of the last reading. Empty if there were none. */
-  get inWords(): string {
-    if (this.#entries.length === 0) return '';
-    return `${waitersOf(this.#entries)} had died in the queue and left ${entriesInWords(this.#entries)}.`;
-  }
-}
+/** A sentence about the entries of the last reading. Empty if there were none. */
+export const deadWaitersInWords = (run: RunState): string => {
+  const entries = readingsBeforeEnd(run).at(-1)?.deadInQueue ?? [];
+  if (entries.length === 0) return '';
+  return `${waitersOf(entries)} had died in the queue and left ${entriesInWords(entries)}.`;
+};
 
 /** `c2 and c3`: the contenders that left these entries. */
 export const waitersOf = (entries: readonly QueueEntry[]): string =>

@@ -3,180 +3,121 @@
  * after a replica was promoted to primary. The liveness check reports these figures, and the user's
  * thresholds can limit them. This file judges nothing itself.
  */
-import type { Grant } from '../../../history/grant.ts';
+import { type Grant, grantingNodes } from '../../../history/grant.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { EventOf, Outcome } from '../../../model/event.ts';
+import { NEVER } from '../../../history/time-span.ts';
+import { reportsItsAttempt, type Turn } from '../../../history/turn.ts';
+import { hasDiedBetween, successOf, type Wait, waitsIn } from '../../../history/waits.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
-import type { Handlers } from '../checker.ts';
 
-/**
- * A moment, and the time from there to the next grant. `took` is undefined until that grant comes.
- */
-interface WaitForGrant {
-  readonly since: Nanos;
-  took: Nanos | undefined;
-}
+/** A contender no longer waits once the test holds it back, or it stops or dies. */
+const reportedWaitsIn = (run: RunState): Wait[] => {
+  const isBreak = (last: Turn, next: Turn): boolean =>
+    last.withdrewAt !== undefined || hasDiedBetween(last, next, run);
+  return waitsIn(run, isBreak).filter(({ lastTurn }) => reportsItsAttempt(lastTurn));
+};
 
-export class GrantTimes {
-  readonly #run: RunState;
-  /** By the name of the scenario's step whose fault was healed. */
-  readonly #healings = new Map<string, WaitForGrant>();
-  #lastHealing: WaitForGrant | undefined;
-  #promotion: WaitForGrant | undefined;
-  #lastGrant: Grant | undefined;
-  readonly #waiters = new Set<string>();
-  /** Since when contenders have waited without any grant. */
-  #waitingSince: Nanos | undefined;
-  #lastFailureAt: Nanos = 0;
-  #longestWait: Nanos = 0;
-  #hasUnansweredAcquire = false;
+/** After its last refusal, a contender still wants the lock until it withdraws or dies. */
+const wantedUntil = (turn: Turn, { turns }: RunState): Nanos =>
+  successOf(turn) ??
+  Math.min(turn.withdrewAt ?? NEVER, turns.firstDeathAfter(turn.process, turn.from)?.at ?? NEVER);
 
-  constructor(run: RunState) {
-    this.#run = run;
+/** Since when the present waiters have waited without any grant, as of the last line. */
+export const waitingSince = (run: RunState): Nanos | undefined => {
+  const first = reportedWaitsIn(run).find(({ lastTurn }) => wantedUntil(lastTurn, run) === NEVER);
+  return first && Math.max(first.from, run.grants.all.at(-1)?.okAt ?? 0);
+};
+
+/** The longest time in which some contender wanted the lock, and none was granted it. */
+const longestWithoutGrant = (run: RunState): Nanos => {
+  const steps = reportedWaitsIn(run).flatMap(({ from, to, lastTurn }) => [
+    { at: from, kind: 'asks' },
+    { at: to, kind: lastTurn.grant ? 'granted' : 'failed' },
+    { at: wantedUntil(lastTurn, run), kind: 'leaves' },
+  ]);
+  let longest = 0;
+  let waiters = 0;
+  let since = 0;
+  for (const { at, kind } of steps.sort((one, other) => one.at - other.at)) {
+    const isOutcome = kind === 'granted' || kind === 'failed';
+    if (isOutcome && waiters > 0) longest = Math.max(longest, at - since);
+    if (waiters === 0 || kind === 'granted') since = at;
+    if (!isOutcome) waiters += kind === 'asks' ? 1 : -1;
   }
+  return longest;
+};
 
-  readonly on: Handlers = {
-    granted: (grant) => this.#granted(grant),
-    'invoke acquire': ({ writer, at }) => {
-      this.#waiters.add(writer);
-      this.#waitingSince ??= at;
+/** Undefined if there was no promotion, or no grant of the new primary followed it. */
+const timeAfterPromotion = ({ servers, grants }: RunState): Nanos | undefined => {
+  const { promotion, isReplicatedQuorum } = servers;
+  if (!promotion) return undefined;
+  // If the new primary granted a lock before this line, the promotion was noticed late, so the wait
+  // after it cannot be measured. In a consensus cluster such as etcd, every node grants.
+  const last = grants.all.findLast(({ okLine }) => okLine < promotion.line);
+  if (last && !isReplicatedQuorum && grantingNodes(last).includes(promotion.node)) return undefined;
+  // The old primary may go on granting, so only a grant of the new one ends the wait. Any grant
+  // counts if the lock does not report which servers answered.
+  const isOfPromoted = ({ answers }: Grant): boolean =>
+    isReplicatedQuorum ||
+    answers.length === 0 ||
+    answers.some(({ node }) => node === promotion.node);
+  const first = grants.all.find((grant) => grant.okLine > promotion.line && isOfPromoted(grant));
+  return first && first.okAt - promotion.at;
+};
+
+const headlineOf = (
+  figures: readonly (readonly [what: string, length: Nanos | undefined])[],
+  { grants, holds }: RunState,
+): CheckResult['measured'] => {
+  const [what, length] = figures.find((figure) => figure[1] !== undefined) ?? [];
+  if (grants.all.length === 0 || what === undefined) {
+    return { what: 'grants', value: holds.all.length > 0 ? 'not recorded' : 'none' };
+  }
+  return { what, value: duration(nanosToMillis(length ?? 0)) };
+};
+
+/** `measured` is the headline figure, `values` has all figures, and `by` has one for each step. */
+export const grantTimesIn = (run: RunState) => {
+  const { all, acquires } = run.grants;
+  const healings = run.faults.all
+    .filter(({ healedAt }) => healedAt < NEVER)
+    .sort((one, other) => one.healedLine - other.healedLine)
+    .map(({ step, healedAt: since }) => {
+      const first = all.find(({ okAt }) => okAt > since);
+      return { step, since, took: first && first.okAt - since };
+    });
+  // If no grant followed a healing, its recovery is measured until the last failed attempt.
+  const failedAt = acquires.findLast(({ outcome }) => outcome.type !== 'ok')?.outcome.at ?? 0;
+  const recoveries = healings.flatMap(
+    ({ since, took }) => took ?? (failedAt > since ? failedAt - since : []),
+  );
+  const longestWait = longestWithoutGrant(run);
+  const afterPromotion = timeAfterPromotion(run);
+  const afterHealing = healings.at(-1)?.took;
+  // Without recorded answers, the grant may be the old primary's.
+  const nextGrant = all.at(-1)?.answers.length ? 'its first' : 'the next';
+  return {
+    measured: headlineOf(
+      [
+        [`from promotion to ${nextGrant} grant`, afterPromotion],
+        ['first grant after the last fault', afterHealing],
+        ['longest stretch without a grant', longestWait],
+      ],
+      run,
+    ),
+    values: {
+      longestWithoutGrantMillis: inMillis(longestWait),
+      longestRecoveryMillis: recoveries.length > 0 ? inMillis(Math.max(...recoveries)) : null,
+      firstGrantAfterPromotionMillis: inMillis(afterPromotion),
+      firstGrantAfterHealingMillis: inMillis(afterHealing),
     },
-    'ok acquire': ({ writer, at }) => {
-      this.#waiters.delete(writer);
-      this.#measureWait(at);
-      // If other contenders still want the lock, a new wait begins at once.
-      this.#waitingSince = this.#waiters.size > 0 ? at : undefined;
-    },
-    'fail acquire': (event) => this.#failed(event),
-    'info acquire': (event) => this.#failed(event),
-    unanswered: ({ event }) => {
-      this.#hasUnansweredAcquire ||= event.f === 'acquire';
-    },
-    // A contender no longer waits once the test holds it back (`gate`), or it stops or dies.
-    gate: ({ writer, gate }) => gate === 'acquire' && this.#withdraw(writer),
-    stopped: ({ writer }) => this.#withdraw(writer),
-    death: ({ contender }) => this.#withdraw(contender),
-    milestone: (event) => this.#milestone(event),
-    fault: ({ phase, step, at }) => {
-      if (phase !== 'healed') return;
-      this.#lastHealing = { since: at, took: undefined };
-      this.#healings.set(step, this.#lastHealing);
-    },
+    by: Object.fromEntries(
+      healings.map(({ step, took }) => [step, { firstGrantAfterHealingMillis: inMillis(took) }]),
+    ),
   };
-
-  get waitingSince(): Nanos | undefined {
-    return this.#waitingSince;
-  }
-
-  get hasGrants(): boolean {
-    return this.#lastGrant !== undefined;
-  }
-
-  #withdraw(contender: string): void {
-    this.#waiters.delete(contender);
-    if (this.#waiters.size === 0) this.#waitingSince = undefined;
-  }
-
-  #measureWait(until: Nanos): void {
-    if (this.#waitingSince !== undefined) {
-      this.#longestWait = Math.max(this.#longestWait, until - this.#waitingSince);
-    }
-  }
-
-  #failed({ at }: Outcome): void {
-    this.#measureWait(at);
-    this.#lastFailureAt = at;
-  }
-
-  #granted(grant: Grant): void {
-    const { okAt, answers } = grant;
-    const { isReplicatedQuorum, promotion } = this.#run.servers;
-    this.#lastGrant = grant;
-    // The old primary may go on granting, so only a grant of the new one ends the wait. Any grant
-    // counts in a consensus cluster such as etcd, or if the lock does not report which servers
-    // answered.
-    const byPromoted =
-      isReplicatedQuorum ||
-      answers.length === 0 ||
-      answers.some(({ node }) => node === promotion?.node);
-    if (this.#promotion && byPromoted) this.#promotion.took ??= okAt - this.#promotion.since;
-    for (const healing of this.#healings.values()) {
-      if (okAt > healing.since) healing.took ??= okAt - healing.since;
-    }
-  }
-
-  #milestone({ what, node, at }: EventOf<'milestone'>): void {
-    if (what !== 'promoted') return;
-    // If the new primary granted a lock before this line, the promotion was noticed late, so the
-    // wait after it cannot be measured. In a consensus cluster every node grants, so an earlier
-    // grant shows nothing.
-    const hasGranted = this.#lastGrant?.answers.some(
-      (answer) => answer.node === node && answer.said === 'granted',
-    );
-    this.#promotion =
-      hasGranted && !this.#run.servers.isReplicatedQuorum
-        ? undefined
-        : { since: at, took: undefined };
-  }
-
-  /**
-   * Call it after the last line of the history. `measured` is the headline figure, `values` has all
-   * figures, and `by` has one for each healed step.
-   */
-  conclude(lastAt: Nanos) {
-    if (this.#hasUnansweredAcquire) this.#measureWait(lastAt);
-    // If no grant followed a healing, its recovery is measured until the last failed attempt.
-    const failedAt = this.#lastFailureAt;
-    const recoveries = [...this.#healings.values()].flatMap(
-      ({ since, took }) => took ?? (failedAt > since ? failedAt - since : []),
-    );
-    return {
-      measured: this.#headlineFigure(),
-      values: {
-        longestWithoutGrantMillis: inMillis(this.#longestWait),
-        longestRecoveryMillis: inMillis(
-          recoveries.length === 0 ? undefined : Math.max(...recoveries),
-        ),
-        firstGrantAfterPromotionMillis: inMillis(this.#promotion?.took),
-        firstGrantAfterHealingMillis: inMillis(this.#lastHealing?.took),
-      },
-      by: Object.fromEntries(
-        [...this.#healings].map(([step, { took }]) => [
-          step,
-          { firstGrantAfterHealingMillis: inMillis(took) },
-        ]),
-      ),
-    };
-  }
-
-  #headlineFigure(): CheckResult['measured'] {
-    const afterPromotion = this.#promotion?.took;
-    const afterHealing = this.#lastHealing?.took;
-    if (!this.#lastGrant) {
-      return { what: 'grants', value: this.#run.holds.all.length > 0 ? 'not recorded' : 'none' };
-    }
-    // Without recorded answers, the grant may be the old primary's.
-    const nextGrant = this.#lastGrant.answers.length > 0 ? 'its first' : 'the next';
-    if (afterPromotion !== undefined) {
-      return {
-        what: `from promotion to ${nextGrant} grant`,
-        value: duration(nanosToMillis(afterPromotion)),
-      };
-    }
-    if (afterHealing !== undefined) {
-      return {
-        what: 'first grant after the last fault',
-        value: duration(nanosToMillis(afterHealing)),
-      };
-    }
-    return {
-      what: 'longest stretch without a grant',
-      value: duration(nanosToMillis(this.#longestWait)),
-    };
-  }
-}
+};
 
 const inMillis = (length: Nanos | undefined): number | null =>
   length === undefined ? null : Math.round(nanosToMillis(length));

@@ -70,8 +70,10 @@ describe('liveness', () => {
   it('tells how soon after the last healing the lock worked again', () => {
     const story = new HistoryBuilder()
       .turn('c1')
+      .fault('cut', 'inject')
       .fault('cut', 'healed')
       .turn('c2')
+      .fault('kill', 'inject')
       .fault('kill', 'healed')
       .wait(250)
       .turn('c3');
@@ -85,12 +87,15 @@ describe('liveness', () => {
   it('tells for each healing how soon the lock worked again', () => {
     const story = new HistoryBuilder()
       .turn('c1')
+      .fault('cut', 'inject')
       .fault('cut', 'healed')
       .wait(40)
       .turn('c2')
+      .fault('kill', 'inject')
       .fault('kill', 'healed')
       .wait(250)
       .turn('c3')
+      .fault('last', 'inject')
       .fault('last', 'healed');
     const { by } = check(story);
     expect(by?.['cut']?.['firstGrantAfterHealingMillis']).toBeLessThan(60);

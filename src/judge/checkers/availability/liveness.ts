@@ -25,10 +25,10 @@ import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { MOST_FINDINGS } from '../first-findings.ts';
 import type { StallFinding } from '../hold-findings.ts';
 import { BlockingKeys } from './blocking-keys.ts';
-import { DeadWaiters } from './dead-waiters.ts';
-import { GrantTimes } from './grant-times.ts';
+import { deadWaitersInWords } from './dead-waiters.ts';
+import { grantTimesIn, waitingSince } from './grant-times.ts';
 import { waitedOutLease } from './left-lease.ts';
-import { LostPermits } from './lost-permits.ts';
+import { lostPermitsIn } from './lost-permits.ts';
 import { lostSchedule } from './lost-schedule.ts';
 import { SilentServers } from './silent-servers.ts';
 import { SlowRecovery, type SlowWait } from './slow-recovery.ts';
@@ -78,9 +78,6 @@ export class Liveness implements Checker {
   readonly #run: RunState;
   readonly #blockingKeys: BlockingKeys;
   readonly #silentServers: SilentServers;
-  readonly #deadWaiters: DeadWaiters;
-  readonly #grantTimes: GrantTimes;
-  readonly #lostPermits: LostPermits;
   readonly #slowRecovery: SlowRecovery;
   /** The scenario's waits that timed out. A stall at that time explains them. */
   readonly #missed: (Moment & { readonly isRecovery: boolean })[] = [];
@@ -100,40 +97,29 @@ export class Liveness implements Checker {
     this.#run = run;
     this.#blockingKeys = new BlockingKeys(run);
     this.#silentServers = new SilentServers(run);
-    this.#deadWaiters = new DeadWaiters(run);
-    this.#grantTimes = new GrantTimes(run);
-    this.#lostPermits = new LostPermits(run, this.#blockingKeys);
     this.#slowRecovery = new SlowRecovery(run, this.#blockingKeys);
-    this.on = inOrder(
-      this.#blockingKeys.on,
-      this.#silentServers.on,
-      this.#grantTimes.on,
-      this.#lostPermits.on,
-      this.#slowRecovery.on,
-      {
-        granted: ({ okAt }) => {
-          this.#workedAt = okAt;
-        },
-        'ok extend': ({ at }) => {
-          this.#workedAt = at;
-        },
-        observed: (event) => this.#deadWaiters.observed(event),
-        death: (event) => {
-          this.#deaths.push(event);
-        },
-        standstill: (event, line) => {
-          this.#missedRecovery = stoppedWork(event, line);
-          this.#isOnlySlow = false;
-        },
-        milestone: (event, line) => {
-          if (event.step === RECOVERY && this.#mayRecoverYet) this.#missedRecovery = undefined;
-          const missed = missedRecovery(event);
-          if (missed) this.#judgeRecovery(missed, event, line);
-          if (event.what === 'missed')
-            this.#missed.push({ at: event.at, line, isRecovery: !!missed });
-        },
+    this.on = inOrder(this.#blockingKeys.on, this.#silentServers.on, this.#slowRecovery.on, {
+      granted: ({ okAt }) => {
+        this.#workedAt = okAt;
       },
-    );
+      'ok extend': ({ at }) => {
+        this.#workedAt = at;
+      },
+      death: (event) => {
+        this.#deaths.push(event);
+      },
+      standstill: (event, line) => {
+        this.#missedRecovery = stoppedWork(event, line);
+        this.#isOnlySlow = false;
+      },
+      milestone: (event, line) => {
+        if (event.step === RECOVERY && this.#mayRecoverYet) this.#missedRecovery = undefined;
+        const missed = missedRecovery(event);
+        if (missed) this.#judgeRecovery(missed, event, line);
+        if (event.what === 'missed')
+          this.#missed.push({ at: event.at, line, isRecovery: !!missed });
+      },
+    });
   }
 
   get #hadFaults(): boolean {
@@ -228,8 +214,7 @@ export class Liveness implements Checker {
    */
   #hadOnlyRestarted(from: Nanos, to: Nanos): boolean {
     const restarted = this.#deaths.filter(({ at }) => at >= from).map(({ contender }) => contender);
-    const hasJustAsked =
-      to - (this.#grantTimes.waitingSince ?? Number.NEGATIVE_INFINITY) < BUSY_DELAY;
+    const hasJustAsked = to - (waitingSince(this.#run) ?? Number.NEGATIVE_INFINITY) < BUSY_DELAY;
     return hasJustAsked && restarted.length > 0 && new Set(restarted).size === restarted.length;
   }
 
@@ -239,7 +224,7 @@ export class Liveness implements Checker {
     const missed = this.#missed.filter(({ at }) => at >= from && at <= to + BUSY_DELAY);
     const sentences = [
       `Nobody was granted ${key} for ${span(from, to)}, though ${circumstancesOf(standstill, this.#run)}`,
-      this.#deadWaiters.inWords,
+      deadWaitersInWords(this.#run),
       missed.some(({ isRecovery }) => !isRecovery) &&
         'Because of that, the scenario could not go on.',
     ];
@@ -281,9 +266,10 @@ export class Liveness implements Checker {
     };
   }
 
-  conclude(lastAt: Nanos) {
+  conclude() {
     const { hanging, standstills, slow } = this.#standstills();
-    const { measured, values, by } = this.#grantTimes.conclude(lastAt);
+    const { measured, values, by } = grantTimesIn(this.#run);
+    const lostPermits = lostPermitsIn(this.#run, this.#blockingKeys);
     const leftLease = waitedOutLease(this.#run);
     // A lost schedule explains the missed recovery, and is reported in its place.
     const scheduleLoss = this.#missedRecovery && lostSchedule(this.#run);
@@ -291,7 +277,7 @@ export class Liveness implements Checker {
       leftLease,
       scheduleLoss ? undefined : this.#missedRecovery,
       ...standstills.slice(0, MOST_FINDINGS),
-      this.#lostPermits.finding,
+      lostPermits,
     ].filter((finding) => finding !== undefined);
     // A stall that ended is not worth reporting beside a stall that lasted.
     const hasFailed = findings.some(({ counts }) => counts);
@@ -307,7 +293,7 @@ export class Liveness implements Checker {
           what: 'working again after the faults',
           value: 'only after a new start',
         }) ??
-        this.#failureSummary(standstillLengths) ??
+        this.#failureSummary(standstillLengths, lostPermits !== undefined) ??
         (leftLease ? { what: 'the lock after failed work', value: 'left to expire' } : measured),
       values: { hanging, standstills: standstillLengths.length, ...values },
       by,
@@ -318,11 +304,14 @@ export class Liveness implements Checker {
   #verdictOf(findings: readonly StallFinding[]): CheckVerdict {
     if (findings.some(({ counts }) => counts)) return 'fail';
     if (findings.length > 0) return 'inconclusive';
-    return this.#grantTimes.hasGrants ? 'pass' : 'info';
+    return this.#run.grants.all.length > 0 ? 'pass' : 'info';
   }
 
   /** The most important failure, in words for the report. Undefined if there is none. */
-  #failureSummary(standstillLengths: readonly Nanos[]): CheckResult['measured'] | undefined {
+  #failureSummary(
+    standstillLengths: readonly Nanos[],
+    hasLostPermits: boolean,
+  ): CheckResult['measured'] | undefined {
     if (this.#missedRecovery) {
       if (this.#isOnlySlow) return { what: 'working as fast as demanded', value: 'no' };
       return {
@@ -330,7 +319,7 @@ export class Liveness implements Checker {
         value: this.#missedRecovery.counts ? 'no' : 'not seen',
       };
     }
-    if (this.#lostPermits.finding) return { what: 'permits at the end', value: 'some are lost' };
+    if (hasLostPermits) return { what: 'permits at the end', value: 'some are lost' };
     if (standstillLengths.length === 0) return undefined;
     return {
       what: plural(standstillLengths.length, 'standstill'),

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
 import { runChecker } from '../run-checker.fixture.ts';
-import { LostSignal } from './lost-signal.ts';
+import { lostSignalCheck } from './lost-signal.ts';
 
-const check = (story: HistoryBuilder) => runChecker(LostSignal, story.finish());
+const check = (story: HistoryBuilder) => runChecker(lostSignalCheck, story.finish());
 
 const overran = () => new HistoryBuilder().acquireAndEnter('c1').wait(1_200);
 

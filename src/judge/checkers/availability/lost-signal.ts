@@ -4,155 +4,125 @@
  * alarms. The check only informs, but the user can limit that time with a threshold.
  */
 
-import { possibleLeaseEnd } from '../../../history/grant.ts';
+import { type Grant, possibleLeaseEnd } from '../../../history/grant.ts';
 import type { Hold } from '../../../history/hold.ts';
 import { earlyLossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
-import { duration, plural } from '../../../model/phrases.ts';
-import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
-import type { Checker, Handlers } from '../checker.ts';
-import { FirstFindings } from '../first-findings.ts';
+import { duration, plural, span } from '../../../model/phrases.ts';
+import { type Nanos, nanosToMillis } from '../../../model/time.ts';
+import type { Finding } from '../../../model/verdict.ts';
+import type { Checker } from '../checker.ts';
+import { MOST_FINDINGS } from '../first-findings.ts';
+
+/** What a holder was told about the loss of its lock. `early` is a false alarm. */
+type Signal =
+  | { readonly kind: 'told'; readonly delay: Nanos }
+  | { readonly kind: 'never' | 'early'; readonly finding: Finding };
+
+/**
+ * When another contender was granted the lock during this hold, or `NEVER`. If the lock admits
+ * several holders, another grant takes nothing from this one.
+ */
+const takenAtOf = (hold: Hold, index: number, { grants: { all }, contract }: RunState): Nanos => {
+  if (!hasOneHolder(contract)) return NEVER;
+  const { okLine = 0 } = all[index] ?? {};
+  for (let later = index + 1; later < all.length; later += 1) {
+    const other = all[later] as Grant;
+    if (other.okLine < hold.enterLine) continue;
+    if (!hold.isOpenAt(other.okLine)) break;
+    if (other.key === hold.key && other.invokeLine > okLine) return other.okAt;
+  }
+  return NEVER;
+};
+
+/**
+ * The holder learns of a loss from a refused extension, or from a signal of the lock, which ends
+ * its hold. A successful extension cancels an earlier refusal, unless the lock had been taken.
+ */
+const toldAtOf = (hold: Hold, grant: Grant, takenAt: Nanos): Nanos | undefined => {
+  const confirmedLine = grant.confirmations.findLast(({ line }) => hold.isOpenAt(line))?.line ?? 0;
+  const refusal = grant.failedExtensions.find(
+    ({ type, line, at }) =>
+      type === 'fail' && hold.isOpenAt(line) && (line > confirmedLine || at >= takenAt),
+  );
+  return refusal?.at ?? (hold.lossReported ? hold.endAt : undefined);
+};
 
 /**
  * A lock is lost when its lease ends during the hold, when the servers lose its key, or when
- * another contender is granted the lock. The holder learns of the loss from a refused extension, or
- * from a signal of the lock (`lossReported`), which ends its hold.
+ * another contender is granted the lock.
  */
-export class LostSignal implements Checker {
-  readonly name = 'lost-signal';
-  /** For each open hold: when an extension was refused. */
-  readonly #toldAt = new Map<Hold, Nanos>();
-  readonly #run: RunState;
-  readonly #findings = new FirstFindings();
-  #toldCount = 0;
-  #neverToldCount = 0;
-  /** Holders that were told of a loss although they still had the lock. */
-  #falseAlarmCount = 0;
-  #longestDelay: Millis | undefined;
-
-  constructor(run: RunState) {
-    this.#run = run;
+const signalOf = (grant: Grant, index: number, run: RunState): Signal | undefined => {
+  const { hold } = grant;
+  if (!hold) return undefined;
+  const { contender, key, enterLine, lossReported } = hold;
+  // Without a signal, only the time in which the holder was provably inside is measured.
+  const [to, line] = lossReported ? [hold.endAt, hold.endLine] : [hold.certainAt, hold.certainLine];
+  const takenAt = takenAtOf(hold, index, run);
+  const lostAt = Math.min(
+    possibleLeaseEnd(grant, to),
+    takenAt,
+    earlyLossOf(hold, run)?.at ?? NEVER,
+  );
+  const findingOf = (text: string): Finding => ({
+    check: 'lost-signal',
+    text,
+    key,
+    contenders: [contender],
+    from: Math.min(lostAt, to),
+    to,
+    lines: [enterLine, line],
+    counts: false,
+  });
+  if (lostAt >= to) {
+    const when =
+      lostAt < NEVER ? `${span(to, lostAt)} before its lease ended` : 'though nobody else had it';
+    const text = `${contender} was told that it had lost ${key} ${when}.`;
+    return lossReported ? { kind: 'early', finding: findingOf(text) } : undefined;
   }
+  const toldAt = toldAtOf(hold, grant, takenAt);
+  if (toldAt !== undefined) return { kind: 'told', delay: Math.max(0, toldAt - lostAt) };
+  const text = `${contender} had lost ${key} and was inside for another ${span(lostAt, to)} without being told.`;
+  return { kind: 'never', finding: findingOf(text) };
+};
 
-  readonly on: Handlers = {
-    closed: (hold) => this.#closed(hold),
-    'fail extend': (event) => {
-      const hold = this.#run.grants.latestOf(event)?.hold;
-      if (hold && !this.#toldAt.has(hold)) this.#toldAt.set(hold, event.at);
-    },
-    // A successful extension cancels an earlier refusal, unless another contender had been granted
-    // the lock before that refusal.
-    'ok extend': (event) => {
-      const hold = this.#toldAt.size > 0 ? this.#run.grants.latestOf(event)?.hold : undefined;
-      if (hold && (this.#toldAt.get(hold) ?? 0) < this.#takenAt(hold)) this.#toldAt.delete(hold);
-    },
-  };
-
-  /**
-   * When another contender was granted the lock during this hold, or `NEVER`. If the lock admits
-   * several holders, another grant takes nothing from this one.
-   */
-  #takenAt({ grant, key, enterLine }: Hold): Nanos {
-    const { grants, contract } = this.#run;
-    if (!grant || !hasOneHolder(contract)) return NEVER;
-    const laterGrants = grants.all.slice(
-      grants.all.findLastIndex(({ okLine }) => okLine < enterLine) + 1,
-    );
-    return (
-      laterGrants.find((other) => other.key === key && other.invokeLine > grant.okLine)?.okAt ??
-      NEVER
-    );
-  }
-
-  #closed(hold: Hold): void {
-    const toldAt = this.#toldAt.get(hold) ?? (hold.lossReported ? hold.endAt : undefined);
-    this.#toldAt.delete(hold);
-    if (!hold.grant) return;
-    // Without a signal, only the time in which the holder was provably inside is measured.
-    const insideUntil = hold.lossReported ? hold.endAt : hold.certainAt;
-    const leaseEnd = possibleLeaseEnd(hold.grant, insideUntil);
-    const takenAt = this.#takenAt(hold);
-    const keyVanishedAt = earlyLossOf(hold, this.#run)?.at ?? NEVER;
-    const lostAt = Math.min(leaseEnd, takenAt, keyVanishedAt);
-    const keptLockToTheEnd = lostAt >= insideUntil;
-    if (keptLockToTheEnd) {
-      if (hold.lossReported) this.#addFalseAlarm(hold, lostAt);
-      return;
-    }
-    if (toldAt === undefined) {
-      this.#addNeverTold(hold, lostAt);
-    } else {
-      this.#toldCount += 1;
-      this.#longestDelay = Math.max(
-        this.#longestDelay ?? 0,
-        nanosToMillis(Math.max(0, toldAt - lostAt)),
-      );
-    }
-  }
-
-  #addFalseAlarm({ contender, key, enterLine, endLine, endAt }: Hold, leaseEnd: Nanos): void {
-    this.#falseAlarmCount += 1;
-    const left = Number.isFinite(leaseEnd)
-      ? `${duration(nanosToMillis(leaseEnd - endAt))} before its lease ended`
-      : 'though nobody else had it';
-    this.#findings.add({
-      check: this.name,
-      text: `${contender} was told that it had lost ${key} ${left}.`,
-      key,
-      contenders: [contender],
-      from: endAt,
-      to: endAt,
-      lines: [enterLine, endLine],
-      counts: false,
-    });
-  }
-
-  #addNeverTold({ contender, key, enterLine, certainLine, certainAt }: Hold, lostAt: Nanos): void {
-    this.#neverToldCount += 1;
-    this.#findings.add({
-      check: this.name,
-      text: `${contender} had lost ${key} and was inside for another ${duration(nanosToMillis(certainAt - lostAt))} without being told.`,
-      key,
-      contenders: [contender],
-      from: lostAt,
-      to: certainAt,
-      lines: [enterLine, certainLine],
-      counts: false,
-    });
-  }
-
-  #signalsInWords(): string {
-    const notifiedWithin =
-      this.#longestDelay === undefined ? [] : [`told within ${duration(this.#longestDelay)}`];
-    if (this.#neverToldCount === 1 && this.#toldCount === 0 && this.#falseAlarmCount === 0) {
-      return 'no lost signal before its exit';
-    }
-    const never =
-      this.#neverToldCount === 0 ? [] : [`${this.#neverToldCount} without a lost signal`];
-    const early =
-      this.#falseAlarmCount === 0 ? [] : [`${this.#falseAlarmCount} notified too early`];
-    return [...never, ...notifiedWithin, ...early].join(', ') || 'no loss to report';
-  }
-
+export const lostSignalCheck = (run: RunState): Checker => ({
+  name: 'lost-signal',
+  on: {},
   conclude() {
-    const lost = this.#toldCount + this.#neverToldCount;
+    const signals = run.grants.all.flatMap((grant, index) => signalOf(grant, index, run) ?? []);
+    const { told = [], never = [], early = [] } = Object.groupBy(signals, ({ kind }) => kind);
+    const longest = nanosToMillis(
+      signals.reduce((most, signal) => Math.max(most, 'delay' in signal ? signal.delay : 0), 0),
+    );
+    const lost = told.length + never.length;
+    const parts = [
+      never.length > 0 && `${never.length} without a lost signal`,
+      told.length > 0 && `told within ${duration(longest)}`,
+      early.length > 0 && `${early.length} notified too early`,
+    ];
+    const summary = parts.filter(Boolean).join(', ') || 'no loss to report';
+    const isOneUntoldLoss = never.length === 1 && signals.length === 1;
     return {
-      name: this.name,
+      name: 'lost-signal',
       verdict: 'info',
       measured: {
         what: `${plural(lost, 'holder')} lost the lock`,
-        value: this.#signalsInWords(),
+        value: isOneUntoldLoss ? 'no lost signal before its exit' : summary,
       },
       values: {
         lost,
-        told: this.#toldCount,
-        never: this.#neverToldCount,
-        early: this.#falseAlarmCount,
-        longestMillis: this.#longestDelay === undefined ? null : Math.round(this.#longestDelay),
+        told: told.length,
+        never: never.length,
+        early: early.length,
+        longestMillis: told.length > 0 ? Math.round(longest) : null,
       },
-      findings: this.#findings.all,
-    } as const;
-  }
-}
+      findings: signals
+        .flatMap((signal) => ('finding' in signal ? signal.finding : []))
+        .sort(({ to: one = 0 }, { to: other = 0 }) => one - other)
+        .slice(0, MOST_FINDINGS),
+    };
+  },
+});

@@ -7,9 +7,10 @@
  */
 import type { Hold } from '../../../history/hold.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { EventOf } from '../../../model/event.ts';
+import { type Moment, NEVER } from '../../../history/time-span.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import { grouped } from '../../../model/grouped.ts';
 import { processOf } from '../../../model/incarnation.ts';
-import type { Nanos } from '../../../model/time.ts';
 
 /**
  * More than this share of the holds must begin right after an exit. Idle workers that poll for work
@@ -17,68 +18,46 @@ import type { Nanos } from '../../../model/time.ts';
  */
 const PROMPT_SHARE_OF_WAITERS = 0.75;
 
-export class PolledRefusals {
-  readonly #run: RunState;
-  #firstKey: string | undefined;
-  /** With several keys nothing is inferred, because a query need not show its key. */
-  #hasSeveralKeys = false;
-  /** By instance: the shape of its latest query. */
-  readonly #latestShapes = new Map<string, string>();
-  /** By shape: how often it came last before an `enter`. */
-  readonly #holdsAfterShape = new Map<string, number>();
-  #acquireShape: string | undefined;
-  /** By instance: its acquires since it last entered. */
-  readonly #attempts = new Map<string, number>();
-  /** A hold that begins before this time is prompt. */
-  #promptUntil: Nanos = Number.NEGATIVE_INFINITY;
-  #holdCount = 0;
-  #promptHoldCount = 0;
+/** A hold is prompt if it follows the latest exit within a quarter of the ended hold's length. */
+const waitsAreForPermits = (holds: readonly Hold[]): boolean => {
+  const exits = holds.filter(({ end }) => end === 'exit').sort((a, b) => a.endLine - b.endLine);
+  let exitCount = 0;
+  const prompt = holds.filter(({ enterAt, enterLine }) => {
+    while ((exits[exitCount]?.endLine ?? enterLine) < enterLine) exitCount += 1;
+    const last = exits[exitCount - 1];
+    return last !== undefined && enterAt < last.endAt + (last.endAt - last.enterAt) / 4;
+  });
+  return prompt.length > PROMPT_SHARE_OF_WAITERS * holds.length;
+};
 
-  constructor(run: RunState) {
-    this.#run = run;
-  }
-
-  opened({ contender, key, enterAt }: Hold): void {
-    const instance = processOf(contender);
-    this.#firstKey ??= key;
-    if (key !== this.#firstKey) this.#hasSeveralKeys = true;
-    this.#attempts.delete(instance);
-    this.#holdCount += 1;
-    if (enterAt < this.#promptUntil) this.#promptHoldCount += 1;
-    const shape = this.#latestShapes.get(instance);
-    if (shape === undefined) return;
-    const holdsAfterShape = (this.#holdsAfterShape.get(shape) ?? 0) + 1;
-    if (holdsAfterShape > (this.#holdsAfterShape.get(this.#acquireShape ?? '') ?? 0)) {
-      this.#acquireShape = shape;
-    }
-    this.#holdsAfterShape.set(shape, holdsAfterShape);
-  }
-
-  /** A hold is prompt if it follows a regular exit within a quarter of the ended hold's length. */
-  closed({ end, enterAt, endAt }: Hold): void {
-    if (end === 'exit') this.#promptUntil = endAt + (endAt - enterAt) / 4;
-  }
-
-  /** @returns the key, if this query shows that the instance was refused it */
-  queried({ by: instance, shape }: EventOf<'request'>): string | undefined {
-    const { holds, contract } = this.#run;
-    const key = this.#firstKey;
-    if (instance === undefined) return undefined;
-    this.#latestShapes.set(instance, shape);
-    if (
-      !key ||
-      this.#hasSeveralKeys ||
-      shape !== this.#acquireShape ||
-      holds.open(key).some(({ contender }) => processOf(contender) === instance)
-    ) {
-      return undefined;
-    }
-    const attempts = (this.#attempts.get(instance) ?? 0) + 1;
-    this.#attempts.set(instance, attempts);
-    // A few acquires without a hold need not have been refused. The test reads a program's reports
-    // late, and meanwhile the threads of one instance may release and take every permit.
-    const isWaiting = attempts > 2 * (contract.permits ?? 1);
-    const waitsAreForPermits = this.#promptHoldCount > PROMPT_SHARE_OF_WAITERS * this.#holdCount;
-    return isWaiting && waitsAreForPermits ? key : undefined;
-  }
-}
+export const polledRefusalsIn = (run: RunState): (Moment & { readonly key: string })[] => {
+  const { holds, traffic, contract } = run;
+  const [key, ...otherKeys] = new Set(holds.all.map((hold) => hold.key));
+  // With several keys nothing is inferred, because a query need not show its key.
+  if (key === undefined || otherKeys.length > 0 || !waitsAreForPermits(holds.all)) return [];
+  // The queries of each instance, divided at the beginnings of its holds.
+  const byInstance = grouped(holds.all, ({ contender }) => processOf(contender));
+  const stretches = [...new Set(traffic.all.map(({ by }) => by))].flatMap((instance) => {
+    const starts = [0, ...(byInstance.get(instance) ?? []).map(({ enterAt }) => enterAt)];
+    return starts.map((from, index) => ({
+      queries: traffic.sentBy(instance, from, starts[index + 1] ?? NEVER),
+      leadsToHold: index + 1 < starts.length,
+    }));
+  });
+  const lastQueries = stretches.flatMap(({ queries, leadsToHold }) =>
+    leadsToHold ? queries.slice(-1) : [],
+  );
+  const [acquire] = [...grouped(lastQueries, ({ shape }) => shape).values()].sort(
+    (a, b) => b.length - a.length,
+  );
+  const holdsNothing = ({ by, line }: Exchange): boolean =>
+    holds.between(key, line).every(({ contender }) => processOf(contender) !== by);
+  // A few acquires without a hold need not have been refused. The test reads a program's reports
+  // late, and meanwhile the threads of one instance may release and take every permit.
+  return stretches.flatMap(({ queries }) =>
+    queries
+      .filter((query) => query.shape === acquire?.[0]?.shape && holdsNothing(query))
+      .slice(2 * (contract.permits ?? 1))
+      .map(({ at, line }) => ({ key, at, line })),
+  );
+};

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
 import { runChecker } from '../run-checker.fixture.ts';
-import { FencingCheck } from './fencing.ts';
+import { fencingCheck } from './fencing.ts';
 
-const check = (story: HistoryBuilder) => runChecker(FencingCheck, story.finish());
+const check = (story: HistoryBuilder) => runChecker(fencingCheck, story.finish());
 
 describe('fencing', () => {
   it('passes where each later grant has the higher token, also beyond 2^53', () => {

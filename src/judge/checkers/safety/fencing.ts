@@ -4,117 +4,95 @@
  * run's history.
  */
 import type { Grant } from '../../../history/grant.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import { plural } from '../../../model/phrases.ts';
-import type { Nanos } from '../../../model/time.ts';
-import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
-import type { Checker, Handlers } from '../checker.ts';
-import { GrantFindings } from './grant-findings.ts';
+import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
+import type { Checker } from '../checker.ts';
+import { MOST_FINDINGS } from '../first-findings.ts';
 
-interface TokenGrant {
-  /** Compared as a number, since `07` equals `7`. */
-  readonly token: bigint;
-  readonly grant: Grant;
+interface WrongToken {
+  readonly earlier: Grant;
+  readonly later: Grant;
+  readonly text: string;
 }
 
-export class FencingCheck implements Checker {
-  readonly name = 'fencing';
-  /** By key: the tokens with their grants. */
-  readonly #tokens = new Map<string, Map<bigint, Grant>>();
-  /** By key: grants in file order, each with a higher token than all before. */
-  readonly #highest = new Map<string, TokenGrant[]>();
-  readonly #findings = new GrantFindings();
-  #resourceChecksTokens = false;
-  #tokenCount = 0;
-  #violationCount = 0;
+/** Tokens are compared as numbers, since `07` equals `7`. */
+const tokenOf = ({ fencing = '0' }: Grant): bigint => BigInt(fencing);
 
-  readonly on: Handlers = {
-    begin: ({ fenced = false }) => {
-      this.#resourceChecksTokens = fenced;
-    },
-    granted: (grant) => this.#granted(grant),
-  };
-
-  #granted(granted: Grant): void {
-    if (granted.fencing === undefined) return;
-    this.#tokenCount += 1;
-    const token = BigInt(granted.fencing);
-    const tokens = this.#tokens.getOrInsert(granted.key, new Map());
-    const highestBefore = this.#highestBefore(granted);
-    const withSameToken = tokens.get(token);
-    if (withSameToken) {
-      this.#addFinding(
-        withSameToken,
-        granted,
-        `${withSameToken.contender} and ${granted.contender} were both given the fencing token ${token} of ${granted.key}.`,
-      );
+/**
+ * An attempt that began after another's `ok` needs a higher token. Concurrent grants only need
+ * different ones.
+ */
+const wrongTokensIn = (grants: readonly Grant[]): WrongToken[] => {
+  const wrong: WrongToken[] = [];
+  const byToken = new Map<string, Grant>();
+  // By key: the grants that had a higher token than all before.
+  const highestByKey = new Map<string, Grant[]>();
+  for (const later of grants) {
+    const { contender, key, invokeLine } = later;
+    const token = tokenOf(later);
+    const same = byToken.get(`${token} ${key}`);
+    if (same) {
+      const text = `${same.contender} and ${contender} were both given the fencing token ${token} of ${key}.`;
+      wrong.push({ earlier: same, later, text });
     }
-    tokens.set(token, granted);
-    this.#checkOrder({ token, grant: granted }, highestBefore);
-  }
-
-  /** The grant with the highest token at the start of this attempt. */
-  #highestBefore({ key, invokeLine }: Grant): TokenGrant | undefined {
-    return this.#highest.get(key)?.findLast(({ grant }) => grant.okLine < invokeLine);
-  }
-
-  /**
-   * An attempt that began after another's `ok` needs a higher token. Concurrent grants only need
-   * different ones.
-   */
-  #checkOrder(tokenGrant: TokenGrant, highestBefore: TokenGrant | undefined): void {
-    const { token, grant } = tokenGrant;
-    const highest = this.#highest.getOrInsert(grant.key, []);
-    if (highestBefore && highestBefore.token > token) {
-      this.#addFinding(
-        highestBefore.grant,
-        grant,
-        `${grant.contender} was given the fencing token ${token} of ${grant.key} after ${highestBefore.grant.contender} had been given ${highestBefore.token}.`,
-      );
+    byToken.set(`${token} ${key}`, later);
+    const highest = highestByKey.getOrInsert(key, [later]);
+    const earlier = highest.findLast(({ okLine }) => okLine < invokeLine);
+    if (earlier && tokenOf(earlier) > token) {
+      const text = `${contender} was given the fencing token ${token} of ${key} after ${earlier.contender} had been given ${tokenOf(earlier)}.`;
+      wrong.push({ earlier, later, text });
     }
-    const last = highest.at(-1);
-    if (!last || last.token < token) highest.push(tokenGrant);
+    if (tokenOf(highest.at(-1) ?? later) < token) highest.push(later);
   }
+  return wrong;
+};
 
-  #addFinding(earlier: Grant, granted: Grant, text: string): void {
-    this.#violationCount += 1;
-    this.#findings.add({
-      finding: {
-        check: this.name,
-        text,
-        key: granted.key,
-        contenders: [earlier.contender, granted.contender],
-        lines: [earlier.okLine, granted.invokeLine, granted.okLine],
-        counts: true,
-      },
-      grants: [earlier, granted],
-      happenedAt: granted.okAt,
-    });
-  }
+/**
+ * Whether the overlap began after the wrong token was given, and while its holders had those two
+ * grants. The verdict then treats the two findings as one failure.
+ */
+const mayHaveCaused = ({ earlier, later }: WrongToken, overlap: Finding): boolean => {
+  const { key, contenders, from = 0 } = overlap;
+  const isInUse = ({ contender, releaseInvokedAt = NEVER }: Grant): boolean =>
+    contenders.includes(contender) && from <= releaseInvokedAt;
+  return key === later.key && later.okAt < from && isInUse(earlier) && isInUse(later);
+};
 
-  conclude(_: Nanos, before: readonly CheckResult[]) {
-    const unlessFailed: CheckVerdict = this.#tokenCount === 0 ? 'info' : 'pass';
-    const verdict: CheckVerdict = this.#violationCount > 0 ? 'fail' : unlessFailed;
+export const fencingCheck = ({ grants, begin: { fenced } }: RunState): Checker => ({
+  name: 'fencing',
+  on: {},
+  conclude(_, before) {
+    const withToken = grants.all.filter(({ fencing }) => fencing !== undefined);
+    const given = withToken.length;
+    const wrong = wrongTokensIn(withToken);
+    // A resource that checks tokens relies on them during an overlap of two holders. A wrong token
+    // is then a failure in itself, and is not attributed to the overlap.
+    const overlaps = before.flatMap(({ name, findings }) =>
+      name === 'mutual-exclusion' && !fenced ? findings : [],
+    );
+    const unlessFailed: CheckVerdict = given === 0 ? 'info' : 'pass';
     return {
-      name: this.name,
-      verdict,
+      name: 'fencing',
+      verdict: wrong.length > 0 ? 'fail' : unlessFailed,
       measured:
-        this.#tokenCount === 0
+        given === 0
           ? { what: 'fencing tokens', value: 'the lock gives none' }
           : {
-              what: plural(this.#tokenCount, 'fencing token'),
-              value:
-                this.#violationCount > 0
-                  ? `${this.#violationCount} out of order`
-                  : 'none out of order',
+              what: plural(given, 'fencing token'),
+              value: `${wrong.length || 'none'} out of order`,
             },
-      values: {
-        given: this.#tokenCount,
-        bad: this.#violationCount,
-        ...(this.#resourceChecksTokens && { checked: 1 }),
-      },
-      // A resource that checks tokens relies on them during an overlap of two holders. A wrong
-      // token is then a failure in itself, and is not attributed to the overlap.
-      findings: this.#findings.attributedToOverlapsIn(this.#resourceChecksTokens ? [] : before),
-    } as const;
-  }
-}
+      values: { given, bad: wrong.length, ...(fenced && { checked: 1 }) },
+      findings: wrong.slice(0, MOST_FINDINGS).map((token) => ({
+        check: 'fencing',
+        text: token.text,
+        key: token.later.key,
+        contenders: [token.earlier.contender, token.later.contender],
+        lines: [token.earlier.okLine, token.later.invokeLine, token.later.okLine],
+        counts: true,
+        ofOverlap: overlaps.some((overlap) => mayHaveCaused(token, overlap)),
+      })),
+    };
+  },
+});

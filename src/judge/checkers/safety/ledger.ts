@@ -19,7 +19,7 @@ import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
-import { TornReads } from './torn-reads.ts';
+import { tornReadsIn } from './torn-reads.ts';
 
 /** The `holdLines` of a write whose hold has not ended, or that had none. Compared by identity. */
 const NO_HOLD: readonly [number, number] = [0, 0];
@@ -84,7 +84,7 @@ export class LedgerCheck implements Checker {
    * value of that write.
    */
   readonly #waitingStaleWrites = new Map<string, Write[]>();
-  readonly #tornReads: TornReads;
+  readonly #run: RunState;
   readonly #findings = new FirstFindings();
   readonly #counts = {
     acknowledged: 0,
@@ -98,10 +98,11 @@ export class LedgerCheck implements Checker {
     indeterminate: 0,
   };
 
-  constructor({ begin, holds, grants }: RunState) {
+  constructor(run: RunState) {
+    const { begin, holds, grants } = run;
     this.#grants = grants;
     this.#holds = holds;
-    this.#tornReads = new TornReads(holds);
+    this.#run = run;
     this.#fenced = begin.fenced ?? false;
     this.#stores = begin.stores;
   }
@@ -112,14 +113,10 @@ export class LedgerCheck implements Checker {
   }
 
   readonly on: Handlers = {
-    closed: (hold) => {
-      this.#closed(hold);
-      this.#tornReads.closed(hold);
-    },
+    closed: (hold) => this.#closed(hold),
     'invoke write': (event, line) => this.#invoked(event, line),
     'ok read': (event, line) => {
       this.#reads.set(incarnationOf(event), { value: event.value, line });
-      this.#tornReads.read(event, line);
     },
     'ok write': (event, line) => this.#answered(event, line, this.#answeredWrite()),
     'fail write': () => this.#writeFailed(this.#answeredWrite()),
@@ -356,7 +353,7 @@ export class LedgerCheck implements Checker {
     const { acknowledged, fencedOff, rolledBack } = this.#counts;
     // A torn read, in which the data changed during a reader's hold, counts only beside an overlap.
     // Without one, the writer had left or died before its write arrived.
-    const torn = hasCountingOverlap(before) ? this.#tornReads.findings : [];
+    const torn = hasCountingOverlap(before) ? tornReadsIn(this.#run) : [];
     const hasWrites = acknowledged + fencedOff + rolledBack > 0;
     return {
       name: this.name,
