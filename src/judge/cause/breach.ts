@@ -4,7 +4,9 @@
  * ended a holder's lock, as the deletion of its key does.
  */
 
+import { grantedEntriesOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/hold.ts';
+import type { RunState } from '../../history/run-state.ts';
 import type { Breach } from '../../model/duty.ts';
 import { BREACHES } from '../../model/failures.ts';
 import type { Finding } from '../../model/verdict.ts';
@@ -17,16 +19,25 @@ export const isUngranted = ({ name }: Breach): boolean =>
  * Whether this breach ended the lock of `hold` before `next` began. The last of a breach's
  * contenders is the one that it harmed.
  */
-const endedLockOf = (hold: Hold, next: Hold, { breach, contenders }: Finding): boolean => {
+const endedLockOf = (
+  hold: Hold,
+  next: Hold,
+  { breach, contenders }: Finding,
+  run: RunState,
+): boolean => {
   const { asker, isInferred, from } = hold.turn;
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
   // The proof of this breach is a shutdown signal and the end of the lock, so it may have no faulty
   // query whose time could be checked.
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
   // Otherwise the faulty query must lie between the holder's attempt and the start of the next
-  // hold. The lines of the proof that name a server (`node`) are its queries.
+  // hold. The lines of the proof that name a server (`node`) are its queries, and those that
+  // took the lock cannot have ended it.
+  const takingLines = grantedEntriesOf(hold, run).map(({ created }) => created.exchange?.line);
   const lastQueryAt = Math.max(
-    ...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at),
+    ...breach.proof
+      .filter(({ node, line }) => node !== undefined && !takingLines.includes(line))
+      .map(({ at }) => at),
   );
   // An application's attempt is inferred from its queries. Other holders record it in their grant,
   // or in `keylessSince` if they entered without one.
@@ -37,11 +48,12 @@ const endedLockOf = (hold: Hold, next: Hold, { breach, contenders }: Finding): b
 export const breachBehind = (
   { overlap: { inside, entering } }: OverlapFinding,
   breaches: readonly Finding[],
+  run: RunState,
 ): Finding | undefined =>
   breaches.find((finding) => {
     if (!finding.breach || finding.key !== inside.turn.key) return false;
     const holds = [inside, entering];
     return isUngranted(finding.breach)
       ? holds.some(({ enterLine }) => finding.lines.includes(enterLine))
-      : holds.some((hold) => endedLockOf(hold, entering, finding));
+      : holds.some((hold) => endedLockOf(hold, entering, finding, run));
   });
