@@ -213,16 +213,28 @@ const endOf = (entry: Entry, run: RunState): EntryEnd | undefined => {
   return { at: to, line, how: ended.what === 'expired' ? 'expired' : 'removed' };
 };
 
+/**
+ * The proxy cannot name the author of every entry. If a reading shows the key after all known
+ * entries had ended, the hold rests on a grant that is not among them. That is ruled out if the
+ * watch knows the key for a rival's, since a program's token is only what the test has read.
+ */
+const restsOnUnknownEntry = (hold: Hold, granted: readonly Entry[], run: RunState): boolean => {
+  const sighting = hold.grant && lastSightingOf(hold);
+  if (!sighting || granted.some(({ to }) => to >= hold.enterAt)) return false;
+  const { key, process } = hold.turn;
+  const ofRivals = run.entries
+    .ofKey(key, sighting.at, sighting.at)
+    .filter(({ owner = process }) => owner !== process);
+  return storesOf(ofRivals).size < run.servers.grantsNeeded;
+};
+
 /** One view for each of the holder's entries that ended before the hold did. */
 const watchedViews = (hold: Hold, run: RunState): View[] => {
   const { entries, servers } = run;
   const granted = grantedEntriesOf(hold, run);
-  // The proxy cannot name the author of every entry. If a reading shows the key after all known
-  // entries had ended, the hold rests on a grant that is not among them. Their ends then prove no
-  // loss, and neither do entries on fewer servers than a grant needs.
-  const restsOnUnknownEntry =
-    hold.grant && granted.every(({ to }) => to < hold.enterAt) && lastSightingOf(hold);
-  if (storesOf(granted).size < servers.grantsNeeded || restsOnUnknownEntry) return [];
+  // Entries on fewer servers than a grant needs prove no loss.
+  if (storesOf(granted).size < servers.grantsNeeded) return [];
+  if (restsOnUnknownEntry(hold, granted, run)) return [];
   const turn = hold.turn;
   const until = turn.exited?.at ?? entries.end;
   const later = entries

@@ -54,6 +54,8 @@ const CORRECTED = [
   '0103-0939-recovery-rolling-restart-.-singleton-old-439a',
   // No instance had a connection to the server that went silent, so its pass had no witness.
   '0104-2058-recovery-silent-data-python-shop.py-908e',
+  // The lock reported a loss while it still had its key, which only one experiment looked for.
+  '0108-1651-pause-holder-node-lock-test-redlock.mjs-using-1',
 ];
 
 describe.each(releases)('the runs of release %s', async (release) => {

@@ -4,8 +4,8 @@
  * ended a holder's lock, as the deletion of its key does.
  */
 
-import { grantedEntriesOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/hold.ts';
+import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Breach } from '../../model/duty.ts';
 import { BREACHES } from '../../model/failures.ts';
@@ -30,14 +30,12 @@ const endedLockOf = (
   // The proof of this breach is a shutdown signal and the end of the lock, so it may have no faulty
   // query whose time could be checked.
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
+  // A lock may report a loss, and still have its key.
+  if (hold.lossReported && !lossOf(hold, run)) return false;
   // Otherwise the faulty query must lie between the holder's attempt and the start of the next
-  // hold. The lines of the proof that name a server (`node`) are its queries, and those that
-  // took the lock cannot have ended it.
-  const takingLines = grantedEntriesOf(hold, run).map(({ created }) => created.exchange?.line);
+  // hold. The lines of the proof that name a server (`node`) are its queries.
   const lastQueryAt = Math.max(
-    ...breach.proof
-      .filter(({ node, line }) => node !== undefined && !takingLines.includes(line))
-      .map(({ at }) => at),
+    ...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at),
   );
   // An application's attempt is inferred from its queries. Other holders record it in their grant,
   // or in `keylessSince` if they entered without one.
