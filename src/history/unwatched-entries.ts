@@ -71,6 +71,10 @@ export class UnwatchedEntries {
 
   /** Call it after the last line. An entry that cannot expire has stayed until then. */
   finish(at: Nanos): readonly Entry[] {
+    // A value that every holder writes may be the next one's as soon as the lock is released.
+    for (const entry of this.#run.grants.sharesTokens ? this.#all : []) {
+      entry.to = Math.min(entry.to, Math.max(entry.from, entry.grant?.releaseConfirmedAt ?? NEVER));
+    }
     for (const entry of [...this.#endless.values()].flat()) {
       const isUntouched = !entry.ended && (entry.grant?.releaseInvokedAt ?? 0) < entry.to;
       if (isUntouched) entry.to = at;

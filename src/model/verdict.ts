@@ -272,6 +272,8 @@ export interface RunResult {
   readonly outcome: readonly string[];
   /** The reason in a few words, if two holders were inside at once. */
   readonly inShort?: string;
+  /** How an overlap came about that is a limit, in a run with a bug that has not caused it. */
+  readonly limitBesideBug?: string;
   /**
    * If the lock failed: the violations that a lock of this kind can avoid, such as
    * `mutual-exclusion:overrun`. Empty if the built-in lock of its kind fails in the same way.

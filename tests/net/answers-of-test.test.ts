@@ -17,6 +17,7 @@ const answerTo = async (...histories: string[]) => {
 it.each([
   ['mended/leader-never-steps-down', ['fails bug']],
   ['mended/leader-steps-down', ['fails limit']],
+  ['mended/renewal-right-after-grant', ['fails bug', 'fails limit']],
   ['mended/mysql-restart-ends-locks', ['fails limit']],
   ['mended/overlap-on-one-clock', ['fails cause-unknown']],
   ['mended/application-stays-blocked', ['fails cause-unknown']],

@@ -15,6 +15,7 @@ export const pinOf = (judged: Judged): string => {
     advice,
     checks,
     inShort,
+    limitBesideBug,
     outcome,
     doubts,
   } = judged;
@@ -29,6 +30,7 @@ export const pinOf = (judged: Judged): string => {
     ...field('cause', judged.causeUnknown && 'unknown'),
     ...field('advice', advice),
     ...section('checks', checks.flatMap(checkLines)),
+    ...section('limit beside the bug', limitBesideBug === undefined ? [] : [limitBesideBug]),
     ...section('in short', inShort === undefined ? [] : [inShort]),
     ...section('why', outcome),
     ...section('doubts', doubts),

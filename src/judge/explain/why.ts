@@ -15,6 +15,7 @@ import { skewBehind } from '../cause/clock-skew.ts';
 import { isLoss } from '../checkers/hold-findings.ts';
 import { describeJobTrial } from '../jobs/job-trial.ts';
 import type { Judgement } from '../verdict/judge.ts';
+import { isLimitOfKind } from '../verdict/mistakes.ts';
 import { describeLostLock } from './key-loss.ts';
 import type { Narrator } from './narrator.ts';
 import {
@@ -28,14 +29,9 @@ import { describeTestData } from './test-data.ts';
 
 const FINDINGS_SHOWN = 3;
 
-export interface Explanation {
-  /** One sentence per entry. */
-  readonly outcome: readonly string[];
-  /** A short form for a list of runs, if there was an overlap. */
-  readonly inShort?: string;
-}
+export type Explanation = Pick<RunResult, 'outcome' | 'inShort' | 'limitBesideBug'>;
 
-type JudgedChecks = Judgement & Pick<RunResult, 'checks' | 'causeUnknown'>;
+type JudgedChecks = Judgement & Pick<RunResult, 'checks' | 'causeUnknown' | 'mistakes'>;
 
 const findingsOf = (checks: readonly CheckResult[], name: CheckName): readonly Finding[] =>
   checks.find((check) => check.name === name)?.findings ?? [];
@@ -110,7 +106,7 @@ export const explainOverlap = (
   narrator: Narrator,
 ): Explanation => {
   const { checks } = judged;
-  const { begin, contract } = narrator.facts.run;
+  const { begin, contract, subject } = narrator.facts.run;
   const causingBreach = breachBehind(overlap, breachesOf(checks), narrator.facts.run);
   const account = accountOf(overlap, causingBreach, judged, narrator);
   const { before, after, main } = otherFindingsOf(overlap, causingBreach, judged);
@@ -118,7 +114,11 @@ export const explainOverlap = (
   // After other findings, the overlap must be stated before it is explained. For a semaphore or the
   // like, its text also says why these holders were too many.
   const statesOverlap = before.length > 0 || !hasOneHolder(contract);
+  const inShort = [...account.short, ...dataSentences].join(' ');
+  // An application's bug, such as a job that is done twice, may be the overlap's consequence.
+  const isBesideBug = !causingBreach && breachesOf(checks).length > 0 && !subject.isSelfDriven;
   return {
+    ...(isBesideBug && isLimitOfKind(overlap, judged) && { limitBesideBug: inShort }),
     outcome: [
       ...before,
       ...(statesOverlap ? [overlap.text] : []),
@@ -127,7 +127,7 @@ export const explainOverlap = (
       ...after,
       ...describeMissedThresholds(checks),
     ],
-    inShort: main ?? [...account.short, ...dataSentences].join(' '),
+    inShort: main ?? inShort,
   };
 };
 

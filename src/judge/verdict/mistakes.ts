@@ -99,11 +99,7 @@ const correctedByCause = (
   findings: readonly Finding[],
   facts: Facts,
 ): readonly string[] => {
-  // It is a mistake if the holder could have stopped in time: it worked on after a reconnection,
-  // although its lock had ended with the old connection, or while its servers were frozen.
-  if (reconnectionIn(overlap.cause) || couldHaveLeft(overlap.cause)) {
-    return [violationInWords(overlap), ...mistakes];
-  }
+  if (couldHaveLeft(overlap.cause)) return [violationInWords(overlap), ...mistakes];
   if (mistakes.length === 0) return mistakes;
   const diagnosed = findings.filter(isDiagnosed);
   // A frozen process can take no precaution, so its overlaps and their consequences are limits.
@@ -138,11 +134,25 @@ const wasLostInRestart = (cause: Cause, { run }: Facts): boolean =>
   cause.kill.healAt < cause.later.grant.okAt;
 
 /**
- * The servers were frozen, but the holder was not paused. A timer in the holder could have stopped
- * its work in time.
+ * Whether the holder could have stopped in time. It worked on after a reconnection, although its
+ * lock had ended with the old connection. Or its servers were frozen while it was not paused, so a
+ * timer could have stopped its work.
  */
 const couldHaveLeft = (cause: Cause): boolean =>
-  cause.kind === 'overrun' && cause.serverFreeze !== undefined && !cause.holderPause;
+  reconnectionIn(cause) !== undefined ||
+  (cause.kind === 'overrun' && cause.serverFreeze !== undefined && !cause.holderPause);
+
+/** Whether this overlap fails the run, and would fail it for every lock of its kind. */
+export const isLimitOfKind = (
+  overlap: DiagnosedOverlap,
+  {
+    mistakes,
+    unexpected,
+  }: Pick<RunResult, 'mistakes'> & { readonly unexpected: readonly Finding[] },
+): boolean =>
+  unexpected.includes(overlap) &&
+  mistakes?.includes(violationInWords(overlap)) === false &&
+  !couldHaveLeft(overlap.cause);
 
 /**
  * A holder counted servers towards its majority whose grants had expired while it waited for the

@@ -129,6 +129,13 @@ const problemOfFailure = (
   };
 };
 
+/** A bug must not hide the limit that the scenario asks about, or it would be new after the fix. */
+const limitsBesideBug = (run: RunResult, context: Context): ExplainedProblem[] => {
+  if (run.limitBesideBug === undefined) return [];
+  const withoutBug = { ...run, mistakes: [], inShort: run.limitBesideBug };
+  return [{ ...problemOfFailure(withoutBug, 'limit', undefined, context), runs: [run] }];
+};
+
 /** A built-in lock and a log are judged by what they were expected to show. */
 const problemOfSurprise = (run: RunResult): ExplainedProblem => ({
   ...NO_DETAILS,
@@ -191,7 +198,8 @@ export const scenarioProblemsOf = (
       const mistakes = cause === 'too-slow' ? [] : mistakesOf(run);
       return (mistakes.length > 0 ? mistakes : [undefined])
         .filter((mistake) => !mistake || !isFinding(mistake, run))
-        .map((mistake) => problemOfFailure(run, cause, mistake, context));
+        .map((mistake) => problemOfFailure(run, cause, mistake, context))
+        .concat(limitsBesideBug(run, context));
     }
     if (hasFailed(run) && !isCustomLock(run)) return [problemOfSurprise(run)];
     return hasResult(run, test?.data) ? [] : [problemWithoutResult(run, context)];

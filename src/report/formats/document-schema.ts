@@ -653,6 +653,9 @@ const runSchema: z.ZodType<RunResult> = z.looseObject({
   seenAtEnd: z.exactOptional(
     z.string().describe('for how long no instance had worked when the run broke off'),
   ),
+  limitBesideBug: z.exactOptional(
+    z.string().describe("how an overlap came about that is a limit, and not due to the run's bug"),
+  ),
   preventedBy: z.exactOptional(
     z.string().describe('the bug that this run proves, and that kept its scenario from going on'),
   ),

@@ -83,6 +83,7 @@ export const judgedOutcome = (judged: Judged) =>
     checks: judged.checks,
     outcome: judged.outcome,
     ...(judged.inShort !== undefined && { inShort: judged.inShort }),
+    ...(judged.limitBesideBug !== undefined && { limitBesideBug: judged.limitBesideBug }),
     ...(judged.mistakes && { mistakes: judged.mistakes }),
     ...(judged.precaution && { precaution: judged.precaution }),
     ...(judged.causeUnknown && { causeUnknown: judged.causeUnknown }),
