@@ -20,6 +20,7 @@ import { isGrant } from './is-grant.ts';
 import type { RunDescription, RunSettings } from './run-description.ts';
 import type { RunPeriods } from './run-periods.ts';
 import type { Moment } from './time-span.ts';
+import { NEVER } from './time-span.ts';
 import { Traffic } from './traffic.ts';
 
 /** The parts of a run's state that say what can be expected of its instances. */
@@ -81,6 +82,8 @@ export class RollCallRecord {
   readonly #subject: RunSubject;
   /** By instance: how many pieces of work its present process did before the experiment. */
   readonly #workCounts = new Map<string, number>();
+  /** By instance: when it last began a job although the failover had left it idle. */
+  readonly #lastIdleJobs = new Map<string, Nanos>();
 
   constructor(description: RunDescription) {
     const { begin, subject } = description;
@@ -128,8 +131,11 @@ export class RollCallRecord {
       const overdueAt = this.step('overdue')?.at ?? 0;
       return workTime >= ageAtChangeOf(instance, this.failover, overdueAt) + BACKOFF;
     }
-    const possibleStartupJobs =
-      this.#subject.kind === 'measured-application' ? (this.#workCounts.get(instance) ?? 0) : 0;
+    // After a failover, an instance may go on with its jobs, and only leave its server out.
+    const overdueAt = this.step('overdue')?.at ?? NEVER;
+    const hasJobsLeft = (this.#lastIdleJobs.get(instance) ?? 0) > overdueAt - BACKOFF;
+    const mayHaveFinished = this.#subject.kind === 'measured-application' && !hasJobsLeft;
+    const possibleStartupJobs = mayHaveFinished ? (this.#workCounts.get(instance) ?? 0) : 0;
     // One more job may have been left over by the kill.
     return work.length > possibleStartupJobs + 1 && workTime >= BACKOFF;
   }
@@ -163,6 +169,9 @@ export class RollCallRecord {
       this.killedIdle.add(event.contender);
     }
     if (instance !== undefined) this.work.push({ instance, at: event.at, line });
+    if (isGrant(event, this.#subject) && this.idle.has(processOf(event.writer))) {
+      this.#lastIdleJobs.set(processOf(event.writer), event.at);
+    }
     for (const name of this.idle) {
       if (this.failover?.comebacks.get(name)?.workedAt !== undefined) this.idle.delete(name);
     }
