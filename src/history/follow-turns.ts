@@ -22,13 +22,6 @@ import { type Moment, NEVER } from './time-span.ts';
 import type { Timeline } from './timeline.ts';
 import type { HeldTurn, Turn } from './turn.ts';
 
-/** What one line has changed. */
-export interface HoldChange {
-  readonly granted?: Grant;
-  readonly opened?: Hold;
-  readonly closed?: readonly Hold[];
-}
-
 /** One thread of one process. After a restart, it is another asker. */
 class Asker {
   /** Its open turns by key. */
@@ -46,8 +39,6 @@ class Asker {
 }
 
 const newAsker = (): Asker => new Asker();
-
-const NONE: readonly Hold[] = [];
 
 const exitKindOf = ({
   left,
@@ -71,44 +62,45 @@ export class TurnFollower {
     this.#run = run;
   }
 
-  see(event: HistoryEvent, line: number): HoldChange | undefined {
+  see(event: HistoryEvent, line: number): void {
     const { type, seq, at } = event;
     const granted = this.#run.grants.see(event, line);
     this.#hasSequenceNumbers ||= seq !== 0;
-    if (type === 'kill' || type === 'death') return this.#died(event, line);
+    if (type === 'kill' || type === 'death') {
+      this.#died(event, line);
+      return;
+    }
     const asker = this.#askers.getOrInsertComputed(incarnationOf(event), newAsker);
     // Without sequence numbers, a missing line cannot be noticed.
     const followsLastLine = asker.lastSeq === undefined || seq === 0 || seq === asker.lastSeq + 1;
     asker.lastSeq = seq;
     // Either way, the old holds end at the asker's previous line.
-    const closed = followsLastLine
-      ? this.#closeSuperseded(asker, event)
-      : this.#closeAll(asker, asker.sign);
+    if (followsLastLine) this.#closeSuperseded(asker, event);
+    else this.#closeAll(asker, asker.sign);
     asker.sign.markAlive(line, at);
     // A contender may run the user's program as a separate process. Its lines prove that the
     // program is still inside, except for a pause (`gap`), a wait at a `gate` and an `exit`. It can
     // write those after the program has left.
     if (type !== 'gap' && type !== 'gate' && type !== 'exit') asker.sign.markInside(line, at);
-    const change = granted ? this.#granted(asker, granted) : this.#follow(asker, event, line);
-    return closed.length > 0 ? { ...change, closed } : change;
+    if (granted) this.#granted(asker, granted);
+    else this.#follow(asker, event, line);
   }
 
-  #follow(asker: Asker, event: HistoryEvent, line: number): HoldChange | undefined {
+  #follow(asker: Asker, event: HistoryEvent, line: number): void {
     const { type, at } = event;
     if (type === 'invoke') this.#invoked(asker, event, line);
     else if (type === 'ok' || type === 'fail' || type === 'info')
       this.#answered(asker, event, line);
-    else if (type === 'enter') return { opened: this.#entered(asker, event, line) };
-    else if (type === 'exit') return this.#exited(asker, event, line);
+    else if (type === 'enter') this.#entered(asker, event, line);
+    else if (type === 'exit') this.#exited(asker, event, line);
     else if (type === 'inside') this.#confirmedInside(asker, event);
     else if (type === 'gate') this.#cameToGate(asker, event);
     else if (type === 'stopped') this.#withdrew(asker, at);
     else if (type === 'late-report' && asker.lastTurn) {
       asker.lastTurn.lateReport = { at, line, said: event.said };
     } else if (type === 'roll-call' && event.step === 'experiment') {
-      return this.#abandonAll({ at, line });
+      this.#abandonAll({ at, line });
     }
-    return undefined;
   }
 
   #invoked(asker: Asker, event: EventOf<'invoke'>, line: number): void {
@@ -125,11 +117,10 @@ export class TurnFollower {
     }
   }
 
-  #granted(asker: Asker, grant: Grant): HoldChange {
+  #granted(asker: Asker, grant: Grant): void {
     const turn = asker.turns.get(grant.key);
     if (turn?.asked) grant.askedAt = turn.asked.at;
     if (turn) turn.grant = grant;
-    return { granted: grant };
   }
 
   #answered(asker: Asker, event: Outcome, line: number): void {
@@ -165,7 +156,7 @@ export class TurnFollower {
     return uncertainAttempt.since ?? (hadTooFewServers ? asked.at : undefined);
   }
 
-  #entered(asker: Asker, event: EventOf<'enter'>, line: number): Hold {
+  #entered(asker: Asker, event: EventOf<'enter'>, line: number): void {
     const { key, op, at, shared } = event;
     const { turns, holds, grants } = this.#run;
     const open = asker.turns.get(key);
@@ -181,11 +172,11 @@ export class TurnFollower {
     });
     Object.assign(turn, { entered: { at, line }, shared, hold });
     if (grant) grant.hold = hold;
+    hold.hadTooFewServers = (hold.keylessSince ?? 0) > (this.#run.servers.tooFewSince ?? NEVER);
     if (!turn.asked) this.#enteredAt.set(`${turn.process} ${key}`, at);
     asker.holds.set(key, hold);
     holds.add(hold);
     turns.held.push(turn);
-    return hold;
   }
 
   #confirmedInside({ holds, turns, sign }: Asker, { key, op, at }: EventOf<'inside'>): void {
@@ -196,18 +187,17 @@ export class TurnFollower {
   }
 
   /** The line's `op` need not match, since logs in the style of Jepsen number each `exit` anew. */
-  #exited(asker: Asker, event: EventOf<'exit'>, line: number): HoldChange | undefined {
+  #exited(asker: Asker, event: EventOf<'exit'>, line: number): void {
     const { key, op, at, since, left } = event;
     const hold = asker.holds.get(key);
     const { supersededHold } = asker;
-    if (supersededHold?.key === key && supersededHold.op === op && hold?.op !== op)
-      return undefined;
+    if (supersededHold?.key === key && supersededHold.op === op && hold?.op !== op) return;
     const turn = asker.turns.get(key);
     if (turn) turn.exited = { at, line, since, how: exitKindOf(event) };
     // A turn normally ends with its release. A self-driven program reports none, and neither does a
     // program that has already left.
     if (turn && (!turn.asked || left)) this.#end(asker, turn, at);
-    if (!hold) return undefined;
+    if (!hold) return;
     hold.lossReported = event.lost === true;
     // The lease end in the `exit` line is ignored after a renewal that only the servers showed,
     // because the contender does not know of that renewal.
@@ -220,7 +210,6 @@ export class TurnFollower {
       hold.provenUntil(this.#isSelfReported ? { insideLine: line, insideAt: at } : asker.sign);
     }
     this.#close(asker, hold, 'exit', { at, line });
-    return { closed: [hold] };
   }
 
   /**
@@ -263,7 +252,7 @@ export class TurnFollower {
     if (lastTurn && !lastTurn.grant && !lastTurn.entered) lastTurn.withdrewAt ??= at;
   }
 
-  #died(event: EventOf<'kill' | 'death'>, line: number): HoldChange | undefined {
+  #died(event: EventOf<'kill' | 'death'>, line: number): void {
     const { contender, at } = event;
     this.#run.turns.deaths.push({ contender, at, line });
     for (const asker of this.#askers.values()) {
@@ -279,10 +268,10 @@ export class TurnFollower {
     if (event.type === 'kill') {
       // The line is written before the signal is sent, so the contender was alive until then.
       asker?.sign.markAlive(line, at);
-      return undefined;
+      return;
     }
     this.#askers.delete(name);
-    return asker && { closed: this.#closeAll(asker, { at, line }) };
+    if (asker) this.#closeAll(asker, { at, line });
   }
 
   /** Begins a turn, and ends the asker's previous turn for this key. */
@@ -317,12 +306,11 @@ export class TurnFollower {
     this.#run.holds.close(hold);
   }
 
-  #closeSuperseded(asker: Asker, event: HistoryEvent): readonly Hold[] {
+  #closeSuperseded(asker: Asker, event: HistoryEvent): void {
     const hold = event.type === 'enter' ? asker.holds.get(event.key) : undefined;
-    if (!hold) return NONE;
+    if (!hold) return;
     this.#close(asker, hold, 'death', asker.sign);
     asker.supersededHold = hold;
-    return [hold];
   }
 
   #closeAll(asker: Asker, where: Moment, how: 'exit' | 'death' = 'death'): readonly Hold[] {
@@ -335,10 +323,9 @@ export class TurnFollower {
    * Ends the holds of self-driven programs as the end of a run does: at an unknown time. Such a
    * hold may last for the whole run, as the term of a leader does.
    */
-  #abandonAll(where: Moment): HoldChange {
+  #abandonAll(where: Moment): void {
     const askers = this.#run.subject.isSelfDriven ? [...this.#askers.values()] : [];
     const closed = askers.flatMap((asker) => this.#closeAll(asker, where, 'exit'));
     for (const hold of closed) hold.abandoned = 'left';
-    return { closed };
   }
 }

@@ -31,6 +31,15 @@ interface ContenderState {
   readonly grants: Grant[];
   /** By key. */
   readonly latestGrants: Map<string, Grant>;
+  lastRead?: EndedOperation<EventOf<'ok'>>;
+}
+
+/** A write of the protected data. */
+export interface DataWrite extends InvokedOperation {
+  /** The last successful read of its writer. */
+  readonly read: EndedOperation<EventOf<'ok'>> | undefined;
+  /** A write whose outcome was unknown may still get an answer. */
+  readonly outcomes: EndedOperation[];
 }
 
 const newState = (): ContenderState => ({
@@ -51,6 +60,10 @@ export class Grants {
   readonly acquires: EndedOperation[] = [];
   /** The successful reads of the protected data. */
   readonly reads: EndedOperation<EventOf<'ok'>>[] = [];
+  /** By value, since each write has its own. */
+  readonly writes = new Map<string, DataWrite>();
+  /** How many reads and writes of the protected data have failed. */
+  rejections = 0;
   /** If the last line was an outcome: the operation that it ended. */
   endedOperation: InvokedOperation | undefined;
   /**
@@ -125,6 +138,9 @@ export class Grants {
 
   #invoke(state: ContenderState, event: EventOf<'invoke'>, line: number): void {
     state.pending.begin({ event, line });
+    if (event.f === 'write') {
+      this.writes.set(event.value ?? '', { event, line, read: state.lastRead, outcomes: [] });
+    }
     const grant = state.latestGrants.get(event.key);
     if (!grant) return;
     if (event.f === 'release') grant.releaseInvokedAt ??= event.at;
@@ -146,7 +162,13 @@ export class Grants {
     this.endedOperation = state.pending.end(event);
     const ended = { invoked: this.endedOperation, outcome: event, line };
     if (event.f === 'acquire') this.acquires.push(ended);
-    if (event.f === 'read' && event.type === 'ok') this.reads.push({ ...ended, outcome: event });
+    if (event.f === 'read' && event.type === 'ok') {
+      state.lastRead = { ...ended, outcome: event };
+      this.reads.push(state.lastRead);
+    }
+    if (event.f === 'write')
+      this.writes.get(ended.invoked?.event.value ?? '')?.outcomes.push(ended);
+    if (event.type === 'fail' && (event.f === 'read' || event.f === 'write')) this.rejections += 1;
     if (event.f === 'extend') this.#extended(state, event, line);
     if (event.f === 'release') this.#released(state, event);
     return event.f === 'acquire' && event.type === 'ok'

@@ -87,6 +87,8 @@ export class Hold implements Claim {
   abandoned: 'left' | 'killed' | undefined;
   /** The readings that may show its key. For a hold with a grant, those of the grant. */
   readonly readings: KeyReading[];
+  /** Too few servers to grant the lock were running, from its attempt until it entered. */
+  hadTooFewServers = false;
   /** The hold of the same key that began next. */
   next: Hold | undefined;
   endAt: Nanos;

@@ -1,16 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Begin, NodeAnswer } from '../model/event.ts';
 import { millisToNanos } from '../model/time.ts';
-import type { HoldChange } from './follow-turns.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
 import { RunState } from './run-state.ts';
 
 const NODES = ['redis-1'];
 
-const changes = (
-  story: HistoryBuilder,
-  ttl: number | undefined = 10_000,
-): readonly HoldChange[] => {
+const runOf = (story: HistoryBuilder, ttl: number | undefined = 10_000): RunState => {
   const events = story.finish();
   const run = new RunState({
     ...(events[0] as Begin),
@@ -18,7 +14,8 @@ const changes = (
     ttl,
     nodes: ['redis-1'],
   });
-  return events.flatMap((event, index) => run.observe(event, index + 1) ?? []);
+  for (const [index, event] of events.entries()) run.observe(event, index + 1);
+  return run;
 };
 const thefts = (story: HistoryBuilder): readonly string[] => {
   const run = new RunState({ ...(story.events[0] as Begin), ttl: 10_000 });
@@ -97,8 +94,7 @@ describe('the owner of a key on a node', () => {
 });
 
 describe('a lease', () => {
-  const granted = (story: HistoryBuilder) =>
-    changes(story, 1_000).flatMap((change) => change.granted ?? []);
+  const granted = (story: HistoryBuilder) => runOf(story, 1_000).grants.all;
 
   it('runs from the query, even if its answer came after a timeout', () => {
     const story = new HistoryBuilder();
@@ -124,17 +120,13 @@ describe('a hold', () => {
     const story = new HistoryBuilder()
       .acquireAndEnter('c1')
       .line('c1', { type: 'exit', op: 2, key: KEY });
-    expect(changes(story).at(-1)?.closed).toMatchObject([
-      { contender: 'c1', end: 'exit', endLine: 5 },
-    ]);
+    expect(runOf(story).holds.all).toMatchObject([{ contender: 'c1', end: 'exit', endLine: 5 }]);
   });
 
   it('does not end with the exit of an earlier hold', () => {
     const story = new HistoryBuilder().acquireAndEnter('c1').acquireAndEnter('c1');
     for (const op of [1, 2]) story.line('c1', { type: 'exit', op, key: KEY });
-    const ends = changes(story).flatMap(({ closed = [] }) =>
-      closed.map(({ op, end, endLine }) => `${op} ${end} ${endLine}`),
-    );
+    const ends = runOf(story).holds.all.map(({ op, end, endLine }) => `${op} ${end} ${endLine}`);
     expect(ends).toEqual(['1 death 6', '2 exit 9']);
   });
 });

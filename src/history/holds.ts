@@ -41,11 +41,6 @@ export class Holds {
     return this.#byLines.touching(key, fromLine, toLine).map(({ hold }) => hold);
   }
 
-  /** The holds of all keys that have no end, as of the last line. */
-  get unfinished(): Hold[] {
-    return [...this.#openByKey.values()].flat();
-  }
-
   /** The open holds that must not coexist with this one, by what the lock promises. */
   rivalsOf(hold: Hold): readonly Hold[] {
     return blockersOf(this.#contract, hold, this.open(hold.key));

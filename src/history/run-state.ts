@@ -16,7 +16,7 @@ import type { Nanos } from '../model/time.ts';
 import { ControlLines } from './control-lines.ts';
 import { Entries } from './entries.ts';
 import { FaultSpans } from './fault-spans.ts';
-import { type HoldChange, TurnFollower } from './follow-turns.ts';
+import { TurnFollower } from './follow-turns.ts';
 import { Grants } from './grants.ts';
 import { rewrittenLeaseEndOf } from './held-key.ts';
 import type { Hold } from './hold.ts';
@@ -107,7 +107,7 @@ export class RunState implements RunDescription {
   }
 
   /** @param line its number, from 1 */
-  observe(event: HistoryEvent, line: number): HoldChange | undefined {
+  observe(event: HistoryEvent, line: number): void {
     if (event.type === 'fault') {
       this.faults.see(event, line);
       this.servers.fault(event);
@@ -130,10 +130,9 @@ export class RunState implements RunDescription {
     this.traffic.see(event, line);
     this.entries.see(event, line);
     if (event.type === 'change' && event.ttl !== undefined) this.#followRenewal(event);
-    const change = this.#follower.see(event, line);
-    if (this.#needsUnwatchedEntries) this.#unwatchedEntries.see(event, line, change?.granted);
-    if (this.subject.kind === 'measured-application') this.#followAnswers(event, change?.opened);
-    return change;
+    this.#follower.see(event, line);
+    if (this.#needsUnwatchedEntries) this.#unwatchedEntries.see(event, line);
+    if (this.subject.kind === 'measured-application') this.#followAnswers(event);
   }
 
   /**
@@ -202,8 +201,9 @@ export class RunState implements RunDescription {
   }
 
   /** Fills in `answeredBefore`. `opened` is the hold that this line began, if any. */
-  #followAnswers(event: HistoryEvent, opened: Hold | undefined): void {
+  #followAnswers(event: HistoryEvent): void {
     if (event.type === 'reply') this.#lastReplyAtByProcess.set(event.by, event.at);
+    const opened = event.type === 'enter' && this.holds.all.at(-1);
     if (opened) {
       this.answeredBefore.set(
         opened,

@@ -43,12 +43,16 @@ export class UnwatchedEntries {
     this.#run = run;
   }
 
-  /** @param granted the grant that this line reports, if any */
-  see(event: HistoryEvent, line: number, granted: Grant | undefined): void {
+  see(event: HistoryEvent, line: number): void {
     if (event.type === 'observed') this.#read(event, line);
-    if (event.type !== 'ok' && event.type !== 'fail' && event.type !== 'info') return;
+    if (event.type === 'ok' || event.type === 'fail' || event.type === 'info')
+      this.#answered(event, line);
+  }
+
+  #answered(event: Outcome, line: number): void {
     const earliestAt = this.#run.grants.endedOperation?.event.at;
     if (earliestAt === undefined) return;
+    const granted = this.#run.grants.all.at(-1);
     for (const { node, said, at } of event.answers ?? []) {
       const { key, writer } = event;
       const { ttl } = this.#run.begin;
@@ -62,7 +66,10 @@ export class UnwatchedEntries {
         ...(ttl && { ttl }),
       };
       if (said === 'granted')
-        this.#create(changeOf(event, { ...fields, what: 'created' }), granted);
+        this.#create(
+          changeOf(event, { ...fields, what: 'created' }),
+          granted?.okLine === line ? granted : undefined,
+        );
       if (said !== '1' || (event.f !== 'extend' && event.f !== 'release')) continue;
       const what = event.f === 'extend' ? 'renewed' : 'deleted';
       this.#apply(changeOf(event, { ...fields, what }), event);

@@ -93,14 +93,7 @@ const observersOf = (begin: Begin | undefined) => {
   const evidence = new Evidence(run);
   const redlockNodes = new RedlockNodes(run);
   const ownEnds = new OwnEnds(run);
-  for (const { on } of [
-    ownEnds,
-    redlockNodes,
-    blindSpot,
-    evidence,
-    facts.ungrantedEntries,
-    inconclusiveReasons,
-  ]) {
+  for (const { on } of [ownEnds, redlockNodes, blindSpot, evidence, inconclusiveReasons]) {
     dispatcher.add(on);
   }
   const checkers = begin
@@ -152,7 +145,7 @@ export const checkHistory = async (
     if (event.type === 'printed') observers.evidence.on.printed?.(event, line);
   });
   const { dispatcher, checkers, facts, inconclusiveReasons, blindSpot, evidence } = observers;
-  dispatcher.end(reader.count);
+  dispatcher.end();
   // A breach may be proved by the absence of a line, such as a release that never came. So breaches
   // are sought only if the file is undamaged, or merely ends early (`no-end`) or in the middle of a
   // line (`torn`).
@@ -234,7 +227,7 @@ export const checkHistory = async (
     ...observers.redlockNodes.conclude(),
     ...seenAtEndOf(facts.run, endAt, reader.damage),
     ...(begin && { begin, subject: subjectOfHistory(facts.run.subject, profile) }),
-    ...withLockAndJobs(result, isWhole ? wholeRun?.conclude(reader.count) : undefined, publish),
+    ...withLockAndJobs(result, isWhole ? wholeRun?.conclude() : undefined, publish),
     damage: reader.damage,
     events: reader.count,
   };

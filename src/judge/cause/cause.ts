@@ -33,7 +33,7 @@ import { emptyReadingDuringLease, grantedOn, type Holder, holderOf } from './hol
 import { type KeyLoss, keyLossOf } from './key-loss.ts';
 import { type Reconnection, reconnectionOf } from './reconnections.ts';
 import { type Removal, removalsOf } from './removals.ts';
-import type { UngrantedEntry } from './ungranted-entries.ts';
+import { type UngrantedEntry, ungrantedEntryOf } from './ungranted-entries.ts';
 
 /**
  * What happened to the earlier holder's key: its server was replaced, or nodes lost it and granted
@@ -166,7 +166,7 @@ const causeWithoutGrants = (
   facts: Facts,
 ): CauseWithoutGrants => {
   for (const hold of [inside, entering]) {
-    const entry = facts.ungrantedEntries.of(hold);
+    const entry = ungrantedEntryOf(hold, facts.run);
     if (entry) return { kind: 'error-as-grant', contender: hold.contender, entry };
   }
   // If an overrun lacks a grant, that holder's lease had already ended when it entered.

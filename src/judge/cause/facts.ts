@@ -13,7 +13,6 @@ import type { Promotion } from '../../history/server-state.ts';
 import { directThefts } from '../../history/thefts.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
-import { UngrantedEntries } from './ungranted-entries.ts';
 
 /** A release or an extension that hit another contender's key, on one server or on several. */
 export interface KeyTheft {
@@ -27,12 +26,10 @@ export interface KeyTheft {
 
 export class Facts {
   readonly run: RunState;
-  readonly ungrantedEntries: UngrantedEntries;
   #renews: boolean | undefined;
 
   constructor(run: RunState) {
     this.run = run;
-    this.ungrantedEntries = new UngrantedEntries(run);
   }
 
   /** In the order of time. */

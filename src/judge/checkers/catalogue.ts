@@ -8,15 +8,15 @@ import type { RunState } from '../../history/run-state.ts';
 import { Liveness } from './availability/liveness.ts';
 import { lostSignalCheck } from './availability/lost-signal.ts';
 import { residueCheck } from './availability/residue.ts';
-import { ThresholdsCheck } from './availability/thresholds.ts';
+import { thresholdsCheck } from './availability/thresholds.ts';
 import type { Checker } from './checker.ts';
 import { coverageCheck } from './coverage/coverage.ts';
 import { MutualExclusion } from './overlap/mutual-exclusion.ts';
 import { continuityCheck } from './safety/continuity.ts';
 import { fencingCheck } from './safety/fencing.ts';
-import { GrantCheck } from './safety/grant.ts';
+import { grantCheck } from './safety/grant.ts';
 import { headcountCheck } from './safety/headcount.ts';
-import { LedgerCheck } from './safety/ledger.ts';
+import { ledgerCheck } from './safety/ledger.ts';
 import { OncePer } from './safety/once-per.ts';
 import { releaseCheck } from './safety/release.ts';
 import { callTokensCheck } from './safety/safeguards.ts';
@@ -30,16 +30,16 @@ export const createCheckers = (
   ...(run.holds.periods ? [new OncePer(run, run.holds.periods)] : []),
   ...jobCheckers,
   // Holders of a semaphore may write to the ledger at the same time, so they are counted instead.
-  run.contract.permits ? headcountCheck(run, run.contract.permits) : new LedgerCheck(run),
+  run.contract.permits ? headcountCheck(run, run.contract.permits) : ledgerCheck(run),
   // An application that is observed only by its work reports no grants, so its fencing tokens are
   // read from its calls to the test.
   run.subject.holdsAreCalls ? callTokensCheck(run) : fencingCheck(run),
-  new GrantCheck(run),
+  grantCheck(run),
   continuityCheck(run),
   releaseCheck(run),
   residueCheck(run),
   new Liveness(run),
   lostSignalCheck(run),
-  new ThresholdsCheck(run),
+  thresholdsCheck(run),
   coverageCheck(run),
 ];

@@ -1,9 +1,7 @@
 /**
  * Feeds the history of a run to the checkers. For each line, it first updates the shared
- * `RunState`, and then calls the handlers that subscribed to that kind of line, or to what the line
- * changed, such as the start of a hold. checker.ts lists the possible subscriptions.
+ * `RunState`, and then calls the handlers that subscribed to that kind of line.
  */
-import type { HoldChange } from '../../history/follow-turns.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -20,7 +18,7 @@ const rethrow = (error: unknown): never => {
 
 export class EventDispatcher {
   readonly #run: RunState;
-  /** By kind of line or change, such as `ok acquire` or `closed`. */
+  /** By kind of line, such as `ok acquire` or `fault`. */
   readonly #subscriptions = new Map<string, Subscription[]>();
   /** The time of the last line. */
   lastAt: Nanos = 0;
@@ -52,25 +50,14 @@ export class EventDispatcher {
   /** `line`: the number of the event's line, from 1. */
   dispatch(event: HistoryEvent, line: number): void {
     this.lastAt = event.at;
-    const change = this.#run.observe(event, line);
-    if (change) this.#dispatchChange(change, line);
+    this.#run.observe(event, line);
     const isOperation = 'f' in event;
     this.#call(isOperation ? `${event.type} ${event.f}` : event.type, event, line);
   }
 
-  #dispatchChange({ closed = [], opened, granted }: HoldChange, line: number): void {
-    for (const hold of closed) this.#call('closed', hold, line);
-    if (opened) this.#call('opened', opened, line);
-    if (granted) this.#call('granted', granted, line);
-  }
-
-  /**
-   * Call it after the last line. It dispatches the holds and operations that are still open.
-   */
-  end(line: number): void {
+  /** Call it after the last line. */
+  end(): void {
     this.#run.finish(this.lastAt);
-    for (const hold of this.#run.holds.unfinished) this.#call('closed', hold, line);
-    for (const operation of this.#run.grants.unanswered) this.#call('unanswered', operation, line);
   }
 
   #call(kind: string, subject: unknown, line: number): void {

@@ -25,7 +25,7 @@ export class GuardedChecker {
 
   constructor(checker: Checker, dispatcher: EventDispatcher) {
     this.#checker = checker;
-    dispatcher.add(checker.on, (error) => {
+    dispatcher.add(checker.on ?? {}, (error) => {
       this.#failure = messageOf(error);
     });
   }

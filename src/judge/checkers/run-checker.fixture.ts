@@ -23,8 +23,8 @@ export const runChecker = (
     ? Reflect.construct(Check, [run])
     : (Check as (run: RunState) => Checker)(run);
   const dispatcher = new EventDispatcher(run);
-  dispatcher.add(checker.on);
+  dispatcher.add(checker.on ?? {});
   for (const [index, event] of events.entries()) dispatcher.dispatch(event, index + 1);
-  dispatcher.end(events.length);
+  dispatcher.end();
   return checker.conclude(dispatcher.lastAt, before);
 };

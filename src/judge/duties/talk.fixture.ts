@@ -151,7 +151,7 @@ export class Talk extends HistoryBuilder {
     for (const [index, event] of this.events.map(createMigration()).entries()) {
       dispatcher.dispatch(event, index + 1);
     }
-    dispatcher.end(this.events.length);
+    dispatcher.end();
     return run;
   }
 

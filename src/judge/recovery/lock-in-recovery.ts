@@ -19,7 +19,7 @@ import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { type DiagnosedOverlap, isDiagnosed } from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
 import { diagnose } from '../cause/without-fault.ts';
-import { MOST_FINDINGS } from '../checkers/first-findings.ts';
+import { MOST_FINDINGS } from '../checkers/checker.ts';
 import { isOverlap } from '../checkers/hold-findings.ts';
 import { absorptionOf } from '../checkers/safety/safeguards.ts';
 import { findingOf } from '../duties/proof.ts';

@@ -32,7 +32,6 @@ export class WholeRunReader {
   private constructor(run: RunState) {
     this.#facts = new Facts(run);
     this.#dispatcher = new EventDispatcher(run);
-    this.#dispatcher.add(this.#facts.ungrantedEntries.on);
     this.#exclusion = new GuardedChecker(new MutualExclusion(run), this.#dispatcher);
   }
 
@@ -40,8 +39,8 @@ export class WholeRunReader {
     this.#dispatcher.dispatch(event, line);
   }
 
-  conclude(lastLine: number): WholeRun {
-    this.#dispatcher.end(lastLine);
+  conclude(): WholeRun {
+    this.#dispatcher.end();
     return { facts: this.#facts, exclusion: this.#exclusion.conclude(this.#dispatcher.lastAt, []) };
   }
 }

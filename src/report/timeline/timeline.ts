@@ -105,7 +105,8 @@ export const buildTimeline = (
   const overlapping: (readonly [first: Hold, second: Hold])[] = [];
   for (const [index, event] of allEvents.entries()) nemesis.observe(event, index + 1);
   shownEvents.forEach((event, index) => {
-    const { opened } = run.observe(event, index + 1) ?? {};
+    run.observe(event, index + 1);
+    const opened = event.type === 'enter' && run.holds.all.at(-1);
     if (opened) {
       // `opened` is the hold that this event begins. Its rivals are the open holds that the lock
       // should have kept apart from it.

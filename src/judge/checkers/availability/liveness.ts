@@ -21,8 +21,7 @@ import { SUBJECT_WORDS, subjectOfHistory } from '../../../model/subject.ts';
 import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
-import { type Checker, type Handlers, inOrder } from '../checker.ts';
-import { MOST_FINDINGS } from '../first-findings.ts';
+import { type Checker, type Handlers, inOrder, MOST_FINDINGS } from '../checker.ts';
 import type { StallFinding } from '../hold-findings.ts';
 import { BlockingKeys } from './blocking-keys.ts';
 import { deadWaitersInWords } from './dead-waiters.ts';
@@ -99,8 +98,8 @@ export class Liveness implements Checker {
     this.#silentServers = new SilentServers(run);
     this.#slowRecovery = new SlowRecovery(run, this.#blockingKeys);
     this.on = inOrder(this.#blockingKeys.on, this.#silentServers.on, this.#slowRecovery.on, {
-      granted: ({ okAt }) => {
-        this.#workedAt = okAt;
+      'ok acquire': ({ at }) => {
+        this.#workedAt = at;
       },
       'ok extend': ({ at }) => {
         this.#workedAt = at;

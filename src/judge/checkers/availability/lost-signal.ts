@@ -14,7 +14,7 @@ import { duration, plural, span } from '../../../model/phrases.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker } from '../checker.ts';
-import { MOST_FINDINGS } from '../first-findings.ts';
+import { MOST_FINDINGS } from '../checker.ts';
 
 /** What a holder was told about the loss of its lock. `early` is a false alarm. */
 type Signal =
@@ -90,7 +90,6 @@ const signalOf = (grant: Grant, index: number, run: RunState): Signal | undefine
 
 export const lostSignalCheck = (run: RunState): Checker => ({
   name: 'lost-signal',
-  on: {},
   conclude() {
     const signals = run.grants.all.flatMap((grant, index) => signalOf(grant, index, run) ?? []);
     const { told = [], never = [], early = [] } = Object.groupBy(signals, ({ kind }) => kind);

@@ -22,7 +22,7 @@ import { duration, plural, span } from '../../../model/phrases.ts';
 import { BUSY_DELAY, CLEANUP_TIME } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker } from '../checker.ts';
-import { MOST_FINDINGS } from '../first-findings.ts';
+import { MOST_FINDINGS } from '../checker.ts';
 
 /** Servers may prolong a lease, such as after an election, but never to twice its length. */
 const MAX_LEASE_FACTOR = 2;
@@ -80,7 +80,11 @@ const faultOf = (leftover: Leftover, run: RunState): string | undefined => {
   const { entry, turns, from, to } = leftover;
   const { ttl = Number.POSITIVE_INFINITY } = run.begin;
   const left = `${entry.created.key} ${placeOf(entry)}`;
-  const hasDied = turns.some(({ died }) => died);
+  // A program that has ended, by itself or by SIGTERM, is as dead as a killed one.
+  const hasDied = turns.some(
+    ({ died, exited, process }) =>
+      died || exited?.how === 'left' || run.faults.shutdownOf(process, from),
+  );
   if (!hasDied && !wasHindered(leftover, run)) {
     const end = turns.some(wasHeld) ? 'with the lock' : 'a failed attempt';
     const after =
@@ -139,7 +143,6 @@ const summaryOf = (left: number, strays: number, { begin, readings }: RunState):
 
 export const residueCheck = (run: RunState): Checker => ({
   name: 'residue',
-  on: {},
   conclude() {
     // A self-driven program may keep its lock beyond the work that it reports.
     const isJudged = run.lock.evidence === 'grants' && !run.begin.staysWhenFree;

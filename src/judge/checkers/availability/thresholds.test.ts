@@ -4,10 +4,10 @@ import { parseThreshold } from '../../../model/threshold.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { Distribution } from './distribution.ts';
-import { ThresholdsCheck } from './thresholds.ts';
+import { thresholdsCheck } from './thresholds.ts';
 
 const check = (story: HistoryBuilder, ...thresholds: readonly string[]) =>
-  runChecker(ThresholdsCheck, story.finish(), { thresholds });
+  runChecker(thresholdsCheck, story.finish(), { thresholds });
 
 const lost = (values: CheckResult['values']): CheckResult => ({
   name: 'lost-signal',
@@ -128,7 +128,7 @@ describe('thresholds', () => {
 
   it('limits how long a holder was not told that it had lost the lock: never is more than any limit', () => {
     const limited = (values: CheckResult['values']) =>
-      runChecker(ThresholdsCheck, late().finish(), { thresholds: ['lost.max < 1 s'] }, [
+      runChecker(thresholdsCheck, late().finish(), { thresholds: ['lost.max < 1 s'] }, [
         lost(values),
       ]).verdict;
     expect(

@@ -19,7 +19,7 @@ import {
   type Finding,
   figureIn,
 } from '../../../model/verdict.ts';
-import type { Checker, Handlers } from '../checker.ts';
+import type { Checker } from '../checker.ts';
 import { Distribution } from './distribution.ts';
 
 /** The check and the figure that measure each metric. */
@@ -39,79 +39,46 @@ const FIGURES: Readonly<Record<Metric, Figure>> = {
 
 type Measured = Pick<CheckResult, 'name' | 'values'>;
 
-export class ThresholdsCheck implements Checker {
-  readonly name = 'thresholds';
-  readonly #run: RunState;
-  readonly #thresholds: readonly Threshold[];
-  readonly #waits = new Distribution();
-  readonly #waitsByContender = new Map<string, Distribution>();
-  #attempts = 0;
-  #grants = 0;
-  #firstGrantAt: Nanos | undefined;
-  #lastAnswerAt: Nanos = 0;
-
-  constructor(run: RunState) {
-    this.#run = run;
-    this.#thresholds = run.begin.thresholds.map(parseThreshold);
+/** One wait may span many refused acquires, also of several keys. */
+const measureWaits = (run: RunState, lastAt: Nanos) => {
+  const waits = new Distribution();
+  const byContender = new Map<string, Distribution>();
+  const diedAt = ({ process, from }: Turn): Nanos =>
+    run.turns.firstDeathAfter(process, from)?.at ?? NEVER;
+  const isBreak = (last: Turn, next: Turn): boolean =>
+    last.withdrewAt !== undefined || diedAt(last) < next.from;
+  for (const { from, lastTurn } of waitsIn(run, isBreak)) {
+    const grantedAt = successOf(lastTurn);
+    const to = grantedAt ?? lastTurn.withdrewAt ?? lastAt;
+    // A death ends a wait at an unknown time.
+    if (!reportsItsAttempt(lastTurn) || diedAt(lastTurn) <= to) continue;
+    const own = byContender.getOrInsertComputed(lastTurn.asker, () => new Distribution());
+    // A wait without a grant was broken off, so its length is added as a lower bound.
+    for (const each of [own, waits]) each.add(nanosToMillis(to - from), grantedAt !== undefined);
   }
+  return { waits, byContender };
+};
 
-  readonly on: Handlers = {
-    'ok acquire': ({ at }) => {
-      this.#grants += 1;
-      this.#firstGrantAt ??= at;
-      this.#answered(at);
-    },
-    'fail acquire': ({ at }) => this.#answered(at),
-    'info acquire': ({ at }) => this.#answered(at),
-  };
+/** Grants per second from the first grant, which does not count, to the last answer. */
+const rateOf = ({ grants: { all, acquires } }: RunState): number | null => {
+  const [first] = all;
+  if (!first) return acquires.length === 0 ? null : 0;
+  const length = (acquires.at(-1)?.outcome.at ?? 0) - first.okAt;
+  return length > 0 ? (all.length - 1) / (length / 1e9) : null;
+};
 
-  #answered(at: Nanos): void {
-    this.#attempts += 1;
-    this.#lastAnswerAt = at;
-  }
-
-  /** One wait may span many refused acquires, also of several keys. */
-  #measureWaits(lastAt: Nanos): void {
-    const { turns } = this.#run;
-    const diedAt = ({ process, from }: Turn): Nanos =>
-      turns.firstDeathAfter(process, from)?.at ?? NEVER;
-    const isBreak = (last: Turn, next: Turn): boolean =>
-      last.withdrewAt !== undefined || diedAt(last) < next.from;
-    for (const { from, lastTurn } of waitsIn(this.#run, isBreak)) {
-      const grantedAt = successOf(lastTurn);
-      const to = grantedAt ?? lastTurn.withdrewAt ?? lastAt;
-      // A death ends a wait at an unknown time.
-      if (!reportsItsAttempt(lastTurn) || diedAt(lastTurn) <= to) continue;
-      const own = this.#waitsByContender.getOrInsertComputed(
-        lastTurn.asker,
-        () => new Distribution(),
-      );
-      // A wait without a grant was broken off, so its length is added as a lower bound.
-      for (const waits of [own, this.#waits]) {
-        waits.add(nanosToMillis(to - from), grantedAt !== undefined);
-      }
-    }
-  }
-
-  /**
-   * Grants per second from the first grant to the last answer. The first grant itself does not
-   * count.
-   */
-  #rate(): number | null {
-    if (this.#grants === 0) return this.#attempts === 0 ? null : 0;
-    const length = this.#lastAnswerAt - (this.#firstGrantAt ?? this.#lastAnswerAt);
-    return length > 0 ? (this.#grants - 1) / (length / 1e9) : null;
-  }
-
-  conclude(lastAt: Nanos, before: readonly Measured[]) {
-    this.#measureWaits(lastAt);
+export const thresholdsCheck = (run: RunState): Checker => ({
+  name: 'thresholds',
+  conclude(lastAt, before) {
+    const { waits, byContender } = measureWaits(run, lastAt);
+    const { acquires, all: grants } = run.grants;
     const figures = {
-      ...figuresOf(this.#waits),
-      successPercent: this.#attempts === 0 ? null : (100 * this.#grants) / this.#attempts,
-      grantsPerSecond: this.#rate(),
+      ...figuresOf(waits),
+      successPercent: acquires.length === 0 ? null : (100 * grants.length) / acquires.length,
+      grantsPerSecond: rateOf(run),
     };
-    const measured: readonly Measured[] = [...before, { name: this.name, values: figures }];
-    const limits = this.#thresholds.map((threshold) => ({
+    const measured: readonly Measured[] = [...before, { name: 'thresholds', values: figures }];
+    const limits = run.begin.thresholds.map(parseThreshold).map((threshold) => ({
       threshold,
       value: measuredBy(threshold.metric, measured),
     }));
@@ -125,7 +92,7 @@ export class ThresholdsCheck implements Checker {
     const verdict: CheckVerdict = missed > 0 ? 'fail' : unlessMissed;
     const { p50Millis: p50, p99Millis: p99 } = values;
     return {
-      name: this.name,
+      name: 'thresholds',
       verdict,
       measured: {
         what:
@@ -136,15 +103,12 @@ export class ThresholdsCheck implements Checker {
       },
       values,
       by: Object.fromEntries(
-        [...this.#waitsByContender].map(([contender, waits]) => [
-          contender,
-          rounded(figuresOf(waits)),
-        ]),
+        [...byContender].map(([contender, own]) => [contender, rounded(figuresOf(own))]),
       ),
       findings,
-    } as const;
-  }
-}
+    };
+  },
+});
 
 const limitsInWords = ({
   limits,

@@ -36,7 +36,6 @@ const unprovedStartsIn = (run: RunState, before: readonly CheckResult[]): string
 
 export const coverageCheck = (run: RunState): Checker => ({
   name: 'coverage',
-  on: {},
   conclude(_, before) {
     const {
       faults,

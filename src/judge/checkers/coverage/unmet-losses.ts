@@ -18,7 +18,7 @@ import { list, span } from '../../../model/phrases.ts';
 import { millisToNanos } from '../../../model/time.ts';
 import { ROUND_TRIP, SERVER_DELAY, TIME_TO_LEAVE } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
-import { MOST_FINDINGS } from '../first-findings.ts';
+import { MOST_FINDINGS } from '../checker.ts';
 import { hasCountingOverlap, isOverlap, type LossFinding } from '../hold-findings.ts';
 import { pauseBehindOverrun } from '../overlap/service-overlaps.ts';
 

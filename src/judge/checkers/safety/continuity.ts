@@ -14,7 +14,7 @@ import { hasOneHolder } from '../../../model/contract.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker } from '../checker.ts';
-import { MOST_FINDINGS } from '../first-findings.ts';
+import { MOST_FINDINGS } from '../checker.ts';
 
 /** Why a lease had ended before its extension was sent. */
 interface Interruption extends Moment {
@@ -91,7 +91,6 @@ const bridgesOf = (grant: Grant, index: number, run: RunState): Finding[] => {
 
 export const continuityCheck = (run: RunState): Checker => ({
   name: 'continuity',
-  on: {},
   conclude() {
     const { all } = run.grants;
     const extensions = all.reduce((sum, { confirmations }) => sum + confirmations.length, 0);

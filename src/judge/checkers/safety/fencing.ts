@@ -9,7 +9,7 @@ import { NEVER } from '../../../history/time-span.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker } from '../checker.ts';
-import { MOST_FINDINGS } from '../first-findings.ts';
+import { MOST_FINDINGS } from '../checker.ts';
 
 interface WrongToken {
   readonly earlier: Grant;
@@ -62,7 +62,6 @@ const mayHaveCaused = ({ earlier, later }: WrongToken, overlap: Finding): boolea
 
 export const fencingCheck = ({ grants, begin: { fenced } }: RunState): Checker => ({
   name: 'fencing',
-  on: {},
   conclude(_, before) {
     const withToken = grants.all.filter(({ fencing }) => fencing !== undefined);
     const given = withToken.length;

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
 import { millisToNanos } from '../../../model/time.ts';
 import { runChecker } from '../run-checker.fixture.ts';
-import { GrantCheck } from './grant.ts';
+import { grantCheck } from './grant.ts';
 
-const check = (story: HistoryBuilder) => runChecker(GrantCheck, story.finish(), { ttl: 1_000 });
+const check = (story: HistoryBuilder) => runChecker(grantCheck, story.finish(), { ttl: 1_000 });
 
 describe('grant', () => {
   it('passes with the least time left, the lock’s own claim included', () => {
@@ -21,7 +21,7 @@ describe('grant', () => {
       measured: { value: 'not known' },
     });
     expect(
-      runChecker(GrantCheck, new HistoryBuilder({ ttl: null }).turn('c1').finish(), {}).verdict,
+      runChecker(grantCheck, new HistoryBuilder({ ttl: null }).turn('c1').finish(), {}).verdict,
     ).toBe('info');
   });
 

@@ -14,12 +14,12 @@ import {
 import { entriesSetByAcquire } from '../../../history/granted-entries.ts';
 import { lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type Millis, millisToNanos, nanosToMillis } from '../../../model/time.ts';
 import { SHORTEST_GAP } from '../../../model/tolerances.ts';
-import type { CheckVerdict } from '../../../model/verdict.ts';
-import type { Checker, Handlers } from '../checker.ts';
-import { FirstFindings } from '../first-findings.ts';
+import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
+import { type Checker, MOST_FINDINGS } from '../checker.ts';
 
 const timeLeft = ({ at, leaseEnd }: GrantDecision): Millis => nanosToMillis(leaseEnd - at);
 
@@ -39,126 +39,92 @@ const expiredVotesOf = (grant: Grant, run: RunState): GrantDecision | undefined 
   return loss?.how === 'expired' && loss.at < at ? { at, leaseEnd: loss.at } : undefined;
 };
 
-export class GrantCheck implements Checker {
-  readonly name = 'grant';
-  readonly #run: RunState;
-  readonly #ttl: Millis | undefined;
-  readonly #findings = new FirstFindings();
-  readonly #grants: readonly Grant[];
-  #expiredCount = 0;
-  #overstatedCount = 0;
-  #longestOverstatement: Millis = 0;
-  /** Grants for which a pause of the process hides whether any time was left. */
-  #undeterminedCount = 0;
-  #minTimeLeft = Number.POSITIVE_INFINITY;
-  /** The least time left at an `exit`; negative if a holder left after the end of its lease. */
-  #minTimeLeftAtExit = Number.POSITIVE_INFINITY;
+/**
+ * The time that the lease had left when the lock accepted the grant. If its process was paused
+ * during the acquire, that may have been before or after the pause. It is undefined if the lease was
+ * over only afterwards.
+ */
+const leaseLeftAt = (grant: Grant, run: RunState): Millis | undefined => {
+  const expired = expiredVotesOf(grant, run);
+  const left = timeLeft(expired ?? decisionOf(grant, 'latest'));
+  return !expired && left <= 0 && timeLeft(decisionOf(grant, 'earliest')) > 0 ? undefined : left;
+};
 
-  constructor(run: RunState) {
-    this.#run = run;
-    this.#grants = run.grants.all;
-    this.#ttl = run.begin.ttl;
-  }
+/** By how much the lease that the lock claims (`until`) is longer than its ttl; 0 if it is not. */
+const overstatementOf = (grant: Grant, ttl: Millis): Millis => {
+  const { until, start, startReported, pausedInAcquire } = grant;
+  const excess = until === undefined ? 0 : nanosToMillis(until - (start + millisToNanos(ttl)));
+  // If the lock does not report its `start`, the time at which the test called the lock is used
+  // instead. The attempt may have begun later, after a recorded pause or one too short to be
+  // recorded (`SHORTEST_GAP`).
+  const tolerance = pausedInAcquire ? NEVER : nanosToMillis(SHORTEST_GAP);
+  return excess > (startReported ? 0 : tolerance) ? excess : 0;
+};
 
-  readonly on: Handlers = {
-    closed: ({ end, endAt, grant }) => {
-      if (end === 'exit' && grant) {
-        this.#minTimeLeftAtExit = Math.min(
-          this.#minTimeLeftAtExit,
-          nanosToMillis(grant.leaseEnd - endAt),
-        );
-      }
-    },
-  };
+const findingAbout = (grant: Grant, text: string): Finding => ({
+  check: 'grant',
+  text,
+  key: grant.key,
+  contenders: [grant.contender],
+  from: grant.invokedAt,
+  to: grant.okAt,
+  lines: [grant.invokeLine, grant.okLine],
+  counts: true,
+});
 
-  #judge(grant: Grant): void {
-    if (this.#ttl === undefined) return;
-    // If the process was paused during its acquire, it is unknown whether the lock accepted the
-    // grant before or after that pause. If the lease was over at the latest possible time but not
-    // at the earliest, the grant cannot be judged.
-    const expired = expiredVotesOf(grant, this.#run);
-    const leaseLeft = timeLeft(expired ?? decisionOf(grant, 'latest'));
-    if (!expired && leaseLeft <= 0 && timeLeft(decisionOf(grant, 'earliest')) > 0) {
-      this.#undeterminedCount += 1;
-      return;
-    }
-    this.#minTimeLeft = Math.min(this.#minTimeLeft, leaseLeft);
-    if (leaseLeft <= 0) {
-      this.#expiredCount += 1;
-      this.#addFinding(
-        grant,
-        `${grant.contender} was granted ${grant.key} when its lease had been over for ${duration(-leaseLeft)}.`,
-      );
-    }
-    // `until` is the end of the lease as the lock claims it, and `start` is when its attempt began.
-    const excess =
-      grant.until === undefined
-        ? 0
-        : nanosToMillis(grant.until - (grant.start + millisToNanos(this.#ttl)));
-    // If the lock does not report its `start`, the time at which the test called the lock is used
-    // instead. The attempt may have begun later, after a recorded pause or one too short to be
-    // recorded (`SHORTEST_GAP`).
-    const tolerance = grant.pausedInAcquire
-      ? Number.POSITIVE_INFINITY
-      : nanosToMillis(SHORTEST_GAP);
-    if (excess <= (grant.startReported ? 0 : tolerance)) return;
-    this.#overstatedCount += 1;
-    this.#longestOverstatement = Math.max(this.#longestOverstatement, excess);
-    this.#addFinding(
-      grant,
-      `The lock reported to ${grant.contender} a lease of ${grant.key} that is ${duration(excess)} longer than its ttl.`,
-    );
-  }
+const leastOf = (times: readonly Millis[]): Millis =>
+  times.reduce((least, time) => Math.min(least, time), NEVER);
 
-  #addFinding(grant: Grant, text: string): void {
-    this.#findings.add({
-      check: this.name,
-      text,
-      key: grant.key,
-      contenders: [grant.contender],
-      from: grant.invokedAt,
-      to: grant.okAt,
-      lines: [grant.invokeLine, grant.okLine],
-      counts: true,
-    });
-  }
+const roundedOrNull = (time: Millis): Millis | null =>
+  Number.isFinite(time) ? Math.round(time) : null;
 
-  #measured(): { readonly what: string; readonly value: string } {
-    const total = this.#grants.length;
-    if (this.#expiredCount === 0 && this.#overstatedCount > 0) {
-      return {
-        what: `${this.#overstatedCount} of ${total} claimed for too long`,
-        value: `by up to ${duration(this.#longestOverstatement)}`,
-      };
-    }
-    const what =
-      this.#expiredCount > 0
-        ? `${this.#expiredCount} of ${total} granted with no time left`
-        : 'least time left at a grant';
-    if (!Number.isFinite(this.#minTimeLeft)) return { what, value: 'not known' };
-    return { what, value: this.#minTimeLeft > 0 ? duration(this.#minTimeLeft) : 'none' };
-  }
-
+export const grantCheck = (run: RunState): Checker => ({
+  name: 'grant',
   conclude() {
-    for (const grant of this.#grants) this.#judge(grant);
-    const isTimeLeftKnown = Number.isFinite(this.#minTimeLeft);
-    const bad = this.#expiredCount + this.#overstatedCount;
-    const unlessFailed: CheckVerdict = isTimeLeftKnown ? 'pass' : 'info';
-    const verdict: CheckVerdict = bad > 0 ? 'fail' : unlessFailed;
+    const { all } = run.grants;
+    const { ttl } = run.begin;
+    const judged = all.flatMap((grant) => {
+      const left = ttl === undefined ? undefined : leaseLeftAt(grant, run);
+      return left === undefined ? [] : { grant, left, excess: overstatementOf(grant, ttl ?? 0) };
+    });
+    const findings = judged.flatMap(({ grant, left, excess }) =>
+      [
+        left <= 0 &&
+          `${grant.contender} was granted ${grant.key} when its lease had been over for ${duration(-left)}.`,
+        excess > 0 &&
+          `The lock reported to ${grant.contender} a lease of ${grant.key} that is ${duration(excess)} longer than its ttl.`,
+      ].flatMap((text) => (text ? findingAbout(grant, text) : [])),
+    );
+    const expired = judged.filter(({ left }) => left <= 0).length;
+    const overstated = findings.length - expired;
+    const leastLeft = leastOf(judged.map(({ left }) => left));
+    const leftAtExits = run.holds.all.flatMap(({ end, endAt, grant }) =>
+      end === 'exit' && grant ? nanosToMillis(grant.leaseEnd - endAt) : [],
+    );
+    const measuredOfGood = {
+      what: 'least time left at a grant',
+      value: leastLeft < NEVER ? duration(leastLeft) : 'not known',
+    };
+    const measuredOfBad =
+      expired > 0
+        ? { what: `${expired} of ${all.length} granted with no time left`, value: 'none' }
+        : {
+            what: `${overstated} of ${all.length} claimed for too long`,
+            value: `by up to ${duration(-leastOf(judged.map(({ excess }) => -excess)))}`,
+          };
+    const unlessFailed: CheckVerdict = leastLeft < NEVER ? 'pass' : 'info';
     return {
-      name: this.name,
-      verdict,
-      measured: this.#measured(),
+      name: 'grant',
+      verdict: findings.length > 0 ? 'fail' : unlessFailed,
+      measured: findings.length > 0 ? measuredOfBad : measuredOfGood,
       values: {
-        grants: this.#grants.length,
-        bad,
-        undetermined: this.#undeterminedCount,
-        leastLeftMillis: isTimeLeftKnown ? Math.round(this.#minTimeLeft) : null,
-        leastLeftAtExitMillis: Number.isFinite(this.#minTimeLeftAtExit)
-          ? Math.round(this.#minTimeLeftAtExit)
-          : null,
+        grants: all.length,
+        bad: findings.length,
+        undetermined: ttl === undefined ? 0 : all.length - judged.length,
+        leastLeftMillis: roundedOrNull(leastLeft),
+        leastLeftAtExitMillis: roundedOrNull(leastOf(leftAtExits)),
       },
-      findings: this.#findings.all,
-    } as const;
-  }
-}
+      findings: findings.slice(0, MOST_FINDINGS),
+    };
+  },
+});

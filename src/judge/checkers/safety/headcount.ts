@@ -11,7 +11,7 @@ import { holderIncarnation } from '../../../model/incarnation.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker } from '../checker.ts';
-import { MOST_FINDINGS } from '../first-findings.ts';
+import { MOST_FINDINGS } from '../checker.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 
 /**
@@ -32,7 +32,6 @@ const countsIn = ({ grants, holds }: RunState) =>
 
 export const headcountCheck = (run: RunState, permits: number): Checker => ({
   name: 'ledger',
-  on: {},
   conclude(_, before) {
     const reads = run.grants.reads.length;
     // A crowd counts only if the check `mutual-exclusion` has proved an overlap.

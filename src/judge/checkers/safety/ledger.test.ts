@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
 import type { Begin } from '../../../model/event.ts';
 import { runChecker } from '../run-checker.fixture.ts';
-import { LedgerCheck } from './ledger.ts';
+import { ledgerCheck } from './ledger.ts';
 
 const check = (story: HistoryBuilder, begin: Partial<Begin> = {}) =>
-  runChecker(LedgerCheck, story.finish(), begin);
+  runChecker(ledgerCheck, story.finish(), begin);
 
 /** One turn that reads, writes, and leaves. */
 const update = (

@@ -23,7 +23,7 @@ import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
-import { MOST_FINDINGS } from '../first-findings.ts';
+import { MOST_FINDINGS } from '../checker.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import {
   caughtUpPeriodsOf,
@@ -44,7 +44,7 @@ export class OncePer implements Checker {
   readonly #run: RunState;
   readonly #periods: RunPeriods;
   /** All holds in the order in which they began. The list is short, so it is simply searched. */
-  readonly #holds: Hold[] = [];
+  readonly #holds: readonly Hold[];
   /**
    * For each `enter` line that the test read late: the earliest time at which that job can have
    * begun.
@@ -56,12 +56,10 @@ export class OncePer implements Checker {
   constructor(run: RunState, periods: RunPeriods) {
     this.#run = run;
     this.#periods = periods;
+    this.#holds = run.holds.all;
   }
 
   readonly on: Handlers = {
-    opened: (hold) => {
-      this.#holds.push(hold);
-    },
     enter: ({ since }, line) => {
       if (since !== undefined) this.#enteredSince.set(line, since);
     },

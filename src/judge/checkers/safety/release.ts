@@ -10,7 +10,6 @@ import type { Checker } from '../checker.ts';
 
 export const releaseCheck = (run: RunState): Checker => ({
   name: 'release',
-  on: {},
   conclude() {
     const { grants, entries, lock, thefts } = run;
     const releases = grants.all.filter((grant) => grant.releaseConfirmedAt < NEVER).length;

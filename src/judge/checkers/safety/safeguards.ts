@@ -79,7 +79,6 @@ const reusedToken = (run: RunState): Finding[] => {
  */
 export const callTokensCheck = (run: RunState): Checker => ({
   name: 'fencing',
-  on: {},
   conclude() {
     const tokenCount = run.work.attempts.filter(({ fencing }) => fencing !== undefined).length;
     const findings = reusedToken(run);

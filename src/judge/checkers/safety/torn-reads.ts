@@ -6,7 +6,7 @@
 import type { RunState } from '../../../history/run-state.ts';
 import { holderIncarnation, incarnationOf } from '../../../model/incarnation.ts';
 import type { Finding } from '../../../model/verdict.ts';
-import { MOST_FINDINGS } from '../first-findings.ts';
+import { MOST_FINDINGS } from '../checker.ts';
 
 export const tornReadsIn = ({ grants, holds }: RunState): Finding[] => {
   const readsByHold = Map.groupBy(grants.reads, ({ outcome, line }) =>

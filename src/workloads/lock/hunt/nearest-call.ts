@@ -33,11 +33,14 @@ export const nearerOf = (first: NearestCall, second: NearestCall): NearestCall =
 const CONFIRMATION_DELAY: Millis = 100;
 
 /** Undefined for an orderly handover, in which the first holder's release was confirmed in time. */
-const timeApart = ([first, second]: readonly [Hold, Hold]): Millis | undefined =>
+const timeApart = ({ contender, grant, end, endAt, endLine, next }: Hold): Millis | undefined => {
+  if (!grant || end !== 'exit' || !next || next.enterLine < endLine) return undefined;
   // `releaseConfirmedAt` is Infinity if no release succeeded.
-  first.grant && nanosToMillis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION_DELAY
-    ? nanosToMillis(second.enterAt - first.endAt)
-    : undefined;
+  const isOrderly = nanosToMillis(grant.releaseConfirmedAt - next.enterAt) <= CONFIRMATION_DELAY;
+  return isOrderly || next.contender === contender
+    ? undefined
+    : nanosToMillis(next.enterAt - endAt);
+};
 
 /**
  * How many servers had the holder's key in one reading. Undefined if all or none had it, or if the
@@ -60,21 +63,14 @@ const serversWithKey = (
 export const nearestCallIn = async (history: HistorySource): Promise<NearestCall> => {
   let run = new RunState();
   let servers: number | undefined;
-  const lastHolds = new Map<string, Hold>();
-  const handovers: (readonly [Hold, Hold])[] = [];
   await new HistoryReader(history).read((event, line) => {
     if (event.type === 'begin') run = new RunState(event);
-    const { opened, closed = [] } = run.observe(event, line) ?? {};
-    for (const hold of closed) lastHolds.set(hold.key, hold);
-    const previousHold = opened && lastHolds.get(opened.key);
-    if (opened && previousHold?.end === 'exit' && previousHold.contender !== opened.contender) {
-      handovers.push([previousHold, opened]);
-    }
+    run.observe(event, line);
     if (event.type === 'observed') {
       for (const hold of run.holds.open(event.key)) {
         servers = smallerOf(servers, serversWithKey(hold, event));
       }
     }
   });
-  return { apart: handovers.map(timeApart).reduce(smallerOf, undefined), servers };
+  return { apart: run.holds.all.map(timeApart).reduce(smallerOf, undefined), servers };
 };
