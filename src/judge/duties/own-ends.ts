@@ -10,6 +10,7 @@
 import type { RunState } from '../../history/run-state.ts';
 import type { Moment } from '../../history/time-span.ts';
 import type { ProofLine } from '../../model/duty.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -85,12 +86,18 @@ export class OwnEnds {
   #ended(end: End): Finding | undefined {
     const { instance, at, how } = end;
     const { begin, faults } = this.#run;
-    const standby = this.#findingOfStandby(end, this.#lastEndAt.get(instance) ?? 0);
+    const since = this.#lastEndAt.get(instance) ?? 0;
+    const standby = this.#findingOfStandby(end, since);
     this.#lastEndAt.set(instance, at);
     this.#firstStandby ??= standby;
     // judge/recovery reports the crashes that follow a failover.
     const isOfFailover = begin.failover !== undefined && faults.all.length > 0;
-    if (standby || isOfFailover || faults.shutdownOf(instance, at)) return undefined;
+    // An end may be reported only when the program is needed again, long after its SIGTERM.
+    const wasTerminated = faults.all.some(
+      ({ kind, targets, injectAt }) =>
+        effectsOf(kind).terminates && targets.includes(instance) && injectAt > since,
+    );
+    if (standby || isOfFailover || wasTerminated) return undefined;
     return { ...findingOf(end), text: `${instance} ended by itself: ${how}.`, caveat: RESTARTED };
   }
 
