@@ -2,7 +2,7 @@
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 
-const TYPES = ['milestone', 'gate', 'kept', 'overtime'] as const;
+const TYPES = ['milestone', 'gate', 'kept', 'overtime', 'fault', 'clock'] as const;
 
 type ControlType = (typeof TYPES)[number];
 

@@ -47,11 +47,11 @@ import { WholeRunReader } from './recovery/whole-run.ts';
 import { withLockAndJobs } from './recovery/with-lock-and-jobs.ts';
 import { BlindSpot } from './verdict/blind-spot.ts';
 import { decisiveOverlap } from './verdict/decisive-overlap.ts';
-import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
+import { inconclusiveReasonsOf } from './verdict/inconclusive-reasons.ts';
 import { type Judgement, judge } from './verdict/judge.ts';
 import { mistakesAmong } from './verdict/mistakes.ts';
 import { withOnset } from './verdict/onset.ts';
-import { RedlockNodes } from './verdict/redlock-nodes.ts';
+import { redlockNodesOf } from './verdict/redlock-nodes.ts';
 import { withoutRefutableFindings } from './verdict/refutable-findings.ts';
 
 export interface Judged
@@ -88,12 +88,10 @@ const observersOf = (begin: Begin | undefined) => {
   const run = new RunState(begin);
   const dispatcher = new EventDispatcher(run);
   const facts = new Facts(run);
-  const inconclusiveReasons = new InconclusiveReasons(run);
   const blindSpot = new BlindSpot(run);
   const evidence = new Evidence(run);
-  const redlockNodes = new RedlockNodes(run);
   const ownEnds = new OwnEnds(run);
-  for (const { on } of [ownEnds, redlockNodes, blindSpot, evidence, inconclusiveReasons]) {
+  for (const { on } of [ownEnds, blindSpot, evidence]) {
     dispatcher.add(on);
   }
   const checkers = begin
@@ -103,10 +101,8 @@ const observersOf = (begin: Begin | undefined) => {
     dispatcher,
     checkers,
     facts,
-    inconclusiveReasons,
     blindSpot,
     evidence,
-    redlockNodes,
     ownEnds,
   };
 };
@@ -144,7 +140,7 @@ export const checkHistory = async (
     if (event.type === 'reply') observers.evidence.on.reply?.(event, line);
     if (event.type === 'printed') observers.evidence.on.printed?.(event, line);
   });
-  const { dispatcher, checkers, facts, inconclusiveReasons, blindSpot, evidence } = observers;
+  const { dispatcher, checkers, facts, blindSpot, evidence } = observers;
   dispatcher.end();
   // A breach may be proved by the absence of a line, such as a release that never came. So breaches
   // are sought only if the file is undamaged, or merely ends early (`no-end`) or in the middle of a
@@ -155,7 +151,7 @@ export const checkHistory = async (
   );
   const rawResults: CheckResult[] = [];
   for (const checker of checkers) rawResults.push(checker.conclude(dispatcher.lastAt, rawResults));
-  const reasons = inconclusiveReasons.conclude();
+  const reasons = inconclusiveReasonsOf(facts.run);
   const recovery = recoveryIn(facts.run, reasons, isWhole);
   // A checker knows nothing of missing lines, duties or causes. They are added here, and the
   // results are final from then on.
@@ -224,7 +220,7 @@ export const checkHistory = async (
     ],
   };
   return {
-    ...observers.redlockNodes.conclude(),
+    ...redlockNodesOf(facts.run),
     ...seenAtEndOf(facts.run, endAt, reader.damage),
     ...(begin && { begin, subject: subjectOfHistory(facts.run.subject, profile) }),
     ...withLockAndJobs(result, isWhole ? wholeRun?.conclude() : undefined, publish),

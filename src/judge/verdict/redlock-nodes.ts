@@ -4,7 +4,6 @@
  */
 import type { RunState } from '../../history/run-state.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import type { Handlers } from '../checkers/checker.ts';
 
 /**
  * The Lua scripts of the libraries that implement only Redlock, by the start of their SHA-1. A
@@ -25,31 +24,18 @@ const SHAPES = new Set(
 /** In any other topology, a key is on one primary at a time, however many servers there are. */
 const WITH_INDEPENDENT_NODES = ['independent', 'other'];
 
-export class RedlockNodes {
-  readonly #run: RunState;
-  readonly #nodesWithScripts = new Set<string>();
-
-  constructor(run: RunState) {
-    this.#run = run;
+/** Empty if the run has shown no Redlock. */
+export const redlockNodesOf = (run: RunState): Pick<RunResult, 'redlockNodes'> => {
+  const { begin, subject, traffic } = run;
+  // The preflight has seen such a lock use all its nodes, of which a fault may hide some here.
+  if (begin.topology === 'independent' && subject.kind === 'lock') {
+    return { redlockNodes: begin.nodes.length };
   }
-
-  readonly on: Handlers = {
-    request: ({ shape, node }) => {
-      if (SHAPES.has(shape)) this.#nodesWithScripts.add(node);
-    },
-  };
-
-  /** Empty if the run has shown no Redlock. */
-  conclude(): Pick<RunResult, 'redlockNodes'> {
-    const { begin, subject } = this.#run;
-    // The preflight has seen such a lock use all its nodes, of which a fault may hide some here.
-    if (begin.topology === 'independent' && subject.kind === 'lock') {
-      return { redlockNodes: begin.nodes.length };
-    }
-    const { size } = this.#nodesWithScripts;
-    if (size === 0) return {};
-    const isReplicaPromoted = begin.failingTopology === 'managed';
-    const areIndependent = WITH_INDEPENDENT_NODES.includes(begin.topology) && !isReplicaPromoted;
-    return { redlockNodes: areIndependent ? size : 1 };
-  }
-}
+  const { size } = new Set(
+    traffic.all.flatMap(({ shape, node }) => (SHAPES.has(shape) ? node : [])),
+  );
+  if (size === 0) return {};
+  const isReplicaPromoted = begin.failingTopology === 'managed';
+  const areIndependent = WITH_INDEPENDENT_NODES.includes(begin.topology) && !isReplicaPromoted;
+  return { redlockNodes: areIndependent ? size : 1 };
+};

@@ -13,7 +13,7 @@
 import type { Hold } from '../../../history/hold.ts';
 import { type MissedRecovery, missedRecovery, RECOVERY } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { Moment, TimeSpan } from '../../../history/time-span.ts';
+import type { TimeSpan } from '../../../history/time-span.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { duration, list, plural, span } from '../../../model/phrases.ts';
@@ -78,8 +78,6 @@ export class Liveness implements Checker {
   readonly #blockingKeys: BlockingKeys;
   readonly #silentServers: SilentServers;
   readonly #slowRecovery: SlowRecovery;
-  /** The scenario's waits that timed out. A stall at that time explains them. */
-  readonly #missed: (Moment & { readonly isRecovery: boolean })[] = [];
   readonly #deaths: EventOf<'death'>[] = [];
   /** The time of the last grant or confirmed extension. */
   #workedAt: Nanos = Number.NEGATIVE_INFINITY;
@@ -115,10 +113,13 @@ export class Liveness implements Checker {
         if (event.step === RECOVERY && this.#mayRecoverYet) this.#missedRecovery = undefined;
         const missed = missedRecovery(event);
         if (missed) this.#judgeRecovery(missed, event, line);
-        if (event.what === 'missed')
-          this.#missed.push({ at: event.at, line, isRecovery: !!missed });
       },
     });
+  }
+
+  /** The scenario's waits that timed out. A stall at that time explains them. */
+  get #missed() {
+    return this.#run.controlLines.of('milestone').filter(({ what }) => what === 'missed');
   }
 
   get #hadFaults(): boolean {
@@ -147,7 +148,7 @@ export class Liveness implements Checker {
     this.#isOnlySlow = seen > 0 && keptPace(this.#run.holds.all, from, at);
     const lastGrantLine = this.#run.grants.all.at(-1)?.okLine ?? 0;
     const stepsSinceLastGrant = this.#missed.filter(
-      (step) => !step.isRecovery && step.line > lastGrantLine,
+      (step) => !missedRecovery(step) && step.line > lastGrantLine,
     );
     this.#missedRecovery = {
       check: this.name,
@@ -224,7 +225,7 @@ export class Liveness implements Checker {
     const sentences = [
       `Nobody was granted ${key} for ${span(from, to)}, though ${circumstancesOf(standstill, this.#run)}`,
       deadWaitersInWords(this.#run),
-      missed.some(({ isRecovery }) => !isRecovery) &&
+      missed.some((step) => !missedRecovery(step)) &&
         'Because of that, the scenario could not go on.',
     ];
     const why = this.#silentServers.excuse(from, to);

@@ -18,7 +18,7 @@ import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { SAMPLING_DELAY } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
-import type { Checker, Handlers } from '../checker.ts';
+import type { Checker } from '../checker.ts';
 import { MOST_FINDINGS } from '../checker.ts';
 import { endedWithConnection } from '../coverage/ended-with-connection.ts';
 import type { OverlapFinding } from '../hold-findings.ts';
@@ -60,8 +60,6 @@ export class MutualExclusion implements Checker {
     indeterminate: 0,
   };
   readonly #reported = new Map<string, ReportedOverlaps>();
-  /** When the host's wall clock was seen to have moved, because of a suspend or a step. */
-  readonly #clockMoves: Nanos[] = [];
   #longestNanos: Nanos = 0;
   /** Excused overlaps that leave it open whether the lock is correct. */
   #inconclusiveCount = 0;
@@ -80,8 +78,6 @@ export class MutualExclusion implements Checker {
         (violation) => violation.class === 'overrun',
       );
   }
-
-  readonly on: Handlers = { clock: ({ at }) => this.#clockMoves.push(at) };
 
   /** One pair of the holders is judged for the whole crowd. */
   #judgeCrowd(crowd: Crowd): void {
@@ -170,7 +166,9 @@ export class MutualExclusion implements Checker {
     const askedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos =>
       grant?.askedAt ?? keylessSince ?? enterAt - this.#run.lock.outlivesOwner;
     const since = Math.min(...holds.map(askedAt));
-    return this.#clockMoves.some((at) => at >= since && at - SAMPLING_DELAY <= until);
+    return this.#run.controlLines
+      .of('clock')
+      .some(({ at }) => at >= since && at - SAMPLING_DELAY <= until);
   }
 
   /** The excuse, if a busy machine had made a brief fault long enough to end the lease. */
