@@ -39,8 +39,6 @@ export interface Entry {
   readonly created: Change;
   /** Later changes that left it with its owner. */
   readonly updates: Change[];
-  /** Its owner has replaced its value. */
-  isRewritten?: true;
   /**
    * The change that ended the entry. Absent if it was still there when the watch ended. A write
    * that marks the lock as free counts as `deleted`.
@@ -430,7 +428,6 @@ const closeAllOf = (owner: string | undefined, write: Change, open: OpenEntries)
 };
 
 const update = (entry: Entry, change: Change): void => {
-  if (change.what === 'overwritten' && !change.adds) entry.isRewritten = true;
   entry.updates.push(change);
 };
 

@@ -94,14 +94,9 @@ export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined =>
   };
 };
 
-/**
- * The end of a lease whose holder has given its key a new value; otherwise undefined. The holding
- * process recognises its key by the original value, so after such a rewrite only the watches see
- * the renewals.
- */
-export const rewrittenLeaseEndOf = (hold: Hold, run: KeyRecord): Nanos | undefined => {
+/** The present end of a lease, as the watches show it. Undefined if its key has no expiry. */
+export const watchedLeaseEndOf = (hold: Hold, run: KeyRecord): Nanos | undefined => {
   const openEntries = grantedEntriesOf(hold, run).filter(({ to }) => to === NEVER);
-  if (!openEntries.some(({ isRewritten }) => isRewritten)) return undefined;
   const ends = new Map(openEntries.map((entry) => [entry.node, expiryOf(entry)]));
   // The lease lasts for as long as enough servers have the key. If three are needed, it ends with
   // the third latest expiry.

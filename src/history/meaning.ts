@@ -15,7 +15,7 @@ import type { Entries, Entry } from './entries.ts';
 import { NEVER } from './time-span.ts';
 import type { Timeline } from './timeline.ts';
 import type { Exchange, Meaning, Purpose, Traffic } from './traffic.ts';
-import type { Turn } from './turn.ts';
+import { reportsItsAttempt, type Turn } from './turn.ts';
 import type { Turns } from './turns.ts';
 
 export const isFor = (purpose: Purpose, query: Exchange | undefined): boolean =>
@@ -35,6 +35,8 @@ interface LockQuery {
   readonly key: string;
   /** A process with several threads can be in several phases, and a query does not name its own. */
   readonly phases: ReadonlySet<Phase>;
+  /** Its sender has said that it is releasing the lock, and does nothing else. */
+  readonly isInRelease: boolean;
   /** What it did to an entry of its sender. */
   readonly did: { readonly effect: Effect; readonly entry: Entry } | undefined;
 }
@@ -70,7 +72,9 @@ const lockQueriesIn = (traffic: Traffic, entries: Entries, turns: Turns): LockQu
     const own = named.length > 0 ? named : underWay;
     const key = did?.entry.key ?? own[0]?.key ?? query.keys?.[0];
     const phases = new Set(own.map((turn) => phaseAt(turn, query.at)));
-    return key === undefined ? [] : [{ query, key, phases, did }];
+    const isInRelease =
+      phases.size === 1 && phases.has('releasing') && own.every(reportsItsAttempt);
+    return key === undefined ? [] : [{ query, key, phases, isInRelease, did }];
   });
 };
 
@@ -134,6 +138,8 @@ const purposeOfWrite = (sent: LockQuery, effect: Effect, habits: Habits): Purpos
   // Some locks release by writing, for example by lowering a count.
   if (phases.has('releasing') && (sent.did || effect === 'prolongs'))
     return habits.renews(query.shape) ? 'renew' : 'release';
+  // One script may do everything, and its release may never have worked.
+  if (sent.isInRelease && query.traits.verb === 'script') return 'release';
   return effect === 'sets' ? 'ask' : 'renew';
 };
 

@@ -18,7 +18,7 @@ import { Entries } from './entries.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { TurnFollower } from './follow-turns.ts';
 import { Grants } from './grants.ts';
-import { rewrittenLeaseEndOf } from './held-key.ts';
+import { watchedLeaseEndOf } from './held-key.ts';
 import type { Hold } from './hold.ts';
 import { Holds } from './holds.ts';
 import { inferTurns } from './inferred/infer-turns.ts';
@@ -129,7 +129,8 @@ export class RunState implements RunDescription {
     // `entries` looks up the query behind each change, so `traffic` comes first.
     this.traffic.see(event, line);
     this.entries.see(event, line);
-    if (event.type === 'change' && event.ttl !== undefined) this.#followRenewal(event);
+    if (event.type === 'change' && event.what !== 'created' && event.ttl)
+      this.#followRenewal(event);
     this.#follower.see(event, line);
     if (this.#needsUnwatchedEntries) this.#unwatchedEntries.see(event, line);
     if (this.subject.kind === 'measured-application') this.#followAnswers(event);
@@ -184,12 +185,11 @@ export class RunState implements RunDescription {
     if (this.hasLockInEntries) this.thefts = theftsIn(this);
   }
 
-  /** Extends the lease of a holder that has renewed it by writing a new value to its key. */
+  /** Extends the lease of a holder that has renewed it, whether or not it has reported that. */
   #followRenewal({ key, by, request: queryId, at }: EventOf<'change'>): void {
     for (const hold of this.holds.open(key)) {
       if (!hold.grant || processOf(hold.contender) !== by) continue;
-      // Undefined unless the holder has replaced the value that it was granted.
-      const end = rewrittenLeaseEndOf(hold, this);
+      const end = watchedLeaseEndOf(hold, this);
       if (end !== undefined) {
         this.grants.renewed(hold.grant, {
           sentAt: this.traffic.exchange(queryId)?.at ?? at,

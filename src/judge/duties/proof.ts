@@ -9,6 +9,7 @@ import { isRedis } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange, Purpose } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turn.ts';
+import { namesKey } from '../../model/conversation.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { BREACHES, type BreachName, breachClassOf, checkOf } from '../../model/failures.ts';
 import { processOf } from '../../model/incarnation.ts';
@@ -37,12 +38,15 @@ const PURPOSES_IN_WORDS: Readonly<Record<Purpose, string>> = {
  * What the query is for, followed by its text. The digest of a script tells a reader nothing, so
  * only the `command` with which it changed the key is shown, as in `releases: DEL orders`.
  */
-const queryInWords = ({ text, traits, meaning }: Exchange, command: string | undefined): string => {
+const queryInWords = (query: Exchange, command: string | undefined): string => {
+  const { text, traits, meaning, keys = [] } = query;
   if (!meaning) return scriptInWords(command ? `${text}: ${command}` : text);
   const deed = PURPOSES_IN_WORDS[meaning.purpose];
-  const shown = traits.verb === 'script' ? command : text;
-  if (shown !== undefined) return `${deed}: ${shown}`;
-  return `${deed}${meaning.purpose === 'ask' ? ' for' : ''} ${keyInWords(meaning.key)}`;
+  if (traits.verb !== 'script') return `${deed}: ${text}`;
+  if (command !== undefined) return `${deed}, in a script: ${command}`;
+  // A query that names the wrong key may be the whole bug.
+  const key = namesKey(query, meaning.key) ? meaning.key : (keys[0] ?? meaning.key);
+  return `${deed}${meaning.purpose === 'ask' ? ' for' : ''} ${keyInWords(key)}`;
 };
 
 /**

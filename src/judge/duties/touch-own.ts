@@ -35,6 +35,9 @@ const BREACH_BY_CHANGE = {
 const READER_ADVICE =
   'Let a reader remove only its own entry, and free the lock only when no reader is left. A renewal must prolong every key that counts the reader.';
 
+const SAME_VALUE =
+  'Both holders have stored the same value, so no check can tell them apart. Store a token that is unique to each attempt, and compare it in the same step that releases or renews the key.';
+
 /** The advice for a lock whose acquire has written over a lock that was held. */
 const adviceOnAcquire = ({ key }: Entry, { begin }: RunState): string => {
   const means = isRedis(begin) ? 'SET … NX PX, or a script' : 'a conditional request';
@@ -101,6 +104,7 @@ const accuse = (
   const specificAdvice = (): string | undefined => {
     if (sharesSession(culprit, entry, change.at, run)) return OWN_IDENTITY;
     if (what !== 'deleted' && isFor('ask', exchange)) return adviceOnAcquire(entry, run);
+    if (victim.grant?.token && victim.grant.token === turn?.grant?.token) return SAME_VALUE;
     const areBothReaders = victim.shared && turn?.shared;
     return areBothReaders ? READER_ADVICE : undefined;
   };

@@ -94,7 +94,8 @@ export const lockCoverage: CoverageRule = (run, before) => {
   return {
     faults,
     measured: measuredOf(faults, counts, run),
-    values: { ...counts, lostUnmet: losses.length },
+    // A holder that was stopped early has spent no time without its lock.
+    values: { ...counts, lostUnmet: losses.filter(({ from, to }) => from !== to).length },
     gaps: [
       ...losses,
       ...spoiledRenewalsIn(run),

@@ -116,7 +116,7 @@ const unfitLeaseOf = (hold: Hold, run: RunState): Finding | undefined => {
   const wasStoppedEarly = longWork && hold.lossReported && !isExact && leaseEnd - endAt > tolerance;
   if (!wasStoppedEarly || earlyLossOf(hold, run)) return undefined;
   const text = `${contender} had to stop its work after ${span(enterAt, endAt)}: its lock said that it had lost ${key}, and still had it. So no work outlasted a lease. Check how the lock renews its lease.`;
-  return { ...lossFinding(hold, { at: enterAt }, text), to: endAt };
+  return { ...lossFinding(hold, { at: enterAt }, text), from: endAt, to: endAt };
 };
 
 /** The unmet losses of a lock whose grants are recorded. */

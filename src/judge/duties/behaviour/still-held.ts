@@ -10,6 +10,7 @@ import { NEVER } from '../../../history/time-span.ts';
 import { reportsItsAttempt, wasHeld } from '../../../history/turn.ts';
 import type { Wait } from '../../../history/waits.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
+import { namesKey } from '../../../model/conversation.ts';
 import { span } from '../../../model/phrases.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../../../model/tolerances.ts';
@@ -39,11 +40,16 @@ const refusedReleases = (run: RunState): Accusation | undefined => {
   const second = refusals.find(({ turn }) => turn !== first?.turn);
   if (!first || !second) return undefined;
   const { turn, release, entry, to } = first;
+  const [otherKey] = namesKey(release, entry.key) ? [] : (release.keys ?? []);
+  const mistake = otherKey
+    ? `${turn.asker} took ${entry.key}, but its release named ${otherKey}`
+    : `The server refused the release of ${turn.asker}, although the key was its own`;
   return {
     name: 'residue:still-held',
     contenders: [turn.asker],
     key: turn.key,
-    text: `The server refused the release of ${turn.asker}, although the key was its own. The key stayed for ${span(release.at, to)} more. That happened twice, without a fault.`,
+    text: `${mistake}. The key stayed for ${span(release.at, to)} more. That happened twice, without a fault.`,
+    advice: otherKey && 'Release the same key that the acquire has set.',
     proof: [
       changeLine(entry.created),
       ...endLine(turn),
