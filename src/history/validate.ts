@@ -36,7 +36,6 @@ import { CONTROL_RESULTS } from '../model/recovery.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
 import { FAILING_TOPOLOGIES, PRODUCTS } from '../model/topology.ts';
-import { ROUNDS } from '../model/trial.ts';
 import { WITNESS_NAMES } from '../model/witness.ts';
 import { UNCOUNTED_REASONS } from '../model/work-count.ts';
 
@@ -263,7 +262,6 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   milestone: fields({
     step: text,
     what: oneOf(...MILESTONES),
-    round: optional(oneOf(...ROUNDS)),
     replaces: optional(text),
     node: optional(text),
     detail: text,

@@ -25,7 +25,6 @@ import type { Witness } from './service.ts';
 import type { EphemeralLine } from './session.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
 import type { QuorumRule, TopologyKind } from './topology.ts';
-import type { RoundKind } from './trial.ts';
 import type { CountLine } from './work-count.ts';
 
 export const HISTORY_VERSION = 2;
@@ -571,7 +570,6 @@ export interface Milestone {
   readonly node?: string;
   /** For `promoted`: the former primary, if it is known. */
   readonly replaces?: string;
-  readonly round?: RoundKind;
   readonly detail: string;
 }
 

@@ -78,21 +78,6 @@ export type TrialLength = (typeof TRIAL_LENGTHS)[number] | Millis;
  */
 export const PROBES = ['release', 'health', 'takeover', 'names', 'readers'] as const;
 
-/** The rounds of the probes, as the history names them. No rule of the judge depends on them. */
-export const ROUNDS = [
-  'release',
-  'health',
-  'fresh-takeover',
-  'takeover-after-work',
-  'takeover-after-wait',
-  'takeover-after-holds',
-  'takeover-after-fault',
-  'takeover-beside-name',
-  'one-name',
-  'two-names',
-] as const;
-export type RoundKind = (typeof ROUNDS)[number];
-
 export interface Trial {
   readonly phase: LockPhase;
   /** Default: c1. Under a read-write lock, c1 reads and all others write. */

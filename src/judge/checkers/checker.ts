@@ -32,23 +32,10 @@ export type Handlers = { readonly [K in LineKind]?: Handler<LineOf<K>> };
 /** A check reports no more findings, so that a badly broken lock gets no huge result. */
 export const MOST_FINDINGS = 100;
 
-/** Joins the handlers of a check's parts. For each line they are called in this order. */
-export const inOrder = (...parts: readonly Handlers[]): Handlers => {
-  const joined: Record<string, Handler<never>> = {};
-  for (const [kind, handler] of parts.flatMap((part) => Object.entries<Handler<never>>(part))) {
-    const earlier = joined[kind];
-    joined[kind] = (subject, line) => {
-      earlier?.(subject, line);
-      handler(subject, line);
-    };
-  }
-  return joined;
-};
-
 export interface Checker {
   readonly name: CheckResult['name'];
-  /** The handlers are called in the order of the history's lines. */
-  readonly on?: Handlers;
+  /** A check with several parts has a list, whose handlers see each line in that order. */
+  readonly on?: Handlers | Handlers[];
   /**
    * Called once, after the last line. `lastAt`: the time of that line. `before`: the results of the
    * checks before this one in the catalogue.

@@ -25,22 +25,31 @@ export class GuardedChecker {
 
   constructor(checker: Checker, dispatcher: EventDispatcher) {
     this.#checker = checker;
-    dispatcher.add(checker.on ?? {}, (error) => {
+    for (const [kind, handle] of [checker.on ?? []].flat().flatMap(Object.entries)) {
+      dispatcher.add({
+        [kind]: (event: unknown, line: number) => this.#guard(() => handle(event, line)),
+      });
+    }
+  }
+
+  /** After an exception, the checker is not called again. */
+  #guard<T>(call: () => T): T | undefined {
+    try {
+      if (this.#failure === undefined) return call();
+    } catch (error) {
       this.#failure = messageOf(error);
-    });
+    }
+    return undefined;
   }
 
   conclude(lastAt: Nanos, before: readonly CheckResult[]): CheckResult {
     const { name } = this.#checker;
-    try {
-      if (this.#failure === undefined) return this.#checker.conclude(lastAt, before);
-    } catch (error) {
-      this.#failure = messageOf(error);
-    }
+    const result = this.#guard(() => this.#checker.conclude(lastAt, before));
+    if (result) return result;
     return {
       name,
       verdict: 'unknown',
-      measured: { what: CRASHED, value: this.#failure },
+      measured: { what: CRASHED, value: this.#failure ?? '' },
       values: {},
       findings: [],
     };

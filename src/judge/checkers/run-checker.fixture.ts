@@ -23,7 +23,7 @@ export const runChecker = (
     ? Reflect.construct(Check, [run])
     : (Check as (run: RunState) => Checker)(run);
   const dispatcher = new EventDispatcher(run);
-  dispatcher.add(checker.on ?? {});
+  for (const handlers of [checker.on ?? []].flat()) dispatcher.add(handlers);
   for (const [index, event] of events.entries()) dispatcher.dispatch(event, index + 1);
   dispatcher.end();
   return checker.conclude(dispatcher.lastAt, before);

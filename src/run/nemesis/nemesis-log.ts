@@ -8,7 +8,6 @@ import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body, FaultLine, FaultPhase, Milestone, RollCallLine } from '../../model/event.ts';
 import type { EphemeralKey } from '../../model/session.ts';
 import type { Clock, Millis } from '../../model/time.ts';
-import type { RoundKind } from '../../model/trial.ts';
 
 export interface InjectedFault {
   readonly step: string;
@@ -78,14 +77,8 @@ export class NemesisLog {
   }
 
   /** Marks the start of one round of an experiment on the lock, such as a timed takeover. */
-  round(step: string, round: RoundKind): void {
-    this.#write({
-      type: 'milestone',
-      step,
-      what: 'probing',
-      round,
-      detail: round.replaceAll('-', ' '),
-    });
+  round(step: string, detail: string): void {
+    this.#write({ type: 'milestone', step, what: 'probing', detail });
   }
 
   /** The lock has missed a deadline, and the test goes on waiting. */

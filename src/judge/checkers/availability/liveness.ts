@@ -21,7 +21,7 @@ import { SUBJECT_WORDS, subjectOfHistory } from '../../../model/subject.ts';
 import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
-import { type Checker, type Handlers, inOrder, MOST_FINDINGS } from '../checker.ts';
+import { type Checker, type Handlers, MOST_FINDINGS } from '../checker.ts';
 import type { StallFinding } from '../hold-findings.ts';
 import { BlockingKeys } from './blocking-keys.ts';
 import { deadWaitersInWords } from './dead-waiters.ts';
@@ -73,7 +73,7 @@ const mayHaveDrained = ({ subject, holds, faults }: RunState): boolean => {
 
 export class Liveness implements Checker {
   readonly name = 'liveness';
-  readonly on: Handlers;
+  readonly on: Handlers[];
   readonly #run: RunState;
   readonly #blockingKeys: BlockingKeys;
   readonly #silentServers: SilentServers;
@@ -95,7 +95,7 @@ export class Liveness implements Checker {
     this.#blockingKeys = new BlockingKeys(run);
     this.#silentServers = new SilentServers(run);
     this.#slowRecovery = new SlowRecovery(run, this.#blockingKeys);
-    this.on = inOrder(this.#blockingKeys.on, this.#silentServers.on, this.#slowRecovery.on, {
+    const own: Handlers = {
       'ok acquire': ({ at }) => {
         this.#workedAt = at;
       },
@@ -114,7 +114,8 @@ export class Liveness implements Checker {
         const missed = missedRecovery(event);
         if (missed) this.#judgeRecovery(missed, event, line);
       },
-    });
+    };
+    this.on = [this.#blockingKeys.on, this.#silentServers.on, this.#slowRecovery.on, own];
   }
 
   /** The scenario's waits that timed out. A stall at that time explains them. */

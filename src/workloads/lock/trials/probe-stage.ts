@@ -3,7 +3,7 @@
 import type { Turns } from '../../../history/turns.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { Clock, Millis } from '../../../model/time.ts';
-import { type RoundKind, rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
+import { rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
 import type { ContenderControl } from '../../../testbed/contender-control.ts';
 import type { Kill, TrialStage } from './moves.ts';
 
@@ -12,7 +12,7 @@ export interface ProbeStage extends TrialStage {
   readonly contenders: ContenderControl;
   readonly turns: Turns;
   /** Writes into the history that a round of the experiment begins, for those who read it. */
-  readonly begin: (round: RoundKind) => void;
+  readonly begin: (round: string) => void;
   readonly kill: Kill;
 }
 

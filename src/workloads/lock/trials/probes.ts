@@ -100,7 +100,7 @@ const probeNames: Probe = async (trial, stage) => {
   const entryLimit = aftermath.safeHoldTime(2 * NEXT_POLL) / 2;
   for (const otherNameComes of [undefined, 'first', 'second'] as const) {
     await aftermath.reset();
-    begin(otherNameComes ? 'two-names' : 'one-name');
+    begin(otherNameComes ? 'two names' : 'one name');
     // The probe is skipped if the other name is not granted. That is no bug, since a lock may need
     // a prepared row for each name.
     if (otherNameComes === 'first' && !(await cast.take(THIRD, nanosToMillis(BACKOFF)))) {
@@ -136,7 +136,7 @@ const takeOverBesideOtherName = async (
   await aftermath.take(victim);
   if (await cast.take(THIRD, entryLimit)) {
     await takeOverBesideSuspect(stage, {
-      round: 'takeover-beside-name',
+      round: 'takeover beside name',
       holder: victim,
       rival: rivalOf(trial),
       suspect: THIRD,

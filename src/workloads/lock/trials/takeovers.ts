@@ -12,14 +12,7 @@ import { pause } from '../../../model/deadline.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';
-import {
-  longDurationOf,
-  type RoundKind,
-  rivalOf,
-  THIRD,
-  type Trial,
-  victimOf,
-} from '../../../model/trial.ts';
+import { longDurationOf, rivalOf, THIRD, type Trial, victimOf } from '../../../model/trial.ts';
 import { StuckError } from './aftermath.ts';
 import { MOMENT } from './moves.ts';
 import { enterAfter, type ProbeStage } from './probe-stage.ts';
@@ -37,7 +30,7 @@ const EARLIER_HOLDS = 3;
 
 interface Takeover {
   /** The name under which the history records this round. */
-  readonly round: RoundKind;
+  readonly round: string;
   readonly holder: string;
   readonly rival: string;
   /**
@@ -90,7 +83,7 @@ const timeFreshTakeover = async (
 ): Promise<Millis> => {
   await stage.aftermath.reset();
   await stage.aftermath.take(holder);
-  return timeTakeover(stage, { round: 'fresh-takeover', holder, rival });
+  return timeTakeover(stage, { round: 'fresh takeover', holder, rival });
 };
 
 /**
@@ -132,7 +125,7 @@ export const probeTakeover = async (
     await aftermath.take(rival);
     // The fault may have left the victim renewing a lock that is no longer its own.
     await takeOverBesideSuspect(stage, {
-      round: 'takeover-after-fault',
+      round: 'takeover after fault',
       holder: rival,
       rival: THIRD,
       suspect: victim,
@@ -140,7 +133,7 @@ export const probeTakeover = async (
     return undefined;
   }
   const activity = activityBeforeKill(trial);
-  const takeover = { round: `takeover-after-${activity}`, holder: victim, rival } as const;
+  const takeover = { round: `takeover after ${activity}`, holder: victim, rival } as const;
   // This is one lease, within a minimum and a maximum.
   const activityTime = longDurationOf(ttl, 1);
   // Lets the victim wait, work or take the lock `factor` times as much, kills it, and times the

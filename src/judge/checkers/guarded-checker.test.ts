@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
 import { RunState } from '../../history/run-state.ts';
 import { EventDispatcher } from './event-dispatcher.ts';
+import { crashesIn, GuardedChecker } from './guarded-checker.ts';
 
 it('stops calling handlers after one of them throws, and goes on calling the others', () => {
   const dispatcher = new EventDispatcher(new RunState());
   const calls: string[] = [];
-  const failures: unknown[] = [];
   const on = (name: string, fails: boolean) => ({
     enter: () => {
       calls.push(`${name} enter`);
@@ -14,7 +14,12 @@ it('stops calling handlers after one of them throws, and goes on calling the oth
     },
     exit: () => void calls.push(`${name} exit`),
   });
-  dispatcher.add(on('one', true), (error) => failures.push(error));
+  const failing = {
+    name: 'ledger',
+    on: on('one', true),
+    conclude: () => expect.unreachable(),
+  } as const;
+  const guarded = new GuardedChecker(failing, dispatcher);
   dispatcher.add(on('other', false));
   new HistoryBuilder()
     .turn('c1')
@@ -23,5 +28,5 @@ it('stops calling handlers after one of them throws, and goes on calling the oth
       dispatcher.dispatch(event, index + 1);
     });
   expect(calls).toEqual(['one enter', 'other enter', 'other exit']);
-  expect(failures).toEqual([new Error('a mistake')]);
+  expect(crashesIn([guarded.conclude(0, [])])).toEqual(['the check ledger failed: a mistake']);
 });
