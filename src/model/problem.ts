@@ -21,6 +21,8 @@ export interface Sighting {
     readonly outcomes: readonly string[];
     /** A correct lock has this limit only in some runs, so an earlier test may have missed it. */
     readonly isOccasional: boolean;
+    /** It is a bug or a missing precaution of the lock, which belongs to no one situation. */
+    readonly isMistakeOfLock?: true;
     /** The problem has kept the scenario from going on, so the run has not tested its situation. */
     readonly wasPrevented?: true;
   };

@@ -1,5 +1,8 @@
 /** What `test` makes of recorded failures: whether they fail it, and which situation they answer. */
 import { expect, it } from 'vitest';
+import { withAccepted } from '../../src/judge/decision/baseline-changes.ts';
+import type { BaselineEntry } from '../../src/model/problem.ts';
+import type { QuestionId } from '../../src/model/question.ts';
 import { answerOf } from '../../src/report/answer/answer.ts';
 import { testOf } from '../../src/report/custom-lock.fixture.ts';
 import { result } from '../../src/report/result.fixture.ts';
@@ -51,4 +54,20 @@ it('lists a hang and a standstill under the abandoned entry that has the same on
     'mended/entry-abandoned-after-reported-loss',
   );
   expect(problems).toMatchObject([{ id: 'residue:abandoned-entry', runs: { length: 3 } }]);
+});
+
+it.each([
+  ['a bug', 'mended/release-of-another-key', 'accepted'],
+  ['a limit', 'mended/mysql-restart-ends-locks', 'fails'],
+])('%s that was accepted in one scenario, and shows in another', async (_, history, state) => {
+  const judged = judgedOutcome(await judgeHistory(history));
+  const nightIn = (question: QuestionId, entries: readonly BaselineEntry[]) => {
+    const runs = [
+      result({ ...judged, scenario: question, asked: { question }, lock: 'python worker.py' }),
+    ];
+    return answerOf(testOf(runs, {}, { baseline: { file: 'baseline.yaml', entries } })).problems;
+  };
+  const entries = withAccepted([], nightIn('holder-dies', []), { date: '2027-01-09', reason: '' });
+  expect(nightIn('holder-dies', entries)[0]?.state).toBe('accepted');
+  expect(nightIn('slow-request', entries)[0]?.state).toBe(state);
 });

@@ -58,7 +58,7 @@ export const isAbout = (
   return [id, alias, sighting.symptom].includes(entry.problem) || entry.alias === id;
 };
 
-/** Undefined if the problem is new, or shows in a further place or column, or does a worse harm. */
+/** Undefined if the problem is new, or has got worse. */
 export const entryFor = (
   problem: Problem,
   sighting: Sighting,
@@ -67,9 +67,10 @@ export const entryFor = (
   const { where, run, harm, columns } = sighting;
   const accepts = (entry: BaselineEntry): boolean =>
     isAbout(entry, problem, sighting) &&
-    // Whoever accepts a bug also accepts that it keeps other scenarios from going on.
     (isIn(entry, where) ||
-      (run !== undefined && (run.wasPrevented || namesScenario(entry, run.scenario)))) &&
+      // Chance decides in which scenarios a lock's mistake shows, so its cause alone identifies it.
+      (run?.isMistakeOfLock === true && entry.problem !== undefined) ||
+      (run !== undefined && namesScenario(entry, run.scenario))) &&
     byHarm(entry.harm ?? harm, harm) <= 0 &&
     unknownColumns(entry.columns, columns).length === 0;
   // Whoever has accepted what a lock showed in one test must not be failed by chance in the next.

@@ -31,7 +31,11 @@ export const NO_FAULT = 'no-fault';
 const placeOf = (run: RunResult): string =>
   askedIn(run)?.question ?? (run.scenario.startsWith(SWEEP_PREFIX) ? 'sweep' : run.scenario);
 
-export const sightingIn = (run: RunResult, harm: Harm, isOccasional = false): Sighting => ({
+export const sightingIn = (
+  run: RunResult,
+  harm: Harm,
+  traits: Partial<Sighting['run']> = {},
+): Sighting => ({
   where: placeOf(run),
   harm,
   run: {
@@ -39,7 +43,8 @@ export const sightingIn = (run: RunResult, harm: Harm, isOccasional = false): Si
     lock: run.lock,
     topology: run.topology,
     outcomes: failsWithoutFault(run) ? [] : outcomesOf(run),
-    isOccasional,
+    isOccasional: false,
+    ...traits,
     ...(run.preventedBy !== undefined && isCustomLock(run) && { wasPrevented: true }),
   },
   excuse: run.accepted,
@@ -79,7 +84,7 @@ interface Context extends Pick<CommandRuns, 'occasional'> {
 
 const sightingOfFailure = (
   run: RunResult,
-  cause: FailureClass,
+  { cause, mistake }: { readonly cause: FailureClass; readonly mistake: Mistake | undefined },
   harm: Harm,
   { blame, occasional = [] }: Context,
 ): Sighting => {
@@ -88,8 +93,13 @@ const sightingOfFailure = (
   const isFenced = cause === 'limit' && isExpected && prefersPass(run);
   const isOccasional = cause === 'limit' && occasional.includes(run.scenario);
   const isDemanded = isExpected && !prefersPass(run) && run.verdict === 'violated';
+  const isOfLock = mistake !== undefined && !isApplicationBug(mistake) && !isDataBug(mistake);
+  const isMistakeOfLock = isOfLock && (cause === 'bug' || cause === 'precaution');
   return {
-    ...sightingIn(run, isFenced ? 'none' : harm, isOccasional),
+    ...sightingIn(run, isFenced ? 'none' : harm, {
+      isOccasional,
+      ...(isMistakeOfLock && { isMistakeOfLock }),
+    }),
     ...(blame.unrelated.includes(run) && blame.withoutFault.length > 0 && { where: NO_FAULT }),
     ...(isDemanded && { excuse: '--expect names it' }),
   };
@@ -105,8 +115,8 @@ const problemOfFailure = (
   const finding = findingBehind(run, mistake);
   const ignoreOption = ignoreOptionOf(mistake?.breach?.difference);
   const harmInWords = `${asSentence(effect.text)}${ifInWords(run)}`;
-  const sighting = sightingOfFailure(run, cause, effect.kind, context);
   const name = mistake && isApplicationBug(mistake) ? 'work' : 'lock';
+  const sighting = sightingOfFailure(run, { cause, mistake }, effect.kind, context);
   return {
     id: idOf(run, cause, mistake),
     name: cause === 'bug' ? mistake?.name : undefined,
