@@ -37,3 +37,7 @@ export const hasOnlyExpiredKeys = ({ grant, enterAt }: Hold, run: RunState): boo
     granted.every(({ ended, to }) => ended?.what === 'expired' && to < enterAt)
   );
 };
+
+/** Its own keys had expired, so the running lease that the test has read for it was a rival's. */
+export const hasLeaseOfRival = (hold: Hold, run: RunState): boolean =>
+  (hold.grant?.firstLeaseEnd ?? 0) > hold.enterAt && hasOnlyExpiredKeys(hold, run);

@@ -32,6 +32,10 @@ export const idleStartsIn = (run: RunState): IdleStart[] =>
     const freeAt = Math.max(
       start.at,
       ...holds.map(({ exited }) => (exited?.at ?? end) + (exited?.how === 'died' ? leftLease : 0)),
+      // An earlier instance may go on with an attempt that the test has told it to end.
+      ...run.entries.all.flatMap(({ owner, from, to }) =>
+        owner !== start.process && from > start.at && from < end ? to : [],
+      ),
     );
     // If others ask in vain too, the start is not to blame, and the check `liveness` decides.
     const hasRivals = run.turns.all.some(

@@ -8,6 +8,7 @@
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import { leaseEndAt } from '../../history/grant.ts';
+import { hasLeaseOfRival } from '../../history/granted-entries.ts';
 import type { Hold } from '../../history/hold.ts';
 import { lapseOf, timedExpiryOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -133,7 +134,7 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
   if (facts.run.subject.isSelfDriven) return { kind: 'self-driven' };
   const { overlap } = finding;
   const holderIn = (hold: Hold): Holder | undefined => {
-    if (!hold.grant) return undefined;
+    if (!hold.grant || hasLeaseOfRival(hold, facts.run)) return undefined;
     const leaseEnd = leaseEndAt(hold.grant, overlap.entering.enterAt);
     // A lock may store a shorter lease in its key's value than the key's time to live. `lapseOf` is
     // when such a lease ran out, and is infinite otherwise.

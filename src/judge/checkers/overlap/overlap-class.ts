@@ -15,7 +15,7 @@ import {
   type LeaseExtension,
   leaseEndWith,
 } from '../../../history/grant.ts';
-import { hasOnlyExpiredKeys } from '../../../history/granted-entries.ts';
+import { hasLeaseOfRival, hasOnlyExpiredKeys } from '../../../history/granted-entries.ts';
 import { lastRenewalOf, lastSightingOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/hold.ts';
 import type { HoldSource } from '../../../history/lock-model.ts';
@@ -71,7 +71,9 @@ const classWithoutGrant: Classifier = (earlier, later, run) => {
 const classByGrants: Classifier = (earlierHold, laterHold, run) => {
   const earlier = earlierHold.grant;
   const later = laterHold.grant;
-  if (!earlier || !later) return classWithoutGrant(earlierHold, laterHold, run);
+  if (!earlier || !later || [earlierHold, laterHold].some((hold) => hasLeaseOfRival(hold, run))) {
+    return classWithoutGrant(earlierHold, laterHold, run);
+  }
   // If both grants show the same key, one holder has none. It entered without the lock, unless it
   // may have had an earlier lease and entered late.
   if (isOneKey(earlierHold, earlier, later, run)) {
