@@ -84,7 +84,9 @@ export const DETAILS: Readonly<Record<string, (run: RunResult) => void>> = {
   },
   'impatient-waiter on etcd-stays-in-line': (run) => {
     expectRun(run, { verdict: 'unavailable' });
-    expect(explanationOf(run)).toMatch(/was still on etcd-\d .* after its owner was done with it/);
+    expect(explanationOf(run)).toMatch(
+      /was still there .* after c\d had finished a failed attempt/,
+    );
   },
   // A holder that loses the row also loses the transaction in which it writes.
   'crash-restart on postgres-row': (run) => {
