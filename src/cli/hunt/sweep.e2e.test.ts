@@ -43,7 +43,7 @@ it('finds a release that compares and deletes in two queries, and its file passe
     { cause: 'stolen-key', breach: { name: 'release:foreign-delete' } },
   ]);
   expect(finds[0].breach.proof).toContainEqual(
-    expect.objectContaining({ actor: 'c1', text: 'DEL orders' }),
+    expect.objectContaining({ actor: 'c1', text: 'releases: DEL orders' }),
   );
   expect(sweep.tried).toBeGreaterThan(40);
   expect(code).toBe(1);

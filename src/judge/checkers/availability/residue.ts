@@ -11,6 +11,7 @@
 import {
   type Entry,
   latestChangeOf,
+  releaseOf,
   STORE,
   storedEndOf,
   wasTakenOver,
@@ -19,7 +20,7 @@ import { type Leftover, leftoversIn } from '../../../history/leftovers.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { wasHeld } from '../../../history/turn.ts';
 import { duration, plural, span } from '../../../model/phrases.ts';
-import { BUSY_DELAY, CLEANUP_TIME } from '../../../model/tolerances.ts';
+import { BACKOFF, BUSY_DELAY, CLEANUP_TIME } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker } from '../checker.ts';
 import { MOST_FINDINGS } from '../checker.ts';
@@ -61,7 +62,10 @@ const wasHindered = ({ entry, turns, from, to }: Leftover, run: RunState): boole
   const metElection = (process: string): boolean =>
     servers.isReplicatedQuorum &&
     traffic.lockQueriesOf(process, from - CLEANUP_TIME, from).some(({ reply }) => reply?.error);
+  // A clean-up that has come may have been held up in Toxiproxy, which records no pauses.
+  const wasOnlyLate = releaseOf(entry) !== undefined && to - from < BACKOFF;
   return (
+    wasOnlyLate ||
     lackedMajority ||
     pauses.starvedProxy(askedAt, to) ||
     turns.some(
