@@ -46,6 +46,7 @@ import reachableQuorum from './reachable-quorum.ts';
 import retryStorm from './retry-storm.ts';
 import rollingRestart from './rolling-restart.ts';
 import splitBrain from './split-brain.ts';
+import splitVote from './split-vote.ts';
 import startWhileDown from './start-while-down.ts';
 import waiterDies from './waiter-dies.ts';
 import workFails from './work-fails.ts';
@@ -82,6 +83,7 @@ export const SCENARIOS: readonly Scenario[] = [
   impatientWaiter,
   waiterDies,
   pauseNode,
+  splitVote,
   eviction,
   clockJump,
   clockSkew,

@@ -87,6 +87,8 @@ const SCENARIOS_BY_GROUP = {
     'each-in-turn',
     'last-one-standing',
     'pause-node',
+    'split-vote',
+    'split-vote-crash',
   ],
   'clock-jump': [
     'clock-jump',

@@ -98,7 +98,7 @@ for (const mode of MODES) {
           [
             'run',
             scenarios,
-            ...['--skip', 'failover-renewing,node-crash-minority'],
+            ...['--skip', 'failover-renewing,node-crash-minority,split-vote-crash'],
             '--on',
             on,
             '--infra',

@@ -230,6 +230,7 @@ describe('a lock of the user', () => {
     expect(await scenariosFor({}, flags, 'independent')).toEqual([
       'failover',
       'node-crash-minority',
+      'split-vote-crash',
     ]);
     expect(await scenariosFor({}, flags, 'etcd')).toEqual(['failover']);
   });

@@ -1,0 +1,75 @@
+/**
+ * A minority of nodes is silent, and the others disagree. Among several contenders that happens only
+ * by chance, so this scenario arranges it. An attempt must then end without the silent nodes' votes.
+ */
+import { defineScenario, holds, type Story, violates } from '../src/index.ts';
+
+const storyWith = (kind: 'pause' | 'kill'): Story => ({
+  workload: {
+    contenders: 2,
+    ttl: 3_000,
+    hold: [40, 80],
+    think: [20, 60],
+    retry: [20, 60],
+    waiting: ['c1', 'c2'],
+    roles: { c1: { attempts: 1 } },
+  },
+  options: { nodeTimeout: '500' },
+  steps: [
+    // c1 gets the smallest possible majority: redis-1, redis-2 and redis-3.
+    {
+      name: 'apart',
+      when: { on: 'previous' },
+      inject: { kind: 'refuse', nodes: ['redis-4', 'redis-5'], from: 'c1' },
+    },
+    { name: 'a', when: { on: 'previous' }, let: ['c1'] },
+    {
+      name: 'silence',
+      when: { on: 'event', type: 'enter', by: 'c1' },
+      detain: { gate: 'exit', until: 'another-exit', atMost: 2_000 },
+      inject: { kind, nodes: 'minority of votes' },
+    },
+    // The third of those nodes refuses c2, and redis-4 and redis-5 grant it the lock.
+    { name: 'b', when: { on: 'previous' }, let: ['c2'] },
+    { name: 'turn', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 10_000, let: [] },
+    // Nodes that restart empty must stay down until all leases that they granted have ended.
+    { name: 'return', when: { on: 'previous', plus: 'ttl' }, heal: ['silence', 'apart'] },
+  ],
+  recovery: { grants: 2, within: 8_000 },
+  coverage: { faultsMeetLiveLock: ['silence'] },
+  expect: holds('c2 gives up its two votes, and gets all three once c1 has left'),
+});
+
+const broken = [
+  {
+    lock: 'always-granted',
+    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+  },
+] as const;
+const sources = [
+  'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#retry-on-failure',
+];
+
+export default [
+  defineScenario({
+    name: 'split-vote',
+    sentence: 'Two nodes freeze, and the other three disagree about an attempt.',
+    story:
+      'c1 has the lock on three of five nodes, and two of those are stopped. The third refuses c2, and the remaining two grant it the lock. ' +
+      'Neither answer has a majority, so c2 must give up without the stopped nodes, and ask again.',
+    sources,
+    locks: ['redlock'],
+    stories: { independent: storyWith('pause') },
+    broken,
+  }),
+  defineScenario({
+    name: 'split-vote-crash',
+    sentence: 'Two nodes die, and the other three disagree about an attempt.',
+    story:
+      'The same as `split-vote`, but the two nodes are killed. A client may queue its queries for them while it tries to connect again.',
+    sources,
+    locks: ['redlock'],
+    stories: { independent: storyWith('kill') },
+    broken,
+  }),
+];
