@@ -14,8 +14,8 @@ import { type MachineLoad, measureLoad } from './machine-load.ts';
 export interface Task {
   /** No other task runs beside it. */
   readonly alone: boolean;
-  /** It starts before longer tasks, since it may make them needless, or turn out longer still. */
-  readonly isUrgent?: boolean;
+  /** A task starts before all that are less urgent, even if they are longer. Default: 0. */
+  readonly urgency?: number;
   /** How long it usually takes. */
   readonly usual: Millis;
   /**
@@ -72,7 +72,7 @@ export class Scheduler {
   async runAll(tasks: readonly Task[], failure: AbortController): Promise<void> {
     const byPriority = (first: Task, second: Task): number =>
       Number(first.alone) - Number(second.alone) ||
-      Number(!first.isUrgent) - Number(!second.isUrgent) ||
+      (second.urgency ?? 0) - (first.urgency ?? 0) ||
       second.usual - first.usual;
     const ordered = this.#jobs.most === 1 ? tasks : tasks.toSorted(byPriority);
     const ends = ordered.map((task) => this.#run(task, failure));

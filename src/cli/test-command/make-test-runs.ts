@@ -6,7 +6,6 @@
 import { applicationOf } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import type { OnInternalError } from '../../model/errors.ts';
-import { isJobTrial } from '../../model/job-trials.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { SILENT } from '../../model/run-progress.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
@@ -17,8 +16,8 @@ import { Sweep } from '../../workloads/lock/sweep/sweep.ts';
 import type { PreparedRuns } from '../run/prepare-runs.ts';
 import { type TrialOptions, trialTask } from '../run/run-trial.ts';
 import type { Start } from './head-start.ts';
-import { startsFirst } from './starts-first.ts';
 import type { TestContext } from './test-context.ts';
+import { urgencyOf } from './urgency.ts';
 import { ONLY_HEARTBEATS, whyNoSweep } from './why-no-sweep.ts';
 
 /** Repetitions of a scenario are numbered from 1, and `test` makes only one. */
@@ -123,7 +122,7 @@ export const makeTestRuns = async (
   const planRecorded = report(() => record.expect(cells));
   const tasks = cells.map((cell) => ({
     ...trialTask(cell, ONLY_REPETITION, scenarioOptions),
-    isUrgent: startsFirst(cell.plan.story) && !isJobTrial(cell.plan.scenario.name),
+    urgency: urgencyOf(cell.plan),
   }));
   // All trials of the sweep wait for its first run. The pause lets that run reach the scheduler
   // before the scenarios do.

@@ -1,23 +1,25 @@
 /** Decides which scenarios of a test start before the others, whatever their usual length. */
 
 import { effectsOf, type FaultSpec } from '../../model/fault-kinds.ts';
-import { faultsOf, type Story } from '../../model/scenario.ts';
+import { isJobTrial } from '../../model/job-trials.ts';
+import { faultsOf } from '../../model/scenario.ts';
+import { DECIDING_SCENARIOS } from '../../report/answer/evidence.ts';
+import type { RunPlan } from '../../run/planning/plan-run.ts';
 
 /** A restart of a server ends its connections too. */
-const endsConnections = ({ kind }: FaultSpec): boolean => {
-  const { closesConnections, losesKeys } = effectsOf(kind);
-  return closesConnections === true || losesKeys === true;
+const mayLeaveHanging = ({ kind }: FaultSpec): boolean => {
+  const { closesConnections, stopsNode } = effectsOf(kind);
+  return closesConnections === true || stopsNode === true;
 };
 
 /**
- * Two kinds of scenario start first:
- * - Scenarios without a fault, such as plain work or work that outlasts the lease. They find most
- *   bugs.
- * - Scenarios that end connections, after which an instance may hang. They usually take seconds,
- *   but proving a hung instance takes up to three minutes, which a late start would add to the
- *   test.
+ * The scenarios without a fault and the deciding one of each group come first, so that even a short
+ * `--for` says something about every group. Next come those after which an instance may hang. They
+ * usually take seconds, but proving a hang takes minutes, which a late start would add to the test.
  */
-export const startsFirst = (story: Story): boolean => {
+export const urgencyOf = ({ scenario, story }: RunPlan): number => {
+  if (isJobTrial(scenario.name)) return 0;
   const faults = faultsOf(story);
-  return faults.length === 0 || faults.some(endsConnections);
+  if (faults.length === 0 || DECIDING_SCENARIOS.includes(scenario.name)) return 2;
+  return faults.some(mayLeaveHanging) ? 1 : 0;
 };

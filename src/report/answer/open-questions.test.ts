@@ -23,7 +23,10 @@ it('says what an early end has left unfinished', () => {
   expect(answer.exitCode).toBe(1);
   expect(answer.problems[1]).toMatchObject({
     title: 'The test ended early',
-    effects: ['Your lock fails even without a fault. Fix that first.', 'Not finished: 1 scenario.'],
+    effects: [
+      'Your lock fails even without a fault. Fix that first.',
+      'Not finished: 1 scenario (slow-request).',
+    ],
   });
 });
 

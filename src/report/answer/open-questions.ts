@@ -65,13 +65,15 @@ const scenariosLeft = ({ unfinished, endedBy, isRacesOnly, sweep }: TestFacts): 
   // Until the scenarios are chosen, it is not known whether the sweep applies.
   if (unfinished.includes(ALL_SCENARIOS)) return [isRacesOnly ? 'all races' : 'all faults'];
   // The run whose failure has ended the test does not count as left.
-  const count = unfinished.filter((name) => name !== endedBy).length;
+  const names = unfinished.filter((name) => name !== endedBy);
+  const groups = [...new Set(names.flatMap((name) => groupOf(name) ?? []))];
+  const where = groups.length > 0 ? ` (${list(groups)})` : '';
   const { requests: queries, trials, tried, skipped } = sweep;
   // If the sweep knows no queries, it has not begun.
   const share = queries === 0 ? 'the' : `${trials - tried} of the ${trials}`;
   const hasSweepLeft = skipped === undefined && (queries === 0 || tried < trials);
   return [
-    ...(count > 0 ? [plural(count, 'scenario')] : []),
+    ...(names.length > 0 ? [`${plural(names.length, 'scenario')}${where}`] : []),
     ...(hasSweepLeft ? [`${share} trials that each delay or fail one query`] : []),
   ];
 };
