@@ -335,8 +335,12 @@ export const harmOf = (result: RunResult): Effect => {
 export const harmInWords = (result: RunResult): string => harmOf(result).text;
 
 /** The harm of one of the run's mistakes. Only a proved bug has a harm apart from its run. */
-export const harmOfMistake = ({ name, breach }: Mistake, result: RunResult): Effect => {
+export const harmOfMistake = ({ kind, name, breach }: Mistake, result: RunResult): Effect => {
   const check = checkOf(name);
+  // Work without a lease has the same harm, whether or not luck has let a second holder in.
+  if (kind === 'precaution' && worstCheckOf(result) === 'grant') {
+    return wordsOfRuns([result]).overlap.harm;
+  }
   if (!breach || check === worstCheckOf(result)) return harmOf(result);
   return breachNamed(name)?.harm ?? CHECKS[check as CheckName]?.harm ?? UNPROTECTED;
 };

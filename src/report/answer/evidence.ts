@@ -21,7 +21,7 @@ import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts'
  * The deciding scenarios. Any other built-in scenario for the same question has a milder fault, or
  * servers that are configured to withstand the fault.
  */
-const DECIDING_SCENARIOS: readonly string[] = [
+export const DECIDING_SCENARIOS: readonly string[] = [
   'kill-holder',
   'pause-holder',
   'cut-off-holder',
@@ -49,6 +49,13 @@ export const hasPassed = (run: RunResult): boolean =>
   !luckOf(run) &&
   run.verdict !== 'inconclusive' &&
   run.verdict !== 'unknown';
+
+/** Whether the fault met the lock, and neither stopped it nor let two in. Other checks may fail. */
+export const hasSurvivedFault = ({ checks, doubts }: RunResult): boolean =>
+  doubts.length === 0 &&
+  ['mutual-exclusion', 'liveness', 'coverage'].every((name) =>
+    checks.some((check) => check.name === name && check.verdict === 'pass'),
+  );
 
 /** Whether a run without a result saw something that a pass of another scenario must not hide. */
 const isSuspect = (run: RunResult): boolean =>

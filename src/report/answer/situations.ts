@@ -23,7 +23,7 @@ import {
   whyDataIsOpen,
 } from './data-trials.ts';
 import { effectOfPass } from './effects.ts';
-import { askedIn, type Evidence, evidenceOn, hasPassed } from './evidence.ts';
+import { askedIn, type Evidence, evidenceOn, hasPassed, hasSurvivedFault } from './evidence.ts';
 import {
   CAUSE_NAMES,
   type ExplainedProblem,
@@ -128,7 +128,9 @@ const outcomeOf = (id: QuestionId, evidence: Evidence, context: Context): Outcom
   const hasChosenScenario = test?.only?.some((name) => groupOf(name) === id);
   const whyNotChosen = test && !hasChosenScenario && whyLeftOut(id, test);
   if (whyNotChosen) return { result: 'left-out', text: whyNotChosen };
-  const unrelated = evidence.runs.filter((run) => blame.unrelated.includes(run));
+  const unrelated = evidence.runs.filter(
+    (run) => blame.unrelated.includes(run) && !evidence.passed.includes(run),
+  );
   if (unrelated.length > 0) {
     const isEarly = unrelated.some((run) => blame.withoutFault.includes(run));
     const when = isEarly ? 'before the fault' : 'for a reason other than this fault';
@@ -156,7 +158,11 @@ const idsOf = (problems: readonly ExplainedProblem[]): string[] => [
 
 const rowOf = (id: QuestionId, context: Context): Tried => {
   const { data, blame, subject } = context;
-  const evidence = evidenceOn(id, context, (run) => hasPassed(run) || isHarmless(run, data));
+  const passes = (run: RunResult): boolean =>
+    hasPassed(run) ||
+    isHarmless(run, data) ||
+    (blame.unrelated.includes(run) && hasSurvivedFault(run));
+  const evidence = evidenceOn(id, context, passes);
   // A failure that this fault did not cause says nothing about this question.
   const related = evidence.runs.filter((run) => !blame.unrelated.includes(run));
   const problems = [
