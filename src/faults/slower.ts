@@ -106,7 +106,7 @@ export const proveSlower = async (
     slower = isSlower(times, slowing);
   }
   const busy = slower !== true && slowing.usual.some((time) => time >= slowing.slow);
-  const why = busy ? 'this machine is too busy to tell (try --jobs 1): ' : '';
+  const why = busy ? 'this machine is too busy to tell: ' : '';
   return {
     proved: slower === true,
     detail: `${why}${what} took ${inWords(times)}, and ${inWords(slowing.usual)} before the fault`,

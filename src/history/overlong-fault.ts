@@ -23,6 +23,6 @@ export const overlongInWords = (
   const survivable = leastRemaining(timeout);
   const lasted = nanosToMillis(Math.min(healedAt, until) - injectAt);
   return meantFor !== undefined && meantFor < survivable && lasted > survivable
-    ? `"${words}" was to last ${duration(meantFor)} and lasted ${duration(lasted)} on this machine, too long for a lock that ends after ${duration(timeout)} of silence. Run it again with --jobs 1`
+    ? `"${words}" was to last ${duration(meantFor)} and lasted ${duration(lasted)} on this machine, too long for a lock that ends after ${duration(timeout)} of silence`
     : undefined;
 };

@@ -54,6 +54,11 @@ export class Pauses {
     );
   }
 
+  /** The pauses of the proxy, and those of this contender that its own work has not caused. */
+  ofMachine(contender: string): EventOf<'gap'>[] {
+    return [...this.of(PROXY), ...this.of(contender).filter(isIdle)];
+  }
+
   /**
    * Whether the machine kept the proxy from running for much of this time, which delays every
    * query.

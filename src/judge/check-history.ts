@@ -49,6 +49,7 @@ import { BlindSpot } from './verdict/blind-spot.ts';
 import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { inconclusiveReasonsOf } from './verdict/inconclusive-reasons.ts';
 import { type Judgement, judge } from './verdict/judge.ts';
+import { machineStallOf } from './verdict/machine-stall.ts';
 import { mistakesAmong } from './verdict/mistakes.ts';
 import { withOnset } from './verdict/onset.ts';
 import { redlockNodesOf } from './verdict/redlock-nodes.ts';
@@ -56,7 +57,10 @@ import { withoutRefutableFindings } from './verdict/refutable-findings.ts';
 
 export interface Judged
   extends Omit<Judgement, 'failures'>,
-    Pick<RunResult, 'mistakes' | 'subject' | 'recovery' | 'seenAtEnd' | 'redlockNodes'>,
+    Pick<
+      RunResult,
+      'mistakes' | 'subject' | 'recovery' | 'seenAtEnd' | 'redlockNodes' | 'longestStall'
+    >,
     Explanation,
     Remedy {
   /** Undefined if the file does not start with `begin`. */
@@ -221,6 +225,7 @@ export const checkHistory = async (
   };
   return {
     ...redlockNodesOf(facts.run),
+    ...machineStallOf(result, facts.run),
     ...seenAtEndOf(facts.run, endAt, reader.damage),
     ...(begin && { begin, subject: subjectOfHistory(facts.run.subject, profile) }),
     ...withLockAndJobs(result, isWhole ? wholeRun?.conclude() : undefined, publish),

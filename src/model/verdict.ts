@@ -218,6 +218,8 @@ export interface RunAttempt {
   readonly folder: string;
   /** Holders overlapped, whether or not that counted. */
   readonly overlapped?: true;
+  /** The factor by which the test had stretched its own times, since the machine was slow. */
+  readonly stretch?: number;
 }
 
 /**
@@ -250,6 +252,8 @@ export interface RunResult {
   readonly recovery?: RecoveryResult;
   /** If the run broke off while its instances had long been idle: that, as a clause. */
   readonly seenAtEnd?: string;
+  /** If a lock's run proved nothing: for how long the machine held a process of the test up. */
+  readonly longestStall?: Millis;
   /** What showed when a service held its lock, such as its log or its queries. */
   readonly witness?: Witness;
   /** The lock was not found on its servers, so only its behaviour was judged. */

@@ -199,3 +199,26 @@ describe('planRun', () => {
     expect(() => planRun(scenarioOf({}, { stories }), kind, NOTHING, 's')).toThrow(message);
   });
 });
+
+describe('on a slow machine', () => {
+  const SLOW = { ...NOTHING, chosen: 'by-name', stretch: 2 } as const;
+  const worker = customLockDefinition({
+    source: { kind: 'program', command: ['worker'] },
+    on: 'independent',
+    traits: { word: 'enter', extends: false, key: 'orders', sameValue: false, fenced: false },
+  });
+
+  it('stretches the lease that the test has chosen, and none that the user has', () => {
+    const leaseWith = (overrides: Parameters<typeof planRun>[2]): number =>
+      planRun(scenarioOf({}), worker, overrides, 's').story.workload.ttl;
+    const { chosen: _, ...ofOwnScenario } = SLOW;
+    expect([SLOW, { ...SLOW, ttl: 700 }, ofOwnScenario].map(leaseWith)).toEqual([
+      2_000, 700, 1_000,
+    ]);
+  });
+
+  it('stretches the default timeout of a built-in lock, and keeps its lease', () => {
+    const { lockOptions, story } = planRun(scenarioOf({ options: {} }), 'redlock', SLOW, 's');
+    expect([lockOptions, story.workload.ttl]).toEqual([{ nodeTimeout: '100' }, 1_000]);
+  });
+});

@@ -223,3 +223,18 @@ describe('a run with an overlap that does not count', () => {
     expect([exitCode, outcome.at(-1)]).toEqual([0, expect.stringContaining('holders overlapped')]);
   });
 });
+
+it('stretches the times only after a try in which the machine stood still', async () => {
+  const stalled = run({ ...unproved, longestStall: 296 });
+  const stretchesFor = async (tries: readonly RunResult[]) => {
+    const stretches: number[] = [];
+    const make = async (number: number, stretch: number) => {
+      stretches.push(stretch);
+      return tries[number - 1] as RunResult;
+    };
+    await repeatUntilAnswered(make, { retries: 3, mayRepeat: () => true, onRepeat: () => {} });
+    return stretches;
+  };
+  expect(await stretchesFor([unproved, stalled, held])).toEqual([1, 1, 2]);
+  expect(await stretchesFor([stalled, stalled, stalled, stalled])).toEqual([1, 2, 4, 4]);
+});

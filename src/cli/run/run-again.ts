@@ -1,10 +1,11 @@
 /**
  * Repeats a run that proved nothing, for example because its fault came while nobody held the lock.
- * It stops at the first answer, or when `--retries` is used up. All tries are combined into one
+ * After a try in which the machine stood still, the next one gets longer times. It stops at the
+ * first answer, or when `--retries` is used up. All tries are combined into one
  * result, in which a later pass cannot hide what an earlier try has seen.
  */
 
-import { list, plural } from '../../model/phrases.ts';
+import { duration, list, plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { isCustomLock } from '../../report/outcome/limits.ts';
 import {
@@ -38,12 +39,19 @@ const decisiveRun = (runs: Runs): RunResult =>
   runs.find(isLostLock) ??
   (runs.at(-1) as RunResult);
 
-/** `makeRun` gets the number of the try, from 1. */
+/** Longer times would make a test slow, and a machine that needs them is of no use for it. */
+const MOST_STRETCH = 4;
+
+/** The factor for the test's own times in the try after these. */
+const stretchAfter = (runs: readonly RunResult[]): number =>
+  Math.min(MOST_STRETCH, 2 ** runs.filter(({ longestStall }) => longestStall).length);
+
+/** `makeRun` gets the number of the try, from 1, and the factor for the test's own times. */
 export const repeatUntilAnswered = async (
-  makeRun: (number: number) => Promise<RunResult>,
+  makeRun: (number: number, stretch: number) => Promise<RunResult>,
   { retries, mayRepeat, onRepeat }: RepeatOptions,
 ): Promise<RunResult> => {
-  let latest = await makeRun(1);
+  let latest = await makeRun(1, 1);
   let runs: Runs = [latest];
   const needsAnotherRun = (): boolean => {
     if (decisiveRun(runs).verdict !== 'inconclusive') return false;
@@ -65,7 +73,7 @@ export const repeatUntilAnswered = async (
       .doubts.slice(0, 1)
       .map((text) => ` Reason: ${text}`);
     onRepeat(`${scenario} on ${lock}: ${reason}. Run ${number} of at most ${retries + 1}.${doubt}`);
-    latest = await makeRun(number);
+    latest = await makeRun(number, stretchAfter(runs));
     runs = [...runs, latest];
   }
   return runs.length === 1 ? latest : combineRuns(runs);
@@ -76,14 +84,22 @@ const openFindingInWords = (run: RunResult): string | undefined => {
   return isLostLock(run) ? 'two never met' : undefined;
 };
 
+const adviceOnMachine = ({ longestStall }: Partial<RunResult> = {}): string[] =>
+  longestStall === undefined
+    ? []
+    : [
+        `In the last try, this machine still held the test up for ${duration(longestStall)}. Use one that has more processor time to spare.`,
+      ];
+
 /** The decisive run's result, with a list of all tries and a sentence about them. */
 const combineRuns = (runs: Runs): RunResult => {
   const decisive = decisiveRun(runs);
-  const tries = runs.map((run) => ({
+  const tries = runs.map((run, index) => ({
     seed: run.seed,
     verdict: run.verdict,
     folder: run.folder,
     ...(sawOverlap(run) && { overlapped: true as const }),
+    ...(stretchAfter(runs.slice(0, index)) > 1 && { stretch: stretchAfter(runs.slice(0, index)) }),
   }));
   if (decisive.verdict !== 'inconclusive') {
     return { ...decisive, tries, outcome: [...decisive.outcome, earlierRunsInWords(runs)] };
@@ -100,7 +116,12 @@ const combineRuns = (runs: Runs): RunResult => {
   return {
     ...decisive,
     tries,
-    doubts: [...decisive.doubts, `It was run ${runs.length} times, and ${summary}.`, ...failures],
+    doubts: [
+      ...decisive.doubts,
+      `It was run ${runs.length} times, and ${summary}.`,
+      ...failures,
+      ...adviceOnMachine(runs.at(-1)),
+    ],
   };
 };
 

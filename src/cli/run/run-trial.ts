@@ -72,7 +72,8 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
   const title = `${scenario.name}${lockInTitle}${trialInTitle}`;
   const trialSeed = seedOf(cell.seed, trial, trials);
   // Random faults are drawn from the seed, so each run has a plan of its own.
-  const planOf = (seed: string) => planRun(scenario, workload, cell.overrides, seed);
+  const planOf = (seed: string, stretch = 1) =>
+    planRun(scenario, workload, { ...cell.overrides, ...(stretch > 1 && { stretch }) }, seed);
   const firstPlan = trial === 1 ? cell.plan : planOf(trialSeed);
   const schedulingNeeds = {
     alone: runsAlone(firstPlan.story),
@@ -110,7 +111,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       if (!(await forecastConfirmed)) removeRun(result.folder);
       return result;
     };
-    const runAgain = async (tryNumber: number): Promise<RunResult> => {
+    const runAgain = async (tryNumber: number, stretch: number): Promise<RunResult> => {
       // `--keep` keeps only the servers of the last run.
       await keptServers?.[Symbol.asyncDispose]().catch((error: unknown) => say(messageOf(error)));
       keptServers = undefined;
@@ -118,12 +119,12 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       const isLastTry = tryNumber > retries;
       if (isLastTry) await goOnAlone();
       const seed = `${trialSeed}-${tryNumber}`;
-      return await run(planOf(seed), { seed });
+      return await run(planOf(seed, stretch), { seed });
     };
     // Undefined after an internal error, which `reportingTo` prints instead of throwing it.
     const result = await repeatUntilAnswered(
-      (tryNumber) =>
-        tryNumber === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(tryNumber),
+      (tryNumber, stretch) =>
+        tryNumber === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(tryNumber, stretch),
       {
         retries,
         mayRepeat: () => isNeeded(cell) && mayRetry(),

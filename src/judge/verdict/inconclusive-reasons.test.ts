@@ -41,7 +41,7 @@ it('names a fault that lasted too long where a step was missed after it', async 
   expect(await checkHistory(bytesOf(story.finish()))).toMatchObject({
     verdict: 'inconclusive',
     doubts: [
-      '"cut c1" was to last 100 ms and lasted 802 ms on this machine, too long for a lock that ends after 1.0 s of silence. Run it again with --jobs 1.',
+      '"cut c1" was to last 100 ms and lasted 802 ms on this machine, too long for a lock that ends after 1.0 s of silence.',
       'The scenario could not go on: it did not come.',
     ],
   });

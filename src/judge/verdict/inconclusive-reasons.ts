@@ -37,7 +37,7 @@ export const inconclusiveReasonsOf = (
     .filter(({ phase }) => phase === 'unproved' || phase === 'unhealed')
     .map(
       ({ phase, step, detail }) =>
-        `The fault of step "${step}" was not ${phase === 'unproved' ? 'proved' : 'healed'}: ${detail}. Run it again with --jobs 1.`,
+        `The fault of step "${step}" was not ${phase === 'unproved' ? 'proved' : 'healed'}: ${detail}.`,
     );
   const ofClock = controlLines
     .of('clock')

@@ -3,7 +3,7 @@
 import { isAbout, isOfLock, isSamePlace } from '../../judge/decision/baseline-entries.ts';
 import { changedFilesInAnswer } from '../../model/changed-files.ts';
 import { type ForgottenKeys, LOST_WRITE } from '../../model/lost-writes.ts';
-import { list } from '../../model/phrases.ts';
+import { list, plural } from '../../model/phrases.ts';
 import type { BaselineEntry, Problem } from '../../model/problem.ts';
 import { refusalsInAnswer } from '../../model/refused-addresses.ts';
 import type { CommandRuns } from '../report.ts';
@@ -60,8 +60,17 @@ export const obsoleteEntries = (
     );
   });
 
+const stretchInWords = (runs: CommandRuns['runs']): string[] => {
+  const count = runs.filter(({ tries }) => tries?.some(({ stretch }) => stretch)).length;
+  return count === 0
+    ? []
+    : [
+        `It held the test up in ${plural(count, 'run')} that proved nothing. The test has played each again, and has stretched the times that it had chosen itself.`,
+      ];
+};
+
 export const notesOf = (
-  { test, baseline }: CommandRuns,
+  { test, baseline, runs }: CommandRuns,
   obsolete: readonly BaselineEntry[],
 ): ExplainedProblem[] => {
   const { data, refusedCommands, refusedAddresses, changedFiles, sweep } = test ?? {};
@@ -81,6 +90,7 @@ export const notesOf = (
       [refusedCommands ?? []].flat(),
     ),
     ...noteOn('remarks', 'The test has remarks on your application', data?.warnings ?? []),
+    ...noteOn('slow-machine', 'This machine was slow', stretchInWords(runs)),
     ...(keys ? [noteOnKeys(keys)] : []),
     ...noteOn('slow:sweep', 'The lock was slow to recover', [sweep?.slowest?.text ?? []].flat()),
     ...noteOn(

@@ -653,6 +653,9 @@ const runSchema: z.ZodType<RunResult> = z.looseObject({
   seenAtEnd: z.exactOptional(
     z.string().describe('for how long no instance had worked when the run broke off'),
   ),
+  longestStall: z.exactOptional(
+    z.number().describe('the longest time in milliseconds in which the machine held the test up'),
+  ),
   limitBesideBug: z.exactOptional(
     z.string().describe("how an overlap came about that is a limit, and not due to the run's bug"),
   ),
@@ -719,6 +722,9 @@ const runSchema: z.ZodType<RunResult> = z.looseObject({
           verdict,
           folder: z.string(),
           overlapped: z.exactOptional(z.literal(true)),
+          stretch: z.exactOptional(
+            z.number().describe('the factor for the times of the test, on a slow machine'),
+          ),
         }),
       )
       .describe('all runs of it, if it was repeated because one proved nothing'),

@@ -71,6 +71,7 @@ export const judgedOutcome = (judged: Judged) =>
   ({
     ...(judged.begin?.asked && { asked: judged.begin.asked }),
     ...(judged.recovery && { recovery: judged.recovery }),
+    ...(judged.longestStall !== undefined && { longestStall: judged.longestStall }),
     ...(judged.seenAtEnd !== undefined && { seenAtEnd: judged.seenAtEnd }),
     ...(judged.subject && { subject: judged.subject }),
     ...(judged.begin && evidenceFieldsOf(runSubjectOf(judged.begin))),

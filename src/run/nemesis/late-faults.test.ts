@@ -27,7 +27,7 @@ const latenessAfter = (firstAnswer: object): string | undefined => {
 
 it('counts from the acquire of a program that reports its grant late', () => {
   expect(latenessAfter({ waits: true })).toBe(
-    'its fault landed 2.1 s after c1 had asked for the lock, and had to land within 1.0 s. Run it again with --jobs 1, and let a program print `enter` right after its grant',
+    'its fault landed 2.1 s after c1 had asked for the lock, and had to land within 1.0 s. Let a program print `enter` right after its grant',
   );
 });
 

@@ -30,6 +30,6 @@ export const whyLate = (
   const delay = nanosToMillis(landedAt - (acquire?.at ?? at));
   const moment = acquire ? `${writer} had asked for the lock` : 'its event';
   return delay > landsWithin
-    ? `its fault landed ${duration(delay)} after ${moment}, and had to land within ${duration(landsWithin)}. Run it again with --jobs 1, and let a program print \`enter\` right after its grant`
+    ? `its fault landed ${duration(delay)} after ${moment}, and had to land within ${duration(landsWithin)}. Let a program print \`enter\` right after its grant`
     : undefined;
 };

@@ -21,7 +21,7 @@ export const whyTriggerMissed = (
   }
   // No fault stops the proxy, whereas the pause of a contender may be the test's own doing.
   if (pauses.starvedProxy(from, to)) {
-    return 'The machine was too busy to pass the queries on in time, so run it again with --jobs 1';
+    return 'The machine was too busy to pass the queries on in time';
   }
   return begin.isOwnScenario ? 'Check its `when`, or raise its `limit`' : undefined;
 };

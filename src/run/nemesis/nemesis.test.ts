@@ -216,7 +216,7 @@ describe('a fault', () => {
       110,
       [
         expect.stringMatching(
-          /^its fault landed 11\d ms after c\d had asked for the lock, and had to land within 100 ms\. Run/,
+          /^its fault landed 11\d ms after c\d had asked for the lock, and had to land within 100 ms\. Let/,
         ),
       ],
     ],

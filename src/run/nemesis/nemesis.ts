@@ -494,7 +494,7 @@ export class Nemesis {
       log.milestone(
         name,
         'missed',
-        `the key was not seen to be gone on ${list(nodesWithKey)}, so its loss was not tested. Run it again with --jobs 1, and without other writes of your program`,
+        `the key was not seen to be gone on ${list(nodesWithKey)}, so its loss was not tested. Run it again without other writes of your program`,
       );
     }
     return true;

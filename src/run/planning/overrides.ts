@@ -28,6 +28,8 @@ export interface Overrides {
   readonly ttl?: Millis;
   /** How long each holder works. */
   readonly holdTime?: Millis;
+  /** The factor for the test's own times, after a slow machine has spoiled a run. */
+  readonly stretch?: number;
   readonly contract?: Contract;
   readonly lockOptions: LockOptions;
   readonly expect?: Expectation;

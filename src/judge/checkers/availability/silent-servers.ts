@@ -15,11 +15,10 @@ import type { Nanos } from '../../../model/time.ts';
 import type { Handlers } from '../checker.ts';
 
 const SILENCE =
-  "most attempts were not answered in time, by servers without a fault. Run it again with --jobs 1, or raise the lock's timeout";
+  "most attempts were not answered in time, by servers without a fault. Raise the lock's timeout";
 const NO_HANDSHAKE =
   'the server accepted the connections of all instances, and never answered them. Run it again';
-const STARVATION =
-  'this machine was too busy to pass the requests on in time. Run it again with --jobs 1';
+const STARVATION = 'this machine was too busy to pass the requests on in time';
 
 /** The end of an attempt or a query, and whether it ended by a timeout. */
 interface Sample {

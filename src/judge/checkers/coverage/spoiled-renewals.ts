@@ -30,7 +30,7 @@ const spoiledRenewalOf = (hold: Hold, run: RunState): CoverageGap[] => {
     said === 'timeout' && !faultyNodes.includes(node) ? [node] : [],
   );
   if (!wasCutOff || silent.length === 0) return [];
-  const text = `${contender} left after its renewal had timed out on ${list(silent)}, which had no fault. So the cut tested nothing. Run it again with --jobs 1, or raise the lock's timeout.`;
+  const text = `${contender} left after its renewal had timed out on ${list(silent)}, which had no fault. So the cut tested nothing. Raise the lock's timeout.`;
   return [gapAt([enterLine, endLine], text)];
 };
 

@@ -303,7 +303,7 @@ describe('mutual-exclusion', () => {
       verdict: 'inconclusive',
       findings: [
         {
-          why: '"cut c1" was to last 100 ms and lasted 902 ms on this machine, too long for a lock that ends after 1.0 s of silence. Run it again with --jobs 1',
+          why: '"cut c1" was to last 100 ms and lasted 902 ms on this machine, too long for a lock that ends after 1.0 s of silence',
         },
       ],
     });
@@ -407,9 +407,7 @@ describe('mutual-exclusion', () => {
       const result = outstays(stands(story, forMillis, more), before);
       expect(result.verdict).toBe(verdict);
       if (verdict === 'inconclusive') {
-        expect(result.findings[0]?.why).toBe(
-          'the machine was too slow: c1 did not run for 600 ms. Run it again with --jobs 1',
-        );
+        expect(result.findings[0]?.why).toBe('the machine was too slow: c1 did not run for 600 ms');
       }
     });
 
@@ -455,7 +453,7 @@ describe('mutual-exclusion', () => {
       const result = repeated(start());
       expect(result.verdict).toBe('inconclusive');
       expect(result.findings[0]?.why).toBe(
-        'the test kept c1 inside until its lease was over. Try a longer --ttl, or --jobs 1',
+        'the test kept c1 inside until its lease was over. Try a longer --ttl',
       );
       expect(repeated(start().extend('c1')).verdict).toBe('fail');
       expect(

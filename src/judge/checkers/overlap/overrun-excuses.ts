@@ -9,9 +9,11 @@
 
 import type { Hold } from '../../../history/hold.ts';
 import { lapseOf, timedExpiryOf } from '../../../history/loss.ts';
+import { isFor } from '../../../history/meaning.ts';
 import { overlongInWords } from '../../../history/overlong-fault.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { lengthWithin, NEVER } from '../../../history/time-span.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import {
@@ -120,25 +122,32 @@ const explainingPauseOf = (lateBy: Nanos, { lock: { lease, session } }: RunState
 };
 
 /**
- * The holder's process was paused for about as long as it was late, or for long enough to miss a
- * renewal.
+ * The machine held the holder up for about as long as it was late. Or it held the holder or the
+ * proxy up when the last renewal was due, which some locks send only shortly before the end.
  */
 const slowMachineExcuse = (
   { hold: { contender }, leaseStart, leaseEnd, until }: Overrun,
   run: RunState,
 ): string | undefined => {
   const { lease } = run.lock;
-  const lateBy = until - leaseEnd;
   // An idle pause used little CPU time, so the holder's own work did not cause it. Pauses below
-  // `SHORTEST_GAP` are not recorded, so that much is added below.
+  // `SHORTEST_GAP` are not recorded, so that much is added.
   const pausedFor = run.pauses.longestIdle(contender, leaseStart, until);
-  const neededPause = explainingPauseOf(lateBy, run);
-  const missedRenewal =
-    renews(run) &&
-    lease !== undefined &&
-    run.pauses.longestIdle(contender, leaseStart, leaseEnd) > renewalInterval(lease);
-  return pausedFor > 0 && (pausedFor + SHORTEST_GAP >= neededPause || missedRenewal)
-    ? `the machine was too slow: ${contender} did not run for ${duration(nanosToMillis(pausedFor))}. Run it again with --jobs 1`
+  const interval = renews(run) && lease !== undefined ? renewalInterval(lease) : NEVER;
+  const explainsIt =
+    pausedFor + SHORTEST_GAP >= explainingPauseOf(until - leaseEnd, run) ||
+    run.pauses.longestIdle(contender, leaseStart, leaseEnd) > interval;
+  if (pausedFor > 0 && explainsIt) {
+    return `the machine was too slow: ${contender} did not run for ${duration(nanosToMillis(pausedFor))}`;
+  }
+  const heldUpFor = run.pauses
+    .ofMachine(contender)
+    .reduce((sum, pause) => sum + lengthWithin(pause, leaseEnd - interval, leaseEnd), 0);
+  const wasRenewing = run.traffic
+    .lockQueriesOf(processOf(contender), leaseEnd - interval, until)
+    .some((query) => isFor('renew', query));
+  return wasRenewing && heldUpFor > interval / 4
+    ? `the machine was too slow: ${contender} or the proxy did not run when its lease was to be renewed`
     : undefined;
 };
 
@@ -165,7 +174,7 @@ const detentionExcuse = (
   const endsUnrenewed =
     !renews(run) && (lease !== undefined || leaseEnd - leaseStart > leastRemaining(session));
   return endsUnrenewed && detainedFor > 0 && detainedFor + SHORTEST_GAP >= until - leaseEnd
-    ? `the test kept ${hold.contender} inside until its lease was over. Try a longer --ttl, or --jobs 1`
+    ? `the test kept ${hold.contender} inside until its lease was over. Try a longer --ttl`
     : undefined;
 };
 
@@ -188,5 +197,5 @@ const unrecordedPauseExcuse = (
   );
   return isExtended || (hold.grant?.releaseConfirmedAt ?? until) < until
     ? undefined
-    : 'nothing was done to the holder: the machine was too slow, or hold is longer than the ttl. Run it again with --jobs 1';
+    : 'nothing was done to the holder: the machine was too slow, or hold is longer than the ttl';
 };

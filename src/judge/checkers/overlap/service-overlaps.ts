@@ -115,7 +115,7 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
   const doesPauseExplainIt =
     pausedFor > 0 && (pausedFor + SHORTEST_GAP >= lateBy || hasMissedRenewal);
   return doesPauseExplainIt
-    ? `${instance} did not run for ${duration(nanosToMillis(pausedFor))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
+    ? `${instance} did not run for ${duration(nanosToMillis(pausedFor))}: the test kept it inside, or the machine was too slow`
     : undefined;
 };
 

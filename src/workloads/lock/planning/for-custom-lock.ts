@@ -128,7 +128,7 @@ const leaseOf = (
  * Scales the times of a story to the lease of the lock. `delay`: how long the servers block a lock
  * after its session has ended.
  */
-const withLease = (story: Story, ttl: Millis, delay: Millis = 0): Story => {
+export const withLease = (story: Story, ttl: Millis, delay: Millis = 0): Story => {
   const originalTtl = story.workload.ttl;
   const ratio = ttl / originalTtl;
   const scale = (limit: Millis): Millis => Math.round(limit * Math.max(1, ratio)) + delay;

@@ -33,6 +33,7 @@ import {
 import { forServerCount } from './for-server-count.ts';
 import { withHoldTime, withLateRival, withTtl } from './hold-time.ts';
 import { forKeptLock } from './kept-lock.ts';
+import { stretched } from './stretch.ts';
 
 export interface LockRunOptions {
   readonly scenario: Scenario;
@@ -86,7 +87,7 @@ export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions):
 
   const lock = lockOn(topology, definition);
   const { customLock } = lock;
-  let story = forServersAndTraits(baseStory, topology, lock, options);
+  let story = forServersAndTraits(stretched(baseStory, lock, overrides), topology, lock, options);
   const lockOptions = lockOptionsOf(story, lock, overrides.lockOptions);
   story = withDrawnFaults(story, seed);
   story = withContenders(story, overrides.contenders);
