@@ -40,7 +40,8 @@ export default defineScenario({
         waiting: ['c2'],
         roles: {
           // A lock that renews by itself may do so only shortly before each of three leases ends.
-          c1: { hold: [16_000, 16_000], attempts: 1, extend: { every: 2_500, onRefusal: 'leave' } },
+          // After the third restart, c2 needs time to connect again.
+          c1: { hold: [18_000, 18_000], attempts: 1, extend: { every: 2_500, onRefusal: 'leave' } },
         },
       },
       steps: [
