@@ -589,6 +589,13 @@ export const BREACHES = {
       'Wait only for instances that are ahead of you, and give back a partial grant before you wait.',
     endsLock: false,
   },
+  'liveness:blocked-thread': {
+    duty: 'wake up',
+    title: 'After one thread has had the lock, another of its process never asks the server',
+    advice:
+      'If the lock takes a mutex of its process first, free that in every release, also if the lease has ended or a query fails.',
+    endsLock: false,
+  },
   'liveness:no-reconnect': {
     duty: 'wake up',
     title: 'A waiter hangs after its connection has ended',

@@ -119,6 +119,8 @@ export interface Trial {
   readonly rival?: 'inside' | 'gone';
   /** The rival is the victim's sibling, which shares its client or its lock object. */
   readonly sibling?: true;
+  /** The victim's sibling must get the lock after the trial. It does not ask before. */
+  readonly siblingFollows?: true;
   /** A second fault, for a moment, at the contender's next query. */
   readonly next?: QueryFault;
   /** It tests the data of an application. Of the other fields, only `fault` counts then. */
@@ -142,6 +144,9 @@ export const sweptTopics = (
 };
 
 export const victimOf = ({ victim = VICTIM }: Trial): string => victim;
+
+export const needsSibling = (trial: Pick<Trial, 'sibling' | 'siblingFollows'>): boolean =>
+  Boolean(trial.sibling ?? trial.siblingFollows);
 
 export const rivalOf = (trial: Trial): string =>
   trial.sibling ? SIBLING : (trial.against ?? (victimOf(trial) === VICTIM ? RIVAL : VICTIM));

@@ -18,6 +18,7 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
+import { blockedThread } from './blocked-thread.ts';
 import { deadlockIn } from './deadlock.ts';
 import {
   type Accusation,
@@ -382,7 +383,9 @@ export function* wakeUp(run: RunState, stalls: readonly Wait[]): Generator<Accus
     if (awaitsHandshake(process, opening.from, stall.to, run)) continue;
     const pausedFor = run.pauses.timePausedWithProxy(process, opening.from, stall.to);
     const allowedWait = allowedWaitOf(stall, opening, handovers, run) + pausedFor;
-    yield neverGranted(stall, opening, allowedWait, run) ??
+    const free = { from: opening.from, to: stall.to };
+    yield (free.to - free.from > allowedWait ? blockedThread(stall, free, run) : undefined) ??
+      neverGranted(stall, opening, allowedWait, run) ??
       lostWakeUp(stall, opening, allowedWait, run);
   }
 }

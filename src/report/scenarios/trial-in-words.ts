@@ -44,6 +44,7 @@ export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => s
     // the rival is.
     phase === 'working' ? '' : `, with ${rivalName} ${rival}`,
     next === undefined ? '' : `, then ${next}`,
+    trial.siblingFollows ? `, then let ${SIBLING} take the lock` : '',
     trial.probe === 'takeover' ? ', then kill the next holder' : '',
   ].join('');
 };

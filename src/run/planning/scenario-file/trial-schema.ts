@@ -67,6 +67,10 @@ export const trialForm = (fault: z.ZodType<object>) =>
         .enum(['inside', 'gone'])
         .optional()
         .describe('Where c2 is when the fault ends. Default: inside.'),
+      siblingFollows: z
+        .literal(true)
+        .optional()
+        .describe('After the trial, c1/2 must get the lock. It does not ask before.'),
       sibling: z
         .literal(true)
         .optional()

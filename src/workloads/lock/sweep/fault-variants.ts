@@ -15,7 +15,10 @@ import { type LockPhase, type Trial, VICTIM } from '../../../model/trial.ts';
  * A fault, and the phases in which it can show something that the other faults do not. The default
  * is every phase but `starting`.
  */
-export type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'next' | 'race'> & {
+export type Variant = Pick<
+  Trial,
+  'fault' | 'lasts' | 'rival' | 'sibling' | 'siblingFollows' | 'next' | 'race'
+> & {
   readonly phases?: readonly LockPhase[];
 };
 
@@ -32,14 +35,16 @@ export const LIKELIEST_FAULTS: readonly Variant[] = [
 ];
 
 /**
- * The remaining single faults. Those with a sibling never outlast a lease: siblings share one lock
- * object, and an object with one token cannot tell a late holder from its successor.
+ * The remaining single faults. Those with a sibling for a rival never outlast a lease: siblings
+ * share one lock object, and an object with one token cannot tell a late holder from its successor.
  */
 export const OTHER_FAULTS: readonly Variant[] = [
   { fault: 'late-reply', rival: 'gone', phases: ['waiting'] },
   { fault: 'late-reply', phases: NOT_WAITING },
   { fault: 'late-request', lasts: 'lease', rival: 'gone', phases: ['holding'] },
   { fault: 'late-reply', sibling: true },
+  // A release that comes after the lease may fail, and leave a mutex of the process locked.
+  { fault: 'late-request', lasts: 'lease', siblingFollows: true, phases: ['releasing'] },
   { fault: 'NOSCRIPT' },
   { fault: 'READONLY' },
   { fault: 'statement-timeout' },

@@ -12,6 +12,7 @@ import {
   castOf,
   hasSecondWaiter,
   type LockPhase,
+  needsSibling,
   RIVAL,
   THIRD,
   thirdBehaviourOf,
@@ -78,7 +79,7 @@ const contendersFor = (trials: readonly PlannedTrial[], profile: HuntProfile) =>
   // In some trials the third contender is a reader, or uses another lock name.
   const [thirdBehaviour] = trials.flatMap(({ trial }) => thirdBehaviourOf(trial) ?? []);
   const behaviours = {
-    ...(trials.some(({ trial }) => trial.sibling) && { [VICTIM]: { askers: 2 } }),
+    ...(trials.some(({ trial }) => needsSibling(trial)) && { [VICTIM]: { askers: 2 } }),
     ...(thirdBehaviour && { [THIRD]: { [thirdBehaviour.field]: true } }),
   };
   return {

@@ -7,7 +7,7 @@
 import { isServerError } from '../../../faults/at-query.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility } from '../../../model/topology.ts';
-import { hasSecondWaiter, THIRD, type Trial } from '../../../model/trial.ts';
+import { hasSecondWaiter, needsSibling, THIRD, type Trial } from '../../../model/trial.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
 import { KILL, type Variant } from './fault-variants.ts';
@@ -16,17 +16,14 @@ import { SENDERS } from './query-senders.ts';
 import { canFail } from './server-errors.ts';
 import { planned } from './trial-names.ts';
 
-const faultFitsQuery = (
-  { fault, phases, sibling }: Variant,
-  query: LearnedQuery,
-  profile: HuntProfile,
-): boolean => {
+const faultFitsQuery = (variant: Variant, query: LearnedQuery, profile: HuntProfile): boolean => {
+  const { fault, phases } = variant;
   // Another run has already shown that nobody takes over from a killed holder, so only the kill of
   // a waiter can show anything new.
   if (fault === KILL && profile.lacksTakeover && query.phase !== 'waiting') return false;
   // The variant needs a sibling. Not every lock has one, and neither has the writer of a read-write
   // lock, whose queries are those with a `victim`.
-  if (sibling && (!profile.hasSiblings || query.victim !== undefined)) return false;
+  if (needsSibling(variant) && (!profile.hasSiblings || query.victim !== undefined)) return false;
   const isInPhase = phases?.includes(query.phase) ?? query.phase !== 'starting';
   return isInPhase && (!isServerError(fault) || canFail(query, fault, profile));
 };

@@ -12,7 +12,7 @@ import { duration, list } from '../../../model/phrases.ts';
 import { patienceAfter } from '../../../model/takeover-waits.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { ROUND_TRIP } from '../../../model/tolerances.ts';
-import { RIVAL, rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
+import { RIVAL, rivalOf, SIBLING, type Trial, victimOf } from '../../../model/trial.ts';
 import type { Overtime } from '../../../run/nemesis/overtime.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { Cast } from './cast.ts';
@@ -181,7 +181,7 @@ export class Aftermath {
     await this.drain();
     await this.#fillOtherPermits();
     // Meanwhile the victim is alive and idle, so whatever it has left behind is still there.
-    for (const competitor of new Set([rival, rivalOf(trial)])) {
+    for (const competitor of new Set([rival, trial.siblingFollows ? SIBLING : rivalOf(trial)])) {
       await this.take(competitor);
       await this.drain();
     }

@@ -10,6 +10,7 @@ import { duration } from '../../../../model/phrases.ts';
 import { askerNames, faultsOf, type Story } from '../../../../model/scenario.ts';
 import {
   castOf,
+  needsSibling,
   SIBLING,
   THIRD,
   type Trial,
@@ -72,7 +73,7 @@ const trialsHaveContenders: Rule = ({ story }) => {
   if (trials.length > 0 && story.workload.contenders < 2) {
     return { why: 'has a trial, which needs two contenders' };
   }
-  if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING)) {
+  if (trials.some(needsSibling) && !askerNames(story.workload).includes(SIBLING)) {
     return { why: `has a trial with ${SIBLING}`, hint: `Give ${VICTIM} a role with askers: 2.` };
   }
   const missingAsker = trials
