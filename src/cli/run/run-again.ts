@@ -1,8 +1,8 @@
 /**
  * Repeats a run that proved nothing, for example because its fault came while nobody held the lock.
- * After a try in which the machine stood still, the next one gets longer times. It stops at the
- * first answer, or when `--retries` is used up. All tries are combined into one
- * result, in which a later pass cannot hide what an earlier try has seen.
+ * It stops at the first answer, or when `--retries` is used up. After a try in which the machine
+ * stood still, the next one gets longer times. All tries are combined into one result, in which a
+ * later pass cannot hide what an earlier try has seen.
  */
 
 import { duration, list, plural } from '../../model/phrases.ts';
@@ -39,7 +39,7 @@ const decisiveRun = (runs: Runs): RunResult =>
   runs.find(isLostLock) ??
   (runs.at(-1) as RunResult);
 
-/** Longer times would make a test slow, and a machine that needs them is of no use for it. */
+/** A run takes about as much longer as its times are stretched, so the factor has a limit. */
 const MOST_STRETCH = 4;
 
 /** The factor for the test's own times in the try after these. */
@@ -94,13 +94,16 @@ const adviceOnMachine = ({ longestStall }: Partial<RunResult> = {}): string[] =>
 /** The decisive run's result, with a list of all tries and a sentence about them. */
 const combineRuns = (runs: Runs): RunResult => {
   const decisive = decisiveRun(runs);
-  const tries = runs.map((run, index) => ({
-    seed: run.seed,
-    verdict: run.verdict,
-    folder: run.folder,
-    ...(sawOverlap(run) && { overlapped: true as const }),
-    ...(stretchAfter(runs.slice(0, index)) > 1 && { stretch: stretchAfter(runs.slice(0, index)) }),
-  }));
+  const tries = runs.map((run, index) => {
+    const stretch = stretchAfter(runs.slice(0, index));
+    return {
+      seed: run.seed,
+      verdict: run.verdict,
+      folder: run.folder,
+      ...(sawOverlap(run) && { overlapped: true as const }),
+      ...(stretch > 1 && { stretch }),
+    };
+  });
   if (decisive.verdict !== 'inconclusive') {
     return { ...decisive, tries, outcome: [...decisive.outcome, earlierRunsInWords(runs)] };
   }

@@ -6,7 +6,7 @@ import { faultsOf } from '../../model/scenario.ts';
 import { DECIDING_SCENARIOS } from '../../report/answer/evidence.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 
-/** A restart of a server ends its connections too. */
+/** A client may hang on a connection that was closed, or whose server has stopped. */
 const mayLeaveHanging = ({ kind }: FaultSpec): boolean => {
   const { closesConnections, stopsNode } = effectsOf(kind);
   return closesConnections === true || stopsNode === true;

@@ -9,31 +9,33 @@ import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
 import type { Wait } from '../../history/waits.ts';
 import { span } from '../../model/phrases.ts';
+import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Accusation, askLine, endLine, enterLine } from './proof.ts';
 
-/** @param free the part of the stall in which the servers would have granted the lock */
+/** From `from` to the end of the stall, the servers would have granted the lock. */
 export const blockedThread = (
-  { turns: [turn] }: Wait,
-  free: TimeSpan,
+  { to, turns: [turn] }: Wait,
+  { from }: Pick<TimeSpan, 'from'>,
+  allowedWait: Nanos,
   run: RunState,
 ): Accusation | undefined => {
+  if (to - from <= allowedWait) return undefined;
   const { asker, process, key } = turn;
   const last = run.turns.held.findLast(
     (other) => other.process === process && other.key === key && other.to <= turn.from,
   );
-  if (!last || last.asker === asker || run.stallWaits.mayBeSlow(process, free.from))
-    return undefined;
+  if (!last || last.asker === asker || run.stallWaits.mayBeSlow(process, from)) return undefined;
   // The last moment has the queries of the grant that ends the stall.
-  if (run.traffic.lockQueriesOf(process, turn.from, free.to - RECORDING_LAG).length > 0) {
+  if (run.traffic.lockQueriesOf(process, turn.from, to - RECORDING_LAG).length > 0) {
     return undefined;
   }
-  const afterLoss = lossOf(last.hold, run) ? ', whose lease had ended during its work' : '';
+  const afterLoss = lossOf(last.hold, run) ? ', which had lost the lock during its work' : '';
   return {
     name: 'liveness:blocked-thread',
     contenders: [asker, last.asker],
     key,
-    text: `${asker} asked for the free lock for ${span(free.from, free.to)}, and its process sent no query for it. The last holder in that process was ${last.asker}${afterLoss}.`,
+    text: `${asker} asked for the free lock for ${span(from, to)}, and its process sent no query for it. The last holder in that process was ${last.asker}${afterLoss}.`,
     proof: [
       ...enterLine(last),
       ...endLine(last),

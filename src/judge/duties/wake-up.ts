@@ -8,8 +8,7 @@ import type { Entry } from '../../history/entries.ts';
 import { grantedEntriesOf } from '../../history/held-key.ts';
 import { awaitsHandshake } from '../../history/ignored-handshake.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { TimeSpan } from '../../history/time-span.ts';
-import { NEVER } from '../../history/time-span.ts';
+import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turn.ts';
 import type { Wait } from '../../history/waits.ts';
@@ -383,8 +382,7 @@ export function* wakeUp(run: RunState, stalls: readonly Wait[]): Generator<Accus
     if (awaitsHandshake(process, opening.from, stall.to, run)) continue;
     const pausedFor = run.pauses.timePausedWithProxy(process, opening.from, stall.to);
     const allowedWait = allowedWaitOf(stall, opening, handovers, run) + pausedFor;
-    const free = { from: opening.from, to: stall.to };
-    yield (free.to - free.from > allowedWait ? blockedThread(stall, free, run) : undefined) ??
+    yield blockedThread(stall, opening, allowedWait, run) ??
       neverGranted(stall, opening, allowedWait, run) ??
       lostWakeUp(stall, opening, allowedWait, run);
   }

@@ -334,7 +334,7 @@ export const harmOf = (result: RunResult): Effect => {
 
 export const harmInWords = (result: RunResult): string => harmOf(result).text;
 
-/** The harm of one of the run's mistakes. Only a proved bug has a harm apart from its run. */
+/** The harm of one of the run's mistakes, which need not be the worst harm of that run. */
 export const harmOfMistake = ({ kind, name, breach }: Mistake, result: RunResult): Effect => {
   const check = checkOf(name);
   // Work without a lease has the same harm, whether or not luck has let a second holder in.

@@ -22,8 +22,7 @@ import { wasHeld } from '../../../history/turn.ts';
 import { duration, plural, span } from '../../../model/phrases.ts';
 import { BACKOFF, BUSY_DELAY, CLEANUP_TIME } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
-import type { Checker } from '../checker.ts';
-import { MOST_FINDINGS } from '../checker.ts';
+import { type Checker, MOST_FINDINGS } from '../checker.ts';
 
 /** Servers may prolong a lease, such as after an election, but never to twice its length. */
 const MAX_LEASE_FACTOR = 2;
