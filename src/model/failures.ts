@@ -591,9 +591,9 @@ export const BREACHES = {
   },
   'liveness:blocked-thread': {
     duty: 'wake up',
-    title: 'After one thread has had the lock, another of its process never asks the server',
+    title: 'After one thread has had the lock, another thread of the same process is stuck',
     advice:
-      'If the lock takes a mutex of its process first, free that in every release, also if the lease has ended or a query fails.',
+      'If the lock takes a local mutex before it asks the server, unlock that mutex in every release, even if the lease has ended or a query has failed.',
     endsLock: false,
   },
   'liveness:no-reconnect': {

@@ -218,7 +218,7 @@ export interface RunAttempt {
   readonly folder: string;
   /** Holders overlapped, whether or not that counted. */
   readonly overlapped?: true;
-  /** The factor by which the test had stretched its own times, since the machine was slow. */
+  /** The factor for the times that the test was free to choose, since the machine was slow. */
   readonly stretch?: number;
 }
 

@@ -65,7 +65,7 @@ const stretchInWords = (runs: CommandRuns['runs']): string[] => {
   return count === 0
     ? []
     : [
-        `It held the test up in ${plural(count, 'run')} that proved nothing. The test has played each again, and has stretched the times that it had chosen itself.`,
+        `In ${plural(count, 'scenario')}, it kept a process of the test from running, and the run proved nothing. The test then tries again, with longer times where it is free to choose them.`,
       ];
 };
 

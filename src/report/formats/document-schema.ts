@@ -7,8 +7,7 @@
 
 import { z } from 'zod';
 import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
-import type { DataFault } from '../../model/data.ts';
-import { STANDALONE_DATABASES } from '../../model/data.ts';
+import { type DataFault, STANDALONE_DATABASES } from '../../model/data.ts';
 import { codeFrames, codeLocation, difference } from '../../model/duty-schema.ts';
 import { FAILOVER_IDS, type FailoverId, type FailoverName } from '../../model/failovers.ts';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
@@ -723,7 +722,11 @@ const runSchema: z.ZodType<RunResult> = z.looseObject({
           folder: z.string(),
           overlapped: z.exactOptional(z.literal(true)),
           stretch: z.exactOptional(
-            z.number().describe('the factor for the times of the test, on a slow machine'),
+            z
+              .number()
+              .describe(
+                'on a slow machine, the factor for the times that the test was free to choose',
+              ),
           ),
         }),
       )
