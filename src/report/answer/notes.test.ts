@@ -52,3 +52,14 @@ it('keeps the entry for a situation if only the scenario of its name has passed'
   const baseline = baselineWith({ lock: LOCK, in: ['clock-jump'], problem: 'limit:clock-jump' });
   expect(answerOf(runOf([passed('clock-jump')], baseline)).obsolete).toEqual([]);
 });
+
+it('says that the machine was slow, but not if a run was repeated for another reason', () => {
+  const first = { seed: '1', verdict: 'inconclusive', folder: '' } as const;
+  const problemsAfter = (more: { stretch?: number }) =>
+    answerOf(runOf([{ ...PASS, tries: [first, { ...first, verdict: 'holds', ...more }] }]))
+      .problems;
+  expect(problemsAfter({})).toEqual([]);
+  expect(problemsAfter({ stretch: 2 })).toMatchObject([
+    { state: 'note', title: 'This machine was slow' },
+  ]);
+});

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunResult } from '../../model/verdict.ts';
-import { BUG, LIMIT, runOf } from '../custom-lock.fixture.ts';
+import { BUG, LIMIT, PRECAUTION, runOf } from '../custom-lock.fixture.ts';
 import { check } from '../result.fixture.ts';
 import { answerOf } from './answer.ts';
 import { problemInWords } from './problem-in-words.ts';
@@ -43,4 +43,14 @@ it('says that a limit shows only in some runs, unless the lock has a bug of its 
       .join();
   expect(textOf(LIMIT)).toContain('only in some runs');
   expect(textOf(BUG)).not.toContain('only in some runs');
+});
+
+it('gives a late grant the same harm, whether or not a second holder has entered', () => {
+  const lateGrant = check('grant', 'fail', '', '', [{ ...FINDING, check: 'grant' }]);
+  const run = { ...PRECAUTION, precaution: 'no-validity-check' } as const;
+  const harmsOf = (more: Partial<RunResult>) =>
+    answerOf(runOf([{ ...run, ...more }])).problems.map(({ inShort }) => inShort);
+  const harms = ['work can run twice at once'];
+  expect(harmsOf({ mistakes: ['grant'], checks: [lateGrant] })).toEqual(harms);
+  expect(harmsOf({ checks: [OVERRUN, lateGrant] })).toEqual(harms);
 });

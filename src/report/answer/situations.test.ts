@@ -193,6 +193,22 @@ describe('a failure is blamed only on a fault that came first', () => {
     },
   );
 
+  it.each([
+    ['pass', 'survives'],
+    ['inconclusive', 'untested'],
+  ] as const)('beside a bug that needs no fault, coverage %s gives %s', (coverage, paused) => {
+    const run = failedWith('pause-holder', 'residue');
+    const checks = [
+      ...run.checks,
+      check('mutual-exclusion', 'pass', '', ''),
+      check('liveness', 'pass', '', ''),
+      check('coverage', coverage, '', ''),
+    ];
+    expect(
+      rowsOf(failedWith('baseline', 'residue', 'before-faults'), { ...run, checks }),
+    ).toMatchObject({ withoutFault: ['baseline'], paused });
+  });
+
   it('still blames a fault for another bug', () => {
     expect(
       rowsOf(

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
+import { PROXY } from '../../../model/conversation.ts';
 import type { HistoryEvent, NodeAnswer } from '../../../model/event.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { runChecker } from '../run-checker.fixture.ts';
@@ -436,6 +437,27 @@ describe('mutual-exclusion', () => {
             .finish(),
         ).verdict,
       ).toBe('inconclusive');
+    });
+
+    it.each([
+      [250, 'inconclusive'],
+      [50, 'fail'],
+    ])('where the proxy stood still for %s ms before a late renewal: %s', (stall, verdict) => {
+      const story = start().wait(300).extend('c1');
+      const from = story.wait(1_000 - stall).now;
+      story
+        .wait(stall)
+        .line(PROXY, { type: 'gap', from, to: story.now, cpu: 0 })
+        .line(PROXY, {
+          ...{ type: 'request', id: 1, by: 'c1', node: 'redis-1', connection: 1, topic: 'lock' },
+          ...{ text: `PEXPIRE ${KEY} 1000`, shape: 'PEXPIRE', keys: [KEY], setsExpiry: true },
+        })
+        .wait(10)
+        .acquireAndEnter('c2')
+        .wait(3_000)
+        .exitAndRelease('c1')
+        .exitAndRelease('c2');
+      expect(check(story.finish()).verdict).toBe(verdict);
     });
 
     it('is the doing of the test where that kept it inside, unless it renews its lease', () => {

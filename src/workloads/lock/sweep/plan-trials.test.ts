@@ -60,6 +60,17 @@ describe('the trials of a sweep', () => {
     expect(singleFaultsOn('etcd').filter(({ trial }) => trial.fault === 'LOADING')).toEqual([]);
   });
 
+  it('let a second thread ask after a late release, if the lock has threads', () => {
+    const trialsWith = (hasSiblings: boolean) =>
+      singleFaults(LEARNED, { ...huntProfileOf(lockOf('single'), undefined), hasSiblings })
+        .map(({ trial }) => trial)
+        .filter(({ siblingFollows }) => siblingFollows);
+    expect(trialsWith(true)).toMatchObject([
+      { phase: 'releasing', fault: 'late-request', lasts: 'lease' },
+    ]);
+    expect(trialsWith(false)).toEqual([]);
+  });
+
   it('kill a worker at its maintenance lock, unless no job ever comes back', () => {
     const learned = { ...LEARNED, maintenanceLocks: ['SETNX'] };
     const trialsAtLock = (lacksTakeover: boolean) =>
