@@ -30,8 +30,11 @@ const endedLockOf = (
   // The proof of this breach is a shutdown signal and the end of the lock, so it may have no faulty
   // query whose time could be checked.
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
-  // A lock may report a loss, and still have its key.
-  if (hold.lossReported && !lossOf(hold, run)) return false;
+  // A lock may report a loss, and still have its key. If the second holder then gives that up, the
+  // two have met already.
+  const loss = lossOf(hold, run);
+  const isTooLate = !loss || (hold === next && loss.at > hold.enterAt);
+  if (hold.lossReported && isTooLate) return false;
   // Otherwise the faulty query must lie between the holder's attempt and the start of the next
   // hold. The lines of the proof that name a server (`node`) are its queries.
   const lastQueryAt = Math.max(
