@@ -35,7 +35,7 @@ it('has ended in order where its end is seen before its last words are read', as
       const contender = new Contender({
         name,
         incarnation: 1,
-        openHost: ownProcess(join(folder, `${name}.log`), new NodeProcesses('main')),
+        openHost: ownProcess(join(folder, `${name}.log`), new NodeProcesses()),
         onWrite: wrote,
         onProgramEnd: () => false,
         onDeath: () => deaths.push(name),
@@ -147,7 +147,7 @@ describe('a process that may stay', () => {
       try {
         let pid: number | undefined;
         {
-          await using pool = new NodeProcesses('main');
+          await using pool = new NodeProcesses();
           const first = await runOnce(cluster, folder, 'c1', pool);
           const second = await runOnce(cluster, folder, 'c2', pool, first);
           pid = first.host.pid;

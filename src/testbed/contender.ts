@@ -145,7 +145,6 @@ export class Contender {
       case 'idle':
       case 'process':
       case 'described':
-      case 'loaded':
         break;
       case 'failed':
         this.#lineCount = message.count;

@@ -34,7 +34,6 @@ import type { ContenderControl, GateState, Supervision } from './contender-contr
 import type { ContenderHost, HostListener } from './contender-host.ts';
 import { containerProcess, type FirstProcess, localProcess } from './first-process.ts';
 import { OwnProcess } from './own-process.ts';
-import { Supervisor } from './supervisor.ts';
 import { TestbedPool } from './testbed-pool.ts';
 import { checkDeath } from './unreached-instance.ts';
 
@@ -99,7 +98,6 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #incarnations: Contender[] = [];
   readonly #clocks: ContenderClocks | undefined;
   readonly #pool: TestbedPool;
-  #supervisor: Supervisor | undefined;
   #assignmentOf: AssignmentOf | undefined;
   /** Tells how many askers each contender has. Known once the contenders have their assignments. */
   #workload: Pick<Assignment['workload'], 'roles'> = {};
@@ -154,7 +152,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   /**
    * A built-in lock or a module runs inside its contender. Signals must reach the lock, so each
-   * such contender has a process. Contenders that only start a program share one, the supervisor.
+   * such contender has a process. Contenders that only start a program share a supervisor.
    */
   #openHost(name: string, listener: HostListener): ContenderHost {
     const { project, logs, environment, customLock } = this.#options;
@@ -169,11 +167,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       return new OwnProcess({ ...start, guard }, this.#pool.contenders, listener);
     }
     appendFileSync(start.log, ''); // it may be read before the program prints
-    if (!this.#supervisor?.isAlive) {
-      this.#supervisor = new Supervisor(start, this.#pool.supervisors);
-    }
     const container = () => this.#options.containerOf?.(name);
-    return this.#supervisor.open({ ...start, container }, listener);
+    return this.#pool.supervisors.open({ ...start, container }, listener);
   }
 
   /**
@@ -213,10 +208,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     {
       using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
       signal.throwIfAborted();
-      if (this.#refusals) member.tell({ type: 'refusals', refusals: this.#refusals });
-      // Even an empty list is sent, since its process may remember that of an earlier run.
-      void this.#tellVanished(member);
-      member.tell(this.#withOwnClock(assignment));
+      this.#tellAssignment(member, assignment);
       await within(START_SLOT_LIMIT, what, member.ready, signal).catch(() => {});
     }
     const { source } = assignment.customLock ?? {};
@@ -225,8 +217,11 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     this.#connected.add(member);
   }
 
-  #withOwnClock(assignment: Assignment): Assignment {
-    return this.#clocks?.assign(assignment) ?? assignment;
+  #tellAssignment(member: Contender, assignment: Assignment): void {
+    if (this.#refusals) member.tell({ type: 'refusals', refusals: this.#refusals });
+    // Even an empty list is sent, since its process may remember that of an earlier run.
+    void this.#tellVanished(member);
+    member.tell(this.#clocks?.assign(assignment) ?? assignment);
   }
 
   /** The contenders that have not yet got ready for their first attempt. */
@@ -433,7 +428,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
           this.#finishing ||
           (this.#isAcquireGateClosed.get(asker) ?? assignment.waiting.includes(asker)),
       );
-      member.tell(this.#withOwnClock({ ...assignment, waiting }));
+      this.#tellAssignment(member, { ...assignment, waiting });
     }
     // An assignment carries only the acquire gates, so the exit gates are closed by messages.
     for (const asker of askers.filter((asker) => this.#closedExitGates.has(asker))) {
@@ -553,7 +548,6 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#incarnations.map((member) => member.kill()));
     void reportVanished(this, []).catch(() => {}); // its relays may be gone already
-    await this.#supervisor?.[Symbol.asyncDispose]();
     if (!this.#options.pool) await this.#pool[Symbol.asyncDispose]();
     this.#clocks?.[Symbol.dispose]();
   }

@@ -7,7 +7,7 @@ import { NodeProcesses } from './node-processes.ts';
 it('keeps no process that has ended, and does not wait for it', async () => {
   const child = spawn('true');
   await once(child, 'exit');
-  await using processes = new NodeProcesses('main');
+  await using processes = new NodeProcesses();
   processes.keep(child);
   const taken = processes.take({
     project: 'redlock-chaos-test',

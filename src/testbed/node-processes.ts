@@ -6,14 +6,13 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { appendFileSync, closeSync, openSync } from 'node:fs';
-import { devNull } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import type { InstanceAssignment } from '../model/custom-lock.ts';
 import { markFor } from '../servers/runtime/owner.ts';
 import { programOf } from '../servers/runtime/package-root.ts';
 import { controlsFileVariable } from '../servers/runtime/preload.ts';
 import { FAMILY_VARIABLE, newMark } from '../servers/runtime/process-family.ts';
-import type { LogOrder, ToSupervisor } from './contender/protocol.ts';
+import type { LogOrder } from './contender/protocol.ts';
 import type { HostOptions } from './contender-host.ts';
 import { nodeUnderGuard } from './drivers/under-guard.ts';
 
@@ -29,15 +28,47 @@ const marks = new WeakMap<ChildProcess, string>();
 
 export const markOf = (child: ChildProcess): string | undefined => marks.get(child);
 
+/** @param entry the file in contender/ that the process runs */
+export const startNode = (
+  entry: 'main' | 'supervisor',
+  { project, log, environment, controls, guard }: NodeStart,
+): ChildProcess => {
+  const file = programOf(`src/testbed/contender/${entry}`);
+  const importAdjustableClock = [
+    '--import',
+    pathToFileURL(programOf('src/testbed/contender/clock-steps')).href,
+  ];
+  const { PATH, NODE_PATH } = process.env;
+  const output = openSync(log, 'a');
+  const mark = newMark();
+  try {
+    // `detached` gives it a process group: Ctrl-C then reaches only the conductor, and a fault
+    // can signal the whole group. The argument only labels the process with its run, so that
+    // leftovers can be found.
+    const runLabel = markFor(project);
+    const child = fork(file, [runLabel], {
+      ...nodeUnderGuard(guard, controls === undefined ? [] : importAdjustableClock),
+      detached: true,
+      stdio: ['ignore', output, output, 'ipc'],
+      // Node reads NODE_PATH only at its start, and the user's module may need it.
+      env: {
+        PATH,
+        NODE_PATH,
+        [FAMILY_VARIABLE]: mark,
+        ...environment,
+        ...(controls !== undefined && controlsFileVariable(controls)),
+      },
+    });
+    marks.set(child, mark);
+    return child;
+  } finally {
+    closeSync(output);
+  }
+};
+
 export class NodeProcesses implements AsyncDisposable {
-  /** The file in contender/ that the processes run. */
-  readonly #entry: 'main' | 'supervisor';
   /** Each waiting process, with the function that takes it out of the pool. */
   readonly #idle = new Map<ChildProcess, () => void>();
-
-  constructor(entry: 'main' | 'supervisor') {
-    this.#entry = entry;
-  }
 
   /**
    * Returns a waiting process, or else a new one. The most recently used one has most of its code
@@ -47,7 +78,7 @@ export class NodeProcesses implements AsyncDisposable {
   take(start: NodeStart): ChildProcess {
     const mayReuse = start.controls === undefined && !start.guard;
     const latest = mayReuse ? [...this.#idle].at(-1) : undefined;
-    if (!latest) return this.#start(start);
+    if (!latest) return startNode('main', start);
     const [child, forget] = latest;
     forget();
     child.ref();
@@ -72,65 +103,6 @@ export class NodeProcesses implements AsyncDisposable {
     child.on('exit', forget);
     child.unref();
     this.#idle.set(child, forget);
-  }
-
-  /**
-   * Starts up to `count` supervisors for later runs, one at a time, until the result is disposed of.
-   * The preflight leaves a CPU free for that.
-   */
-  startSpares(project: string, count: number): Disposable {
-    let remaining = count;
-    const startNext = (): void => {
-      if (remaining === 0) return;
-      remaining -= 1;
-      const child = this.#start({ project, log: devNull, environment: {}, controls: undefined });
-      child.once('error', () => {}); // the run that needs it starts its own, and reports the error
-      if (child.pid === undefined) return;
-      // `load` makes it import its code in advance. Its answer lets the next one start.
-      child.once('message', startNext);
-      child.send({ type: 'load' } satisfies ToSupervisor, () => {});
-      this.keep(child);
-    };
-    startNext();
-    return {
-      [Symbol.dispose]: () => {
-        remaining = 0;
-      },
-    };
-  }
-
-  #start({ project, log, environment, controls, guard }: NodeStart): ChildProcess {
-    const file = programOf(`src/testbed/contender/${this.#entry}`);
-    const importAdjustableClock = [
-      '--import',
-      pathToFileURL(programOf('src/testbed/contender/clock-steps')).href,
-    ];
-    const { PATH, NODE_PATH } = process.env;
-    const output = openSync(log, 'a');
-    const mark = newMark();
-    try {
-      // `detached` gives it a process group: Ctrl-C then reaches only the conductor, and a fault
-      // can signal the whole group. The argument only labels the process with its run, so that
-      // leftovers can be found.
-      const runLabel = markFor(project);
-      const child = fork(file, [runLabel], {
-        ...nodeUnderGuard(guard, controls === undefined ? [] : importAdjustableClock),
-        detached: true,
-        stdio: ['ignore', output, output, 'ipc'],
-        // Node reads NODE_PATH only at its start, and the user's module may need it.
-        env: {
-          PATH,
-          NODE_PATH,
-          [FAMILY_VARIABLE]: mark,
-          ...environment,
-          ...(controls !== undefined && controlsFileVariable(controls)),
-        },
-      });
-      marks.set(child, mark);
-      return child;
-    } finally {
-      closeSync(output);
-    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

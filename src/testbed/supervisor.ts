@@ -1,10 +1,12 @@
 /**
- * The conductor's end of a run's supervisor, whose other end is contender/supervisor.ts. Sharing
- * one supervisor saves a Node.js process for each contender.
+ * The conductor's end of the supervisors, whose other end is contender/supervisor.ts. The runs of a
+ * command share them. A process for each run would spend most of its processor time on loading and
+ * compiling the same code, and on waking up for the same timers.
  */
 
 import type { ChildProcess } from 'node:child_process';
-import { within } from '../model/deadline.ts';
+import { devNull } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
 import type { Millis } from '../model/time.ts';
 import type { InstanceContainer } from '../servers/runtime/application.ts';
 import { markFor } from '../servers/runtime/owner.ts';
@@ -20,41 +22,67 @@ import type {
 } from './contender/protocol.ts';
 import type { Supervision } from './contender-control.ts';
 import type { ContenderHost, HostListener, HostOptions } from './contender-host.ts';
-import type { NodeProcesses, NodeStart } from './node-processes.ts';
+import { type NodeStart, startNode } from './node-processes.ts';
 
-/**
- * If the supervisor has not confirmed a kill or the end of the run by then, we take it to hang, and
- * kill it.
- */
+/** If the supervisor has not confirmed a kill by then, we take it to hang, and kill it. */
 const ANSWER_LIMIT: Millis = 10_000;
+/** The contenders of one supervisor share its event loop, so more would delay each other. */
+const MOST_AT_ONCE = 32;
+/** A killed contender may leave a connection behind, which must not pile up in a hunt of hours. */
+const MOST_IN_ALL = 1_000;
 
-export class Supervisor implements AsyncDisposable {
+type SupervisorStart = Pick<NodeStart, 'project' | 'environment'>;
+
+export class Supervisors implements AsyncDisposable {
+  readonly #supervisors = new Set<Supervisor>();
+
+  open(start: HostOptions & SupervisorStart, listener: HostListener): ContenderHost {
+    const fits = ({ hasRoom, environment }: Supervisor): boolean =>
+      hasRoom && isDeepStrictEqual(environment, start.environment);
+    const supervisor = this.#supervisors.values().find(fits) ?? this.#start(start);
+    return supervisor.open(start, listener);
+  }
+
+  #start(start: SupervisorStart): Supervisor {
+    const supervisor = new Supervisor(start);
+    this.#supervisors.add(supervisor);
+    void supervisor.ended.then(() => this.#supervisors.delete(supervisor));
+    return supervisor;
+  }
+
+  /** All contenders must have ended. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#supervisors].map((supervisor) => supervisor.end()));
+  }
+}
+
+class Supervisor {
   readonly #child: ChildProcess;
   /** The living contenders, by the number that identifies them in messages. */
   readonly #contenders = new Map<number, Supervised>();
-  /** Resolves when the process has ended, or waits for another run. */
-  readonly #released: Promise<void>;
+  readonly environment: SupervisorStart['environment'];
+  readonly ended: Promise<void>;
   #lastNumber = 0;
   #isAlive = true;
 
-  constructor(start: Omit<NodeStart, 'controls'>, processes: NodeProcesses) {
-    // `controls` would give the process a clock of its own. Here each contender gets one in `open`.
-    const child = processes.take({ ...start, controls: undefined });
+  constructor({ project, environment }: SupervisorStart) {
+    // Each contender gets a log and a clock of its own in `open`.
+    const child = startNode('supervisor', {
+      project,
+      environment,
+      log: devNull,
+      controls: undefined,
+    });
     this.#child = child;
-    this.#released = new Promise((resolve) => {
+    this.environment = environment;
+    child.on('message', ({ contender, said }: FromSupervisor) => this.#receive(contender, said));
+    this.ended = new Promise((resolve) => {
       /** Ends our use of the process, and returns the contenders that it still had. */
       const release = (): Supervised[] => {
         this.#isAlive = false;
         resolve();
         return [...this.#contenders.values()];
       };
-      child.on('message', (message: FromSupervisor) => {
-        // `from` wraps the message of one contender. `idle` offers the process for another run.
-        if (message.type === 'from') this.#receive(message.contender, message.said);
-        if (message.type !== 'idle' || child.killed) return;
-        processes.giveBack(child);
-        release();
-      });
       child.once('close', (code, signal) => {
         const orphans = release();
         // End all programs before any death is recorded, since recording throws on a full disk.
@@ -69,8 +97,9 @@ export class Supervisor implements AsyncDisposable {
     });
   }
 
-  get isAlive(): boolean {
-    return this.#isAlive;
+  get hasRoom(): boolean {
+    const isUsable = this.#isAlive && !this.#child.killed;
+    return isUsable && this.#contenders.size < MOST_AT_ONCE && this.#lastNumber < MOST_IN_ALL;
   }
 
   open({ project, log, controls, container }: HostOptions, listener: HostListener): ContenderHost {
@@ -99,15 +128,12 @@ export class Supervisor implements AsyncDisposable {
     const supervised = this.#contenders.get(contender);
     if (message.type === 'gone') this.#contenders.delete(contender);
     supervised?.receive(message);
+    if (this.#contenders.size === 0 && !this.hasRoom) void this.end();
   }
 
-  /** Returns the process to its pool, or lets it end. All its contenders must have ended. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#send({ type: 'rest' }); // `rest` ends its run: it answers `idle`, or exits
-    await within(ANSWER_LIMIT, 'the supervisor', this.#released).catch(() =>
-      this.#child.kill('SIGKILL'),
-    );
-    await this.#released;
+  end(): Promise<void> {
+    this.#child.kill('SIGKILL');
+    return this.ended;
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * What all runs of one command share, to save time: idle Node.js processes, limits on how much
+ * What all runs of one command share, to save time: our Node.js processes, limits on how much
  * starts at once, and the dump of a slow `--setup`. Each run has a test bed of its own, with fresh
  * servers. Programs and modules of the user never outlive their run.
  */
@@ -9,10 +9,11 @@ import { CommandGuard } from './guard/command-guard.ts';
 import { NodeProcesses } from './node-processes.ts';
 import { SetupDump } from './setup-dump.ts';
 import { Slots } from './slots.ts';
+import { Supervisors } from './supervisor.ts';
 
 export class TestbedPool implements AsyncDisposable {
-  readonly contenders = new NodeProcesses('main');
-  readonly supervisors = new NodeProcesses('supervisor');
+  readonly contenders = new NodeProcesses();
+  readonly supervisors = new Supervisors();
   /**
    * Limits how many test beds start at once. A start needs a CPU most of the time, while a run that
    * has started mostly waits.

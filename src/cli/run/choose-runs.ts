@@ -6,11 +6,10 @@
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import { sourceInWords } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { newProject } from '../../testbed/choose-mode.ts';
 import { removeRun } from '../../testbed/privacy/private-folders.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { observeCustomLock } from '../custom-lock/load-lock.ts';
-import { concurrencyOf, type RunFlags, trialsOf } from '../run-flags.ts';
+import { trialsOf } from '../run-flags.ts';
 import { cellsOf } from '../selection/cells.ts';
 import { onlyRuns } from '../selection/last-failed.ts';
 import { partOf } from '../selection/part-of-cells.ts';
@@ -21,16 +20,7 @@ import { recordingTerminalOf } from './recording-terminal.ts';
 import type { CommandContext } from './run-context.ts';
 
 /**
- * The number of runs to start spare processes for: the preflight, and the runs that begin right
- * after it.
- */
-const firstRunCountOf = (chosen: readonly Scenario[], flags: RunFlags): number =>
-  1 +
-  Math.min(chosen.length, concurrencyOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
-
-/**
- * Runs the preflight of a user's program or module. For a program, it meanwhile starts the
- * supervisors of the first runs. A module's processes must wait for the guard of their run.
+ * Runs the preflight of a user's program or module.
  * @param onForecast may get the likely result early, before a long wait
  */
 export const preflightOf = async (
@@ -42,11 +32,8 @@ export const preflightOf = async (
 ): Promise<CustomLock> => {
   using statusLine = progress.ofRun(sourceInWords(source));
   const loadContext = { scenarios: chosen, commandGuard, say, signal, doing: statusLine.doing };
-  // On the user's running servers, the lock's processes need other environment variables than spare
-  // processes have, so none are started.
+  // The user's running servers need consent before the first run, so they get no head start.
   if (flags.infra === 'external') return await observeCustomLock(source, flags, loadContext);
-  const spareCount = source.kind === 'program' ? firstRunCountOf(chosen, flags) : 0;
-  using _ = pool.supervisors.startSpares(newProject(), spareCount);
   return await observeCustomLock(source, flags, { ...loadContext, pool, onForecast });
 };
 

@@ -152,17 +152,6 @@ export const ownCpuTime = (): Nanos => {
   return (user + system) * 1_000;
 };
 
-let ownSchedstat: number | undefined;
-
-/**
- * How long this process's main thread has waited for a CPU. Call it only if `hasProcessorTime` is
- * true.
- */
-export const ownWaitForCpu = (): Nanos => {
-  ownSchedstat ??= openSync(`/proc/${process.pid}/schedstat`, 'r');
-  return timeIn(reread(ownSchedstat)).waited;
-};
-
 /** Whether this system has the necessary files: only Linux does, and some kernels omit them. */
 export const hasProcessorTime = (): boolean =>
   /^[1-9]\d* \d+ \d+/.test(readIfPresent(`/proc/${process.pid}/schedstat`) ?? '') &&

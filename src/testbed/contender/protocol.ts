@@ -109,7 +109,6 @@ export type FromContender =
   | { readonly type: 'process'; readonly pid: number }
   /** An event has been written. */
   | { readonly type: 'wrote' }
-  | { readonly type: 'loaded' }
   | { readonly type: 'gate-set'; readonly id: number }
   | { readonly type: 'wall'; readonly id: number; readonly wall: Millis }
   | { readonly type: 'traits'; readonly id: number; readonly traits: ReportedTraits }
@@ -184,14 +183,10 @@ export type FromSupervised =
  * contender, and `to` carries a message to it.
  */
 export type ToSupervisor =
-  | LogOrder
-  /** Loads the code that runs a user's program, ahead of any run; answered by `loaded`. */
-  | { readonly type: 'load' }
   | ({ readonly type: 'open'; readonly contender: number } & Opening)
-  | { readonly type: 'to'; readonly contender: number; readonly said: ToSupervised }
-  /** The run is over. It answers `idle`, or ends. */
-  | { readonly type: 'rest' };
+  | { readonly type: 'to'; readonly contender: number; readonly said: ToSupervised };
 
-export type FromSupervisor =
-  | Extract<FromContender, { readonly type: 'loaded' | 'idle' }>
-  | { readonly type: 'from'; readonly contender: number; readonly said: FromSupervised };
+export interface FromSupervisor {
+  readonly contender: number;
+  readonly said: FromSupervised;
+}

@@ -53,20 +53,3 @@ it('takes no time before the workload for a gap', async () => {
   recorder.record({ type: 'enter', op: 1, key: 'k' });
   expect(stage.history.map(({ type }) => type)).toEqual(['started', 'enter']);
 });
-
-it('does not take its sleep between rare ticks for a gap, but its wait for a CPU', () => {
-  stage = new Stage();
-  let now = 0;
-  using recorder = new Recorder(
-    stage.writer('c1'),
-    { ...stage.clock, now: () => millisToNanos(now) },
-    () => {},
-  );
-  recorder.watchGaps({ interval: 100, waited: () => millisToNanos(now > 1_000 ? 60 : 0) });
-  for (now of [110, 250, 1_000, 1_090]) recorder.record({ type: 'started', pid: 1 });
-  expect(stage.history.filter(({ type }) => type === 'gap')).toMatchObject([
-    { from: millisToNanos(170), to: millisToNanos(250) },
-    { from: millisToNanos(250), to: millisToNanos(1_000) },
-    { from: millisToNanos(1_000), to: millisToNanos(1_090) },
-  ]);
-});

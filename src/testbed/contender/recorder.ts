@@ -9,18 +9,12 @@
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body } from '../../model/event.ts';
 import { every } from '../../model/ticks.ts';
-import {
-  type Clock,
-  type Millis,
-  millisToNanos,
-  type Nanos,
-  nanosToMillis,
-} from '../../model/time.ts';
+import { type Clock, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { SHORTEST_GAP } from '../../model/tolerances.ts';
 import { ownCpuTime } from '../../servers/runtime/processor-time.ts';
 
 /**
- * The usual time between two ticks: 20 ms, since the shortest recorded gap is 50 ms. A recorded gap
+ * The time between two ticks: 20 ms, since the shortest recorded gap is 50 ms. A recorded gap
  * may begin one tick before the real pause, and the judge tolerates up to 25 ms of that. More ticks
  * would cost CPU time.
  */
@@ -28,18 +22,12 @@ const TICK = 0.4 * nanosToMillis(SHORTEST_GAP);
 
 /** How gaps are measured. */
 export interface Ticks {
-  readonly interval: Millis;
   readonly every: typeof every;
-  /**
-   * How long this thread has waited for a CPU so far. If ticks are rare, a short gap fits between
-   * two of them, and only this counter of the kernel reveals it.
-   */
-  readonly waited: () => Nanos;
   /** The contender's CPU time so far. */
   readonly used: () => Nanos;
 }
 
-const USUAL_TICKS: Ticks = { interval: TICK, every, waited: () => 0, used: ownCpuTime };
+const USUAL_TICKS: Ticks = { every, used: ownCpuTime };
 
 /** A hold of the user's program, which may leave the critical section without telling us. */
 interface ProgramHold {
@@ -53,7 +41,6 @@ export class Recorder implements Disposable {
   #timer: Disposable | undefined;
   #lastTick: Nanos = Number.POSITIVE_INFINITY;
   #ticks = USUAL_TICKS;
-  #lastWaited: Nanos = 0;
   #lastCpu: Nanos = 0;
   #ended = false;
   #watchedHold: ProgramHold | undefined;
@@ -69,8 +56,7 @@ export class Recorder implements Disposable {
     if (this.#timer || this.#ended) return;
     const ticks = { ...USUAL_TICKS, ...overrides };
     this.#ticks = ticks;
-    this.#lastWaited = ticks.waited();
-    this.#timer = ticks.every(ticks.interval, () => this.#tick());
+    this.#timer = ticks.every(TICK, () => this.#tick());
     this.#tick();
   }
 
@@ -109,35 +95,20 @@ export class Recorder implements Disposable {
 
   /** Whether the event loop has not run for a while, so that messages handled now may be old. */
   get standsStill(): boolean {
-    return isGap(this.#delayAt(this.#clock.now(), this.#ticks.waited()));
-  }
-
-  /** How late the next tick is, or how long the thread has waited for a CPU since the last one. */
-  #delayAt(now: Nanos, waited: Nanos): Nanos {
-    const elapsed = now - this.#lastTick;
-    const lateness = elapsed - millisToNanos(this.#ticks.interval);
-    // `isGap` adds one usual tick. The cap keeps that sum within the time that has really passed.
-    const waitForCpu = Math.min(waited - this.#lastWaited, elapsed - millisToNanos(TICK));
-    return Math.max(lateness, waitForCpu);
+    return this.#clock.now() - this.#lastTick > SHORTEST_GAP;
   }
 
   #tick(): void {
     const now = this.#clock.now();
     const used = this.#ticks.used();
-    const waited = this.#ticks.waited();
-    const delay = this.#delayAt(now, waited);
-    if (isGap(delay)) {
-      // The gap begins at the last tick, but is at most twice as long as the delay. With ticks 100
-      // ms apart, a delay of 40 ms gives a gap of 80 ms and not of 140 ms, since the process slept
-      // for most of the interval anyway.
-      const from = Math.max(this.#lastTick, now - 2 * delay);
-      this.#writer.append({ type: 'gap', from, to: now, cpu: used - this.#lastCpu }, now);
+    if (now - this.#lastTick > SHORTEST_GAP) {
+      const cpu = used - this.#lastCpu;
+      this.#writer.append({ type: 'gap', from: this.#lastTick, to: now, cpu }, now);
       this.#onWrite();
       void this.checkWatchedHold();
     }
     this.#lastTick = now;
     this.#lastCpu = used;
-    this.#lastWaited = waited;
   }
 
   [Symbol.dispose](): void {
@@ -145,6 +116,3 @@ export class Recorder implements Disposable {
     this.#timer?.[Symbol.dispose]();
   }
 }
-
-/** The pause may have begun up to one tick before the delay did. */
-const isGap = (delay: Nanos): boolean => delay + millisToNanos(TICK) > SHORTEST_GAP;

@@ -15,7 +15,7 @@ import { randomFrom } from '../../model/random.ts';
 import { askersOf } from '../../model/scenario.ts';
 import { type Clock, clockFrom, LONGEST_TIMER, type Millis } from '../../model/time.ts';
 import { Ledger } from '../../servers/ledger.ts';
-import { hasProcessorTime, ownWaitForCpu } from '../../servers/runtime/processor-time.ts';
+import { hasProcessorTime } from '../../servers/runtime/processor-time.ts';
 import type { EndedError } from '../drivers/driver.ts';
 import { Asker } from './asker.ts';
 import { behaviourOf } from './behaviour.ts';
@@ -158,22 +158,15 @@ const preparePauseRecording = (
   const { every } = suspension;
   const record = (stop: Stop): void => run.record({ type: 'gap', ...stop, program: true });
   const leader = (): number | undefined => host?.family.program?.leader.pid;
-  // A large application has dozens of such supervisors at once, and no lease of theirs is judged.
+  // A large application has dozens of instances at once, and no lease of theirs is judged.
   const lookEvery = customLock?.onlyKeepsRunning ? RARE_LOOK : LOOK_EVERY;
   const options = { clock, every, record, leader, lookEvery };
   const stops = host && hasProcessorTime() ? new ProgramStops(options) : undefined;
-  // A timer's late ticks reveal pauses, but frequent ticks cost CPU time. Rare ticks will do for a
-  // service, and for a sweep (`mayBackOff`), since neither needs to know exactly when a pause
-  // began.
-  const ticksRarely =
-    stops &&
-    (customLock?.traits?.service || customLock?.onlyKeepsRunning || customLock?.mayBackOff);
   // A `host` means that this process is the supervisor. The lock runs in the user's program, so
   // none of the supervisor's CPU time counts as the lock's.
   const ticks: Partial<Ticks> = {
     every,
     ...(host && { used: () => 0 }),
-    ...(ticksRarely && { interval: lookEvery, waited: ownWaitForCpu }),
   };
   run.watchPauses = () => {
     for (const { recorder } of run.askers) recorder.watchGaps(ticks);

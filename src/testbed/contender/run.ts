@@ -23,6 +23,8 @@ export interface RunOptions {
   /** Starts the user's program. Undefined if the lock runs inside this process. */
   readonly host?: ProgramHost;
   readonly suspension?: Suspension;
+  /** Names its run, if contenders of other runs share the process. */
+  readonly label?: string;
 }
 
 /** Blocks the event loop, as a garbage collection or a large JSON document would. */
@@ -54,9 +56,11 @@ export class Run {
   watchPauses = (): void => {};
   /** The first has the contender's name. */
   askers: readonly Asker[] = [];
+  readonly #label: string;
   #hasUnreportedLines = false;
 
-  constructor({ tell, wall, host, suspension = new Suspension() }: RunOptions) {
+  constructor({ tell, wall, host, suspension = new Suspension(), label = '' }: RunOptions) {
+    this.#label = label;
     this.tell = tell;
     this.wall = wall;
     this.host = host;
@@ -108,8 +112,8 @@ export class Run {
           found: this.#asker(message.asker)?.cancel(message.operation) ?? false,
         };
       case 'vanished': {
-        // All contenders of this process are in one run, so the latest list holds for them all.
-        const following = reportVanished(process, message.addresses);
+        // The latest list holds for all contenders of the run, also for those that are paused.
+        const following = reportVanished(this.#label, message.addresses);
         return { type: 'followed', id, failure: await following.then(() => undefined, messageOf) };
       }
       case 'wall':

@@ -19,6 +19,8 @@ import { Suspension } from './suspension.ts';
 const { wall } = clockFrom('0');
 
 export class SupervisedContender {
+  /** Names its run. */
+  readonly label: string;
   readonly #tell: (message: FromSupervised) => Promise<void>;
   readonly #suspension = new Suspension();
   readonly #family: ProgramFamily;
@@ -30,6 +32,7 @@ export class SupervisedContender {
     tell: (message: FromSupervised) => Promise<void>,
   ) {
     const suspension = this.#suspension;
+    this.label = label;
     this.#tell = tell;
     this.#family = new ProgramFamily({
       mark,
@@ -44,6 +47,7 @@ export class SupervisedContender {
       wall: controls === undefined ? wall : () => wall() + leadIn(readFileSync(controls)),
       host: { family: this.#family, log: (text) => this.#isDead || appendFileSync(log, text) },
       suspension,
+      label,
     });
   }
 

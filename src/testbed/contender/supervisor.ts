@@ -1,16 +1,13 @@
 /**
- * The entry point of the supervisor, which routes the conductor's messages to its contenders.
- *
- * The process ends with its programs when the conductor is gone. If nothing is left of a run in it,
- * it stays for another run.
+ * The entry point of a supervisor, which routes the conductor's messages to its contenders. They
+ * belong to several runs. The process ends with its programs when the conductor is gone.
  */
 
+import { reportVanished } from '../../servers/runtime/vanish/vanished-addresses.ts';
 import { tellConductor } from './channel.ts';
-import type { FromSupervisor, ToSupervisor } from './protocol.ts';
-import { isClean, writeOutputTo } from './reuse.ts';
+import type { FromSupervisor, Opening, ToSupervisor } from './protocol.ts';
 import { SupervisedContender } from './supervised-contender.ts';
 
-const tell = tellConductor<FromSupervisor>;
 const contenders = new Map<number, SupervisedContender>();
 
 /** An uncaught error cannot be traced to one contender, so all of them report it. */
@@ -19,11 +16,19 @@ const fail = (error: unknown): void => {
   void Promise.allSettled(reports).then(() => process.exit(1));
 };
 
-/** The run is over. Offers this process for the next one, or ends it. */
-const finishRun = async (): Promise<void> => {
-  contenders.clear();
-  if (await isClean()) await tell({ type: 'idle' });
-  else process.exit();
+/** A later run may get an address that has vanished in this one. */
+const forget = (contender: number, { label }: Opening): void => {
+  contenders.delete(contender);
+  const isLastOfRun = !contenders.values().some((other) => other.label === label);
+  if (isLastOfRun) reportVanished(label, []).catch(() => {});
+};
+
+const open = (contender: number, opening: Opening): void => {
+  const supervised = new SupervisedContender(opening, (said) => {
+    if (said.type === 'gone') forget(contender, opening);
+    return tellConductor<FromSupervisor>({ contender, said });
+  });
+  contenders.set(contender, supervised);
 };
 
 process.on('uncaughtException', fail);
@@ -33,23 +38,6 @@ process.on('disconnect', () => {
   process.exit();
 });
 process.on('message', (message: ToSupervisor) => {
-  switch (message.type) {
-    case 'log':
-      return writeOutputTo(message.file);
-    // A spare process imports its code before a run needs it.
-    case 'load':
-      return void import('../drivers/connect.ts').then(() => tell({ type: 'loaded' }));
-    // Adds a contender. `to` carries messages to it, and `from` carries its answers.
-    case 'open': {
-      const { contender } = message;
-      return void contenders.set(
-        contender,
-        new SupervisedContender(message, (said) => tell({ type: 'from', contender, said })),
-      );
-    }
-    case 'to':
-      return contenders.get(message.contender)?.receive(message.said);
-    case 'rest':
-      return void finishRun();
-  }
+  if (message.type === 'open') open(message.contender, message);
+  else contenders.get(message.contender)?.receive(message.said);
 });

@@ -1,6 +1,6 @@
 /**
  * Imitates SIGSTOP for a contender in the supervisor, which must stand still while a fault pauses
- * its program. A real signal will not do, because all contenders of a run share one process.
+ * its program. A real signal will not do, because many contenders share one process.
  *
  * So a contender awaits `over` after everything that takes time, passes its messages through
  * `defer`, and takes its timers from `every`.

@@ -8,7 +8,7 @@ import type { Address } from '../../../model/topology.ts';
 const MOVE_CHECK_INTERVAL: Millis = 100;
 
 /** By who has reported them, since several runs can share this process. */
-const vanished = new Map<object, readonly Address[]>();
+const vanished = new Map<object | string, readonly Address[]>();
 const hops = new Set<Hop>();
 
 const hasVanished = ({ host, port }: Address): boolean =>
@@ -19,7 +19,7 @@ const hasVanished = ({ host, port }: Address): boolean =>
  * @throws Error if one of them cannot drop its packets
  */
 export const reportVanished = async (
-  reporter: object,
+  reporter: object | string,
   addresses: readonly Address[],
 ): Promise<void> => {
   if (addresses.length > 0) vanished.set(reporter, addresses);
