@@ -28,7 +28,7 @@ export default defineScenario({
           { kind: 'refuse', nodes: 'a vote' },
           { kind: 'reset', nodes: 'a vote' },
           { kind: 'latency', nodes: 'a vote', latency: 40, jitter: 20 },
-          { kind: 'latency', nodes: 'all', latency: 10, jitter: 5 },
+          { kind: 'latency', nodes: 'all', latency: 20, jitter: 5 },
           { kind: 'throttle', nodes: 'a vote', share: 0.2 },
         ],
         times: 4,

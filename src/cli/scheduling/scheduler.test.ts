@@ -71,7 +71,7 @@ it('lets an admitted run go first, and leaves a place to the waiting tasks', asy
   expect(await after()).toBe('cd');
 });
 
-it('lets admitted runs take all places but two', async () => {
+it('lets admitted runs take half of the places', async () => {
   const { scheduler, ending } = schedule(
     8,
     8,
@@ -82,7 +82,7 @@ it('lets admitted runs take all places but two', async () => {
     void scheduler.admit();
     running.push(await ending(name));
   }
-  expect(running).toEqual(['bcdefgh', 'cdefgh', 'defgh', 'efgh', 'fgh', 'gh']);
+  expect(running).toEqual(['bcdefgh', 'cdefgh', 'defgh', 'efgh', 'fghi', 'ghij']);
 });
 
 it('keeps only the least number of tasks running on a busy machine', async () => {
@@ -155,17 +155,14 @@ it('does not let two sweeps keep the tasks waiting', async () => {
   const { scheduler, ending, after } = schedule(1, 1, FIVE);
   const first = scheduler.admit();
   await ending('a');
-  await ending('b');
   const place = await first;
   const second = scheduler.admit();
   const third = scheduler.admit();
-  expect(await after(() => place[Symbol.dispose]())).toBe('c');
-  await ending('c');
+  expect(await after(() => place[Symbol.dispose]())).toBe('b');
+  await ending('b');
   const nextPlace = await Promise.race([second, third]);
   void scheduler.admit();
-  nextPlace[Symbol.dispose]();
-  const lastPlace = await second;
-  expect(await after(() => lastPlace[Symbol.dispose]())).toBe('d');
+  expect(await after(() => nextPlace[Symbol.dispose]())).toBe('c');
 });
 
 it('starts waiting tasks when its limits are raised', async () => {

@@ -34,17 +34,17 @@ interface Occupant {
   readonly isUnplanned?: true;
 }
 
-/**
- * Unplanned runs are long, and could take all the few places of a busy machine. So while fewer
- * tasks than this are running, they let one waiting task go first.
- */
-const MIN_RUNNING_TASKS = 2;
+interface Waiter {
+  readonly occupant: Occupant;
+  readonly start: () => void;
+}
 
 export class Scheduler {
   #jobs: Limits;
   readonly #measure: typeof measureLoad;
-  readonly #waiting: { readonly occupant: Occupant; readonly start: () => void }[] = [];
+  readonly #waiting: Waiter[] = [];
   readonly #running = new Set<Occupant>();
+  #lastStarted: Occupant | undefined;
   /** Cancels the measurement of the load that is under way. */
   #measurement = new AbortController();
 
@@ -83,13 +83,13 @@ export class Scheduler {
 
   /**
    * Waits for a place for a run that was not known beforehand, such as a run that a search for bugs
-   * has made up. Such runs are long, so they come first, and short tasks fill the end. Whoever
+   * has made up. Such runs share the places with the tasks, since both can be long. Whoever
    * holds a place must not wait for a second one, since there may be only one.
    */
   readonly admit = async (): Promise<Disposable> => {
     const occupant: Occupant = { alone: false, isUnplanned: true };
     await new Promise<void>((start) => {
-      this.#waiting.splice(this.#positionForUnplanned(), 0, { occupant, start });
+      this.#waiting.push({ occupant, start });
       this.#startNext();
     });
     return {
@@ -101,27 +101,30 @@ export class Scheduler {
   };
 
   /**
-   * Where an unplanned run joins the queue. It overtakes all waiting tasks, unless too few tasks
-   * are running: then the first task stays ahead. A task that must run alone is always overtaken.
+   * Tasks and unplanned runs each get half of the places, and take turns at the last one. Otherwise
+   * the unplanned runs would end up with all of them, since they last longer. A task that must run
+   * alone waits for all others.
    */
-  #positionForUnplanned(): number {
-    const firstTask = this.#waiting.findIndex(({ occupant }) => !occupant.isUnplanned);
-    if (firstTask === -1) return this.#waiting.length;
-    const runningTasks = [...this.#running].filter(({ isUnplanned }) => !isUnplanned).length;
-    const goesFirst = this.#waiting[firstTask]?.occupant.alone || runningTasks >= MIN_RUNNING_TASKS;
-    return goesFirst ? firstTask : firstTask + 1;
+  #nextInQueue(): Waiter | undefined {
+    const task = this.#waiting.find(({ occupant }) => !occupant.isUnplanned);
+    const unplanned = this.#waiting.find(({ occupant }) => occupant.isUnplanned);
+    if (!task || !unplanned || task.occupant.alone) return unplanned ?? task;
+    const unplannedCount = [...this.#running].filter(({ isUnplanned }) => isUnplanned).length;
+    const lead = 2 * unplannedCount - this.#running.size;
+    const isTurnOfTask = lead === 0 ? this.#lastStarted?.isUnplanned : lead > 0;
+    return isTurnOfTask ? task : unplanned;
   }
 
   async #run(task: Task, failure: AbortController): Promise<void> {
     const aloneTask = { ...task, alone: true };
-    const goOnAlone = (): Promise<void> =>
-      new Promise((start) => {
-        // With one job the task is alone already, and goes on at once. Otherwise it queues last.
-        const position = this.#jobs.most === 1 ? 0 : this.#waiting.length;
-        this.#waiting.splice(position, 0, { occupant: aloneTask, start });
+    const goOnAlone = async (): Promise<void> => {
+      if (this.#jobs.most === 1) return;
+      await new Promise<void>((start) => {
+        this.#waiting.push({ occupant: aloneTask, start });
         this.#running.delete(task);
         this.#startNext();
       });
+    };
     await new Promise<void>((start) => this.#waiting.push({ occupant: task, start }));
     if (!failure.signal.aborted) {
       await task.work(goOnAlone).catch((error: unknown) => failure.abort(error));
@@ -137,14 +140,15 @@ export class Scheduler {
    */
   #startNext(load: MachineLoad = 'busy'): void {
     this.#measurement.abort();
-    const [nextInQueue] = this.#waiting;
+    const nextInQueue = this.#nextInQueue();
     if (!nextInQueue || [...this.#running].some(({ alone }) => alone)) return;
     const { least, most, whileIdle } = nextInQueue.occupant.alone
       ? { least: 1, most: 1, whileIdle: 1 }
       : this.#jobs;
     const places = { busy: least, responsive: most, idle: whileIdle }[load];
     if (this.#running.size < places) {
-      this.#waiting.shift();
+      this.#waiting.splice(this.#waiting.indexOf(nextInQueue), 1);
+      this.#lastStarted = nextInQueue.occupant;
       this.#running.add(nextInQueue.occupant);
       nextInQueue.start();
       this.#startNext();

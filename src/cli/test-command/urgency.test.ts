@@ -10,6 +10,8 @@ it('starts the deciding scenarios first, and then those after which a client may
       planRun(findByName('scenario', name, SCENARIOS), 'redlock', { lockOptions: {} }, 's'),
     );
   expect(
-    ['baseline', 'pause-holder', 'split-vote-crash', 'latency'].map(urgencyOfScenario),
-  ).toEqual([2, 2, 1, 0]);
+    ['baseline', 'pause-holder', 'even-quorum', 'rolling-restart', 'latency'].map(
+      urgencyOfScenario,
+    ),
+  ).toEqual([3, 3, 2, 1, 0]);
 });
