@@ -150,6 +150,8 @@ export interface Breach extends Proof {
   readonly summary?: string;
   /** What to change. It follows from the proof, and fits the servers. */
   readonly advice: string;
+  /** The last line of the history that shows the same breach again. Only the first has a proof. */
+  readonly recursUntil?: number;
   /** Set if the serial check has found it. Reports show this before the proof. */
   readonly difference?: Difference;
   /** Only a race whose cause is known has it. */

@@ -203,7 +203,10 @@ export class TestRecord {
    */
   needsProof(bug: string, situation: QuestionId): boolean {
     const runs = [...this.#context.record.runs.runs, ...this.#finds.values()];
-    if (bugsWithoutFault(runs).includes(bug)) return false;
+    // A long wait or long work provokes a bug too, although it is no fault.
+    const faultless = runs.filter(({ phases }) => !phases.some(({ name }) => name === 'faults'));
+    const needsNoFault = faultless.flatMap(bugsOf).some(({ name }) => name === bug);
+    if (needsNoFault || bugsWithoutFault(runs).includes(bug)) return false;
     const isAnswered = runs
       .filter(({ asked }) => asked?.question === situation)
       .flatMap(bugsOf)

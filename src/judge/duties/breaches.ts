@@ -101,14 +101,22 @@ export const breachesIn = (run: RunState): Finding[] => {
   return isBlockedByBug ? breaches : [...breaches, ...findingsOf([[hungInstance(run)]], run)];
 };
 
+const withRecurrence = (finding: Finding, { proof }: Accusation): Finding => {
+  const { breach, lines } = finding;
+  const recursUntil = Math.max(breach?.recursUntil ?? 0, ...proof.map(({ line }) => line));
+  const isLater = breach && recursUntil > Math.max(...lines);
+  return isLater ? { ...finding, breach: { ...breach, recursUntil } } : finding;
+};
+
 /** The first finding of each kind of breach, the earliest first: it may have caused the others. */
 const findingsOf = (duties: readonly DutyResults[], run: RunState): Finding[] => {
   const findings = new Map<string, Finding>();
   for (const duty of duties) {
     for (const accusation of duty) {
-      if (!accusation || findings.has(accusation.name)) continue;
-      const finding = findingOf(accusation, run);
-      const isExcused = !accusation.isWrongByAnyClock && hasWrongClock(finding, run);
+      if (!accusation) continue;
+      const earlier = findings.get(accusation.name);
+      const finding = earlier ? withRecurrence(earlier, accusation) : findingOf(accusation, run);
+      const isExcused = !earlier && !accusation.isWrongByAnyClock && hasWrongClock(finding, run);
       if (!isExcused) findings.set(accusation.name, finding);
     }
   }

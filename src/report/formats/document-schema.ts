@@ -122,6 +122,9 @@ const breach = z.looseObject({
   name: nameOf<BreachName>('such as release:foreign-delete'),
   summary: z.exactOptional(z.string().describe('what happened, in a sentence')),
   advice: z.string().describe('what to change, or empty if no remedy is known to fit'),
+  recursUntil: z.exactOptional(
+    z.number().describe('the last line of the history that shows the same breach again'),
+  ),
   difference: z.exactOptional(difference),
   label: z.exactOptional(
     z.looseObject({

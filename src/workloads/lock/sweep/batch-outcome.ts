@@ -29,6 +29,8 @@ export interface LockSuspicion extends Suspicion<PlannedTrial> {
    * comes before them and has no fault.
    */
   readonly trials: readonly PlannedTrial[];
+  /** The later trials, up to the last one that shows the same breach. */
+  readonly hidden?: readonly PlannedTrial[];
 }
 
 interface LockBatchOutcome extends BatchOutcome<PlannedTrial, LockSuspicion> {
@@ -89,7 +91,7 @@ export const outcomeOfBatch = async (
     [...lastMilestoneByTrial.values()].includes('stuck'),
   ).map((cause) => {
     // The numbers of the lines that prove the bug.
-    const proofLines = firstFindingOf(cause, result)?.lines ?? [];
+    const { lines: proofLines = [], breach } = firstFindingOf(cause, result) ?? {};
     const lastLine = Math.max(0, ...proofLines);
     // A bug may show only when the next trial has begun. It still belongs to the latest fault, if
     // that is in its proof.
@@ -107,6 +109,7 @@ export const outcomeOfBatch = async (
       bug: idOf(cause),
       cause,
       trials: begunBy(lastLine),
+      hidden: begunBy(breach?.recursUntil ?? 0).slice(begunBy(lastLine).length),
       blamed: begunBy(blamedLine).at(-1),
     };
   });

@@ -263,9 +263,14 @@ const learnVictim = (
     ? sendersByShape(eventsOfFirstStep, sent.get('working') ?? [], isLockKnown)
     : undefined;
   const listens = sent.get('waiting')?.some((query) => query.listens) ?? false;
-  const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
-  // A waiter that polls wakes up with an ordinary attempt, which `acquiring` already covers.
-  if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) {
+  // A waiter that polls wakes up with an ordinary attempt. By chance it may first be refused once
+  // more, or renew right after its grant. The other phases cover all those queries.
+  const coveredShapes = new Set(
+    (['acquiring', 'waiting', 'holding'] as const)
+      .flatMap((phase) => sent.get(phase) ?? [])
+      .map(({ shape }) => shape),
+  );
+  if (!listens && sent.get('waking')?.every(({ shape }) => coveredShapes.has(shape))) {
     sent.delete('waking');
   }
   // If a phase has too many queries, the weightiest are kept. A query gets a point each for

@@ -10,7 +10,8 @@ const cause = CAUSES.find(({ breach }) => breach === bug) as HuntCause;
 const lost: PlannedTrial = { name: 'lost', trial: { phase: 'acquiring', fault: 'close-after' } };
 const kill: PlannedTrial = { name: 'kill', trial: { phase: 'acquiring', fault: KILL } };
 const clean = { judged: [lost, kill], absent: [], failed: [], unreached: [], suspicions: [] };
-const breached = { ...clean, suspicions: [{ bug, cause, trials: [lost], blamed: lost }] };
+const suspicion = { bug, cause, trials: [lost], blamed: lost };
+const breached = { ...clean, suspicions: [{ ...suspicion, hidden: [kill] }] };
 
 it('suspects a known bug in the situation of the trial that it has stalled', () => {
   const run = { failure: repeatedStallInWords(bug) };
@@ -25,6 +26,11 @@ it('plays a trial again if an earlier breach may have hidden its own', () => {
     unreached: [kill],
     suspicions: [{ bug }, { bug, subject: 'slow-request' }],
   });
+});
+
+it('plays no trial again after a breach that has not recurred', () => {
+  const once = { ...clean, suspicions: [suspicion] };
+  expect(withSituationProofs(once, {}, () => true).unreached).toEqual([]);
 });
 
 it('adds no work for a correct lock, or for situations that have their answer', () => {

@@ -41,14 +41,13 @@ export const withSituationProofs = (
     const subject = situationOf(suspicion.blamed);
     return subject && needsProof(suspicion.bug, subject) ? { ...suspicion, subject } : [];
   });
-  // The judge reports only the first breach of each kind in a run. A later trial may have had the
-  // same one unnoticed, so it is played again if that could change its situation's answer.
+  // The judge reports only the first breach of each kind in a run. If it has recurred, the
+  // trials that may have had it are played again, where that could change a situation's answer.
   const isMasked = (trial: PlannedTrial): boolean => {
     const situation = situationOf(trial);
-    return suspicions.some(({ bug, cause, blamed, trials }) => {
-      const followsBreach = cause.breach && blamed && !trials.includes(trial);
+    return suspicions.some(({ bug, blamed, hidden = [] }) => {
       const isOtherSituation = situation !== undefined && situation !== situationOf(blamed);
-      return followsBreach && isOtherSituation && needsProof(bug, situation);
+      return hidden.includes(trial) && isOtherSituation && needsProof(bug, situation);
     });
   };
   return {
