@@ -202,7 +202,7 @@ services:
     <<: *redis
     network_mode: service:nodes
     labels: { redlock-chaos.role: ledger, redlock-chaos.port: "16400" }
-    command: [redis-server, --bind, "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}", --protected-mode, "no", --save, "", --appendonly, "no", --port, "16400"]
+    command: [redis-server, --bind, "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}", --protected-mode, "no", --save, "", --appendonly, "no", --port, "16400", --hz, "1"]
   redis-1:
     <<: *redis
     network_mode: service:nodes

@@ -93,7 +93,7 @@ const peerOf = (socket: string): string | undefined => cache.peers.get(socket);
  */
 const refreshPeers = (sockets: readonly string[]): void => {
   if (now() >= cache.until) cache = { peers: new Map(), until: now() + millisToNanos(CACHE_TIME) };
-  for (const table of ['unix', ...TABLES, 'udp', 'udp6']) {
+  for (const table of [...TABLES, 'unix', 'udp', 'udp6']) {
     if (sockets.every((socket) => cache.peers.has(socket))) return;
     for (const [inode, peer] of knownSocketsIn(table)) cache.peers.set(inode, peer);
   }

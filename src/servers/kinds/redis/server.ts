@@ -119,11 +119,9 @@ export class RedisServer extends RedisConnection implements Server {
   /** Reads a lock in the first database that has its key, beginning with the connection's own. */
   async observe(key: string): Promise<ObservedKey> {
     const own = this.#endpoint.db ?? 0;
-    const [inOwnDatabase, databases] = await Promise.all([
-      this.#observeIn(own, key),
-      this.#isExternal ? [] : this.#databases(),
-    ]);
-    if (inOwnDatabase) return inOwnDatabase;
+    const inOwnDatabase = await this.#observeIn(own, key);
+    if (inOwnDatabase || this.#isExternal) return inOwnDatabase;
+    const databases = await this.#databases();
     const inOtherDatabases = await Promise.all(
       databases.flatMap(({ db }) => (db === own ? [] : this.#observeIn(db, key))),
     );

@@ -58,6 +58,7 @@ export class Aftermath {
   readonly #ttl: Millis;
   readonly #signal: AbortSignal;
   readonly #isKnownToRenew: boolean;
+  readonly #isWatched: () => boolean;
 
   constructor(
     cast: Cast,
@@ -75,6 +76,7 @@ export class Aftermath {
     this.#ttl = ttl;
     this.#signal = signal;
     this.#isKnownToRenew = lock.renews;
+    this.#isWatched = () => watch.run.entries.wereWatched && watch.run.hasLockInEntries;
   }
 
   /**
@@ -193,18 +195,22 @@ export class Aftermath {
   /**
    * The victim works while the rival asks. If the lock renews, the victim stays long enough for a
    * renewal. A trial of the learning run skips that wait, unless its phase is `holding`.
+   *
+   * Where the servers are watched, they show whether the victim keeps its lock. The rival then asks
+   * only at the end, since its polling would make up a fifth of all queries.
    */
   async #workLong(victim: string, rival: string, { phase, fault, lasts }: Trial): Promise<void> {
     const cast = this.#cast;
     const renewalsBefore = cast.count('renewals', victim);
     const hasRenewed = (): boolean => cast.count('renewals', victim) > renewalsBefore;
-    await cast.ask(rival);
+    if (!this.#isWatched()) await cast.ask(rival);
     const isOver = (): boolean =>
       !cast.is(victim, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());
     const isLearningOrWarmUp = (fault ?? lasts) === undefined;
     if (this.renews && (phase === 'holding' || !isLearningOrWarmUp)) {
       await cast.until(isOver, 1.2 * this.#ttl);
     }
+    await cast.ask(rival);
     await pause(SEND_TIME, this.#signal);
   }
 }
