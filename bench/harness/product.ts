@@ -9,7 +9,9 @@ import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 
 export const ROOT = join(import.meta.dirname, '..', '..');
-const CLI = resolve(process.env.REDLOCK_CHAOS_CLI ?? join(ROOT, 'dist', 'bin', 'redlock-chaos.js'));
+export const CLI = resolve(
+  process.env.REDLOCK_CHAOS_CLI ?? join(ROOT, 'dist', 'bin', 'redlock-chaos.js'),
+);
 const SOURCES = ['bin', 'chaos', 'native', 'src', 'package-lock.json'];
 
 const output = (cwd: string, program: string, ...args: string[]): string =>
