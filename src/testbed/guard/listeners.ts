@@ -80,8 +80,8 @@ const openFilesOf = (pid: number): string[] =>
   );
 
 /**
- * The processes of the test that have had a listener. They are asked first, since a Toxiproxy has
- * many, and reading the open files of all processes can take a tenth of a second.
+ * The processes of the test that have had a listener. They are asked first, since a Toxiproxy or a
+ * supervisor has many, and reading the open files of all processes can take a tenth of a second.
  */
 const earlierOwners = new Set<number>();
 /** Who has each listening socket. Its address may later belong to somebody else. */
@@ -134,9 +134,11 @@ const isOfTest = (sockets: readonly string[], project: string): boolean => {
   const owner = [...likelyOwners, ...processes.values()].find(({ pid, startedAt }) => {
     // A process that is older than this one cannot belong to the test.
     const files = startedAt >= ownStart ? openFilesOf(pid) : [];
-    return (
-      hasListener(files) && (descendsFromUs(pid) || files.some((file) => file.includes(project)))
-    );
+    if (!hasListener(files)) return false;
+    if (!descendsFromUs(pid) && !files.some((file) => file.includes(project))) return false;
+    // The program is likely to connect to its other listeners next.
+    for (const file of files) if (file.startsWith('socket:')) knownSockets.set(file, 'test');
+    return true;
   });
   if (owner) earlierOwners.add(owner.pid);
   return owner !== undefined;

@@ -39,7 +39,8 @@ const hexDigitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
  * parser of queries does, so that the line can be compared with its query.
  */
 export class MonitorReader implements StatusReader {
-  readonly #word = Buffer.allocUnsafe(LONGEST_SCRIPT);
+  /** It gets its room with the first bytes, since a dead server is dialled 40 times a second. */
+  #word = Buffer.alloc(0);
   #wordLength = 0;
   /** `roomAfter` allows more bytes for a script than for other words. */
   #maxWordLength = LONGEST_SCRIPT;
@@ -49,6 +50,7 @@ export class MonitorReader implements StatusReader {
   #words: RespValue[] = [];
 
   add(bytes: Buffer): void {
+    if (this.#word.length === 0) this.#word = Buffer.allocUnsafe(LONGEST_SCRIPT);
     for (let at = 0; at < bytes.length; at += 1) {
       const byte = this.#decode(bytes[at] as number);
       if (byte !== undefined && this.#wordLength < this.#maxWordLength)
