@@ -18,6 +18,7 @@ import { list, plural, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import {
   ASSUMED_LEASE,
+  leastRemaining,
   REACTION_TIME,
   ROUND_TRIP,
   timeToStepDown,
@@ -113,6 +114,21 @@ const twoIgnoredRenewals = (
 };
 
 /**
+ * After a lost connection, a client may send its earlier renewals again, although the first refusal
+ * has stopped the lock's timer. Such repeats peter out, whereas a timer goes on until the hold ends.
+ * @param exchanges the renewals on one server since the loss
+ */
+const mayBeResent = (exchanges: readonly Exchange[], turn: HeldTurn, run: RunState): boolean => {
+  const end = turn.exited?.at ?? run.entries.end;
+  const { lease } = run.lock;
+  const closings = run.traffic.disconnectsOf(turn.process, turn.entered.at, exchanges[0]?.at ?? 0);
+  if (lease === undefined || closings.length === 0) return false;
+  return exchanges.some(
+    ({ at }, index) => (exchanges[index + 1]?.at ?? end) - at > leastRemaining(lease) + ROUND_TRIP,
+  );
+};
+
+/**
  * A job ends by itself, but a leader that ignores one refusal leads forever. So for a leader on a
  * single store, one refused renewal is enough evidence.
  * @returns how long it went on leading, if this renewal was refused and it stepped down too late
@@ -159,6 +175,7 @@ const ignoredRefusal = (
     );
   const pairsByServer = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
     [...grouped(exchanges, ({ node }) => node).values()]
+      .filter((ofNode) => !mayBeResent(ofNode, turn, run))
       .flatMap((ofNode) => [twoIgnoredRenewals(ofNode, turn, run) ?? []])
       .filter(({ length }) => length > 0);
   // Each list has one pair of renewals for each server that refused them, or accepted them.
