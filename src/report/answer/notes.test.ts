@@ -43,6 +43,20 @@ it.each<[string, boolean, RunResult[]]>([
   ]);
 });
 
+it.each(['release:foreign-delete', 'no-validity-check'])(
+  'names the entry for %s only after a whole test, which is sure to provoke it',
+  (problem) => {
+    const baseline = baselineWith({ lock: LOCK, in: ['holder-paused'], problem });
+    const commands = [
+      testOf([PASS], {}, baseline),
+      testOf([PASS], { only: ['holder-paused'] }, baseline),
+      testOf([PASS], { sweep: { requests: 4, trials: 60, tried: 59 } }, baseline),
+      runOf([PASS], baseline),
+    ];
+    expect(commands.map((command) => answerOf(command).obsolete.length)).toEqual([1, 0, 0, 0]);
+  },
+);
+
 it('names the entry for a scenario that tests no situation, once that passes', () => {
   const baseline = baselineWith({ lock: LOCK, in: ['mine'], problem: 'limit:mine' });
   expect(answerOf(runOf([passed('mine')], baseline)).obsolete).toHaveLength(1);

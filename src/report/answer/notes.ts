@@ -2,11 +2,14 @@
 
 import { isAbout, isOfLock, isSamePlace } from '../../judge/decision/baseline-entries.ts';
 import { changedFilesInAnswer } from '../../model/changed-files.ts';
+import { breachNamed, PRECAUTIONS } from '../../model/failures.ts';
 import { type ForgottenKeys, LOST_WRITE } from '../../model/lost-writes.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { BaselineEntry, Problem } from '../../model/problem.ts';
 import { refusalsInAnswer } from '../../model/refused-addresses.ts';
+
 import type { CommandRuns } from '../report.ts';
+import { isApplicationBug } from './data-trials.ts';
 import { hasPassed } from './evidence.ts';
 import { type ExplainedProblem, plainProblem, type Tried } from './problem.ts';
 
@@ -27,13 +30,30 @@ const noteOnKeys = ({ families, counters }: ForgottenKeys): ExplainedProblem => 
   topic: 'work',
 });
 
-/** The entries whose places have all passed without a sign of their problem. */
+const isMistakeOfLock = ({ problem: name }: BaselineEntry): boolean =>
+  name !== undefined &&
+  (Object.hasOwn(PRECAUTIONS, name) ||
+    (breachNamed(name) !== undefined && !isApplicationBug({ name })));
+
+/** Whether the command has played all scenarios and all trials of the sweep. */
+const isWholeTest = ({ test, shard }: CommandRuns): boolean =>
+  test !== undefined &&
+  [shard, test.only, test.skippedSituations, test.isRacesOnly].every((part) => !part) &&
+  test.unfinished.length === 0 &&
+  test.sweep.tried === test.sweep.trials;
+
+/**
+ * The entries whose problem was provoked, and has not shown: all their places have passed. A lock's
+ * mistake may have shown in those places by chance, so only a whole test is sure to provoke it.
+ */
 export const obsoleteEntries = (
-  { baseline, runs, test }: CommandRuns,
+  results: CommandRuns,
   problems: readonly Problem[],
   tried: readonly Tried[],
 ): BaselineEntry[] =>
-  (baseline?.entries ?? []).filter((entry) => {
+  (results.baseline?.entries ?? []).filter((entry) => {
+    const { runs, test } = results;
+    if (isMistakeOfLock(entry) && !isWholeTest(results)) return false;
     const ofLock = runs.filter((run) => isOfLock(entry, run));
     const failed = ofLock.filter((run) => !hasPassed(run)).map(({ scenario }) => scenario);
     // The id of a finding tells which search could have found it: that for races, or with faults.
