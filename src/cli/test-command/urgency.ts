@@ -16,12 +16,12 @@ const mayLeaveHanging = ({ kind }: FaultSpec): boolean => {
  * The scenarios without a fault and the deciding one of each group come first, so that even a short
  * `--for` says something about every group. Next come those after which an instance may hang. They
  * usually take seconds, but proving a hang takes minutes, which a late start would add to the test.
- * A hang is likeliest where the faults aim at the waiters, and need not meet a holder.
+ * A hang is likeliest where the faults aim at the waiters, or last while the lock must work.
  */
 export const urgencyOf = ({ scenario, story }: RunPlan): number => {
   if (isJobTrial(scenario.name)) return 0;
   const faults = faultsOf(story);
   if (faults.length === 0 || DECIDING_SCENARIOS.includes(scenario.name)) return 3;
-  if (!story.coverage.faultsMeetLiveLock) return 2;
+  if (!story.coverage.faultsMeetLiveLock || story.recovery.unhealed) return 2;
   return faults.some(mayLeaveHanging) ? 1 : 0;
 };
