@@ -1,8 +1,10 @@
 /** Measures what a lock's nightly job costs, and whether it gives the same answer. See README.md. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { globSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join, parse, resolve } from 'node:path';
 import { Command } from 'commander';
+import { EXIT } from '../../src/model/errors.ts';
 import { wholeNumber } from '../../src/model/options/parsers.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { choose, each, exitOnError, interruption } from '../harness/benchmark.ts';
@@ -71,7 +73,17 @@ class Project {
     return { exitCode, seconds, processor, problems };
   }
 
-  async acceptAll(): Promise<void> {
+  /** Applies the patch until the result is disposed of. */
+  patched(file: string): Disposable {
+    const patch = (...words: string[]) =>
+      void execFileSync('patch', ['-p1', '--input', file, ...words], { cwd: this.#folder });
+    patch();
+    return { [Symbol.dispose]: () => patch('--reverse') };
+  }
+
+  /** Tests the project, and accepts all its problems. */
+  async firstNight(): Promise<void> {
+    if ((await this.test('first', JOB, 1)).exitCode === 0) return;
     const { exitCode, stderr } = await this.#invoke('accept', [
       'accept',
       'all',
@@ -122,10 +134,7 @@ const numbersFrom = (first: number, length: number): number[] =>
   Array.from({ length }, (_, index) => first + index);
 
 const measureNights = async (projects: readonly Project[], flags: Flags): Promise<boolean> => {
-  await each(projects, flags.parallel, async (project) => {
-    const { exitCode } = await project.test('first', JOB, 1);
-    if (exitCode !== 0) await project.acceptAll();
-  });
+  await each(projects, flags.parallel, (project) => project.firstNight());
   const exitCodes: number[] = [];
   await repeat(projects, numbersFrom(2, flags.times ?? 6), flags, async (project, seed, label) => {
     exitCodes.push((await project.test(label, JOB, seed)).exitCode);
@@ -146,7 +155,27 @@ const measureFailovers = async (projects: readonly Project[], flags: Flags): Pro
   return answers.size === projects.length;
 };
 
-const MEASUREMENTS = { cost: measureCost, nights: measureNights, failovers: measureFailovers };
+const measureRegressions = async (projects: readonly Project[], flags: Flags): Promise<boolean> => {
+  const isRed: boolean[] = [];
+  await each(projects, flags.parallel, async (project) => {
+    const patches = globSync(join(import.meta.dirname, 'regressions', project.name, '*.patch'));
+    if (patches.length > 0) await project.firstNight();
+    for (const file of patches) {
+      using _ = project.patched(file);
+      const { exitCode } = await project.test(parse(file).name, JOB, 2);
+      isRed.push(exitCode === EXIT.violated || exitCode === EXIT.unavailable);
+    }
+  });
+  console.log(`${isRed.filter(Boolean).length} of ${isRed.length} regressions fail the test`);
+  return isRed.every(Boolean);
+};
+
+const MEASUREMENTS = {
+  cost: measureCost,
+  nights: measureNights,
+  failovers: measureFailovers,
+  regressions: measureRegressions,
+};
 
 const program = new Command('npm run bench:nights --');
 await exitOnError(
