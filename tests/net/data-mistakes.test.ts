@@ -92,6 +92,14 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
       ['UPDATE bookings SET state = ? WHERE id', 'comes too late'],
     ],
   },
+  'slow-race': {
+    title: 'A slow request still writes after the application has given up on it',
+    advice: 'depend on the state that the request expects',
+    marks: [
+      ['UPDATE bookings SET state = ? WHERE state', 'sent by a background job or a timeout'],
+      ['UPDATE bookings SET state = ? WHERE id', 'comes too late'],
+    ],
+  },
   'repeated-charge': {
     title: 'After a crash, a retry repeats a request to another service',
     advice: 'Send an idempotency key',

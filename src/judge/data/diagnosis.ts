@@ -92,16 +92,19 @@ const delayedCall = (
     const { topology } = run.begin;
     return staleHolder(race, calls, { held, firstLateWrite, expiry, harm, topology });
   }
-  if (fault === 'race') return undefined;
-
   const heldUp = `${nameOf(held.by, calls)} was delayed at ${queryInWords(held)}`;
+  const slowCall = { name: 'data:slow-call', happened: `${heldUp}, and then went on.` } as const;
+  const overtaken = overtakenByTimeout(calls, fault === 'race');
+  // On a slow machine, a race lasts long enough for a timeout of the application.
+  if (fault === 'race') {
+    return overtaken && !hasUsualConflict(calls) ? { ...slowCall, ...overtaken } : undefined;
+  }
+
   const repeat = repeatedWrite(calls);
   if (repeat) {
     const title = 'A write is repeated when its reply is late';
     return { name: 'data:lost-reply', happened: `${heldUp}, and sent it again.`, title, ...repeat };
   }
-  const slowCall = { name: 'data:slow-call', happened: `${heldUp}, and then went on.` } as const;
-  const overtaken = overtakenByTimeout(calls);
   if (overtaken) return { ...slowCall, ...overtaken };
   if (!madeAllWrites) {
     return {

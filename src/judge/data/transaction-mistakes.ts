@@ -3,6 +3,7 @@
  * Each function returns undefined unless the queries prove its mistake.
  */
 
+import { isPollWithWork } from '../../history/background.ts';
 import {
   commitAfter,
   doneAt,
@@ -183,17 +184,23 @@ export const repeatedOutsideTransaction = (calls: Interleaving): CallMistake | u
 /**
  * After a call had been held up, a write that no usual call makes changed a table, as a job does
  * that cancels overdue orders. Then a call that was already under way wrote to that table.
+ * @param isRace the call was held only for its rival, which may send an unusual write because of
+ *   the race. So the write must be a timer's, and the call must change a row that exists.
  */
-export const overtakenByTimeout = (calls: Interleaving): CallMistake | undefined => {
-  const { first, rival, held } = calls;
+export const overtakenByTimeout = (
+  calls: Interleaving,
+  isRace: boolean,
+): CallMistake | undefined => {
+  const { first, rival, held, profile } = calls;
   if (!held || calls.usual.length === 0) return undefined;
-  const unusual = lastingWrites(bothCalls(calls)).filter(
-    (write) => !isUsual(write, calls) && write.at > held.at,
-  );
+  const unusual = lastingWrites(bothCalls(calls))
+    .filter((write) => !isUsual(write, calls) && write.at > held.at)
+    .filter((write) => !isRace || (profile !== undefined && isPollWithWork(write, profile)));
   // A rival that has waited behind the first call is late too.
   const lateWrites = [first, rival]
     .flatMap((call) => lastingWrites(call))
-    .filter((write) => isUsual(write, calls) && doneAt(write) >= doneAt(held));
+    .filter((write) => isUsual(write, calls) && doneAt(write) >= doneAt(held))
+    .filter(({ traits }) => !isRace || traits.verb !== 'INSERT');
   for (const late of lateWrites) {
     const timeoutWrite = unusual.findLast(
       (write) => targetOf(write) === targetOf(late) && doneAt(write) < doneAt(late),
