@@ -165,16 +165,19 @@ class DirectedMoves implements Moves {
   }
 
   async #playHolding(trial: Trial): Promise<void> {
-    const { cast, ttl } = this.#stage;
+    const { cast, aftermath, ttl } = this.#stage;
     const requestedLength = requestedLengthOf(trial);
     const renewalsBefore = cast.count('renewals', this.#victim);
-    // A warm-up, or a trial of the learning run, can end after the first renewal.
+    const lastQueryBefore = cast.lastQueryOf(this.#victim);
+    // A warm-up, or a trial of the learning run, can end after the first renewal. On a busy machine,
+    // the sign of a renewal may belong to a query from before this phase.
     const hasShownAllQueries = (): boolean =>
       (trial.fault ?? requestedLength) === undefined &&
-      cast.count('renewals', this.#victim) > renewalsBefore;
+      cast.count('renewals', this.#victim) > renewalsBefore &&
+      cast.lastQueryOf(this.#victim) > lastQueryBefore;
     await cast.until(
       () => !cast.is(this.#victim, 'inside') || hasShownAllQueries(),
-      requestedLength ?? LAST_RENEWAL_SHARE * ttl,
+      requestedLength ?? (aftermath.renews ? ttl : LAST_RENEWAL_SHARE * ttl),
     );
   }
 
