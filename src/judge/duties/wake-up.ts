@@ -132,7 +132,7 @@ const allowedWaitOf = (
     lastBlocker.owner !== process &&
     // The waiter had asked to be notified, and stayed connected.
     run.traffic.sentBy(process, from, stall.to).some(({ listens }) => listens) &&
-    run.traffic.disconnectsOf(process, from, stall.to).length === 0 &&
+    run.traffic.disconnectsOf(process, from, stall.to - RECORDING_LAG).length === 0 &&
     // It got no error afterwards, which would allow it to back off.
     !run.traffic
       .lockQueriesOf(process, from, stall.to)
@@ -291,6 +291,16 @@ const isListening = ({ process, from }: Turn, to: Nanos, { traffic }: RunState):
   traffic.disconnectsOf(process, from, to - RECORDING_LAG).length === 0 &&
   traffic.sentBy(process, from, to).some(({ listens }) => listens);
 
+/**
+ * The part of the stall that belongs to the attempt during which the lock became free. An attempt
+ * with a time limit may sleep until it gives up, and the next one then gets the lock at once.
+ */
+const untilAttemptEnds = (stall: Wait, { from }: Opening): Wait => {
+  const { turns } = stall;
+  const lastTurn = turns.findLast((attempt) => attempt.from <= from + RECORDING_LAG) ?? turns[0];
+  return { ...stall, lastTurn, to: Math.min(stall.to, lastTurn.entered?.at ?? lastTurn.to) };
+};
+
 /** The waiter slept for longer than `allowedWait` while the lock was free. */
 const lostWakeUp = (
   stall: Wait,
@@ -298,9 +308,8 @@ const lostWakeUp = (
   allowedWait: Nanos,
   run: RunState,
 ): Accusation | undefined => {
-  const { to, turns } = stall;
+  const { to, lastTurn: turn } = stall;
   const { from, place } = opening;
-  const turn = turns.findLast((attempt) => attempt.from <= from + RECORDING_LAG) ?? turns[0];
   const { asker, process, key } = turn;
   // After a lost connection, the waiter's sleep counts only from its first answered query.
   // `connectedAt` is undefined if there was none.
@@ -311,10 +320,7 @@ const lostWakeUp = (
       : run.traffic.sentBy(process, cutOffAt, to).find(({ reply }) => reply)?.at;
   const asleepSince = Math.max(from, connectedAt ?? from);
   const sent = run.traffic.lockQueriesOf(process, asleepSince, to - RECORDING_LAG);
-  // It waited until the end of the stall, and sent queries only at the beginning.
-  const isAsleep =
-    (turn.entered?.at ?? turn.to) >= to &&
-    sent.every(({ at }) => at < asleepSince + BUSY_DELAY / 2);
+  const isAsleep = sent.every(({ at }) => at < asleepSince + BUSY_DELAY / 2);
   if (
     !isAsleep ||
     to - asleepSince < allowedWait ||
@@ -382,8 +388,9 @@ export function* wakeUp(run: RunState, stalls: readonly Wait[]): Generator<Accus
     if (awaitsHandshake(process, opening.from, stall.to, run)) continue;
     const pausedFor = run.pauses.timePausedWithProxy(process, opening.from, stall.to);
     const allowedWait = allowedWaitOf(stall, opening, handovers, run) + pausedFor;
+    const sleep = untilAttemptEnds(stall, opening);
     yield blockedThread(stall, opening, allowedWait, run) ??
       neverGranted(stall, opening, allowedWait, run) ??
-      lostWakeUp(stall, opening, allowedWait, run);
+      lostWakeUp(sleep, opening, allowedWaitOf(sleep, opening, handovers, run) + pausedFor, run);
   }
 }
