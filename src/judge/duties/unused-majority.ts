@@ -5,7 +5,8 @@
  * - an attempt waits for the silent servers until the grants of the majority have expired;
  * - the servers that are up split their votes, and an attempt waits for the silent servers to
  *   decide;
- * - the error of one server ends the whole attempt.
+ * - the error of one server ends the whole attempt;
+ * - an attempt waits for a silent server before it asks any for the lock, as a health check does.
  *
  * taken-minority.ts has the rule for a minority that answers, but has another's key.
  */
@@ -22,7 +23,7 @@ import { processOf } from '../../model/incarnation.ts';
 import { list, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BACKOFF, leastRemaining, REACTION_TIME } from '../../model/tolerances.ts';
-import { type Accusation, changeLine, exchangeLine, faultLine } from './proof.ts';
+import { type Accusation, askLine, changeLine, exchangeLine, faultLine } from './proof.ts';
 
 /** Fewer failed attempts than this may be a client that has yet to notice the outage. */
 export const FEWEST_FAILURES = 3;
@@ -233,6 +234,35 @@ const needsEveryServer = (outage: MinorityOutage, run: RunState): Accusation | u
   };
 };
 
+/** The attempt has turned to a silent server, and has asked no server for the lock. */
+const neverAsks = (outage: MinorityOutage, run: RunState): Accusation | undefined => {
+  const { process, faults, silent, from, to } = outage;
+  const turn = run.turns.ofProcess(process, to, to).find(({ asked }) => asked);
+  if (!turn || turn.isInferred) return undefined;
+  const since = Math.min(turn.from, from);
+  const hasAsked = run.traffic.lockQueriesOf(process, since, to).some((one) => isFor('ask', one));
+  if (hasAsked || !votesIn({ from: since, to }, outage, run).triedSilentNode) return undefined;
+  const liveNodes = run.servers.nodes.filter((node) => !silent.includes(node));
+  const answered = run.traffic
+    .sentBy(process, turn.from, to)
+    .filter(({ node, reply }) => liveNodes.includes(node) && reply);
+  // Without a sign of life, the instance may hang for any other reason.
+  if (answered.length === 0) return undefined;
+  return {
+    name: 'liveness:needs-every-server',
+    title: 'It waits for every server before it asks for the lock, although a majority is up',
+    advice: 'Ask for the lock without first connecting to all servers or checking their health.',
+    contenders: [process],
+    key: turn.key,
+    text: `Nobody got the lock for ${span(from, to)}, while ${list(silent)} did not answer. ${process} reached ${list(liveNodes)}, but did not ask them for the lock.`,
+    proof: [
+      ...faults.map(faultLine),
+      ...askLine(turn),
+      ...answered.slice(-liveNodes.length).map((query) => exchangeLine(query)),
+    ],
+  };
+};
+
 export function* useMajority(run: RunState): Generator<Accusation | undefined> {
   if (run.servers.grantsNeeded === 1) return;
   // These rules need a wait that the test gave up, well past its deadline.
@@ -240,7 +270,9 @@ export function* useMajority(run: RunState): Generator<Accusation | undefined> {
   const outages = run.stallWaits.gaveUpAt.flatMap((at) =>
     processes.flatMap((process) => stalledOutageOf(process, at, run) ?? []),
   );
-  const giveUpAccusations = outages.flatMap((outage) => needsEveryServer(outage, run) ?? []);
+  const giveUpAccusations = outages.flatMap(
+    (outage) => needsEveryServer(outage, run) ?? neverAsks(outage, run) ?? [],
+  );
   // An attempt that gives up may leave its keys to expire, which the rules below would report as a
   // second bug.
   if (giveUpAccusations.length > 0) return yield* giveUpAccusations;
