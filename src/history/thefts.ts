@@ -1,11 +1,12 @@
 /**
- * Finds the thefts of a run: the changes by which a contender deleted, overwrote or prolonged the
- * entry of another holder. Most helpers rule out legitimate changes, such as the takeover of an
+ * Finds the thefts of a run: the changes by which a contender deleted, overwrote, prolonged or
+ * shortened the entry of another holder. Most helpers rule out legitimate changes, such as the takeover of an
  * expired record.
  */
 
 import { hasOneHolder } from '../model/contract.ts';
 import { namesKey } from '../model/conversation.ts';
+import { effectsOf } from '../model/fault-kinds.ts';
 import { lockNameOf } from '../model/postgres-lock.ts';
 import { millisToNanos, type Nanos } from '../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, RECORDING_LAG } from '../model/tolerances.ts';
@@ -20,9 +21,11 @@ import { type HeldTurn, wasHeld } from './turn.ts';
 
 export interface Theft {
   readonly thief: string;
+  /** The hold that the thief was releasing, if the victim is another thread of its process. */
+  readonly sibling?: HeldTurn;
   readonly victim: HeldTurn;
   readonly entry: Entry;
-  readonly what: 'deleted' | 'overwritten' | 'renewed';
+  readonly what: 'deleted' | 'overwritten' | 'renewed' | 'shortened';
   readonly change: Change;
 }
 
@@ -191,9 +194,52 @@ const victimOf = (change: Change, entry: Entry, run: Timeline): HeldTurn | undef
   return isHarmless || storesResult(change, entry, run) ? undefined : victim;
 };
 
+/**
+ * The servers cannot tell the threads of a process apart. But a holder that leaves only when the test
+ * tells it to has not released its key before. So a thread with an older hold has deleted it, if
+ * that thread was releasing at the time.
+ */
+const theftBySibling = (change: Change, entry: Entry, run: Timeline): Theft[] => {
+  const { what, at, earliestAt } = change;
+  if (what !== 'deleted' || run.subject.isSelfDriven || !hasOneHolder(run.contract)) return [];
+  const victim = turnDependingOn(entry, at, run);
+  if (victim?.exited?.how !== 'done' || victim.entered.at > earliestAt) return [];
+  const sibling = run.turns
+    .ofOwner(entry, earliestAt)
+    .filter(wasHeld)
+    .find(({ entered, exited }) => entered.at < entry.from && (exited?.at ?? NEVER) < earliestAt);
+  const isReleasing = sibling?.exited && sibling.exited.at > victim.entered.at;
+  return isReleasing ? [{ thief: sibling.process, sibling, victim, entry, what, change }] : [];
+};
+
+/**
+ * Whether the change makes a key that several holders share expire well before the lease that this
+ * entry's owner had set. Only the last change of a query counts, since a script may set it twice.
+ */
+const shortens = (change: Change, entry: Entry, run: Timeline): boolean => {
+  const { what, ttl, at, line, request } = change;
+  if (what !== 'renewed' || ttl === undefined || hasOneHolder(run.contract)) return false;
+  const own = lastWrite(entry, at);
+  const isLast = !entry.updates.some((write) => write.request === request && write.line > line);
+  const hasWrongClocks = run.faults.all.some(({ kind }) => effectsOf(kind).movesContenderClock);
+  if (own.ttl === undefined || !isLast || hasWrongClocks) return false;
+  const ownEnd = own.earliestAt + millisToNanos(own.ttl);
+  // An owner that has only kept the longer expiry of another holder has not shown its own lease.
+  const before = entry.updates.findLast((write) => write.line < own.line) ?? entry.created;
+  const endBefore =
+    before === own ? NEVER : before.at + millisToNanos(before.ttl ?? Number.POSITIVE_INFINITY);
+  const isOwnLease = Math.abs(ownEnd - endBefore) > RECORDING_LAG;
+  return isOwnLease && at + millisToNanos(ttl) + RECORDING_LAG < ownEnd;
+};
+
 const theftBy = (change: Change, entry: Entry, run: Timeline): Theft[] => {
   const { by: thief, what } = change;
-  if (thief === undefined || thief === entry.owner) return [];
+  if (thief === undefined) return [];
+  if (thief === entry.owner) return theftBySibling(change, entry, run);
+  if (shortens(change, entry, run)) {
+    const victim = turnDependingOn(entry, change.at, run);
+    return victim ? [{ thief, victim, entry, what: 'shortened', change }] : [];
+  }
   if (what !== 'deleted' && what !== 'overwritten' && what !== 'renewed') return [];
   const victim = victimOf(change, entry, run);
   return victim ? [{ thief, victim, entry, what, change }] : [];

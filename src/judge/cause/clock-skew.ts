@@ -4,7 +4,9 @@
  * first fails after such a step, the report names a missing precaution (use the server's clock),
  * and not a bug.
  */
+
 import type { FaultSpan } from '../../history/fault-spans.ts';
+import { lossOf } from '../../history/loss.ts';
 import { isSafetyCheck } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
@@ -28,6 +30,15 @@ const sharesClock = (finding: Finding, { subject }: Facts['run']): boolean =>
   isDiagnosed(finding) &&
   processOf(finding.overlap.inside.contender) === processOf(finding.overlap.entering.contender);
 
+/** Whether the servers ended the first holder's lease, whose own clock was right. */
+const hasExpiredOnServers = (finding: Finding, run: Facts['run']): boolean => {
+  if (!isDiagnosed(finding)) return false;
+  const { inside, entering } = finding.overlap;
+  const loss = lossOf(inside, run);
+  const hadRightClock = !run.faults.movedClockFor(processOf(inside.contender), 0, entering.enterAt);
+  return hadRightClock && loss?.how === 'expired' && loss.at <= entering.enterAt;
+};
+
 /**
  * The faults that stepped the contenders' clocks, if the run has no other fault, the lock first
  * failed after one of them, and no bug was proved. Otherwise empty.
@@ -45,12 +56,9 @@ export const skewBehind = (
   // A breach is a bug whatever the clocks did.
   if (failures.length === 0 || failures.some(({ breach }) => breach)) return [];
   const firstFailureLine = Math.min(...failures.map(failureLineOf));
-  if (
-    failures.some(
-      (failure) => failureLineOf(failure) === firstFailureLine && sharesClock(failure, run),
-    )
-  ) {
-    return [];
-  }
+  const hasOtherCause = failures
+    .filter((failure) => failureLineOf(failure) === firstFailureLine)
+    .some((failure) => sharesClock(failure, run) || hasExpiredOnServers(failure, run));
+  if (hasOtherCause) return [];
   return faults.filter(({ injectLine }) => injectLine < firstFailureLine);
 };

@@ -30,13 +30,22 @@ const BREACH_BY_CHANGE = {
   deleted: { name: 'release:foreign-delete', verb: 'deleted' },
   overwritten: { name: 'release:foreign-overwrite', verb: 'overwrote' },
   renewed: { name: 'release:foreign-renewal', verb: 'prolonged' },
-} as const satisfies Partial<Record<Change['what'], { name: BreachName; verb: string }>>;
+  shortened: { name: 'release:foreign-overwrite', verb: 'shortened the lease of' },
+} as const satisfies Record<Theft['what'], { name: BreachName; verb: string }>;
 
 const READER_ADVICE =
   'Let a reader remove only its own entry, and free the lock only when no reader is left. A renewal must prolong every key that counts the reader.';
 
+const SHORTENED = {
+  title: 'It shortens the lease of another holder',
+  advice: 'Let a holder only ever lengthen the expiry of a key that it shares with others.',
+};
+
 const SAME_VALUE =
   'Both holders have stored the same value, so no check can tell them apart. Store a token that is unique to each attempt, and compare it in the same step that releases or renews the key.';
+
+const SHARED_TOKEN =
+  'The threads or tasks of one process share a token, so a late release removes the key of the next one. Keep a token for each hold, for example in a lock object of its own.';
 
 /** The advice for a lock whose acquire has written over a lock that was held. */
 const adviceOnAcquire = ({ key }: Entry, { begin }: RunState): string => {
@@ -84,12 +93,13 @@ const lossOfOwnEntry = (turn: Turn, victimsEntry: Entry, { entries }: RunState):
 };
 
 const accuse = (
-  { thief: culprit, victim, entry, what, change }: Theft,
+  { thief: culprit, sibling, victim, entry, what, change }: Theft,
   run: RunState,
 ): Accusation => {
   const { exchange } = change;
   const { name, verb } = BREACH_BY_CHANGE[what];
-  const turn = run.turns.ofOwner({ owner: culprit, key: entry.key }, change.earliestAt).at(-1);
+  const turn =
+    sibling ?? run.turns.ofOwner({ owner: culprit, key: entry.key }, change.earliestAt).at(-1);
   // The start of the phase in which the culprit made the change: its release, hold or attempt.
   const phaseStart = [turn?.exited?.at, turn?.entered?.at, turn?.from].find(
     (at) => at !== undefined && at <= change.earliestAt,
@@ -102,6 +112,7 @@ const accuse = (
         shape !== 'BEGIN' && id !== exchange?.id && node === exchange?.node && changes.length === 0,
     );
   const specificAdvice = (): string | undefined => {
+    if (sibling) return SHARED_TOKEN;
     if (sharesSession(culprit, entry, change.at, run)) return OWN_IDENTITY;
     if (what !== 'deleted' && isFor('ask', exchange)) return adviceOnAcquire(entry, run);
     if (victim.grant?.token && victim.grant.token === turn?.grant?.token) return SAME_VALUE;
@@ -110,10 +121,11 @@ const accuse = (
   };
   return {
     name,
-    contenders: [culprit, victim.asker],
+    contenders: [sibling?.asker ?? culprit, victim.asker],
     key: victim.key,
-    text: `${culprit} ${verb} ${keyInWords(entry.created.key)}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
+    text: `${sibling?.asker ?? culprit} ${verb} ${keyInWords(entry.created.key)}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
     advice: specificAdvice(),
+    ...(what === 'shortened' && SHORTENED),
     background: turn ? lossOfOwnEntry(turn, entry, run) : [],
     proof: [
       ...(ownerCheck ? [exchangeLine(ownerCheck)] : []),

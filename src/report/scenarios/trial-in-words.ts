@@ -33,7 +33,7 @@ export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => s
   const { phase, fault, lasts = 'moment', rival = 'inside', sibling, next } = trial;
   const length = typeof lasts === 'number' ? `for ${timeInWords(lasts)}` : LENGTHS[lasts];
   if (fault === undefined) {
-    return `${victimOf(trial)} is ${phase} without a fault${typeof lasts === 'number' ? `, ${length}` : ''}`;
+    return `${victimOf(trial)} is ${phase} without a fault${typeof lasts === 'number' ? `, ${length}` : ''}${sibling ? `, and then ${SIBLING} takes the lock` : ''}`;
   }
   // A sibling is a rival that shares the victim's client or lock object.
   const rivalName = sibling ? SIBLING : 'the other instance';

@@ -3,15 +3,24 @@
  * inferred from how long faults and pauses held the holders up. A delay of more than
  * `renewalInterval`, a third of a lease, can cost a renewal.
  */
+
+import { lastWrite } from '../../../history/entries.ts';
 import { type FaultSpan, longestOf } from '../../../history/fault-spans.ts';
 import { lastSightingOf, leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/hold.ts';
+import { lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/incarnation.ts';
-import type { Nanos } from '../../../model/time.ts';
-import { leastRemaining, ROUND_TRIP, renewalInterval } from '../../../model/tolerances.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
+import {
+  leastRemaining,
+  nearlyAll,
+  ROUND_TRIP,
+  renewalInterval,
+} from '../../../model/tolerances.ts';
 import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';
 import { earliestGrantOf } from './earliest-grant.ts';
 
@@ -73,6 +82,17 @@ export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean =>
   age > leastRemaining(timeout);
 
 /**
+ * Whether the servers saw the time to live run out that the holder itself had set. It may be shorter
+ * than the measured one, since each reader of a read-write lock may choose its own.
+ */
+const hasOwnLeaseExpired = (hold: Hold, later: Hold, run: RunState): boolean => {
+  const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
+  if (how !== 'expired' || !entry || at > later.enterAt || run.lock.renews) return false;
+  const { ttl, earliestAt } = lastWrite(entry, at);
+  return ttl !== undefined && earliestAt + nearlyAll(millisToNanos(ttl)) <= at;
+};
+
+/**
  * The class for a lock that the test cannot see on its servers. The lock may have ended if its
  * holder was held up, or worked for long without renewing it.
  */
@@ -87,7 +107,7 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
   const isHeldUp = Number.isFinite(timeout)
     ? longestOf([...faults, ...serverFreezes(run)], ...betweenHoldStarts) > renewalInterval(timeout)
     : longestOf(disconnecting, ...betweenHoldStarts) > 0;
-  if (isHeldUp) return 'overrun';
+  if (isHeldUp || hasOwnLeaseExpired(earlier, later, run)) return 'overrun';
   if (run.pauses.longest(earlierInstance, ...betweenHoldStarts) > renewalInterval(timeout)) {
     return 'undetermined';
   }

@@ -35,8 +35,8 @@ export const LIKELIEST_FAULTS: readonly Variant[] = [
 ];
 
 /**
- * The remaining single faults. Those with a sibling for a rival never outlast a lease: siblings
- * share one lock object, and an object with one token cannot tell a late holder from its successor.
+ * The remaining single faults. Those with a sibling for a rival never outlast a lease, since a fault
+ * of that length cuts off the whole process.
  */
 export const OTHER_FAULTS: readonly Variant[] = [
   { fault: 'late-reply', rival: 'gone', phases: ['waiting'] },

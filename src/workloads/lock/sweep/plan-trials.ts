@@ -10,6 +10,7 @@
 
 import { restartOn, serverFailureOn } from '../../../faults/server-failures/lock-losses.ts';
 import { isPostgres } from '../../../history/quorum.ts';
+import { hasOneHolder, MUTEX } from '../../../model/contract.ts';
 import { RENEWAL_TTL } from '../../../model/custom-lock.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -96,6 +97,18 @@ const longWait = (
   const canLengthenLease = profile.mayChangeTtl && takesOrders(profile);
   return canLengthenLease ? [firstInRun(trial, { ttl: 2 * lasts })] : [];
 };
+
+/**
+ * The victim works beyond its lease, and another thread of its process takes the lock. A fault could
+ * not do that, since it would hit both threads.
+ */
+const overtakenBySibling = (
+  { renews, expires, ttl }: LearnedLock,
+  { hasSiblings, contract = MUTEX }: HuntProfile,
+): PlannedTrial[] =>
+  hasSiblings && expires && !renews && hasOneHolder(contract)
+    ? [planned({ phase: 'holding', lasts: ttl, sibling: true })]
+    : [];
 
 const LONG_WAIT: Millis = 16_000;
 
@@ -289,6 +302,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...deathsInMaintenance(lock, profile),
     ...(profile.waitsForReplicas ? replicationCutTrials(profile) : []),
     ...(profile.hasPhases ? pausedHolderTrials : []),
+    ...overtakenBySibling(lock, profile),
     ...(profile.cancels ? cancellations(lock, profile) : []),
     // Queries that change the lock's key come first.
     ...likeliestAt(({ effects }) => effects.size > 0),

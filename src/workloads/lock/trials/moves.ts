@@ -18,7 +18,9 @@ import {
 } from '../../../model/tolerances.ts';
 import {
   hasSecondWaiter,
+  RIVAL,
   rivalOf,
+  SIBLING,
   THIRD,
   type Trial,
   type TrialLength,
@@ -179,6 +181,16 @@ class DirectedMoves implements Moves {
       () => !cast.is(this.#victim, 'inside') || hasShownAllQueries(),
       requestedLength ?? (aftermath.renews ? ttl : LAST_RENEWAL_SHARE * ttl),
     );
+    if (trial.sibling && requestedLength !== undefined) await this.#releaseBesideSibling();
+  }
+
+  /** The victim's lease is over. Its release must not free the lock that its sibling has by now. */
+  async #releaseBesideSibling(): Promise<void> {
+    const { cast, aftermath } = this.#stage;
+    if (!(await cast.take(SIBLING, aftermath.expiry + MOMENT))) return;
+    await cast.leave(this.#victim);
+    await cast.until(() => cast.is(this.#victim, 'idle'), aftermath.safeHoldTime(MOMENT));
+    await cast.take(RIVAL, SEND_TIME);
   }
 
   async #playReleasing(): Promise<void> {
