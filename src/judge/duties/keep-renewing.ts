@@ -6,12 +6,14 @@
  */
 
 import { type Entry, renewalsOf } from '../../history/entries.ts';
+import { isFor } from '../../history/meaning.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { type HeldTurn, reportsItsAttempt } from '../../history/turn.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
-import { millisToNanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, nearlyAll, REACTION_TIME } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import type { WatchedLoss } from './losses.ts';
@@ -97,6 +99,39 @@ const renewalOfEarlierHold = (
   return undefined;
 };
 
+/** The holder's last renewal was refused, although the server still had its key. */
+const futileRenewal = (
+  { turn, entry, change }: WatchedLoss,
+  since: Nanos,
+  run: RunState,
+): Accusation | undefined => {
+  const { asker, process, key } = turn;
+  const isOnlyTurn = run.turns.ofProcess(process, since, change.at).length === 1;
+  const renewal = run.traffic
+    .lockQueriesOf(process, since, change.at)
+    .findLast(
+      ({ node, reply }) => node === entry.node && (reply?.at ?? NEVER) < change.at - REACTION_TIME,
+    );
+  const isRefused = renewal?.reply?.text === '0' && renewal.changes.length === 0;
+  if (!reportsItsAttempt(turn) || !isOnlyTurn || !isRefused || !isFor('renew', renewal))
+    return undefined;
+  return {
+    name: 'continuity:stopped-renewing',
+    title: 'Its renewal does not recognise its own key, so the lease runs out',
+    contenders: [asker],
+    key,
+    text: `${asker} still had its key, and its renewal changed nothing. The key then expired, without any fault.`,
+    advice:
+      'Compare what the renewal looks for with what the lock has stored, such as the name of the key and of its owner.',
+    proof: [
+      ...enterLine(turn),
+      exchangeLine(renewal, 'and its key is still there'),
+      changeLine(change, 'the lock is lost'),
+      ...endLine(turn),
+    ],
+  };
+};
+
 /** The key expired during an undisturbed hold, because the lock stopped renewing it. */
 export const stoppedRenewing = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
   const { turn, entry, change } = loss;
@@ -111,15 +146,17 @@ export const stoppedRenewing = (loss: WatchedLoss, run: RunState): Accusation | 
   const renewals = keepAliveQueries(entry, turn, run);
   const lastRenewedAt = renewals.at(-1)?.at ?? entered.at;
   const unrenewedFor = change.at - lastRenewedAt;
-  // No fault hit the holder or the servers, its pauses were negligible, and it stayed connected.
-  const isUndisturbed =
-    run.faults.disturbing(process, 'servers', from, change.at).length === 0 &&
-    run.pauses.timePausedWithProxy(process, from, change.at) < unrenewedFor / 10 &&
-    run.traffic.disconnectsOf(process, entered.at, change.at).length === 0;
+  const isHit = run.faults.disturbing(process, 'servers', from, change.at).length > 0;
+  if (isHit || run.traffic.disconnectsOf(process, entered.at, change.at).length > 0)
+    return undefined;
+  // A pause can explain a renewal that is missing, but not one that is refused.
+  const futile = futileRenewal(loss, lastRenewedAt, run);
+  if (futile) return futile;
+  const wasPaused = run.pauses.timePausedWithProxy(process, from, change.at) >= unrenewedFor / 10;
   // If the key expired well within one lease of its last renewal, a missing renewal was not the
   // cause.
   const expiredEarly = unrenewedFor < nearlyAll(run.lock.lease ?? run.lock.session ?? 0);
-  if (!isUndisturbed || expiredEarly) return undefined;
+  if (wasPaused || expiredEarly) return undefined;
   // A lock may limit its renewals on purpose. So an earlier hold must have sent the renewal that is
   // missing here.
   const comparison = renewalOfEarlierHold(loss, renewals.length, run);

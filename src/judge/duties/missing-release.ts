@@ -70,6 +70,12 @@ const wasHindered = (
   );
 };
 
+/** On a slow machine, the release may come only after the lease. */
+const sentRelease = (turn: HeldTurn, since: Nanos, { to }: Entry, run: RunState): boolean =>
+  run.traffic
+    .lockQueriesOf(turn.process, since, turn.isInferred ? to : Math.max(to, turn.to))
+    .some((query) => isFor('release', query));
+
 /** The holder left and sent no release, so its key stayed until its lease was over. */
 const neverReleased = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
@@ -103,13 +109,10 @@ const neverReleased = (turn: HeldTurn, run: RunState): Accusation | undefined =>
   if (timeLeft - run.pauses.timePausedWithProxy(process, exited.at, entry.to) < minTimeLeft) {
     return undefined;
   }
-  const sent = run.traffic.lockQueriesOf(
-    process,
-    turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG),
-    entry.to,
-  );
-  const sentRelease = sent.some((query) => isFor('release', query));
-  if (sentRelease || !entry.ended || wasHindered(turn, entry, sent, run)) return undefined;
+  const since = turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG);
+  const sent = run.traffic.lockQueriesOf(process, since, entry.to);
+  if (sentRelease(turn, since, entry, run) || !entry.ended || wasHindered(turn, entry, sent, run))
+    return undefined;
   const hasExpired = entry.ended.what === 'expired';
   return {
     name: 'residue:never-released',
