@@ -83,6 +83,8 @@ class Habits {
   readonly #effectsByShape = new Map<string, Set<Effect>>();
   /** The shapes that have written an entry during its hold. */
   readonly #renewing = new Set<string>();
+  /** The shapes that have written an entry before its hold. */
+  readonly #asking = new Set<string>();
   /** The shapes with which the first run has seen an application take its lock. */
   readonly #acquires: readonly string[] | undefined;
   /** Whether a failed attempt sends a release even to the servers that have refused it. */
@@ -95,6 +97,7 @@ class Habits {
       const { shape } = sent.query;
       this.#effectsByShape.getOrInsertComputed(shape, () => new Set()).add(sent.did.effect);
       if (sent.did.effect === 'prolongs' && sent.phases.has('holding')) this.#renewing.add(shape);
+      if (isOnly('asking', sent)) this.#asking.add(shape);
     }
     this.cleansUpAfterRefusal = queries.some(
       (sent) => !sent.did && isOnly('asking', sent) && this.intendedEffectOf(sent) === 'removes',
@@ -107,6 +110,11 @@ class Habits {
 
   renews(shape: string): boolean {
     return this.#renewing.has(shape);
+  }
+
+  /** Whether queries of this shape belong to an attempt, as the PEXPIRE after a SETNX does. */
+  onlyAsks(shape: string): boolean {
+    return this.#asking.has(shape) && !this.renews(shape);
   }
 
   /** Whether queries of this shape renew, and never take the lock. */
@@ -140,7 +148,7 @@ const purposeOfWrite = (sent: LockQuery, effect: Effect, habits: Habits): Purpos
     return habits.renews(query.shape) ? 'renew' : 'release';
   // One script may do everything, and its release may never have worked.
   if (sent.isInRelease && query.traits.verb === 'script') return 'release';
-  return effect === 'sets' ? 'ask' : 'renew';
+  return effect === 'sets' || habits.onlyAsks(query.shape) ? 'ask' : 'renew';
 };
 
 /** @param previous the last query with a meaning that the process has sent to the same server */
