@@ -60,6 +60,18 @@ describe('a trigger', () => {
     expect(story()).toContain('second missed');
   });
 
+  it('fires if the only attempt of its contender was refused before the step began', async () => {
+    play = new Play({ hold: [500, 500], waiting: ['c2'], roles: { c2: { attempts: 1 } } });
+    const whole = await play.runSteps(
+      1_000,
+      { name: 'let', when: entered, let: ['c2'] },
+      { name: 'later', when: { on: 'previous', plus: 200 }, let: [] },
+      { name: 'refused', when: { on: 'event', type: 'done', by: 'c2' }, let: [] },
+    );
+    expect(whole).toBe(true);
+    expect(story()).toContain('refused triggered');
+  });
+
   it('that never fires ends the story, and releases the contenders behind closed gates', async () => {
     play = new Play();
     const whole = await play.runSteps(

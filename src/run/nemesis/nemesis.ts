@@ -142,8 +142,8 @@ export class Nemesis {
    */
   #triggeredBy: string | undefined;
   #heldKey: string | undefined;
-  /** The exits of contenders that have left by themselves, and have no further attempt. */
-  readonly #earlyExits: HistoryEvent[] = [];
+  /** The lines with which contenders have ended their only attempt by themselves. */
+  readonly #earlyEnds: HistoryEvent[] = [];
   readonly #activeEffects = new ActiveEffects();
   /** Acquires that failed since the step was armed, or since the last grant. */
   #refusals = 0;
@@ -227,7 +227,8 @@ export class Nemesis {
     this.#countAttempts(event);
     // `lost`: its lock told it that it was lost. `left`: its program went on without waiting.
     const hasLeftByItself = event.type === 'exit' && (event.lost || event.left);
-    if (hasLeftByItself && this.#hasOneAttempt(event.writer)) this.#earlyExits.push(event);
+    const isEnd = hasLeftByItself || isRefusal(event);
+    if (isEnd && this.#hasOneAttempt(event.writer)) this.#earlyEnds.push(event);
   }
 
   #hasOneAttempt(asker: string): boolean {
@@ -332,7 +333,7 @@ export class Nemesis {
       start,
       periods: watch.run.holds.periods,
       ttl: story.workload.ttl,
-      earlyExits: this.#earlyExits,
+      earlyEnds: this.#earlyEnds,
       rulesOutTrigger: (event: HistoryEvent) => this.#losesOnlyAttempt(step, event),
       atGate: this.#acquireGates.waiting,
     };

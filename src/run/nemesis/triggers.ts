@@ -32,10 +32,10 @@ export interface TriggerContext extends FaultContext {
   /** The contenders that wait at their acquire gate. */
   readonly atGate: ReadonlySet<string>;
   /**
-   * The `exit` lines of contenders that have only one attempt, and have already left by themselves.
-   * A step that waits for such an exit would otherwise wait in vain.
+   * The last lines of contenders that have only one attempt, and have already been refused or left
+   * by themselves. A step that waits for such a line would otherwise wait in vain.
    */
-  readonly earlyExits?: readonly HistoryEvent[];
+  readonly earlyEnds?: readonly HistoryEvent[];
   /** Whether this event shows that the awaited event can no longer come. The wait then ends. */
   readonly rulesOutTrigger?: (event: HistoryEvent) => boolean;
 }
@@ -164,11 +164,11 @@ const waitForEvent = (
   const { by, count = 1 } = trigger;
   const matches = (event: HistoryEvent): boolean => isMatch(event, trigger, context);
   const awaitsOneLineOfOneAsker = by !== undefined && count === 1;
-  const earlyExit = awaitsOneLineOfOneAsker ? context.earlyExits?.find(matches) : undefined;
+  const earlyEnd = awaitsOneLineOfOneAsker ? context.earlyEnds?.find(matches) : undefined;
   const fires = nth(count, matches);
   const endsWait = (event: HistoryEvent): boolean =>
     fires(event) || context.rulesOutTrigger?.(event) === true;
-  return earlyExit ?? watch.next(endsWait, limit, signal);
+  return earlyEnd ?? watch.next(endsWait, limit, signal);
 };
 
 /**
