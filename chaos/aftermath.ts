@@ -7,6 +7,7 @@ import { defineScenario, mayViolate, type Story, violates } from '../src/index.t
 const AT_ONCE = { on: 'previous' } as const;
 
 const story = (ttl: number): Story => ({
+  needs: ['key'],
   workload: {
     contenders: 2,
     ttl,

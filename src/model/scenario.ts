@@ -371,14 +371,16 @@ export type LockKind = (typeof LOCK_KINDS)[number];
 
 /**
  * What only some locks do: `gives-up` waiting, has a `queue` on the servers, sends `WAIT`, keeps
- * its lease going by `renewal`, or is on a Redis whose policy allows the `eviction` of keys. A
- * `module` connects at the moment that a story chooses, whereas a program first has to start.
+ * its lease going by `renewal`, has a `key` that the test has found on the servers, or is on a Redis
+ * whose policy allows the `eviction` of keys. A `module` connects at the moment that a story
+ * chooses, whereas a program first has to start.
  */
 export const LOCK_FEATURES = [
   'gives-up',
   'queue',
   'WAIT',
   'renewal',
+  'key',
   'eviction',
   'module',
 ] as const;

@@ -61,6 +61,11 @@ const FEATURE_NEEDS: readonly Need[] = [
     reason: 'needs a queue, and your lock has none',
   },
   {
+    appliesTo: declares('key'),
+    isMetBy: (lock) => lock.isObserved,
+    reason: "aims its faults at the queries about the lock's key, and the servers show no such key",
+  },
+  {
     appliesTo: declares('WAIT'),
     isMetBy: (lock) => lock.waitsForReplicas,
     reason: 'needs a lock that waits for replicas, and yours sends no WAIT',
