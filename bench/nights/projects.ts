@@ -7,12 +7,15 @@ import { CLI, env } from '../harness/product.ts';
 
 const NPM = 'npm install --loglevel=error --no-audit --no-fund';
 
-/** The command that installs each project's packages. Maven does that in the test's `build`. */
+/**
+ * The command that installs each project's packages. Maven does that in the test's `build`. The
+ * slowest project is first, so that the others can run beside it.
+ */
 const INSTALLS = {
+  redisson: 'true',
   'node-redlock': NPM,
   redsync: 'go get github.com/go-redsync/redsync/v4/redis/goredis/v9@v4.18.1',
   'redis-py': 'python3 -m venv .venv && .venv/bin/pip install --quiet -r requirements.txt',
-  redisson: 'true',
   'advisory-lock': NPM,
 } as const;
 
