@@ -44,3 +44,5 @@ export const anyOf = (clauses: readonly string[]): string =>
 /** Begins with a small letter, unless the first word is a name such as `POST`. */
 export const asClause = (sentence: string): string =>
   sentence.replace(/^[A-Z](?=[a-z ])/, (letter) => letter.toLowerCase());
+
+export const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;

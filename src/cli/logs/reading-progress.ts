@@ -3,14 +3,13 @@
  * `Reading app.log: 120 MB of 900 MB`. Nothing is shown if the reading is quick.
  */
 import type { LogFile } from '../../logs/files/log-files.ts';
+import { megabytes } from '../../model/phrases.ts';
 import { clockFrom, type Millis, type Nanos, nanosToMillis, newOrigin } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 
 /** A terminal redraws one line, so it can be updated often. Elsewhere each update adds a line. */
 const UPDATE_INTERVAL: Millis = process.stderr.isTTY ? 1_000 : 15_000;
 const CLEAR_LINE = '\r\u001b[K';
-
-const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
 
 export class ReadingProgress implements Disposable {
   readonly #clock = clockFrom(newOrigin());

@@ -20,6 +20,7 @@ import { packageVersion } from '../../servers/runtime/package-root.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { checkLastIsFinished } from './last-command.ts';
 import { lastResults } from './last-results.ts';
+import { sizeOfRunsInWords } from './old-runs.ts';
 import { answerFileOf, LAST_ANSWER_FILE, readAnswer } from './read-document.ts';
 
 /**
@@ -49,6 +50,8 @@ export const writeLastAnswer = (results: CommandRuns, say: (line: string) => voi
       writeIn(RUNS, answerFileOf(results.answerId), text);
     }
     writeIn(RUNS, LAST_ANSWER_FILE, text);
+    const size = sizeOfRunsInWords();
+    if (size) say(size);
   } catch (error) {
     say(messageOf(error));
   }

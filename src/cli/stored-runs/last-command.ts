@@ -23,7 +23,7 @@ import type { RunFlags } from '../run-flags.ts';
 import { findingIdIn, folderOfFinding } from './finding-folder.ts';
 import { explainUnfinished, markFinished, whyUnfinished } from './unfinished-command.ts';
 
-const FILE = 'last.json';
+export const LAST_COMMAND_FILE = 'last.json';
 const NO_RUN = 'the last command has finished no run';
 
 /** Most fields have defaults, so that a file that only lists runs is valid too. */
@@ -99,7 +99,7 @@ export const writeLastCommand = (
     })),
   };
   try {
-    writeIn(RUNS, FILE, `${JSON.stringify(content, null, 2)}\n`);
+    writeIn(RUNS, LAST_COMMAND_FILE, `${JSON.stringify(content, null, 2)}\n`);
     markFinished();
   } catch (error) {
     explainUnfinished(failureOf(error));
@@ -109,7 +109,7 @@ export const writeLastCommand = (
 
 /** @throws UsageError where no command has made runs in this folder */
 export const readLastCommand = (): LastCommand => {
-  const file = join(RUNS, FILE);
+  const file = join(RUNS, LAST_COMMAND_FILE);
   if (!existsSync(file)) {
     throw new UsageError('no run was made in this folder yet', {
       hint: 'Name the folder of a run, or go to where you ran the last one.',
@@ -167,6 +167,6 @@ export const storedRunFolder = (run: string): string => {
 
 /** The occurrences of a finding, if the last command was a test that has it. */
 export const lastOccurrencesOf = (id: string): Occurrence[] => {
-  const { test } = existsSync(join(RUNS, FILE)) ? readLastCommand().results : {};
+  const { test } = existsSync(join(RUNS, LAST_COMMAND_FILE)) ? readLastCommand().results : {};
   return withId(test?.data?.occurrences ?? [], id);
 };
