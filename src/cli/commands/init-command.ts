@@ -68,13 +68,25 @@ const startersIn = (group: string): Choice[] =>
 const HELP: HelpPage = {
   summary: 'Write a configuration for your project, or an example to start from.',
   description: [
-    'Look at the project in this folder, and write the options for its test into `redlock-chaos.yaml`. This recognises a compose file, a Procfile, Django, Rails, Spring Boot and Node.js. For any other application, it marks the line that you must fill in. For a lock library such as redlock, redis-py, redsync or Redisson, it also writes a small program that tests it. It runs none of your code, and overwrites no file.',
+    'Look at the project in this folder, and write the options for its test into `redlock-chaos.yaml`. This recognises a compose file, a Procfile, Django, Rails, Spring Boot and Node.js. For any other application, it marks the line that you must fill in. If the project takes a lock, it also writes a small program that calls your own function, or else your library, such as redlock, redis-py, redsync or Redisson. It runs none of your code, and overwrites no file.',
     'If you name a starter, you get a small example program instead, and the commands that test it.',
   ],
   examples: [
     { purpose: 'Configure the test of your own project:', lines: ['init'] },
     { purpose: 'Or get a small shop to try it on, in an empty folder:', lines: ['init checkout'] },
     { purpose: 'After either, fail the servers over:', lines: ['run --scenario failover'] },
+  ],
+  groups: [
+    {
+      title: 'Options',
+      options: [
+        {
+          flags: '--function <file:name>',
+          description:
+            'Test the lock of this function in TypeScript, JavaScript or Python, such as `src/lock.ts:withLock`, or of a pair, such as `locks.py:acquire,release`.',
+        },
+      ],
+    },
   ],
   choices: Object.fromEntries(
     Object.entries(STARTER_GROUPS).map(([group, title]) => [title, startersIn(group)]),
@@ -88,11 +100,16 @@ export const addInitCommand = (program: Command): void => {
       'Name one of the following examples.',
       oneOf('init', Object.keys(STARTERS)),
     )
-    .action(async (name = '') => {
+    .action(async (name = '', flags: { readonly function?: string }) => {
       const starter = STARTERS[name];
+      if (starter && flags.function !== undefined) {
+        throw new UsageError(`--function does not go with the example ${name}`, {
+          hint: 'Leave one of them out.',
+        });
+      }
       if (starter) return writeStarter(name, starter);
       // Every other command would otherwise load this code and its parsers.
       const { initProject } = await import('../init/init-project.ts');
-      process.stdout.write(initProject());
+      process.stdout.write(initProject(flags.function));
     });
 };

@@ -1,6 +1,6 @@
 /**
  * Chooses between the two tests that a configuration can have: that of the service, and that of its
- * lock library under the key `lock-test`.
+ * lock under the key `lock-test`.
  */
 import { UsageError } from '../../model/errors.ts';
 import { SERVICE_FLAGS } from '../../model/options/table.ts';
@@ -71,7 +71,7 @@ export const configurationFor = (
     configuredKeys().some((key) => DRIVING_KEYS.includes(key));
   if (isForService) return readConfiguration(scenarios);
   say(
-    'Testing your lock library, since your service has no request yet. To test the service, give it one, or add --subject service.',
+    'Testing your lock, since your service has no request yet. To test the service, give it one, or add --subject service.',
   );
   return lockTest;
 };

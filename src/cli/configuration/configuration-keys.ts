@@ -9,7 +9,7 @@ import { flagOf, OPTIONS, type OptionName, optionsWhere } from '../../model/opti
 export const COMMAND = 'command';
 /** The key for the log messages of the user's programs, which only `check` reads. */
 export const SOURCES = 'sources';
-/** The key for the options that test the lock library of a project that is also a service. */
+/** The key for the options that test the lock of a project that is also a service. */
 export const LOCK_TEST = 'lock-test';
 
 /** The key of an option in the file, such as `verify-sql`. */

@@ -11,7 +11,7 @@ export const OTHER_KEYS = {
   [COMMAND]:
     'The command that starts your program. If an argument needs quotes, write a list of words.',
   [SOURCES]: 'The log messages of your programs, by their names, for `check`.',
-  [LOCK_TEST]: 'The options that test your lock library, if the rest of the file tests a service.',
+  [LOCK_TEST]: 'The options that test your lock, if the rest of the file tests a service.',
 } as const;
 
 export const KEYS_OF_REQUEST: Readonly<Record<(typeof REQUEST_FIELDS)[number], string>> = {

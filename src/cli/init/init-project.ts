@@ -1,7 +1,7 @@
 /**
  * `redlock-chaos init` without an argument: looks at the project in the working folder, and writes
- * a `redlock-chaos.yaml` for it, and a program for its lock library. What it cannot find out, it leaves as a blank to fill in.
- * Nothing of the project is run, and none of its files is changed.
+ * a `redlock-chaos.yaml` for it, and a program for its lock. What it cannot find out, it leaves as
+ * a blank to fill in. Nothing of the project is run, and none of its files is changed.
  */
 
 import { existsSync } from 'node:fs';
@@ -34,9 +34,13 @@ const checkNotConfigured = (): void => {
   }
 };
 
-const propose = (project: ProjectFiles, paths: readonly string[]): Written => {
+const propose = (
+  project: ProjectFiles,
+  paths: readonly string[],
+  named: string | undefined,
+): Written => {
   const service = withClient(proposeApplication(project));
-  const lockTest = proposeLockTest(project, paths);
+  const lockTest = proposeLockTest(project, paths, named);
   if (!lockTest) {
     return { files: { [FILE]: configurationText(service) }, message: proposalInWords(service) };
   }
@@ -49,10 +53,11 @@ const propose = (project: ProjectFiles, paths: readonly string[]): Written => {
 
 /**
  * Writes the configuration.
+ * @param lockFunction the value of `--function`
  * @returns the text for the user
  * @throws UsageError if there is one already, or the folder is empty
  */
-export const initProject = (): string => {
+export const initProject = (lockFunction?: string): string => {
   checkNotConfigured();
   // A file here would only stand in the way of a starter.
   const paths = projectPaths();
@@ -61,7 +66,7 @@ export const initProject = (): string => {
       hint: "Run `init` in your project's folder, or get an example with `npx redlock-chaos init checkout`.",
     });
   }
-  const { files, message } = propose(filesInFolder('.'), paths);
+  const { files, message } = propose(filesInFolder('.'), paths, lockFunction);
   writeNewFiles(Object.entries(files).map(([path, content]) => ({ path, content })));
   return message;
 };

@@ -78,13 +78,13 @@ const redisOfProcesses = (
     (one) => one.form === 'host' && siblingsOf(one, ['PORT'], variables).length === 0,
   );
   if (!hasSentinel) return { env, todo: portAdvice(portless) };
-  return {
-    env: { ...env, ...sentinelValues(variables) },
-    todo: [
-      ...portAdvice(portless),
-      `The test's sentinels call their primary ${SENTINEL_GROUP}. If your code names it, let it read REDIS_SENTINEL_NAME.`,
-    ],
-  };
+  const ofSentinel = sentinelValues(variables);
+  const groupAdvice = Object.values(ofSentinel).includes(SENTINEL_GROUP)
+    ? []
+    : [
+        `The test's sentinels call their primary ${SENTINEL_GROUP}. If your code names it, let it read REDIS_SENTINEL_NAME.`,
+      ];
+  return { env: { ...env, ...ofSentinel }, todo: [...portAdvice(portless), ...groupAdvice] };
 };
 
 const sqlOfProcesses = (variables: readonly ProjectVariable[], servers: Servers): StoreProposal => {
@@ -112,6 +112,15 @@ const mongoOfProcesses = (
       `Your application must take its MongoDB from ${names}. If it reads another variable, that must be under \`env\`.`,
     ],
   };
+};
+
+/** The variables that lead a lock to its Redis or its SQL database. */
+export const serverValuesOf = (
+  allVariables: readonly ProjectVariable[],
+  servers: Servers,
+): StoreProposal => {
+  const variables = allVariables.filter((variable) => !isBareScheme(variable));
+  return (servers.hasRedis ? redisOfProcesses : sqlOfProcesses)(variables, servers);
 };
 
 /** `serverVariables` are the names under which the project itself expects its servers. */

@@ -21,6 +21,7 @@ func main() {
 	config := must(clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG")))
 	config.QPS = -1 // leaders change far more often here than in production
 	client := coordination.NewForConfigOrDie(config)
+	// To test your own function, call it here in place of the library.
 	serve(func() error {
 		ctx, resign := context.WithCancel(context.Background())
 		leaderelection.RunOrDie(ctx, leaderelection.LeaderElectionConfig{

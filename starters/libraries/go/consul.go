@@ -13,6 +13,7 @@ import (
 func main() {
 	client := must(api.NewClient(api.DefaultConfig()))
 	ttl := max(lease, 10*time.Second) // Consul allows no shorter session
+	// To test your own function, call it here in place of the library.
 	serve(func() error {
 		lock := must(client.LockOpts(&api.LockOptions{Key: key, SessionTTL: ttl.String(), LockDelay: time.Second}))
 		lost, err := lock.Lock(nil)

@@ -17,6 +17,7 @@ import (
 func main() {
 	ctx := context.Background()
 	client := must(clientv3.New(clientv3.Config{Endpoints: strings.Split(os.Getenv("ETCD_ENDPOINTS"), ",")}))
+	// To test your own function, call it here in place of the library.
 	serve(func() error {
 		session, err := concurrency.NewSession(client, concurrency.WithTTL(int(lease.Seconds())))
 		if err != nil {

@@ -20,6 +20,7 @@ func main() {
 	locker := must(lock.NewPostgresTableLocker(
 		lock.WithTableLeaseDuration(lease), lock.WithTableHeartbeatInterval(lease/3),
 		lock.WithTableLockTimeout(100*time.Millisecond, 300), lock.WithTableUnlockTimeout(100*time.Millisecond, 3)))
+	// To test your own function, call it here in place of the library.
 	serve(func() error {
 		if err := locker.Lock(ctx, pool); err != nil {
 			return err

@@ -17,6 +17,7 @@ func main() {
 	ctx := context.Background()
 	pool := must(sql.Open("pgx", os.Getenv("DATABASE_URL")))
 	locker := must(lock.NewPostgresSessionLocker(lock.WithLockTimeout(1, 300)))
+	// To test your own function, call it here in place of the library.
 	serve(func() error {
 		connection, err := pool.Conn(ctx)
 		if err != nil {

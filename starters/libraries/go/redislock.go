@@ -16,6 +16,7 @@ import (
 func main() {
 	ctx := context.Background()
 	locks := redislock.New(redis.NewClient(must(redis.ParseURL(os.Getenv("REDIS_URL")))))
+	// To test your own function, call it here in place of the library.
 	serve(func() error {
 		lock, err := locks.Obtain(ctx, key, lease, nil)
 		if err != nil {

@@ -24,6 +24,7 @@ func main() {
 		pools = append(pools, newPool(url))
 	}
 	locks := redsync.New(pools...)
+	// To test your own function, call it here in place of the library.
 	serve(func() error {
 		mutex := locks.NewMutex(key, redsync.WithExpiry(lease))
 		if err := mutex.Lock(); err != nil {

@@ -20,6 +20,7 @@ func main() {
 		KeyValidity:    lease,
 		NoLoopTracking: true,
 	}))
+	// To test your own function, call it here in place of the library.
 	serve(func() error {
 		held, release, err := locks.WithContext(context.Background(), key)
 		if err != nil {

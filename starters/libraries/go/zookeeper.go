@@ -28,6 +28,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	// To test your own function, call it here in place of the library.
 	serve(func() error {
 		lock := zk.NewLock(conn, "/"+key, zk.WorldACL(zk.PermAll))
 		if err := lock.Lock(); err != nil {

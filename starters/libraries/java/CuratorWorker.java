@@ -21,6 +21,7 @@ public class CuratorWorker {
 
   public static void main(String[] variants) {
     var mutex = mutex(variants);
+    // To test your own function, call it here in place of the library.
     Protocol.serve(mutex::acquire, mutex::release);
   }
 }

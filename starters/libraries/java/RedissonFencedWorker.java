@@ -3,6 +3,7 @@
 public class RedissonFencedWorker {
   public static void main(String[] variants) {
     var lock = RedissonWorker.connect().getFencedLock(Protocol.KEY);
+    // To test your own function, call it here in place of the library.
     Protocol.serve(() -> {
       var token = lock.lockAndGetToken();
       try {

@@ -22,6 +22,7 @@ public class RedissonWorker {
 
   public static void main(String[] variants) {
     var lock = connect().getLock(Protocol.KEY);
+    // To test your own function, call it here in place of the library.
     Protocol.serve(lock::lock, lock::unlock);
   }
 }

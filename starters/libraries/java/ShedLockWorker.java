@@ -23,6 +23,7 @@ public class ShedLockWorker {
         .withJdbcTemplate(database).usingDbTime().withLockedByValue(UUID.randomUUID().toString()).build();
     var executor = new DefaultLockingTaskExecutor(new JdbcTemplateLockProvider(configuration));
     Runnable task = Protocol::work;
+    // To test your own function, call it here in place of the library.
     Protocol.serve(() ->
         executor.executeWithLock(task, new LockConfiguration(Instant.now(), Protocol.KEY, Duration.ofMillis(Protocol.LEASE), Duration.ZERO)));
   }

@@ -24,6 +24,7 @@ public class SpringJdbcWorker {
     repository.afterSingletonsInstantiated();
     var registry = new JdbcLockRegistry(repository, Duration.ofMillis(Protocol.LEASE));
     var lock = registry.obtain(Protocol.KEY);
+    // To test your own function, call it here in place of the library.
     Protocol.serve(lock::lock, lock::unlock);
   }
 }

@@ -9,6 +9,7 @@ public class SpringRenewingWorker {
     var registry = SpringWorker.registry();
     registry.setRenewalTaskScheduler(scheduler);
     var lock = registry.obtain(Protocol.KEY);
+    // To test your own function, call it here in place of the library.
     Protocol.serve(lock::lock, lock::unlock);
   }
 }

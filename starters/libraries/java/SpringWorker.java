@@ -15,6 +15,7 @@ public class SpringWorker {
 
   public static void main(String[] variants) {
     var lock = registry().obtain(Protocol.KEY);
+    // To test your own function, call it here in place of the library.
     Protocol.serve(lock::lock, lock::unlock);
   }
 }

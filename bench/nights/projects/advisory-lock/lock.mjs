@@ -2,4 +2,4 @@ import advisoryLock from 'advisory-lock';
 
 const mutexNamed = advisoryLock.default(process.env.DATABASE_URL);
 
-export const withLock = (name, work) => mutexNamed(name).withLock(work);
+export const closeInvoice = (invoice) => mutexNamed(invoice.id).withLock(() => invoice.close());

@@ -3,4 +3,4 @@ import Redlock from 'redlock';
 
 const redlock = new Redlock(process.env.REDIS_URLS.split(',').map((url) => new Redis(url)));
 
-export const withLock = (name, work) => redlock.using([name], 5_000, work);
+export const closeInvoice = (invoice) => redlock.using([invoice.id], 5_000, () => invoice.close());

@@ -1,7 +1,7 @@
 /** Finds the lock libraries that a project uses, from its sources and its lists of dependencies. */
 import { posix } from 'node:path';
 import type { ProjectFiles } from '../../../testbed/project-files.ts';
-import { LIBRARIES, type Library, type Variant } from './libraries.ts';
+import { type LanguageName, LIBRARIES, type Library, type Variant } from './libraries.ts';
 import { TOOLCHAINS, type Toolchain } from './toolchains.ts';
 
 /** The search must not hold up `init`, however large the project is. */
@@ -10,10 +10,10 @@ const NOT_THE_PRODUCT =
   /(^|\/)(tests?|__tests__|__mocks__|fixtures|testdata|lock-test(-\d+)?)\/|(^|\/)test_[^/]*$|[._](test|spec)\.\w+$/;
 /** Below `src`, such a name belongs to a package, as in `com/example`. */
 const EXAMPLE = /^(?:(?!src\/)[^/]+\/)*(examples?|samples?|demos?|docs?)\//;
-const COMMENT_LINE = /^[ \t]*(#|\/\/|\*).*/gm;
+const COMMENT_LINE = /^[ \t]*(#|\/\/|\*(?![,\w*])).*/gm;
 const NAMES_LOCK = /(?<![bc])lock|mutex/i;
 
-interface Source {
+export interface Source {
   readonly path: string;
   readonly text: string;
 }
@@ -25,6 +25,8 @@ export interface FoundLibrary {
   readonly evidence: string;
   /** The folder whose dependencies have it. */
   readonly module: string;
+  /** The files that use its lock. */
+  readonly users: readonly Source[];
 }
 
 interface LanguageFiles {
@@ -33,20 +35,28 @@ interface LanguageFiles {
   readonly manifests: readonly string[];
 }
 
-const filesOf = (
-  { source, manifest }: Toolchain,
+export type FilesByLanguage = Readonly<Record<LanguageName, LanguageFiles>>;
+
+/** @param paths the project's own files, the nearest first */
+export const filesByLanguage = (
   project: ProjectFiles,
   paths: readonly string[],
-): LanguageFiles => ({
-  sources: paths
-    .filter((path) => source.test(path))
-    .slice(0, MOST_SOURCES)
-    .map((path) => ({ path, text: project.read(path).replace(COMMENT_LINE, '') })),
-  manifests: paths.filter((path) => manifest.test(posix.basename(path))).toReversed(),
-});
+): FilesByLanguage => {
+  const ownPaths = paths.filter((path) => !NOT_THE_PRODUCT.test(path) && !EXAMPLE.test(path));
+  const filesOf = ({ source, manifest }: Toolchain): LanguageFiles => ({
+    sources: ownPaths
+      .filter((path) => source.test(path))
+      .slice(0, MOST_SOURCES)
+      .map((path) => ({ path, text: project.read(path).replace(COMMENT_LINE, '') })),
+    manifests: ownPaths.filter((path) => manifest.test(posix.basename(path))).toReversed(),
+  });
+  return Object.fromEntries(
+    Object.entries(TOOLCHAINS).map(([language, toolchain]) => [language, filesOf(toolchain)]),
+  ) as FilesByLanguage;
+};
 
 /** Undefined if the file is in no module, so that nothing says how to build it. */
-const moduleOf = (path: string, manifests: readonly string[]): string | undefined => {
+export const moduleOf = (path: string, manifests: readonly string[]): string | undefined => {
   const folder = manifests
     .map(posix.dirname)
     .find((one) => one === '.' || path.startsWith(`${one}/`));
@@ -78,24 +88,14 @@ const find = (
     ...sources.flatMap(({ text }) => text.split('\n').filter((line) => NAMES_LOCK.test(line))),
   ];
   const variant = variants?.find(({ sign }) => related.some((text) => sign.test(text)));
-  return { library, variant, evidence, module };
+  return { library, variant, evidence, module, users };
 };
 
-/**
- * A library that the sources use comes before one that is only listed.
- * @param paths the project's own files, the nearest first
- */
-export const librariesUsedIn = (
-  project: ProjectFiles,
-  paths: readonly string[],
-): FoundLibrary[] => {
-  const ownPaths = paths.filter((path) => !NOT_THE_PRODUCT.test(path) && !EXAMPLE.test(path));
-  const found = Object.entries(TOOLCHAINS).flatMap(([language, toolchain]) => {
-    const files = filesOf(toolchain, project, ownPaths);
-    return LIBRARIES.filter((library) => library.language === language).flatMap(
-      (library) => find(library, project, files) ?? [],
-    );
-  });
+/** A library that the sources use comes before one that is only listed. */
+export const librariesUsedIn = (project: ProjectFiles, files: FilesByLanguage): FoundLibrary[] => {
+  const found = LIBRARIES.flatMap(
+    (library) => find(library, project, files[library.language]) ?? [],
+  );
   const isOnlyListed = ({ library, evidence }: FoundLibrary): number =>
     Number(TOOLCHAINS[library.language].manifest.test(posix.basename(evidence)));
   return found.toSorted((one, other) => isOnlyListed(one) - isOnlyListed(other));

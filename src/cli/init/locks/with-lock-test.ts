@@ -1,4 +1,4 @@
-/** Joins the test of a lock library with that of the service, in the file and in the message. */
+/** Joins the test of a lock with that of the service, in the file and in the message. */
 import { posix } from 'node:path';
 import { LOCK_TEST } from '../../configuration/configuration-keys.ts';
 import {
@@ -11,7 +11,7 @@ import {
   settingText,
   stepsInWords,
 } from '../proposal.ts';
-import type { LockTest } from './propose-lock-test.ts';
+import type { LockTest } from './lock-test.ts';
 
 export interface Written {
   /** The text of each new file, by its path. */
@@ -19,7 +19,7 @@ export interface Written {
   readonly message: string;
 }
 
-const SECTION_HEADING = `# The test of your lock library, which takes none of the options above. It runs until your service
+const SECTION_HEADING = `# The test of your lock, which takes none of the options above. It runs until your service
 # has a request or a client. \`--subject lock\` and \`--subject service\` choose a test at any time.
 ${LOCK_TEST}:
 `;
@@ -62,7 +62,7 @@ export const lockTestBeside = (service: Proposal, lockTest: LockTest): Written =
       [FILE]: `${configurationText(service)}\n${SECTION_HEADING}${section}`,
     },
     message: [
-      'Your project gets two tests: one of its lock library, and one of its service.\n',
+      'Your project gets two tests: one of its lock, and one of its service.\n',
       `1. The lock\n\n${findings.join('\n')}\n\n${lockSteps}`,
       `2. The service\n\n${proposalInWords(service, serviceOptions)}${note}`,
     ].join('\n'),

@@ -20,7 +20,7 @@ const EXAMPLE = /example|sample|template|dist|default/i;
 const SOURCE_FILE = /\.(py|[cm]?[jt]sx?|e?rb|go|java|kt|cs|php|exs?|rs|ya?ml|properties)$/;
 /** Files that the application does not load on a developer's machine. */
 const UNUSED_FILE =
-  /(^|[._-])(test(ing)?|spec|cy|ci|prod(uction)?|staging|compose|lock|playwright|cypress)([._-]|$)/i;
+  /(^|[._-])(test(ing)?|spec|cy|ci|prod(uction)?|staging|compose|lock(?=\.ya?ml)|playwright|cypress)([._-]|$)/i;
 const UNUSED_FOLDER = /(^|\/)(e2e|cypress|spec|__tests__|examples?)\//;
 
 const ASSIGNMENT =

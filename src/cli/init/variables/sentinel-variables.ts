@@ -14,12 +14,15 @@ const ALL = SENTINEL_NAMES.map((name) => `{${name}}`);
 const SOLE = SENTINEL_NAMES[1];
 
 /** An empty variable does not count, since most projects that support Sentinel run without it. */
+const isAddress = ({ name, value }: ProjectVariable): boolean =>
+  SENTINEL_URL.test(value) ||
+  (ADDRESS_NAME.test(name) && /\w/.test(value) && !/^https?:/.test(value));
+
+/** The addresses that show that the project uses Sentinel, which a default in its source does not. */
 export const sentinelAddressesIn = (variables: readonly ProjectVariable[]): ProjectVariable[] =>
-  variables.filter(
-    ({ name, value, file }) =>
-      SENTINEL_URL.test(value) ||
-      (ADDRESS_NAME.test(name) && /\w/.test(value) && !/^https?:/.test(value) && isEnvFile(file)),
-  );
+  variables
+    .filter(isAddress)
+    .filter(({ value, file }) => SENTINEL_URL.test(value) || isEnvFile(file));
 
 const urlFor = (scheme: string, value: string): string => {
   const number = databaseNumberOf(value.split(';').at(-1) ?? '');
@@ -50,7 +53,7 @@ const entriesFor = ({ name, value }: ProjectVariable): [string, string][] => {
 export const sentinelValues = (variables: readonly ProjectVariable[]): Record<string, string> => {
   const named = (pattern: RegExp) => variables.filter(({ name }) => pattern.test(name));
   return Object.fromEntries([
-    ...sentinelAddressesIn(variables).flatMap(entriesFor),
+    ...variables.filter(isAddress).flatMap(entriesFor),
     ...named(GROUP_NAME).map(({ name }) => [name, SENTINEL_GROUP]),
     ...named(LOGIN_NAME)
       .filter(({ value }) => value !== '')
