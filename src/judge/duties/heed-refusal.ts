@@ -116,6 +116,7 @@ const twoIgnoredRenewals = (
 /**
  * After a lost connection, a client may send its earlier renewals again, although the first refusal
  * has stopped the lock's timer. Such repeats peter out, whereas a timer goes on until the hold ends.
+ * It takes a lease to see that difference.
  * @param exchanges the renewals on one server since the loss
  */
 const mayBeResent = (exchanges: readonly Exchange[], turn: HeldTurn, run: RunState): boolean => {
@@ -123,9 +124,10 @@ const mayBeResent = (exchanges: readonly Exchange[], turn: HeldTurn, run: RunSta
   const { lease } = run.lock;
   const closings = run.traffic.disconnectsOf(turn.process, turn.entered.at, exchanges[0]?.at ?? 0);
   if (lease === undefined || closings.length === 0) return false;
-  return exchanges.some(
+  const haveStopped = exchanges.some(
     ({ at }, index) => (exchanges[index + 1]?.at ?? end) - at > leastRemaining(lease) + ROUND_TRIP,
   );
+  return haveStopped || end - (exchanges[0]?.at ?? end) < lease;
 };
 
 /**
