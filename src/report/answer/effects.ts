@@ -38,6 +38,23 @@ const takeoverIn = (runs: readonly RunResult[]): string | undefined => {
     : undefined;
 };
 
+/** The lease is named because the test may have chosen it, and the time mostly depends on it. */
+const timeWithoutHolderIn = (
+  runs: readonly RunResult[],
+  namesLease: boolean,
+): string | undefined => {
+  const [longest] = valuesOf(runs, 'liveness')
+    .flatMap(({ longestWithoutHolderMillis: time, leaseMillis: lease }) =>
+      typeof time === 'number' ? { time, lease } : [],
+    )
+    .toSorted((one, other) => other.time - one.time);
+  if (!longest) return undefined;
+  const { time, lease } = longest;
+  const leaseClause =
+    namesLease && typeof lease === 'number' ? `, with a lease of ${duration(lease)}` : '';
+  return `nobody has the lock for up to ${duration(time)}${leaseClause}`;
+};
+
 /**
  * What happens when the holder is asked to shut down. Only the scenario `deploy` shows what the
  * holder does by itself, because `deploy-timeout` kills the holder.
@@ -70,7 +87,9 @@ const effectOnWork = (
   if (overlapped) return 'work overlaps, but does no harm';
   if (jobCountOf(runs, 'absorbed') > 0) return 'a job reruns, but takes effect once';
   if (jobCountOf(runs, 'repeated') > 0) return 'a job reruns, as --delivery allows';
-  if (question === 'holder-dies') return takeoverIn(runs) ?? 'the other instances go on';
+  if (question === 'holder-dies') {
+    return takeoverIn(runs) ?? timeWithoutHolderIn(runs, true) ?? 'the other instances go on';
+  }
   if (question === 'work-fails') return effectOfFailedWork(runs);
   // If only the application's queries were visible, we know who had the key, but not what work it
   // did.
@@ -89,5 +108,6 @@ export const effectOfPass: typeof effectOnWork = (runs, words, question) => {
   const ofWaitingJob = runs
     .find(({ scenario }) => scenario === WAITING_JOB)
     ?.checks.find(({ name }) => name === 'delivery')?.measured.value;
-  return [effectOnWork(runs, words, question), ofWaitingJob].filter(Boolean).join('; ');
+  const ofFailover = question === 'failover' && timeWithoutHolderIn(runs, false);
+  return [effectOnWork(runs, words, question), ofWaitingJob, ofFailover].filter(Boolean).join('; ');
 };

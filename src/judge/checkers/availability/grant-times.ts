@@ -49,6 +49,37 @@ const longestWithoutGrant = (run: RunState): Nanos => {
   return longest;
 };
 
+/**
+ * The longest time after the first fault in which some contender wanted the lock, and nobody had it.
+ * Undefined without a fault, or if the history does not record who wants the lock.
+ */
+const longestWithoutHolder = (run: RunState): Nanos | undefined => {
+  const [fault] = run.faults.all;
+  const waits = reportedWaitsIn(run);
+  if (!fault || waits.length === 0) return undefined;
+  const steps = [
+    ...waits.flatMap(({ from, to, lastTurn }) => [
+      { at: from, waiters: 1, holders: 0 },
+      { at: Math.min(wantedUntil(lastTurn, run), to), waiters: -1, holders: 0 },
+    ]),
+    ...run.holds.all.flatMap(({ grant, enterAt, certainAt }) => [
+      { at: grant?.okAt ?? enterAt, waiters: 0, holders: 1 },
+      { at: certainAt, waiters: 0, holders: -1 },
+    ]),
+  ];
+  let longest = 0;
+  let waiters = 0;
+  let holders = 0;
+  let since = fault.injectAt;
+  for (const step of steps.sort((one, other) => one.at - other.at)) {
+    if (waiters > 0 && holders === 0) longest = Math.max(longest, step.at - since);
+    else since = Math.max(since, step.at);
+    waiters += step.waiters;
+    holders += step.holders;
+  }
+  return longest;
+};
+
 /** Undefined if there was no promotion, or no grant of the new primary followed it. */
 const timeAfterPromotion = ({ servers, grants }: RunState): Nanos | undefined => {
   const { promotion, isReplicatedQuorum } = servers;
@@ -109,6 +140,8 @@ export const grantTimesIn = (run: RunState) => {
     ),
     values: {
       longestWithoutGrantMillis: inMillis(longestWait),
+      longestWithoutHolderMillis: inMillis(longestWithoutHolder(run)),
+      leaseMillis: inMillis(run.lock.lease),
       longestRecoveryMillis: recoveries.length > 0 ? inMillis(Math.max(...recoveries)) : null,
       firstGrantAfterPromotionMillis: inMillis(afterPromotion),
       firstGrantAfterHealingMillis: inMillis(afterHealing),

@@ -117,6 +117,17 @@ describe('liveness', () => {
     expect(check(died).values['longestWithoutGrantMillis']).toBeLessThan(100);
   });
 
+  it('measures how long nobody had the lock after a fault, while somebody wanted it', () => {
+    const story = new HistoryBuilder().acquireAndEnter('c1').refused('c2').wait(5_000);
+    story.fault('crash', 'inject', { fault: 'kill-contender', nodes: [], targets: ['c1'] });
+    story.kill('c1').death('c1').wait(700).refused('c2').wait(200).turn('c2');
+    story.wait(3_000).turn('c2');
+    const { longestWithoutHolderMillis, leaseMillis } = check(story).values;
+    expect(longestWithoutHolderMillis).toBeGreaterThanOrEqual(900);
+    expect(longestWithoutHolderMillis).toBeLessThan(1_000);
+    expect(leaseMillis).toBe(1_000);
+  });
+
   it('blames nobody for what a dead one may have left, nor for the time in which an asker did not run', () => {
     const dying = new HistoryBuilder().acquireAndEnter('c1').death('c1');
     dying.line('nemesis', {

@@ -13,6 +13,7 @@ import { BACKOFF } from '../../../model/tolerances.ts';
 import { type Finding, SLOW } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
+import { undecidedVoteIn } from './undecided-vote.ts';
 
 const RECOVERS = 'it is slow, but it recovers';
 
@@ -104,12 +105,11 @@ export class SlowRecovery {
     const [slowest] = waits.toSorted((one, other) => other.to - other.from - (one.to - one.from));
     if (!slowest) return undefined;
     const fault = this.#run.faults.all.findLast(({ injectAt }) => injectAt <= slowest.from);
+    const when = fault ? `After the fault "${fault.words}",` : 'Without any fault,';
     return {
       check: 'liveness',
       ...slowest,
-      text: fault
-        ? `After the fault "${fault.words}", ${slowest.text}`
-        : `Without any fault, ${slowest.text}`,
+      text: [when, slowest.text, undecidedVoteIn(slowest, this.#run)].filter(Boolean).join(' '),
       counts: false,
       why: slowest.why ?? RECOVERS,
       caveat: SLOW,
