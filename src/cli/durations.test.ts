@@ -26,6 +26,7 @@ const DURATIONS: Readonly<Record<string, unknown>> = {
   '--recover-within': 60_000,
   '--setup-timeout': 60_000,
   '--start-timeout': 60_000,
+  '--older-than': 60_000,
   '--job-deadline': AS_WRITTEN,
   '--grace': AS_WRITTEN,
   '--once-per': AS_WRITTEN,

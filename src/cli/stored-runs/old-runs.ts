@@ -7,7 +7,7 @@ import { existsSync, globSync, lstatSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { megabytes } from '../../model/phrases.ts';
 import { RUNS } from '../../model/runs-folder.ts';
-import type { Millis } from '../../model/time.ts';
+import { clockFrom, type Millis, newOrigin } from '../../model/time.ts';
 import { LAST_COMMAND_FILE } from './last-command.ts';
 import { answerFileOf, LAST_ANSWER_FILE } from './read-document.ts';
 
@@ -57,8 +57,9 @@ export const removeRunsOlderThan = (age: Millis): { runs: number; bytes: number 
     .flatMap((file) => (existsSync(file) ? readFileSync(file, 'utf8') : []))
     .join();
   const { answerId = '' } = /"answerId":\s*"(?<answerId>\w+)"/.exec(lastResults)?.groups ?? {};
+  const oldest = clockFrom(newOrigin()).wall() - age;
   const isOld = ({ name, writtenAt }: Stored): boolean =>
-    writtenAt < Date.now() - age &&
+    writtenAt < oldest &&
     !lastResults.includes(`${name}"`) &&
     name !== answerFileOf(answerId);
   const runs = storedFiles(HISTORIES).filter(isOld);
