@@ -2,9 +2,32 @@
  * A minority of nodes is silent, and the others disagree. Among several contenders that happens only
  * by chance, so this scenario arranges it. An attempt must then end without the silent nodes' votes.
  */
-import { defineScenario, holds, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
 
-const storyWith = (kind: 'pause' | 'kill'): Story => ({
+const turn: Step = {
+  name: 'turn',
+  when: { on: 'event', type: 'exit', by: 'c2' },
+  limit: 10_000,
+  let: [],
+};
+// Nodes that restart empty must stay down until all leases that they granted have ended.
+const comeBack: Step = {
+  name: 'return',
+  when: { on: 'previous', plus: 'ttl' },
+  heal: ['silence', 'apart'],
+};
+
+/** The nodes return when the two votes of c2's first attempt have expired. */
+const returnDuringAttempt: readonly Step[] = [
+  { name: 'asked', when: { on: 'event', type: 'done', by: 'c2' }, atLatest: 1_000, let: [] },
+  comeBack,
+  { ...turn, atLatest: 5_000 },
+];
+
+const storyWith = (
+  kind: 'pause' | 'kill',
+  ending = [turn, comeBack] as readonly Step[],
+): Story => ({
   workload: {
     contenders: 2,
     ttl: 3_000,
@@ -31,9 +54,7 @@ const storyWith = (kind: 'pause' | 'kill'): Story => ({
     },
     // The third of those nodes refuses c2, and redis-4 and redis-5 grant it the lock.
     { name: 'b', when: { on: 'previous' }, let: ['c2'] },
-    { name: 'turn', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 10_000, let: [] },
-    // Nodes that restart empty must stay down until all leases that they granted have ended.
-    { name: 'return', when: { on: 'previous', plus: 'ttl' }, heal: ['silence', 'apart'] },
+    ...ending,
   ],
   recovery: { grants: 2, within: 8_000 },
   coverage: { faultsMeetLiveLock: ['silence'] },
@@ -70,6 +91,17 @@ export default [
     sources,
     locks: ['redlock'],
     stories: { independent: storyWith('kill') },
+    broken,
+  }),
+  defineScenario({
+    name: 'split-vote-return',
+    sentence: 'Two dead nodes return, and decide an attempt whose other votes have expired.',
+    story:
+      'The same as `split-vote-crash`, but the nodes return after one lease. A client that has queued its queries for them now gets two more votes. ' +
+      'It must not add them to those that have expired.',
+    sources,
+    locks: ['redlock'],
+    stories: { independent: storyWith('kill', returnDuringAttempt) },
     broken,
   }),
 ];

@@ -7,7 +7,7 @@
 import { processOf } from '../model/incarnation.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
 import { type Entry, storesOf } from './entries.ts';
-import type { Grant } from './grant.ts';
+import { type Grant, grantingNodes } from './grant.ts';
 import type { Hold } from './hold.ts';
 import type { RunState } from './run-state.ts';
 import { NEVER } from './time-span.ts';
@@ -28,16 +28,25 @@ export const entriesSetByAcquire = ({ contender, key, okAt }: Grant, run: RunSta
 };
 
 /**
- * Whether the servers did grant the lock, but all those keys had expired when the holder entered.
+ * If the servers did grant the lock, but too many of those keys had expired when the holder
+ * entered: the servers on which it still had one.
  */
-export const hasOnlyExpiredKeys = ({ grant, enterAt }: Hold, run: RunState): boolean => {
+const remainderAfterExpiry = ({ grant, enterAt }: Hold, run: RunState): Set<string> | undefined => {
   const granted = grant ? entriesSetByAcquire(grant, run) : [];
-  return (
-    storesOf(granted).size >= run.servers.grantsNeeded &&
-    granted.every(({ ended, to }) => ended?.what === 'expired' && to < enterAt)
+  const left = storesOf(
+    granted.filter(({ ended, to }) => ended?.what !== 'expired' || to >= enterAt),
   );
+  const { grantsNeeded } = run.servers;
+  return storesOf(granted).size >= grantsNeeded && left.size < grantsNeeded ? left : undefined;
 };
 
+export const hasExpiredKeys = (hold: Hold, run: RunState): boolean =>
+  remainderAfterExpiry(hold, run) !== undefined;
+
 /** Its own keys had expired, so the running lease that the test has read for it was a rival's. */
-export const hasLeaseOfRival = (hold: Hold, run: RunState): boolean =>
-  (hold.grant?.firstLeaseEnd ?? 0) > hold.enterAt && hasOnlyExpiredKeys(hold, run);
+export const hasLeaseOfRival = (hold: Hold, run: RunState): boolean => {
+  const { grant, enterAt } = hold;
+  if (!grant || grant.firstLeaseEnd <= enterAt) return false;
+  const left = remainderAfterExpiry(hold, run);
+  return left !== undefined && !grantingNodes(grant).some((node) => left.has(node));
+};

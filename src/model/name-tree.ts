@@ -89,6 +89,7 @@ const SCENARIOS_BY_GROUP = {
     'pause-node',
     'split-vote',
     'split-vote-crash',
+    'split-vote-return',
   ],
   'clock-jump': [
     'clock-jump',

@@ -11,7 +11,7 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
@@ -215,6 +215,17 @@ const expectAccepted = async (words: readonly string[]): Promise<void> => {
   if (process.exitCode !== 0 && process.exitCode !== 1) expect(stderr).toMatch(MISSING);
 };
 
+const TYPESCRIPT_LOCK = `import Redlock from 'redlock';
+export const withLock = (key, work) => redlock.using([key], 5000, work);
+export class LockService {
+  withLock(key, work) { return redlock.using([key], 5000, work); }
+}
+`;
+const PYTHON_LOCK = `import redis
+def acquire(name): return client.set(name, "1", nx=True)
+def release(name): client.delete(name)
+`;
+
 it.each(COMMANDS)('%s', async (documented) => {
   const [nodes = '', , ...words] = wordsOf(documented);
   vi.stubEnv('REDLOCK_CHAOS_NODES', nodes);
@@ -245,6 +256,15 @@ it.each(COMMANDS)('%s', async (documented) => {
       'redlock-chaos.yaml',
       'command: python app.py\non: managed\nrequest: POST /buy\n',
     );
+  }
+  // `init --function` reads the project's file.
+  const [, lockFile] = /--function ([^:]+):/.exec(documented) ?? [];
+  if (lockFile) {
+    mkdirSync(dirname(lockFile), { recursive: true });
+    writeFileSync(lockFile, lockFile.endsWith('.py') ? PYTHON_LOCK : TYPESCRIPT_LOCK);
+    onTestFinished(() => {
+      for (const written of [dirname(lockFile), 'lock-test']) rmSync(written, { recursive: true });
+    });
   }
   // These commands vary the options that `init wallet` has written.
   if (documented.includes('--env DEFENCE=')) {

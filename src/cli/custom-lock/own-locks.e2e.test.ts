@@ -98,7 +98,10 @@ for (const mode of MODES) {
           [
             'run',
             scenarios,
-            ...['--skip', 'failover-renewing,node-crash-minority,split-vote-crash'],
+            ...[
+              '--skip',
+              'failover-renewing,node-crash-minority,split-vote-crash,split-vote-return',
+            ],
             '--on',
             on,
             '--infra',

@@ -231,6 +231,7 @@ describe('a lock of the user', () => {
       'failover',
       'node-crash-minority',
       'split-vote-crash',
+      'split-vote-return',
     ]);
     expect(await scenariosFor({}, flags, 'etcd')).toEqual(['failover']);
   });

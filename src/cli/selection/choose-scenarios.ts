@@ -110,7 +110,12 @@ export const chooseScenarios = async (
  * `failover` alone would hide a lock's own bugs. Every lock on a primary loses its key there, and a
  * Redlock need not work again before its nodes are back.
  */
-const SEQUELS = ['failover-renewing', 'node-crash-minority', 'split-vote-crash'];
+const SEQUELS = [
+  'failover-renewing',
+  'node-crash-minority',
+  'split-vote-crash',
+  'split-vote-return',
+];
 
 /**
  * The scenarios that the user's own lock gets beside `failover`. Options that describe the outcome

@@ -6,7 +6,7 @@
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import { hasOnlyExpiredKeys } from '../../history/granted-entries.ts';
+import { hasExpiredKeys } from '../../history/granted-entries.ts';
 import { lastRenewalOf } from '../../history/held-key.ts';
 import { lapseOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -365,9 +365,9 @@ const describeKeyTheft = (
 
 /** The earlier holder entered the critical section only after its lease had expired. */
 const describeLateEntry = (overlap: Overlap, { facts }: Narrator): string[] => {
-  // The test may have taken the rival's keys for those of a holder whose own keys had all expired.
+  // The test may have taken the rival's keys for those of a holder whose own keys had expired.
   // That holder only seems to have the later grant, so the two are swapped.
-  const [earlier, later] = hasOnlyExpiredKeys(overlap.later, facts.run)
+  const [earlier, later] = hasExpiredKeys(overlap.later, facts.run)
     ? [overlap.later, overlap.earlier]
     : [overlap.earlier, overlap.later];
   const { contender, lossReported, enterAt, endAt } = earlier;

@@ -131,6 +131,7 @@ export class MutualExclusion implements Checker {
             later,
             from,
             to,
+            this.#run,
           ),
       key: inside.key,
       contenders: [earlier.contender, later.contender],

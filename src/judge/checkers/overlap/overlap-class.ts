@@ -15,7 +15,7 @@ import {
   type LeaseExtension,
   leaseEndWith,
 } from '../../../history/grant.ts';
-import { hasLeaseOfRival, hasOnlyExpiredKeys } from '../../../history/granted-entries.ts';
+import { hasExpiredKeys, hasLeaseOfRival } from '../../../history/granted-entries.ts';
 import { lastRenewalOf, lastSightingOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/hold.ts';
 import type { HoldSource } from '../../../history/lock-model.ts';
@@ -58,7 +58,7 @@ type Classifier = (earlier: Hold, later: Hold, run: RunState) => OverlapClass;
 /** For an overlap in which at least one holder has no recorded grant. */
 const classWithoutGrant: Classifier = (earlier, later, run) => {
   if (expiredLeaseStartOf(earlier, run) !== undefined) return 'overrun';
-  if ([earlier, later].some((hold) => hasOnlyExpiredKeys(hold, run))) return 'overrun';
+  if ([earlier, later].some((hold) => hasExpiredKeys(hold, run))) return 'overrun';
   if (run.lock.lease === undefined) return 'split-brain';
   // `keylessSince` marks a holder that is known to have entered without a running lease. It had no
   // expired one either, so it was never granted the lock, or its server lost the key. Without that

@@ -3,7 +3,9 @@
  * for 2 s: the earlier lease had ended."
  */
 
+import { hasExpiredKeys } from '../../../history/granted-entries.ts';
 import type { Hold } from '../../../history/hold.ts';
+import type { RunState } from '../../../history/run-state.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { keyInProse, list, plural, span } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
@@ -38,6 +40,7 @@ const meaningOf = (
   kind: OverlapKind | 'unfinished',
   earlier: Hold,
   later: Hold,
+  run: RunState,
 ): string | undefined => {
   const holds = [earlier, later];
   if (kind === 'indeterminate' && !holds.some(hasDied)) {
@@ -47,6 +50,8 @@ const meaningOf = (
     if (!earlier.grant && !later.grant) return undefined;
     const intruder = holds.find(({ keylessSince }) => keylessSince !== undefined);
     if (intruder) return `${intruder.contender} had no key of its own`;
+    const late = holds.find((hold) => hasExpiredKeys(hold, run));
+    if (late) return `${late.contender} had counted votes that had expired`;
   }
   const hasNoLease = earlier.grant?.firstLeaseEnd === Number.POSITIVE_INFINITY;
   return (hasNoLease ? WITHOUT_LEASE[kind] : undefined) ?? MEANING[kind];
@@ -58,11 +63,12 @@ export const pairInWords = (
   later: Hold,
   from: Nanos,
   to: Nanos,
+  run: RunState,
 ): string => {
   const holders = list(
     [earlier, later].map((hold) => nameOf(hold, earlier.shared || later.shared)),
   );
-  const meaning = meaningOf(kind, earlier, later);
+  const meaning = meaningOf(kind, earlier, later, run);
   const ending = meaning === undefined ? '' : `: ${meaning}`;
   return `${holders} were both inside ${keyInProse(earlier.key)}${forSpan(from, to)}${ending}.`;
 };

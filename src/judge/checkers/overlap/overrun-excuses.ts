@@ -143,9 +143,10 @@ const slowMachineExcuse = (
   const heldUpFor = run.pauses
     .ofMachine(contender)
     .reduce((sum, pause) => sum + lengthWithin(pause, leaseEnd - interval, leaseEnd), 0);
+  // A query has no meaning if none of its kind has had an effect, like a first renewal that is late.
   const wasRenewing = run.traffic
     .lockQueriesOf(processOf(contender), leaseEnd - interval, until)
-    .some((query) => isFor('renew', query));
+    .some((query) => isFor('renew', query) || query.meaning === undefined);
   return wasRenewing && heldUpFor > interval / 4
     ? `the machine was too slow: ${contender} or the proxy did not run when its lease was to be renewed`
     : undefined;

@@ -15,15 +15,20 @@ import {
   leastRemaining,
   REACTION_TIME,
   renewalInterval,
+  SHORTEST_GAP,
 } from '../../../model/tolerances.ts';
 import type { WatchedLoss } from '../losses.ts';
 import { type Accusation, askLine, changeLine, endLine, enterLine } from '../proof.ts';
 
+/** A process may be paused twice without a record, before it reports and before we read that. */
+const AT_ONCE = 2 * SHORTEST_GAP;
+
 /**
  * Whether only the lock itself can be to blame for the end of this hold. Pauses and slow replies
  * matter only in its last lease period, which decides whether the holder keeps its lock.
+ * @param unneeded servers whose trouble does not count
  */
-const isCalm = (turn: HeldTurn, run: RunState): boolean => {
+const isCalm = (turn: HeldTurn, run: RunState, unneeded: readonly string[] = []): boolean => {
   const { process, entered, exited } = turn;
   if (!exited || !reportsItsAttempt(turn)) return false;
   const lease = run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE;
@@ -33,20 +38,36 @@ const isCalm = (turn: HeldTurn, run: RunState): boolean => {
   // This is much shorter than the renewal interval, because a lock may time a query out long before
   // its next renewal is due.
   const harmlessDelay = renewalInterval(lease) / 2;
-  const isTroubled = ({ at, reply, listens, topic }: Exchange): boolean => {
+  const isTroubled = ({ at, node, reply, listens, topic }: Exchange): boolean => {
     // A query that listens for a change, such as a blocking read, is meant to wait.
-    if (listens) return false;
+    if (listens || unneeded.includes(node)) return false;
     // A missing reply counts only for a query about the lock.
     if (reply === undefined && topic !== 'lock') return false;
     return Math.min(reply?.at ?? NEVER, to) - at > harmlessDelay;
   };
   // A client may learn of a fault a whole lease after its end, for example that its session is gone.
-  const isUntouched = run.faults.disturbing(process, 'servers', turn.from - lease, to).length === 0;
+  const isUntouched = run.faults
+    .disturbing(process, 'servers', turn.from - lease, to)
+    .every(({ nodes }) => nodes.length > 0 && nodes.every((node) => unneeded.includes(node)));
   return (
     isUntouched &&
     run.pauses.timePausedWithProxy(process, from, to) < harmlessDelay &&
     !run.traffic.sentBy(process, from, to).some(isTroubled)
   );
+};
+
+/**
+ * The nodes of a Redlock whose trouble cannot explain this loss. Waiting for a dead node uses up
+ * some of the lease, so a correct lock may end its hold early. It does not end it at once, since it
+ * would then have refused the lock.
+ */
+const unneededNodes = (turn: HeldTurn, withKey: ReadonlySet<string>, run: RunState): string[] => {
+  const from = turn.entered.at;
+  const to = turn.exited?.at ?? NEVER;
+  const isAtOnce = to - from - run.pauses.timePausedWithProxy(turn.process, from, to) < AT_ONCE;
+  return isAtOnce && run.servers.grantsNeeded > 1
+    ? run.servers.nodes.filter((node) => !withKey.has(node))
+    : [];
 };
 
 /**
@@ -56,7 +77,7 @@ const isCalm = (turn: HeldTurn, run: RunState): boolean => {
 const falseAlarm = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
   const { lease } = run.lock;
-  if (exited?.how !== 'lost' || lease === undefined || !isCalm(turn, run)) return undefined;
+  if (exited?.how !== 'lost' || lease === undefined) return undefined;
   const standing = run.entries.ofTurn(turn, exited.at).filter((entry) => {
     const { earliestAt, ttl } = lastWrite(entry, exited.at);
     const end = Math.min(earliestAt + lease, expiryOf(entry), storedEndOf(entry) ?? NEVER);
@@ -64,11 +85,15 @@ const falseAlarm = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   });
   const [entry] = standing;
   if (!entry || storesOf(standing).size < run.servers.grantsNeeded) return undefined;
+  const unneeded = unneededNodes(turn, storesOf(standing), run);
+  if (!isCalm(turn, run, unneeded)) return undefined;
   // A client may have given up a query whose reply the history shows to be only a little late.
   const sentInHold = run.traffic.sentBy(process, entered.at, exited.at);
   const isQuiet =
     sentInHold.every(({ meaning }) => meaning?.purpose === 'release') &&
-    run.traffic.disconnectsOf(process, turn.from, exited.at).length === 0;
+    run.traffic
+      .connectionsOf(process, turn.from, exited.at)
+      .every(({ state, node }) => state !== 'closed' || unneeded.includes(node));
   if (!isQuiet) return undefined;
   const waited = entered.at - turn.from;
   const hasWaitedLong = waited > leastRemaining(lease);
@@ -76,7 +101,7 @@ const falseAlarm = (turn: HeldTurn, run: RunState): Accusation | undefined => {
     name: 'continuity:needless-loss',
     contenders: [asker],
     key,
-    text: `${asker} ${hasWaitedLong ? `had waited ${span(0, waited)} for the lock, and ` : ''}reported it lost after ${span(entered.at, exited.at)} of work. It still had its key, and no fault had touched it.`,
+    text: `${asker} ${hasWaitedLong ? `had waited ${span(0, waited)} for the lock, and ` : ''}reported it lost after ${span(entered.at, exited.at)} of work. It still had its key, and no fault had touched it${unneeded.length > 0 ? ' or the servers with that key' : ''}.`,
     advice: hasWaitedLong
       ? 'Count the lease from the start of the attempt that has won, and not from the start of the wait.'
       : undefined,
