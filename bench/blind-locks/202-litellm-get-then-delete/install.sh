@@ -1,0 +1,13 @@
+#!/bin/sh
+# Usage, in an empty folder: sh install.sh buggy|control
+set -eu
+here=$(dirname "$0")
+case "${1-}" in
+  buggy) version=1.81.11 ;;
+  control) version=1.109.0 ;;
+  *) echo 'usage: install.sh buggy|control' >&2; exit 2 ;;
+esac
+cp "$here/worker.py" .
+# The library does not run on a current Python.
+micromamba create -q -y -p "$PWD/.venv" -c conda-forge python=3.13 pip
+.venv/bin/python -m pip install -q "litellm==$version" redis==5.3.1
