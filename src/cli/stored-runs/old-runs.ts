@@ -59,9 +59,7 @@ export const removeRunsOlderThan = (age: Millis): { runs: number; bytes: number 
   const { answerId = '' } = /"answerId":\s*"(?<answerId>\w+)"/.exec(lastResults)?.groups ?? {};
   const oldest = clockFrom(newOrigin()).wall() - age;
   const isOld = ({ name, writtenAt }: Stored): boolean =>
-    writtenAt < oldest &&
-    !lastResults.includes(`${name}"`) &&
-    name !== answerFileOf(answerId);
+    writtenAt < oldest && !lastResults.includes(`${name}"`) && name !== answerFileOf(answerId);
   const runs = storedFiles(HISTORIES).filter(isOld);
   const old = [...runs, ...storedFiles(answerFileOf('*')).filter(isOld)];
   const bytes = bytesOf(old);
