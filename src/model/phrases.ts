@@ -33,9 +33,9 @@ export const list = (words: readonly string[]): string =>
  */
 export const keyInProse = (key: string): string => (/^\d/.test(key) ? `the key ${key}` : key);
 
-/** Gives a clause the capital letter of a sentence. */
+/** Gives a clause the capital letter of a sentence. The name of an instance keeps its own. */
 export const asSentence = (clause: string): string =>
-  clause.replace(/^./, (letter) => letter.toUpperCase());
+  clause.replace(/^(?!c\d+\b)./, (letter) => letter.toUpperCase());
 
 /** Such as `a, b or c`. */
 export const anyOf = (clauses: readonly string[]): string =>

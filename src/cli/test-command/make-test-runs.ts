@@ -18,7 +18,7 @@ import { type TrialOptions, trialTask } from '../run/run-trial.ts';
 import type { Start } from './head-start.ts';
 import type { TestContext } from './test-context.ts';
 import { urgencyOf } from './urgency.ts';
-import { ONLY_HEARTBEATS, whyNoSweep } from './why-no-sweep.ts';
+import { whyNoSweep } from './why-no-sweep.ts';
 
 /** Repetitions of a scenario are numbered from 1, and `test` makes only one. */
 const ONLY_REPETITION = 1;
@@ -89,7 +89,7 @@ export const makeTestRuns = async (
       needsProof: (bug, situation) => record.needsProof(bug, situation),
       tally: NOTHING_TRIED,
       onTally: (tally) => void report(() => record.setSweep(tally)),
-      onNoQueries: () => void report(() => record.skipSweep(ONLY_HEARTBEATS)),
+      onNoQueries: (why) => void report(() => record.skipSweep(why)),
       // The runner would otherwise remove the folder of this run.
       onFind: (find) =>
         report(() => {

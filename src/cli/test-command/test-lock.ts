@@ -8,6 +8,7 @@ import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
+import { NEEDS_FREE_LOCK } from '../../workloads/lock/planning/kept-lock.ts';
 import { waitsForLongLease } from '../../workloads/lock/planning/lease-time.ts';
 import type { RecoveryTest } from '../../workloads/recovery/test-recovery.ts';
 import { preflightOf } from '../run/choose-runs.ts';
@@ -45,6 +46,7 @@ export const testLock = async (settings: LockTestSettings, test: TestContext): P
       // One job at a time leaves no room beside the preflight.
       const forecastListener = flags.jobs === 1 ? undefined : onForecast;
       const lock = await preflightOf(source, chosen.scenarios, context, signal, forecastListener);
+      if (lock.traits.keepsLock) recovery.leaveOut(lock.on, NEEDS_FREE_LOCK, 'unsupported');
       if (flags.infra !== 'external') recovery.begin(workloadOfLock(lock), lock.on);
       return lock;
     },

@@ -10,11 +10,6 @@ import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import type { RunFlags } from '../run-flags.ts';
 
-/**
- * A further reason, which `whyNoSweep` cannot know, because only the sweep's first run shows it.
- */
-export const ONLY_HEARTBEATS = 'the test saw no query during the work, except for any heartbeats';
-
 /** The reason, which the report puts in parentheses. Undefined if the lock can be swept. */
 export const whyNoSweep = (
   { customLock, contract }: LockDefinition,

@@ -5,7 +5,7 @@ import { KEY } from '../../history/history-builder.fixture.ts';
 import type { Begin } from '../../model/event.ts';
 import { millisToNanos } from '../../model/time.ts';
 import { breachesIn } from './breaches.ts';
-import { sharedSession } from './connection-locks.ts';
+import { grantedToBoth } from './connection-locks.ts';
 import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
 
 type Case = readonly [what: string, talk: () => Talk, breach?: string];
@@ -812,5 +812,5 @@ it.each([
       .line(name, { type: 'enter', op: 1, key });
   }
   for (const [name, key] of holds) talk.line(name, { type: 'exit', op: 1, key });
-  expect([...sharedSession(talk.run)]).toHaveLength(count);
+  expect([...grantedToBoth(talk.run)]).toHaveLength(count);
 });

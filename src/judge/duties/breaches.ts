@@ -16,7 +16,8 @@ import { stayHealthy } from './behaviour/healthy-holder.ts';
 import { keepNamesApart } from './behaviour/other-name.ts';
 import { freeAfterRelease } from './behaviour/still-held.ts';
 import { takeOverInTime } from './behaviour/takeover.ts';
-import { keptByConnection, sharedSession } from './connection-locks.ts';
+import { grantedToBoth, keptByConnection } from './connection-locks.ts';
+import { takeKeysInOrder } from './crossed-keys.ts';
 import { enterOnlyOnGrant } from './enter-on-grant.ts';
 import { letGoAfterFailure } from './failed-work.ts';
 import { heedRefusal } from './heed-refusal.ts';
@@ -62,6 +63,7 @@ const recordedDuties = (run: RunState, losses: Losses, stalls: readonly Wait[]):
     renewAfterFailover(run),
     connectionLeak ? [connectionLeak] : letGo(run, stalls),
     wakeUp(run, stalls),
+    takeKeysInOrder(run),
     useMajority(run),
     skipTakenServers(run),
   ];
@@ -88,7 +90,7 @@ export const breachesIn = (run: RunState): Finding[] => {
     [touchOnlyYourOwn(run), ...(isWatched ? recordedDuties(run, losses, stalls) : [])],
     // Bugs that are inferred from behaviour, where the servers' record shows no query at fault.
     [
-      sharedSession(run),
+      grantedToBoth(run),
       stayHealthy(run, losses.watched),
       freeAfterRelease(run, stalls),
       stepDownInTime(run),

@@ -3,13 +3,15 @@
  * connection that took such a lock can release it, and connection pools get in the way:
  * - `keptByConnection`: the program has finished its release, but an open connection keeps the
  *   lock.
- * - `sharedSession`: PgBouncer lends one session to two clients, and both are granted the lock.
+ * - `grantedToBoth`: PgBouncer lends one session to two clients, or the lock of a transaction is
+ *   taken outside of any.
  */
 
 import type { Entry } from '../../history/entries.ts';
 import { isPostgres } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import type { HeldTurn, Turn } from '../../history/turn.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { span } from '../../model/phrases.ts';
@@ -142,25 +144,58 @@ export const keptByConnection = (run: RunState): Accusation | undefined => {
   return undefined;
 };
 
-const TAKES_SESSION_LOCK = / pg_(?:try_)?advisory_lock /;
+const TAKES_LOCK = / pg_(?:try_)?advisory_(?:xact_)?lock /;
 
-/**
- * PostgreSQL grants a lock again to the session that already has it. So if two overlapping holders
- * were both granted the lock through PgBouncer, without a fault, they had shared a session.
- */
-export function* sharedSession(run: RunState): Generator<Accusation> {
-  const usesPgBouncer = run.begin.topology === 'postgresql-pooled';
-  if (!usesPgBouncer || !hasOneHolder(run.contract)) return;
+/** Whether its connection has sent no BEGIN since its last COMMIT or ROLLBACK. */
+const isOutsideTransaction = ({ by, at, id, connection }: Exchange, run: RunState): boolean =>
+  run.traffic
+    .sentBy(by, 0, at)
+    .findLast(
+      (query) =>
+        query.connection === connection &&
+        query.id < id &&
+        (query.commits || query.traits.transaction),
+    )?.traits.transaction !== 'begin';
+
+type Explanation = Pick<Accusation, 'name' | 'title' | 'text' | 'advice'>;
+
+const whyGrantedToBoth = (
+  holders: string,
+  grant: Exchange,
+  { key, entered }: HeldTurn,
+  run: RunState,
+): Explanation | undefined => {
+  if (grant.shape.includes('_xact_')) {
+    if (!isOutsideTransaction(grant, run)) return undefined;
+    return {
+      name: 'continuity:early-release',
+      title: 'It takes the lock of a transaction without a transaction, so the lock ends at once',
+      text: `${holders} were both granted the lock. No BEGIN came before the statement that took it, so it ended with that statement.`,
+      advice:
+        'Send BEGIN first, and keep that transaction open during the work. Or use pg_advisory_lock, which belongs to the connection.',
+    };
+  }
+  // PostgreSQL grants a lock again to the session that already has it.
+  const isPooled = run.begin.topology === 'postgresql-pooled';
+  const hadFault = run.faults.between(0, entered.line).length > 0;
+  if (!isPooled || hadFault || lockNameOf(key)?.form !== 'advisory') return undefined;
+  return {
+    name: 'grant:shared-session',
+    text: `${holders} were both granted the lock of a session, which PgBouncer lends to any client between two transactions.`,
+  };
+};
+
+/** Explains two overlapping holders that were both granted an advisory lock. */
+export function* grantedToBoth(run: RunState): Generator<Accusation> {
+  if (!isPostgres(run.begin) || !hasOneHolder(run.contract)) return;
   // The last statement that asked for the lock before the hold, if that statement succeeded.
   const grantOf = ({ process, from, entered }: HeldTurn) => {
     const last = run.traffic
       .lockQueriesOf(process, from, entered.at)
-      .findLast(({ shape }) => TAKES_SESSION_LOCK.test(shape));
+      .findLast(({ shape }) => TAKES_LOCK.test(shape));
     return last?.reply && !last.reply.error && !last.reply.refused ? last : undefined;
   };
-  const held = run.turns.held
-    .filter(({ key }) => lockNameOf(key)?.form === 'advisory')
-    .toSorted((one, other) => one.entered.line - other.entered.line);
+  const held = run.turns.held.toSorted((one, other) => one.entered.line - other.entered.line);
   const latestByKey = new Map<string, HeldTurn>();
   for (const later of held) {
     const earlier = latestByKey.get(later.key);
@@ -175,13 +210,14 @@ export function* sharedSession(run: RunState): Generator<Accusation> {
     }
     const earlierGrant = grantOf(earlier);
     const laterGrant = grantOf(later);
-    if (!earlierGrant || !laterGrant || run.faults.between(0, later.entered.line).length > 0)
-      continue;
+    if (!earlierGrant || !laterGrant) continue;
+    const holders = `${earlier.asker} and ${later.asker}`;
+    const explanation = whyGrantedToBoth(holders, earlierGrant, later, run);
+    if (!explanation) continue;
     yield {
-      name: 'grant:shared-session',
+      ...explanation,
       contenders: [later.asker, earlier.asker],
       key: later.key,
-      text: `${earlier.asker} and ${later.asker} were both granted the lock of a session, which PgBouncer lends to any client between two transactions.`,
       proof: [
         exchangeLine(earlierGrant),
         ...enterLine(earlier),

@@ -106,7 +106,7 @@ export class RepeatedErrors {
    * and do not recur on one connection.
    */
   #handshakeErrorKinds(): Set<string> {
-    const firstHoldAt = this.#run.holds.all[0]?.enterAt ?? 0;
+    const firstHoldAt = this.#run.holds.all[0]?.enterAt ?? Number.POSITIVE_INFINITY;
     const byKind = grouped(this.#errors, ({ reply, query }) => kindOf(reply, query));
     const isOfHandshake = (errors: readonly [ErrorReply, ...ErrorReply[]]): boolean =>
       errors[0].reply.at < firstHoldAt &&

@@ -65,7 +65,9 @@ const newsOfBug = (mistake: Mistake, run: RunResult, harm: Harm): string => {
 
 const adviceOn = (run: RunResult, cause: FailureClass, mistake: Mistake | undefined): string[] => {
   if (mistake?.advice) return [mistake.advice];
-  const againstOverlaps = harmOf(run).kind === 'overlap' ? fencingAdvice([run]) : undefined;
+  // Fencing is for overlaps that faults cause. Without one, the lock itself must be mended.
+  const needsFencing = harmOf(run).kind === 'overlap' && !failsWithoutFault(run);
+  const againstOverlaps = needsFencing ? fencingAdvice([run]) : undefined;
   return [
     ...(cause === 'limit' ? [limitInWords(wordsOfRuns([run]))] : []),
     ...(cause === 'cause-unknown' ? [CAUSE_UNKNOWN_IN_WORDS] : []),

@@ -9,7 +9,7 @@ const INTRODUCTION = `# Scenarios
 
 \`--scenario\`, \`--only\`, \`--skip\`, \`--require\` and the baseline take every name below. Each heading is a group, and \`npx redlock-chaos list NAME\` describes any name. A plain \`test\` may omit those marked †, so name them.
 
-\`run failover\`, \`run clock-jump\` and \`run deploy\` give a lock the scenario of that name, and \`run failover/all\` runs the whole group. For a web service, \`run failover\` tests the groups \`failover\` and \`recovery\`.
+Some groups have a scenario of the same name, which is written as \`failover/failover\`. For a lock, \`run failover\` runs that scenario, and \`run failover/all\` runs the whole group. For a web service, \`run failover\` tests the groups \`failover\` and \`recovery\`.
 
 \`demoted\` hits every server, \`recovery/demoted\` only that of \`--on\`, and \`demoted-data\` only that of \`--data\`.
 `;

@@ -68,6 +68,7 @@ import { withoutQuotedValues } from './last-error.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { watchPrintedErrors } from './printed-errors.ts';
+import { watchForRefusedLease } from './refused-lease.ts';
 import { awaitRepeatedStall } from './repeated-stall.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory } from './run-story.ts';
@@ -292,6 +293,9 @@ export class Conductor implements Disposable {
     const start = clock.now();
     this.#recordDependencies(bed);
     using _printedErrors = this.#recordPrintedErrors();
+    using _refusedLease = watchForRefusedLease(plan, this.#history.watch, (error) =>
+      this.#earlyEnd.abort(error),
+    );
     const afterStory = async (): Promise<void> => workload.afterStory?.();
     const stage = await workload.stage(onStarted);
     if (!stage) {

@@ -7,7 +7,12 @@ import type { ListedFailover } from '../../faults/server-failures/catalogue.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { failoverCaseOf, failoverInWords, failoverNameOf } from '../../model/failovers.ts';
-import type { RecoveryFacts, StreamedRoutes, UntriedFailover } from '../../model/recovery.ts';
+import type {
+  RecoveryFacts,
+  StreamedRoutes,
+  UntriedFailover,
+  UntriedReason,
+} from '../../model/recovery.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
@@ -96,9 +101,8 @@ export class RecoveryTest implements AsyncDisposable {
   }
 
   /** Records why the failovers that these servers allow are not played. */
-  leaveOut(on: TopologyKind, why: string): void {
-    if (!this.#runs)
-      this.#recordPlan(this.#failoversOn(on), { planned: [] }, { why, reason: 'failed' });
+  leaveOut(on: TopologyKind, why: string, reason: UntriedReason = 'failed'): void {
+    if (!this.#runs) this.#recordPlan(this.#failoversOn(on), { planned: [] }, { why, reason });
     this.#runs ??= Promise.resolve();
   }
 

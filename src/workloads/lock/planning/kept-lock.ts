@@ -12,6 +12,9 @@ import { NO_FURTHER_GRANTS, type Story } from '../../../model/scenario.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { Overrides } from '../../../run/planning/overrides.ts';
 
+/** Why the other parts of a test are left out. */
+export const NEEDS_FREE_LOCK = 'that needs a lock that is free after its release';
+
 /** The step that checks whether a second contender gets the lock after a release. */
 export const RELEASE_TRIAL = {
   name: 'release',

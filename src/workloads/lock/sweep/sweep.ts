@@ -25,6 +25,7 @@ import { CAUSES, type HuntCause, idOf, isAmong, isReported } from '../hunt/cause
 import { type HuntOptions, withLockOptions } from '../hunt/hunter.ts';
 import { type Find, nameOfFind } from '../hunt/investigate.ts';
 import type { HuntTally, SweepTally } from '../hunt/tally.ts';
+import { NEEDS_FREE_LOCK } from '../planning/kept-lock.ts';
 import { causesIn, type LockSuspicion, outcomeOfBatch } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
 import { furtherTrials, singleFaults, timeOf } from './plan-trials.ts';
@@ -63,7 +64,7 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   /**
    * Is called in place of any trial if the lock works, but sends nothing that a fault could hit.
    */
-  readonly onNoQueries?: () => void;
+  readonly onNoQueries?: (why: string) => void;
   readonly onFind: (find: Find) => Promise<void>;
 }
 
@@ -79,6 +80,8 @@ const BATCH_CONFIRMATIONS = 1;
  */
 const SELF_DRIVEN_TRIES = 6;
 const PHASED_TRIES = 2;
+
+const ONLY_HEARTBEATS = 'the test saw no query during the work, except for any heartbeats';
 
 const triesPerRepeat = ({ ownWork, hasPhases }: SweepOptions['profile']): number => {
   const isSelfDriven = ownWork !== undefined;
@@ -223,8 +226,9 @@ export class Sweep {
       phasesLeft === 0 &&
       lock.queries.length === 0 &&
       (result.verdict === 'holds' || suspicions.length > 0 || hasRepeatedStall(result));
-    if (isQuiet && onNoQueries) {
-      onNoQueries();
+    const isKept = profile.keepsLock && result.verdict === 'unavailable';
+    if ((isQuiet || isKept) && onNoQueries) {
+      onNoQueries(isKept ? NEEDS_FREE_LOCK : ONLY_HEARTBEATS);
     } else if (phasesLeft > 0 || lock.queries.length === 0) {
       this.#updateTally({ doubt: whyUnlearned(result, phasesLeft, this.#options.signal) });
     }
