@@ -69,6 +69,10 @@ const earliestExpiryAgeOf = ({ stored }: Entry, { ttl }: Change, { lock }: Timel
   );
 };
 
+/** A semaphore may keep its free permits in a list. Taking the last permit deletes that list. */
+export const mayBeListOfPermits = ({ created }: Entry, { contract }: Timeline): boolean =>
+  Boolean(contract.permits && created.adds) && created.entry === undefined;
+
 /**
  * Whether the change may be a legitimate takeover. A contender that acquires may find a record that
  * has expired by the lock's own rule, which the servers do not know.
@@ -87,10 +91,7 @@ const mayTakeOver = (change: Change, entry: Entry, run: Timeline): boolean => {
       isRowWithoutEnd(entry) && !turns.some(wasHeld) && change.at - write.earliestAt > RECORDING_LAG
     );
   }
-  // A semaphore may keep its free permits in a list. Taking the last permit deletes that list.
-  const mayBeListOfPermits =
-    run.contract.permits && entry.created.adds && entry.created.entry === undefined;
-  if (mayBeListOfPermits) return true;
+  if (mayBeListOfPermits(entry, run)) return true;
   // The entry may look expired because a fault has moved a clock, or because it is old enough.
   return (
     run.faults.movedClockFor(change.by ?? '', write.at, change.at) ||

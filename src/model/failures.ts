@@ -825,7 +825,7 @@ export const PRECAUTIONS = {
     advice: () => 'Renew the lease until the work is done, or use a lease that outlasts the work.',
   },
   'no-validity-check': {
-    title: 'It does not check the time that is left, so a late grant lets it work without a lease',
+    title: 'It does not notice that a late grant has used up its lease, and starts its work',
     inShort: 'begin the work only if enough of the lease is left',
     advice: () =>
       'Count the lease from when the request was sent. Enter only if enough of it is left when the reply arrives.',

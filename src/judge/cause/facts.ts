@@ -11,6 +11,7 @@ import { isFor } from '../../history/meaning.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Promotion } from '../../history/server-state.ts';
 import { directThefts } from '../../history/thefts.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 
@@ -68,11 +69,12 @@ export class Facts {
       hold.grant !== undefined &&
       (hold.grant.extensions.length > 0 || lastSeenAlive(hold, run) > hold.grant.firstLeaseEnd);
     const isWatched = run.entries.all.some(({ created }) => created.exchange && !created.ephemeral);
+    // Outside a turn, as in a warm-up, any write to an existing key looks like a renewal.
+    const isRenewal = (query: Exchange): boolean =>
+      isFor('renew', query) && run.turns.ofProcess(query.by, query.at, query.at).length > 0;
     this.#renews ??=
       run.lock.renews ||
-      (isWatched
-        ? run.traffic.all.some((query) => isFor('renew', query))
-        : run.holds.all.some(wasRenewed));
+      (isWatched ? run.traffic.all.some(isRenewal) : run.holds.all.some(wasRenewed));
     return this.#renews;
   }
 

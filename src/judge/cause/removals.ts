@@ -6,6 +6,7 @@
 import { grantedEntriesOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { mayBeListOfPermits } from '../../history/thefts.ts';
 import type { ChangeKind } from '../../model/conversation.ts';
 import type { Nanos } from '../../model/time.ts';
 
@@ -27,8 +28,9 @@ export interface Removal {
 export const removalsOf = (hold: Hold, until: Nanos, run: RunState): Removal[] => {
   const lastEntryByNode = new Map(grantedEntriesOf(hold, run).map((entry) => [entry.node, entry]));
   const removals: Removal[] = [];
-  for (const { created, ended } of lastEntryByNode.values()) {
-    if (!ended || ended.earliestAt > until) continue;
+  for (const entry of lastEntryByNode.values()) {
+    const { created, ended } = entry;
+    if (!ended || ended.earliestAt > until || mayBeListOfPermits(entry, run)) continue;
     removals.push({
       node: ended.node,
       what: ended.what,

@@ -13,6 +13,7 @@ import {
   VIOLATIONS,
   violationNamed,
 } from '../../model/failures.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { type Cause, type DiagnosedOverlap, isDiagnosed, reconnectionIn } from '../cause/cause.ts';
 import { skewBehind } from '../cause/clock-skew.ts';
@@ -28,18 +29,23 @@ export type Remedy = Pick<RunResult, 'precaution' | 'advice' | 'causeUnknown'>;
 
 const STOP_THE_WORK =
   'A program stops the work by printing `lost KEY`, and a module by aborting its `lost` signal.';
+const MONOTONIC_CLOCK =
+  'Measure that with a monotonic clock, since a step of the wall clock can hide the delay.';
 const WITHOUT_SIGNAL = 'If your library offers no way to do that, make the work safe to run twice.';
 
 /** Words the advice for a missing precaution so that it fits this kind of lock and program. */
 const precautionAdvice = (
   precaution: PrecautionName,
-  { run: { lock, subject } }: Facts,
+  { run: { lock, subject, faults } }: Facts,
 ): string => {
   const expires = lock.expiresAfter !== undefined;
   // For an application, `session` only holds its measured lease, so the advice says "lease".
   const wordForTimer =
     lock.session === undefined || subject.kind === 'measured-application' ? 'lease' : 'session';
   const advice = PRECAUTIONS[precaution].advice(expires ? wordForTimer : undefined);
+  // A lock that does check its lease fails here too, if it reads the wall clock.
+  const hadClockStep = faults.all.some(({ kind }) => effectsOf(kind).movesContenderClock);
+  if (precaution === 'no-validity-check' && hadClockStep) return `${advice} ${MONOTONIC_CLOCK}`;
   if (precaution !== 'no-lost-signal') return advice;
   // The lock does not tell its holder of a loss. Add what this kind of program can do about that.
   if (subject.kind === 'measured-application') return `${advice} ${WITHOUT_SIGNAL}`;

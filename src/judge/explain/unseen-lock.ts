@@ -12,6 +12,7 @@ import type { Grant } from '../../history/grant.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { duration, list, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
+import { nearlyAll } from '../../model/tolerances.ts';
 import type { Facts } from '../cause/facts.ts';
 import { refusedStepsIn } from '../checkers/coverage/fault-on-lock.ts';
 import { mayHaveExpired } from '../checkers/overlap/inferred-class.ts';
@@ -29,6 +30,10 @@ export const describeUnseenOverrun = (
 ): string => {
   const { session } = facts.run.begin;
   const fault = facts.run.faults.disturbing(contender, 'servers', okAt, until).at(-1);
+  const { hiddenLease = Number.POSITIVE_INFINITY } = facts.run.lock;
+  if (session === undefined && until - okAt > nearlyAll(hiddenLease)) {
+    return `${contender} had worked for ${span(okAt, until)}, with a lease of ${span(0, hiddenLease)}.`;
+  }
   if (session === undefined) {
     return `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
   }

@@ -111,13 +111,16 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
   if (run.pauses.longest(earlierInstance, ...betweenHoldStarts) > renewalInterval(timeout)) {
     return 'undetermined';
   }
-  if (!renews && later.enterAt - earlier.enterAt > earliestExpiry) return 'overrun';
+  // A semaphore may store the end of each permit's lease in a form that the test cannot read.
+  const { hiddenLease = Number.POSITIVE_INFINITY } = run.lock;
+  const expiry = Math.min(earliestExpiry, nearlyAll(hiddenLease));
+  if (!renews && later.enterAt - earlier.enterAt > expiry) return 'overrun';
   // A grant may be much older than its hold, as when its reply was delayed, and so may have expired
   // unnoticed.
   // - A lock that renews is safe from the start of its hold on, so each grant only had to last
   //   until then. Its session may be older than the grant, so only half of the timeout is certain.
   // - Without renewals, both grants had to last until the later holder entered.
-  const lifetime = renews ? Math.min(earliestExpiry, leastRemaining(timeout)) : earliestExpiry;
+  const lifetime = renews ? Math.min(earliestExpiry, leastRemaining(timeout)) : expiry;
   const mayBeStale = (hold: Hold): boolean =>
     (renews ? hold : later).enterAt - earliestGrantOf(hold, run) > lifetime;
   return [earlier, later].some(mayBeStale) ? 'undetermined' : 'split-brain';

@@ -7,11 +7,13 @@
  * when it releases. Its key is `lock:orders`.
  */
 
+import { hasOneHolder } from '../../../model/contract.ts';
 import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { encodeLease, fixedAt, type Lease } from '../../../model/lease.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
+import { RECORDING_LAG } from '../../../model/tolerances.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { reportedTraits, type StatedTraits, UNGATED_HOLD } from './first-instance.ts';
@@ -116,12 +118,29 @@ export const inspectFirstHold = async (
   }
   await checkWaitsForOrders(bed, name, printedName, acquireTime);
   const key = keyOfLock(printedName, held, released);
+  if (hasOneHolder(reported.contract) && (await isSharedCount(bed, key, enter))) return UNSEEN;
   if (!reported.contract?.oncePer) {
     return { kind: 'released', reported, key, keysDuringHold: held, acquireTime };
   }
   // The lock is not granted again before the next period.
   await checkSecondInstanceAsks(bed, name, printedName);
   return afterOneHold({ ...reported, key }, observedLeaseOf([held], key));
+};
+
+/**
+ * Whether the acquire has only counted up or down, in a key that outlasts the release. All holders
+ * share such a key, so it does not show who has the lock.
+ */
+const isSharedCount = async (
+  { events, servers }: PreflightBed,
+  key: string,
+  enter: EventOf<'enter'>,
+): Promise<boolean> => {
+  const grant = events.findLast(
+    (event): event is EventOf<'change'> =>
+      event.type === 'change' && event.key === key && event.at <= enter.at + RECORDING_LAG,
+  );
+  return grant?.adds === true && grant.entry === undefined && (await servers.keys()).has(key);
 };
 
 /**

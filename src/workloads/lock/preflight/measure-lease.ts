@@ -5,9 +5,10 @@
  * it has the lock, and the time until the other gets it is the lease.
  */
 
+import { NEVER } from '../../../history/time-span.ts';
 import { MUTEX } from '../../../model/contract.ts';
 import type { CustomLock, LockTraits, Source } from '../../../model/custom-lock.ts';
-import { sourceInWords } from '../../../model/custom-lock.ts';
+import { PREFLIGHT_TTL, sourceInWords } from '../../../model/custom-lock.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { encodeLease, fixedAt, NO_LEASE, type StoredLease } from '../../../model/lease.ts';
@@ -15,6 +16,7 @@ import { duration } from '../../../model/phrases.ts';
 import { hasPlaceholder } from '../../../model/placeholder.ts';
 import { type ContenderSettings, faultsOf } from '../../../model/scenario.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
+import { BACKOFF, leastRemaining, REACTION_TIME } from '../../../model/tolerances.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
@@ -27,7 +29,13 @@ import {
   SILENT_WAIT,
   UNGATED_HOLD,
 } from './first-instance.ts';
-import { isLeaseNeeded, keepsLockInWords, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
+import {
+  isLeaseNeeded,
+  keepsLockInWords,
+  LONGEST_LEASE,
+  type LockEnd,
+  measureEnd,
+} from './lease-experiments.ts';
 import { endHold, handTo, keepInside } from './moves.ts';
 import { APPLICATION, type ApplicationFound, type LockPreflightOptions } from './outcome.ts';
 import {
@@ -50,6 +58,9 @@ const SHORTEST_TTL: Millis = 4_000;
  * holder inside for less than half of its lease.
  */
 const CONTAINER_RESTART_TTL: Millis = 20_000;
+
+/** A run proves a bug if a released lock keeps a waiter out for longer than that may sleep. */
+const LONGEST_HANDOVER: Millis = nanosToMillis(BACKOFF + REACTION_TIME);
 
 /** How the lock ends without its holder. A lease that is too long to wait for counts as none. */
 type LeaseBehaviour = StoredLease & Pick<LockTraits, 'renews' | 'keepsLock' | 'endsWithConnection'>;
@@ -146,11 +157,26 @@ const chooseLease = (name: string, needsLease: boolean, options: PreflightOption
   return askedTtl;
 };
 
+/**
+ * If a released lock stays taken for most of its lease, the release may have no effect. Only a
+ * longer lease tells that from a slow waiter, so the preflight is then repeated with one.
+ */
 const findTraits = async (
   source: Source,
   on: TopologyKind,
   options: LockPreflightOptions,
 ): Promise<MeasuredLock | ApplicationFound> => {
+  const outcome = await tryToFindTraits(source, on, options);
+  return outcome === 'needs-longer-lease'
+    ? findTraits(source, on, { ...options, ttl: PREFLIGHT_TTL })
+    : outcome;
+};
+
+const tryToFindTraits = async (
+  source: Source,
+  on: TopologyKind,
+  options: LockPreflightOptions,
+): Promise<MeasuredLock | ApplicationFound | 'needs-longer-lease'> => {
   const name = sourceInWords(source);
   const { contract, say } = options;
   const { usersServers } = options.deployment;
@@ -202,7 +228,14 @@ const findTraits = async (
   const reported = await reportedTraits(contenders, name, options.contract);
   const { word: printedName } = reported;
   const fenced = bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined);
-  const lease = await measureLease(bed, name, reported, { askedTtl, needsLease, say });
+  const mayAskForMore = options.ttl === undefined;
+  const lease = await measureLease(bed, name, reported, {
+    askedTtl,
+    needsLease,
+    mayAskForMore,
+    say,
+  });
+  if (lease === 'needs-longer-lease') return lease;
   // The printed name is stored as the key only if it is the name in LOCK_KEY, which changes with
   // each run.
   const key = printedName === bed.lockName ? printedName : '';
@@ -221,7 +254,24 @@ const findTraits = async (
   };
 };
 
+/**
+ * How long the lock stays taken after a release: the shorter of two handovers, since a busy machine
+ * may delay one. The first handover is not timed, because the lease may end while the second
+ * instance starts.
+ */
+const timeOfHandover = async (bed: PreflightBed, limit: Millis): Promise<Millis> => {
+  const timeTo = async (instance: string): Promise<Millis> => {
+    const from = bed.now;
+    return nanosToMillis(((await handTo(bed, instance, limit)) ?? NEVER) - from);
+  };
+  if ((await handTo(bed, SECOND_INSTANCE, limit)) === undefined) return Number.POSITIVE_INFINITY;
+  const first = await timeTo(FIRST_INSTANCE);
+  return Number.isFinite(first) ? Math.min(first, await timeTo(SECOND_INSTANCE)) : first;
+};
+
 interface MeasureOptions {
+  /** The user has not chosen the lease. */
+  readonly mayAskForMore: boolean;
   readonly askedTtl: Millis;
   readonly needsLease: boolean;
   readonly say: (line: string) => void;
@@ -235,8 +285,8 @@ const measureLease = async (
   bed: PreflightBed,
   name: string,
   { word: printedName, contract = MUTEX }: Pick<LockTraits, 'word' | 'contract'>,
-  { askedTtl, needsLease, say }: MeasureOptions,
-): Promise<LeaseBehaviour> => {
+  { askedTtl, needsLease, mayAskForMore, say }: MeasureOptions,
+): Promise<LeaseBehaviour | 'needs-longer-lease'> => {
   const sayAndReturn = (line: string, lease = WITHOUT_LEASE): LeaseBehaviour => {
     say(line);
     return lease;
@@ -253,45 +303,47 @@ const measureLease = async (
   await checkSecondInstanceAsks(bed, name, printedName);
   const limit = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
   // Only a leader may keep its lock after the release.
-  if (!contract.leader && (await handTo(bed, SECOND_INSTANCE, limit)) === undefined) {
+  const handover = contract.leader ? 0 : await timeOfHandover(bed, limit);
+  if (handover > leastRemaining(askedTtl) && askedTtl < PREFLIGHT_TTL && mayAskForMore) {
+    return 'needs-longer-lease';
+  }
+  if (handover > Math.max(leastRemaining(askedTtl), LONGEST_HANDOVER)) {
     bed.ruleOutRefusals(`${name} has finished its release, and the lock stays taken`);
     return sayAndReturn(keepsLockInWords(name), { ...WITHOUT_LEASE, keepsLock: true });
   }
   if (!needsLease) return WITHOUT_LEASE;
   const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit }));
+  // A semaphore may ignore that it was asked for one permit, so two holders are no bug.
+  if (end.by === 'unexclusive' && contract.permits) return assumeAskedLease();
+  return sayAndReturn(endInWords(end, name, limit), behaviourOf(end));
+};
+
+const behaviourOf = (end: LockEnd): LeaseBehaviour => {
+  if (end.by === 'connection') return { ...WITHOUT_LEASE, endsWithConnection: true };
+  if (end.by !== 'lease') return WITHOUT_LEASE;
+  return {
+    ...encodeLease(fixedAt(roundedUp(end.maxLease))),
+    ...(end.endsWithConnection && { endsWithConnection: true }),
+    ...(end.renews && { renews: true }),
+  };
+};
+
+const endInWords = (end: LockEnd, name: string, limit: Millis): string => {
   switch (end.by) {
     case 'unexclusive':
-      // A semaphore may ignore that it was asked for one permit, so two holders are no bug.
-      return contract.permits
-        ? assumeAskedLease()
-        : sayAndReturn(
-            `${name}: two instances were inside at once, and nothing had been done to them. ${SEMAPHORE_QUESTION}`,
-          );
+      return `${name}: two instances were inside at once, and nothing had been done to them. ${SEMAPHORE_QUESTION}`;
     case 'nothing':
-      return sayAndReturn(
-        `Nobody got the lock of ${name} within ${duration(limit)} after its holder was killed: it stays taken until somebody frees it by hand.`,
-      );
+      return `Nobody got the lock of ${name} within ${duration(limit)} after its holder was killed: it stays taken until somebody frees it by hand.`;
     case 'connection':
-      return sayAndReturn(
-        `The lock of ${name} ends when its holder dies, and stays with a holder that is stopped: it belongs to a connection.`,
-        { ...WITHOUT_LEASE, endsWithConnection: true },
-      );
+      return `The lock of ${name} ends when its holder dies, and stays with a holder that is stopped: it belongs to a connection.`;
     case 'lease': {
-      const length = roundedUp(end.maxLease);
       const renewalInWords = end.renews
         ? ' without a sign of its holder, which renews it'
         : ', and its holder does not renew it';
       const connectionInWords = end.endsWithConnection
         ? " It also ends with its holder's connection."
         : '';
-      return sayAndReturn(
-        `The lock of ${name} ends within ${duration(length)}${renewalInWords}.${connectionInWords}`,
-        {
-          ...encodeLease(fixedAt(length)),
-          ...(end.endsWithConnection && { endsWithConnection: true }),
-          ...(end.renews && { renews: true }),
-        },
-      );
+      return `The lock of ${name} ends within ${duration(roundedUp(end.maxLease))}${renewalInWords}.${connectionInWords}`;
     }
   }
 };
