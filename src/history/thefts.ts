@@ -78,6 +78,7 @@ export const mayBeListOfPermits = ({ created }: Entry, { contract }: Timeline): 
  * has expired by the lock's own rule, which the servers do not know.
  */
 const mayTakeOver = (change: Change, entry: Entry, run: Timeline): boolean => {
+  if (mayBeListOfPermits(entry, run)) return true;
   const sentAt = change.earliestAt;
   const turns = run.turns.ofOwner({ owner: change.by, key: entry.key }, sentAt);
   // A self-driven program does not report its attempts, so any query may belong to one.
@@ -91,7 +92,6 @@ const mayTakeOver = (change: Change, entry: Entry, run: Timeline): boolean => {
       isRowWithoutEnd(entry) && !turns.some(wasHeld) && change.at - write.earliestAt > RECORDING_LAG
     );
   }
-  if (mayBeListOfPermits(entry, run)) return true;
   // The entry may look expired because a fault has moved a clock, or because it is old enough.
   return (
     run.faults.movedClockFor(change.by ?? '', write.at, change.at) ||
