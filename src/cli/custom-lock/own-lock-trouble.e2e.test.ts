@@ -153,14 +153,23 @@ it('a program whose first lease ends before its key can be seen, as on a busy ma
   expectRuns(JSON.parse(stdout).runs, [{ verdict: 'holds', exitCode: 0 }]);
 });
 
-it('a program that rejects a short lease is quoted, and is not called a lock that stops', async () => {
-  const reject =
-    '[ "$LOCK_TTL_MS" -lt 5000 ] && { echo "Error: the lease is too short" >&2; echo "refused orders"; continue; }';
+it.each([
+  ['the first run', 5_000],
+  ['a scenario', 1_100],
+])('a program that rejects the short lease of %s is quoted', async (_, shortest) => {
+  const reject = `[ "$LOCK_TTL_MS" -lt ${shortest} ] && { echo "Error: too short" >&2; echo "refused orders"; continue; }`;
   const take =
     'until redis-cli -u "$REDIS_URL" set orders $$ NX PX "$LOCK_TTL_MS" | grep -q OK; do sleep 0.01; done';
   const script = `while true; do echo "try orders"; read x; ${reject}; ${take}; echo "enter orders"; read x; redis-cli -u "$REDIS_URL" del orders; done`;
-  const { code, stdout } = await runProgram(script, '--json');
-  expect(JSON.parse(stdout).runs[0].failure).toMatch(/Error: the lease is too short.*--ttl 7s/);
+  using command = new RunningCommand(
+    ['run', 'pause-holder', '--on', 'single', '--infra', 'local', '--', 'sh', 'worker.sh'],
+    {},
+    { 'worker.sh': script },
+  );
+  const { code, stdout, stderr } = await command.finished;
+  expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toMatch(
+    /It prints: Error: too short.*--ttl 7s/,
+  );
   expect(code).toBe(64);
 });
 

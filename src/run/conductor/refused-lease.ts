@@ -8,11 +8,18 @@ import { PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { ProgramError } from '../../model/errors.ts';
 import { fixedLease } from '../../model/lease.ts';
 import { duration } from '../../model/phrases.ts';
+import type { Millis } from '../../model/time.ts';
 import type { Watch } from '../../testbed/watch.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 
 /** At most two errors of an instance are recorded in a second, so a late query has time to show. */
 const ERRORS_NEEDED = 4;
+
+export const refusedLeaseError = (lease: Millis, printed: string): ProgramError =>
+  new ProgramError(
+    `your program took its lock with a lease of ${duration(PREFLIGHT_TTL)}, but asks no server for one of ${duration(lease)}. It prints: ${printed}`,
+    { hint: `Choose a longer lease, such as --ttl ${PREFLIGHT_TTL / 1_000}s.` },
+  );
 
 export const watchForRefusedLease = (
   { workload: { program }, story }: RunPlan,
@@ -33,12 +40,7 @@ export const watchForRefusedLease = (
     const { faults, holds, traffic } = watch.run;
     const hasAsked = holds.all.length > 0 || traffic.all.some(({ topic }) => topic === 'lock');
     if (hasAsked || faults.all.length > 0) return;
-    onRefusal(
-      new ProgramError(
-        `your program took its lock with a lease of ${duration(PREFLIGHT_TTL)}, but asks no server for one of ${duration(lease)}. It prints: ${event.text}`,
-        { hint: `Choose a longer lease, such as --ttl ${PREFLIGHT_TTL / 1_000}s.` },
-      ),
-    );
+    onRefusal(refusedLeaseError(lease, event.text));
   });
   return { [Symbol.dispose]: stop };
 };

@@ -406,6 +406,11 @@ export class PreflightBed implements AsyncDisposable {
     void this.contenders.restart(SECOND_INSTANCE);
   }
 
+  /** Undefined if it is asked for the same lease as the first. */
+  get leaseOfSecondInstance(): Millis | undefined {
+    return this.#ttlOfSecondInstance;
+  }
+
   /** Starts an instance of a service, with its load. */
   async startInstance(instance: string): Promise<void> {
     await this.contenders.gate(instance, 'acquire', 'open');

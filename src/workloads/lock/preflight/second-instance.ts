@@ -6,10 +6,13 @@
 
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
+import { PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { ProgramError, UsageError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
+import { lastErrorIn } from '../../../run/conductor/last-error.ts';
+import { refusedLeaseError } from '../../../run/conductor/refused-lease.ts';
 import { HANDOVER_LIMIT, handTo, letAsk, release } from './moves.ts';
 import { valueIn } from './observed-keys.ts';
 import { FIRST_INSTANCE, type PreflightBed, SECOND_INSTANCE } from './preflight-bed.ts';
@@ -107,6 +110,14 @@ const LONGEST_NAME = 32;
 const shorten = (entry: string): string =>
   entry.length > LONGEST_NAME ? `${entry.slice(0, LONGEST_NAME)}…` : entry;
 
+/** @throws ProgramError if the second instance, which has a shorter lease, only prints errors */
+const checkLeaseIsAccepted = (bed: PreflightBed): void => {
+  const lease = bed.leaseOfSecondInstance ?? PREFLIGHT_TTL;
+  const hasAsked = bed.run.traffic.lockQueriesOf(SECOND_INSTANCE, 0, bed.now).length > 0;
+  const error = lastErrorIn(bed.linesOf(SECOND_INSTANCE).join('\n'));
+  if (lease < PREFLIGHT_TTL && !hasAsked && error) throw refusedLeaseError(lease, error);
+};
+
 interface Competition {
   /** How long the first instance took to get the lock. */
   readonly acquireTime: Millis;
@@ -157,6 +168,7 @@ export const competeForLock = async (
   // otherwise.
   const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };
   if (!handOver) return traits;
+  if ((await handTo(bed, SECOND_INSTANCE, GRANT_LIMIT)) === undefined) checkLeaseIsAccepted(bed);
   const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, HANDOVER_LIMIT);
   if (secondEnteredAt === undefined) {
     throw new ProgramError(
