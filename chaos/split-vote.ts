@@ -24,10 +24,7 @@ const returnDuringAttempt: readonly Step[] = [
   { ...turn, atLatest: 5_000 },
 ];
 
-const storyWith = (
-  kind: 'pause' | 'kill',
-  ending = [turn, comeBack] as readonly Step[],
-): Story => ({
+const storyWith = (kind: 'pause' | 'kill', ending: readonly Step[] = [turn, comeBack]): Story => ({
   workload: {
     contenders: 2,
     ttl: 3_000,
@@ -98,7 +95,7 @@ export default [
     sentence: 'Two dead nodes return, and decide an attempt whose other votes have expired.',
     story:
       'The same as `split-vote-crash`, but the nodes return after one lease. A client that has queued its queries for them now gets two more votes. ' +
-      'It must not add them to those that have expired.',
+      'Its two earlier votes have expired by then, so it has no majority, and must not enter.',
     sources,
     locks: ['redlock'],
     stories: { independent: storyWith('kill', returnDuringAttempt) },

@@ -165,7 +165,7 @@ const whyGrantedToBoth = (
   { key, entered }: HeldTurn,
   run: RunState,
 ): Explanation | undefined => {
-  if (grant.shape.includes('_xact_')) {
+  if (grant.traits.takesLock === 'transaction') {
     if (!isOutsideTransaction(grant, run)) return undefined;
     return {
       name: 'continuity:early-release',

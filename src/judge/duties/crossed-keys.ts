@@ -13,7 +13,7 @@ import { leastRemaining } from '../../model/tolerances.ts';
 import { type Accusation, exchangeLine } from './proof.ts';
 
 /** A waiter that keeps one key while it is refused another. */
-interface Stance {
+interface PartialGrant {
   readonly turn: Turn;
   readonly grant: Exchange;
   readonly lastRefusal: Exchange;
@@ -22,7 +22,11 @@ interface Stance {
 const keyOf = ({ keys }: Exchange): string | undefined =>
   keys?.length === 1 ? keys[0] : undefined;
 
-const stancesOf = (turn: Turn, askShapes: ReadonlySet<string>, run: RunState): Stance[] => {
+const partialGrantsOf = (
+  turn: Turn,
+  askShapes: ReadonlySet<string>,
+  run: RunState,
+): PartialGrant[] => {
   const queries = run.traffic
     .lockQueriesOf(turn.process, turn.from, turn.entered?.at ?? turn.to)
     .filter(keyOf);
@@ -40,7 +44,7 @@ const stancesOf = (turn: Turn, askShapes: ReadonlySet<string>, run: RunState): S
   });
 };
 
-const needs = ({ lastRefusal }: Stance, { grant }: Stance): boolean =>
+const needs = ({ lastRefusal }: PartialGrant, { grant }: PartialGrant): boolean =>
   keyOf(lastRefusal) === keyOf(grant) && lastRefusal.node === grant.node;
 
 export function* takeKeysInOrder(run: RunState): Generator<Accusation> {
@@ -49,11 +53,11 @@ export function* takeKeysInOrder(run: RunState): Generator<Accusation> {
   const askShapes = new Set(
     run.traffic.all.filter((query) => isFor('ask', query)).map(({ shape }) => shape),
   );
-  const stances = run.turns.all
-    .flatMap((turn) => stancesOf(turn, askShapes, run))
+  const partialGrants = run.turns.all
+    .flatMap((turn) => partialGrantsOf(turn, askShapes, run))
     .filter(({ grant, lastRefusal }) => lastRefusal.at - grant.at > leastRemaining(lease));
-  for (const [index, one] of stances.entries()) {
-    for (const other of stances.slice(index + 1)) {
+  for (const [index, one] of partialGrants.entries()) {
+    for (const other of partialGrants.slice(index + 1)) {
       const isPair = one.turn.process !== other.turn.process;
       if (!isPair || !needs(one, other) || !needs(other, one)) continue;
       const from = Math.max(one.grant.at, other.grant.at);

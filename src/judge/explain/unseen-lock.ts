@@ -30,12 +30,11 @@ export const describeUnseenOverrun = (
 ): string => {
   const { session } = facts.run.begin;
   const fault = facts.run.faults.disturbing(contender, 'servers', okAt, until).at(-1);
-  const { hiddenLease = Number.POSITIVE_INFINITY } = facts.run.lock;
-  if (session === undefined && until - okAt > nearlyAll(hiddenLease)) {
-    return `${contender} had worked for ${span(okAt, until)}, with a lease of ${span(0, hiddenLease)}.`;
-  }
   if (session === undefined) {
-    return `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
+    const { hiddenLease = Number.POSITIVE_INFINITY } = facts.run.lock;
+    return until - okAt > nearlyAll(hiddenLease)
+      ? `${contender} had worked for ${span(okAt, until)}, with a lease of ${span(0, hiddenLease)}.`
+      : `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
   }
   const lease = `The lease of ${contender} ends within ${duration(session)}`;
   if (fault) return `${lease}. It lost the lock after "${fault.words}", and worked on.`;

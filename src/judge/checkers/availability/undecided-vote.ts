@@ -1,6 +1,7 @@
 /**
- * Explains a long time without a holder on independent servers: those that were up had split their
- * votes, so that only the others could have decided the attempt, and it did not go on without them.
+ * Explains why nobody had a Redlock for a long time. For example, two of five servers are down, two
+ * grant the lock, and one refuses it. Neither answer has a majority, and the attempt waits for the
+ * dead servers instead of trying again.
  */
 
 import { isFor } from '../../../history/meaning.ts';

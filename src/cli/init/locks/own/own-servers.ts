@@ -23,7 +23,10 @@ interface Project {
 const isList = ({ name, value }: ProjectVariable): boolean =>
   value.includes(',') || /(NODES|URLS|HOSTS|SERVERS|ADDRESSES)$/.test(name);
 
-/** Many projects also support Sentinel or Cluster, and run on a plain address unless told to. */
+/**
+ * Code for Sentinel or Cluster does not show that a project uses them. Many projects have such code,
+ * and connect to a single address by default.
+ */
 const kindOfRedis = (
   usual: TopologyKind,
   { source, sources, variables }: Project,

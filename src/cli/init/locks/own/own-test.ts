@@ -49,7 +49,7 @@ const blanksInWords = (program: string, path: string): string[] =>
         : [],
     );
 
-/** @param usualServers those that its library is meant for, or that its queries show */
+/** @param usualServers the kind of servers that the lock's library, or its own queries, point to */
 export const proposeOwnTest = (
   lock: OwnLock,
   usualServers: TopologyKind,
