@@ -254,6 +254,7 @@ export default [
     stories: {
       ...wherever(['sole-server'], watchedForLong),
       single: cutOff,
+      independent: { ...cutOff, options: { nodeTimeout: '300' } },
       'etcd-single': cutOff,
       'consul-single': cutOff,
       etcd: cutOff,
