@@ -59,7 +59,13 @@ export interface Judged
   extends Omit<Judgement, 'failures'>,
     Pick<
       RunResult,
-      'mistakes' | 'subject' | 'recovery' | 'seenAtEnd' | 'redlockNodes' | 'longestStall'
+      | 'mistakes'
+      | 'subject'
+      | 'recovery'
+      | 'seenAtEnd'
+      | 'redlockNodes'
+      | 'longestStall'
+      | 'scripts'
     >,
     Explanation,
     Remedy {
@@ -225,6 +231,7 @@ export const checkHistory = async (
   };
   return {
     ...redlockNodesOf(facts.run),
+    ...scriptsOf(facts.run),
     ...machineStallOf(result, facts.run),
     ...seenAtEndOf(facts.run, endAt, reader.damage),
     ...(begin && { begin, subject: subjectOfHistory(facts.run.subject, profile) }),
@@ -232,6 +239,13 @@ export const checkHistory = async (
     damage: reader.damage,
     events: reader.count,
   };
+};
+
+/** They show which library a lock is made with. */
+const scriptsOf = ({ traffic }: RunState): Pick<RunResult, 'scripts'> => {
+  const shapes = new Set(traffic.all.flatMap(({ shape, meaning }) => (meaning ? shape : [])));
+  const scripts = [...shapes].flatMap((shape) => /^script (\w+)/.exec(shape)?.[1] ?? []).sort();
+  return scripts.length > 0 ? { scripts } : {};
 };
 
 /**

@@ -174,7 +174,10 @@ interface Figures {
     | 'successPercent'
     | 'grantsPerSecond';
   readonly grant: 'leastLeftMillis';
-  readonly liveness: 'longestRecoveryMillis' | 'longestWithoutGrantMillis';
+  readonly liveness:
+    | 'longestRecoveryMillis'
+    | 'longestWithoutGrantMillis'
+    | 'longestWithoutHolderMillis';
   readonly 'lost-signal': 'longestMillis' | 'never';
   readonly coverage: 'grants' | 'attempts';
 }
@@ -254,6 +257,10 @@ export interface RunResult {
   readonly seenAtEnd?: string;
   /** If a lock's run proved nothing: for how long the machine held a process of the test up. */
   readonly longestStall?: Millis;
+  /** As in `RunAttempt`. */
+  readonly stretch?: number;
+  /** How the hashes of the Lua scripts begin with which the lock was taken, renewed or released. */
+  readonly scripts?: readonly string[];
   /** What showed when a service held its lock, such as its log or its queries. */
   readonly witness?: Witness;
   /** The lock was not found on its servers, so only its behaviour was judged. */

@@ -4,6 +4,7 @@
  * servers. Programs and modules of the user never outlive their run.
  */
 
+import type { Millis } from '../model/time.ts';
 import { CommandSupport } from '../servers/kinds/redis/command-support.ts';
 import { CommandGuard } from './guard/command-guard.ts';
 import { NodeProcesses } from './node-processes.ts';
@@ -27,6 +28,8 @@ export class TestbedPool implements AsyncDisposable {
   readonly commandSupport = new CommandSupport();
   readonly setupDump: SetupDump;
   readonly commandGuard: CommandGuard;
+  /** For how long the machine has held the preflight up at most. Later runs choose their lease by it. */
+  preflightStall: Millis = 0;
 
   constructor(processors: number, commandGuard = new CommandGuard(), setupDump = new SetupDump()) {
     this.setupDump = setupDump;

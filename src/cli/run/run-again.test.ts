@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { stretchOf } from '../../model/stretch.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { check, result } from '../../report/result.fixture.ts';
 import { repeatUntilAnswered } from './run-again.ts';
@@ -52,6 +53,7 @@ const outcomeOf = async (
   const onRepeat = (line: string): void => void said.push(line);
   const { folder, exitCode, doubts, outcome, tries } = await repeatUntilAnswered(make, {
     retries,
+    stretchAfter: () => 1,
     mayRepeat,
     onRepeat,
   });
@@ -224,17 +226,25 @@ describe('a run with an overlap that does not count', () => {
   });
 });
 
-it('stretches the times only after a try in which the machine stood still', async () => {
+it('stretches the times only after the machine has stood still, in the preflight or in a try', async () => {
   const stalled = run({ ...unproved, longestStall: 296 });
-  const stretchesFor = async (tries: readonly RunResult[]) => {
+  const stretchesFor = async (tries: readonly RunResult[], preflightStall = 0) => {
     const stretches: number[] = [];
     const make = async (number: number, stretch: number) => {
       stretches.push(stretch);
       return tries[number - 1] as RunResult;
     };
-    await repeatUntilAnswered(make, { retries: 3, mayRepeat: () => true, onRepeat: () => {} });
+    const stretchAfter = (spoiled: number) => stretchOf(1_000, preflightStall, spoiled);
+    await repeatUntilAnswered(make, {
+      retries: 3,
+      stretchAfter,
+      mayRepeat: () => true,
+      onRepeat: () => {},
+    });
     return stretches;
   };
   expect(await stretchesFor([unproved, stalled, held])).toEqual([1, 1, 2]);
   expect(await stretchesFor([stalled, stalled, stalled, stalled])).toEqual([1, 2, 4, 4]);
+  expect(await stretchesFor([held], 200)).toEqual([1]);
+  expect(await stretchesFor([unproved, stalled, held], 300)).toEqual([2, 2, 4]);
 });

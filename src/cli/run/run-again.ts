@@ -20,6 +20,8 @@ type Runs = readonly [RunResult, ...RunResult[]];
 export interface RepeatOptions {
   /** How many more runs may be made. */
   readonly retries: number;
+  /** The factor for the test's own times, after so many tries in which the machine stood still. */
+  readonly stretchAfter: (spoiledTries: number) => number;
   /** Asked before each further run. */
   readonly mayRepeat: () => boolean;
   /** Called with the reason for a further run. */
@@ -39,19 +41,16 @@ const decisiveRun = (runs: Runs): RunResult =>
   runs.find(isLostLock) ??
   (runs.at(-1) as RunResult);
 
-/** A run takes about as much longer as its times are stretched, so the factor has a limit. */
-const MOST_STRETCH = 4;
-
-/** The factor for the test's own times in the try after these. */
-const stretchAfter = (runs: readonly RunResult[]): number =>
-  Math.min(MOST_STRETCH, 2 ** runs.filter(({ longestStall }) => longestStall).length);
-
 /** `makeRun` gets the number of the try, from 1, and the factor for the test's own times. */
 export const repeatUntilAnswered = async (
   makeRun: (number: number, stretch: number) => Promise<RunResult>,
-  { retries, mayRepeat, onRepeat }: RepeatOptions,
+  { retries, stretchAfter, mayRepeat, onRepeat }: RepeatOptions,
 ): Promise<RunResult> => {
-  let latest = await makeRun(1, 1);
+  const tryAfter = async (earlier: readonly RunResult[]): Promise<RunResult> => {
+    const stretch = stretchAfter(earlier.filter(({ longestStall }) => longestStall).length);
+    return { ...(await makeRun(earlier.length + 1, stretch)), ...(stretch > 1 && { stretch }) };
+  };
+  let latest = await tryAfter([]);
   let runs: Runs = [latest];
   const needsAnotherRun = (): boolean => {
     if (decisiveRun(runs).verdict !== 'inconclusive') return false;
@@ -73,7 +72,7 @@ export const repeatUntilAnswered = async (
       .doubts.slice(0, 1)
       .map((text) => ` Reason: ${text}`);
     onRepeat(`${scenario} on ${lock}: ${reason}. Run ${number} of at most ${retries + 1}.${doubt}`);
-    latest = await makeRun(number, stretchAfter(runs));
+    latest = await tryAfter(runs);
     runs = [...runs, latest];
   }
   return runs.length === 1 ? latest : combineRuns(runs);
@@ -94,16 +93,13 @@ const adviceOnMachine = ({ longestStall }: Partial<RunResult> = {}): string[] =>
 /** The decisive run's result, with a list of all tries and a sentence about them. */
 const combineRuns = (runs: Runs): RunResult => {
   const decisive = decisiveRun(runs);
-  const tries = runs.map((run, index) => {
-    const stretch = stretchAfter(runs.slice(0, index));
-    return {
-      seed: run.seed,
-      verdict: run.verdict,
-      folder: run.folder,
-      ...(sawOverlap(run) && { overlapped: true as const }),
-      ...(stretch > 1 && { stretch }),
-    };
-  });
+  const tries = runs.map((run) => ({
+    seed: run.seed,
+    verdict: run.verdict,
+    folder: run.folder,
+    ...(sawOverlap(run) && { overlapped: true as const }),
+    ...(run.stretch && { stretch: run.stretch }),
+  }));
   if (decisive.verdict !== 'inconclusive') {
     return { ...decisive, tries, outcome: [...decisive.outcome, earlierRunsInWords(runs)] };
   }

@@ -4,6 +4,7 @@
  */
 
 import { messageOf, reportingTo } from '../../model/errors.ts';
+import { stretchOf } from '../../model/stretch.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { CountedRun } from '../../report/terminal/batch-progress.ts';
 import {
@@ -111,6 +112,8 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       if (!(await forecastConfirmed)) removeRun(result.folder);
       return result;
     };
+    const runFirst = (stretch: number): Promise<RunResult> =>
+      run(stretch > 1 ? planOf(trialSeed, stretch) : firstPlan, { seed: trialSeed, slot });
     const runAgain = async (tryNumber: number, stretch: number): Promise<RunResult> => {
       // `--keep` keeps only the servers of the last run.
       await keptServers?.[Symbol.asyncDispose]().catch((error: unknown) => say(messageOf(error)));
@@ -123,17 +126,18 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     };
     // Undefined after an internal error, which `reportingTo` prints instead of throwing it.
     const result = await repeatUntilAnswered(
-      (tryNumber, stretch) =>
-        tryNumber === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(tryNumber, stretch),
+      (tryNumber, stretch) => (tryNumber === 1 ? runFirst(stretch) : runAgain(tryNumber, stretch)),
       {
         retries,
+        stretchAfter: (spoiledTries) =>
+          stretchOf(firstPlan.story.workload.ttl, execution.pool.preflightStall, spoiledTries),
         mayRepeat: () => isNeeded(cell) && mayRetry(),
         onRepeat: say,
       },
     ).catch(reportingTo(execution.onInternalError));
     if (!result || !(await isToBeReported(result))) return finishWithoutResult();
     // After retries, the stored result is replaced by a result that combines all tries.
-    if (result.tries) writeResult(result);
+    if (result.tries || result.stretch) writeResult(result);
     if (keptServers) say(keptInWords(keptServers));
     // The progress display shows no verdict for a run that the end of the command has cut short.
     taskProgress.finish(

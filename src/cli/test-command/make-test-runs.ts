@@ -72,6 +72,7 @@ export const makeTestRuns = async (
       clock,
       onInternalError,
       admit: scheduler.admit,
+      preflightStall: pool.preflightStall,
       // The display has a row for the sweep, which says how far it is.
       doing: SILENT.doing,
       seed: cells[0]?.seed ?? '',

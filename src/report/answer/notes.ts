@@ -81,11 +81,13 @@ export const obsoleteEntries = (
   });
 
 const stretchInWords = (runs: CommandRuns['runs']): string[] => {
-  const count = runs.filter(({ tries }) => tries?.some(({ stretch }) => stretch)).length;
+  const count = runs.filter((run) =>
+    [run, ...(run.tries ?? [])].some(({ stretch }) => stretch),
+  ).length;
   return count === 0
     ? []
     : [
-        `In ${plural(count, 'scenario')}, it kept a process of the test from running, and the run proved nothing. The test then tries again, with longer times where it is free to choose them.`,
+        `It kept processes of the test from running. So in ${plural(count, 'scenario')}, the test has lengthened the times that it is free to choose.`,
       ];
 };
 

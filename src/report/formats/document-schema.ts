@@ -658,6 +658,10 @@ const runSchema: z.ZodType<RunResult> = z.looseObject({
   longestStall: z.exactOptional(
     z.number().describe('the longest time in milliseconds in which the machine held the test up'),
   ),
+  stretch: z.exactOptional(
+    z.number().describe("the factor for the test's own times on a slow machine"),
+  ),
+  scripts: z.exactOptional(names("how the hashes of the lock's Lua scripts begin")),
   limitBesideBug: z.exactOptional(
     z.string().describe("how an overlap came about that is a limit, and not due to the run's bug"),
   ),

@@ -18,6 +18,7 @@ import {
   UsageError,
   withoutBlame,
 } from '../../model/errors.ts';
+import { valuesOf } from '../../model/options/table.ts';
 import { type RunSubject, runSubjectOf, witnessOfWork } from '../../model/run-subject.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { machineLimitsIn, withLimitInWords } from './machine-limits.ts';
@@ -70,10 +71,7 @@ const evidenceFieldsOf = (subject: RunSubject): Pick<RunResult, 'witness' | 'loc
 export const judgedOutcome = (judged: Judged) =>
   ({
     ...(judged.begin?.asked && { asked: judged.begin.asked }),
-    ...(judged.recovery && { recovery: judged.recovery }),
-    ...(judged.longestStall !== undefined && { longestStall: judged.longestStall }),
-    ...(judged.seenAtEnd !== undefined && { seenAtEnd: judged.seenAtEnd }),
-    ...(judged.subject && { subject: judged.subject }),
+    ...valuesOf(judged, ['recovery', 'longestStall', 'scripts', 'seenAtEnd', 'subject']),
     ...(judged.begin && evidenceFieldsOf(runSubjectOf(judged.begin))),
     ...(judged.redlockNodes !== undefined && { redlockNodes: judged.redlockNodes }),
     verdict: judged.verdict,

@@ -28,7 +28,7 @@ export interface Overrides {
   readonly ttl?: Millis;
   /** How long each holder works. */
   readonly holdTime?: Millis;
-  /** The factor for the test's own times, after a slow machine has spoiled a run. */
+  /** The factor for the test's own times, on a slow machine. */
   readonly stretch?: number;
   readonly contract?: Contract;
   readonly lockOptions: LockOptions;

@@ -1,7 +1,4 @@
-/**
- * Stretches the test's own times, for a run that a slow machine has spoiled. A stall of 300 ms ends
- * a lease of 1 s, and does no harm to one of 4 s. A time that the user has set is never stretched.
- */
+/** Stretches the test's own times for a slow machine. A time that the user has set stays. */
 
 import type { LockDefinition } from '../../../model/lock.ts';
 import type { Story } from '../../../model/scenario.ts';

@@ -9,6 +9,7 @@ import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Contract } from '../../../model/contract.ts';
+import { PROXY } from '../../../model/conversation.ts';
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
 import {
@@ -22,7 +23,14 @@ import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { RUNS } from '../../../model/runs-folder.ts';
 import type { ContenderSettings, Story } from '../../../model/scenario.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
-import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../../model/time.ts';
+import {
+  clockFrom,
+  type Millis,
+  type Nanos,
+  nanosToMillis,
+  newOrigin,
+  type Origin,
+} from '../../../model/time.ts';
 import { hasAbility, type LockServers, type TopologyKind } from '../../../model/topology.ts';
 import type { RunFolder } from '../../../run/conductor/folder.ts';
 import { serversToPlan } from '../../../run/planning/cluster-requirements.ts';
@@ -158,7 +166,13 @@ export class PreflightBed implements AsyncDisposable {
       workLog: this.#workLog,
       isReentrant: options.contract?.reentrant,
     });
-    this.#history.watch.onEvent((event) => this.events.push(event));
+    const { pool } = options;
+    this.#history.watch.onEvent((event) => {
+      this.events.push(event);
+      // Only a stall of the proxy counts, since the preflight pauses instances on purpose.
+      if (!pool || event.type !== 'gap' || event.writer !== PROXY) return;
+      pool.preflightStall = Math.max(pool.preflightStall, nanosToMillis(event.to - event.from));
+    });
   }
 
   static async open(options: PreflightOptions): Promise<PreflightBed> {

@@ -11,6 +11,7 @@
 import { reportingTo } from '../../../model/errors.ts';
 import type { PlannedWork } from '../../../model/planned-work.ts';
 import type { Story } from '../../../model/scenario.ts';
+import { stretchOf } from '../../../model/stretch.ts';
 import { slowestOf } from '../../../model/test-facts.ts';
 import { type Clock, type Millis, nanosToMillis } from '../../../model/time.ts';
 import { caveatsIn, type RunResult, SLOW } from '../../../model/verdict.ts';
@@ -24,6 +25,7 @@ import { realHistoryOf } from '../../../testbed/privacy/private-folders.ts';
 import { CAUSES, type HuntCause, idOf, isAmong, isReported } from '../hunt/cause.ts';
 import { type HuntOptions, withLockOptions } from '../hunt/hunter.ts';
 import { type Find, nameOfFind } from '../hunt/investigate.ts';
+import type { HuntProfile } from '../hunt/profile.ts';
 import type { HuntTally, SweepTally } from '../hunt/tally.ts';
 import { NEEDS_FREE_LOCK } from '../planning/kept-lock.ts';
 import { causesIn, type LockSuspicion, outcomeOfBatch } from './batch-outcome.ts';
@@ -59,6 +61,7 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
    * findings are not written as scenario files, which must name the user's own kind of servers.
    */
   readonly mayUseOneRedis?: boolean;
+  readonly preflightStall?: Millis;
   readonly clock: Clock;
   readonly onProgress?: (progress: SweepProgress) => void;
   /**
@@ -113,6 +116,10 @@ const showsOnly = (cause: HuntCause, run: RunResult): boolean => {
 
 export class Sweep {
   readonly #options: SweepOptions;
+  /** That of the options, with a longer lease on a slow machine. */
+  #profile: HuntProfile;
+  /** With the present lease, a stall of the machine has left a trial without an answer. */
+  #hasStalled = false;
   readonly #search: Search<PlannedTrial, LockSuspicion>;
   #tally: HuntTally;
   /** Gives each run its own seed. */
@@ -125,6 +132,7 @@ export class Sweep {
   constructor(options: SweepOptions) {
     const { admit, signal, runner, tally, proved, accepted = [], onInternalError } = options;
     this.#options = options;
+    this.#profile = options.profile;
     this.#tally = tally;
     const rules: SearchRules<PlannedTrial, LockSuspicion> = {
       run: (trials, hooks) => this.#run(trials, hooks),
@@ -161,11 +169,29 @@ export class Sweep {
   }
 
   run(): Promise<void> {
-    return this.#runStages().catch(reportingTo(this.#options.onInternalError));
+    return this.#runUntilAnswered().catch(reportingTo(this.#options.onInternalError));
+  }
+
+  /** The trials that a slow machine has left without an answer are tried with a longer lease. */
+  async #runUntilAnswered(): Promise<void> {
+    const { profile, preflightStall = 0, stages, signal } = this.#options;
+    for (let spoiledTries = 0; !signal.aborted; spoiledTries += 1) {
+      const stretch = profile.mayChangeTtl
+        ? stretchOf(profile.ttl, preflightStall, spoiledTries)
+        : 1;
+      if (spoiledTries > 0 && stretch * profile.ttl === this.#profile.ttl) return;
+      this.#profile = { ...profile, ttl: stretch * profile.ttl };
+      this.#hasStalled = false;
+      await this.#runStages();
+      const { requests, ...counts } = this.#sweepTally;
+      const isAnswered =
+        requests > 0 && stages.every((stage) => counts[stage].tried === counts[stage].trials);
+      if (isAnswered || !this.#hasStalled) return;
+    }
   }
 
   async #runStages(): Promise<void> {
-    const { profile, stages, signal, shard } = this.#options;
+    const { stages, signal, shard } = this.#options;
     let { lock, phasesLeft } = await this.#learn();
     // If phases did not finish and no bug explains that, a busy machine may have spoiled the run.
     // So it is tried once more.
@@ -178,7 +204,7 @@ export class Sweep {
     const isInThisShard = ({ name }: PlannedTrial): boolean => isInShard(name, shard);
     const plans = stages.map((stage) => ({
       stage,
-      trials: PLANS[stage](lock, profile).filter(isInThisShard),
+      trials: PLANS[stage](lock, this.#profile).filter(isInThisShard),
     }));
     // Counts the queries that get faults. An application's query has an empty list of `senders` if
     // it concerns neither the lock nor the job, and then only the stage `further` aims at it.
@@ -204,7 +230,8 @@ export class Sweep {
    * @returns the lock unless nothing was learned, and the number of phases that did not finish
    */
   async #learn(): Promise<{ lock?: LearnedLock; phasesLeft: number }> {
-    const { profile, doing, runner, admit, onNoQueries } = this.#options;
+    const { doing, runner, admit, onNoQueries } = this.#options;
+    const profile = this.#profile;
     using _ = await admit();
     doing("learning the lock's requests");
     const trials = learningTrials(profile);
@@ -219,6 +246,7 @@ export class Sweep {
     runner.discard(result);
     // A lock that fails in one phase is still swept in the others.
     const phasesLeft = trials.length - judged.length;
+    this.#noteStall(result, phasesLeft);
     // Having no queries is not always a reason for doubt. A leader and its candidates may send only
     // heartbeats for as long as nothing disturbs them.
     const isQuiet =
@@ -275,6 +303,7 @@ export class Sweep {
   ): Promise<BatchOutcome<PlannedTrial, LockSuspicion>> {
     const { isWarm, suspicions, ...outcome } = await outcomeOfBatch(result, trials);
     this.#noteSlowRecovery(result);
+    this.#noteStall(result, outcome.failed.length);
     // If the lock has failed its warm-up, later runs go back to Sentinel: the program may need the
     // environment variables that name the sentinels, although it never asks one.
     if (!isWarm) this.#isOnOneRedis = false;
@@ -291,6 +320,10 @@ export class Sweep {
     };
     const { needsProof } = this.#options;
     return needsProof ? withSituationProofs(credibleOutcome, result, needsProof) : credibleOutcome;
+  }
+
+  #noteStall({ longestStall }: RunResult, unansweredTrials: number): void {
+    this.#hasStalled ||= unansweredTrials > 0 && longestStall !== undefined;
   }
 
   /** A run without a bug is discarded, so only the tally can tell the user that it was slow. */
@@ -383,7 +416,7 @@ export class Sweep {
 
   #storyOf(trials: readonly PlannedTrial[]): Story {
     return withLockOptions(
-      storyOfTrials(trials, this.#options.profile, this.#renews),
+      storyOfTrials(trials, this.#profile, this.#renews),
       this.#options.lockOptions,
     );
   }
