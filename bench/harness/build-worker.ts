@@ -34,7 +34,10 @@ export const recipeSchema = z.strictObject({
   with: z.record(z.string(), z.string()).default({}),
   runtime: z.enum(['python-3.6', 'python-3.7', 'java-11']).optional(),
 });
-export type Recipe = z.output<typeof recipeSchema>;
+export interface Recipe extends z.output<typeof recipeSchema> {
+  /** Texts to replace in the sources. */
+  readonly edits?: Readonly<Record<string, string>>;
+}
 
 export interface Worker {
   /** An executable. Its arguments name variants. */
@@ -263,10 +266,15 @@ export const buildWorker = (recipe: Recipe, version: string, text?: string): Wor
   const language = languageOf(program);
   const sources: Recipe['sources'] = [...recipe.sources, ...language.protocol];
   const packages = [[recipe.package, version] as const, ...Object.entries(recipe.with)];
+  const edits = Object.entries(recipe.edits ?? {});
   const texts = sources.map((source) =>
-    source === program && text !== undefined ? text : textOf(source, packages),
+    edits.reduce(
+      (edited, [before, after]) => edited.replace(before, after),
+      source === program && text !== undefined ? text : textOf(source, packages),
+    ),
   );
-  const installed = digestOf([packages, recipe.runtime]);
+  // Edited sources have the same names, so they need a folder of their own.
+  const installed = digestOf([packages, recipe.runtime, ...edits]);
   const digest = digestOf([installed, texts]);
   const folder = join(
     CACHE,

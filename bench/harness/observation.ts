@@ -11,6 +11,10 @@ export interface Find {
 
 export interface Observation {
   readonly finds: readonly Find[];
+  /** The scenarios that show each bug, missing precaution and limit. */
+  readonly problems?: Readonly<Record<string, readonly string[]>>;
+  /** The hashes of the lock's Lua scripts. */
+  readonly scripts?: readonly string[];
   /** The outcome of each question, by its id. */
   readonly answers?: Readonly<Record<string, string>>;
   /** The outcome of two requests at once. Only a test of the data has it. */
@@ -56,8 +60,12 @@ export const incompletenessOf = (
 export const testSchema = z.object({
   answer: answerSchema.optional(),
   failure: z.string().optional(),
-  runs: z.array(z.unknown()),
-  groups: z.object({ bugs: groupSchema, precautions: groupSchema }),
+  runs: z.array(z.object({ scripts: z.array(z.string()).default([]) })),
+  groups: z.object({
+    bugs: groupSchema,
+    precautions: groupSchema,
+    limits: groupSchema.optional(),
+  }),
   questions: z.array(z.object({ id: z.string(), outcome: z.string() })).default([]),
   test: z.object({
     sweep: sweepSchema,
@@ -95,6 +103,12 @@ export const observeTest = (
   const races = test.data?.faults.race;
   return {
     finds,
+    problems: Object.fromEntries(
+      [...groups.bugs, ...groups.precautions, ...(groups.limits ?? [])].map(
+        ({ name, scenarios }) => [name, scenarios],
+      ),
+    ),
+    scripts: [...new Set(runs.flatMap(({ scripts }) => scripts))].sort(),
     answers: Object.fromEntries(questions.map(({ id, outcome }) => [id, outcome])),
     ...(races && { races: outcomeOfRaces(races) }),
     sweep: test.sweep,

@@ -13,14 +13,32 @@ import {
 import { buildWorker } from '../harness/build-worker.ts';
 import { writeSection } from '../harness/markdown.ts';
 import { show } from '../harness/product.ts';
-import { readRows, subjectOf } from './libraries.ts';
+import { type Row, readRows, subjectOf } from './libraries.ts';
 import { PAGE_ROWS, renderPage, unexaminedIn } from './page.ts';
+import { readRemedyRows, subjectOfRemedy } from './remedies.ts';
 
 interface Flags extends SharedFlags {
   readonly show?: string;
+  readonly remedies?: true;
 }
 
+const build = ({ worker, library, on, variant }: Row) => {
+  const { path, digest } = buildWorker(worker, library.version);
+  return { digest, args: ['--on', on, '--', path, ...(variant ? [variant] : [])] };
+};
+
+const measureRemedies = async (names: readonly string[], flags: Flags): Promise<void> => {
+  const rows = choose(readRemedyRows(), names, ({ library, remedy }) =>
+    [library.name, remedy ?? []].flat(),
+  );
+  const built = rows.map((row) => ({ subject: subjectOfRemedy(row), ...build(row) }));
+  if (flags.buildOnly) return;
+  const benchmark = new Benchmark('libraries', flags);
+  await each(built, flags.parallel, async (one) => void (await benchmark.measure(one)));
+};
+
 const main = async (names: readonly string[], flags: Flags): Promise<void> => {
+  if (flags.remedies) return await measureRemedies(names, flags);
   const rows = readRows();
   const chosen = flags.pageOnly
     ? []
@@ -30,14 +48,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
         library.name,
         'all',
       ]);
-  const built = chosen.map((row) => {
-    const { path, digest } = buildWorker(row.worker, row.library.version);
-    return {
-      row,
-      digest,
-      args: ['--on', row.on, '--', path, ...(row.variant ? [row.variant] : [])],
-    };
-  });
+  const built = chosen.map((row) => ({ row, ...build(row) }));
   if (flags.buildOnly) return;
   if (flags.show !== undefined) {
     for (const { args } of built) {
@@ -66,6 +77,7 @@ await exitOnError(
       'A name is a library (redis-py), one of its rows (redis-py-sentinel-renewing), or the group readme, recommended, threads or all.',
     )
     .option('--show <scenario>', 'run one scenario or file, print its report, and store nothing')
+    .option('--remedies', 'test the libraries of remedies.yaml with and without each remedy')
     .action(main)
     .parseAsync(),
 );

@@ -21,6 +21,7 @@ import { findingProblemsOf } from './finding-problems.ts';
 import { occurrencesInRun } from './findings.ts';
 import { type Gap, gapsOf, methodOf } from './gaps.ts';
 import { headlineOf } from './headline.ts';
+import { withLibraryAdvice } from './library-advice.ts';
 import { notesOf, obsoleteEntries } from './notes.ts';
 import { oneForEachCause } from './one-cause.ts';
 import { openQuestionsOf } from './open-questions.ts';
@@ -70,7 +71,7 @@ const problemsFoundIn = (results: CommandRuns): ExplainedProblem[] => {
   );
   const problems = [
     ...findingProblemsOf(occurrences, results),
-    ...oneForEachCause(ofScenarios, results),
+    ...oneForEachCause(ofScenarios, results).map(withLibraryAdvice),
     ...failoverProblemsOf(results),
     ...oneForEachCause(caveatProblemsOf(results), results),
   ];

@@ -5,9 +5,12 @@
 
 import { EXIT } from '../../model/errors.ts';
 import type { Answer } from '../answer/answer.ts';
+import { libraryAdviceOn } from '../answer/library-advice.ts';
 import { acceptOffer } from '../answer/problem-in-words.ts';
+import { ADVICE_TITLE } from '../outcome/client-advice-in-words.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
+import { drawAdvice } from './draw-advice.ts';
 import { drawProblems, drawWholeProblem } from './draw-problems.ts';
 import { drawRecoveries } from './draw-recovery.ts';
 import { drawFailoverTable, drawSituationTable } from './draw-tables.ts';
@@ -46,6 +49,11 @@ const gapLines = ({ gaps }: Answer, isVerbose: boolean, style: Style): string[] 
     : [...paragraph(`Not tested${more}`, style).map(style.bold), ...items];
 };
 
+const libraryLines = ({ problems }: Answer, style: Style): string[] => {
+  const lines = drawAdvice(libraryAdviceOn(problems), style);
+  return lines.length > 0 ? [` ${style.bold(ADVICE_TITLE)}`, ...lines] : [];
+};
+
 const nextSteps = (answer: Answer, isVerbose: boolean, style: Style): string[] => {
   const { problems, results, recheck } = answer;
   const [first] = problems;
@@ -69,7 +77,7 @@ export const renderAnswer = (answer: Answer, isVerbose: boolean, style: Style): 
     drawFailoverTable(answer, style),
     ...(isVerbose
       ? problems.flatMap((problem) => drawWholeProblem(problem, false, style))
-      : [drawProblems(problems, style)]),
+      : [drawProblems(problems, style), libraryLines(answer, style)]),
     isVerbose ? drawRecoveries(results.runs, style) : [],
     isVerbose || answer.recheck || !results.test
       ? method.flatMap((it) => paragraph(it, style))
@@ -96,6 +104,7 @@ export const renderAfterRun = (answer: Answer, style: Style): string => {
       others.map((problem) => ({ ...problem, proof: undefined, advice: [], effects: [] })),
       style,
     ),
+    libraryLines(answer, style),
     versionLines(answer, style),
     gapLines(answer, false, style),
     acceptOffer(answer).flatMap(([text, command]) => offerLines(text, command, style)),
