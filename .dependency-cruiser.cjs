@@ -37,7 +37,7 @@ const LEVELS = {
   // An application is a lock that takes no orders, so it builds on the lock's workload. The recovery
   // plays its failovers on any of the three.
   'src/workloads': [['lock', 'data'], ['application'], ['recovery']],
-  'src/workloads/lock': [['planning', 'trials'], ['preflight', 'hunt'], ['sweep']],
+  'src/workloads/lock': [['planning', 'trials'], ['preflight', 'hunt', 'speed'], ['sweep']],
   'src/workloads/application': [['stories', 'witness', 'trials'], ['stage'], ['preflight']],
   'src/logs': [
     ['time', 'wording'],
@@ -54,6 +54,7 @@ const LEVELS = {
     ['timeline', 'outcome', 'scenarios'],
     ['answer'],
     ['terminal', 'formats', 'html'],
+    ['compare'],
   ],
   'src/cli': [
     ['server-host'],
@@ -62,7 +63,7 @@ const LEVELS = {
     ['selection', 'custom-lock', 'output'],
     ['baseline', 'logs'],
     ['run', 'watch'],
-    ['hunt', 'init'],
+    ['hunt', 'init', 'compare'],
     ['client-check'],
     ['test-command'],
     ['commands'],

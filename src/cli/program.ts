@@ -5,6 +5,7 @@ import { packageVersion } from '../servers/runtime/package-root.ts';
 import { addAcceptCommand } from './commands/accept-command.ts';
 import { addCheckCommand } from './commands/check-command.ts';
 import { addCleanCommand } from './commands/clean-command.ts';
+import { addCompareCommand } from './commands/compare-command.ts';
 import { addCompletionCommand } from './commands/completion-command.ts';
 import { addDiffCommand } from './commands/diff-command.ts';
 import { addDownCommand } from './commands/down-command.ts';
@@ -60,6 +61,7 @@ export const createProgram = (
 
   program.commandsGroup('Look deeper into a lock:');
   addListCommand(program, scenarios);
+  addCompareCommand(program, scenarios, command);
   addHuntCommand(program, scenarios, command);
   addShrinkCommand(program, scenarios);
   addCheckCommand(program);

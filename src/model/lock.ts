@@ -128,6 +128,13 @@ export interface LeaseBounds {
   readonly latestEnd: Nanos;
 }
 
+/** What a free lock costs an instance that does no work. */
+export interface LockSpeed {
+  readonly medianWait: Millis;
+  readonly p99Wait: Millis;
+  readonly grantsPerSecond: number;
+}
+
 /** A connected lock, in a contender's process. */
 export interface Lock extends AsyncDisposable {
   /**
@@ -138,6 +145,13 @@ export interface Lock extends AsyncDisposable {
   /** One attempt. It must settle, so each of its queries needs a timeout. */
   acquire(key: string, signal: AbortSignal): Promise<Granted | Refused | Unanswered>;
   release(key: string, token: string): Promise<ReleaseOrExtension>;
+  /**
+   * One attempt of a custom lock, without the reads of its key that `acquire` and `release` add.
+   * Resolves to the release, or to undefined after a refusal.
+   */
+  readonly acquireUnobserved?: (
+    signal: AbortSignal,
+  ) => Promise<(() => Promise<unknown>) | undefined>;
   /** Makes the lease last the whole ttl from now on. Absent where the lock does not support it. */
   extend?(key: string, token: string): Promise<ReleaseOrExtension>;
   /**

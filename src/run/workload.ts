@@ -37,6 +37,8 @@ export interface Workload {
   readonly lock?: LockDefinition;
   /** Its runs inject no fault into a link or a server, so its queries need not pass Toxiproxy. */
   readonly hasDirectLinks?: boolean | undefined;
+  /** Its runs only measure the lock's speed, so its queries do not pass the proxy. */
+  readonly bypassesProxy?: boolean;
 
   /**
    * Chooses the servers and the story of a scenario, and adapts that story to this workload.

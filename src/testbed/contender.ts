@@ -131,6 +131,7 @@ export class Contender {
       case 'program':
       case 'followed':
       case 'looked':
+      case 'timed':
         this.#replies.get(message.id)?.(message);
         this.#replies.delete(message.id);
         break;

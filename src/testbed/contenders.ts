@@ -12,6 +12,7 @@ import { within } from '../model/deadline.ts';
 import { CrashError, InfrastructureError } from '../model/errors.ts';
 import type { Cancellable, GateName } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/incarnation.ts';
+import type { LockSpeed } from '../model/lock.ts';
 import { askersOf } from '../model/scenario.ts';
 import { startLimitOf } from '../model/service.ts';
 import {
@@ -461,6 +462,18 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       throw new InfrastructureError(`${name} has died, and its wall clock cannot be asked for`);
     }
     return reply.wall;
+  }
+
+  /**
+   * Lets a contender take and release the free lock for so long. Call it before `go`.
+   * @throws InfrastructureError if the lock fails, or is never granted
+   */
+  async timeLock(name: string, length: Millis): Promise<LockSpeed> {
+    const answer = this.#living(name)?.ask((id) => ({ type: 'time', id, for: length }));
+    const reply = answer && (await within(length + READY_LIMIT, `${name} taking its lock`, answer));
+    if (reply?.type !== 'timed') throw new CrashError(`${name} has ended`, []);
+    if (reply.speed) return reply.speed;
+    throw new InfrastructureError(reply.failure ?? 'its lock was never granted');
   }
 
   async programOf(name: string): Promise<number | undefined> {

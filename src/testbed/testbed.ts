@@ -89,6 +89,8 @@ export interface LockTask
    * of them.
    */
   readonly serversFor?: (contender: string) => LockServers;
+  /** The contenders get those addresses as they are, so none of their queries is recorded. */
+  readonly bypassesProxy?: boolean | undefined;
 }
 
 interface Parts {
@@ -328,11 +330,12 @@ export class Testbed implements AsyncDisposable {
     serversFor: linksFor = (name) => this.cluster.serversFor(name),
     customLock,
     ttlOf,
+    bypassesProxy,
     ...task
   }: LockTask): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => ({
-      ...this.proxy.proxied(name, linksFor(name)),
+      ...(bypassesProxy ? linksFor(name) : this.proxy.proxied(name, linksFor(name))),
       ...(this.#options.proxy.refusesWhileDead && { refusesWhileDead: true }),
     });
     // The next run may reuse a contender's process, unless its clock was replaced or it has run a

@@ -32,7 +32,7 @@ import { buildProgram } from './build-program.ts';
 import { becomesTest, runAsTest } from './run-as-test.ts';
 
 /** Commands that accept a program after `--`. */
-const WITH_PROGRAM = ['run', 'test', 'hunt'];
+const WITH_PROGRAM = ['run', 'test', 'hunt', 'compare'];
 
 interface CommandLine {
   readonly argv: readonly string[];

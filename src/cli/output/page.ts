@@ -42,16 +42,17 @@ const hasBrowser = ({
   !SSH_CONNECTION &&
   (process.platform !== 'linux' || Boolean(DISPLAY || WAYLAND_DISPLAY || WSL_DISTRO_NAME));
 
-/**
- * Opens the page, or prints its path if there is no browser. Does nothing if the page could not be
- * written, which has already been reported.
- */
+/** Does nothing if the page could not be written, which has already been reported. */
 export const openPage = async (
   reportSpecs: readonly string[],
   say: (line: string) => void,
 ): Promise<void> => {
   const file = pageFileIn(reportSpecs);
-  if (file === undefined || !existsSync(file)) return;
+  if (file !== undefined && existsSync(file)) await openFile(file, say);
+};
+
+/** Opens the file, or prints its path if there is no browser. */
+export const openFile = async (file: string, say: (line: string) => void): Promise<void> => {
   const path = resolve(file);
   if (!hasBrowser(process.env)) {
     say(`There is no browser here. The report is in ${path}`);

@@ -10,7 +10,6 @@ import { nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
 import { Slots } from '../../testbed/slots.ts';
-import type { RunOutput } from '../output/run-output.ts';
 import type { Jobs } from '../run-flags.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import type { Cell } from '../selection/selection.ts';
@@ -30,6 +29,10 @@ interface RunSettings {
   readonly earlier: readonly (readonly RunResult[])[];
 }
 
+interface ResultListener {
+  ran(result: RunResult, context: { cell: Cell; isOnlyCell: boolean }): Promise<void>;
+}
+
 /**
  * Resolves to the pairs whose run showed that the scenario does not fit the lock.
  * @throws the error of a run that could not start
@@ -37,7 +40,7 @@ interface RunSettings {
 export const makeRuns = async (
   { cells: allCells, compose, deployment }: PreparedRuns,
   { trials, retries, jobs, earlier }: RunSettings,
-  output: RunOutput,
+  output: ResultListener,
   { flags, clock, progress, say, record, pool, onInternalError, ...context }: CommandContext,
 ): Promise<readonly UnfitPair[]> => {
   const { budget, env: environment = {}, keep = 'never', untilViolation } = flags;
@@ -72,7 +75,7 @@ export const makeRuns = async (
     if (!hasTime()) neededCells.clear();
     if (untilViolation && result.verdict === 'violated') neededCells.delete(cell);
     using _ = await printing.take();
-    await output.ran(result, { isOnlyCell: cells.length === 1 });
+    await output.ran(result, { cell, isOnlyCell: cells.length === 1 });
   };
 
   using batch = new BatchProgress(progress);

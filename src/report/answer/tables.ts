@@ -93,8 +93,13 @@ export const failoverTableOf = (answer: Answer): FailoverTable => {
   };
 };
 
-export const markOfAnswer = ({ problems: [worst] }: Answer): Mark =>
-  worst && needsAction(worst) ? worst.state : 'pass';
+export const markOfAnswer = (answer: Answer): Mark => {
+  const [worst] = answer.problems;
+  if (worst && needsAction(worst)) return worst.state;
+  // The weakness of a built-in lock is no problem, but a check mark above it would read as "safe".
+  const weak = runRowsOf(answer).find(({ run, mark }) => !isCustomLock(run) && mark !== 'pass');
+  return weak?.mark ?? 'pass';
+};
 
 /** A run's name: `failover`, or `failover on redlock` if the command has several locks. */
 export const nameOn = (

@@ -16,14 +16,11 @@ import type { Reported } from '../report.ts';
 import { answerHtml } from './answer.ts';
 import { MARKS } from './icons.ts';
 import { headerOf, ratesOf, skippedOf } from './overview.ts';
+import { pageStart } from './page-start.ts';
 import { Proofs } from './proofs.ts';
 import { drawingsOf } from './recovery.ts';
 import { runDetails } from './run-details.ts';
 import { html } from './text.ts';
-
-/** The page loads nothing from the network. */
-const CONTENT_SECURITY_POLICY =
-  "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'";
 
 const COLOURS = {
   fails: 'red',
@@ -56,13 +53,7 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
   const proofs = new Proofs(reported);
   const mainClass = answer.lock ? '' : ' class="several-locks"';
   const onlyRun = runs.length + skipped.length === 1 ? runs[0] : undefined;
-  yield `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="${CONTENT_SECURITY_POLICY}">
-<title>${html(answer.headline)} · redlock-chaos</title>
-<style>${readFileSync(reportPagePath('css'), 'utf8')}</style></head><body>
-<div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>
-${headerOf(answer, onlyRun)}<main${mainClass}>\n${await answerHtml(answer, proofs)}${ratesOf(answer)}${drawingsOf(runs)}`;
+  yield `${pageStart(answer.headline, version)}${headerOf(answer, onlyRun)}<main${mainClass}>\n${await answerHtml(answer, proofs)}${ratesOf(answer)}${drawingsOf(runs)}`;
   if (onlyRun) yield await onlyRunOf(onlyRun, reported, proofs);
   else yield* runsOf(answer, reported, proofs);
   yield `${skippedOf(answer)}</main>

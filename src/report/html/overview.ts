@@ -6,7 +6,7 @@
 import { list, plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Answer } from '../answer/answer.ts';
-import { markOfAnswer, nameOn, runRowsOf } from '../answer/tables.ts';
+import { markOfAnswer, nameOn } from '../answer/tables.ts';
 import { asTrials } from '../outcome/trials.ts';
 import { verdictInWords } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
@@ -72,10 +72,8 @@ const remarkOn = (run: RunResult): string => {
 export const headerOf = (answer: Answer, onlyRun: RunResult | undefined): string => {
   const { runs } = answer.results;
   const subject = subjectOf(answer, runs);
-  // A check mark beside a known weakness would read as "safe".
-  const mark = onlyRun && !answer.lock?.isCustom ? runRowsOf(answer)[0]?.mark : undefined;
   return [
-    `<header data-exit-code="${answer.exitCode}">\n<h1>${MARKS[mark ?? markOfAnswer(answer)]}<span>${html(answer.headline)}</span></h1>\n`,
+    `<header data-exit-code="${answer.exitCode}">\n<h1>${MARKS[markOfAnswer(answer)]}<span>${html(answer.headline)}</span></h1>\n`,
     subject === '' ? '' : `<p class="subject">${subject}</p>\n`,
     onlyRun && !answer.lock?.isCustom ? remarkOn(onlyRun) : '',
     runs.length === 0 ? '' : `<p class="about">${aboutOf(answer, runs)}</p>\n`,

@@ -6,12 +6,13 @@
  * - Otherwise, and whenever runs were repeated: a summary table.
  */
 
+import { SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import { answerOf } from '../answer/answer.ts';
 import type { DecidedProblem } from '../answer/problem.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { byScenarioAndLock } from '../outcome/trials.ts';
 import type { CommandRuns } from '../report.ts';
-import { styleOf, type TerminalOptions } from '../text/style.ts';
+import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { renderComparison } from './comparison.ts';
 import { renderFirstCrash } from './crash-output.ts';
 import {
@@ -22,7 +23,19 @@ import {
   versionLines,
 } from './draw-answer.ts';
 import { drawProblems, drawWholeProblem } from './draw-problems.ts';
+import { offerLines } from './offer.ts';
 import { renderSummary } from './summary.ts';
+
+/** Whoever runs one scenario on several locks is choosing among them. */
+const costOffer = (runs: CommandRuns['runs'], style: Style): string[] => {
+  const locks = [...new Set(runs.map(({ lock }) => lock))];
+  const isChoice =
+    locks.length > 1 &&
+    runs.every(({ scenario }) => scenario === runs[0]?.scenario) &&
+    locks.every((lock) => SOUND_LOCKS.some(({ name }) => name === lock));
+  const command = `npx redlock-chaos compare --lock ${locks.join()}`;
+  return isChoice ? offerLines('What each lock costs:', command, style) : [];
+};
 
 export const renderConclusion = (
   results: CommandRuns,
@@ -46,7 +59,7 @@ export const renderConclusion = (
   const problems = answer.problems.filter(
     (it) => it.state === 'accepted' || it.runs.every(isCustomLock),
   );
-  return `${table}${joinedSections([drawProblems(problems, style), versionLines(answer, style), headlineLines(answer, style)]).slice(1)}\n`;
+  return `${table}${joinedSections([drawProblems(problems, style), versionLines(answer, style), costOffer(runs, style), headlineLines(answer, style)]).slice(1)}\n`;
 };
 
 export const renderWholeProblem = (problem: DecidedProblem, options: TerminalOptions): string =>

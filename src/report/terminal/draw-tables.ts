@@ -49,8 +49,11 @@ const columnsOf = ({ servers, kinds }: FailoverTable, style: Style): Column[] =>
   });
 
 /** The columns that do not fit beside each other go into a further block below. */
-const blocksOf = (columns: readonly Column[], room: number): Column[][] => {
-  const blocks: Column[][] = [];
+export const blocksOf = <Sized extends Pick<Column, 'width'>>(
+  columns: readonly Sized[],
+  room: number,
+): Sized[][] => {
+  const blocks: Sized[][] = [];
   let used = Number.POSITIVE_INFINITY;
   for (const column of columns) {
     if (used + column.width - GAP > room) {

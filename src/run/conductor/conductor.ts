@@ -535,6 +535,7 @@ export class Conductor implements Disposable {
       key: this.#mainKey,
       workload: settings,
       waiting: settings.waiting ?? [],
+      bypassesProxy: plan.workload.bypassesProxy,
       ...(assignment && { customLock: assignment }),
     };
   }

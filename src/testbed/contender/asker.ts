@@ -5,12 +5,13 @@
 
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Cancellable } from '../../model/event.ts';
-import type { Lock } from '../../model/lock.ts';
-import type { Clock } from '../../model/time.ts';
+import type { Lock, LockSpeed } from '../../model/lock.ts';
+import type { Clock, Millis } from '../../model/time.ts';
 import { Gates } from './gates.ts';
 import type { Assignment } from './protocol.ts';
 import { Recorder } from './recorder.ts';
 import type { Suspension } from './suspension.ts';
+import { timeLock } from './time-lock.ts';
 
 interface AskersRun {
   /** Tells the conductor that the history has a new line. */
@@ -26,6 +27,7 @@ export class Asker implements Disposable {
   lock: Lock | undefined;
   readonly #writer: HistoryWriter;
   readonly #key: string;
+  readonly #clock: Clock;
 
   constructor(
     name: string,
@@ -35,6 +37,7 @@ export class Asker implements Disposable {
   ) {
     this.name = name;
     this.#key = key;
+    this.#clock = clock;
     this.#writer = new HistoryWriter({ file: history, writer: name, incarnation, clock });
     this.recorder = new Recorder(this.#writer, clock, reportLines);
     this.gates = new Gates((line) => this.recorder.record(line), suspension.over);
@@ -52,6 +55,10 @@ export class Asker implements Disposable {
         this.recorder.record({ type: 'cancel', f, key: this.#key }),
       ) ?? false
     );
+  }
+
+  async time(length: Millis, signal: AbortSignal): Promise<LockSpeed | undefined> {
+    return this.lock && timeLock(this.lock, length, { key: this.#key, clock: this.#clock, signal });
   }
 
   [Symbol.dispose](): void {

@@ -5,6 +5,7 @@
 
 import type { CustomLockAssignment, ReportedTraits } from '../../model/custom-lock.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
+import type { LockSpeed } from '../../model/lock.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
 import type { Millis, Origin } from '../../model/time.ts';
 import type { Address, LockServers } from '../../model/topology.ts';
@@ -92,6 +93,8 @@ export type RunMessage =
   | { readonly type: 'look'; readonly id: number }
   /** Asks for the process id of its program; answered by `program` with the same id. */
   | { readonly type: 'program'; readonly id: number }
+  /** Takes and releases the lock for so long, before `go`; answered by `timed` with the same id. */
+  | { readonly type: 'time'; readonly id: number; readonly for: Millis }
   /** Finishes its critical section, if it is in one, and then ends. */
   | { readonly type: 'stop' };
 
@@ -118,6 +121,13 @@ export type FromContender =
   /** `failure`: why one of its forwarders cannot drop packets. */
   | { readonly type: 'followed'; readonly id: number; readonly failure: string | undefined }
   | { readonly type: 'looked'; readonly id: number }
+  /** `speed` is undefined if the lock was never granted, or has failed with `failure`. */
+  | {
+      readonly type: 'timed';
+      readonly id: number;
+      readonly speed?: LockSpeed | undefined;
+      readonly failure?: string;
+    }
   /** `on`: the kinds of servers that the module asks for, such as `etcd`. */
   | { readonly type: 'described'; readonly on?: readonly string[] }
   /** The last event is written. `count`: the number of all events. */

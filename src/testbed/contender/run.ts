@@ -125,6 +125,16 @@ export class Run {
           // A built-in lock reports no traits.
           traits: this.traits ?? { word: '', asks: false, extends: false },
         };
+      case 'time':
+        try {
+          return {
+            type: 'timed',
+            id,
+            speed: await this.askers[0]?.time(message.for, this.stop.signal),
+          };
+        } catch (error) {
+          return { type: 'timed', id, failure: messageOf(error) };
+        }
       case 'program':
         return { type: 'program', id, pid: this.host?.family.program?.pid };
       // Before a kill: record whether the user's program is still in the critical section.

@@ -161,6 +161,12 @@ export class ObservedCustomLock implements Lock {
     return { outcome: 'refused', reason: outcome.refused, answers: await this.#options.refusals() };
   }
 
+  readonly acquireUnobserved = async (signal: AbortSignal) => {
+    const { driver } = this.#options;
+    await driver.wantsLock(signal);
+    return 'refused' in (await driver.acquire()) ? undefined : () => driver.release();
+  };
+
   cancel(operation: Cancellable | undefined, onCancel: (operation: Cancellable) => void): boolean {
     if (!this.#options.traits().cancels) return false;
     if (operation !== 'release' || !this.#isHolding) {

@@ -37,6 +37,9 @@ const FIGURES: Readonly<Record<Metric, Figure>> = {
   'lost.max': ['lost-signal', 'longestMillis'],
 };
 
+const INCLUDES_OUR_WORK =
+  "That includes the scenario's work and the test's proxy. The command `compare` measures the lock alone.";
+
 type Measured = Pick<CheckResult, 'name' | 'values'>;
 
 /** One wait may span many refused acquires, also of several keys. */
@@ -98,7 +101,7 @@ export const thresholdsCheck = (run: RunState): Checker => ({
         what:
           p50 === null || p99 === null
             ? 'no wait was measured'
-            : `wait p50 ${duration(p50)}, p99 ${duration(p99)}`,
+            : `wait, with the test's work: p50 ${duration(p50)}, p99 ${duration(p99)}`,
         value: limitsInWords({ limits: limits.length, met, missed }),
       },
       values,
@@ -154,8 +157,15 @@ const findingsOf = (
   const actual = Number.isFinite(value)
     ? `it was ${inWords(metric, value)}`
     : 'a holder was never told';
+  const caveat = FIGURES[metric][0] === 'thresholds' ? ` ${INCLUDES_OUR_WORK}` : '';
   return [
-    { check: 'thresholds', text: `${text}: ${actual}.`, contenders: [], lines: [], counts: true },
+    {
+      check: 'thresholds',
+      text: `${text}: ${actual}.${caveat}`,
+      contenders: [],
+      lines: [],
+      counts: true,
+    },
   ];
 };
 

@@ -1,0 +1,70 @@
+/** Concludes from a comparison which locks and leases fit which purpose. */
+
+import { anyOf } from '../../model/phrases.ts';
+import type { Comparison, Holders, LockFigures } from './figures.ts';
+import { timeInWords, waitInWords } from './table.ts';
+
+export interface Choices {
+  /** Says what the locks have in common, or that there is none. */
+  readonly lead: string;
+  readonly locks: readonly string[];
+}
+
+const suitableLeasesOf = ({ leases }: LockFigures) =>
+  leases.filter(({ work }) => work.kind === 'one').map(({ lease }) => lease);
+
+const withLeases = (lock: LockFigures): string => {
+  const leases = suitableLeasesOf(lock).flatMap((lease) =>
+    lease === undefined ? [] : timeInWords(lease),
+  );
+  const lease = leases.length > 0 ? `, with a lease of ${anyOf(leases)}` : '';
+  return `${lock.name} (${waitInWords(lock.speed.medianWait)})${lease}`;
+};
+
+const leavesDataRight = (holders: Holders): boolean =>
+  holders.kind === 'one' || (holders.kind === 'two' && holders.data === 'protected');
+
+/**
+ * A failover that loses the lock loses the latest writes too, so a run that has kept them was lucky.
+ * Servers without a failover must survive their restart.
+ */
+const protectsData = ({ failover, restart, pause }: LockFigures): boolean => {
+  const survivesServers =
+    failover.kind === 'one'
+      ? restart.kind === 'untested' || leavesDataRight(restart)
+      : failover.kind === 'untested' && leavesDataRight(restart);
+  return survivesServers && leavesDataRight(pause);
+};
+
+/** For a lock that only saves work, and for one that protects data. */
+export const choicesOf = ({ locks, work }: Comparison): Choices[] => {
+  const savers = locks
+    .filter((lock) => suitableLeasesOf(lock).length > 0)
+    .toSorted((one, other) => one.speed.medianWait - other.speed.medianWait);
+  const protectors = savers.filter(protectsData);
+  const duringWork = `during ${timeInWords(work)} of work`;
+  const forSaving =
+    savers.length > 0
+      ? `These have one holder ${duringWork}, the quickest first. The shortest lease frees a dead holder's lock soonest.`
+      : `But none of these was seen to have one holder ${duringWork}. Renew the lease, or make it longer than the work.`;
+  const forProtecting =
+    protectors.length > 0
+      ? 'These did so under each fault that was tested.'
+      : 'None of these was seen to do that. Use a fencing token from etcd, or lock the row in the transaction that changes it.';
+  const renewal = locks.some(({ source }) => source === undefined)
+    ? ' The built-in locks renew their lease. Without renewal, it must be longer than your slowest work.'
+    : '';
+  return [
+    {
+      lead: `If the lock only saves work, a second holder under a fault is harmless. ${forSaving}${renewal}`,
+      locks: savers.map(withLeases),
+    },
+    {
+      lead: `If the lock protects data, it must keep that right under every fault. ${forProtecting}`,
+      locks: protectors.map(
+        (lock) =>
+          `${withLeases(lock)}${lock.isFenced ? ', if your data checks its fencing token' : ''}`,
+      ),
+    },
+  ];
+};

@@ -1,0 +1,110 @@
+/** Reads the figures of a comparison from the results of its runs. It judges nothing itself. */
+
+import type { LockSpeed } from '../../model/lock.ts';
+import type { Millis } from '../../model/time.ts';
+import { figureIn, type RunResult } from '../../model/verdict.ts';
+import { verdictWord } from '../outcome/verdict-in-words.ts';
+
+/** The faults after which a comparison measures for how long nobody has the lock. */
+export const LOSSES = ['holderDies', 'serverDies', 'serverFreezes'] as const;
+export type Loss = (typeof LOSSES)[number];
+
+/** The faults that let a second holder in, or do not, whatever the lease is. */
+export const HAZARDS = ['failover', 'restart', 'pause'] as const;
+export type Hazard = (typeof HAZARDS)[number];
+
+export type Missing =
+  /** No scenario has this fault for these servers. */
+  | { readonly kind: 'untested' }
+  /** Its runs have proved nothing. */
+  | { readonly kind: 'open'; readonly why: string; readonly folder: string };
+
+/** The longest time in which an instance waited, and none had the lock. */
+export type Gap =
+  | { readonly kind: 'measured'; readonly least: Millis; readonly most: Millis }
+  /** The lock did not work again before a run had ended. */
+  | { readonly kind: 'stuck'; readonly atLeast: Millis }
+  | Missing;
+
+export type Holders =
+  | { readonly kind: 'one' }
+  /** `unharmed`: no update was lost, although nothing has prevented that. */
+  | { readonly kind: 'two'; readonly data: 'protected' | 'unharmed' | 'wrong' }
+  | Missing;
+
+export interface LeaseFigures extends Readonly<Record<Loss, Gap>> {
+  /** Absent if the lock ends with its connection. */
+  readonly lease?: Millis;
+  readonly work: Holders;
+}
+
+export interface LockFigures extends Readonly<Record<Hazard, Holders>> {
+  readonly name: string;
+  /** Its servers, in words. */
+  readonly servers: string;
+  /** The command or the module of the user's own lock. */
+  readonly source?: string;
+  /** The resource has checked its fencing tokens in the pause. */
+  readonly isFenced: boolean;
+  readonly speed: LockSpeed;
+  /** From the shortest lease to the longest. */
+  readonly leases: readonly LeaseFigures[];
+}
+
+/** This is also the document that `compare --json` prints. */
+export interface Comparison {
+  readonly work: Millis;
+  /** What was added to each reply while the waits were measured. */
+  readonly roundTrip: Millis;
+  /** Other programs were using the processors when the waits were measured. */
+  readonly wasBusy: boolean;
+  /** How many runs each gap comes from. */
+  readonly trials: number;
+  readonly locks: readonly LockFigures[];
+}
+
+const hasFailed = ({ checks }: RunResult, check: string): boolean =>
+  checks.some(({ name, verdict }) => name === check && verdict === 'fail');
+
+/** A violation stands whatever else has happened, but a figure needs a run that went as planned. */
+const whyUnusable = ({ verdict, failure, doubts }: RunResult): string | undefined => {
+  const isJudged = verdict !== 'inconclusive' && verdict !== 'unknown';
+  return failure ?? doubts[0] ?? (isJudged ? undefined : 'The run proved nothing.');
+};
+
+const missingIn = ([run]: readonly RunResult[]): Missing =>
+  run
+    ? { kind: 'open', why: whyUnusable(run) ?? 'No instance waited.', folder: run.folder }
+    : { kind: 'untested' };
+
+export const gapIn = (runs: readonly RunResult[]): Gap => {
+  const samples = runs.flatMap((run) => {
+    const time = figureIn(run.checks, ['liveness', 'longestWithoutHolderMillis']);
+    const isUsable = time !== undefined && whyUnusable(run) === undefined;
+    return isUsable ? { time, isStuck: hasFailed(run, 'liveness') } : [];
+  });
+  if (samples.length === 0) return missingIn(runs);
+  const times = samples.map(({ time }) => time);
+  return samples.some(({ isStuck }) => isStuck)
+    ? { kind: 'stuck', atLeast: Math.max(...times) }
+    : { kind: 'measured', least: Math.min(...times), most: Math.max(...times) };
+};
+
+export const holdersIn = (runs: readonly RunResult[]): Holders => {
+  const overlaps = runs.filter((run) => hasFailed(run, 'mutual-exclusion'));
+  if (overlaps.some((run) => hasFailed(run, 'ledger'))) return { kind: 'two', data: 'wrong' };
+  if (overlaps.length > 0) {
+    const isProtected = overlaps.every((run) => verdictWord(run) === 'DATA SAFE');
+    return { kind: 'two', data: isProtected ? 'protected' : 'unharmed' };
+  }
+  return runs.some((run) => whyUnusable(run) === undefined) ? { kind: 'one' } : missingIn(runs);
+};
+
+/** The questions that have no answer. */
+export const openIn = ({ locks }: Comparison) =>
+  locks.flatMap((lock) =>
+    [
+      ...lock.leases.flatMap((figures) => [figures.work, ...LOSSES.map((loss) => figures[loss])]),
+      ...HAZARDS.map((hazard) => lock[hazard]),
+    ].flatMap((figure) => (figure.kind === 'open' ? { lock: lock.name, ...figure } : [])),
+  );
