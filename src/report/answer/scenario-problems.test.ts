@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunResult } from '../../model/verdict.ts';
-import { BUG, LIMIT, PRECAUTION, runOf } from '../custom-lock.fixture.ts';
+import { BUG, failed, LIMIT, PRECAUTION, runOf, unproved } from '../custom-lock.fixture.ts';
 import { check } from '../result.fixture.ts';
 import { answerOf } from './answer.ts';
 import { problemInWords } from './problem-in-words.ts';
@@ -53,4 +53,18 @@ it('gives a late grant the same harm, whether or not a second holder has entered
   const harms = ['work can run twice at once'];
   expect(harmsOf({ mistakes: ['grant'], checks: [lateGrant] })).toEqual(harms);
   expect(harmsOf({ checks: [OVERRUN, lateGrant] })).toEqual(harms);
+});
+
+it('lists a key that a planned failover has lost under the limit, once a run has proved that', () => {
+  const coverage = { ...check('coverage', 'inconclusive', '', ''), values: { lostUnmet: 1 } };
+  const lost = unproved('planned-failover', {
+    checks: [coverage],
+    asked: { question: 'failover' },
+  });
+  const proof = failed('failover', { mistakes: [], asked: { question: 'failover' } });
+  const idsIn = (runs: RunResult[], occasional = ['planned-failover']) =>
+    answerOf(runOf(runs, { occasional })).problems.map(({ id }) => id);
+  expect(idsIn([lost, proof])).toEqual(['limit:failover']);
+  expect(idsIn([lost, LIMIT])).toContain('unanswered:planned-failover');
+  expect(idsIn([lost, proof], [])).toContain('unanswered:planned-failover');
 });

@@ -15,6 +15,7 @@ import { IGNORE_OFFER, ignoreOptionOf } from '../outcome/difference-in-words.ts'
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
 import { findingBehind } from '../outcome/finding-behind.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, limitInWords } from '../outcome/limits.ts';
+import { isLostLock } from '../outcome/open-finding.ts';
 import { runNameOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { classOf, prefersPass, verdictWord } from '../outcome/verdict-in-words.ts';
@@ -177,6 +178,32 @@ const problemWithoutResult = (run: RunResult, context: Context): ExplainedProble
   };
 };
 
+/**
+ * In some scenarios a correct lock loses its key, and chance decides whether a rival enters. A run
+ * that has lost it there belongs to the limit, if another run has proved that for the same situation.
+ */
+const limitBehindLoss = (
+  run: RunResult,
+  runs: readonly RunResult[],
+  context: Context,
+): ExplainedProblem | undefined => {
+  if (!isLostLock(run) || !context.occasional?.includes(run.scenario)) return undefined;
+  const proof = runs.find(
+    (other) =>
+      other.lock === run.lock &&
+      placeOf(other) === placeOf(run) &&
+      classOf(other) === 'limit' &&
+      harmOf(other).kind === 'overlap',
+  );
+  return (
+    proof && {
+      ...problemOfFailure(proof, 'limit', undefined, context),
+      sightings: [sightingIn(run, 'overlap', { isOccasional: true })],
+      runs: [proof, run],
+    }
+  );
+};
+
 const noteOnHarmlessOverlap = (run: RunResult): ExplainedProblem => ({
   ...NO_DETAILS,
   id: 'harmless-overlap',
@@ -203,6 +230,8 @@ export const scenarioProblemsOf = (
   // A failover that has a result has its own problems, and in a test so has any other.
   const runs = all.filter(({ recovery }) => !recovery || (!test && !recovery.instances.length));
   const context = { blame: blameAmong(runs), occasional };
+  const openProblemOf = (run: RunResult): ExplainedProblem =>
+    limitBehindLoss(run, runs, context) ?? problemWithoutResult(run, context);
   const problemsOfRun = (run: RunResult): ExplainedProblem[] => {
     if (isHarmless(run, test?.data)) return [noteOnHarmlessOverlap(run)];
     const cause = classOf(run);
@@ -214,7 +243,7 @@ export const scenarioProblemsOf = (
         .concat(limitsBesideBug(run, context));
     }
     if (hasFailed(run) && !isCustomLock(run)) return [problemOfSurprise(run)];
-    return hasResult(run, test?.data) ? [] : [problemWithoutResult(run, context)];
+    return hasResult(run, test?.data) ? [] : [openProblemOf(run)];
   };
   // An error that a server kept returning often explains a mistake, so its proof is preferred.
   const rankOf = ({ finding }: ExplainedProblem): number => Number(!finding?.repeatedErrors);
