@@ -49,8 +49,12 @@ export const openProxy = async (
   plan: ClusterPlan,
   {
     refusesWhileDead,
+    isBypassed,
     ...options
-  }: Omit<ProxyOptions, 'links' | 'servers'> & { readonly refusesWhileDead?: boolean },
+  }: Omit<ProxyOptions, 'links' | 'servers'> & {
+    readonly refusesWhileDead?: boolean;
+    readonly isBypassed?: boolean;
+  },
 ): Promise<QueryProxy> => {
   const known = knownServersOf(plan);
   const isInStack = (name: string): boolean =>
@@ -61,7 +65,7 @@ export const openProxy = async (
     const { product, username, password } = known[name] ?? {};
     const login = password && { password, ...(username && { username }) };
     const isOurs = !isInStack(name) && plan.nodes.some((planned) => planned.name === name);
-    const isWatched = isOurs && !(node.server instanceof OtherServer);
+    const isWatched = isOurs && !isBypassed && !(node.server instanceof OtherServer);
     const admin = isWatched || product === 'redis' ? cluster.addresses.get(name) : undefined;
     // An external server may speak TLS, as with a `rediss://` address of `--own-redis`.
     const speaksTls = cluster.addresses.get(name)?.tls !== undefined;

@@ -55,6 +55,8 @@ export interface TestbedOptions
   readonly proxy: Pick<ProxyOptions, 'contenders' | 'keys' | 'mostBytes'> & {
     /** A dead server refuses connections. Otherwise its link accepts them, and closes them. */
     readonly refusesWhileDead?: boolean;
+    /** No query passes it, and it watches no key, so that it does not slow the lock down. */
+    readonly isBypassed?: boolean;
   };
   /**
    * Called if the proxy fails, if an instance turns out to be out of the reach of faults, or if a
@@ -89,8 +91,6 @@ export interface LockTask
    * of them.
    */
   readonly serversFor?: (contender: string) => LockServers;
-  /** The contenders get those addresses as they are, so none of their queries is recorded. */
-  readonly bypassesProxy?: boolean | undefined;
 }
 
 interface Parts {
@@ -330,13 +330,13 @@ export class Testbed implements AsyncDisposable {
     serversFor: linksFor = (name) => this.cluster.serversFor(name),
     customLock,
     ttlOf,
-    bypassesProxy,
     ...task
   }: LockTask): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
+    const { isBypassed, refusesWhileDead } = this.#options.proxy;
     const serversFor = (name: string): LockServers => ({
-      ...(bypassesProxy ? linksFor(name) : this.proxy.proxied(name, linksFor(name))),
-      ...(this.#options.proxy.refusesWhileDead && { refusesWhileDead: true }),
+      ...(isBypassed ? linksFor(name) : this.proxy.proxied(name, linksFor(name))),
+      ...(refusesWhileDead && { refusesWhileDead }),
     });
     // The next run may reuse a contender's process, unless its clock was replaced or it has run a
     // user's lock. A module would stay loaded, with all that it remembers.

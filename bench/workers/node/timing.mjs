@@ -14,7 +14,8 @@ export const serve = async (turn) => {
     waits = [];
     const began = performance.now();
     for (askedAt = began; askedAt - began < length; askedAt = performance.now()) await turn();
-    console.log(JSON.stringify({ waits, millis: askedAt - began }));
+    const line = `${JSON.stringify({ waits, millis: askedAt - began })}\n`;
+    await new Promise((written) => process.stdout.write(line, written));
   }
   process.exit(0);
 };

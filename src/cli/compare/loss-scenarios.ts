@@ -20,7 +20,14 @@ const PROMOTION: Step = {
 };
 
 const storyOf = (lease: Millis, fault: FaultSpec, ...further: Step[]): Story => ({
-  workload: { contenders: 2, ttl: lease, hold: [40, 80], think: [100, 150], retry: [80, 120] },
+  // After the holder's death, two are left to compete.
+  workload: {
+    contenders: fault.kind === 'kill-contender' ? 3 : 2,
+    ttl: lease,
+    hold: [40, 80],
+    think: [100, 150],
+    retry: [80, 120],
+  },
   steps: [
     {
       name: 'loss',

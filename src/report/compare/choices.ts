@@ -1,7 +1,7 @@
 /** Concludes from a comparison which locks and leases fit which purpose. */
 
 import { anyOf } from '../../model/phrases.ts';
-import type { Comparison, Holders, LockFigures } from './figures.ts';
+import { type Comparison, type Holders, LOSSES, type LockFigures } from './figures.ts';
 import { timeInWords, waitInWords } from './table.ts';
 
 export interface Choices {
@@ -19,6 +19,11 @@ const withLeases = (lock: LockFigures): string => {
   );
   const lease = leases.length > 0 ? `, with a lease of ${anyOf(leases)}` : '';
   return `${lock.name} (${waitInWords(lock.speed.medianWait)})${lease}`;
+};
+
+const warningOn = ({ leases }: LockFigures): string => {
+  const isStuck = leases.some((figures) => LOSSES.some((loss) => figures[loss].kind === 'stuck'));
+  return isStuck ? ', although it stayed unusable after a fault' : '';
 };
 
 const leavesDataRight = (holders: Holders): boolean =>
@@ -57,7 +62,7 @@ export const choicesOf = ({ locks, work }: Comparison): Choices[] => {
   return [
     {
       lead: `If the lock only saves work, a second holder under a fault is harmless. ${forSaving}${renewal}`,
-      locks: savers.map(withLeases),
+      locks: savers.map((lock) => `${withLeases(lock)}${warningOn(lock)}`),
     },
     {
       lead: `If the lock protects data, it must keep that right under every fault. ${forProtecting}`,

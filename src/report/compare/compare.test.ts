@@ -82,8 +82,8 @@ describe('the choices', () => {
   it('names only the leases that kept one holder, and the quickest lock first', () => {
     const [saving, protecting] = choicesOf(comparisonOf(etcd, unrenewed));
     expect(saving?.locks).toEqual([
-      'mine (1.2 ms), with a lease of 5 s',
-      'etcd (3 ms), with a lease of 2 s or 5 s',
+      'mine (1.2 ms), with a lease of 5 s, although it stayed unusable after a fault',
+      'etcd (3 ms), with a lease of 2 s or 5 s, although it stayed unusable after a fault',
     ]);
     expect(protecting?.locks).toEqual([
       'etcd (3 ms), with a lease of 2 s or 5 s, if your data checks its fencing token',

@@ -129,7 +129,7 @@ export const notesOf = (comparison: Comparison): string[] => {
   );
   return [
     ...ownLocks,
-    `The waits and grants are those of one instance, ${network}. All servers share this machine, and none waits for its disk.`,
+    `The waits and grants are those of one instance, ${network}. All servers share this machine, and none waits for its disk. Some of the test's own work is included: servers replicate through Toxiproxy, and a program exchanges two lines with the test for each grant.`,
     ...(wasBusy ? ['Other programs kept this machine busy, so its waits are too long.'] : []),
     `Each time without a holder comes from ${plural(trials, 'run')}, and includes a waiter's pause between two attempts. The server is the primary or the leader, or two of Redlock's five. A lock on a single server is unusable until that is back. The test's servers replace a dead primary within about a second, and yours may take much longer.`,
     ...openIn(comparison).map(

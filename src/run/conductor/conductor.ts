@@ -502,6 +502,7 @@ export class Conductor implements Disposable {
       proxy: {
         contenders,
         keys: this.#keys.proxied,
+        isBypassed: workload.bypassesProxy === true,
         // These runs test how a client connects, and many treat a refusal unlike a closed connection.
         refusesWhileDead: this.#keys.proxied.mode === 'recovery' || startsDuringOutage(story),
         mostBytes: this.#keys.proxied.mode === 'data' ? MOST_PROXY_BYTES_OF_DATA : undefined,
@@ -535,7 +536,6 @@ export class Conductor implements Disposable {
       key: this.#mainKey,
       workload: settings,
       waiting: settings.waiting ?? [],
-      bypassesProxy: plan.workload.bypassesProxy,
       ...(assignment && { customLock: assignment }),
     };
   }
