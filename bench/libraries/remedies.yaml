@@ -3,7 +3,7 @@
 redlock-independent-using:
   redlock-one-attempt: &one-attempt
     "new Redis(url)": "new Redis(url, { commandTimeout: 200 })"
-    "new Redlock(clients)": "new Redlock(clients, { retryCount: 0 })"
+    "new Redlock(clients)": "new Redlock(clients, { retryCount: 0, driftFactor: 0.1 })"
 sesamecare-redlock-independent-using:
   sesamecare-one-attempt: *one-attempt
 redlock-universal-independent:

@@ -126,7 +126,9 @@ export const trialsOf = ({ trials, untilViolation }: RunFlags): number => {
     });
   }
   if (trials !== undefined && trials < 1) {
-    throw new UsageError(`--trials ${trials}: not a number of repetitions`);
+    throw new UsageError(`--trials ${trials}: not a number of repetitions`, {
+      hint: 'Give 1 or more.',
+    });
   }
   return trials ?? 1;
 };

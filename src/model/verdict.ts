@@ -178,7 +178,7 @@ interface Figures {
     | 'longestRecoveryMillis'
     | 'longestWithoutGrantMillis'
     | 'longestWithoutHolderMillis';
-  readonly 'lost-signal': 'longestMillis' | 'never';
+  readonly 'lost-signal': 'longestMillis' | 'never' | 'told' | 'early';
   readonly coverage: 'grants' | 'attempts';
 }
 

@@ -11,6 +11,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import {
   type Comparison,
   gapIn,
+  holdersDuringWorkIn,
   holdersIn,
   type LockFigures,
 } from '../../report/compare/figures.ts';
@@ -71,7 +72,7 @@ const figuresOf = (
       holderDies: gapIn(runsOf(cells.holderDies)),
       serverDies: gapIn(runsOf(cells.serverDies)),
       serverFreezes: gapIn(runsOf(cells.serverFreezes)),
-      work: holdersIn(runsOf(cells.work)),
+      work: holdersDuringWorkIn(runsOf(cells.work)),
     })),
     failover: holdersIn(runsOf(failover)),
     restart: holdersIn(runsOf(restart)),

@@ -10,8 +10,11 @@ export interface Choices {
   readonly locks: readonly string[];
 }
 
+/** A lock that a dead holder blocks for good suits no purpose. */
 const suitableLeasesOf = ({ leases }: LockFigures) =>
-  leases.filter(({ work }) => work.kind === 'one').map(({ lease }) => lease);
+  leases
+    .filter(({ work, holderDies }) => work.kind === 'one' && holderDies.kind !== 'stuck')
+    .map(({ lease }) => lease);
 
 const withLeases = (lock: LockFigures): string => {
   const leases = suitableLeasesOf(lock).flatMap((lease) =>
@@ -51,7 +54,7 @@ export const choicesOf = ({ locks, work }: Comparison): Choices[] => {
   const forSaving =
     savers.length > 0
       ? `These have one holder ${duringWork}, the quickest first. The shortest lease frees a dead holder's lock soonest.`
-      : `But none of these was seen to have one holder ${duringWork}. Renew the lease, or make it longer than the work.`;
+      : `But none of these was seen both to keep one holder ${duringWork}, and to outlive a dead one. Give the lock a lease, and renew it or make it longer than the work.`;
   const forProtecting =
     protectors.length > 0
       ? 'These did so under each fault that was tested.'

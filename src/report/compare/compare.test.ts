@@ -5,7 +5,14 @@ import { styleOf } from '../text/style.ts';
 import { choicesOf } from './choices.ts';
 import { comparisonPage } from './comparison-page.ts';
 import { drawComparison } from './draw-comparison.ts';
-import { type Comparison, gapIn, type Holders, holdersIn, type LockFigures } from './figures.ts';
+import {
+  type Comparison,
+  gapIn,
+  type Holders,
+  holdersDuringWorkIn,
+  holdersIn,
+  type LockFigures,
+} from './figures.ts';
 
 const liveness = (time: number, verdict: CheckResult['verdict'] = 'pass'): CheckResult => ({
   ...check('liveness', verdict, '', ''),
@@ -31,6 +38,15 @@ describe('the figures', () => {
     expect(gapIn([unproved])).toMatchObject({ kind: 'open', why: 'The fault took no effect.' });
     expect(holdersIn([unproved])).toMatchObject({ kind: 'open' });
     expect([gapIn([]), holdersIn([])]).toEqual([{ kind: 'untested' }, { kind: 'untested' }]);
+  });
+
+  it('does not count work that its lock has stopped as one holder', () => {
+    const signal = (early: number) => ({
+      ...check('lost-signal', 'info', '', ''),
+      values: { early },
+    });
+    expect(holdersDuringWorkIn([run([signal(1)])])).toEqual({ kind: 'gives-up' });
+    expect(holdersDuringWorkIn([run([signal(0)])])).toEqual({ kind: 'one' });
   });
 
   it('does not call data safe that has survived two holders by luck', () => {
@@ -95,6 +111,7 @@ describe('the choices', () => {
     { failover: { kind: 'open', why: '', folder: '' } },
     { failover: UNTESTED, restart: UNTESTED },
     { restart: WRONG },
+    { leases: [{ ...withLease(2_000, ONE), holderDies: { kind: 'stuck', atLeast: 17_000 } }] },
     { pause: UNTESTED },
     { pause: { kind: 'two', data: 'unharmed' } },
   ])('does not recommend a lock for data after %j', (figures) => {

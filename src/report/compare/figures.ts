@@ -28,6 +28,8 @@ export type Gap =
 
 export type Holders =
   | { readonly kind: 'one' }
+  /** Only in the work without a fault: the lock has told its holder to stop before the end. */
+  | { readonly kind: 'gives-up' }
   /** `unharmed`: no update was lost, although nothing has prevented that. */
   | { readonly kind: 'two'; readonly data: 'protected' | 'unharmed' | 'wrong' }
   | Missing;
@@ -98,6 +100,16 @@ export const holdersIn = (runs: readonly RunResult[]): Holders => {
     return { kind: 'two', data: isProtected ? 'protected' : 'unharmed' };
   }
   return runs.some((run) => whyUnusable(run) === undefined) ? { kind: 'one' } : missingIn(runs);
+};
+
+/** A lock that stops its holder keeps a second one out, but the work is never done. */
+export const holdersDuringWorkIn = (runs: readonly RunResult[]): Holders => {
+  const holders = holdersIn(runs);
+  const wasStopped = runs.some(
+    ({ checks }) =>
+      figureIn(checks, ['lost-signal', 'early']) || figureIn(checks, ['lost-signal', 'told']),
+  );
+  return holders.kind !== 'two' && wasStopped ? { kind: 'gives-up' } : holders;
 };
 
 /** The questions that have no answer. */

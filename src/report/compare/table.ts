@@ -70,6 +70,7 @@ const gapCell = (gap: Gap): Cell => {
 
 const holdersCell = (holders: Holders): Cell => {
   if (holders.kind === 'one') return { mark: 'pass', text: '1' };
+  if (holders.kind === 'gives-up') return { mark: 'fails', text: 'work stopped' };
   return holders.kind === 'two' ? TWO_HOLDERS[holders.data] : missingCell(holders);
 };
 
@@ -130,7 +131,11 @@ export const notesOf = (comparison: Comparison): string[] => {
   return [
     ...ownLocks,
     `The waits and grants are those of one instance, ${network}. All servers share this machine, and none waits for its disk. Some of the test's own work is included: servers replicate through Toxiproxy, and a program exchanges two lines with the test for each grant.`,
-    ...(wasBusy ? ['Other programs kept this machine busy, so its waits are too long.'] : []),
+    ...(wasBusy
+      ? [
+          'Other programs kept this machine busy, so the waits are too long, and the other times are less exact.',
+        ]
+      : []),
     `Each time without a holder comes from ${plural(trials, 'run')}, and includes a waiter's pause between two attempts. The server is the primary or the leader, or two of Redlock's five. A lock on a single server is unusable until that is back. The test's servers replace a dead primary within about a second, and yours may take much longer.`,
     ...openIn(comparison).map(
       ({ lock, why, folder }) => `${lock} has no answer in ${folder}. ${why}`,

@@ -16,7 +16,12 @@ import type { Expectation } from '../../../model/expectation.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { list, span } from '../../../model/phrases.ts';
 import { millisToNanos } from '../../../model/time.ts';
-import { ROUND_TRIP, SERVER_DELAY, TIME_TO_LEAVE } from '../../../model/tolerances.ts';
+import {
+  OUTPUT_DELAY,
+  ROUND_TRIP,
+  SERVER_DELAY,
+  TIME_TO_LEAVE,
+} from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { MOST_FINDINGS } from '../checker.ts';
 import { hasCountingOverlap, isOverlap, type LossFinding } from '../hold-findings.ts';
@@ -91,6 +96,15 @@ const earlyLossesIn = (run: RunState, before: readonly CheckResult[]): Finding[]
     .filter((finding) => !standstills.some((standstill) => isMostlyDuring(finding, standstill)));
 };
 
+/** A holder works until it reports its loss, and the watch shows exactly when its key has expired. */
+const lateSignalOf = (hold: Hold, run: RunState): Finding | undefined => {
+  const { contender, key, lossReported, endAt } = hold;
+  const loss = lossReported ? lossOf(hold, run) : undefined;
+  if (loss?.how !== 'expired' || endAt - loss.at <= OUTPUT_DELAY) return undefined;
+  const text = `${contender} reported the loss of ${key} only ${span(loss.at, endAt)} after its lease had ended, and only luck kept everybody else out. Stop the work before the lease can end.`;
+  return { ...lossFinding(hold, loss, text), to: endAt };
+};
+
 /** With long work, a holder must neither work past its lease, nor be stopped long before its end. */
 const unfitLeaseOf = (hold: Hold, run: RunState): Finding | undefined => {
   const { contender, key, grant, enterAt, certainAt, endAt, endLine, leaseEnd: endAtExit } = hold;
@@ -114,7 +128,7 @@ const unfitLeaseOf = (hold: Hold, run: RunState): Finding | undefined => {
     return { ...lossFinding(hold, { at: leaseEnd }, text), to };
   }
   const wasStoppedEarly = longWork && hold.lossReported && !isExact && leaseEnd - endAt > tolerance;
-  if (!wasStoppedEarly || earlyLossOf(hold, run)) return undefined;
+  if (!wasStoppedEarly || earlyLossOf(hold, run)) return lateSignalOf(hold, run);
   const text = `${contender} had to stop its work after ${span(enterAt, endAt)}: its lock said that it had lost ${key}, and still had it. So no work outlasted a lease. Check how the lock renews its lease.`;
   return { ...lossFinding(hold, { at: enterAt }, text), from: endAt, to: endAt };
 };
