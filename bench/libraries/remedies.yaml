@@ -15,6 +15,7 @@ redsync-independent-renewing:
       options := must(client.ParseURL(url))
       options.ContextTimeoutEnabled = true
       return goredis.NewPool(client.NewClient(options))
+    "redsync.WithExpiry(lease))": "redsync.WithExpiry(lease), redsync.WithTimeoutFactor(0.25))"
   redsync-restore:
     "redsync.WithExpiry(lease))": "redsync.WithExpiry(lease), redsync.WithSetNXOnExtend())"
 rueidislock-single:
@@ -24,3 +25,5 @@ rueidislock-single:
       options.DisableCache = true
       locks := must(
     'ClientOption:   rueidis.MustParseURL(os.Getenv("REDIS_URL"))': "ClientOption: options"
+    "NoLoopTracking: true,": "NoLoopTracking: true, TryNextAfter: 500 * time.Millisecond,"
+    '"os"': '"os"; "time"'

@@ -33,6 +33,8 @@ export const watchForRefusedLease = (
   if (!isChosenByTest || lease >= PREFLIGHT_TTL) return undefined;
   const errorCounts = new Map<string, number>();
   const stop = watch.onEvent((event) => {
+    // A client whose handshakes time out on a slow machine sends no query of the lock either.
+    if (event.type === 'connection') errorCounts.delete(event.by);
     if (event.type !== 'printed') return;
     const count = (errorCounts.get(event.instance) ?? 0) + 1;
     errorCounts.set(event.instance, count);
