@@ -6,9 +6,6 @@ redlock-independent-using:
     "new Redlock(clients)": "new Redlock(clients, { retryCount: 0, driftFactor: 0.1 })"
 sesamecare-redlock-independent-using:
   sesamecare-one-attempt: *one-attempt
-redlock-universal-independent:
-  redlock-universal-timeout:
-    "new Redis(url)": "new Redis(url, { commandTimeout: 200 })"
 redsync-independent-renewing:
   redsync-timeout:
     "return goredis.NewPool(client.NewClient(must(client.ParseURL(url))))": |-
@@ -26,4 +23,4 @@ rueidislock-single:
       locks := must(
     'ClientOption:   rueidis.MustParseURL(os.Getenv("REDIS_URL"))': "ClientOption: options"
     "NoLoopTracking: true,": "NoLoopTracking: true, TryNextAfter: 500 * time.Millisecond,"
-    '"os"': '"os"; "time"'
+    'rueidis/rueidislock"': 'rueidis/rueidislock"; "time"'

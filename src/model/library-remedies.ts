@@ -12,6 +12,8 @@ export interface LibraryRemedy extends Required<Pick<Settings, 'lines' | 'langua
   readonly mends: readonly string[];
   /** Present if it mends them only in this scenario. */
   readonly onlyIn?: string;
+  /** The bugs that come with it, which its note must explain. */
+  readonly brings?: readonly string[];
 }
 
 export interface KnownLibrary {
@@ -24,21 +26,75 @@ export interface KnownLibrary {
   readonly remedies: readonly LibraryRemedy[];
 }
 
-const IOREDIS_TIMEOUT = 'new Redis(url, { commandTimeout: 200 })';
-const COST_OF_TIMEOUT = 'A Redis that needs more than 200 ms for a reply then counts as down.';
+const ONE_ATTEMPT = {
+  language: 'js',
+  lines: [
+    'new Redis(url, { commandTimeout: 200 })',
+    'new Redlock(clients, { retryCount: 0, driftFactor: 0.1 })',
+  ],
+  note: 'A Redis that needs more than 200 ms then counts as down, and a holder that cannot renew stops a tenth of its lease early. A taken lock is refused at once, so try again in a loop of your own.',
+  mends: [
+    'continuity:ignored-refusal',
+    'continuity:minority-renewal',
+    'liveness:unused-majority',
+    'no-lost-signal',
+    'no-validity-check',
+  ],
+};
 
 export const KNOWN_LIBRARIES: readonly KnownLibrary[] = [
   {
     name: 'redlock',
     title: 'redlock 5.0.0-beta.2',
-    scripts: [],
+    scripts: ['96da70', 'aed6f3', 'e46122'],
     remedies: [
       {
+        ...ONE_ATTEMPT,
         name: 'redlock-one-attempt',
-        language: 'js',
-        lines: [IOREDIS_TIMEOUT, 'new Redlock(clients, { retryCount: 0 })'],
-        note: `${COST_OF_TIMEOUT} A taken lock is refused at once, so try again in a loop of your own.`,
-        mends: [],
+        mends: [...ONE_ATTEMPT.mends, 'continuity:needless-loss'],
+      },
+    ],
+  },
+  {
+    name: 'sesamecare-redlock',
+    title: '@sesamecare-oss/redlock 1.4.0',
+    scripts: ['1b77b9', '820e97', 'df51f6'],
+    remedies: [{ ...ONE_ATTEMPT, name: 'sesamecare-one-attempt' }],
+  },
+  {
+    name: 'redsync',
+    title: 'redsync v4.18.1',
+    scripts: ['d75bb8', 'e95083'],
+    remedies: [
+      {
+        name: 'redsync-timeout',
+        language: 'go',
+        lines: ['options.ContextTimeoutEnabled = true', 'redsync.WithTimeoutFactor(0.25)'],
+        note: 'The first is an option of go-redis. A Redis that needs more than a quarter of the lease then counts as down.',
+        mends: ['liveness:unused-majority'],
+      },
+      {
+        name: 'redsync-restore',
+        language: 'go',
+        lines: ['redsync.WithSetNXOnExtend()'],
+        note: 'A renewal then also takes back a lock that was lost, without telling its holder, and a late one can leave a key behind. The test reports both as bugs.',
+        mends: ['limit:server-restart'],
+        onlyIn: 'rolling-restart',
+        brings: ['continuity:silent-retake', 'residue:revived-key'],
+      },
+    ],
+  },
+  {
+    name: 'rueidislock',
+    title: 'rueidislock v1.0.80',
+    scripts: ['3875d2', '852ba6', '9eb622'],
+    remedies: [
+      {
+        name: 'rueidislock-no-cache',
+        language: 'go',
+        lines: ['options.DisableCache = true', 'TryNextAfter: 500 * time.Millisecond'],
+        note: 'The first is an option of the client. A waiter then polls in place of being notified, so it can take up to 500 ms longer to get a free lock.',
+        mends: ['liveness:hung-instance', 'liveness:lost-wake-up'],
       },
     ],
   },
