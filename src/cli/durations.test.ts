@@ -15,7 +15,7 @@ useWorkingFolder();
 
 const AS_WRITTEN = '1m';
 
-/** Each option with what it makes of `1m`. Those of `check` are apart, since some differ. */
+/** Each option with what it makes of `1m`. Those that differ in one command are apart. */
 const DURATIONS: Readonly<Record<string, unknown>> = {
   '--ttl': 60_000,
   '--work': 60_000,
@@ -26,7 +26,9 @@ const DURATIONS: Readonly<Record<string, unknown>> = {
   '--recover-within': 60_000,
   '--setup-timeout': 60_000,
   '--start-timeout': 60_000,
+  '--round-trip': 60_000,
   '--older-than': 60_000,
+  'compare --ttl': [60_000],
   '--job-deadline': AS_WRITTEN,
   '--grace': AS_WRITTEN,
   '--once-per': AS_WRITTEN,
@@ -41,7 +43,8 @@ const ALL_OPTIONS = createProgram(SCENARIOS)
   .commands.flatMap((command) => [command, ...command.commands])
   .flatMap((command) =>
     command.options.map((option) => {
-      const name = command.name() === 'check' ? `check ${option.long}` : String(option.long);
+      const ownName = `${command.name()} ${option.long}`;
+      const name = ownName in DURATIONS ? ownName : String(option.long);
       return { command: command.name(), name, option };
     }),
   );
@@ -59,7 +62,7 @@ const takesNumber = (option: Option): boolean => {
 it('knows every option that takes a time, or a number that is no count', () => {
   const found = ALL_OPTIONS.filter(
     ({ option }) =>
-      /<(?:time|period|duration|ms|seconds)>/.test(option.flags) ||
+      /<(?:time|period|duration|ms|seconds)s?>/.test(option.flags) ||
       (takesNumber(option) && !COUNTS.includes(String(option.long))),
   );
   expect(new Set(found.map(({ name }) => name))).toEqual(new Set(Object.keys(DURATIONS)));
@@ -78,7 +81,7 @@ describe.each(ALL_OPTIONS.filter(({ name }) => name in DURATIONS))(
     });
 
     it('takes a bare number only as the milliseconds of a lease', () => {
-      if (name.endsWith('--ttl')) expect(parsed(option, '3000')).toBe(3_000);
+      if (name.endsWith('--ttl')) expect([parsed(option, '3000')].flat()).toEqual([3_000]);
       else expect(() => parsed(option, '3000')).toThrow(`${option.long} 3000: `);
     });
   },

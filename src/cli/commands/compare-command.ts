@@ -45,7 +45,7 @@ const USUAL_LOCKS = ['single', 'redlock'];
 const USUAL_LEASES = [2_000, 5_000, 10_000] as const;
 const USUAL_WORK: Millis = 4_000;
 const USUAL_TRIALS = 2;
-const LONGEST_ROUND_TRIP: Millis = 1_000;
+const LONGEST_ROUND_TRIP: Millis = 60_000;
 const PAGE = 'comparison.html';
 
 interface CompareFlags extends Omit<Partial<RunFlags>, 'ttl'> {
@@ -66,7 +66,7 @@ const HELP: HelpPage = {
   examples: [
     {
       purpose: 'Choose a lock and a lease for four seconds of work:',
-      lines: ['compare --lock mine,redlock,sentinel,etcd --ttl 2s,5s,10s --work 4s'],
+      lines: ['compare --lock mine,redlock,etcd --ttl 2s,10s --work 4s'],
     },
   ],
   groups: [

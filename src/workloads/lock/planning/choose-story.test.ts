@@ -53,8 +53,8 @@ it.each(['fenced-holder', 'clock-jump-minority'])(
 );
 
 it.each([
-  ['sentinel', /it needs one Redis$/, 'Use --on single.'],
-  ['cluster', /it needs one Redis$/, 'Use --on single.'],
+  ['sentinel', /it needs one Redis or independent Redis$/, 'Use --on single.'],
+  ['cluster', /it needs one Redis or independent Redis$/, 'Use --on single.'],
   ['postgresql-pooled', /it needs one PostgreSQL$/, 'Use --on postgresql-single.'],
 ] as const)(
   'names the nearest servers of the same kind for a custom lock on %s',
