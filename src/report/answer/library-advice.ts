@@ -36,7 +36,10 @@ const paragraphOn = ({ library, remedy }: LibraryProblem, problems: string): Adv
   const place = remedy.onlyIn ? ` in ${remedy.onlyIn}` : '';
   return {
     text: `Your lock sends the Lua scripts of ${library.title}. With these settings, our own program on that library no longer has ${problems}${place}:`,
-    settings: remedy,
+    settings: {
+      ...remedy,
+      note: `${remedy.note} If you have these settings already, the cause may be in your own code.`,
+    },
   };
 };
 
