@@ -257,9 +257,9 @@ export interface RunResult {
   readonly seenAtEnd?: string;
   /** If a lock's run proved nothing: for how long the machine held a process of the test up. */
   readonly longestStall?: Millis;
-  /** As in `RunAttempt`. */
+  /** The factor by which the test has lengthened its own times, since the machine was slow. */
   readonly stretch?: number;
-  /** How the hashes of the Lua scripts begin with which the lock was taken, renewed or released. */
+  /** The first digits of the hash of each Lua script that took, renewed or released the lock. */
   readonly scripts?: readonly string[];
   /** What showed when a service held its lock, such as its log or its queries. */
   readonly witness?: Witness;

@@ -27,7 +27,7 @@ import { idleProcessorsDuring } from '../scheduling/machine-load.ts';
 import type { Cell } from '../selection/selection.ts';
 import { type ComparisonSettings, cellsIn, type PlannedLock, planLock } from './plan-comparison.ts';
 
-const LOOK_AT_LOAD: Millis = 500;
+const LOAD_SAMPLE_TIME: Millis = 500;
 
 /** A lock as `--lock` names it. Only the user's own has a source. */
 export interface NamedLock {
@@ -109,7 +109,7 @@ export const compareLocks = async (
   );
   const { compose, deployment } = prepared;
   const execution = { compose, deployment, signal, pool, onInternalError };
-  const wasBusy = (await idleProcessorsDuring(LOOK_AT_LOAD, signal)) < 1;
+  const wasBusy = (await idleProcessorsDuring(LOAD_SAMPLE_TIME, signal)) < 1;
   const timed = [];
   for (const candidate of candidates) {
     using line = progress.ofRun(`timing ${candidate.name}`);

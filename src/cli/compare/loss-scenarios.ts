@@ -43,7 +43,7 @@ const storyOf = (lease: Millis, fault: FaultSpec, ...further: Step[]): Story => 
   expect: { kind: 'any', why: 'the run only measures' },
 });
 
-/** PostgreSQL is left out, since its time would be that of whoever promotes the standby. */
+/** PostgreSQL is left out. It has no automatic failover, so the test would only time itself. */
 const onServers = (lease: Millis, kind: 'kill' | 'pause'): Scenario['stories'] => ({
   independent: storyOf(lease, { kind, nodes: 'minority of votes' }),
   ...wherever(['succession'], storyOf(lease, { kind, nodes: 'primary' }, PROMOTION), {
@@ -51,7 +51,7 @@ const onServers = (lease: Millis, kind: 'kill' | 'pause'): Scenario['stories'] =
   }),
 });
 
-const LOSSES: Readonly<
+const SCENARIOS_BY_LOSS: Readonly<
   Record<Loss, { name: string; stories(lease: Millis): Scenario['stories'] }>
 > = {
   holderDies: {
@@ -64,10 +64,10 @@ const LOSSES: Readonly<
 };
 
 export const lossScenario = (loss: Loss, lease: Millis): Scenario => ({
-  name: LOSSES[loss].name,
+  name: SCENARIOS_BY_LOSS[loss].name,
   sentence: 'Measures for how long nobody has the lock.',
   story: '',
   sources: [],
   locks: [],
-  stories: LOSSES[loss].stories(lease),
+  stories: SCENARIOS_BY_LOSS[loss].stories(lease),
 });

@@ -57,8 +57,8 @@ export const choicesOf = ({ locks, work }: Comparison): Choices[] => {
       : `But none of these was seen both to keep one holder ${duringWork}, and to outlive a dead one. Give the lock a lease, and renew it or make it longer than the work.`;
   const forProtecting =
     protectors.length > 0
-      ? 'These did so under each fault that was tested.'
-      : 'None of these was seen to do that. Use a fencing token from etcd, or lock the row in the transaction that changes it.';
+      ? 'These kept it correct under each fault that was tested.'
+      : 'None of these locks was seen to ensure that. Use a fencing token from etcd, or lock the row in the transaction that changes it.';
   const renewal = locks.some(({ source }) => source === undefined)
     ? ' The built-in locks renew their lease. Without renewal, it must be longer than your slowest work.'
     : '';
@@ -68,7 +68,7 @@ export const choicesOf = ({ locks, work }: Comparison): Choices[] => {
       locks: savers.map((lock) => `${withLeases(lock)}${warningOn(lock)}`),
     },
     {
-      lead: `If the lock protects data, it must keep that right under every fault. ${forProtecting}`,
+      lead: `If the lock protects data, the data must stay correct under every fault. ${forProtecting}`,
       locks: protectors.map(
         (lock) =>
           `${withLeases(lock)}${lock.isFenced ? ', if your data checks its fencing token' : ''}`,

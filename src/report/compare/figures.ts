@@ -1,5 +1,6 @@
 /** Reads the figures of a comparison from the results of its runs. It judges nothing itself. */
 
+import { hasCheckFailed } from '../../judge/checkers/coverage/coverage-rule.ts';
 import type { LockSpeed } from '../../model/lock.ts';
 import type { Millis } from '../../model/time.ts';
 import { figureIn, type RunResult } from '../../model/verdict.ts';
@@ -28,7 +29,7 @@ export type Gap =
 
 export type Holders =
   | { readonly kind: 'one' }
-  /** Only in the work without a fault: the lock has told its holder to stop before the end. */
+  /** Without any fault, the lock reported a loss, so its holder did not finish the work. */
   | { readonly kind: 'gives-up' }
   /** `unharmed`: no update was lost, although nothing has prevented that. */
   | { readonly kind: 'two'; readonly data: 'protected' | 'unharmed' | 'wrong' }
@@ -65,9 +66,6 @@ export interface Comparison {
   readonly locks: readonly LockFigures[];
 }
 
-const hasFailed = ({ checks }: RunResult, check: string): boolean =>
-  checks.some(({ name, verdict }) => name === check && verdict === 'fail');
-
 /** A violation stands whatever else has happened, but a figure needs a run that went as planned. */
 const whyUnusable = ({ verdict, failure, doubts }: RunResult): string | undefined => {
   const isJudged = verdict !== 'inconclusive' && verdict !== 'unknown';
@@ -83,7 +81,7 @@ export const gapIn = (runs: readonly RunResult[]): Gap => {
   const samples = runs.flatMap((run) => {
     const time = figureIn(run.checks, ['liveness', 'longestWithoutHolderMillis']);
     const isUsable = time !== undefined && whyUnusable(run) === undefined;
-    return isUsable ? { time, isStuck: hasFailed(run, 'liveness') } : [];
+    return isUsable ? { time, isStuck: hasCheckFailed(run.checks, 'liveness') } : [];
   });
   if (samples.length === 0) return missingIn(runs);
   const times = samples.map(({ time }) => time);
@@ -93,8 +91,9 @@ export const gapIn = (runs: readonly RunResult[]): Gap => {
 };
 
 export const holdersIn = (runs: readonly RunResult[]): Holders => {
-  const overlaps = runs.filter((run) => hasFailed(run, 'mutual-exclusion'));
-  if (overlaps.some((run) => hasFailed(run, 'ledger'))) return { kind: 'two', data: 'wrong' };
+  const overlaps = runs.filter((run) => hasCheckFailed(run.checks, 'mutual-exclusion'));
+  if (overlaps.some((run) => hasCheckFailed(run.checks, 'ledger')))
+    return { kind: 'two', data: 'wrong' };
   if (overlaps.length > 0) {
     const isProtected = overlaps.every((run) => verdictWord(run) === 'DATA SAFE');
     return { kind: 'two', data: isProtected ? 'protected' : 'unharmed' };
@@ -105,11 +104,12 @@ export const holdersIn = (runs: readonly RunResult[]): Holders => {
 /** A lock that stops its holder keeps a second one out, but the work is never done. */
 export const holdersDuringWorkIn = (runs: readonly RunResult[]): Holders => {
   const holders = holdersIn(runs);
-  const wasStopped = runs.some(
+  // The check counts a report before the end of the lease as `early`, and one after it as `told`.
+  const hasReportedLoss = runs.some(
     ({ checks }) =>
       figureIn(checks, ['lost-signal', 'early']) || figureIn(checks, ['lost-signal', 'told']),
   );
-  return holders.kind !== 'two' && wasStopped ? { kind: 'gives-up' } : holders;
+  return holders.kind !== 'two' && hasReportedLoss ? { kind: 'gives-up' } : holders;
 };
 
 /** The questions that have no answer. */

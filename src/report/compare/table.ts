@@ -136,7 +136,7 @@ export const notesOf = (comparison: Comparison): string[] => {
           'Other programs kept this machine busy, so the waits are too long, and the other times are less exact.',
         ]
       : []),
-    `Each time without a holder comes from ${plural(trials, 'run')}, and includes a waiter's pause between two attempts. The server is the primary or the leader, or two of Redlock's five. A lock on a single server is unusable until that is back. The test's servers replace a dead primary within about a second, and yours may take much longer.`,
+    `Each time without a holder comes from ${plural(trials, 'run')}, and includes a waiter's pause between two attempts. The server is the primary or the leader, or a minority of Redlock's servers. A lock on a single server is unusable until that is back. The test's servers are set to replace a dead primary quickly, and yours may take much longer.`,
     ...openIn(comparison).map(
       ({ lock, why, folder }) => `${lock} has no answer in ${folder}. ${why}`,
     ),
