@@ -52,7 +52,7 @@ const timeWithoutHolderIn = (
   const { time, lease } = longest;
   const leaseClause =
     namesLease && typeof lease === 'number' ? `, with a lease of ${duration(lease)}` : '';
-  return `nobody has the lock for up to ${duration(time)}${leaseClause}`;
+  return `nobody had the lock for ${duration(time)}${leaseClause}`;
 };
 
 /**

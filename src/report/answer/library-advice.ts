@@ -30,7 +30,7 @@ const libraryProblemOf = ({ id, cause, runs }: ExplainedProblem): LibraryProblem
 const paragraphOn = ({ library, remedy }: LibraryProblem, problems: string): AdviceParagraph => {
   if (!remedy) {
     return {
-      text: `We know no setting, version or fork of ${library.title} that mends ${problems}.`,
+      text: `We know no setting, version or fork of ${library.title} that mends ${problems}. The cause may also be in your own code around that library.`,
     };
   }
   const place = remedy.onlyIn ? ` in ${remedy.onlyIn}` : '';

@@ -29,9 +29,18 @@ const countsOf = (run: RunState) => {
   const attempts = [...acquires, ...unanswered.map((invoked) => ({ invoked, line: NEVER }))].filter(
     ({ invoked }) => invoked?.event.f === 'acquire',
   );
-  const contended = attempts.filter(
-    ({ invoked, line }) => invoked && wasContended(invoked, line, run),
-  );
+  // The test cuts a blocking acquire into attempts of its own, although the lock was asked once.
+  const countedWaiters = new Set<string>();
+  const contended = attempts.filter((attempt) => {
+    const { invoked, line } = attempt;
+    if (!invoked) return false;
+    const { writer } = invoked.event;
+    const wasCounted = countedWaiters.delete(writer);
+    const counts = !wasCounted && wasContended(invoked, line, run);
+    const goesOn = 'outcome' in attempt && 'waits' in attempt.outcome;
+    if (goesOn && (wasCounted || counts)) countedWaiters.add(writer);
+    return counts;
+  });
   return {
     grants: all.length,
     attempts: attempts.length,

@@ -100,7 +100,10 @@ const earlyLossesIn = (run: RunState, before: readonly CheckResult[]): Finding[]
 const lateSignalOf = (hold: Hold, run: RunState): Finding | undefined => {
   const { contender, key, lossReported, endAt } = hold;
   const loss = lossReported ? lossOf(hold, run) : undefined;
-  if (loss?.how !== 'expired' || endAt - loss.at <= OUTPUT_DELAY) return undefined;
+  if (loss?.how !== 'expired') return undefined;
+  // A pause earlier in the lease delays the holder's timer too.
+  const paused = run.pauses.timePausedWithProxy(processOf(contender), hold.enterAt, endAt);
+  if (endAt - loss.at <= OUTPUT_DELAY + paused) return undefined;
   const text = `${contender} reported the loss of ${key} only ${span(loss.at, endAt)} after its lease had ended, and only luck kept everybody else out. Stop the work before the lease can end.`;
   return { ...lossFinding(hold, loss, text), to: endAt };
 };
