@@ -6,6 +6,7 @@ import { Command } from 'commander';
 import type { LockSpeed } from '../../src/model/lock.ts';
 import { wholeNumber } from '../../src/model/options/parsers.ts';
 import type { Comparison } from '../../src/report/compare/figures.ts';
+import { speedOf } from '../../src/testbed/contender/time-lock.ts';
 import { choose, each, exitOnError, interruption } from '../harness/benchmark.ts';
 import { buildWorker, type Recipe } from '../harness/build-worker.ts';
 import { env, identifyBuild, invoke, ROOT } from '../harness/product.ts';
@@ -15,8 +16,8 @@ const ROWS = ['redlock-independent', 'redis-semaphore-single', 'redis-py-single'
 const FIRST_PORT = 17_601;
 const FIGURES = ['medianWait', 'p99Wait', 'grantsPerSecond'] as const;
 
-const quantile = (values: readonly number[], share = 0.5): number =>
-  values.toSorted((one, other) => one - other)[Math.ceil(share * values.length) - 1] ?? Number.NaN;
+const median = (values: readonly number[]): number =>
+  values.toSorted((one, other) => one - other)[values.length >> 1] ?? Number.NaN;
 
 const selfTiming = (recipe: Recipe): Recipe => {
   const isPython = recipe.sources[0].endsWith('.py');
@@ -48,11 +49,7 @@ const withoutProduct = async ({ worker, library, on }: Row): Promise<LockSpeed> 
   const variables = { ...env, REDIS_URL: urls[0], REDIS_URLS: urls.join() };
   const output = execFileSync(path, { env: variables, encoding: 'utf8', maxBuffer: 2 ** 26 });
   const { waits, millis } = JSON.parse(output.trim().split('\n').at(-1) ?? '');
-  return {
-    medianWait: quantile(waits),
-    p99Wait: quantile(waits, 0.99),
-    grantsPerSecond: (1_000 * waits.length) / millis,
-  };
+  return speedOf({ waits, length: millis });
 };
 
 const withProduct = async ({ name, worker, library, on }: Row): Promise<LockSpeed> => {
@@ -74,8 +71,8 @@ const measure = async (row: Row, times: number): Promise<void> => {
     pairs.push({ alone: await withoutProduct(row), compared: await withProduct(row) });
   }
   for (const figure of FIGURES) {
-    const alone = quantile(pairs.map((pair) => pair.alone[figure]));
-    const compared = quantile(pairs.map((pair) => pair.compared[figure]));
+    const alone = median(pairs.map((pair) => pair.alone[figure]));
+    const compared = median(pairs.map((pair) => pair.compared[figure]));
     const ratio = (compared / alone).toFixed(2);
     console.log(
       `${row.name}, ${figure}: ${compared.toFixed(2)} for ${alone.toFixed(2)} (${ratio})`,

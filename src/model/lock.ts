@@ -128,11 +128,19 @@ export interface LeaseBounds {
   readonly latestEnd: Nanos;
 }
 
+/** The wait for each grant of a free lock that one instance took again and again. */
+export interface LockTimes {
+  readonly waits: readonly Millis[];
+  readonly length: Millis;
+}
+
 /** What a free lock costs an instance that does no work. */
 export interface LockSpeed {
   readonly medianWait: Millis;
   readonly p99Wait: Millis;
   readonly grantsPerSecond: number;
+  /** The test has timed a program from outside, so two lines between them count in each turn. */
+  readonly includesMessages?: true;
 }
 
 /** A connected lock, in a contender's process. */
@@ -152,6 +160,8 @@ export interface Lock extends AsyncDisposable {
   readonly acquireUnobserved?: (
     signal: AbortSignal,
   ) => Promise<(() => Promise<unknown>) | undefined>;
+  /** Only a program has this. It resolves to undefined unless that has said `timeable`. */
+  readonly timeItself?: (length: Millis, signal: AbortSignal) => Promise<LockTimes | undefined>;
   /** Makes the lease last the whole ttl from now on. Absent where the lock does not support it. */
   extend?(key: string, token: string): Promise<ReleaseOrExtension>;
   /**

@@ -20,7 +20,16 @@ it.each([
   expect(namespaces.flatMap(({ ports }) => ports)).toContain(port);
 });
 
-it('keeps Toxiproxy between the servers', () => {
+it.each(['etcd', 'zookeeper'] as const)(
+  'lets the members of %s reach each other directly',
+  (on) => {
+    const linkPorts = /\b64[167]\d\b/;
+    expect(JSON.stringify(planOf(on).nodes)).toMatch(linkPorts);
+    expect(JSON.stringify(withDirectLinks(planOf(on)).nodes)).not.toMatch(linkPorts);
+  },
+);
+
+it('keeps Toxiproxy between a primary, its replicas and Sentinel', () => {
   const { namespaces } = withDirectLinks(planOf('sentinel'));
   const sources = namespaces.flatMap(({ links }) => links).map(({ from }) => from);
   expect(new Set(sources)).toEqual(new Set(['replicas', 'sentinels']));

@@ -3,7 +3,13 @@
  * query down there, so the proxy connects to the servers themselves.
  */
 
-import type { ClusterPlan, DirectLinkPlan, LinkPlan, NamespacePlan } from './runtime/plan.ts';
+import type {
+  ClusterPlan,
+  DirectLinkPlan,
+  LinkPlan,
+  NamespacePlan,
+  NodePlan,
+} from './runtime/plan.ts';
 import { CONTROL_PORT } from './runtime/plan.ts';
 
 /**
@@ -45,9 +51,30 @@ const withoutDirectLinks = (
   };
 };
 
-/** The links between servers stay in Toxiproxy, since the servers are configured to use them. */
+/**
+ * Each write of a consensus cluster waits for its members, so they get each other's own addresses.
+ * A command names a link by its port. `REDLOCK_CHAOS_LINKS` would lead connections back to the links.
+ */
+const withDirectPeers = (node: NodePlan, { namespaces, nodes }: ClusterPlan): NodePlan => {
+  const peers = nodes.filter(({ role }) => role === node.role).map(({ name }) => name);
+  const upstreams = new Map(
+    namespaces
+      .flatMap(({ links }) => links)
+      .filter(({ from, to }) => peers.includes(from) && peers.includes(to))
+      .map(({ port, upstream }) => [String(port), upstream]),
+  );
+  if (upstreams.size === 0) return node;
+  const { REDLOCK_CHAOS_LINKS: _, ...environment } = node.service.environment;
+  const command = node.service.command.map((word) =>
+    word.replace(/[\w.-]+:(\d+)/g, (address, port: string) => upstreams.get(port) ?? address),
+  );
+  return { ...node, service: { ...node.service, command, environment } };
+};
+
+/** The links of replicas and Sentinels stay in Toxiproxy, since no query waits for them. */
 export const withDirectLinks = (plan: ClusterPlan): ClusterPlan => ({
   ...plan,
+  nodes: plan.nodes.map((node) => withDirectPeers(node, plan)),
   namespaces: plan.namespaces.map((namespace) => withoutDirectLinks(namespace, plan)),
   directLinks: plan.namespaces
     .flatMap(({ links }) => links)

@@ -257,6 +257,9 @@ it.each(COMMANDS)('%s', async (documented) => {
       'command: python app.py\non: managed\nrequest: POST /buy\n',
     );
   }
+  if (documented.includes('--lock mine')) {
+    writeFileSync('redlock-chaos.yaml', 'command: python lock.py\non: single\n');
+  }
   // `init --function` reads the project's file.
   const [, lockFile] = /--function ([^:]+):/.exec(documented) ?? [];
   if (lockFile) {

@@ -1,5 +1,6 @@
 /** `redlock-chaos compare`, step by step: it times each lock alone, and then makes all other runs. */
 
+import { availableParallelism } from 'node:os';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -14,6 +15,7 @@ import {
   holdersDuringWorkIn,
   holdersIn,
   type LockFigures,
+  type Runs,
 } from '../../report/compare/figures.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
@@ -59,7 +61,8 @@ const figuresOf = (
   { name, lock, planned, speed }: Candidate & { readonly speed: LockSpeed },
   results: ReadonlyMap<Cell, RunResult>,
 ): LockFigures => {
-  const runsOf = (cells: readonly Cell[]) => cells.flatMap((cell) => results.get(cell) ?? []);
+  const runsOf = (cells: readonly Cell[]): Runs =>
+    cells.length > 0 ? cells.flatMap((cell) => results.get(cell) ?? []) : undefined;
   const { failover, restart, pause } = planned.hazards;
   return {
     name,
@@ -109,7 +112,8 @@ export const compareLocks = async (
   );
   const { compose, deployment } = prepared;
   const execution = { compose, deployment, signal, pool, onInternalError };
-  const wasBusy = (await idleProcessorsDuring(LOAD_SAMPLE_TIME, signal)) < 1;
+  const idleProcessors = await idleProcessorsDuring(LOAD_SAMPLE_TIME, signal);
+  const wasBusy = idleProcessors < Math.min(2, 0.75 * availableParallelism());
   const timed = [];
   for (const candidate of candidates) {
     using line = progress.ofRun(`timing ${candidate.name}`);

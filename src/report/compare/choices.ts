@@ -59,8 +59,8 @@ export const choicesOf = ({ locks, work }: Comparison): Choices[] => {
     protectors.length > 0
       ? 'These kept it correct under each fault that was tested.'
       : 'None of these locks was seen to ensure that. Use a fencing token from etcd, or lock the row in the transaction that changes it.';
-  const renewal = locks.some(({ source }) => source === undefined)
-    ? ' The built-in locks renew their lease. Without renewal, it must be longer than your slowest work.'
+  const renewal = savers.flatMap(suitableLeasesOf).some((lease = work) => lease < work)
+    ? ' A lease that is shorter than the work is enough only because that lock renews it. Without renewal, it must be longer than your slowest work.'
     : '';
   return [
     {

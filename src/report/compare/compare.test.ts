@@ -37,7 +37,11 @@ describe('the figures', () => {
     const unproved = run([liveness(5)], UNPROVED);
     expect(gapIn([unproved])).toMatchObject({ kind: 'open', why: 'The fault took no effect.' });
     expect(holdersIn([unproved])).toMatchObject({ kind: 'open' });
-    expect([gapIn([]), holdersIn([])]).toEqual([{ kind: 'untested' }, { kind: 'untested' }]);
+    expect([gapIn([]).kind, holdersIn([]).kind]).toEqual(['open', 'open']);
+    expect([gapIn(undefined), holdersIn(undefined)]).toEqual([
+      { kind: 'untested' },
+      { kind: 'untested' },
+    ]);
   });
 
   it('does not count work that its lock has stopped as one holder', () => {

@@ -18,7 +18,7 @@ export type Missing =
   /** No scenario has this fault for these servers. */
   | { readonly kind: 'untested' }
   /** Its runs have proved nothing. */
-  | { readonly kind: 'open'; readonly why: string; readonly folder: string };
+  | { readonly kind: 'open'; readonly why: string; readonly folder?: string };
 
 /** The longest time in which an instance waited, and none had the lock. */
 export type Gap =
@@ -72,25 +72,32 @@ const whyUnusable = ({ verdict, failure, doubts }: RunResult): string | undefine
   return failure ?? doubts[0] ?? (isJudged ? undefined : 'The run proved nothing.');
 };
 
-const missingIn = ([run]: readonly RunResult[]): Missing =>
-  run
-    ? { kind: 'open', why: whyUnusable(run) ?? 'No instance waited.', folder: run.folder }
-    : { kind: 'untested' };
+/** Undefined if no scenario fits the figure, and empty if its runs were planned and not made. */
+export type Runs = readonly RunResult[] | undefined;
 
-export const gapIn = (runs: readonly RunResult[]): Gap => {
-  const samples = runs.flatMap((run) => {
+const whyMissing = (runs: Runs): Missing => {
+  if (!runs) return { kind: 'untested' };
+  const [run] = runs;
+  return run
+    ? { kind: 'open', why: whyUnusable(run) ?? 'No instance waited.', folder: run.folder }
+    : { kind: 'open', why: 'One of its runs could not be made.' };
+};
+
+export const gapIn = (runs: Runs): Gap => {
+  const samples = (runs ?? []).flatMap((run) => {
     const time = figureIn(run.checks, ['liveness', 'longestWithoutHolderMillis']);
     const isUsable = time !== undefined && whyUnusable(run) === undefined;
     return isUsable ? { time, isStuck: hasCheckFailed(run.checks, 'liveness') } : [];
   });
-  if (samples.length === 0) return missingIn(runs);
+  if (samples.length === 0) return whyMissing(runs);
   const times = samples.map(({ time }) => time);
   return samples.some(({ isStuck }) => isStuck)
     ? { kind: 'stuck', atLeast: Math.max(...times) }
     : { kind: 'measured', least: Math.min(...times), most: Math.max(...times) };
 };
 
-export const holdersIn = (runs: readonly RunResult[]): Holders => {
+export const holdersIn = (runs: Runs): Holders => {
+  if (!runs) return whyMissing(runs);
   const overlaps = runs.filter((run) => hasCheckFailed(run.checks, 'mutual-exclusion'));
   if (overlaps.some((run) => hasCheckFailed(run.checks, 'ledger')))
     return { kind: 'two', data: 'wrong' };
@@ -98,25 +105,30 @@ export const holdersIn = (runs: readonly RunResult[]): Holders => {
     const isProtected = overlaps.every((run) => verdictWord(run) === 'DATA SAFE');
     return { kind: 'two', data: isProtected ? 'protected' : 'unharmed' };
   }
-  return runs.some((run) => whyUnusable(run) === undefined) ? { kind: 'one' } : missingIn(runs);
+  return runs.some((run) => whyUnusable(run) === undefined) ? { kind: 'one' } : whyMissing(runs);
 };
 
 /** A lock that stops its holder keeps a second one out, but the work is never done. */
-export const holdersDuringWorkIn = (runs: readonly RunResult[]): Holders => {
+export const holdersDuringWorkIn = (runs: Runs): Holders => {
   const holders = holdersIn(runs);
   // The check counts a report before the end of the lease as `early`, and one after it as `told`.
-  const hasReportedLoss = runs.some(
+  const hasReportedLoss = runs?.some(
     ({ checks }) =>
       figureIn(checks, ['lost-signal', 'early']) || figureIn(checks, ['lost-signal', 'told']),
   );
   return holders.kind !== 'two' && hasReportedLoss ? { kind: 'gives-up' } : holders;
 };
 
-/** The questions that have no answer. */
-export const openIn = ({ locks }: Comparison) =>
+export const missingIn = ({ locks }: Comparison) =>
   locks.flatMap((lock) =>
     [
       ...lock.leases.flatMap((figures) => [figures.work, ...LOSSES.map((loss) => figures[loss])]),
       ...HAZARDS.map((hazard) => lock[hazard]),
-    ].flatMap((figure) => (figure.kind === 'open' ? { lock: lock.name, ...figure } : [])),
+    ].flatMap((figure) =>
+      figure.kind === 'open' || figure.kind === 'untested' ? { lock: lock.name, ...figure } : [],
+    ),
   );
+
+/** The questions that have no answer. */
+export const openIn = (comparison: Comparison) =>
+  missingIn(comparison).filter((figure) => figure.kind === 'open');

@@ -14,6 +14,7 @@ import {
   LOSSES,
   type Loss,
   type Missing,
+  missingIn,
   openIn,
 } from './figures.ts';
 
@@ -87,7 +88,11 @@ export const sectionsOf = ({ locks, work }: Comparison): Section[] => {
         return figures ? cellOf(figures) : { text: '' };
       }),
     }));
-  const speedRow = (name: string, figure: keyof LockSpeed, inWords = waitInWords) => ({
+  const speedRow = (
+    name: string,
+    figure: Exclude<keyof LockSpeed, 'includesMessages'>,
+    inWords = waitInWords,
+  ) => ({
     name,
     cells: locks.map(({ speed }) => ({ text: inWords(speed[figure]), size: speed[figure] })),
   });
@@ -130,15 +135,23 @@ export const notesOf = (comparison: Comparison): string[] => {
   );
   return [
     ...ownLocks,
-    `The waits and grants are those of one instance, ${network}. All servers share this machine, and none waits for its disk. Some of the test's own work is included: servers replicate through Toxiproxy, and a program exchanges two lines with the test for each grant.`,
+    ...locks.flatMap(({ name, speed }) =>
+      speed.includesMessages
+        ? `The waits and grants of ${name} include the lines that it exchanges with the test, which add about 0.1 ms. A program that \`init\` writes times itself.`
+        : [],
+    ),
+    `The waits and grants are those of one instance, ${network}. All servers share this machine, and none waits for its disk.`,
     ...(wasBusy
       ? [
           'Other programs kept this machine busy, so the waits are too long, and the other times are less exact.',
         ]
       : []),
     `Each time without a holder comes from ${plural(trials, 'run')}, and includes a waiter's pause between two attempts. The server is the primary or the leader, or a minority of Redlock's servers. A lock on a single server is unusable until that is back. The test's servers are set to replace a dead primary quickly, and yours may take much longer.`,
+    ...(missingIn(comparison).some(({ kind }) => kind === 'untested')
+      ? ['"not tested" means that no scenario has that fault for those servers.']
+      : []),
     ...openIn(comparison).map(
-      ({ lock, why, folder }) => `${lock} has no answer in ${folder}. ${why}`,
+      ({ lock, why, folder }) => `${lock} has no answer${folder ? ` in ${folder}` : ''}. ${why}`,
     ),
   ];
 };

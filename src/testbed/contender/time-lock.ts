@@ -3,14 +3,8 @@
  * passes no gate, writes no history and does no work, since each of those costs more than a grant.
  */
 
-import type { Lock, LockSpeed } from '../../model/lock.ts';
-import {
-  type Clock,
-  type Millis,
-  millisToNanos,
-  type Nanos,
-  nanosToMillis,
-} from '../../model/time.ts';
+import type { Lock, LockSpeed, LockTimes } from '../../model/lock.ts';
+import { type Clock, type Millis, millisToNanos, nanosToMillis } from '../../model/time.ts';
 
 interface Timing {
   readonly key: string;
@@ -27,32 +21,45 @@ const acquirerOf = (lock: Lock, { key, signal }: Timing) => {
   };
 };
 
-/** Undefined if the lock was never granted. A refused attempt counts towards the next wait. */
-export const timeLock = async (
-  lock: Lock,
-  length: Millis,
-  timing: Timing,
-): Promise<LockSpeed | undefined> => {
+/** A refused attempt counts towards the next wait. */
+const timeTurns = async (lock: Lock, length: Millis, timing: Timing): Promise<LockTimes> => {
   const { clock, signal } = timing;
   const acquire = acquirerOf(lock, timing);
-  const waits: Nanos[] = [];
+  const waits: Millis[] = [];
   const began = clock.now();
   let askedAt = began;
   while (clock.now() - began < millisToNanos(length) && !signal.aborted) {
     const release = await acquire();
     if (!release) continue;
-    waits.push(clock.now() - askedAt);
+    waits.push(nanosToMillis(clock.now() - askedAt));
     await release();
     askedAt = clock.now();
   }
-  if (waits.length === 0) return undefined;
-  const seconds = nanosToMillis(clock.now() - began) / 1_000;
-  waits.sort((one, other) => one - other);
-  const quantile = (share: number): Millis =>
-    nanosToMillis(waits[Math.ceil(share * waits.length) - 1] ?? 0);
+  return { waits, length: nanosToMillis(clock.now() - began) };
+};
+
+export const speedOf = ({ waits, length }: LockTimes): LockSpeed => {
+  const sorted = waits.toSorted((one, other) => one - other);
+  const quantile = (share: number): Millis => sorted[Math.ceil(share * sorted.length) - 1] ?? 0;
   return {
     medianWait: quantile(0.5),
     p99Wait: quantile(0.99),
-    grantsPerSecond: waits.length / seconds,
+    grantsPerSecond: (1_000 * waits.length) / length,
   };
+};
+
+/**
+ * A program times itself if it can, because a line to it and back takes as long as a grant on one
+ * machine. Undefined if the lock was never granted.
+ */
+export const timeLock = async (
+  lock: Lock,
+  length: Millis,
+  timing: Timing,
+): Promise<LockSpeed | undefined> => {
+  const ownTimes = await lock.timeItself?.(length, timing.signal);
+  const times = ownTimes ?? (await timeTurns(lock, length, timing));
+  if (times.waits.length === 0) return undefined;
+  const includesMessages = lock.timeItself && !ownTimes;
+  return { ...speedOf(times), ...(includesMessages && { includesMessages }) };
 };

@@ -112,11 +112,13 @@ export class ObservedCustomLock implements Lock {
   /** The latest grant had its key on enough servers. */
   #hadQuorum = false;
   readonly extend?: NonNullable<Lock['extend']>;
+  readonly timeItself?: NonNullable<Lock['timeItself']>;
 
   constructor(options: CustomLockOptions) {
     this.#options = options;
     this.siblings = options.siblings ?? [];
-    const { extend } = options.driver;
+    const { extend, timeItself } = options.driver;
+    if (timeItself) this.timeItself = timeItself;
     if (extend) this.extend = (_, token) => this.#extendBy(extend, token);
   }
 

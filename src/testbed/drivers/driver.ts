@@ -5,7 +5,7 @@
 
 import type { StatedClaim } from '../../model/contract.ts';
 import type { ReportedTraits } from '../../model/custom-lock.ts';
-import type { HolderStatus } from '../../model/lock.ts';
+import type { HolderStatus, Lock } from '../../model/lock.ts';
 import type { Millis } from '../../model/time.ts';
 
 /**
@@ -39,6 +39,7 @@ export interface AskerDriver {
    * `cancelled` if the release was cancelled, and the lock has not tried it again.
    */
   release(cancel?: AbortSignal): Promise<'released' | 'cancelled'>;
+  readonly timeItself?: Lock['timeItself'];
   /** Extends the lease. Absent where the lock does not support it. */
   readonly extend?: () => Promise<void>;
 }

@@ -7,11 +7,12 @@
  * `renewed` or `lost`.
  *
  * The test may cancel an operation with `cancel`. After a cancelled release, the program may print
- * `unreleased`, and is then told to `leave` again.
+ * `unreleased`, and is then told to `leave` again. In place of `go`, the test may send `time`.
  */
 
 import { EventEmitter, once } from 'node:events';
-import type { HolderStatus } from '../../model/lock.ts';
+import type { HolderStatus, LockTimes } from '../../model/lock.ts';
+import type { Millis } from '../../model/time.ts';
 import { type AskerDriver, type DriverGrant, type DriverRefusal, EndedError } from './driver.ts';
 import type { ProgramMessage } from './program-message.ts';
 
@@ -22,7 +23,10 @@ export interface AskersProgram {
   hasExited(): boolean;
 }
 
-type QueuedMessage = Exclude<ProgramMessage, { readonly type: 'renewed' | 'unreleased' }>;
+type QueuedMessage = Exclude<
+  ProgramMessage,
+  { readonly type: 'renewed' | 'unreleased' | 'waited' | 'timed' }
+>;
 
 export class ProgramAsker implements AskerDriver {
   readonly #program: AskersProgram;
@@ -43,6 +47,8 @@ export class ProgramAsker implements AskerDriver {
   #onLateReport: ((said: 'lost' | 'renewed') => void) | undefined;
   /** The program has printed `unreleased` during this release, and was told to `leave` again. */
   #hasRepeatedRelease = false;
+  /** What the program has reported since the latest order to time itself. */
+  #times = { waits: [] as Millis[], length: 0 };
 
   constructor(program: AskersProgram) {
     this.#program = program;
@@ -82,6 +88,9 @@ export class ProgramAsker implements AskerDriver {
     } else if (message.type === 'unreleased') {
       this.#hasRepeatedRelease = true;
       this.#send('leave');
+    } else if ('time' in message) {
+      if (message.type === 'waited') this.#times.waits.push(message.time);
+      else this.#times.length = message.time;
     } else {
       if (message.type === 'try') this.#latestTry = message;
       this.#messages.push(message);
@@ -99,7 +108,7 @@ export class ProgramAsker implements AskerDriver {
   }
 
   /** Such as `go`, `leave 2` or `leave 2 cancel`. */
-  #send(word: 'go' | 'leave' | 'cancel', ...more: readonly string[]): void {
+  #send(word: 'go' | 'leave' | 'cancel' | 'time', ...more: readonly string[]): void {
     const asker = this.#latestTry?.asker;
     this.#program.send([word, ...(asker === undefined ? [] : [asker]), ...more].join(' '));
   }
@@ -143,6 +152,20 @@ export class ProgramAsker implements AskerDriver {
     this.#messages.shift();
     this.#waitsForGo = true;
   }
+
+  readonly timeItself = async (
+    length: Millis,
+    signal: AbortSignal,
+  ): Promise<LockTimes | undefined> => {
+    await this.wantsLock(signal);
+    if (!this.#latestTry?.timeable) return undefined;
+    this.#times = { waits: [], length };
+    this.#waitsForGo = false;
+    this.#send('time', String(length));
+    // Its next `try` follows the report.
+    await this.#peek();
+    return this.#times;
+  };
 
   async acquire(cancel?: AbortSignal): Promise<DriverGrant | DriverRefusal> {
     if (this.#waitsForGo) this.#begin('go', cancel);

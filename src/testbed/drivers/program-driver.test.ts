@@ -45,6 +45,20 @@ it("keeps one asker's hold while another is refused", async () => {
   expect(driver.traits.askers).toBe(2);
 });
 
+it('lets a program time itself only if it has offered that', async () => {
+  const report = 'waited k 0.25\nwaited k 1.0E-1\ntimed k 20.5\ntry k timeable\n';
+  const timeable = start('try k timeable\n', { 'time 20': report, go: 'enter k\n' });
+  expect(await timeable.asker(1).timeItself(20, NEVER)).toEqual({
+    waits: [0.25, 0.1],
+    length: 20.5,
+  });
+  await enter(timeable);
+
+  const plain = start('try k\n', { go: 'enter k\n' });
+  expect(await plain.asker(1).timeItself(20, NEVER)).toBeUndefined();
+  await enter(plain);
+});
+
 it('cancels a pending acquire', async () => {
   const driver = start('try k cancellable\n', { go: '', cancel: 'refused k interrupted\n' });
   await driver.asker(1).wantsLock(NEVER);

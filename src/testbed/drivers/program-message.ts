@@ -27,6 +27,8 @@ interface TryMessage {
   readonly key: string;
   /** The asker accepts `cancel`. */
   readonly cancellable?: true;
+  /** The asker accepts `time`. */
+  readonly timeable?: true;
   /** An `as=` that is no asker's number. */
   readonly unreadable?: string;
 }
@@ -36,7 +38,8 @@ type MessageWithoutAsker =
   | EnterMessage
   | { readonly type: 'refused' | 'lost'; readonly key: string; readonly reason: string }
   | { readonly type: 'renewed'; readonly key: string }
-  | { readonly type: 'unreleased'; readonly key: string };
+  | { readonly type: 'unreleased'; readonly key: string }
+  | { readonly type: 'waited' | 'timed'; readonly key: string; readonly time: Millis };
 
 /**
  * `key` is the lock's name, such as `orders`. `unreleased` follows a cancelled release. `asker` is
@@ -44,9 +47,9 @@ type MessageWithoutAsker =
  */
 export type ProgramMessage = MessageWithoutAsker & { readonly asker?: number };
 
-const MESSAGE = /^(try|enter|refused|lost|renewed|unreleased)\s+(\S+)\s*(.*)$/i;
+const MESSAGE = /^(try|enter|refused|lost|renewed|unreleased|waited|timed)\s+(\S+)\s*(.*)$/i;
 const ASKER = /(?:^|\s)as=([1-9]\d*)(?=\s|$)/i;
-const TRY_DETAIL = /^(?:cancellable|shared|as=.*)$/i;
+const TRY_DETAIL = /^(?:cancellable|timeable|shared|as=.*)$/i;
 
 /** `name=value`, in any order. */
 const detailsIn = (text: string): ReadonlyMap<string, string> =>
@@ -72,6 +75,8 @@ const messageFrom = (type: string, key: string, rest: string): MessageWithoutAsk
     return { type, key, reason: rest || 'it gave no reason' };
   }
   if (type === 'renewed' || type === 'unreleased') return rest === '' ? { type, key } : undefined;
+  const time = Number(rest || Number.NaN);
+  if ((type === 'waited' || type === 'timed') && time >= 0) return { type, key, time };
   return type === 'enter' ? enterMessage(key, rest) : undefined;
 };
 
@@ -79,11 +84,12 @@ const tryMessage = (key: string, words: readonly string[]): TryMessage | undefin
   if (!words.every((word) => TRY_DETAIL.test(word))) return undefined;
   // A valid `as=` has been removed already, so any that is left is invalid.
   const unreadable = words.find((word) => word.includes('='));
-  const isCancellable = words.some((word) => word.toLowerCase() === 'cancellable');
+  const has = (detail: string): boolean => words.some((word) => word.toLowerCase() === detail);
   return {
     type: 'try',
     key,
-    ...(isCancellable && { cancellable: true }),
+    ...(has('cancellable') && { cancellable: true }),
+    ...(has('timeable') && { timeable: true }),
     ...(unreadable !== undefined && { unreadable }),
   };
 };

@@ -12,14 +12,17 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
 var (
 	key        = os.Getenv("LOCK_KEY")
 	lease      = time.Duration(must(strconv.Atoi(os.Getenv("LOCK_TTL_MS")))) * time.Millisecond
-	orders     = make(chan struct{})
+	orders     = make(chan string)
 	hasEntered bool
+	// Takes the place of the work while `compare` times the lock.
+	noteGrant func()
 	// Only a read-write lock may set this: a program that says `shared` is tested as one.
 	isReader bool
 )
@@ -37,6 +40,10 @@ func variant(name string) bool { return slices.Contains(os.Args[1:], name) }
 func work(lost <-chan struct{}) { hold(lost, nil) }
 
 func hold(lost, renewed <-chan struct{}) {
+	if noteGrant != nil {
+		noteGrant()
+		return
+	}
 	hasEntered = true
 	if isReader {
 		fmt.Println("enter", key, "shared")
@@ -78,21 +85,44 @@ func workRenewing(renew func() error) {
 	hold(lost, renewed)
 }
 
+func attempt(turn func() error) {
+	if err := turn(); err != nil {
+		log.Print(err)
+	}
+}
+
+// timeTurns takes the lock as often as possible, and then reports each wait.
+func timeTurns(turn func() error, length time.Duration) {
+	var waits []time.Duration
+	began := time.Now()
+	askedAt := began
+	noteGrant = func() { waits = append(waits, time.Since(askedAt)) }
+	for ; askedAt.Sub(began) < length; askedAt = time.Now() {
+		attempt(turn)
+	}
+	noteGrant = nil
+	for _, wait := range waits {
+		fmt.Println("waited", key, 1000*wait.Seconds())
+	}
+	fmt.Println("timed", key, 1000*askedAt.Sub(began).Seconds())
+}
+
 // serve repeats turn, which takes the lock, calls work, and releases the lock.
 func serve(turn func() error) {
 	go func() {
 		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-			orders <- struct{}{}
+			orders <- lines.Text()
 		}
 		os.Exit(0)
 	}()
 	for {
 		hasEntered = false
-		fmt.Println("try", key)
-		<-orders
-		if err := turn(); err != nil {
-			log.Print(err)
+		fmt.Println("try", key, "timeable")
+		if millis, isTimed := strings.CutPrefix(<-orders, "time "); isTimed {
+			timeTurns(turn, must(time.ParseDuration(millis+"ms")))
+			continue
 		}
+		attempt(turn)
 		if !hasEntered {
 			fmt.Println("refused", key)
 		}

@@ -8,6 +8,7 @@ import contextlib
 import os
 import sys
 import threading
+import time
 import traceback
 
 KEY = os.environ["LOCK_KEY"]
@@ -18,6 +19,8 @@ VARIANTS = sys.argv[1:]
 
 _output = threading.Lock()
 _state = "asking"
+_waits = []
+_asked_at = 0
 
 
 def _say(state, line):
@@ -28,23 +31,43 @@ def _say(state, line):
 
 
 def _await_order():
-    if not sys.stdin.readline():
-        os._exit(0)
+    return sys.stdin.readline() or os._exit(0)
 
 
 def _ask():
-    _say("asking", "try " + KEY)
-    _await_order()
+    _say("asking", "try " + KEY + " timeable")
+    return _await_order()
 
 
-def _end_turn():
-    if _state == "asking":
-        print("refused " + KEY, flush=True)
+def _now():
+    return 1000 * time.perf_counter()
+
+
+def _turns_for(order):
+    """Yields once for each turn. To time the lock, `compare` orders as many as possible."""
+    global _state, _asked_at
+    if not order.startswith("time "):
+        yield
+        if _state == "asking":
+            print("refused " + KEY, flush=True)
+        return
+    _state = "timing"
+    _waits.clear()
+    began = _asked_at = _now()
+    end = began + int(order.split()[1])
+    while _asked_at < end:
+        yield
+        _asked_at = _now()
+    print("\n".join("waited {} {}".format(KEY, wait) for wait in _waits))
+    print("timed", KEY, _asked_at - began, flush=True)
 
 
 def work(shared=False):
     """The critical section."""
     global _state
+    if _state == "timing":
+        _waits.append(_now() - _asked_at)
+        return
     _say("holding", "enter " + KEY + (" shared" if shared else ""))
     _await_order()
     with _output:
@@ -52,7 +75,10 @@ def work(shared=False):
 
 
 async def work_async():
-    await asyncio.get_event_loop().run_in_executor(None, work)
+    if _state == "timing":
+        work()
+    else:
+        await asyncio.get_event_loop().run_in_executor(None, work)
 
 
 def lost(reason):
@@ -90,19 +116,17 @@ def renewing(renew):
 def serve(turn):
     """Repeats `turn`, which takes the lock, calls `work`, and releases the lock."""
     while True:
-        _ask()
-        try:
-            turn()
-        except Exception:
-            traceback.print_exc()
-        _end_turn()
+        for _ in _turns_for(_ask()):
+            try:
+                turn()
+            except Exception:
+                traceback.print_exc()
 
 
 async def serve_async(turn):
     while True:
-        await asyncio.get_event_loop().run_in_executor(None, _ask)
-        try:
-            await turn()
-        except Exception:
-            traceback.print_exc()
-        _end_turn()
+        for _ in _turns_for(await asyncio.get_event_loop().run_in_executor(None, _ask)):
+            try:
+                await turn()
+            except Exception:
+                traceback.print_exc()
