@@ -20,13 +20,10 @@ import { chooseApplicationStack } from '../servers/runtime/stack/application-sta
 import { after, built, projectOf } from '../servers/runtime/stack/stack.fixture.ts';
 import type { UsersServers } from '../testbed/users-servers.ts';
 import { dataWorkload } from '../workloads/data/data-workload.ts';
-import {
-  planLostWrites,
-  serversThatMayLag,
-} from '../workloads/data/lost-writes/plan-lost-writes.ts';
 import type { FaultPlan } from '../workloads/data/plan/fault-plan.ts';
 import { storyOfCases, topologyOfCases } from '../workloads/data/plan/plan-data.ts';
 import { planFault } from '../workloads/data/plan/plan-faults.ts';
+import { planLostWrites, serversThatMayLag } from '../workloads/data/plan/plan-lost-writes.ts';
 import { place, profileOf, serviceOn } from '../workloads/data/service.fixture.ts';
 import { chooseFailovers } from '../workloads/recovery/choose-failovers.ts';
 

@@ -536,3 +536,10 @@ export const RACE_FIRST = 'a race already breaks the data, so fix that first';
 
 /** The reason why no scenario runs for a service whose trials have tested all that applies. */
 export const NO_LOCK_SEEN = 'the test saw no lock in the service';
+
+export const sendsWait = ({ requests: places = [] }: Partial<CallProfile>): boolean =>
+  places.some(({ shape }) => /^WAIT(?:AOF)?$/.test(shape));
+
+/** A write to a cache does not count as an effect. */
+export const effectsIn = (places: readonly CallQuery[]): CallQuery[] =>
+  places.filter(({ role }) => role === 'commit' || role === 'statement' || role === 'command');

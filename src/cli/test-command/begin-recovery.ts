@@ -12,7 +12,7 @@ import { appServersOf } from '../../testbed/app-servers.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { DEFAULT_TTL } from '../../workloads/data/data-service.ts';
-import type { TrialCost } from '../../workloads/data/lost-writes/cost.ts';
+import type { TrialCost } from '../../workloads/data/plan/cost-of-lost-writes.ts';
 import { recordingsFor } from '../../workloads/data/recording/recordings.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import type { RecoveryHost } from '../../workloads/recovery/recovery-host.ts';

@@ -35,7 +35,7 @@ import { type Extension, learnRecording, withMorePairs } from './recording/learn
 import type { Observation, SerialOrder } from './serial/observation.ts';
 import { workTraitsOf } from './serial/work-traits.ts';
 import type { SharedByRuns } from './trials/round-starter.ts';
-import type { StoredTrial } from './trials/script.ts';
+import type { StoredTrial } from './trials/steps.ts';
 import type { TrialOutcome } from './trials/trial-outcome.ts';
 import { TrialPlayer } from './trials/trial-player.ts';
 

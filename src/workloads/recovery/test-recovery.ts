@@ -24,7 +24,7 @@ import type { Workload } from '../../run/workload.ts';
 import { appServersOf } from '../../testbed/app-servers.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import type { DataService } from '../data/data-service.ts';
-import type { TrialCost } from '../data/lost-writes/cost.ts';
+import type { TrialCost } from '../data/plan/cost-of-lost-writes.ts';
 import type { Recordings } from '../data/recording/recordings.ts';
 import { StreamedClient } from '../data/stream/recorded/streamed-client.ts';
 import { type StreamedService, streamWorkload } from '../data/stream/stream-workload.ts';

@@ -19,11 +19,11 @@ import {
   prepareAnew,
   restoreState,
 } from '../calls/prepared-state.ts';
-import { leaderLockIn } from '../leaders/learn-leader-lock.ts';
 import { AS_IN_TURN } from '../serial/serial-words.ts';
 import { checkEffects } from './check-effects.ts';
 import { accessOf } from './data-access.ts';
 import { DataChanges } from './data-changes.ts';
+import { leaderLockIn } from './leader-lock.ts';
 import { learnFirstRequest, learnFurtherRequest } from './learn-request.ts';
 import type { LearnedRequest, Learning } from './learning.ts';
 import { withQueues } from './queues.ts';

@@ -8,8 +8,10 @@ import {
   type CallProfile,
   type CallQuery,
   type DataTrial,
+  effectsIn,
   followUpOf,
   interruptsCall,
+  sendsWait,
 } from '../../../model/data.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
@@ -23,7 +25,7 @@ import { type AppServer, type FailingServer, mentionOf } from '../../../testbed/
 import { isReplicaSet } from '../../../testbed/stores-servers.ts';
 import type { DataService } from '../data-service.ts';
 import type { PlannedCall } from '../serial/observation.ts';
-import type { StoredTrial } from '../trials/script.ts';
+import type { StoredTrial } from '../trials/steps.ts';
 
 export interface DataStep extends PlannedTrial {
   /** Set if the server that fails over gets its replica only for this trial. */
@@ -66,9 +68,6 @@ export const failsOver = ({ data, fault }: PlannedTrial['trial']): boolean =>
 const LAGGING_REPLICA = 'redis-7';
 /** Sentinel prefers the replica with the lowest priority, whatever it has received. */
 const PREFERRED = { 'replica-priority': '10' };
-
-export const sendsWait = ({ requests: places }: CallProfile): boolean =>
-  places.some(({ shape }) => /^WAIT(?:AOF)?$/.test(shape));
 
 /**
  * WAIT for one replica refuses a request while all replicas lag, and so would look safe. But the
@@ -264,10 +263,6 @@ export const ofRole = (profile: CallProfile, worker: string | undefined): CallPr
   ...profile,
   requests: profile.requests.filter((at) => at.worker === worker),
 });
-
-/** A write to a cache does not count as an effect. */
-export const effectsIn = (places: readonly CallQuery[]): CallQuery[] =>
-  places.filter(({ role }) => role === 'commit' || role === 'statement' || role === 'command');
 
 /**
  * The places at which a call does most harm if it has lost its lock: its effects, and its writes

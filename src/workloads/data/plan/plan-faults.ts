@@ -15,6 +15,7 @@ import {
   type CallQuery,
   DATA_FAULT_NAMES,
   type DataFault,
+  effectsIn,
   interruptsCall,
   isServerFault,
   type JobFate,
@@ -27,24 +28,14 @@ import { wellPast } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { DataService } from '../data-service.ts';
-import {
-  MOST_MOMENTS,
-  planInterruptedWrites,
-} from '../interrupted-writes/plan-interrupted-writes.ts';
-import { leaderLossesOf } from '../leaders/plan-leader-loss.ts';
 import { lossAtGrant, lossesBeforeToken } from './early-losses.ts';
 import type { FaultPlan } from './fault-plan.ts';
 import { type FaultTargets, injectionsOf } from './fault-specs.ts';
 import { checkAfter, likeliestFirst } from './guarded-writes.ts';
-import {
-  caseOf,
-  type DataCase,
-  effectsIn,
-  killPlacesIn,
-  ofRole,
-  ownStalePlacesIn,
-} from './plan-data.ts';
+import { caseOf, type DataCase, killPlacesIn, ofRole, ownStalePlacesIn } from './plan-data.ts';
+import { MOST_MOMENTS, planInterruptedWrites } from './plan-interrupted-writes.ts';
 import { jobDeadlineOf, ownWorkFirst } from './plan-jobs.ts';
+import { leaderLossesOf } from './plan-leader-loss.ts';
 
 /**
  * Only an application with roles gets deploys here. Any other gets them in the test of its lock.

@@ -5,10 +5,11 @@
  */
 
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
+import { effectsIn } from '../../../model/data.ts';
 import { appRequestsOf, type ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { quietTimeOf } from '../calls/calls.ts';
-import { caseOf, type DataCase, effectsIn, ofRole } from './plan-data.ts';
+import { caseOf, type DataCase, ofRole } from './plan-data.ts';
 
 /** Each race at a query that only an instance's first call sends needs fresh instances. */
 const MOST_FRESH_RACES = 4;

@@ -1,7 +1,8 @@
 /** Lists the places of a call that its walks go along. */
 
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
-import { effectsIn, isSameTrap, ofRole } from '../plan/plan-data.ts';
+import { effectsIn } from '../../../model/data.ts';
+import { isSameTrap, ofRole } from '../plan/plan-data.ts';
 
 /** The places of web, or of this worker, at which a trap can hold a usual call. */
 export const placesToWalk = (

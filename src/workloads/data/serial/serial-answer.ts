@@ -4,12 +4,15 @@
  * are too irregular to judge by.
  */
 
-import type { AppRequest, Side } from '../../../model/app-request.ts';
+import type { AppRequest, FollowUp, RequestIdentity, Side } from '../../../model/app-request.ts';
 import { type DataFault, type InvariantReading, interruptsCall } from '../../../model/data.ts';
 import type { Difference } from '../../../model/duty.ts';
 import { memoized } from '../../../model/memoized.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
+import { type Account, provedAmong } from '../account/account.ts';
+import { accountOfTrial, type StoredWork } from '../account/trial-account.ts';
+import { type Usual, usualIn } from '../account/usual-work.ts';
 import { differingFacts, within } from '../facts/facts.ts';
 import { differsOnlyInBookkeeping } from './bookkeeping.ts';
 import { hasOnlyMissedCache } from './cache-misses.ts';
@@ -37,12 +40,6 @@ import { type Reference, THE_REPLIES } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
 import * as words from './serial-words.ts';
 import { byFamily, mismatchBesideData, mismatchInKeys } from './side-effects.ts';
-import {
-  hasRepeatedWholeJob,
-  lacksCallToApi,
-  owedTablesIn,
-  type StoredWork,
-} from './stored-work.ts';
 import { unfinishedWriterOf } from './unfinished-calls.ts';
 import { type Warning, type WarningText, warningFrom } from './warning.ts';
 
@@ -83,8 +80,13 @@ export interface Evidence {
   readonly options: ServiceOptions;
   /** The tables in which a worker looks for the jobs of these requests. */
   readonly queues: readonly string[];
-  /** The first request has an idempotency key or `{job}`. */
-  readonly hasIdentity?: boolean;
+  /** Set if the first request has an idempotency key or `{job}`. */
+  readonly identity?: RequestIdentity | undefined;
+  readonly followUp?: FollowUp | undefined;
+  /** The serial orders with any follow-up. Default: those of `reference`. */
+  readonly samples?: readonly Result[];
+  /** The tables of `--count`. */
+  readonly counted?: readonly string[] | undefined;
   /** The patterns of the keys whose update the fault may have lost. */
   readonly keysAtStake?: readonly string[] | undefined;
 }
@@ -209,25 +211,33 @@ const warningOnBookkeeping = (evidence: Evidence, mismatch: Mismatch, what: stri
     : undefined;
 };
 
-const storedWorkOf = (evidence: Evidence, mismatch: Mismatch): StoredWork => ({
-  mismatch,
-  samples: dataOf(evidence, evidence.reference.serial),
-  queues: evidence.queues,
-});
+export const usualWorkIn = memoized(
+  (evidence: Evidence): Usual =>
+    usualIn(dataOf(evidence, evidence.samples ?? evidence.reference.serial)),
+);
 
-/**
- * The tables that lack work of the latest request, although that was confirmed.
- * @param attempted the tables and keys to which that request has sent a write
- */
-export const tablesOwedIn = (
-  evidence: Evidence,
-  mismatch: Mismatch,
-  attempted: readonly string[] = [],
-): string[] => {
-  if (differsOnlyInBookkeeping(evidence, mismatch)) return [];
-  const { hasIdentity = false, options } = evidence;
-  const promised = { hasIdentity, attempted, count: options.count };
-  return owedTablesIn(storedWorkOf(evidence, mismatch), promised);
+/** The work is whole if a serial order explains the data, or if the data was not read. */
+export const accountIn = (
+  reading: { readonly evidence: Evidence; readonly mismatch: Mismatch | undefined } | undefined,
+  known: Pick<StoredWork, 'hazard' | 'attempted' | 'adapt'> = {},
+): Account => {
+  const { evidence, mismatch } = reading ?? {};
+  if (!evidence || !mismatch || differsOnlyInBookkeeping(evidence, mismatch)) {
+    return { state: 'whole', missing: [], repeated: [] };
+  }
+  const { identity, followUp, queues, counted, options } = evidence;
+  const mayLoseCalls = options.delivery === 'at-most-once';
+  const usual = usualWorkIn(evidence);
+  return accountOfTrial({
+    ...known,
+    mismatch,
+    usual,
+    identity,
+    followUp,
+    queues,
+    counted,
+    mayLoseCalls,
+  });
 };
 
 /** Whether an interruption has lost confirmed work, or repeated a job, and `--delivery` allows neither. */
@@ -236,14 +246,13 @@ const breaksConfirmation = (evidence: Evidence, mismatch: Mismatch): boolean => 
   // An application may rightly record that an API has failed it, and leave out the rest.
   const hasApiFailed = hitsWork && fault === 'lost-reply';
   if (!interruptsCall(fault) || hasApiFailed || requests.length === 0) return false;
-  const lacksCall = lacksCallToApi(storedWorkOf(evidence, mismatch), evidence.hasIdentity === true);
-  if (lacksCall && options.delivery !== 'at-most-once') return true;
-  const lacksWork = tablesOwedIn(evidence, mismatch).length > 0;
+  const { missing, repeated } = accountIn({ evidence, mismatch }, { hazard: 'interruption' });
+  const lacksWork = provedAmong(missing).length > 0;
   if (!worker) return lacksWork;
   if (isOnlyInQueue(evidence, mismatch)) return false;
   return (
     (lacksWork && options.delivery !== 'at-most-once') ||
-    (options.delivery !== 'at-least-once' && hasRepeatedWholeJob(storedWorkOf(evidence, mismatch)))
+    (provedAmong(repeated).length > 0 && options.delivery !== 'at-least-once')
   );
 };
 

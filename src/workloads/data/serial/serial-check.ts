@@ -140,7 +140,16 @@ export class SerialCheck {
     { referenceOfPair: Reference; evidence: Evidence }
   >();
 
-  constructor(options: ServiceOptions, keys: KeyRules, now: () => number) {
+  readonly #counted: readonly string[] | undefined;
+
+  /** @param counted the tables of `--count` */
+  constructor(
+    options: ServiceOptions,
+    keys: KeyRules,
+    now: () => number,
+    counted?: readonly string[],
+  ) {
+    this.#counted = counted;
     this.#options = options;
     this.#requests = appRequestsOf(options);
     this.#now = now;
@@ -219,7 +228,10 @@ export class SerialCheck {
       requests: this.#requestsOf(pair),
       options: this.#options,
       queues: queuesIn(profile, pair),
-      hasIdentity: profilesIn(profile)[pair[0]]?.identity !== undefined,
+      identity: profilesIn(profile)[pair[0]]?.identity,
+      followUp,
+      samples: referenceOfPair.serial,
+      counted: this.#counted,
       keysAtStake:
         observation.keys &&
         pair.flatMap((index) => keysAtStakeIn(profilesIn(profile)[index] ?? profile, fault)),

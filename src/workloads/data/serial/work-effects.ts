@@ -8,6 +8,7 @@ import { grouped } from '../../../model/grouped.ts';
 import type { TableChanges } from '../../../model/table-changes.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
+import { account, evenPart } from '../account/account.ts';
 
 export const effectsAmong = (calls: readonly WorkCall[]): WorkCall[] => {
   // A call without an idempotency key forms a group of its own.
@@ -61,7 +62,11 @@ export const surplusIn = (
       ];
     },
   );
-  return surpluses.find(({ effects, inTurn }) => effects.length > inTurn);
+  return surpluses.find(({ effects, inTurn }) => {
+    const tally = { stored: effects.length, copies: effects.length };
+    const part = evenPart(effects[0].route, inTurn);
+    return account([part], { confirmed: 0, failed: 1 }, () => tally).state === 'repeated';
+  });
 };
 
 /**

@@ -1,13 +1,14 @@
 /**
- * Counts the work in one reading of the data. Rows are judged [for each request](account/account.ts).
+ * Counts the work in one reading of the data. Rows are judged for each request.
  * What cannot be tied to a request, such as a balance or a key of Redis, is judged as a total.
  */
 
-import { accountOf } from './account/account.ts';
-import { ledgersOf } from './account/ledgers.ts';
-import type { Look, NewRows } from './account/row-log.ts';
+import { account, evenPart } from '../account/account.ts';
 import type { Gauge } from './gauges.ts';
 import { type Counted, type SentRequest, totalOf } from './measures.ts';
+import { countPieces } from './pieces/count-pieces.ts';
+import { ledgersOf } from './pieces/ledgers.ts';
+import type { Look, NewRows } from './pieces/row-log.ts';
 import type { Quantities } from './quantities.ts';
 
 export interface Reading {
@@ -53,11 +54,14 @@ const totalCountOf = (gauge: Gauge, reading: Reading, firstRows?: number): Count
     firstRows === undefined
       ? sent
       : Math.min(sent, sent - confirmed - reading.unwritingOf(gauge.requests) + firstRows);
+  const requests = { confirmed, failed: Math.max(0, most - confirmed) };
+  const tally = { stored, copies: stored };
+  const { missing, repeated } = account([evenPart(gauge.name, 1)], requests, () => tally);
   return {
     ...gauge,
     stored,
-    missing: Math.max(0, confirmed - stored),
-    repeated: Math.max(0, stored - Math.max(most, confirmed)),
+    missing: missing[0]?.requests ?? 0,
+    repeated: repeated[0]?.requests ?? 0,
   };
 };
 
@@ -83,7 +87,7 @@ export const countWork = (
     ledgers.find(({ first }) => first.isPrompt && first.requests.join() === requests.join())
       ?.entries.length;
   const all = [
-    ...ledgers.flatMap((ledger) => accountOf(ledger, { ...reading, work })),
+    ...ledgers.flatMap((ledger) => countPieces(ledger, { ...reading, work })),
     ...untied.map((gauge) => totalCountOf(gauge, reading, firstRowsOf(gauge))),
   ];
   return { reading, all, work: all.filter(({ id }) => work.some((gauge) => gauge.id === id)) };

@@ -6,7 +6,7 @@ import { StoreError } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { type ReadKeys, StateError } from '../serial/compared-data.ts';
 import { tableOfEffects } from '../serial/work-effects.ts';
-import { type Look, type NewRows, RowLog } from './account/row-log.ts';
+import { type Look, type NewRows, RowLog } from './pieces/row-log.ts';
 import { areEqual, type Quantities, quantitiesOf } from './quantities.ts';
 
 /**

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import type { KeyChange, TableChanges, TableRow } from '../../../model/table-changes.ts';
 import { countInWords, miscountOf } from '../../../model/work-count.ts';
+import { namedTablesAmong } from '../account/counted-tables.ts';
 import { verdictOn } from './count-verdict.ts';
 import { type Count, countWork } from './count-work.ts';
 import { type Batch, type Gauge, gaugesIn, lateGaugesIn } from './gauges.ts';
 import { countedWorkOf } from './measures.ts';
-import { namedTablesAmong } from './named-tables.ts';
 import { type Quantities, quantitiesOf } from './quantities.ts';
 import { type ShortfallEvidence, shortfallOf } from './shortfall.ts';
 import { type WorkEvidence, workGaugesAmong } from './work-gauges.ts';

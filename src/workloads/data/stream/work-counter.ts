@@ -9,6 +9,7 @@ import { hasInvariant } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { PART_PERIOD } from '../../../model/tolerances.ts';
 import type { CountLine, FalseInvariant, WorkCount } from '../../../model/work-count.ts';
+import { countedTablesOf } from '../account/counted-tables.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong } from '../calls/invariants.ts';
 import { awaitLateWork } from '../calls/late-work.ts';
@@ -25,7 +26,6 @@ import {
   rowGaugeOf,
 } from './gauges.ts';
 import { isOff, type SentRequest, totalOf } from './measures.ts';
-import { namedTablesAmong } from './named-tables.ts';
 import { isOfKeys, type Quantities } from './quantities.ts';
 import type { RequestStream } from './request-stream.ts';
 import { type Shortfall, shortfallOf } from './shortfall.ts';
@@ -137,11 +137,8 @@ export class WorkCounter {
 
   /** @throws UsageError if the test cannot count one of them */
   async #findNamedTables(): Promise<void> {
-    const { options, comparedData } = this.#bed;
-    if (!options.count) return;
-    const tables = (await comparedData.tables()).map(({ table }) => table);
-    this.#named = namedTablesAmong(options.count, tables);
-    const unmoved = this.#named.find((name) => !this.#gauges.some(({ table }) => table === name));
+    this.#named = await countedTablesOf(this.#bed);
+    const unmoved = this.#named?.find((name) => !this.#gauges.some(({ table }) => table === name));
     if (unmoved !== undefined && this.#stream.requestNames.length > 1) {
       throw new UsageError(`--count ${unmoved}: the test cannot tell which request fills it`, {
         hint: 'No request has changed it soon, and by the same step each time. If a slow job fills it, test its request alone.',

@@ -9,12 +9,9 @@ import { isServerFault } from '../../../model/data.ts';
 import { findingOf } from '../../../search/search.ts';
 import { callOn } from '../calls/calls.ts';
 import type { DataService } from '../data-service.ts';
-import {
-  standsInForFailover,
-  withRealFailover,
-} from '../interrupted-writes/plan-interrupted-writes.ts';
 import { FIRST_CALLERS } from '../learn/learn-request.ts';
 import { type DataCase, faultControlOf, inTurnOf, probeOf } from '../plan/plan-data.ts';
+import { standsInForFailover, withRealFailover } from '../plan/plan-interrupted-writes.ts';
 import { REPLIES } from '../serial/difference.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';

@@ -13,7 +13,7 @@ import {
   type Suspicion,
 } from '../../../search/search.ts';
 import type { DataService } from '../data-service.ts';
-import { REFUSED_ANYWAY } from '../lost-writes/lost-write-trial.ts';
+import { REFUSED_ANYWAY } from '../failover-answers/witness.ts';
 import { pairNameOf } from '../plan/pairs.ts';
 import { alone, type DataCase, isPairSearch } from '../plan/plan-data.ts';
 import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';

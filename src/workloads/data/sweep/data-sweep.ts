@@ -27,8 +27,6 @@ import type { Millis } from '../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
 import { withProfile } from '../data-service.ts';
-import { canLoseLeader } from '../leaders/plan-leader-loss.ts';
-import { serversThatMayLag } from '../lost-writes/plan-lost-writes.ts';
 import type { FaultPlan } from '../plan/fault-plan.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
 import { type DataCase, isPairSearch, PAIR_SEARCH } from '../plan/plan-data.ts';
@@ -39,6 +37,8 @@ import {
   sharedAmong,
   type Takeover,
 } from '../plan/plan-faults.ts';
+import { canLoseLeader } from '../plan/plan-leader-loss.ts';
+import { serversThatMayLag } from '../plan/plan-lost-writes.ts';
 import { isLeaseTooLong, planTakeover, type TimingOutcome } from '../plan/takeover.ts';
 import { likelyRacesOf } from '../races/forecast.ts';
 import type { PairSearch } from '../recording/pair-search.ts';

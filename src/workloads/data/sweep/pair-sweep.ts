@@ -21,7 +21,6 @@ import { appRequestsOf } from '../../../model/service.ts';
 import { type DataFaultFacts, trialsLeftIn } from '../../../model/test-facts.ts';
 import type { ShardPart } from '../../../search/planned-trial.ts';
 import { serverAt } from '../../../testbed/app-servers.ts';
-import { planLostWrites } from '../lost-writes/plan-lost-writes.ts';
 import type { FaultPlan } from '../plan/fault-plan.ts';
 import { aimedAtPair, pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
@@ -35,6 +34,7 @@ import {
   type Takeover,
 } from '../plan/plan-faults.ts';
 import { timingOfJob } from '../plan/plan-jobs.ts';
+import { planLostWrites } from '../plan/plan-lost-writes.ts';
 import { takeoverInWorker } from '../plan/takeover.ts';
 import { PairRaces, type PairRacesOptions } from '../races/pair-races.ts';
 import { DataTally } from './data-tally.ts';

@@ -2,7 +2,8 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { place } from '../service.fixture.ts';
 import { type Actions, playScript } from './interpreter.ts';
-import { type Hold, type Script, scriptOfOrder } from './script.ts';
+import { scriptOfOrder } from './script.ts';
+import type { Hold, Script } from './steps.ts';
 
 const hold: Hold = { at: place('statement'), holds: 'request', scope: 'connection' };
 const HOLD = { do: 'start', on: 'c1', side: 1, hold } as const;

@@ -10,9 +10,9 @@ import type { Millis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { PlannedCall } from '../serial/observation.ts';
-import type { Hold, InstanceName, Script, ScriptStep } from './script.ts';
+import type { FailoverStep, Hold, InstanceName, RoundStep, Script, ScriptStep } from './steps.ts';
 
-/** `ScriptStep` says what each of these does. */
+/** `RoundStep` says what each of these does. */
 export interface Actions {
   /** Begins a call, which becomes the latest one. */
   start(call: PlannedCall): Promise<void>;
@@ -43,9 +43,15 @@ export interface Actions {
   check(after: 'trial' | 'control'): Promise<void>;
 }
 
+export interface FailoverActions {
+  has(step: ScriptStep): step is FailoverStep;
+  /** @returns false if the query to hold back did not come */
+  play(step: FailoverStep): Promise<boolean>;
+}
+
 /** The steps that do not depend on which instance is held. */
 const act = (
-  step: Exclude<ScriptStep, { do: 'start' | 'inject' | 'await-reply' }>,
+  step: Exclude<RoundStep, { do: 'start' | 'inject' | 'await-reply' }>,
   actions: Actions,
 ): Promise<unknown> => {
   switch (step.do) {
@@ -94,8 +100,10 @@ const callOf = ({ on, side }: Extract<ScriptStep, { do: 'start' }>, held: string
 export const plannedCallsOf = (script: Script): PlannedCall[] => {
   const starts = script.filter((step) => step.do === 'start');
   const held = starts.find(({ hold }) => hold)?.on ?? VICTIM;
-  return script.flatMap((step) => {
+  return script.flatMap((step): PlannedCall | readonly PlannedCall[] => {
     if (step.do === 'start-together') return step.calls;
+    if (step.do === 'follow-up') return { side: 1, instance: RIVAL };
+    if (step.do === 'hold-work') return { side: 1, instance: VICTIM };
     return step.do === 'start' ? callOf(step, held) : [];
   });
 };
@@ -111,7 +119,11 @@ const awaitReplyOrEndRound = async (actions: Actions): Promise<boolean> => {
 };
 
 /** @returns false if the query to hold back or a reply did not come, which ends the script there */
-export const playScript = async (script: Script, actions: Actions): Promise<boolean> => {
+export const playScript = async (
+  script: Script,
+  actions: Actions,
+  failover?: FailoverActions,
+): Promise<boolean> => {
   let held: string = VICTIM;
   // Faults hit the held instance, but a call can only go to web, even if a worker is held.
   let heldWeb: string = VICTIM;
@@ -122,7 +134,7 @@ export const playScript = async (script: Script, actions: Actions): Promise<bool
     heldWeb = WEB_INSTANCES.includes(sender) ? sender : call.instance;
     return true;
   };
-  const play = async (step: ScriptStep): Promise<boolean> => {
+  const play = async (step: RoundStep): Promise<boolean> => {
     if (step.do === 'await-reply') return awaitReplyOrEndRound(actions);
     if (step.do === 'inject') await actions.inject(step.name, aimedAt(held, step.fault));
     else if (step.do !== 'start') await act(step, actions);
@@ -131,7 +143,8 @@ export const playScript = async (script: Script, actions: Actions): Promise<bool
     return true;
   };
   for (const step of script) {
-    if (!(await play(step))) return false;
+    if (!(await (failover?.has(step) ? failover.play(step) : play(step as RoundStep))))
+      return false;
   }
   return true;
 };

@@ -34,8 +34,8 @@ import { Preparations, type RoundStart } from './preparations.ts';
 import { RecordedRounds } from './recorded-rounds.ts';
 import { ReplayChecks } from './replay-checks.ts';
 import { Round, type RoundContext, type RoundTrial } from './round.ts';
-import type { Script } from './script.ts';
 import { ServerRepair } from './server-repair.ts';
+import type { Script } from './steps.ts';
 import { varyTokens } from './vary-tokens.ts';
 import { WarmInstances } from './warm-instances.ts';
 

@@ -1,7 +1,7 @@
 /**
  * Carries out the steps of one round on real servers and instances, and writes what it has seen
  * into the history. The first call is usually held back, and every later call belongs to the rival.
- * `ScriptStep` in script.ts says what each step does.
+ * `RoundStep` in steps.ts says what each step does.
  */
 
 import { aimAtQueries, type SprungTrap } from '../../../faults/at-query.ts';
@@ -24,7 +24,6 @@ import {
 import { pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
-import type { LostWrites } from '../../../model/lost-writes.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
@@ -46,7 +45,7 @@ import { hasWritten, observedCallsOf, whyVacuous } from './made-calls.ts';
 import { hasPrefetched } from './prefetch.ts';
 import { Rival } from './rival.ts';
 import { RivalHold } from './rival-hold.ts';
-import type { Hold } from './script.ts';
+import type { Hold } from './steps.ts';
 import { warnOfWholeUpsert } from './whole-upsert.ts';
 
 const REPAIR_INTERVAL: Millis = 2_000;
@@ -101,10 +100,8 @@ export class Round implements Actions {
   trace: RaceTrace | undefined;
   /** Where a further trial should hold the rival back too. */
   rivalPlaces: CallQuery[] = [];
-  /** A trial `lost-write` sets this before the step `check`. */
-  lostWrites: LostWrites | undefined;
-  /** So does a trial that aims a failover at one write. */
-  aimedFailover: Pick<RaceLine, 'interruption' | 'leaderChange'> | undefined;
+  /** What a failover has done to the request. It must be set before the round ends. */
+  failoverFacts: Pick<RaceLine, 'lostWrites' | 'interruption' | 'leaderChange'> | undefined;
   /** When its calls had ended. */
   endedAt: Nanos | undefined;
   /** The invariant that did not hold at the end, if any. */
@@ -158,8 +155,12 @@ export class Round implements Actions {
     return this.#context.bed.run.traffic.exchange(this.#held?.query.id);
   }
 
-  get #latest(): AppCall {
+  get latest(): AppCall {
     return this.made.at(-1) as AppCall;
+  }
+
+  get hasFollowUp(): boolean {
+    return this.made.length > 1;
   }
 
   async start(call: PlannedCall): Promise<void> {
@@ -183,12 +184,12 @@ export class Round implements Actions {
 
   /** Lets the client of the first call send again, when nothing is held back any more. */
   async followUp(instance: string, followUp: FollowUp): Promise<void> {
-    const call = { instance, side: this.#latest.side };
+    const call = { instance, side: this.latest.side };
     this.made.push(await this.#context.calls.begin(this.#step, call, { followUp }));
   }
 
   #repeatLatest(): Promise<void> {
-    return this.start({ instance: this.#latest.instance, side: this.#latest.side });
+    return this.start({ instance: this.latest.instance, side: this.latest.side });
   }
 
   async startTogether(calls: readonly PlannedCall[], turns?: readonly number[]): Promise<void> {
@@ -215,7 +216,7 @@ export class Round implements Actions {
       void armed.trap.sprung.then((query) => query && sprung.push({ ...armed, query, hold }));
     }
     await this.start(call);
-    await this.#context.calls.untilOver(this.#latest, () => sprung.length > 0);
+    await this.#context.calls.untilOver(this.latest, () => sprung.length > 0);
     const [held] = sprung;
     await Promise.all(traps.map(({ trap }) => (trap === held?.trap ? undefined : trap.lift())));
     if (!held) {
@@ -235,7 +236,7 @@ export class Round implements Actions {
 
   /** The signatures of the writes of the first call that have taken effect. */
   #writesSoFar(): string[] {
-    const sent = this.#latest.queries();
+    const sent = this.latest.queries();
     const writes = lastingWrites(sent, this.#unanswered);
     const done = new Set([...writes, ...writes.map((write) => effectOf(write, sent))]);
     // A write whose reply the test has dropped looks `pending`, but the server has carried it out.
@@ -249,29 +250,29 @@ export class Round implements Actions {
   async #noticeBackground(): Promise<void> {
     const { bed, profile } = this.#context;
     if (!this.#held?.hold.at.isShared || profile.isAsync) return;
-    this.hasCaughtBackground = await bed.until(this.#latest.isOver, 2 * (profile.duration ?? 0));
+    this.hasCaughtBackground = await bed.until(this.latest.isOver, 2 * (profile.duration ?? 0));
   }
 
   async awaitLatest(): Promise<void> {
-    await this.#rival?.await(this.#latest, this.made.length === 2);
+    await this.#rival?.await(this.latest, this.made.length === 2);
     const { bed, rivalProfile } = this.#context;
     const held = this.#held;
     const isJobHeld = held?.hold.at.worker && !held.hold.at.isQueue;
     if (isJobHeld && this.#trial.fault === 'race' && this.#rival?.facts.keptOut) {
-      this.hasPrefetched = hasPrefetched(bed, held.instance, this.#latest, rivalProfile);
+      this.hasPrefetched = hasPrefetched(bed, held.instance, this.latest, rivalProfile);
     }
   }
 
   awaitReply(): Promise<boolean> {
     const { bed, profile, rivalProfile } = this.#context;
     const usual = Math.max(profile.duration ?? 0, rivalProfile.duration ?? 0);
-    return bed.news.until(() => this.#latest.returned() !== undefined, LATE_REPLY + 2 * usual);
+    return bed.news.until(() => this.latest.returned() !== undefined, LATE_REPLY + 2 * usual);
   }
 
   async retryLatest(patience: Millis): Promise<void> {
-    await this.#rival?.keepTrying(this.#latest, patience, async () => {
+    await this.#rival?.keepTrying(this.latest, patience, async () => {
       await this.#repeatLatest();
-      return this.#latest;
+      return this.latest;
     });
   }
 
@@ -280,11 +281,11 @@ export class Round implements Actions {
     const { keptOut, enteredAfter } = this.#rival?.facts ?? {};
     // A call that has written may have enqueued its job. It then only seems to be kept out, because
     // the other instance has taken that job.
-    const hasHandedOver = profile.isAsync && lastingWrites(this.#latest.queries()).length > 0;
+    const hasHandedOver = profile.isAsync && lastingWrites(this.latest.queries()).length > 0;
     if (keptOut === undefined || enteredAfter !== undefined || hasHandedOver) return;
     const isMended = async (): Promise<boolean> => {
       if (!failureAmong(await bed.invariants.ask())) return true;
-      if (this.#latest.isOver()) await this.#repeatLatest();
+      if (this.latest.isOver()) await this.#repeatLatest();
       return false;
     };
     await bed.until(isMended, limit, REPAIR_INTERVAL);
@@ -296,7 +297,7 @@ export class Round implements Actions {
     const { hold, query } = this.#held as HeldQuery;
     const { worker } = hold.at;
     if (!worker || !before) throw new Error(`${this.#step} holds no worker back`);
-    const call = this.#latest;
+    const call = this.latest;
     const heldAt = bed.run.traffic.exchange(query.id)?.at ?? this.#began;
     const job = { call, profile, worker, before, heldAt, unanswered: this.#unanswered };
     this.#job = await watchJob(bed, job, limit);
@@ -363,8 +364,16 @@ export class Round implements Actions {
     await this.#inject(suffix, { kind, aim: async () => ({ ...aimed, ...(words && { words }) }) });
   }
 
+  injectFault(name: string, fault: AimableFault): Promise<void> {
+    return this.#inject(`-${name}`, fault);
+  }
+
+  healFault(name: string): Promise<void> {
+    return this.#heal(`-${name}`);
+  }
+
   async inject(name: string, fault: FaultSpec): Promise<void> {
-    await this.#inject(`-${name}`, checkFault(fault));
+    await this.injectFault(name, checkFault(fault));
     if (fault.kind === 'kill-contender') {
       this.#isKilled = true;
       if (!this.#held?.hold.at.worker) this.made[0]?.abandon();
@@ -374,7 +383,7 @@ export class Round implements Actions {
   }
 
   async heal(name: string): Promise<void> {
-    await this.#heal(`-${name}`);
+    await this.healFault(name);
     if (interruptsCall(this.#trial.fault))
       await this.#context.bed.stores.endAbandonedTransactions();
   }
@@ -405,7 +414,7 @@ export class Round implements Actions {
     const heldQuery = bed.run.traffic.exchange(this.#held?.query.id);
     this.#wasClosedInHold = heldQuery !== undefined && bed.isConnectionClosed(heldQuery);
     const [first, second] = this.made;
-    this.#hasRivalEnded = second?.instance === first?.instance && this.#latest.isOver();
+    this.#hasRivalEnded = second?.instance === first?.instance && this.latest.isOver();
     const mayBeBackground = this.#held?.hold.at.isShared && !profile.isAsync;
     if (mayBeBackground && this.#trial.fault === 'race') {
       this.hasCaughtBackground ||= this.made[0]?.isOver() === true;
@@ -418,14 +427,14 @@ export class Round implements Actions {
     const { bed, profile, rivalProfile } = this.#context;
     const held = this.#held;
     // A trap cannot tell two calls in one instance apart.
-    if (!held || !this.#rival || this.#rivalHold || held.instance === this.#latest.instance)
+    if (!held || !this.#rival || this.#rivalHold || held.instance === this.latest.instance)
       return [];
     return rivalPlacesIn({
       race: { ...this.#rival.facts, ...this.#trial },
       at: held.hold.at,
       profile,
       rivalProfile,
-      ofRival: this.#latest.queries().filter(({ by }) => by !== held.instance),
+      ofRival: this.latest.queries().filter(({ by }) => by !== held.instance),
       roles: bed.roles,
     });
   }
@@ -435,7 +444,7 @@ export class Round implements Actions {
     const { instance, query, hold } = this.#held as HeldQuery;
     const isEarly = hold.at.mayReadToken === true || hold.at.role === 'lock';
     const mayReconnect = isEarly && this.#trial.fault !== 'race';
-    const first = { call: this.#latest, profile, instance, query, mayReconnect };
+    const first = { call: this.latest, profile, instance, query, mayReconnect };
     this.#rivalHold = new RivalHold(bed, at, first);
   }
 
@@ -498,8 +507,7 @@ export class Round implements Actions {
       releasedAt: this.#releasedAt ?? this.#began,
       ...this.#rival?.facts,
       ...(this.#rivalHold?.record && { rivalHeld: this.#rivalHold.record }),
-      ...(this.lostWrites && { lostWrites: this.lostWrites }),
-      ...this.aimedFailover,
+      ...this.failoverFacts,
       ...(this.#hasRivalEnded && { hasRivalEnded: true }),
       isComplete: !this.#isKilled && doesWorkOf(profile.first, first.signatures()),
       cause: 'unknown',
@@ -571,7 +579,7 @@ export class Round implements Actions {
   /** Why correct data would prove nothing after this round. */
   get whyVacuous(): string | undefined {
     // These trials check their own witness.
-    if (this.aimedFailover) return undefined;
+    if (this.failoverFacts) return undefined;
     if (this.#rival?.hasMissedItsChance && !interruptsCall(this.#trial.fault)) return MISSED_CHANCE;
     const needsRival = this.race !== undefined && this.#context.rivalProfile.first.length > 0;
     // In a deploy, the released commit may take effect after its instance has ended, so that it has

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import { place } from '../service.fixture.ts';
 import { plannedCallsOf } from './interpreter.ts';
-import { type ScriptContext, type ScriptStep, type StoredTrial, scriptOf } from './script.ts';
+import { type ScriptContext, scriptOf } from './script.ts';
+import type { ScriptStep, StoredTrial } from './steps.ts';
 
 const at = place('statement');
 const KILL: FaultSpec = { kind: 'kill-contender', contender: 'c1' };

@@ -1,5 +1,5 @@
 /**
- * Defines the steps of a script, and turns the stored description of a trial into its script. A
+ * Turns the stored description of a trial into its script. A
  * race at an UPDATE is this script:
  *
  *     start a call on c1, and hold back its UPDATE
@@ -11,94 +11,26 @@
  */
 
 import { serverFailureOn } from '../../../faults/server-failures/lock-losses.ts';
-import { SIDES, type Side } from '../../../model/app-request.ts';
+import { SIDES } from '../../../model/app-request.ts';
 import {
   type CallProfile,
   type CallQuery,
-  type DataFault,
   type DataTrial,
   isServerFault,
 } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
-import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
-import { LOST_WRITE, replicationCutOf } from '../../../model/lost-writes.ts';
+import { replicationCutOf } from '../../../model/lost-writes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import type { TrapSpec } from '../../../model/trap.ts';
-import { RIVAL, type Trial, VICTIM } from '../../../model/trial.ts';
+import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import { callOn } from '../calls/calls.ts';
 import { HOMES } from '../clients/clients.ts';
+import { failoverScriptOf } from '../failover-steps/failover-scripts.ts';
 import type { PlannedCall, SerialOrder } from '../serial/observation.ts';
-
-/**
- * Where a call is held back. `holds` says whether that is before the query, its commit or its
- * reply.
- */
-export interface Hold extends Pick<TrapSpec, 'holds' | 'scope'> {
-  readonly at: CallQuery;
-}
-
-/**
- * An instance by its name, or by its part in the trial. If work goes on after the reply, as with a
- * queue, either instance may send the query that is held. So `held` is the instance that has sent
- * it, and `other` is the other instance. If a worker has sent it, `held` is the web instance that
- * got the call.
- */
-export type InstanceName = 'held' | 'other' | (string & {});
-
-export type ScriptStep =
-  /**
-   * Begins a call from one of the two clients. With `hold`, it waits until the query has come, or
-   * else ends the script.
-   */
-  | { readonly do: 'start'; readonly on: InstanceName; readonly side: Side; readonly hold?: Hold }
-  /** Begins these calls at the same moment. `turns` is as in a `SerialOrder`. */
-  | {
-      readonly do: 'start-together';
-      readonly calls: readonly PlannedCall[];
-      readonly turns?: readonly number[];
-    }
-  /** Waits until the latest call is done, or is seen to be kept out. */
-  | { readonly do: 'await' }
-  /** Waits for the latest call's reply. If that call waits for the held job, the script ends. */
-  | { readonly do: 'await-reply' }
-  /** Repeats the latest call for as long as it is kept out, but no longer than `for`. */
-  | { readonly do: 'retry'; readonly for: Millis }
-  /** Repeats the latest call for as long as an invariant is false, but no longer than `for`. */
-  | { readonly do: 'repair'; readonly for: Millis }
-  /** Repeats the latest call a few times, if no call has written anything yet. */
-  | { readonly do: 'insist' }
-  | { readonly do: 'wait'; readonly for: Millis }
-  /**
-   * Waits until the job of the first call is done, if the servers still have it. With `isNeeded`,
-   * the data cannot be judged before that.
-   */
-  | { readonly do: 'await-job'; readonly for: Millis; readonly isNeeded: boolean }
-  /** A fault that names an instance hits the held one. */
-  | { readonly do: 'inject'; readonly name: string; readonly fault: FaultSpec }
-  | { readonly do: 'heal'; readonly name: string }
-  /** Closes the held instance's other connections to the server that kept the latest call out. */
-  | { readonly do: 'disconnect' }
-  /** Closes the connection of the held query, so that it or its reply never arrives. */
-  | { readonly do: 'drop' }
-  /** Lets the held query go on. */
-  | { readonly do: 'release' }
-  /** Holds back this query of the calls that begin later. A wait for such a call ends there. */
-  | { readonly do: 'hold-rival'; readonly at: CallQuery }
-  /** Waits until the first call is done or kept out, and then lets that query go on. */
-  | { readonly do: 'release-rival' }
-  /** Waits until all calls are over. */
-  | { readonly do: 'finish' }
-  /** Deletes the keys of this family from Redis. */
-  | { readonly do: 'evict'; readonly family: string }
-  /** Notes the replies so far, and the rows that have changed. */
-  | { readonly do: 'observe' }
-  | { readonly do: 'check'; readonly after: 'trial' | 'control' };
-
-export type Script = readonly ScriptStep[];
+import type { Hold, Script, ScriptStep, StoredTrial } from './steps.ts';
 
 /** What a script depends on, apart from the trial. */
-export interface ScriptContext extends Pick<CallProfile, 'lease'> {
+export interface ScriptContext extends Partial<CallProfile> {
   readonly topology: TopologyKind;
 }
 
@@ -295,9 +227,6 @@ const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
       .map((call, index) => ({ ...call, side: sides[index] ?? call.side }));
     return [...callsInTurn(calls), CHECK_CONTROL];
   }
-  // This is what these trials are compared with. Their own steps depend on what they see on the way.
-  if (fault === LOST_WRITE || fault === INTERRUPTED_WRITE || trial.ofLeader)
-    return callsInTurn(REQUEST_AND_FOLLOW_UP);
   if (!at) return fault === 'race' ? plainRace(trial) : faultBetweenCalls(trial);
   if (fault === 'kill') return kill(trial, at);
   if (fault === 'lost-reply') return lostReply(trial, at);
@@ -307,10 +236,10 @@ const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
     : stalledJob(trial, at, jobDeadline);
 };
 
-/** A trial as a run stores it: `data` describes it, and `fault` is what it injects, if anything. */
-export type StoredTrial = Trial & { readonly data: DataTrial & { readonly fault: DataFault } };
-
-export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): Script => {
+export const scriptOf = (trial: StoredTrial, context: ScriptContext): Script => {
+  const ofFailover = failoverScriptOf(trial, context);
+  if (ofFailover) return ofFailover;
+  const { data, fault } = trial;
   const spec = typeof fault === 'object' ? fault : undefined;
   const steps = mainSteps({ ...data, spec }, context);
   const preparation = serverFailureOn(data.fault, context.topology, spec)?.preparation;

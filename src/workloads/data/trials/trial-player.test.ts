@@ -1,7 +1,7 @@
 import { afterAll, expect, it, vi } from 'vitest';
 import { profileOf } from '../service.fixture.ts';
 import type { RoundTrial } from './round.ts';
-import type { Script, StoredTrial } from './script.ts';
+import type { Script, StoredTrial } from './steps.ts';
 import { TrialPlayer } from './trial-player.ts';
 
 // The test files share their modules, so this one needs its own copies, and must leave none behind.

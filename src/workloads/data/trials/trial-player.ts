@@ -19,25 +19,24 @@ import {
   type RaceLine,
   replacesPrimary,
   SERIAL_CHECK,
+  sendsWait,
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
-import { INTERRUPTED_WRITE } from '../../../model/interrupted-writes.ts';
-import { LOST_WRITE } from '../../../model/lost-writes.ts';
 import { pairOf } from '../../../model/occurrence.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
+import { countedTablesOf } from '../account/counted-tables.ts';
 import type { Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { OverdueWork } from '../calls/late-work.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import { QueryFailer } from '../code-lines/query-failer.ts';
-import { InterruptedWriteTrial } from '../interrupted-writes/interrupted-write-trial.ts';
-import { LeaderTrial } from '../leaders/leader-trial.ts';
+import type { EndedRound, Examination } from '../failover-answers/examination.ts';
+import { examinerOf, needsOwnSamples } from '../failover-answers/examiners.ts';
 import type { Learned } from '../learn/learn-calls.ts';
-import { LostWriteTrial } from '../lost-writes/lost-write-trial.ts';
-import { failsOver, sendsWait } from '../plan/plan-data.ts';
+import { failsOver } from '../plan/plan-data.ts';
 import { StateError } from '../serial/compared-data.ts';
 import { backgroundKeysOf } from '../serial/key-rows.ts';
 import { answerOnForgottenJobs, awaitMissingWork, type VainWait } from '../serial/missing-work.ts';
@@ -57,15 +56,10 @@ import { hasOnlyUsualWrites, hasSentVariant } from './made-calls.ts';
 import { BrokenReplayError } from './recorded-rounds.ts';
 import { type Round, type RoundTrial, UnprovedError } from './round.ts';
 import { RoundStarter, type SharedByRuns } from './round-starter.ts';
-import {
-  type Script,
-  type StoredTrial,
-  scriptOf,
-  scriptOfHoldAlone,
-  scriptOfOrder,
-} from './script.ts';
+import { scriptOf, scriptOfHoldAlone, scriptOfOrder } from './script.ts';
+import type { Script, StoredTrial } from './steps.ts';
 import { checkStillAccepted } from './still-accepted.ts';
-import type { FailoverMarks, TrialOutcome } from './trial-outcome.ts';
+import type { TrialOutcome } from './trial-outcome.ts';
 import {
   failuresIn,
   recordWarning,
@@ -95,15 +89,6 @@ interface ActiveTrial {
   readonly check: SerialCheck | undefined;
 }
 
-/** A round whose script has been played to its end. */
-interface EndedRound {
-  readonly round: Round;
-  readonly serial: SerialAnswer | undefined;
-  /** Only a trial `lost-write` says by itself why correct data would prove nothing. */
-  readonly whyUntested?: string | undefined;
-  readonly marks?: FailoverMarks;
-}
-
 /** The outcome if the query to hold back did not come. */
 const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
   // Not every call sends a query that it shares with the background, or a command of a queue. A
@@ -125,7 +110,7 @@ const subjectOf = (data: ActiveTrial['data']) => ({
 const whyUntestedIn = ({ round, whyUntested }: EndedRound): string | undefined => {
   if (round.hasCaughtBackground) return 'the test held back a request of background work';
   if (round.hasPrefetched) return PREFETCHED;
-  return whyUntested ?? (round.lostWrites ? undefined : round.whyVacuous);
+  return whyUntested ?? round.whyVacuous;
 };
 
 const isPlainPass = (outcome: TrialOutcome): boolean =>
@@ -211,16 +196,10 @@ export class TrialPlayer {
       : this.observe(`${step}-serial`, order);
   }
 
-  /**
-   * The trials `lost-write` have a check of their own. They make up idempotency keys, which would
-   * look to the other trials like values that vary.
-   */
-  async #serialCheck({
-    fault,
-    pair = ONLY_PAIR,
-  }: ActiveTrial['data']): Promise<SerialCheck | undefined> {
+  async #serialCheck(trial: ActiveTrial['data']): Promise<SerialCheck | undefined> {
     const bed = this.#bed;
-    const purpose = fault === LOST_WRITE ? fault : 'overlap';
+    const { pair = ONLY_PAIR } = trial;
+    const purpose = needsOwnSamples(trial) ? 'lost-write' : 'overlap';
     if (this.#checks.has(purpose) || !bed.options.verifySerial) return this.#checks.get(purpose);
     const data = await (this.#starter.recorded?.recordingFor(pair) ?? this.#starter.fingerprint());
     const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
@@ -228,9 +207,10 @@ export class TrialPlayer {
       data: bed.comparedData.dataKeys,
       ofBackground: backgroundKeysOf(this.#profile, sent),
     };
+    const counted = await countedTablesOf(bed);
     const check = this.#serialChecks?.checkFor(
       { purpose, data },
-      () => new SerialCheck(bed.options, keys, bed.wallClock),
+      () => new SerialCheck(bed.options, keys, bed.wallClock, counted),
     );
     this.#checks.set(purpose, check);
     return check;
@@ -339,8 +319,7 @@ export class TrialPlayer {
    * caused a difference, a second round decides.
    */
   async #playWithoutStrays(playing: ActiveTrial): Promise<EndedRound | undefined> {
-    const isLostWrite = playing.data.fault === LOST_WRITE;
-    let ended = await (isLostWrite ? this.#playLostWrite(playing) : this.#playRound(playing));
+    let ended = await this.#playRound(playing);
     if (playing.data.isProbe) return ended;
     if (ended && (await this.#wasNoTimeout(playing, ended.round))) {
       const data = { ...playing.data, outlastsNoTimeout: true } as const;
@@ -388,34 +367,15 @@ export class TrialPlayer {
       : failure.at < (round.race?.releasedAt ?? 0);
   }
 
-  #playLostWrite({ step, data, script, check }: ActiveTrial): Promise<EndedRound> {
-    const context = {
-      bed: this.#bed,
-      starter: this.#starter,
-      nemesis: this.#nemesis,
+  #examinationOf({ step, trial, data, script, check }: ActiveTrial): Examination {
+    return {
+      ...{ bed: this.#bed, starter: this.#starter, step, trial, script, check },
       profile: this.#profile,
-      check,
+      request: profilesOfTrial(this.#profile, data).held,
       repeatCheck: this.#repeatCheck,
       overdueWork: this.#overdueWork,
-      playOrder: (order: SerialOrder) => this.#playOrder(step, order),
+      playOrder: (order) => this.#playOrder(step, order),
     };
-    return new LostWriteTrial(context, step, data, script).play();
-  }
-
-  #playAimedFailover({ step, trial, check }: ActiveTrial, round: Round) {
-    const starter = this.#starter;
-    // After a fault, the application may rightly go on to repair its data.
-    starter.lateWrites.stopWatching();
-    const context = {
-      bed: this.#bed,
-      starter,
-      nemesis: this.#nemesis,
-      profile: this.#profile,
-      check,
-      step,
-      trial,
-    };
-    return new (trial.data.ofLeader ? LeaderTrial : InterruptedWriteTrial)(context).play(round);
   }
 
   #recordSerialAnswer({ step, data }: ActiveTrial, ended: EndedRound): void {
@@ -433,28 +393,27 @@ export class TrialPlayer {
     playing: ActiveTrial,
     tries = TRIES_OF_VARIANT,
   ): Promise<EndedRound | undefined> {
-    const { step, trial, data, script } = playing;
-    const round = await this.#starter.start(step, script, data);
-    this.#currentRound = round;
-    const isAimedFailover = data.fault === INTERRUPTED_WRITE || data.ofLeader;
-    const ended = await (isAimedFailover
-      ? this.#playAimedFailover(playing, round)
-      : this.#playScript(playing, round));
-    const canPlayAgain =
-      tries > 1 && !this.#starter.isCold && !(isAimedFailover && failsOver(trial));
-    const mayCome = !ended && canPlayAgain && hasSentVariant(round.made, data.at);
-    return mayCome ? this.#playRound(playing, tries - 1) : ended;
+    const { trial, data } = playing;
+    const examine = examinerOf(data);
+    const played = await (examine?.(this.#examinationOf(playing)) ?? this.#playScript(playing));
+    this.#currentRound = played.round;
+    if ('serial' in played) return played;
+    const canPlayAgain = tries > 1 && !this.#starter.isCold && !(examine && failsOver(trial));
+    const mayCome = canPlayAgain && hasSentVariant(played.round.made, data.at);
+    return mayCome ? this.#playRound(playing, tries - 1) : undefined;
   }
 
-  async #playScript(playing: ActiveTrial, round: Round): Promise<EndedRound | undefined> {
-    const { data, script } = playing;
+  async #playScript(playing: ActiveTrial): Promise<EndedRound | { readonly round: Round }> {
+    const { step, data, script } = playing;
+    const round = await this.#starter.start(step, script, data);
+    this.#currentRound = round;
     const { lateWrites } = this.#starter;
     const beganAt = this.#bed.wallClock();
     const checks = script.filter((one) => one.do === 'check');
     const actions = script.filter((one) => one.do !== 'check');
     if (!(await playScript(actions, round))) {
       lateWrites.stopWatching();
-      return undefined;
+      return { round };
     }
     const vainWait = await this.#awaitMissingWork(playing, round);
     await playScript(checks, round);
@@ -554,7 +513,7 @@ export class TrialPlayer {
     const pair = data.pair ?? ONLY_PAIR;
     const name = pairOf(round.race?.names);
     // A follow-up is not the second request of a race.
-    const changedTwice = data.fault === LOST_WRITE ? undefined : check?.namesChangedTwiceBy(pair);
+    const changedTwice = needsOwnSamples(data) ? undefined : check?.namesChangedTwiceBy(pair);
     return (
       check && {
         ...check.factsFor(pair),
