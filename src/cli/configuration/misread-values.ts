@@ -8,7 +8,6 @@ import {
   isAlias,
   isMap,
   isNode,
-  isPair,
   isScalar,
   isSeq,
   type LineCounter,
@@ -18,7 +17,7 @@ import {
 } from 'yaml';
 import { UsageError } from '../../model/errors.ts';
 import { COMMAND, formOf } from './configuration-keys.ts';
-import { isPlaceholder, sourceOf } from './written-values.ts';
+import { isPlaceholder, pairsIn, sourceOf } from './written-values.ts';
 
 const takesCode = (key: string): boolean =>
   key === COMMAND || formOf(key) === 'code' || formOf(key) === 'named code';
@@ -96,7 +95,7 @@ export const checkNotMisread = (
   { file, source, lines }: ConfigurationFile,
 ): void =>
   visit(document, (_, node, path) => {
-    const pair = path.find(isPair);
+    const [pair] = pairsIn(path);
     const option = String(pair?.key);
     if (!isNode(node) || node === pair?.key || !takesCode(option)) return;
     // A lone placeholder such as `{port}` is misread as a map too, but `restoreTexts` repairs that

@@ -10,10 +10,11 @@ import {
   isPair,
   isScalar,
   type Node,
+  type Pair,
   Scalar,
   visit,
 } from 'yaml';
-import { formOf, keysOf } from './configuration-keys.ts';
+import { formOf, keysOf, LOCK_TEST } from './configuration-keys.ts';
 
 export const REQUEST_KEYS = keysOf('request');
 const HEADER_KEYS = keysOf('header');
@@ -23,6 +24,12 @@ export const isPlaceholder = (text: string): boolean => /^\{[\w.-]+\}$/.test(tex
 /** The value as it is written in the file. */
 export const sourceOf = ({ range }: Node, source: string): string =>
   range ? source.slice(range[0], range[1]) : '';
+
+/** The pairs that lead to a value, from that of its option on. */
+export const pairsIn = (path: readonly unknown[]): Pair[] => {
+  const pairs = path.filter(isPair);
+  return String(pairs[0]?.key) === LOCK_TEST ? pairs.slice(1) : pairs;
+};
 
 interface InlineValue {
   /** The top-level key, such as `env`. */
@@ -52,7 +59,7 @@ const isMeantAsText = ({ option, isNested, isInlineMap, text }: InlineValue): bo
  */
 export const restoreTexts = (document: Document, source: string): void =>
   visit(document, (position, node, path) => {
-    const [option, nestedKey] = path.filter(isPair).map(({ key }) => String(key));
+    const [option, nestedKey] = pairsIn(path).map(({ key }) => String(key));
     // `sources` is no command-line option, and its inline maps are real ones.
     if (option === undefined || option === 'sources' || position === 'key') return;
     if (option === 'env' && isScalar(node) && node.type === Scalar.PLAIN && node.value === '') {

@@ -158,6 +158,11 @@ export const checkProgram = (source: Source): void => {
     );
   }
   if (program.includes('/') ? existsSync(program) : lookForProgram(program) !== undefined) return;
+  if (program === 'cd') {
+    throw new UsageError('cd: the command is started without a shell', {
+      hint: "Name one, as in: sh -c 'cd worker && exec node lock.mjs'.",
+    });
+  }
   throw new UsageError(`${program}: there is no such program`, {
     hint: /\s/.test(program)
       ? 'After --, write the command as you would in a shell, without quotes around the whole of it: -- python app.py.'

@@ -5,7 +5,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 import { readJson } from '../../model/user-file.ts';
@@ -13,6 +13,7 @@ import { filesInFolder, type ProjectFiles } from '../../testbed/project-files.ts
 import { CONFIGURATION_FILES } from '../configuration/read-configuration.ts';
 import { withClient } from './clients/choose-client.ts';
 import { projectPaths } from './clients/client-files.ts';
+import { languageOf } from './locks/own/find-own-lock.ts';
 import { proposeLockTest } from './locks/propose-lock-test.ts';
 import { lockTestAlone, lockTestBeside, type Written } from './locks/with-lock-test.ts';
 import { configurationText, FILE, proposalInWords } from './proposal.ts';
@@ -34,6 +35,9 @@ const checkNotConfigured = (): void => {
   }
 };
 
+const HOW_TO_NAME_LOCK =
+  '\nIf your project has a function that takes a distributed lock, `init --function FILE:NAME` tests that too.\n';
+
 const propose = (
   project: ProjectFiles,
   paths: readonly string[],
@@ -42,7 +46,11 @@ const propose = (
   const service = withClient(proposeApplication(project));
   const lockTest = proposeLockTest(project, paths, named);
   if (!lockTest) {
-    return { files: { [FILE]: configurationText(service) }, message: proposalInWords(service) };
+    const mayHaveLock = paths.some(
+      (path) => languageOf(path) && /(?<![bc])lock|mutex/i.test(basename(path)),
+    );
+    const message = proposalInWords(service) + (mayHaveLock ? HOW_TO_NAME_LOCK : '');
+    return { files: { [FILE]: configurationText(service) }, message };
   }
   const isService =
     service.settings.some(({ key }) => key === 'stack') ||

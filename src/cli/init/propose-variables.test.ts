@@ -47,6 +47,10 @@ it.each<[Files, object | undefined]>([
   [{ 'a.py': 'env(\n  "BROKER",\n  default="redis://a/1")' }, { BROKER: 'redis://{server}/1' }],
   [{ 'a.py': 'os.environ["CELERY_BROKER_URL"]' }, { CELERY_BROKER_URL: 'redis://{server}' }],
   [{ 'a.py': 'class S(BaseSettings):\n  redis_host: str = "a"\n  redis_port: int' }, HOST_AND_PORT],
+  [
+    { 'a.py': 'class S(BaseSettings):\n  redis_url: str\n  model_config = C(env_prefix="app_")' },
+    { APP_REDIS_URL: 'redis://{server}' },
+  ],
   [{ 'a.rb': 'ENV.fetch("CABLE") { "redis://a/1" }' }, { CABLE: 'redis://{server}/1' }],
   [
     {

@@ -54,6 +54,9 @@ const READS_IN_CONTEXT = [
   },
 ];
 
+/** Pydantic puts it before the name of each field. */
+const SETTINGS_PREFIX = /\benv_prefix ?= ?["'](\w+)/;
+
 const assignedIn = (file: string, text: string): ProjectVariable[] => {
   const values = new Map<string, string>();
   for (const [, name = '', , quoted, bare = ''] of text.matchAll(ASSIGNMENT)) {
@@ -69,14 +72,17 @@ const assignedIn = (file: string, text: string): ProjectVariable[] => {
 const readIn = (file: string, text: string): ProjectVariable[] => {
   const code = text.replace(/^[ \t]*(#|\/\/).*/gm, '');
   const forms = READS_IN_CONTEXT.filter(({ context }) => context.test(`${file}\n${code}`));
-  return [...READS, ...forms.map(({ source }) => new RegExp(source, 'gm'))]
-    .flatMap((form) => [...code.matchAll(form)])
-    .map(({ groups = {} }) => groups)
-    .map(({ name = '', text: quoted, word = '' }) => ({
-      name: name.toUpperCase(),
-      value: quoted ?? word,
+  const readBy = (form: RegExp, prefix = ''): ProjectVariable[] =>
+    [...code.matchAll(form)].map(({ groups = {} }) => ({
+      name: `${prefix}${groups['name']}`.toUpperCase(),
+      value: groups['text'] ?? groups['word'] ?? '',
       file,
     }));
+  const [, prefix] = SETTINGS_PREFIX.exec(code) ?? [];
+  return [
+    ...READS.flatMap((form) => readBy(form)),
+    ...forms.flatMap(({ source }) => readBy(new RegExp(source, 'gm'), prefix)),
+  ];
 };
 
 export const isEnvFile = (path: string): boolean =>

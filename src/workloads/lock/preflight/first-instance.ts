@@ -149,6 +149,14 @@ const noGrantError = (
   const outputHint = lastLine === undefined ? '' : ` Its output is in ${bed.keepLogs()}.`;
   const lastLineInWords =
     lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`;
+  if (hasAskedForLock && bed.usedServers.size === 0) {
+    return new ProgramError(
+      `${name} asked for its lock, but sent nothing to the test's servers. ${lastLineInWords}`,
+      {
+        hint: `Does it read ${list(bed.variableNames) || 'their addresses'}? If it reads another variable, set that under \`env\`.${outputHint}`,
+      },
+    );
+  }
   if (hasAskedForLock || !mayBeApplication) {
     return new ProgramError(`${name} did not report that it has the lock. ${lastLineInWords}`, {
       hint: `Print \`enter KEY\` after each grant, and flush the output.${outputHint}`,

@@ -1,5 +1,6 @@
 /** Describes a command that may be an end-to-end test, and reads the code that it would run. */
 import { posix } from 'node:path';
+import { memoized } from '../../../../model/memoized.ts';
 import { readCode, SCRIPT } from '../browser-suite.ts';
 import { captures } from '../client.ts';
 import type { TextFile } from '../client-files.ts';
@@ -21,25 +22,34 @@ export const END_TO_END =
 const withoutEnding = (path: string): string =>
   path.replace(/(\/index|\/__init__)?\.([cm]?[jt]sx?|json|py)$/, '');
 
-const importedBy = ({ path, text = '' }: TextFile, paths: readonly string[]): string[] => {
+/** The names by which a file can be imported. Python may find a module from any folder above it. */
+const namesOf = (path: string): string[] => {
+  if (!path.endsWith('.py')) {
+    return SCRIPT.test(path) || /(?<!package)\.json$/.test(path) ? [withoutEnding(path)] : [];
+  }
+  const parts = withoutEnding(path).split('/');
+  return parts.map((_, first) => `/${parts.slice(first).join('/')}`);
+};
+
+/** A large project has thousands of files, each of which imports dozens. */
+const byName = memoized((paths: readonly string[]) =>
+  Map.groupBy(
+    paths.flatMap((path) => namesOf(path).map((name) => ({ name, path }))),
+    ({ name }) => name,
+  ),
+);
+
+const namesImportedBy = ({ path, text = '' }: TextFile): string[] => {
   if (path.endsWith('.py')) {
-    const modules = [...text.matchAll(/^[ \t]*(?:from \.*([\w.]*) )?import (\([^)]*|.*)/gm)]
+    return [...text.matchAll(/^[ \t]*(?:from \.*([\w.]*) )?import (\([^)]*|.*)/gm)]
       .flatMap(([, from = '', names = '']) =>
         ['', ...(names.match(/[\w.]+/g) ?? [])].map((name) => posix.join('/', from, name)),
       )
       .map((name) => name.replaceAll('.', '/'));
-    return paths.filter(
-      (one) =>
-        one.endsWith('.py') && modules.some((name) => `/${withoutEnding(one)}`.endsWith(name)),
-    );
   }
   // Any relative path counts, since a configuration names its setup files without importing them.
-  const names = captures(text.replaceAll('<rootDir>', '.'), /["'](\.\.?(?:\/[^"'\n]*)?)["']/g).map(
+  return captures(text.replaceAll('<rootDir>', '.'), /["'](\.\.?(?:\/[^"'\n]*)?)["']/g).map(
     (name) => withoutEnding(posix.join(posix.dirname(path), name, '.')).replace(/\/index$/, ''),
-  );
-  return paths.filter(
-    (one) =>
-      (SCRIPT.test(one) || /(?<!package)\.json$/.test(one)) && names.includes(withoutEnding(one)),
   );
 };
 
@@ -63,7 +73,9 @@ export const withImports = (entries: readonly string[], paths: readonly string[]
   for (const path of found) {
     const file = readTestCode(path);
     files.push(file);
-    for (const imported of importedBy(file, paths)) found.add(imported);
+    for (const name of namesImportedBy(file)) {
+      for (const imported of byName(paths).get(name) ?? []) found.add(imported.path);
+    }
   }
   return files;
 };

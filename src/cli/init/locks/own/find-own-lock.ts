@@ -78,7 +78,13 @@ export const ownLocksIn = (sources: readonly Source[]): OwnLock[] =>
     const exported = declarationsIn(source.text, language).filter(
       (declaration) => declaration.kind !== 'method' && isPublic(declaration, source, language),
     );
-    return callsAmong(exported, language).map((calls) => ({ ...calls, source, language }));
+    // Of a function's overloads, the last is its implementation.
+    const distinct = new Map(exported.map((declaration) => [declaration.name, declaration]));
+    return callsAmong([...distinct.values()], language).map((calls) => ({
+      ...calls,
+      source,
+      language,
+    }));
   });
 
 const HOW_TO_NAME =

@@ -12,6 +12,8 @@ type Values = Readonly<Record<Exclude<Meaning, 'unknown'>, string>>;
 
 const KEYS = { key: 'KEY', keys: '[KEY]', grant: 'lock' };
 
+const TAKEN_NAME = /^(locks?|turn|work|serve|os|sys)$/;
+
 /** The calls of one program, with the variables that the user must fill in for them. */
 class Calls {
   readonly blanks = new Set<string>();
@@ -32,7 +34,7 @@ class Calls {
       const isNeeded = index === firstWork || meaning in KEYS;
       if (isOptional && !isNeeded) return undefined;
       if (meaning !== 'unknown') return this.#values[meaning];
-      const variable = name.startsWith('{') ? 'options' : name;
+      const variable = name.startsWith('{') ? 'options' : name.replace(TAKEN_NAME, 'my_$&');
       this.blanks.add(variable);
       return variable;
     });

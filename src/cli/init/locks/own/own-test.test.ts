@@ -42,6 +42,13 @@ it.each<[string, Files, string[]]>([
     ['runExclusive([KEY], LEASE, undefined, work)', '{ KEY, LEASE, serve, work }'],
   ],
   [
+    'overloads whose options have a callback of their own',
+    inNode(
+      'export function withLock(fn: () => T): T\nexport function withLock(lock: { onError: () => void }, fn: () => T) {}',
+    ),
+    ['const my_lock = FILL_IN', 'withLock(my_lock, work)'],
+  ],
+  [
     'a default export',
     inNode('export default function withLock(key, fn) {}'),
     ['import withLock from'],
@@ -185,6 +192,21 @@ it('compiles TypeScript that is not written for Node.js alone', () => {
   const { command, text } = initIn({ ...inNode(WITH_LOCK), 'tsconfig.json': '{}' });
   expect(command).toBe('node --import tsx lock-test/own-lock.mjs');
   expect(text).toContain('npm install -D tsx');
+});
+
+it("starts tsx in the folder of the function's package", () => {
+  const files = Object.entries({ ...inNode(WITH_LOCK), 'tsconfig.json': '{}' });
+  writeProject(Object.fromEntries(files.map(([path, text]) => [`worker/${path}`, text])));
+  checkedInit();
+  expect(configurationFor({ flags: {}, command: [] }, []).command.at(-1)).toBe(
+    'cd worker && exec node --import tsx lock-test/own-lock.mjs',
+  );
+});
+
+it('reads the values of a lock test as it reads those of a service', () => {
+  const text = 'lock-test:\n  command: ./lock\n  env: { HOST: "{host}" }\n';
+  writeProject({ 'redlock-chaos.yaml': text });
+  expect(configurationFor({ flags: {}, command: [] }, []).flags.env).toEqual({ HOST: '{host}' });
 });
 
 it('marks the call to replace in Go', () => {

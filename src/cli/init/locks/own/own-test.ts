@@ -1,8 +1,10 @@
 /** Proposes the test of a project's own lock function, which runs with the project's own settings. */
 import { posix } from 'node:path';
 import { list } from '../../../../model/phrases.ts';
+import { shellWords } from '../../../../model/shell-words.ts';
 import type { TopologyKind } from '../../../../model/topology.ts';
 import { nearestOf, type ProjectFiles } from '../../../../testbed/project-files.ts';
+import { processIn } from '../../application-folder.ts';
 import { variablesOfProject } from '../../variables/project-variables.ts';
 import { type FilesByLanguage, moduleOf } from '../find-libraries.ts';
 import {
@@ -31,12 +33,15 @@ const launchOf = (lock: OwnLock, place: Place): Launch => {
   if (!needsCompiler(lock, place)) return launch;
   const { command, todo = [] } = launch;
   const hasCompiler = nearestOf(place.files, ['node_modules/tsx']) !== undefined;
+  const { module, folder, program } = place;
+  const words = [...command.slice(0, -1), '--import', 'tsx', `${folder}/${program}`];
   return {
     ...launch,
-    command: command.toSpliced(-1, 0, '--import', 'tsx'),
+    // Node.js finds tsx, and tsx the module's tsconfig.json, from the folder in which they run.
+    command: module === '.' ? words : ['sh', '-c', processIn(module, shellWords(words))],
     todo: hasCompiler
       ? todo
-      : [...todo, 'Install tsx, which runs your TypeScript: `npm install -D tsx`.'],
+      : [...todo, 'Install tsx, which runs your TypeScript, as with `npm install -D tsx`.'],
   };
 };
 
@@ -85,7 +90,7 @@ export const proposeOwnTest = (
       ...(names.length > 0 ? [{ key: 'env', value: env, comment: envComment }] : []),
     ],
     findings: [
-      `Wrote ${path}, which runs your own code: it calls ${nameOf(lock)}, with your own options and your own lease.`,
+      `Wrote ${path}, which runs your own code: it calls ${nameOf(lock)}.`,
       servers.comment.replace('\n', ' '),
       names.length > 0
         ? `\`env\` sets ${list(names)}, so that your code uses the test's servers.`

@@ -7,8 +7,9 @@ const KEY_NAME = /key|name|resource|^(lock_?)?id$/i;
 const LEASE_NAME = /ttl|lease|duration|expir|timeout/i;
 const GRANT_NAME = /^lock$|token|handle|value|owner|identifier/i;
 
+/** An object of options may have a function among its members. */
 export const isCallback = ({ name, type }: Parameter): boolean =>
-  type === '' ? CALLBACK_NAME.test(name) : /=>|\b(Function|Callable)\b/.test(type);
+  type === '' ? CALLBACK_NAME.test(name) : /^[^{]*(=>|\b(Function|Callable)\b)|^\(.*=>/s.test(type);
 
 /** `grant` is what the acquire has returned. The user must fill in what is `unknown`. */
 export type Meaning = 'work' | 'key' | 'keys' | 'millis' | 'seconds' | 'grant' | 'unknown';
