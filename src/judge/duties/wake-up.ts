@@ -243,7 +243,7 @@ const neverReconnects = (
     name: 'liveness:no-reconnect',
     contenders: [asker],
     key,
-    text: `${asker} lost a connection while it asked for the lock. It neither failed nor sent a request, while the lock was free for ${span(from, to)}.`,
+    text: `${asker} lost a connection. Its acquire neither failed nor sent a request, while the lock was free for ${span(from, to)}.`,
     proof: [
       ...askLine(turn),
       ...(last ? [exchangeLine(last, `and nothing follows for ${span(last.at, to)}`)] : []),
@@ -301,6 +301,16 @@ const untilAttemptEnds = (stall: Wait, { from }: Opening): Wait => {
   return { ...stall, lastTurn, to: Math.min(stall.to, lastTurn.entered?.at ?? lastTurn.to) };
 };
 
+/** A connection that a fault has closed before the turn counts too, unless a query was answered since. */
+const latestCutOf = ({ process, from }: Turn, to: Nanos, run: RunState): Nanos | undefined => {
+  const at = run.traffic.disconnectsOf(process, 0, to).at(-1);
+  if (at === undefined || at >= from) return at;
+  const isByFault = run.faults.disturbing(process, 'servers', at, at).length > 0;
+  return isByFault && !run.traffic.sentBy(process, at, to).some(({ reply }) => reply)
+    ? at
+    : undefined;
+};
+
 /** The waiter slept for longer than `allowedWait` while the lock was free. */
 const lostWakeUp = (
   stall: Wait,
@@ -313,7 +323,7 @@ const lostWakeUp = (
   const { asker, process, key } = turn;
   // After a lost connection, the waiter's sleep counts only from its first answered query.
   // `connectedAt` is undefined if there was none.
-  const cutOffAt = run.traffic.disconnectsOf(process, turn.from, to - RECORDING_LAG).at(-1);
+  const cutOffAt = latestCutOf(turn, to - RECORDING_LAG, run);
   const connectedAt =
     cutOffAt === undefined
       ? from

@@ -8,6 +8,7 @@
  */
 
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { belongsToSession, lockNameOf } from '../../model/postgres-lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Holders } from '../cause/cause.ts';
 import { deposingFault, type Failover, onlyNode } from '../cause/failover.ts';
@@ -51,8 +52,11 @@ export const describeKeyLeftBehind = (
   // The holder's primary is known only if exactly one server had its key.
   const primary = onlyNode(holder);
   if (primary === undefined || primary === successor) return [];
+  const lock = lockNameOf(holder.grant.key);
   return [
-    ...describeReplication(primary, successor, holder, until, narrator),
+    ...(lock && belongsToSession(lock)
+      ? ['Such a lock belongs to its connection, so no standby ever has it.']
+      : describeReplication(primary, successor, holder, until, narrator)),
     ...describePrimaryFailure(primary, holder, until, narrator),
   ];
 };
