@@ -37,6 +37,7 @@ const LEVELS = {
   // An application is a lock that takes no orders, so it builds on the lock's workload. The recovery
   // plays its failovers on any of the three.
   'src/workloads': [['lock', 'data'], ['application'], ['recovery']],
+  'src/workloads/data': [['service'], ['learn'], ['play'], ['judge'], ['search']],
   'src/workloads/lock': [['planning', 'trials'], ['preflight', 'hunt', 'speed'], ['sweep']],
   'src/workloads/application': [['stories', 'witness', 'trials'], ['stage'], ['preflight']],
   'src/logs': [

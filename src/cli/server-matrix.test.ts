@@ -19,12 +19,15 @@ import { composePath } from '../servers/runtime/package-root.ts';
 import { chooseApplicationStack } from '../servers/runtime/stack/application-stack.ts';
 import { after, built, projectOf } from '../servers/runtime/stack/stack.fixture.ts';
 import type { UsersServers } from '../testbed/users-servers.ts';
-import { dataWorkload } from '../workloads/data/data-workload.ts';
-import type { FaultPlan } from '../workloads/data/plan/fault-plan.ts';
-import { storyOfCases, topologyOfCases } from '../workloads/data/plan/plan-data.ts';
-import { planFault } from '../workloads/data/plan/plan-faults.ts';
-import { planLostWrites, serversThatMayLag } from '../workloads/data/plan/plan-lost-writes.ts';
-import { place, profileOf, serviceOn } from '../workloads/data/service.fixture.ts';
+import type { FaultPlan } from '../workloads/data/search/plan/fault-plan.ts';
+import { storyOfCases, topologyOfCases } from '../workloads/data/search/plan/plan-data.ts';
+import { planFault } from '../workloads/data/search/plan/plan-faults.ts';
+import {
+  planLostWrites,
+  serversThatMayLag,
+} from '../workloads/data/search/plan/plan-lost-writes.ts';
+import { dataWorkload } from '../workloads/data/search/stages/data-workload.ts';
+import { place, profileOf, serviceOn } from '../workloads/data/service/service.fixture.ts';
 import { chooseFailovers } from '../workloads/recovery/choose-failovers.ts';
 
 interface Naming {

@@ -80,3 +80,7 @@ export const coversKey = (name: string, key: string): boolean =>
 /** Like `coversKey`, for a pattern of keys such as `wallet:*`, which is tried with a sample id. */
 export const coversPattern = (name: string, pattern: string): boolean =>
   coversKey(name, pattern.replaceAll('*', '1'));
+
+/** Whether an eviction of this family deletes the key. */
+export const isEvictedWith = (family: string, key: string): boolean =>
+  coversKey(ignoreValueOf(family), key);

@@ -543,3 +543,13 @@ export const sendsWait = ({ requests: places = [] }: Partial<CallProfile>): bool
 /** A write to a cache does not count as an effect. */
 export const effectsIn = (places: readonly CallQuery[]): CallQuery[] =>
   places.filter(({ role }) => role === 'commit' || role === 'statement' || role === 'command');
+
+export const touchesAny = ({ touches = [] }: CallQuery, names: readonly string[] = []): boolean =>
+  touches.some((name) => names.includes(name));
+
+export const isSameTrap = (one: CallQuery, other: CallQuery): boolean =>
+  (['node', 'shape', 'count', 'followedBy', 'worker'] as const).every(
+    (field) => one[field] === other[field],
+  );
+
+export const AS_IN_TURN = 'as one after the other';

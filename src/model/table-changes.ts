@@ -55,3 +55,6 @@ export interface KeyChange {
   readonly before?: StoredKey;
   readonly after?: StoredKey;
 }
+
+/** A key that lives for less than this may expire during the test, and so cannot be counted. */
+export const SHORT_LIFE: Millis = 3_600_000;

@@ -13,11 +13,11 @@ import type { DataFault } from '../model/data.ts';
 import type { FaultSpec, Step } from '../model/scenario.ts';
 import { TOPOLOGY_KINDS, type TopologyKind } from '../model/topology.ts';
 import { APPLICATION_STORIES } from './application/stories/application-stories.ts';
-import type { DataService } from './data/data-service.ts';
-import { faultControlOf, topologyOfCases } from './data/plan/plan-data.ts';
-import { injectedFaultsOf, planFault } from './data/plan/plan-faults.ts';
-import { profileOf, SERVICE, serviceOn } from './data/service.fixture.ts';
-import { scriptOf } from './data/trials/script.ts';
+import { scriptOf } from './data/play/rounds/script.ts';
+import { faultControlOf, topologyOfCases } from './data/search/plan/plan-data.ts';
+import { injectedFaultsOf, planFault } from './data/search/plan/plan-faults.ts';
+import type { DataService } from './data/service/data-service.ts';
+import { profileOf, SERVICE, serviceOn } from './data/service/service.fixture.ts';
 import { inline } from './inline.fixture.ts';
 
 const digestOf = (plan: unknown): string =>

@@ -13,12 +13,12 @@ const RECORDING = 'tests/services/recording/recording.e2e.test.ts';
 const ROLES = 'tests/services/data/roles.e2e.test.ts';
 
 it.each([
-  ['src/workloads/data/races/walk.ts', [RACES, ROLES]],
-  ['src/workloads/data/recording/replayer.ts', [RECORDING]],
+  ['src/workloads/data/search/races/walk.ts', [RACES, ROLES]],
+  ['src/workloads/data/learn/recording/replayer.ts', [RECORDING]],
   ['src/testbed/containers/containers.ts', [HOST, STACK]],
   ['tests/services/data/shop/web.mjs', [RACES, ROLES]],
   [RACES, [RACES]],
-  ['src/workloads/data/races/walk.test.ts', []],
+  ['src/workloads/data/search/races/walk.test.ts', []],
   ['src/testbed/README.md', []],
   ['src/judge/check-history.ts', []],
 ])('chooses the end-to-end files for a change of %s', (path, expected) => {

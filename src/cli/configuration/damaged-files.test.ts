@@ -4,7 +4,7 @@ import { readJson } from '../../model/user-file.ts';
 import { loadScenarios } from '../../run/planning/scenario-file/load-scenario.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composeComplaint } from '../../servers/runtime/stack/env-files.ts';
-import { withBodyRead } from '../../workloads/data/clients/body-file.ts';
+import { withBodyRead } from '../../workloads/data/service/clients/body-file.ts';
 import { readBaseline, writeBaseline } from '../baseline/baseline-file.ts';
 import { openBaseline } from '../baseline/use-baseline.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';

@@ -26,18 +26,22 @@ import { appServersOf } from '../../testbed/app-servers.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { type FirstRunSettings, makeFirstRun } from '../../testbed/first-run.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
-import { type DataService, DEFAULT_TTL, withProfile } from '../../workloads/data/data-service.ts';
-import { dataWorkload } from '../../workloads/data/data-workload.ts';
-import { joinedProfiles } from '../../workloads/data/learn/learn-calls.ts';
-import { limitsInWords } from '../../workloads/data/learn/limits-in-words.ts';
-import { topologyOfCases } from '../../workloads/data/plan/plan-data.ts';
-import { type Recordings, recordingsFor } from '../../workloads/data/recording/recordings.ts';
-import { scopeOfRecheck, scopeOfShard } from '../../workloads/data/recording/scope.ts';
-import type { SerialChecks } from '../../workloads/data/serial/serial-checks.ts';
-import { serialChecksOf } from '../../workloads/data/sweep/fresh-orders.ts';
-import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
-import { mostRunsFor } from '../../workloads/data/sweep/live-runs.ts';
-import { SpareRuns } from '../../workloads/data/sweep/spare-runs.ts';
+import type { SerialChecks } from '../../workloads/data/judge/serial/serial-checks.ts';
+import { type Recordings, recordingsFor } from '../../workloads/data/learn/recording/recordings.ts';
+import { scopeOfRecheck, scopeOfShard } from '../../workloads/data/learn/recording/scope.ts';
+import { joinedProfiles } from '../../workloads/data/learn/requests/learn-calls.ts';
+import { limitsInWords } from '../../workloads/data/learn/requests/limits-in-words.ts';
+import { topologyOfCases } from '../../workloads/data/search/plan/plan-data.ts';
+import { dataWorkload } from '../../workloads/data/search/stages/data-workload.ts';
+import { serialChecksOf } from '../../workloads/data/search/sweep/fresh-orders.ts';
+import { LiveRun } from '../../workloads/data/search/sweep/live-run.ts';
+import { mostRunsFor } from '../../workloads/data/search/sweep/live-runs.ts';
+import { SpareRuns } from '../../workloads/data/search/sweep/spare-runs.ts';
+import {
+  type DataService,
+  DEFAULT_TTL,
+  withProfile,
+} from '../../workloads/data/service/data-service.ts';
 import { checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { concurrencyOf } from '../run-flags.ts';

@@ -1,6 +1,6 @@
 /** Talks to the user while a client is recorded. */
 
-import type { RecordingTerminal } from '../../workloads/data/recording/recorder.ts';
+import type { RecordingTerminal } from '../../workloads/data/learn/recording/recorder.ts';
 import { readLine } from '../ask-yes-or-no.ts';
 import type { CommandContext } from './run-context.ts';
 

@@ -16,7 +16,7 @@ import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
 import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { workloadOfRecipe } from '../../workloads/catalogue.ts';
-import type { RecordingTerminal } from '../../workloads/data/recording/recorder.ts';
+import type { RecordingTerminal } from '../../workloads/data/learn/recording/recorder.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { type RunFlags, type ServerOption, serverOrStackOption, trialsOf } from '../run-flags.ts';
 import { storedRunFolder } from '../stored-runs/last-command.ts';

@@ -14,7 +14,6 @@ import { reported } from '../../report/reported.fixture.ts';
 import { check } from '../../report/result.fixture.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import type { StoryRunner } from '../../search/story-runner.ts';
-import { SERVICE } from '../../workloads/data/service.fixture.ts';
 import {
   breaking,
   FakeRuns,
@@ -22,9 +21,10 @@ import {
   PREFLIGHT,
   PROFILE,
   RUN_FAILS,
-} from '../../workloads/data/sweep/fake-runs.fixture.ts';
-import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
-import { SpareRuns } from '../../workloads/data/sweep/spare-runs.ts';
+} from '../../workloads/data/search/sweep/fake-runs.fixture.ts';
+import { LiveRun } from '../../workloads/data/search/sweep/live-run.ts';
+import { SpareRuns } from '../../workloads/data/search/sweep/spare-runs.ts';
+import { SERVICE } from '../../workloads/data/service/service.fixture.ts';
 import * as lockPreflight from '../run/choose-runs.ts';
 import * as dataPreflight from '../run/data-preflight.ts';
 import { withDefaults } from '../run-flags.ts';

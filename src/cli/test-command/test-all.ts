@@ -19,7 +19,7 @@ import {
   costOfLostWrites,
   NO_TRIALS,
   type TrialCost,
-} from '../../workloads/data/plan/cost-of-lost-writes.ts';
+} from '../../workloads/data/search/plan/cost-of-lost-writes.ts';
 import { keepsPlaceWhileWaiting } from '../../workloads/recovery/long-outages.ts';
 import { openBaseline, withUpdatedBaseline } from '../baseline/use-baseline.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';

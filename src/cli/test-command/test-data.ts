@@ -24,11 +24,11 @@ import { isKindNamed, remainingSituations } from '../../model/situation-names.ts
 import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
-import { withProfile } from '../../workloads/data/data-service.ts';
-import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
-import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
-import { LiveRuns } from '../../workloads/data/sweep/live-runs.ts';
-import { withLateWritesJoined } from '../../workloads/data/trials/late-writes.ts';
+import { withLateWritesJoined } from '../../workloads/data/play/rounds/late-writes.ts';
+import { DataSweep } from '../../workloads/data/search/sweep/data-sweep.ts';
+import { LiveRun } from '../../workloads/data/search/sweep/live-run.ts';
+import { LiveRuns } from '../../workloads/data/search/sweep/live-runs.ts';
+import { withProfile } from '../../workloads/data/service/data-service.ts';
 import type { LearnedData } from '../run/data-preflight.ts';
 import { concurrencyOf, type RunFlags } from '../run-flags.ts';
 import { partWithoutRuns } from '../selection/part-of-cells.ts';

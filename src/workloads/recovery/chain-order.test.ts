@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { TopologyKind } from '../../model/topology.ts';
 import { canFollow, readyForAll } from '../../run/conductor/chain/chain.ts';
-import { serviceOn } from '../data/service.fixture.ts';
-import { streamWorkload } from '../data/stream/stream-workload.ts';
+import { streamWorkload } from '../data/search/stages/stream-workload.ts';
+import { serviceOn } from '../data/service/service.fixture.ts';
 import { chooseFailovers } from './choose-failovers.ts';
 import { planFailovers } from './plan-failovers.ts';
 

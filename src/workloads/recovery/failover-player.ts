@@ -12,13 +12,13 @@ import type { Chain } from '../../run/conductor/chain/chain.ts';
 import { type ExecuteOptions, execute, type RunHandle } from '../../run/conductor/execute.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { removeRun } from '../../testbed/privacy/private-folders.ts';
-import type { RefusalQuestion } from '../data/stream/refusal-control.ts';
+import type { RefusalQuestion } from '../data/play/stream/refusal-control.ts';
 import {
   type StreamControl,
   type StreamedService,
   type StreamOptions,
   streamWorkload,
-} from '../data/stream/stream-workload.ts';
+} from '../data/search/stages/stream-workload.ts';
 import type { FailoverChain } from './chains.ts';
 import { FalseInvariants } from './false-invariants.ts';
 import { LapProgress } from './lap-progress.ts';

@@ -6,7 +6,7 @@ import type { Millis } from '../../model/time.ts';
 import { STUCK_AFTER, stuckAfterOutage } from '../../model/tolerances.ts';
 import { roughly } from '../../report/terminal/time-left.ts';
 import type { SetupCost } from '../../testbed/setup-dump.ts';
-import { NO_TRIALS, type TrialCost } from '../data/plan/cost-of-lost-writes.ts';
+import { NO_TRIALS, type TrialCost } from '../data/search/plan/cost-of-lost-writes.ts';
 import { USUAL_LAP } from './chains.ts';
 
 const MINUTE: Millis = 60_000;

@@ -2,7 +2,7 @@
 
 import { refusalIdOf } from '../../history/failover/refusals.ts';
 import type { ControlResult } from '../../model/recovery.ts';
-import { covers, type RefusalQuestion } from '../data/stream/refusal-control.ts';
+import { covers, type RefusalQuestion } from '../data/play/stream/refusal-control.ts';
 
 interface Control {
   readonly question: RefusalQuestion;

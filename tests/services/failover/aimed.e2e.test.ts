@@ -57,8 +57,9 @@ it('finds a lock that gets its expiry in a second command', LIMIT, async () => {
   expect(await desk('/locked', ...BOTH)).toMatchObject({ code: 2, bugs: ['data:blocked-lock'] });
 });
 
-it('finds two leaders that bill the same call', LIMIT, async () => {
-  expect(await desk('/calls', ...DATABASE)).toMatchObject({ code: 1, bugs: ['data:stale-holder'] });
+it('finds two leaders that bill the same call, and one that bills it twice', LIMIT, async () => {
+  const { code, bugs } = await desk('/calls', ...DATABASE);
+  expect([code, bugs.toSorted()]).toEqual([1, ['data:lost-reply', 'data:stale-holder']]);
 });
 
 it('passes two leaders that a unique index stops, and says why that counts', LIMIT, async () => {

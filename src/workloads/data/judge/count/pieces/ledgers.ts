@@ -1,0 +1,121 @@
+/**
+ * Sorts the new rows into *pieces* of work. A piece begins with the one row that a request leaves in
+ * the first table of its *ledger*, and has all rows that are linked to that one.
+ */
+
+import type { Nanos } from '../../../../../model/time.ts';
+import type { Gauge } from '../gauges.ts';
+import { type Quantities, quantitiesOf } from '../quantities.ts';
+import { type Link, linksBetween, type Piece, usualAmong } from './links.ts';
+import type { NewRows } from './row-log.ts';
+
+/** The last so many pieces before the stream show what is usual. */
+const SAMPLE_SIZE = 4;
+
+export interface Entry {
+  readonly piece: Piece;
+  readonly quantities: Quantities;
+  /** When its first row was seen. */
+  readonly seenAt: Nanos;
+}
+
+export interface Ledger {
+  /** The rows of its first table. */
+  readonly first: Gauge;
+  /** The rows and states that a usual piece has now, however long its work has taken. */
+  readonly gauges: readonly Gauge[];
+  /** The tables with a loose link. */
+  readonly loose: ReadonlySet<string>;
+  readonly sample: readonly Piece[];
+  /** The pieces of the stream. */
+  readonly entries: readonly Entry[];
+}
+
+export interface LedgerSource {
+  readonly tables: readonly NewRows[];
+  /** Those that count rows say which tables each request fills. */
+  readonly gauges: readonly Gauge[];
+  /** How many of the first rows are those of the requests before the stream. */
+  readonly earlierOf: (first: Gauge) => number | undefined;
+  /** In milliseconds since 1970. */
+  readonly now: number;
+}
+
+const rowGaugeIn = ({ gauges }: LedgerSource, { table }: NewRows): Gauge | undefined =>
+  gauges.find((gauge) => gauge.kind === 'rows' && gauge.table === table);
+
+/** The sample has only one kind of request, and says nothing about the rows of another kind. */
+const fits = (link: Link, own: Gauge | undefined, { requests }: Gauge): boolean =>
+  own
+    ? own.requests.join() === requests.join() && (!link.isLoose || own.step === link.step)
+    : requests.length === 1 && !link.isLoose;
+
+const ledgerOf = (
+  table: NewRows,
+  first: Gauge,
+  earlier: number,
+  source: LedgerSource,
+  unsorted: Set<NewRows>,
+): Ledger => {
+  const rows = table.rows.slice(Math.max(0, earlier - SAMPLE_SIZE));
+  const pieces = rows.map(({ values }): Piece => new Map([[table.table, [values]]]));
+  const sample = pieces.slice(0, Math.min(earlier, SAMPLE_SIZE));
+  const members = [table];
+  const loose = new Set<string>();
+  for (const known of members) {
+    for (const other of unsorted) {
+      const links = linksBetween(sample, known, other, source.now).filter((link) =>
+        fits(link, rowGaugeIn(source, other), first),
+      );
+      const link = links.find(({ isLoose }) => !isLoose) ?? links[0];
+      if (!link) continue;
+      for (const piece of pieces) piece.set(other.table, link.rowsOf(piece));
+      if (link.isLoose || loose.has(known.table)) loose.add(other.table);
+      unsorted.delete(other);
+      members.push(other);
+    }
+  }
+
+  const entries = pieces.map((piece, index) => {
+    const changes = members.map((one) => ({
+      ...one,
+      added: piece.get(one.table) ?? [],
+      removed: [],
+    }));
+    const quantities = quantitiesOf(changes, [], source.now);
+    return { piece, quantities, seenAt: rows[index]?.seenAt as Nanos };
+  });
+  const usual = entries.slice(0, sample.length).map(({ quantities }) => quantities);
+  const gauges = [...new Map(usual.flatMap((quantities) => [...quantities]))].flatMap(
+    ([id, { amount: _, ...quantity }]): Gauge[] => {
+      const step = usualAmong(usual.map((quantities) => quantities.get(id)?.amount ?? 0));
+      if (quantity.kind === 'sum' || step === 0) return [];
+      const isPrompt = source.gauges.some((known) => known.id === id && known.isPrompt);
+      return [{ ...quantity, id, step, requests: first.requests, isPrompt }];
+    },
+  );
+  return { first, gauges, loose, sample, entries: entries.slice(sample.length) };
+};
+
+/** A table that the application cleans up begins no ledger, since its sample is the first to go. */
+export const ledgersOf = (source: LedgerSource): Ledger[] => {
+  const refersToOther = ({ table, references = {} }: NewRows): boolean =>
+    source.tables.some(
+      (other) =>
+        other.table !== table &&
+        rowGaugeIn(source, other) &&
+        Object.values(references).includes(other.table),
+    );
+  const rankOf = (table: NewRows): number =>
+    2 * Number(!rowGaugeIn(source, table)?.isPrompt) + Number(refersToOther(table));
+  const unsorted = new Set(source.tables.toSorted((one, other) => rankOf(one) - rankOf(other)));
+  const ledgers: Ledger[] = [];
+  for (const table of unsorted) {
+    const first = rowGaugeIn(source, table);
+    const earlier = first?.step === 1 && table.isWhole ? source.earlierOf(first) : undefined;
+    if (!first || !earlier || earlier > table.rows.length) continue;
+    unsorted.delete(table);
+    ledgers.push(ledgerOf(table, first, earlier, source, unsorted));
+  }
+  return ledgers;
+};

@@ -1,0 +1,220 @@
+/** Judges the trial `interrupted-write`, in which a request loses its server at one of its writes. */
+
+import {
+  effectOf,
+  lastingWrites,
+  mayWrite,
+  transactionOf,
+} from '../../../../history/call-effects.ts';
+import type { Exchange } from '../../../../history/traffic.ts';
+import { type CallQuery, effectsIn } from '../../../../model/data.ts';
+import { KEY_PREFIX } from '../../../../model/data-names.ts';
+import type { Interruption } from '../../../../model/interrupted-writes.ts';
+import { duration, list } from '../../../../model/phrases.ts';
+import type { Millis } from '../../../../model/time.ts';
+import { Failover } from '../../play/failovers/failover.ts';
+import { interruption } from '../../play/failovers/failover-scripts.ts';
+import { familyOfKey } from '../../play/failovers/forgotten-keys.ts';
+import { playScript } from '../../play/rounds/interpreter.ts';
+import type { Round } from '../../play/rounds/round.ts';
+import { failureAmong } from '../../service/calls/invariants.ts';
+import { type Account, namesOf, provedAmong } from '../account/account.ts';
+import { isAmong } from '../account/usual-work.ts';
+import { accountIn, type SerialAnswer, withDifference } from '../serial/serial-answer.ts';
+import { type Warning, warningFrom } from '../serial/warning.ts';
+import { type Examination, failureOf, PASSED, type Reading, readWork } from './examination.ts';
+
+/** A queue usually pauses before it tries a failed job again. */
+const JOB_RETRY_AFTER_FAILOVER: Millis = 10_000;
+const LOOK_INTERVAL: Millis = 200;
+
+const RETRY_FAILED = 'the request kept failing after the fault; see the group recovery';
+
+interface Harm {
+  readonly facts: Interruption;
+  readonly answer: SerialAnswer;
+  /** It is none if these tables turn out to log each attempt. */
+  readonly unlessLogs?: Reading | undefined;
+}
+
+const namesWrittenBy = ({ keys = [], traits: { writes = [], target } }: Exchange): string[] =>
+  [keys, writes, target ?? []].flat();
+
+/** The tables and keys of the held write, or of the transaction that it commits. */
+const namesOfHeldWrite = ({ heldQuery, latest }: Round): string[] => {
+  const query = heldQuery as Exchange;
+  const transaction = transactionOf(query, latest.sent());
+  return lastingWrites(transaction, query)
+    .filter((write) => effectOf(write, transaction) === query)
+    .flatMap(namesWrittenBy);
+};
+
+const accountOf = (
+  reading: Reading | undefined,
+  { latest }: Round,
+  noLogs: string[] = [],
+): Account =>
+  accountIn(reading, {
+    hazard: 'interruption',
+    attempted: latest.possibleQueries().filter(mayWrite).flatMap(namesWrittenBy),
+    adapt: (part) =>
+      isAmong(part.name, noLogs) ? { ...part, logsAttempts: part.logsAttempts ?? false } : part,
+  });
+
+const warningsOn = (
+  reading: Reading | undefined,
+  how: 'repeated' | 'missing',
+  tables: readonly string[],
+): Warning[] => {
+  if (!reading?.mismatch || tables.length === 0) return [];
+  const seen =
+    how === 'repeated'
+      ? `writes to ${list(tables)} again`
+      : `succeeds without its write to ${list(tables)}`;
+  const excuse =
+    how === 'repeated'
+      ? 'That is right for a log of attempts, so it proves no bug. If that table must be exact, name it with --count.'
+      : 'That proves no bug, since its reply may not promise that write, the key expires anyway, or --count leaves it out.';
+  const warning = {
+    kind: 'half-done',
+    title: `If a connection breaks, a request ${seen}`,
+    text: `If its connection breaks at a write, a request ${seen}. ${excuse}`,
+  } as const;
+  return [withDifference(warning, reading.evidence, reading.mismatch)];
+};
+
+const warningOnLastingKey = (key: string): Warning => {
+  const family = familyOfKey(key);
+  const text = `If its connection breaks between two commands, a request leaves ${family} without its usual expiry. That kept no request out, but a rate limit would in the end refuse every one. Set the value and its expiry in one command, one MULTI or one script.`;
+  const difference = { rows: [], order: [], ignorable: [], hasFault: true } as const;
+  return warningFrom({ kind: 'no-expiry', text }, [KEY_PREFIX + family], difference);
+};
+
+const harmOfBlock = (facts: Interruption): Harm => {
+  const { names = [] } = facts;
+  const output = `${list(names)} has no expiry, and keeps later requests out`;
+  const harm = names.map((key) => KEY_PREFIX + familyOfKey(key));
+  return { facts, answer: { result: 'broken', output, harm } };
+};
+
+const harmOfMissing = (
+  names: string[],
+  waited: Millis,
+  reading: Reading,
+  isByRetry: boolean,
+): Harm => {
+  const output = `the ${isByRetry ? 'retry' : 'request'} was confirmed, and its work in ${list(names)} was still missing after ${duration(waited)}`;
+  const facts = { harm: 'missing', names, waited, ...(isByRetry && { isByRetry }) } as const;
+  return { facts, answer: failureOf(output, reading) };
+};
+
+const harmOfRepeat = (names: string[], reading: Reading, isByRetry: boolean): Harm => {
+  const output = isByRetry
+    ? `a request and its retry have stored their work in ${list(names)} more often than they do without a fault`
+    : `one request has stored its work in ${list(names)} more than once`;
+  const facts = { harm: 'repeated', names, ...(isByRetry && { isByRetry }) } as const;
+  return { facts, answer: failureOf(output, reading) };
+};
+
+/** The request is judged alone first, so that a proof needs no second request if it can do without. */
+const auditWork = async (examination: Examination, round: Round, failover: Failover) => {
+  const { bed, trial } = examination;
+  const isByRetry = round.hasFollowUp;
+  const hasLostReply = trial.data.beforeReply === true && !isByRetry;
+  // A write whose reply was lost is the likeliest to be sent again, so it is taken for work.
+  const resent = hasLostReply ? namesOfHeldWrite(round) : [];
+  let reading: Reading | undefined;
+  const read = async (): Promise<Account> => {
+    reading = await readWork(examination, round);
+    return accountOf(reading, round, resent);
+  };
+  if (hasLostReply && failover.isInJob) {
+    const limit = bed.invariants.settle + (failover.promotedAt ? JOB_RETRY_AFTER_FAILOVER : 0);
+    await bed.until(async () => (await read()).repeated.length > 0, limit, LOOK_INTERVAL);
+    await round.finish();
+  }
+  const waited = await failover.awaitLate(async () => (await read()).state !== 'missing');
+  const { state, missing, repeated } = accountOf(reading, round, resent);
+  if (reading && waited !== undefined) {
+    return { harm: harmOfMissing(provedAmong(missing), waited, reading, isByRetry) };
+  }
+  if (reading && state === 'repeated') {
+    const unlessLogs = accountOf(reading, round).state === 'repeated' ? undefined : reading;
+    return { harm: { ...harmOfRepeat(namesOf(repeated), reading, isByRetry), unlessLogs } };
+  }
+  const warnings = [
+    ...warningsOn(reading, 'repeated', namesOf(repeated)),
+    ...warningsOn(reading, 'missing', namesOf(missing)),
+  ];
+  return { warnings: isByRetry ? [] : warnings };
+};
+
+/** The last write of the same sender to the same server, unless that is the interrupted one. */
+const laterWriteOf = ({ trial, request }: Examination): CallQuery | undefined => {
+  const held = trial.data.at as CallQuery;
+  const last = effectsIn(request.requests).findLast(
+    (at) => at.worker === held.worker && at.node === held.node && !at.isQueue && !at.isFirstOnly,
+  );
+  const isInterrupted = (['shape', 'count', 'followedBy'] as const).every(
+    (field) => last?.[field] === held[field],
+  );
+  return isInterrupted ? undefined : last;
+};
+
+/**
+ * A log of attempts also gets a second row if a later write fails, when the service knows that the
+ * first row is there. So that is tried in a further round. True if that round is not possible.
+ */
+const mayLogAttempts = async (tables: readonly string[], examination: Examination) => {
+  const { bed, starter, step, trial, request } = examination;
+  const at = laterWriteOf(examination);
+  // The closed connection before a real failover has settled the doubt.
+  if (!at || trial.fault !== undefined) return false;
+  if (starter.isCold) return true;
+  const script = interruption({ at, holds: 'request' });
+  const round = await starter.start(`${step}-serial`, script, trial.data);
+  const failover = new Failover({ bed, round, request });
+  if (!(await playScript(script, round, failover))) return true;
+  const isRepeatedAgain = async (): Promise<boolean> => {
+    const { repeated } = accountOf(await readWork(examination, round), round);
+    return tables.every((table) => namesOf(repeated).includes(table));
+  };
+  return bed.until(isRepeatedAgain, failover.isInJob ? bed.invariants.settle : 0, LOOK_INTERVAL);
+};
+
+export const examineInterruption = async (examination: Examination) => {
+  const { bed, starter, step, script, trial, request, check } = examination;
+  const round = await starter.start(step, script, trial.data);
+  const warnings: Warning[] = [];
+  let harm: Harm | undefined;
+  const awaitWork = async (): Promise<boolean> => {
+    const found = await auditWork(examination, round, failover);
+    warnings.push(...(found.warnings ?? []));
+    harm = found.harm;
+    return harm === undefined;
+  };
+  const failover: Failover = new Failover({ bed, round, request, audit: { awaitWork } });
+  if (!(await playScript(script, round, failover))) return { round };
+
+  const { client, promotedAt, followUps, isInJob } = failover;
+  harm ??= client.block && harmOfBlock(client.block);
+  if (!harm) warnings.push(...(await client.keys.withoutExpiry()).map(warningOnLastingKey));
+  round.failoverFacts = { interruption: { ...(promotedAt && { promotedAt }), ...harm?.facts } };
+  const keepsFailing = followUps?.hasEnded === false;
+  // The test has waited for the rows of an interrupted job, but not for the rest of its work.
+  const checksInvariants = !harm && !keepsFailing && !isInJob;
+  if (checksInvariants && promotedAt) {
+    await failover.awaitLate(async () => !failureAmong(await bed.invariants.ask()));
+  }
+  await (checksInvariants ? round.check('trial') : round.end('trial'));
+
+  const { names = [] } = harm?.facts ?? {};
+  if (harm?.unlessLogs && (await mayLogAttempts(names, examination))) {
+    return {
+      round,
+      serial: { ...PASSED, warnings: warningsOn(harm.unlessLogs, 'repeated', names) },
+    };
+  }
+  const serial = harm?.answer ?? (check && { ...PASSED, warnings });
+  return { round, serial, whyUntested: keepsFailing ? RETRY_FAILED : undefined };
+};

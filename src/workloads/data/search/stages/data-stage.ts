@@ -1,0 +1,310 @@
+/**
+ * The stage of a run that tests the data. It starts the instances, and plays the trials.
+ *
+ * A replay has its trial as a step of the run. A run of `test` has a single step, in which it first
+ * learns what a call does, unless an earlier run has. Then it hands over to its director.
+ */
+
+import { type CallProfile, type CallQuery, profilesIn } from '../../../../model/data.ts';
+import { UsageError } from '../../../../model/errors.ts';
+import { openTogether } from '../../../../model/open-together.ts';
+import { appRequestsOf } from '../../../../model/service.ts';
+import type { Millis } from '../../../../model/time.ts';
+import type { TrialRunner, TrialsOptions } from '../../../../run/nemesis/trial-runner.ts';
+import type { Stage } from '../../../../run/stage.ts';
+import type { WorkloadContext } from '../../../../run/workload.ts';
+import { tlsWarningsOf } from '../../../../servers/tls-trouble.ts';
+import { asStoreError } from '../../../../testbed/stores.ts';
+import type { FailedQuery, QueryToFail } from '../../judge/code-lines/query-failer.ts';
+import { workTraitsOf } from '../../judge/serial/work-traits.ts';
+import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
+import type { SharedByRuns } from '../../judge/trials/trial-player.ts';
+import { TrialPlayer } from '../../judge/trials/trial-player.ts';
+import {
+  type Extension,
+  learnRecording,
+  withMorePairs,
+} from '../../learn/recording/learn-recording.ts';
+import { learnDeafRoles } from '../../learn/requests/deaf-roles.ts';
+import { type Learned, learnCalls } from '../../learn/requests/learn-calls.ts';
+import { learnLoop } from '../../learn/requests/learn-loop.ts';
+import { migrationIn } from '../../learn/requests/start-migration.ts';
+import { warnOfOtherDatabases, withUnusedDatabase } from '../../learn/requests/unused-database.ts';
+import type { StoredTrial } from '../../play/rounds/steps.ts';
+import {
+  type Caller,
+  loopCaller,
+  type OnReady,
+  requestCaller,
+  startInstances,
+} from '../../service/calls/callers.ts';
+import { Calls } from '../../service/calls/calls.ts';
+import { DataBed } from '../../service/calls/data-bed.ts';
+import { type DataService, withRecordedRoutes } from '../../service/data-service.ts';
+import type { Observation, SerialOrder } from '../../service/rows/observation.ts';
+
+/** What a run offers to its director. */
+export interface DirectedRun {
+  /** Undefined in a spare run, which gets it through `adopt`. */
+  readonly profile: CallProfile | undefined;
+  /** How long the run took to start its servers and instances. */
+  readonly startTime: Millis;
+  /** Its recording no longer replays, so further trials would only use up their tries here. */
+  readonly isOutdated?: boolean | undefined;
+  /** @param step the trial's name in the run's history, which must be unique in the run */
+  play(step: string, trial: StoredTrial): Promise<TrialOutcome>;
+  observe(step: string, order: SerialOrder): Promise<Observation[]>;
+  failQuery(query: QueryToFail): Promise<FailedQuery>;
+  /**
+   * Looks for further pairs among the requests of a recorded client.
+   * @param isAwaited whether another run has nothing to race
+   */
+  findPairs(isAwaited: () => boolean): Promise<Extension>;
+  /** Goes on with a profile that `findPairs` has extended, in this run or in another. */
+  adopt(profile: CallProfile): void;
+}
+
+export interface Director {
+  /**
+   * Plays the trials, and ends the run by resolving. It must resolve when `signal` aborts. It is
+   * not called if the application fails while it is learned.
+   */
+  direct(run: DirectedRun, signal: AbortSignal): Promise<void>;
+  /** Gets a remark that the user should read, perhaps more than once. */
+  readonly onWarning: (warning: string) => void;
+  readonly onReady?: OnReady | undefined;
+  /** The position of the `--request` to learn first, if the calls are not known. Default: 0. */
+  readonly learns?: number | undefined;
+  /** Gets the number of requests that the run is about to learn. */
+  readonly onLearning?: ((requestCount: number) => void) | undefined;
+  /**
+   * Called if each request has worked, and the rest of the learning will mostly wait for the work that
+   * calls leave behind. Other runs can start meanwhile without distorting what is learned.
+   */
+  readonly onSlowLearning?: (() => void) | undefined;
+  /** Another run is learning the calls, so this one only starts its instances. */
+  readonly isSpare?: true | undefined;
+}
+
+/** What connects a run with the other runs of its command. */
+export interface RunCompany extends SharedByRuns {
+  /** With it, a run plays the trials that it is given one by one, and not its own steps. */
+  readonly director?: Director | undefined;
+}
+
+/** A replayed trial without an answer must not count as a pass, so its milestone says why. */
+const milestoneOf = (outcome: TrialOutcome): ['settled' | 'missed' | 'stuck', string] => {
+  if (outcome.result === 'holds' || outcome.result === 'broken') {
+    return ['settled', 'the requests have ended'];
+  }
+  if ('spoilsRun' in outcome) return ['stuck', outcome.why];
+  return [
+    'missed',
+    outcome.race
+      ? outcome.why
+      : `${outcome.why} (if your fix has changed the queries, run the test again)`,
+  ];
+};
+
+/** Starts the instances of one run when they are first needed, and owns their `Caller`. */
+class Instances implements AsyncDisposable {
+  readonly #bed: DataBed;
+  readonly #shared: RunCompany;
+  readonly #isDeployLeftOut: boolean;
+  #caller: Caller | undefined;
+  #calls: Calls | undefined;
+  /** How long the run took until all instances were ready. */
+  startTime: Millis = 0;
+
+  constructor(bed: DataBed, shared: RunCompany, isDeployLeftOut = false) {
+    this.#shared = shared;
+    this.#isDeployLeftOut = isDeployLeftOut;
+    this.#bed = bed;
+  }
+
+  /** @param loop the query with which a self-driven application begins each round */
+  async start(loop?: CallQuery): Promise<Caller> {
+    if (this.#caller) return this.#caller;
+    const bed = this.#bed;
+    const caller = await (loop ? loopCaller(bed, loop) : requestCaller(bed));
+    this.#caller = caller;
+    await startInstances(bed, caller, this.#shared.director?.onReady);
+    this.startTime = bed.since(0);
+    return caller;
+  }
+
+  /** Does all that needs no profile, while another run learns that. */
+  async startAsSpare(): Promise<void> {
+    await this.start();
+    const { recordings } = this.#shared;
+    if (!recordings) return;
+    await recordings.awaitLoading(this.#bed);
+    // The first read of all rows is slow, and later ones fetch only what has changed.
+    await this.#bed.stores.save().catch(asStoreError);
+  }
+
+  /** Undefined if the invariants fail even for calls that are made one after the other. */
+  async learn(step: string, index?: number): Promise<Learned | undefined> {
+    const bed = this.#bed;
+    if (bed.isSelfDriven && bed.workers.length > 0) {
+      throw new UsageError('an application of several processes needs a request to test', {
+        hint: "Add one that enqueues a job, as in --request 'POST /orders'.",
+      });
+    }
+    const learning = bed.isSelfDriven ? this.#learnLoop(step) : this.#learnRequests(step, index);
+    const { learned, deaf: deafRoleTraits } = await learning.catch((error) =>
+      withUnusedDatabase(bed, error),
+    );
+    const requests = appRequestsOf(bed.options);
+    const hasLearnedOne = learned && profilesIn(learned.profile).length < requests.length;
+    warnOfOtherDatabases(bed, hasLearnedOne ? requests[index ?? 0]?.name : undefined);
+    if (!learned) return undefined;
+    for (const warning of tlsWarningsOf(bed.testbed.proxy.tlsSigns)) bed.warn(warning);
+    const workTraits = workTraitsOf(bed.workCalls.all, learned.profile);
+    return { ...learned, profile: { ...learned.profile, ...workTraits, ...deafRoleTraits } };
+  }
+
+  /**
+   * `learnLoop` starts one instance by itself. That instance is never idle, so the check for roles
+   * that ignore SIGTERM (`deaf`) must not try the signal on it.
+   */
+  async #learnLoop(step: string) {
+    const learned = await learnLoop(this.#bed, step);
+    return { learned, deaf: await learnDeafRoles(this.#bed, { mayEnd: false }) };
+  }
+
+  /**
+   * The check for roles that ignore SIGTERM restarts instances. It comes first, so that they stay
+   * warm after the calls. A test without deploys spares itself those further starts.
+   */
+  async #learnRequests(step: string, index: number | undefined) {
+    const bed = this.#bed;
+    const caller = await this.start();
+    const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
+    const migration = migrationIn(sent.sort((one, other) => one.line - other.line));
+    if (migration) await bed.testbed.keepMigratedDatabase(bed.stores, migration);
+    const deafRoleTraits = await learnDeafRoles(bed, { mayEnd: !this.#isDeployLeftOut });
+    const restarted = bed.instances.filter((instance) => bed.lifeOf(instance) > 0);
+    await Promise.all(restarted.map((instance) => caller.ready(instance)));
+    const { recordings, director } = this.#shared;
+    if (!recordings) director?.onLearning?.(appRequestsOf(bed.options).length);
+    const learned = await (recordings
+      ? learnRecording(bed, caller, step, { recordings, onLearning: director?.onLearning })
+      : learnCalls(bed, caller, { step, index, onSlowLearning: director?.onSlowLearning }));
+
+    return { learned, deaf: deafRoleTraits };
+  }
+
+  async findPairs(profile: CallProfile, isAwaited: () => boolean): Promise<Extension> {
+    const { recordings } = this.#shared;
+    if (!recordings) throw new Error('only a recording has further pairs');
+    return withMorePairs(this.#bed, await this.start(), profile, { recordings, isAwaited });
+  }
+
+  async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
+    const { profile } = learned;
+    this.#calls = new Calls(this.#bed, await this.start(profile.loop), profilesIn(profile));
+    return new TrialPlayer({ bed: this.#bed, calls: this.#calls }, learned, nemesis, this.#shared);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#calls?.[Symbol.dispose]();
+    await this.#caller?.[Symbol.asyncDispose]();
+  }
+}
+
+interface RunParts extends RunCompany {
+  readonly bed: DataBed;
+  readonly instances: Instances;
+  /** Undefined in the first run of a test. */
+  readonly knownProfile: CallProfile | undefined;
+}
+
+const runnerOf = (
+  { bed, instances, knownProfile, director, recordings }: RunParts,
+  nemesis: TrialsOptions,
+): TrialRunner => {
+  let learned: Learned | undefined;
+  let player: TrialPlayer | undefined;
+  const playerFor = async (step: string): Promise<TrialPlayer> => {
+    if (!learned) throw new Error(`${step} comes before the requests are known`);
+    player ??= await instances.playerFor(learned, nemesis);
+    return player;
+  };
+  const play: DirectedRun['play'] = async (step, trial) => {
+    await bed.beginTrial();
+    return (await playerFor(step)).play(step, trial);
+  };
+  const adopt = (profile: CallProfile): void => {
+    learned = { saved: undefined, ...learned, profile };
+    bed.options = withRecordedRoutes(bed.options, profile);
+    player?.adopt(profile);
+    bed.write({ type: 'call-profile', profile });
+  };
+  if (knownProfile) adopt(knownProfile);
+  return {
+    async run(step, trial) {
+      if (!trial.data) throw new Error(`${step} is no trial of the data`);
+      if (trial.data.fault !== 'learn') {
+        // Only a replay has its trial as a step of the run.
+        const outcome = await play(step, trial as StoredTrial);
+        nemesis.log.milestone(step, ...milestoneOf(outcome));
+        return !('spoilsRun' in outcome);
+      }
+      if (director?.isSpare) {
+        await instances.startAsSpare();
+      } else if (!knownProfile || !director) {
+        learned = await instances.learn(step, director?.learns);
+        if (learned) adopt(learned.profile);
+      }
+      if (learned || director?.isSpare) {
+        await director?.direct(
+          {
+            profile: learned?.profile,
+            get startTime() {
+              return instances.startTime;
+            },
+            get isOutdated() {
+              return recordings?.isOutdated(bed);
+            },
+            play,
+            adopt,
+            findPairs: (isAwaited) => instances.findPairs((learned as Learned).profile, isAwaited),
+            observe: async (name, order) => (await playerFor(name)).observe(name, order),
+            failQuery: async (query) => (await playerFor(step)).queryFailer.fail(query),
+          },
+          bed.signal,
+        );
+      }
+      return true;
+    },
+  };
+};
+
+/** Call this once the supervising processes know which command to start. */
+export const openDataStage = (
+  { source, on, profile: knownProfile, isDeployLeftOut }: DataService,
+  context: WorkloadContext,
+  company: RunCompany,
+): Promise<Stage & AsyncDisposable> =>
+  openTogether(async (open, close) => {
+    const bed = open(
+      await DataBed.open({
+        ...context,
+        source,
+        on,
+        hasWorkedBefore: knownProfile !== undefined,
+        onWarning: company.director?.onWarning,
+      }),
+    );
+    const instances = open(new Instances(bed, company, isDeployLeftOut));
+    // Calls to the work address are answered at once.
+    context.bed.work.onCall = (call) => {
+      bed.workCalls.add(call.instance, call, bed.now);
+      call.answer(bed.options.callAnswer ?? '{}');
+    };
+    return {
+      trialsOf: (nemesis) => runnerOf({ bed, instances, knownProfile, ...company }, nemesis),
+      [Symbol.asyncDispose]: close,
+    };
+  });
