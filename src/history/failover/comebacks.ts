@@ -26,6 +26,8 @@ export class Comebacks {
   readonly #shown = new Map<Comeback | undefined, Set<string>>();
   /** By the name of a fresh instance: the parts of which it must show at least one. */
   readonly #stoppedWork = new Map<string, readonly Part[]>();
+  /** The former leaders that have not yet acted as a standby, each with the parts of a standby. */
+  readonly #deposed = new Map<Comeback, readonly Part[]>();
 
   constructor(subject: RunSubject) {
     this.#subject = subject;
@@ -90,6 +92,7 @@ export class Comebacks {
     const isFresh = this.fresh.has(instance);
     const stoppedWork = this.#stoppedWork.get(instance) ?? [];
     for (const id of this.#idsOf(sighting, instance, [...comeback.parts, ...stoppedWork])) {
+      this.#followDeposed(comeback, id);
       // What a fresh instance does is no credit to the old ones.
       for (const peer of isFresh ? [] : this.peersOf(instance)) this.#share(id, comeback, peer, at);
       comeback.show(stoppedWork.some((part) => part.id === id) ? STOPPED_WORK : id, at);
@@ -124,9 +127,27 @@ export class Comebacks {
       if (isNew) this.#inherit(comeback, peer);
     } else if (isNew && !this.#hasShown(peer, id)) {
       [comeback.roleParts, peer.roleParts] = [peer.roleParts, comeback.roleParts];
+      this.#deposed.delete(comeback);
+      if (peer.roleParts.some(({ isAttempt }) => isAttempt))
+        this.#deposed.set(peer, peer.roleParts);
     } else {
       peer.show(id, at);
     }
+  }
+
+  /**
+   * A former leader that goes on with its work is a second leader, and not a standby that is stuck.
+   * The data shows whether that does harm. Its last commands may only have been queued, so it is a
+   * standby after all once it acts as one.
+   */
+  #followDeposed(comeback: Comeback, id: string): void {
+    const ofStandby = this.#deposed.get(comeback);
+    if (!ofStandby) return;
+    const role = [ofStandby, comeback.routine.roleParts].find((parts) =>
+      parts.some((part) => part.id === id),
+    );
+    if (role === ofStandby) this.#deposed.delete(comeback);
+    if (role && role !== comeback.roleParts) comeback.roleParts = role;
   }
 
   /** Nobody is left to take over the heir's own share, so it keeps what it has never resumed. */

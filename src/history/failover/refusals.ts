@@ -65,6 +65,20 @@ const cameBeforeFault = (load: Load, record: Watched): boolean => {
   return (streaksOf(record.loads, load).at(-1) ?? 0) <= 2 * longest + 2;
 };
 
+/**
+ * The first refusal of a request that was accepted at first, and never again since some time before
+ * the fault. The work that followed it, such as a job, is then missing for a reason of its own.
+ */
+export const refusedSinceCalmIn = ({ loads, calm }: Watched): Load | undefined =>
+  [...grouped(loads, ({ request }) => request).values()]
+    .map((all) => all.slice(all.findLastIndex(({ outcome }) => outcome === 'accepted')))
+    .find(
+      ([last, next]) =>
+        next?.outcome === 'refused' &&
+        [last, next].every((load) => calm.loads.includes(load as Load)),
+    )
+    ?.at(1);
+
 /** Only a guess, for a run without a control. */
 const wasAnsweredWithData = (load: Load, record: Watched): boolean => {
   const served = servedIn(load, record);

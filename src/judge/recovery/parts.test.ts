@@ -246,6 +246,16 @@ describe("a leader's work", () => {
     );
     expect([outcome, stopped]).toEqual([missing.length > 0 ? 'open' : 'recovered', missing]);
   });
+
+  it.each([
+    ['works on as a second leader', [leads('c1')]],
+    ['stands by after a last command', [standsBy('c1')]],
+    ['does both', [leads('c1'), standsBy('c1')]],
+  ])('passes to its peer, and later it %s', async (_, later) => {
+    const history = play(failedOver(calm), 1, 'new', [ORDERS, leads('c2')]);
+    play(history, 0.5, 'new', [ORDERS, leads('c2'), leads('c1')]);
+    expect((await playOn(history, [ORDERS, leads('c2'), ...later]))?.outcome).toBe('recovered');
+  });
 });
 
 describe('a part of the role that has stopped', () => {

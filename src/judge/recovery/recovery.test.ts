@@ -125,6 +125,14 @@ describe('no check mark is given', () => {
     expect((await soon(failedOver('kill', before), later))?.outcome).toBe('open');
   });
 
+  it('if the request was refused from just before the fault on, and no connection is blamed', async () => {
+    const history = play(new FailoverHistory(SERVICE), 6, alsoEnqueues('old'));
+    play(history, 0.3, answers(400)).failOver('kill');
+    expect((await soon(history, answers(400)))?.text).toMatch(
+      /^the service began to refuse ".+" with 400 .+ before the fault, .+ can be repeated$/,
+    );
+  });
+
   it('if only one instance works', async () => {
     const recovery = await soon(failedOver('kill'), serves('new'), ['c1']);
     expect(recovery?.text).toMatch(/^c2 had not recovered after 10 s/);

@@ -31,7 +31,7 @@ import {
 import { lateAmong } from './late-instances.ts';
 import { blockadeInWords, holderOf, lockedOutIn, longestBlockadeIn } from './left-lock.ts';
 import { hangingWorkInWords, oldConnectionsInWords, oldWritersIn } from './old-connections.ts';
-import { excusedRefusalsIn } from './requests-in-words.ts';
+import { excusedRefusalsIn, unrepeatableInWords } from './requests-in-words.ts';
 import { stuckFinding } from './stuck-finding.ts';
 import { namesOf, type Stuck, stuckAmong } from './stuck-instances.ts';
 
@@ -163,7 +163,8 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
   const [laggard] = laggards;
   if (laggard) {
     const names = laggards.map(({ name }) => name);
-    const text = [unprovedInWords(laggard, names, run), ...crashesInWords(instances)].join('; ');
+    const why = unrepeatableInWords(record) ?? unprovedInWords(laggard, names, run);
+    const text = [why, ...crashesInWords(instances)].join('; ');
     return { outcome: 'open', text, instances };
   }
   if (needsUnansweredCommand(record) && !commandOnSilentServer(run, record))

@@ -2,10 +2,12 @@
 
 import type { FailoverRecord, Load } from '../../history/failover/failover-record.ts';
 import { hasNoReply } from '../../history/failover/hanging-work.ts';
-import { refusalIdOf } from '../../history/failover/refusals.ts';
+import { refusalIdOf, refusedSinceCalmIn } from '../../history/failover/refusals.ts';
 import type { Laggard } from '../../history/failover/symptom.ts';
 import { grouped } from '../../model/grouped.ts';
-import { list } from '../../model/phrases.ts';
+import { duration, list } from '../../model/phrases.ts';
+import { NAME_ANOTHER_REQUEST } from '../../model/refused-addresses.ts';
+import { nanosToMillis } from '../../model/time.ts';
 
 const endInWords = (load: Load, record: FailoverRecord): string => {
   if (hasNoReply(load)) return 'without a reply';
@@ -35,6 +37,14 @@ export const lastRequestsInWords = (laggard: Laggard): string[] => {
         `${instance} fails only ${list(requests.map((request) => `"${request}"`))}, ${end}, while its other requests succeed`,
       ]
     : [`${failed.length} of the last ${loads.length} requests to ${instance} failed ${end}`];
+};
+
+/** Undefined unless the service has stopped accepting one of the requests before the fault. */
+export const unrepeatableInWords = (record: FailoverRecord): string | undefined => {
+  const first = refusedSinceCalmIn(record);
+  if (!first) return undefined;
+  const before = duration(nanosToMillis(record.faultAt - first.at));
+  return `the service began to refuse "${first.request}" with ${first.reply} ${before} before the fault, so its usual work could not come back; ${NAME_ANOTHER_REQUEST}`;
 };
 
 /** The refusals that have counted as work, although they did not come before the fault. */

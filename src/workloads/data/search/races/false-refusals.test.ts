@@ -20,7 +20,7 @@ const keptOutOf = (rival: Sent[], at: CallQuery, profile: CallProfile) => {
     trace: trace as unknown as RaceTrace,
   } as const;
   const walk = { outcomeAt: () => undefined } as unknown as Walk;
-  return withoutFalseRefusal({ stop: 1, place: at, outcome }, walk, profile).race?.keptOut;
+  return withoutFalseRefusal({ place: at, outcome }, walk, profile).race?.keptOut;
 };
 
 it('takes no rival for kept out that lacks only the writes of its job', () => {

@@ -42,7 +42,7 @@ const lacksOnlyItsJob = (
 };
 
 export const withoutFalseRefusal = (
-  { place, outcome }: Walk['covered'][number],
+  { place, outcome }: Pick<Walk['covered'][number], 'place' | 'outcome'>,
   walk: Walk,
   rival: CallProfile,
 ): TrialOutcome => {

@@ -4,7 +4,7 @@
  */
 
 import type { Pair, Side } from '../../../../model/app-request.ts';
-import { type CallProfile, profilesOfTrial } from '../../../../model/data.ts';
+import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../../model/data.ts';
 import { grouped } from '../../../../model/grouped.ts';
 import { rolesOf } from '../../../../model/roles.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
@@ -18,11 +18,11 @@ import {
   racesOutsideTransaction,
 } from '../plan/plan-races.ts';
 import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
-import { aimingPlacesOf } from './aiming.ts';
+import { aimingPlacesOf, standInsAmong } from './aiming.ts';
 import { withoutFalseRefusal } from './false-refusals.ts';
 import { mistakesIn, type RaceMistake } from './mistakes.ts';
 import { jobStartsIn, placesToWalk } from './stops.ts';
-import { Walk } from './walk.ts';
+import { type Stop, Walk } from './walk.ts';
 import { narrowingRaceOf } from './windows.ts';
 
 export interface PairRacesOptions {
@@ -137,14 +137,42 @@ export class PairRaces {
     });
   }
 
+  /** The stops that a failover may be aimed at, each with the stop whose race answers for it. */
+  #aimsOf({ side, worker, walk }: RoleWalk): { stop: number; raced: number }[] {
+    const { held, rival } = this.#profilesOf(side);
+    const role = { worker, isSelf: this.sides.length === 1 };
+    const stopOf = (at: CallQuery): number => walk.stops.findIndex(({ place }) => place === at);
+    const places = aimingPlacesOf({ held, rival }, role, this.#options.service.servers);
+    const standIns = standInsAmong(
+      places.filter((at) => stopOf(at) !== -1),
+      held,
+      (at) => {
+        const outcome = walk.outcomeAt(stopOf(at));
+        if (outcome?.result !== 'holds') return outcome && 'unsafe';
+        const { race } = withoutFalseRefusal({ place: at, outcome }, walk, rival);
+        return race ? { ...race, at } : 'unsafe';
+      },
+    );
+    return [...standIns].map(([at, raced]) => ({ stop: stopOf(at), raced: stopOf(raced) }));
+  }
+
   get #aimingRaces(): DataCase[] {
-    const isSelf = this.sides.length === 1;
-    const { servers } = this.#options.service;
-    return this.#walks.flatMap(({ side, worker, walk }) =>
-      aimingPlacesOf(this.#profilesOf(side), { worker, isSelf }, servers).flatMap(
-        (at) => walk.stops.find(({ place }) => place === at)?.race ?? [],
+    return this.#walks.flatMap((one) =>
+      this.#aimsOf(one).flatMap(({ stop, raced }) =>
+        stop === raced ? (one.walk.stops[stop] as Stop).race : [],
       ),
     );
+  }
+
+  #coveredBy(one: RoleWalk): Walk['covered'] {
+    const { walk } = one;
+    if (!this.#options.service.isOnlyFailovers) return walk.covered;
+    return this.#aimsOf(one)
+      .toSorted((first, second) => first.stop - second.stop)
+      .flatMap(({ stop, raced }) => {
+        const outcome = walk.outcomeAt(raced);
+        return outcome ? { stop, place: (walk.stops[stop] as Stop).place, outcome } : [];
+      });
   }
 
   /** The races that are known to be needed. The list grows as the walks go on. */
@@ -216,10 +244,10 @@ export class PairRaces {
     if (this.#final) return this.#final.covered.get(heldSide) ?? [];
     return this.#walks
       .filter(({ side }) => side === heldSide)
-      .flatMap(({ walk }) =>
-        walk.covered.map((covered) => ({
+      .flatMap((one) =>
+        this.#coveredBy(one).map((covered) => ({
           ...covered,
-          outcome: withoutFalseRefusal(covered, walk, this.#profilesOf(heldSide).rival),
+          outcome: withoutFalseRefusal(covered, one.walk, this.#profilesOf(heldSide).rival),
         })),
       );
   }

@@ -144,25 +144,33 @@ describe('a test of nothing but failovers', () => {
 
   it('races only writes, and first those under a lock that the queries show', async () => {
     const races = await racesOf(LOCKED, HOLDS);
-    expect(races).toEqual([
-      'race-at-3-one',
-      'race-at-5-three',
-      'race-at-4-two',
-      'race-at-6-statement',
-    ]);
+    expect(races).toEqual(['race-at-3-one', 'race-at-5-three', 'race-at-6-statement']);
+  });
+
+  it.each([
+    ['a lock that the queries show', { isLocked: true as const }, HOLDS, 1, 12],
+    ['a claim that they do not show', {}, HOLDS, 2, 12],
+    ['nothing', {}, FREE, 1, 0],
+  ])('needs few races for 20 writes under %s', async (_, details, outcome, races, failovers) => {
+    const inserts = Array.from({ length: 20 }, (_, index) =>
+      place('statement', { shape: `INSERT ${index}`, ...details }),
+    );
+    const profile = profileWith([onRedis('command'), ...inserts], { locks: 'isLocked' in details });
+    const { trialsOf } = await sweepWith(() => outcome, { ...options, profile });
+    expect([trialsOf('race').length, trialsOf('failover').length]).toEqual([races, failovers]);
   });
 
   it('races nothing if no failover could take a claim away', async () => {
     expect(await racesOf(profileWith([onRedis('read'), ...writes()]), HOLDS)).toEqual([]);
   });
 
-  it('races each write that follows a command to Redis, which may be a lock too', async () => {
+  it('races the writes that follow a command to Redis, which may be a lock too', async () => {
     const underOtherLock = place('statement', { shape: 'total', isLocked: true });
     const profile = profileWith(
       [onRedis('command'), ...writes(), underOtherLock, { ...onRedis('command'), count: 2 }],
       { locks: true },
     );
-    expect(await racesOf(profile, FREE)).toHaveLength(4);
+    expect(await racesOf(profile, FREE)).toHaveLength(3);
   });
 
   it('does not count its few races as a search for races', async () => {
