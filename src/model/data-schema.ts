@@ -47,6 +47,14 @@ export const raceCauseSchema = z.strictObject({
   isFurther: flag,
 });
 
+const backgroundLock = z.object({
+  node: z.string(),
+  shape: z.string(),
+  key: z.string().optional(),
+  lease: time.optional(),
+  isPerRound: flag,
+});
+
 export const dataTrialSchema = z.strictObject({
   fault: z.enum([...DATA_FAULT_NAMES, 'learn']),
   at: query.optional(),
@@ -63,6 +71,7 @@ export const dataTrialSchema = z.strictObject({
   replicatedServer: z.string().optional(),
   afterJob: flag,
   ofLeader: flag,
+  taskLock: backgroundLock.optional(),
   followUp: z.enum(FOLLOW_UPS).optional(),
   rounds: z.number().int().min(1).optional(),
   inTurn: z.array(z.string()).optional(),
@@ -117,16 +126,7 @@ const profileOfOneRequest = z.object({
   repeatsWork: flag,
   locks: flag,
   lease: time.optional(),
-  leader: z
-    .object({
-      node: z.string(),
-      shape: z.string(),
-      key: z.string().optional(),
-      lease: time.optional(),
-      isPerRound: flag,
-      write: position,
-    })
-    .optional(),
+  leader: backgroundLock.extend({ write: position }).optional(),
   sqlServers: z.array(z.string()).optional(),
   whyNoRestore: z.string().optional(),
   whyNoLoop: z.string().optional(),

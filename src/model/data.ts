@@ -6,7 +6,12 @@
 import type { FollowUp, Pair, RequestIdentity, Side } from './app-request.ts';
 import type { Difference } from './duty.ts';
 import type { WorkHarm } from './harm.ts';
-import type { Interruption, LeaderChange, LeaderLock } from './interrupted-writes.ts';
+import type {
+  BackgroundLock,
+  Interruption,
+  LeaderChange,
+  LeaderLock,
+} from './interrupted-writes.ts';
 import type { LostWrites } from './lost-writes.ts';
 import type { LockingMethod } from './query-traits.ts';
 import type { QuestionId } from './question.ts';
@@ -231,6 +236,8 @@ export interface DataTrial {
   readonly afterJob?: true;
   /** A trial `failover` takes away the lock `leader` of the profile, and has no rival request. */
   readonly ofLeader?: true;
+  /** It takes away this lock of a scheduled task instead. `at` is the first query of each round. */
+  readonly taskLock?: BackgroundLock;
   /** Read it through `followUpOf`, which knows the default of each fault. */
   readonly followUp?: FollowUp;
   /** The trial is played this often, or until an invariant fails. Default: once. */
@@ -535,7 +542,7 @@ export const CALLS_IN_TURN = 'calls-in-turn';
 export const RACE_FIRST = 'a race already breaks the data, so fix that first';
 
 /** The reason why no scenario runs for a service whose trials have tested all that applies. */
-export const NO_LOCK_SEEN = 'the test saw no lock in the service';
+export const NO_LOCK_SEEN = 'the test saw no request take a lock';
 
 export const sendsWait = ({ requests: places = [] }: Partial<CallProfile>): boolean =>
   places.some(({ shape }) => /^WAIT(?:AOF)?$/.test(shape));

@@ -27,8 +27,8 @@ export interface Interruption {
   readonly unblockedAt?: Nanos;
 }
 
-/** A lock that a background loop holds while it does the work of the requests. */
-export interface LeaderLock {
+/** A lock that no request takes, but a background loop or a scheduled task. */
+export interface BackgroundLock {
   /** The server and the shape of the query that asks for it. */
   readonly node: string;
   readonly shape: string;
@@ -38,6 +38,10 @@ export interface LeaderLock {
   readonly lease?: Millis;
   /** The loop releases it after each round. Otherwise an instance keeps it as long as it can. */
   readonly isPerRound?: true;
+}
+
+/** The loop under this lock does the work of a request, so soon that the test waits for it. */
+export interface LeaderLock extends BackgroundLock {
   /** The position of the first write that is made under it, among the places of the request. */
   readonly write: number;
 }

@@ -230,7 +230,7 @@ export const testData = async (
   const missingLoadReason = whyNoLoad(service.source.service ?? {}, learnedProfile);
   const whyLockIsLeftOut = whyOnlyData(service.source, flags);
   const whyLockIsUntestable = whyLockIsLeftOut ?? missingLoadReason;
-  const hasLock = profilesIn(learnedProfile).some(({ locks, leader }) => locks ?? leader);
+  const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
   const endOnError = (part: Promise<void>) => part.catch((error: unknown) => failure.abort(error));
   phases.begin('races');

@@ -69,6 +69,14 @@ it('passes two leaders that a unique index stops, and says why that counts', LIM
   });
 });
 
+it.each([
+  ['bills a call twice', [], { code: 1, bugs: ['data:stale-holder'] }],
+  ['is safe', MENDED, { code: 0, faults: { failover: { held: 1, witnesses: ['new-leader'] } } }],
+])('takes its lock from a scheduled task that %s', LIMIT, async (_, remedy, answer) => {
+  const options = ['--request', 'POST /calls', ...BOTH, ...remedy];
+  expect(await answerOf('desk.mjs', 'schedule', ...options)).toMatchObject(answer);
+});
+
 it('finds a counter that goes back, although a missing one is seeded', LIMIT, async () => {
   expect(await answerOf('lockers.mjs', 'web', ...BOTH, '--request', 'POST /lockers')).toMatchObject(
     {

@@ -84,3 +84,13 @@ if (role === 'leader') {
   while (!(await isElected().catch(report))) await sleep(300);
   for (; ; await sleep(300)) await bill().catch(report);
 }
+
+// A scheduled task, which is too rare for the test to wait for it after each request.
+if (role === 'schedule') {
+  setInterval(async () => {
+    if (!(await redis.set('lock:bill', '1', 'EX', 60, 'NX').catch(report))) return;
+    await bill().catch(report);
+    await sleep(500);
+    await redis.del('lock:bill').catch(report);
+  }, 12_000);
+}

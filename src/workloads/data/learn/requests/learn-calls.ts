@@ -20,12 +20,13 @@ import {
   restoreState,
 } from '../../service/calls/prepared-state.ts';
 import { accessOf } from '../../service/rows/data-access.ts';
+import { leaderLockIn } from './background-locks.ts';
 import { checkEffects } from './check-effects.ts';
 import { DataChanges } from './data-changes.ts';
-import { leaderLockIn } from './leader-lock.ts';
 import { learnFirstRequest, learnFurtherRequest } from './learn-request.ts';
 import type { LearnedRequest, Learning } from './learning.ts';
 import { withQueues } from './queues.ts';
+import { backgroundOf } from './watch-tasks.ts';
 
 /** What the trials of the same run can go on with. */
 export interface Learned {
@@ -175,15 +176,11 @@ export const withJobs = (
   return profiles.map((profile) => withQueues(profile, evidence));
 };
 
-const withLeaders = (bed: DataBed, profiles: readonly CallProfile[]): CallProfile[] => {
-  const sent = bed.instances
-    .flatMap((instance) => bed.sentBy(instance, 0))
-    .sort((one, other) => one.line - other.line);
-  return profiles.map((profile) => {
-    const leader = leaderLockIn(sent, profile, (query) => !bed.isConnectionClosed(query));
+const withLeaders = (bed: DataBed, profiles: readonly CallProfile[]): CallProfile[] =>
+  profiles.map((profile) => {
+    const leader = leaderLockIn(backgroundOf(bed), profile);
     return { ...profile, ...(leader && { leader }) };
   });
-};
 
 /**
  * Records that the serial check holds so far, and warns about mistyped values of `--ignore`. Call

@@ -6,11 +6,12 @@ import {
   type DataTrial,
   sendsWait,
 } from '../../../../model/data.ts';
-import { INTERRUPTED_WRITE, type LeaderLock } from '../../../../model/interrupted-writes.ts';
+import { type BackgroundLock, INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
 import { VICTIM } from '../../../../model/trial.ts';
+import type { Task } from '../../learn/requests/background-locks.ts';
 import { quietTimeOf } from '../../service/calls/calls.ts';
-import type { FailoverStep, Hold, Script, StoredTrial } from '../rounds/steps.ts';
+import type { Hold, Script, StoredTrial } from '../rounds/steps.ts';
 
 type Request = Partial<CallProfile>;
 
@@ -56,17 +57,21 @@ const interruptedWrite = ({ data, fault }: StoredTrial, request: Request): Scrip
   ...(request.identity ? [{ do: 'try-locks' } as const] : []),
 ];
 
-const lostLeader = (at: CallQuery, request: Request): Script => {
-  const { node, key, lease = 0, isPerRound } = request.leader as LeaderLock;
+/** @param holdWork the steps that end with a held query of the lock's holder */
+const lostLock = (
+  lock: BackgroundLock,
+  at: CallQuery,
+  holdWork: (scope: Hold['scope']) => Script,
+  request: Request,
+): Script => {
+  const { node, key, lease = 0, isPerRound } = lock;
   // An advisory lock belongs to a connection, so no standby ever has it.
   const isLossless = key === undefined;
   const lag: Script = [{ do: 'cut-replication' }, { do: 'wait', for: isPerRound ? 0 : lease }];
-  const election: Script = [{ do: 'fail-over', of: node, isLossless }, { do: 'await-election' }];
-  // A statement that finds its work itself must have run, or it would see the other one's result.
-  const holdWork = (scope: Hold['scope']): FailoverStep => ({
-    do: 'hold-work',
-    hold: { at, holds: 'commit', scope },
-  });
+  const election: Script = [
+    { do: 'fail-over', of: node, isLossless },
+    { do: 'await-election', lock },
+  ];
   // All traffic of the old leader waits, or it might win its own lock back before the other asks.
   // But a held write would die with the lock's server, so there it is held afterwards, when each
   // loop has replaced its dead connections.
@@ -75,10 +80,37 @@ const lostLeader = (at: CallQuery, request: Request): Script => {
       ? [
           ...election,
           { do: 'wait', for: quietTimeOf({ gap: 0, ...request }) },
-          holdWork('connection'),
+          ...holdWork('connection'),
         ]
-      : [holdWork('machine'), ...election];
+      : [...holdWork('machine'), ...election];
   return [...(isLossless ? [] : lag), ...overlap, { do: 'await-twin' }, { do: 'finish' }];
+};
+
+/** A statement that finds its work itself must have run, or it would see the other one's result. */
+const lostLeader = (at: CallQuery, request: Request): Script =>
+  lostLock(
+    request.leader as BackgroundLock,
+    at,
+    (scope) => [{ do: 'hold-work', hold: { at, holds: 'commit', scope } }],
+    request,
+  );
+
+const ONE_REQUEST: Script = [{ do: 'start', on: VICTIM, side: 1 }, { do: 'finish' }];
+
+/**
+ * @param write the first that the task makes for a request. Without one, the request comes before
+ *   the replica lags, so that the failover forgets nothing but the lock.
+ */
+export const lostTask = ({ lock, at }: Task, write: CallQuery | undefined): Script => {
+  const holdWork = (scope: Hold['scope']): Script =>
+    write
+      ? [
+          { do: 'await-task', at },
+          ...ONE_REQUEST,
+          { do: 'hold-task', hold: { at: write, holds: 'commit', scope } },
+        ]
+      : [{ do: 'hold-task', hold: { at, holds: 'reply', scope } }];
+  return [...(write ? [] : ONE_REQUEST), ...lostLock(lock, write ?? at, holdWork, {})];
 };
 
 /** Undefined for any other kind of trial. */
@@ -87,5 +119,7 @@ export const failoverScriptOf = (trial: StoredTrial, request: Request): Script |
   if (data.inTurn) return undefined;
   if (data.fault === LOST_WRITE) return lostWrite(data, request);
   if (data.fault === INTERRUPTED_WRITE) return interruptedWrite(trial, request);
+  // What the task does for this request decides the rest, which is `lostTask`.
+  if (data.taskLock) return ONE_REQUEST;
   return data.ofLeader ? lostLeader(data.at as CallQuery, request) : undefined;
 };

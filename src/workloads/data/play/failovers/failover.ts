@@ -10,14 +10,15 @@ import { doesWorkOf } from '../../../../history/call-queries.ts';
 import { isGrant } from '../../../../history/lock-uses.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import type { FollowUp } from '../../../../model/app-request.ts';
-import type { CallProfile } from '../../../../model/data.ts';
-import type { LeaderLock } from '../../../../model/interrupted-writes.ts';
+import type { CallProfile, CallQuery } from '../../../../model/data.ts';
+import type { BackgroundLock } from '../../../../model/interrupted-writes.ts';
 import { replicationCutOf } from '../../../../model/lost-writes.ts';
 import { timeIn } from '../../../../model/service.ts';
 import type { KeyChange } from '../../../../model/table-changes.ts';
 import type { Millis, Nanos } from '../../../../model/time.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { VICTIM } from '../../../../model/trial.ts';
+import { LONGEST_PERIOD } from '../../learn/requests/watch-tasks.ts';
 import { type AppCall, quietTimeOf } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 import { awaitLateWork } from '../../service/calls/late-work.ts';
@@ -43,8 +44,6 @@ const ERRORS_AFTER_FAILOVER: Millis = 40_000;
 const ERRORS_AFTER_CLOSE: Millis = 10_000;
 /** Most queues try a failed job again within this time, which spares the trial a real failover. */
 const JOB_AFTER_CLOSE: Millis = 35_000;
-/** An instance may ask for a leader's lock only twice a minute. */
-const ELECTION_LIMIT: Millis = 35_000;
 /** The first requests after a failover may each meet a dead connection of the pool. */
 const MOST_REQUESTS = 10;
 const REQUEST_PAUSE: Millis = 300;
@@ -106,7 +105,9 @@ export class Failover implements FailoverActions {
     'follow-up': ({ as }) => this.#followUp(as),
     'try-locks': () => this.#tryLocks(),
     'hold-work': ({ hold }) => this.#holdWork(hold),
-    'await-election': () => this.#awaitElection(),
+    'await-task': ({ at }) => this.#awaitTask(at),
+    'hold-task': ({ hold }) => this.#context.round.holdTask(hold, LONGEST_PERIOD),
+    'await-election': ({ lock }) => this.#awaitElection(lock),
     'await-twin': () => this.#awaitTwin(),
   };
 
@@ -260,16 +261,21 @@ export class Failover implements FailoverActions {
     return find();
   }
 
-  async #awaitElection(): Promise<void> {
-    const { bed, request } = this.#context;
-    const { shape, key = '', lease = 0 } = request.leader as LeaderLock;
+  async #awaitTask(at: CallQuery): Promise<void> {
+    const { bed, round } = this.#context;
+    await this.#awaitQuery(({ shape }) => shape === at.shape, bed.now, LONGEST_PERIOD);
+    await round.wait(quietTimeOf({ gap: 0 }));
+  }
+
+  async #awaitElection({ shape, key = '', lease = 0 }: BackgroundLock): Promise<void> {
+    const { bed } = this.#context;
     const killedAt = bed.run.faults.all.findLast(({ kind }) => kind === 'kill')?.injectAt ?? 0;
     const isAttempt = (query: Exchange): boolean =>
       query.shape === shape &&
       keyFamilyOf(query) === key &&
       this.replacements.every(({ former }) => former !== query.node);
     const isNewGrant = (query: Exchange): boolean => isAttempt(query) && isGrant(query);
-    const grant = await this.#awaitQuery(isNewGrant, killedAt, Math.max(ELECTION_LIMIT, lease));
+    const grant = await this.#awaitQuery(isNewGrant, killedAt, Math.max(LONGEST_PERIOD, lease));
     this.election = { grant, hasAnyAsked: Boolean(await this.#awaitQuery(isAttempt, killedAt, 0)) };
   }
 
@@ -278,7 +284,7 @@ export class Failover implements FailoverActions {
     const held = round.heldQuery as Exchange;
     const twin = await this.#awaitQuery(
       ({ shape, by }) => shape === held.shape && by !== held.by,
-      round.latest.from,
+      held.at,
       Math.max(bed.invariants.settle, 2 * quietTimeOf(request)),
     );
     if (twin) await bed.until(() => twin.reply !== undefined, TWIN_REPLY_LIMIT);

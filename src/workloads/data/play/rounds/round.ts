@@ -205,6 +205,29 @@ export class Round implements Actions {
     const senders = hasOneSender
       ? [this.#context.calls.instanceFor(call.instance)]
       : bed.instances.filter((instance) => bed.workerOf(instance) === worker);
+    const held = await this.#hold(senders, hold, async (isSprung) => {
+      await this.start(call);
+      await this.#context.calls.untilOver(this.latest, isSprung);
+    });
+    await (held ? this.#noticeBackground() : this.finish());
+    return held?.instance;
+  }
+
+  /** @returns whether any instance has sent the query within the limit */
+  async holdTask(hold: Hold, limit: Millis): Promise<boolean> {
+    const { bed } = this.#context;
+    const held = await this.#hold(bed.instances, hold, (isSprung) =>
+      bed.news.until(isSprung, limit),
+    );
+    return held !== undefined;
+  }
+
+  async #hold(
+    senders: readonly string[],
+    hold: Hold,
+    awaitQuery: (isSprung: () => boolean) => Promise<unknown>,
+  ): Promise<HeldQuery | undefined> {
+    const { bed } = this.#context;
     const traps = await Promise.all(
       senders.map(async (instance) => ({
         instance,
@@ -215,23 +238,17 @@ export class Round implements Actions {
     for (const armed of traps) {
       void armed.trap.sprung.then((query) => query && sprung.push({ ...armed, query, hold }));
     }
-    await this.start(call);
-    await this.#context.calls.untilOver(this.latest, () => sprung.length > 0);
+    await awaitQuery(() => sprung.length > 0);
     const [held] = sprung;
     await Promise.all(traps.map(({ trap }) => (trap === held?.trap ? undefined : trap.lift())));
-    if (!held) {
-      await this.finish();
-      return undefined;
-    }
+    if (!held) return undefined;
     this.#held = held;
     if (hold.holds === 'commit') await warnOfWholeUpsert(bed, held.query);
     // The query is held already. Making a fault of it records that, and lets `heal` release it.
     const words =
       held.query.hasRun && `hold back the commit of ${held.instance}'s ${held.query.text}`;
     await this.#injectAtHeld(hold.holds === 'reply' ? 'late-reply' : 'late-request', '', { words });
-
-    await this.#noticeBackground();
-    return held.instance;
+    return held;
   }
 
   /** The signatures of the writes of the first call that have taken effect. */

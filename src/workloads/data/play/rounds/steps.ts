@@ -3,6 +3,7 @@
 import type { FollowUp, Side } from '../../../../model/app-request.ts';
 import type { CallQuery, DataFault, DataTrial } from '../../../../model/data.ts';
 import type { FaultSpec } from '../../../../model/fault-kinds.ts';
+import type { BackgroundLock } from '../../../../model/interrupted-writes.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { TrapSpec } from '../../../../model/trap.ts';
 import type { Trial } from '../../../../model/trial.ts';
@@ -100,8 +101,12 @@ export type FailoverStep =
   | { readonly do: 'try-locks' }
   /** Sends a request, and holds back the write of whichever instance does its work. */
   | { readonly do: 'hold-work'; readonly hold: Hold }
-  /** Waits until an instance has got the leader's lock from the new primary. */
-  | { readonly do: 'await-election' }
+  /** Waits until a round of a scheduled task has begun with this query, and is over. */
+  | { readonly do: 'await-task'; readonly at: CallQuery }
+  /** Holds back this query of a scheduled task, in whichever instance sends it next. */
+  | { readonly do: 'hold-task'; readonly hold: Hold }
+  /** Waits until an instance has got the lock from the new primary. */
+  | { readonly do: 'await-election'; readonly lock: BackgroundLock }
   /** Waits for another instance to send the held write too, and then releases that. */
   | { readonly do: 'await-twin' };
 

@@ -139,6 +139,7 @@ const nameOf = (
     jobDeadline,
     afterJob,
     ofLeader,
+    taskLock,
     followUp,
   }: DataTrial,
   { requests: places }: CallProfile,
@@ -146,14 +147,16 @@ const nameOf = (
 ): string =>
   [
     fault,
-    at ? `at-${places.indexOf(at) + 1}-${slugOf(at)}` : 'plain',
+    at ? 'at' : 'plain',
+    at && !taskLock && String(places.indexOf(at) + 1),
+    at && slugOf(at),
     at?.worker && `in-${at.worker}`,
     jobDeadline !== undefined && !interruptsCall(fault) && 'past-its-job-timeout',
     beforeCommit && 'before-its-commit',
     beforeReply && 'before-its-reply',
     server && `of-${slugOfText(server)}`,
     afterJob && 'after-its-job',
-    ofLeader && 'of-its-leader',
+    ofLeader && (taskLock ? 'of-a-task' : 'of-its-leader'),
     followUp === 'new' && 'with-a-new-request',
     oneInstance && 'in-one-instance',
   ]
@@ -189,6 +192,12 @@ export const caseOf = (
 };
 
 export const alone = (dataCase: DataCase): DataCase => ({ ...dataCase, isAlone: true });
+
+/** Asks for whichever run is up. */
+export const ON_ANY_RUN: DataCase = {
+  name: 'on-any-run',
+  trial: { phase: 'working', data: { fault: 'race' } },
+};
 
 /** Asks for a run without a restore or a warm-up, whose director says what it is to play. */
 export const ON_FRESH_SERVERS: DataCase = {

@@ -9,7 +9,7 @@ import { type CallProfile, type CallQuery, profilesIn } from '../../../../model/
 import { UsageError } from '../../../../model/errors.ts';
 import { openTogether } from '../../../../model/open-together.ts';
 import { appRequestsOf } from '../../../../model/service.ts';
-import type { Millis } from '../../../../model/time.ts';
+import { type Millis, millisToNanos } from '../../../../model/time.ts';
 import type { TrialRunner, TrialsOptions } from '../../../../run/nemesis/trial-runner.ts';
 import type { Stage } from '../../../../run/stage.ts';
 import type { WorkloadContext } from '../../../../run/workload.ts';
@@ -25,11 +25,13 @@ import {
   learnRecording,
   withMorePairs,
 } from '../../learn/recording/learn-recording.ts';
+import type { Task } from '../../learn/requests/background-locks.ts';
 import { learnDeafRoles } from '../../learn/requests/deaf-roles.ts';
 import { type Learned, learnCalls } from '../../learn/requests/learn-calls.ts';
 import { learnLoop } from '../../learn/requests/learn-loop.ts';
 import { migrationIn } from '../../learn/requests/start-migration.ts';
 import { warnOfOtherDatabases, withUnusedDatabase } from '../../learn/requests/unused-database.ts';
+import { findTasks } from '../../learn/requests/watch-tasks.ts';
 import type { StoredTrial } from '../../play/rounds/steps.ts';
 import {
   type Caller,
@@ -60,6 +62,7 @@ export interface DirectedRun {
    * @param isAwaited whether another run has nothing to race
    */
   findPairs(isAwaited: () => boolean): Promise<Extension>;
+  findTasks(): Promise<Task[]>;
   /** Goes on with a profile that `findPairs` has extended, in this run or in another. */
   adopt(profile: CallProfile): void;
 }
@@ -201,6 +204,11 @@ class Instances implements AsyncDisposable {
     return withMorePairs(this.#bed, await this.start(), profile, { recordings, isAwaited });
   }
 
+  async findTasks(profile: CallProfile): Promise<Task[]> {
+    await this.start();
+    return findTasks(this.#bed, profile, millisToNanos(this.startTime));
+  }
+
   async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
     const { profile } = learned;
     this.#calls = new Calls(this.#bed, await this.start(profile.loop), profilesIn(profile));
@@ -270,6 +278,7 @@ const runnerOf = (
             play,
             adopt,
             findPairs: (isAwaited) => instances.findPairs((learned as Learned).profile, isAwaited),
+            findTasks: () => instances.findTasks((learned as Learned).profile),
             observe: async (name, order) => (await playerFor(name)).observe(name, order),
             failQuery: async (query) => (await playerFor(step)).queryFailer.fail(query),
           },

@@ -35,8 +35,12 @@ import {
 import { LiveRuns } from './live-runs.ts';
 
 /** Makes the whole sweep with one place, and checks that it never has a second run up. */
-const sweepWith = async (play: Play, options: Partial<DataSweepOptions> = {}) => {
+const sweepWith = async (
+  play: Play,
+  { tasks = [], ...options }: Partial<DataSweepOptions & Pick<FakeRuns, 'tasks'>> = {},
+) => {
   const fakes = new FakeRuns(play);
+  fakes.tasks = tasks;
   fakes.service = options.service ?? SERVICE;
   const places = new Slots(1);
   const first = await fakes.start();
@@ -171,6 +175,17 @@ describe('a test of nothing but failovers', () => {
       { locks: true },
     );
     expect(await racesOf(profile, FREE)).toHaveLength(3);
+  });
+
+  it('takes its lock from a task, although the request has none', async () => {
+    const lock = { node: 'redis-1', shape: 'SET NX', key: 'sweep', isPerRound: true } as const;
+    const tasks = [{ lock, at: place('read', { shape: 'due' }) }];
+    const profile = profileWith(writes());
+    const { trialsOf, facts } = await sweepWith(() => FREE, { ...options, profile, tasks });
+    expect([trialsOf('failover'), facts.showsNoLock]).toEqual([
+      ['failover-at-due-of-a-task'],
+      undefined,
+    ]);
   });
 
   it('does not count its few races as a search for races', async () => {

@@ -27,10 +27,11 @@ import type { Millis } from '../../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../../search/search.ts';
 import type { PairSearch } from '../../learn/recording/pair-search.ts';
+import type { Task } from '../../learn/requests/background-locks.ts';
 import { withProfile } from '../../service/data-service.ts';
 import type { FaultPlan } from '../plan/fault-plan.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
-import { type DataCase, isPairSearch, PAIR_SEARCH } from '../plan/plan-data.ts';
+import { type DataCase, isPairSearch, ON_ANY_RUN, PAIR_SEARCH } from '../plan/plan-data.ts';
 import {
   hasTrials,
   injectedFaultsOf,
@@ -38,7 +39,7 @@ import {
   sharedAmong,
   type Takeover,
 } from '../plan/plan-faults.ts';
-import { canLoseLeader } from '../plan/plan-leader-loss.ts';
+import { canLoseLeader, taskLossesOf } from '../plan/plan-leader-loss.ts';
 import { serversThatMayLag } from '../plan/plan-lost-writes.ts';
 import { isLeaseTooLong, planTakeover, type TimingOutcome } from '../plan/takeover.ts';
 import { likelyRacesOf } from '../races/forecast.ts';
@@ -91,6 +92,7 @@ export class DataSweep {
   /** Whether a run that has finished its trials may get more, and so is worth keeping. */
   #hasMoreTrials = true;
   #areDeploysPlanned = false;
+  #hasTaskLosses = false;
   #earlyLostWrites = Promise.resolve();
 
   constructor(options: DataSweepOptions) {
@@ -170,7 +172,9 @@ export class DataSweep {
       takeovers: [...this.#takeovers.values()],
       doubt: this.#latestDoubt,
       showsLock:
-        profilesIn(profile).some((request) => canLoseLeader(request, service)) || this.showsLock,
+        this.#hasTaskLosses ||
+        profilesIn(profile).some((request) => canLoseLeader(request, service)) ||
+        this.showsLock,
     });
   }
 
@@ -319,6 +323,7 @@ export class DataSweep {
     const needsNoTakeover = (fault: DataFault) =>
       isServerFault(fault) || fault === INTERRUPTED_WRITE;
     if (!this.#faults.every(needsNoTakeover)) await this.#measureTakeovers();
+    const tasks = await this.#findTasks();
     // The faults stay unplanned, so that the report counts them as not tested.
     if (this.#options.signal.aborted) return [];
     // Kills answer their question only if each lock was taken over. Correct data says nothing about
@@ -332,12 +337,41 @@ export class DataSweep {
           .every(Boolean);
         return isPlanned && (fault !== 'kill' || isTakenOver) ? DATA_FAULTS[fault] : [];
       });
+    this.#planTaskLosses(tasks);
     const interruptsWrites =
       this.#faults.includes(INTERRUPTED_WRITE) &&
       this.#planFault({ fault: INTERRUPTED_WRITE, worker: undefined });
     // Those trials take no lock away, so a service with a lock still needs its scenario.
     const isFailoverAnswered = (this.#planLostWrites() || interruptsWrites) && !this.showsLock;
     return isFailoverAnswered ? [...new Set([...answered, 'failover' as const])] : answered;
+  }
+
+  /** The run that has been up longest has seen most of the rounds already. */
+  async #findTasks(): Promise<Task[]> {
+    const { runs, service, profile, signal } = this.#options;
+    const canFailOver = service.servers.some(({ failingTopology }) => failingTopology);
+    // The loop of a self-driven application is its call, and the trial of a task restores the data.
+    const mayLoseTask = canFailOver && !profile.loop && profile.restores;
+    if (!this.#faults.includes('failover') || !mayLoseTask || signal.aborted) return [];
+    using _ = await runs.admit();
+    const run = await runs.take(ON_ANY_RUN);
+    const tasks = await run.findTasks();
+    await runs.giveBack([run], true);
+    return tasks;
+  }
+
+  /** A task may do the work of any request, so each of them gets a trial. */
+  #planTaskLosses(tasks: readonly Task[]): void {
+    const { service } = this.#options;
+    for (const pair of this.#selfPairs.filter(({ isSticky }) => !isSticky)) {
+      const losses = tasks.flatMap((task) => taskLossesOf(task, pair.profile, service));
+      if (losses.length === 0 || pair.tally.hasRace) continue;
+      this.#hasTaskLosses = true;
+      pair.tally.extendPlan(
+        'failover',
+        losses.map((loss) => pair.aimed(loss)),
+      );
+    }
   }
 
   /**

@@ -25,6 +25,7 @@ import type { Decision } from '../../../../search/search.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import type { FaultPlan } from '../plan/fault-plan.ts';
 import type { DataCase } from '../plan/plan-data.ts';
+import { hasTrials } from '../plan/plan-faults.ts';
 import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
 import type { DataSuspicion } from './played-batch.ts';
 
@@ -94,6 +95,13 @@ export class DataTally {
 
   setPlan(fault: DataFault, plan: FaultPlan): void {
     this.#plans.set(fault, plan);
+  }
+
+  /** Adds these trials, also if the fault has found nothing else to aim at. */
+  extendPlan(fault: DataFault, added: readonly DataCase[]): void {
+    const plan = this.#plans.get(fault);
+    const kept = plan && hasTrials(plan) ? plan : { cases: [] };
+    this.setPlan(fault, { ...kept, cases: [...kept.cases, ...added] });
   }
 
   /** Puts these trials first. It does nothing if the fault is no part of the test. */

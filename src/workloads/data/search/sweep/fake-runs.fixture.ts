@@ -62,6 +62,7 @@ export class FakeRuns {
   /** By the number of the run, the latest profile that it has been given. */
   readonly adopted = new Map<number, CallProfile>();
   findPairs: LiveRun['findPairs'] = async () => undefined;
+  tasks: Awaited<ReturnType<LiveRun['findTasks']>> = [];
   service = SERVICE;
   started = 0;
   up = 0;
@@ -123,6 +124,7 @@ export class FakeRuns {
       saveExcerpt: async (_, subject) => ({ ...PREFLIGHT, folder: this.#save(subject) }),
       adopt: (profile) => void this.adopted.set(number, profile),
       findPairs: (isAwaited) => this.findPairs(isAwaited),
+      findTasks: async () => this.tasks,
       failQuery: async () => undefined,
       close,
       discard: close,

@@ -40,6 +40,7 @@ const start = async (play: Play, dataCase?: DataCase) => {
           startTime: 1,
           play: async (step, { data }) => play(data, step),
           findPairs: vi.fn(),
+          findTasks: vi.fn(),
           adopt: vi.fn(),
           failQuery: () => Promise.reject(new Error('the data cannot be restored')),
           observe: async () => [],

@@ -20,6 +20,7 @@ import { planStory, type StoryRunner } from '../../../../search/story-runner.ts'
 import type { FailedQuery, QueryToFail } from '../../judge/code-lines/query-failer.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import type { SharedByRuns } from '../../judge/trials/trial-player.ts';
+import type { Task } from '../../learn/requests/background-locks.ts';
 import { failsOver } from '../../play/rounds/script.ts';
 import { type DataService, withProfile } from '../../service/data-service.ts';
 import type { Observation, SerialOrder } from '../../service/rows/observation.ts';
@@ -235,6 +236,14 @@ export class LiveRun {
       (await this.#directed?.findPairs(isAwaited).catch((error: unknown) => this.#end?.(error)));
     if (!found || found.spoilsRun) await this.close();
     return found ? found.profile : undefined;
+  }
+
+  /** Waits for the scheduled tasks that take a lock. There are none if the run has ended. */
+  async findTasks(): Promise<Task[]> {
+    const found =
+      this.#end &&
+      (await this.#directed?.findTasks().catch((error: unknown) => this.#end?.(error)));
+    return found ?? [];
   }
 
   adopt(profile: CallProfile): void {

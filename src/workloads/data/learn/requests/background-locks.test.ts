@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { EMPTY, recorded, redis, type Sent, sql } from '../../../../history/exchanges.fixture.ts';
+import { place, profileOf } from '../../service/service.fixture.ts';
+import { tasksIn } from './background-locks.ts';
+
+const SWEEP = sql('SELECT reviews');
+const ACQUIRE = redis('SET NX', 'sweep');
+const REFUSED = { ...ACQUIRE, ...EMPTY, by: 'c2' };
+const round = (...work: Sent[]): Sent[] => [ACQUIRE, REFUSED, ...work, redis('DEL', 'sweep')];
+
+const tasksAmong = (sent: Sent[], { readyAt = 0, places = [place('statement')] } = {}) =>
+  tasksIn({ sent: recorded(...sent), isOpen: () => true }, profileOf(places), readyAt).map(
+    ({ lock, at }) => `${lock.key} ${at.shape}`,
+  );
+
+it('finds a task by its lock and its first query', () => {
+  expect(tasksAmong([...round(SWEEP, sql('UPDATE reviews')), ...round(SWEEP)])).toEqual([
+    `sweep ${SWEEP.shape}`,
+  ]);
+});
+
+it.each([
+  ['a migration at the start', round(SWEEP), { readyAt: 1_000 }],
+  ['a queue that guards only its own keys', round(redis('ZREM', 'unacked')), {}],
+  ['a query that also comes without the lock', [...round(SWEEP), SWEEP], {}],
+  ['the job of a request', round(SWEEP), { places: [place('read', { shape: SWEEP.shape })] }],
+  ['a key for which no other instance asks', [ACQUIRE, SWEEP], {}],
+])('sees no task in %s', (_, sent, options) => {
+  expect(tasksAmong(sent, options)).toEqual([]);
+});
