@@ -74,6 +74,9 @@ const LEVELS = {
 /** Each kind of server describes itself in plain data, which every level may read. */
 const LAYOUTS = '^src/servers/(layouts|kinds/[^/]+/layout)\\.ts$';
 
+/** The guard and the reader of compose files read these, and must load no driver through them. */
+const SIGNS = '^src/servers/(signs|product-signs|kinds/[^/]+/signs)\\.ts$';
+
 const levelRules = Object.entries(LEVELS).flatMap(([parent, levels]) => {
   const folder = (names) => `^${parent}/(${names.join('|')})/`;
   return levels.flatMap((level, index) =>
@@ -117,6 +120,12 @@ module.exports = {
       severity: 'error',
       from: { path: LAYOUTS },
       to: { pathNot: [LAYOUTS, '^src/model/layout\\.ts$'] },
+    },
+    {
+      name: 'signs-are-plain-data',
+      severity: 'error',
+      from: { path: SIGNS },
+      to: { pathNot: [SIGNS, '^src/model/'] },
     },
     {
       name: 'src-imports-no-index-chaos-or-bin',

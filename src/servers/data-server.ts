@@ -8,6 +8,7 @@
 import { DATA_NODE, DATA_PORT, type StandaloneDatabase } from '../model/data.ts';
 import { PRODUCTS, type Product } from '../model/topology.ts';
 import { commandNode } from './kinds/other/server-command.ts';
+import { SIGNS } from './product-signs.ts';
 import { STORE_PRODUCTS } from './products.ts';
 import { replaceServers } from './replace-servers.ts';
 import { type ComposeService, readComposeFile } from './runtime/compose/file.ts';
@@ -20,7 +21,7 @@ const planDatabase = (
   database: Product,
   place: Pick<NodePlan, 'name' | 'namespace' | 'port'>,
 ): NodePlan => {
-  const { service: serviceName, program, role, portArguments } = STORE_PRODUCTS[database];
+  const { service: serviceName, role, portArguments } = STORE_PRODUCTS[database];
   const service = readComposeFile(composePath()).services[serviceName] as ComposeService;
   const command = [
     ...service.command,
@@ -30,7 +31,7 @@ const planDatabase = (
     ...place,
     role,
     processControls: false, // no fault steps its clock or slows its disk
-    program,
+    program: SIGNS[database].programs[0],
     database,
     service: servicePlan(place.name, service, command),
   };

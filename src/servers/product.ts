@@ -1,7 +1,8 @@
 /**
  * Describes a product whose data the test can save, restore and compare. Each has one such record,
- * in the file `product.ts` of its folder in `kinds/`. How the proxy recognises the product is in
- * `recognised-proxy.ts`, since the proxy's thread must not load the stores.
+ * in the file `product.ts` of its folder in `kinds/`. Its schemes, port and images are in `signs.ts`,
+ * and how the proxy recognises it is in `recognised-proxy.ts`, since their readers must not load the
+ * stores.
  */
 
 import type { Address, Endpoint, NodeRole } from '../model/topology.ts';
@@ -12,8 +13,6 @@ import type { RowStore } from './store.ts';
 export type ProductStore = RedisStore | RowStore;
 
 interface StoreProduct {
-  /** Matches the scheme of its URLs, including forms such as `mysql+pymysql`. */
-  readonly scheme: RegExp;
   /** Matches a command that starts its server. Only for a product whose store needs no URL. */
   readonly command?: RegExp;
   /**
@@ -35,8 +34,6 @@ export interface DatabaseProduct extends StoreProduct {
   readonly service: string;
   /** What is appended to the service's command to change its port. Default: `--port=N`. */
   portArguments?(port: number): string[];
-  /** The program that must be installed to run it without Docker. */
-  readonly program: string;
   /** With the role `other`, the test checks only that the server answers. */
   readonly role: NodeRole;
   /**

@@ -4,6 +4,7 @@ import { PRODUCT_NAMES, PRODUCTS, type Product } from '../model/topology.ts';
 import type { ServerVersion } from './cluster.ts';
 import type { ReadyServers, StartedKind } from './kind.ts';
 import { knownServerOf } from './known-servers.ts';
+import { SIGNS } from './product-signs.ts';
 import { STORE_PRODUCTS } from './products.ts';
 import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 import type { Runtime } from './runtime/runtime.ts';
@@ -31,7 +32,7 @@ const remedyFor = (product: Product, { stack, service }: NodePlan, { mode }: Run
   const [, variable] = /^\$\{(\w+)/.exec(service.image) ?? [];
   const inDocker = `name its image in the variable ${variable}`;
   if (mode === 'docker') return variable && inDocker;
-  const onPath = `put its \`${STORE_PRODUCTS[product].program}\` first on the PATH`;
+  const onPath = `put its \`${SIGNS[product].programs[0]}\` first on the PATH`;
   return variable ? `${onPath}, or use --infra docker and ${inDocker}` : onPath;
 };
 

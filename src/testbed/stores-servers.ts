@@ -13,6 +13,7 @@ import {
 import { postgresStore } from '../servers/kinds/postgresql/store.ts';
 import { type RedisStore, redisStore } from '../servers/kinds/redis/store.ts';
 import type { ProductStore } from '../servers/product.ts';
+import { productOfScheme } from '../servers/product-signs.ts';
 import { STORE_PRODUCTS } from '../servers/products.ts';
 import type { RowStore, SqlStore } from '../servers/store.ts';
 import type { Shell } from './shell.ts';
@@ -61,7 +62,7 @@ const storeAt = (
 ): DataServer['store'] => {
   for (const text of variables.flatMap((value) => value.split(','))) {
     const [, scheme = '', rest] = URL_PARTS.exec(text) ?? [];
-    const product = Object.values(STORE_PRODUCTS).find((known) => known.scheme.test(scheme));
+    const product = productOfScheme(scheme)?.product;
     if (!product || !URL.canParse(`db${rest}`)) continue;
     const url = new URL(`db${rest}`);
     const isThisServer =
@@ -70,7 +71,7 @@ const storeAt = (
     if (!isThisServer) continue;
     const endpoint = endpointOf(address, url);
     const database = unescapeText(url.pathname.slice(1)) || (endpoint.username ?? '');
-    return product.openStore(endpoint, database, hasStandby);
+    return STORE_PRODUCTS[product].openStore(endpoint, database, hasStandby);
   }
   return undefined;
 };

@@ -28,7 +28,7 @@ export const hasAnyServer = ({ sql, hasRedis, hasMongo }: Servers): boolean =>
   sql !== undefined || hasRedis || hasMongo;
 
 const POSTGRESQL =
-  /^(pg|pgx|pq|postgres(ql)?|postgrex|pg-promise|slonik|@[\w-]+\/(postgres(ql)?|adapter-pg)|psycopg[\w-]*|pg8000|pygresql|aiopg|asyncpg|npgsql|(tokio|deadpool)-postgres|(ext-pdo_)?pgsql|postgis|pgvector|pgautoupgrade|timescaledb|r2dbc-postgresql|pg-boss|graphile-worker|procrastinate)$/;
+  /^(pg|pgx|pq|postgres(ql)?|postgrex|pg-promise|slonik|@[\w-]+\/(postgres(ql)?|adapter-pg)|psycopg[\w-]*|pg8000|pygresql|aiopg|asyncpg|npgsql|(tokio|deadpool)-postgres|(ext-pdo_)?pgsql|postgis|pgvector|timescaledb|r2dbc-postgresql|pg-boss|graphile-worker|procrastinate)$/;
 const MYSQL =
   /^(mysql[\w-]*|@[\w-]+\/(mysql|mariadb)|(py|aio)mysql|asyncmy|mariadb(-java-client)?|r2dbc-(mysql|mariadb)|trilogy|myxql)$/;
 /** Clients and adapters, such as `aioredis`, `@keyv/redis` and `spring-boot-starter-data-redis`. */
@@ -54,7 +54,7 @@ const DRIVERS = [
   ['mongodb', MONGO],
 ] as const;
 
-/** The databases to which these names of libraries or images belong. */
+/** The databases to which these names of libraries or products belong. */
 export const databasesAmong = (names: readonly string[]): Database[] =>
   DRIVERS.filter(([, driver]) => names.some((name) => driver.test(name))).map(([name]) => name);
 

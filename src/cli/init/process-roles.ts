@@ -2,10 +2,12 @@
  * Turns the commands of a project into the roles of a test. A command that starts several programs
  * gives a role for each, and programs that must not run twice are left out.
  */
+
 import { posix } from 'node:path';
 import { grouped } from '../../model/grouped.ts';
 import { list } from '../../model/phrases.ts';
 import { wordsOfCommand } from '../../model/roles.ts';
+import { SIGNS } from '../../servers/product-signs.ts';
 import {
   SCHEDULER_COMMAND,
   SCHEDULER_WORD,
@@ -25,8 +27,8 @@ const REASONS: Readonly<Partial<Record<Kind, string>>> = {
   tool: 'the test needs no frontend, and no tool that watches your files',
 };
 
-const SERVER_COMMAND =
-  /^((redis|valkey)(-stack)?-server|postgres|pg_ctl|mysqld(_safe)?|mariadbd|mongod|docker[ -]compose\b.* up)( |$)/;
+const SERVER_PROGRAMS = Object.values(SIGNS).flatMap(({ programs }) => programs);
+const SERVER_COMMAND = new RegExp(`^(${SERVER_PROGRAMS.join('|')}|docker[ -]compose\\b.* up)( |$)`);
 const TOOL_COMMAND =
   /^(tsc|babel|swc|tsup|esbuild|rollup|parcel|vite|webpack[\w-]*|react-scripts|craco|ng|vue-cli-service|sass|node-sass|postcss|tailwindcss|gulp|browser-sync|storybook|eslint|open-cli|prisma studio)( |$)|\b(tailwindcss:watch|flower)\b/;
 const TOOL_WORD = /^(client|frontend|ui|css|js|assets|build|lint)$/;

@@ -5,6 +5,7 @@ import { realpathSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
+import { DATABASE_PORTS, SIGNS } from '../../servers/product-signs.ts';
 
 /** Without a port, it stands for the usual port of every database. */
 export interface HostAddress {
@@ -21,17 +22,10 @@ export type DatabaseAddress = HostAddress | { readonly path: string };
 export type Destination =
   { readonly host: string; readonly port: number } | { readonly path: string };
 
-export const REDIS_PORT = 6379;
-export const USUAL_PORTS = {
-  postgresql: 5432,
-  mysql: 3306,
-  sqlserver: 1433,
-  oracle: 1521,
-  mongodb: 27_017,
-};
+export const REDIS_PORT = SIGNS.redis.port;
 
 export const hasMongoPort = (address: DatabaseAddress): boolean =>
-  'port' in address && address.port === USUAL_PORTS.mongodb;
+  'port' in address && address.port === SIGNS.mongodb.port;
 
 export const WEB_PORTS = [80, 443];
 
@@ -87,12 +81,12 @@ export const portOfSocket = (socket: string): number | undefined => {
   const [, port] = /^\.s\.PGSQL\.(\d+)$/.exec(basename(socket)) ?? [];
   if (port !== undefined) return Number(port);
   const isUsualMysql = /^(\/run|\/var|\/tmp)\/([^/]+\/){0,2}mysqld?\.sock$/.test(socket);
-  return isUsualMysql ? USUAL_PORTS.mysql : undefined;
+  return isUsualMysql ? SIGNS.mysql.port : undefined;
 };
 
 const hasPort = ({ port, isAnyPort }: HostAddress, wanted: number | undefined): boolean => {
   if (isAnyPort) return wanted !== undefined;
-  return (port === undefined ? Object.values(USUAL_PORTS) : [port]).some((one) => one === wanted);
+  return (port === undefined ? DATABASE_PORTS : [port]).some((one) => one === wanted);
 };
 
 /** Whether `name` stands for `address`. Unlike `leadsTo`, this asks no name server. */
@@ -137,7 +131,7 @@ export const anyLeadsTo = async (
 /** Where a client would connect for this address. Empty if there is no such host or port. */
 export const destinationsOf = async (address: DatabaseAddress): Promise<Destination[]> => {
   if ('path' in address) return [{ path: realPathOf(address.path) }];
-  const ports = address.port === undefined ? Object.values(USUAL_PORTS) : [address.port];
+  const ports = address.port === undefined ? DATABASE_PORTS : [address.port];
   const hosts = ports.every((port) => port < 2 ** 16) ? await ipAddressesOf(address.host) : [];
   return hosts.flatMap((host) => ports.map((port) => ({ host, port })));
 };

@@ -4,22 +4,16 @@
  */
 
 import { posix } from 'node:path';
+import { DATABASE_PORTS, productOfScheme } from '../../servers/product-signs.ts';
 import { procfileLinesIn } from '../procfile.ts';
 import { filesInFolder, packageSectionIn } from '../project-files.ts';
-import {
-  addressInWords,
-  type DatabaseAddress,
-  isLocalhost,
-  REDIS_PORT,
-  USUAL_PORTS,
-} from './address.ts';
+import { addressInWords, type DatabaseAddress, isLocalhost, REDIS_PORT } from './address.ts';
 import { databaseUrlsIn, redisUrlsIn } from './database-urls.ts';
 import { type PassedSettings, passedDatabases } from './passed-databases.ts';
 import { hasSqliteHeader } from './project-databases.ts';
 import { urlsIn } from './variable-addresses.ts';
 
 const WEB_URL = /\b(https?|wss?):\/\/[^\s"'`;&|]*/g;
-const BROKER = /^((py)?amqps?|beanstalk|kafka|mqtt|nats|sentinel)$/;
 /** As deep as `init` looks for the application. */
 const DEEPEST_FOLDER = 2;
 
@@ -31,11 +25,10 @@ const HARMLESS_LABEL =
   /^(-[bS]|runserver|(APP|SERVER|WEB|API)_(HOST|PORT))$|^(--|(?=[A-Z]+_))(bind|listen|https?|inspect|debug|metrics|statsd|prometheus|health|smtp|e?mail)([-_](host|port|addr|address|socket|server|brk))?$/i;
 const ALL_INTERFACES = /^(0\.0\.0\.0|\[::\]):/;
 const SERVER_LABEL = /redis|valkey|db|database|queue|broker|cache|store/i;
-const DATABASE_PORTS = [REDIS_PORT, ...Object.values(USUAL_PORTS)];
 const FIRST_UNPRIVILEGED_PORT = 1_024;
 
 const hasDatabasePort = (text: string): boolean =>
-  DATABASE_PORTS.some((port) => new RegExp(`(^|:)${port}\\b`).test(text));
+  [REDIS_PORT, ...DATABASE_PORTS].some((port) => new RegExp(`(^|:)${port}\\b`).test(text));
 
 /** A word with its label, which is a variable, an option, or the word before it. */
 const LABELLED_WORD = /(?<=(?:^|[\s"'])([\w.-]+)[=\s]+["']?)[^\s"';&|=]+(?![^\s"';&|])/g;
@@ -65,7 +58,9 @@ export const serverAddressesIn = (
   const addresses = [
     ...databaseUrlsIn(command),
     ...redisUrlsIn(command),
-    ...urlsIn(command).flatMap(({ scheme, address }) => (BROKER.test(scheme) ? address : [])),
+    ...urlsIn(command).flatMap(({ scheme, address }) =>
+      productOfScheme(scheme)?.category === 'broker' ? address : [],
+    ),
     ...passedDatabases({ ...test, texts, variables: {} }).filter(isPlausible),
   ];
   return [...new Map(addresses.map((address) => [addressInWords(address), address])).values()];

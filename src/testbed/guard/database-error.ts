@@ -7,15 +7,15 @@ import { basename, relative } from 'node:path';
 import { BypassError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import { PRODUCT_NAMES, PRODUCTS } from '../../model/topology.ts';
+import { SIGNS } from '../../servers/product-signs.ts';
 import {
   addressInWords,
   type Destination,
   isWebPort,
   leadsTo,
   portOfSocket,
-  REDIS_PORT,
   realPathOf,
-  USUAL_PORTS,
 } from './address.ts';
 import type { Attempt, FileAction } from './guard-server.ts';
 import type { Advice } from './own-servers.ts';
@@ -24,10 +24,7 @@ import { mentionsOfDatabases, mentionsOfRedis, type ProjectDatabase } from './pr
 const MOST_FILES = 4;
 
 const PRODUCT_BY_PORT: Readonly<Record<number, string>> = {
-  [USUAL_PORTS.postgresql]: 'PostgreSQL',
-  [USUAL_PORTS.mysql]: 'MySQL',
-  [USUAL_PORTS.mongodb]: 'MongoDB',
-  [REDIS_PORT]: 'Redis',
+  ...Object.fromEntries(PRODUCTS.map((product) => [SIGNS[product].port, PRODUCT_NAMES[product]])),
   // Hosted services offer Redis with TLS on the first two, and the last is that of Sentinel.
   6378: 'Redis',
   6380: 'Redis',

@@ -1,15 +1,8 @@
 /** Finds the URLs of databases in a text, in the forms that drivers and frameworks take. */
 
 import { unescape as unescapeText } from 'node:querystring';
-import { type DatabaseAddress, REDIS_PORT, USUAL_PORTS } from './address.ts';
-
-const PORTS_BY_SCHEME: readonly (readonly [RegExp, number])[] = [
-  [/^(postg|pgsql|psql|pg$|ecto$|cockroach|timescale)/, USUAL_PORTS.postgresql],
-  [/^(mysql|mariadb|trilogy)/, USUAL_PORTS.mysql],
-  [/^(mssql|sqlserver)/, USUAL_PORTS.sqlserver],
-  [/^oracle/, USUAL_PORTS.oracle],
-  [/^mongodb/, USUAL_PORTS.mongodb],
-];
+import { productOfScheme, SIGNS } from '../../servers/product-signs.ts';
+import { type DatabaseAddress, REDIS_PORT } from './address.ts';
 
 /** The scheme, the hosts behind any credentials, and the rest. */
 const URL_PARTS = /\b([a-z][\w+]*):\/\/(?:[^\s/"'`]*@)?([^\s/?;"'`]*)([^\s"'`]*)/gi;
@@ -17,8 +10,12 @@ const HOST_AND_PORT = /^(?:\[([\da-f:]+)\]|([\w.%-]*))(?::(\d+))?$/i;
 const HOST_PARAMETERS = ['unix_socket', 'socketPath', 'socket', 'host'];
 
 /** The usual port of the product that a word names, such as the scheme `mysql+pymysql`. */
-export const usualPortOf = (word: string): number | undefined =>
-  PORTS_BY_SCHEME.find(([scheme]) => scheme.test(word.toLowerCase()))?.[1];
+export const usualPortOf = (word: string): number | undefined => {
+  const known = productOfScheme(word.toLowerCase());
+  return known?.category === 'database' && known.scheme.test(word.toLowerCase())
+    ? known.port
+    : undefined;
+};
 
 /**
  * A host that begins with `/` or `@` stands for a Unix socket. As in libpq, it may name only the
@@ -29,7 +26,7 @@ export const addressAt = (host: string, port: number | undefined): DatabaseAddre
   // As in `HOST = db:5433`.
   const [, name = host, ownPort] = /^([\w.-]+):(\d+)$/.exec(host) ?? [];
   if (!/^[/@]/.test(host)) return { host: name, port: ownPort ? Number(ownPort) : port };
-  const mayBePostgresql = port !== undefined && port !== USUAL_PORTS.mysql;
+  const mayBePostgresql = port !== undefined && port !== SIGNS.mysql.port;
   const isFolder = mayBePostgresql && !/\.sock$|\.s\.PGSQL\./.test(host);
   return { path: isFolder ? `${host.replace(/\/$/, '')}/.s.PGSQL.${port}` : host };
 };
@@ -59,4 +56,6 @@ const urlsIn = (text: string, portOfScheme: typeof usualPortOf): DatabaseAddress
 export const databaseUrlsIn = (text: string): DatabaseAddress[] => urlsIn(text, usualPortOf);
 
 export const redisUrlsIn = (text: string): DatabaseAddress[] =>
-  urlsIn(text, (scheme) => (/^(redis|valkey)s?$/i.test(scheme) ? REDIS_PORT : undefined));
+  urlsIn(text, (scheme) =>
+    SIGNS.redis.scheme.test(scheme.toLowerCase()) ? REDIS_PORT : undefined,
+  );

@@ -3,6 +3,7 @@
 import { DATA_NODE } from '../../model/data.ts';
 import { hasAbility } from '../../model/topology.ts';
 import { knownServersOf } from '../../servers/known-servers.ts';
+import { SIGNS } from '../../servers/product-signs.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { UsersProgram } from '../instance-resources.ts';
 
@@ -67,7 +68,7 @@ const mongoAdviceFor = (server: OwnServer | undefined): string => {
     : `Give the application the address of the test's MongoDB in the variable that it reads, ${example}.`;
 };
 
-const REDIS_PROGRAM = /\b(?:redis|redis-stack|valkey|keydb)-server\b|\bdragonfly\b/;
+const REDIS_PROGRAM = new RegExp(`\\b(${SIGNS.redis.programs.join('|')})\\b`);
 
 /**
  * The Redis of `--on` or `--data`, of the user's compose file, or of a command in `--server`. The

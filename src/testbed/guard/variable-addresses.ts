@@ -1,23 +1,10 @@
 /** Finds the addresses of any kind of server in variables, such as an API, a broker or a relay for mail. */
 
 import { relative } from 'node:path';
+import { productOfScheme } from '../../servers/product-signs.ts';
 import { envFilesOfProject, variablesInFile } from '../env-files.ts';
 import { type Destination, type HostAddress, isLocalhost, leadsTo } from './address.ts';
 
-const USUAL_PORTS: Readonly<Record<string, number>> = {
-  http: 80,
-  ws: 80,
-  https: 443,
-  wss: 443,
-  amqp: 5672,
-  pyamqp: 5672,
-  amqps: 5671,
-  beanstalk: 11_300,
-  kafka: 9092,
-  mqtt: 1883,
-  nats: 4222,
-  sentinel: 26_379,
-};
 const URL_START =
   /\b([a-z][\w+]*):\/\/(?:[^\s/"'`]*@)?(\[[\da-f:]+\]|[\w.-]+)(?::(\d+))?(?![\w.:{$-])/gi;
 const HOST_AND_PORT = /(?:^|,)\s*([a-z][\w.-]*|\d+(?:\.\d+){3}):(\d{2,5})(?=$|[,/])/gi;
@@ -40,10 +27,16 @@ const hostAt = (host: string, port: number | undefined): HostAddress[] => {
   return isLocalhost(host) ? [] : [{ host, isAnyPort: true }];
 };
 
+/** A database's URL without a port stands for its whole host, since DNS may supply the port. */
+const usualPortOf = (scheme: string): number | undefined => {
+  const known = productOfScheme(scheme);
+  return known?.category === 'web' || known?.category === 'broker' ? known.port : undefined;
+};
+
 /** A URL with a placeholder or a variable for its host or its port is left out. */
 export const urlsIn = (text: string): Omit<VariableAddress, 'variable'>[] =>
   [...text.matchAll(URL_START)].flatMap(([, scheme = '', host = '', port]) =>
-    hostAt(host.replace(/[[\]]/g, ''), Number(port ?? USUAL_PORTS[scheme.toLowerCase()])).map(
+    hostAt(host.replace(/[[\]]/g, ''), Number(port ?? usualPortOf(scheme.toLowerCase()))).map(
       (address) => ({ address, scheme: scheme.toLowerCase() }),
     ),
   );

@@ -1,5 +1,7 @@
 /** Recognises the variables that lead an application to MongoDB, and leads them to the test's. */
+
 import { databaseVariables } from '../../../servers/data-server.ts';
+import { SIGNS } from '../../../servers/product-signs.ts';
 import type { Servers } from '../dependencies.ts';
 import type { ProjectVariable } from './project-variables.ts';
 
@@ -9,7 +11,7 @@ const PART_NAME = /(?:MONGO_?(?:DB_)?|^DB_|^DATABASE_)(HOST|PORT)$/;
 const MONGO_URL = /^mongodb(\+srv)?:/;
 
 export const namesMongo = ({ name, value }: ProjectVariable): boolean =>
-  MONGO_URL.test(value) || /(^|_)MONGO_?(DB_)?HOST$/.test(name);
+  MONGO_URL.test(value) || SIGNS.mongodb.word.test(name);
 
 /** It includes the variables that the test sets by itself, if the project names them. */
 export const mongoValues = (

@@ -3,8 +3,10 @@
  * with the language or inside a packaged product. So its variables, its settings and its compose files
  * count too.
  */
-import type { Database } from '../../../model/data.ts';
-import { USUAL_PORTS } from '../../../testbed/guard/address.ts';
+
+import { DATABASES, type Database } from '../../../model/data.ts';
+import { PRODUCTS } from '../../../model/topology.ts';
+import { SIGNS } from '../../../servers/product-signs.ts';
 import { databasesInSettings, redisInSettings } from '../../../testbed/guard/settings-patterns.ts';
 import type { ProjectFiles } from '../../../testbed/project-files.ts';
 import { databasesAmong, type Servers, serversAmong } from '../dependencies.ts';
@@ -20,11 +22,12 @@ const IMAGE = /^[ \t]*image: *["']?(?:\S*\/)?([a-z]+)/gm;
 const DRIVER_CHOICE =
   /(^|_)(DB|DATABASE)(_(CONNECTION|TYPE|ENGINE|DIALECT|DRIVER|CLIENT|ADAPTER))?$/;
 
-const imagesIn = (project: ProjectFiles): string[] =>
+const productsOfImagesIn = (project: ProjectFiles): string[] =>
   project
     .list(1)
     .filter((path) => COMPOSE_FILE.test(path))
-    .flatMap((path) => [...project.read(path).matchAll(IMAGE)].map(([, name = '']) => name));
+    .flatMap((path) => [...project.read(path).matchAll(IMAGE)])
+    .flatMap(([, image = '']) => PRODUCTS.filter((product) => SIGNS[product].image.test(image)));
 
 const PRODUCT_SETTINGS = /\.(ini|properties|toml|conf|cfg)$/;
 
@@ -35,7 +38,7 @@ const serversInSettings = (project: ProjectFiles): string[] => {
     .flatMap((path) => (PRODUCT_SETTINGS.test(path) ? project.read(path) : []));
   const ports = texts.flatMap(databasesInSettings).map((one) => 'port' in one && one.port);
   return [
-    ...Object.entries(USUAL_PORTS).flatMap(([name, port]) => (ports.includes(port) ? name : [])),
+    ...DATABASES.filter((database) => ports.includes(SIGNS[database].port)),
     ...(texts.flatMap(redisInSettings).length > 0 ? ['redis'] : []),
   ];
 };
@@ -70,7 +73,8 @@ export const serversOfProject = (
   const drivers = databasesAmong(libraries);
   const named = databasesNamedBy(variables);
   // With a driver in the dependencies, a compose file's other servers may be those of its tools.
-  const inFiles = drivers.length > 0 ? [] : [...imagesIn(project), ...serversInSettings(project)];
+  const inFiles =
+    drivers.length > 0 ? [] : [...productsOfImagesIn(project), ...serversInSettings(project)];
   const databases =
     drivers.length > 0
       ? [...named.filter((database) => drivers.includes(database)), ...drivers]

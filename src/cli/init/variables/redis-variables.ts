@@ -2,6 +2,7 @@
  * Recognises the variables that lead an application to Redis, and gives them placeholders for the
  * test's Redis. Of an old value, only the number of its database is kept.
  */
+import { SIGNS } from '../../../servers/product-signs.ts';
 import {
   ADDRESS_WORD,
   type ProjectVariable,
@@ -15,7 +16,7 @@ export interface RedisAddress extends ProjectVariable {
 }
 
 const REDIS_URL = /^(?<wrapper>async\+)?(redis|valkey)(s|cache|\+(socket|unix|tls|ssl))?:\/\//;
-const REDIS_NAME = /(^|_)(REDIS(CLOUD|TOGO)?|VALKEY)(_|HOST)/i;
+const USUAL_PORT = String(SIGNS.redis.port);
 /** These have Redis in their names, and need more than the address of one plain Redis. */
 const OTHER_SERVICE = /(^|_)(SENTINELS?|CLUSTER|REST|COMMANDER|INSIGHT|EXPORTER)(_|$)/i;
 /** Without a value that says otherwise, these mean Redis in a project that uses it. */
@@ -41,7 +42,8 @@ const formOf = (
   if (REDIS_URL.test(value) || (value === '' && USUALLY_REDIS.test(name))) return 'url';
   const [word] = ADDRESS_WORD.exec(name.toUpperCase()) ?? [];
   const [port] = siblingsOf(variable, ['PORT'], variables);
-  const isRedis = REDIS_NAME.test(name) || port?.value === '6379' || /^redis$|:6379$/.test(value);
+  const hasUsualPort = port?.value === USUAL_PORT || value.endsWith(`:${USUAL_PORT}`);
+  const isRedis = SIGNS.redis.word.test(name) || hasUsualPort || value === 'redis';
   const isOtherValue = /^(?!unix)[\w+:-]+:\/\/|^(\d+|true|false)$/i.test(value);
   if (word === undefined || !isRedis || isOtherValue) return undefined;
   if (/^[\w.-]+:\d+$/.test(value)) return 'address';

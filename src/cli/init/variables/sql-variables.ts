@@ -2,33 +2,16 @@
  * Recognises the variables that lead an application to PostgreSQL or MySQL, and leads them to the
  * test's database. Of an old value, only the driver and a few harmless parameters are kept.
  */
+
 import { databaseVariables } from '../../../servers/data-server.ts';
+import { productOfScheme, SIGNS } from '../../../servers/product-signs.ts';
+import type { Signs } from '../../../servers/signs.ts';
 import type { Servers } from '../dependencies.ts';
 import { type ProjectVariable, siblingName, siblingsOf } from './project-variables.ts';
 
 type Sql = NonNullable<Servers['sql']>;
 
-interface Signs {
-  /** A scheme without its wrapper and its driver, so `postgresql` for `jdbc:postgresql`. */
-  readonly scheme: RegExp;
-  /** A word in the name of a variable or a host. */
-  readonly word: RegExp;
-  readonly port: string;
-}
-
-const SIGNS: Readonly<Record<Sql, Signs>> = {
-  postgresql: {
-    scheme: /^(postgres(ql)?(_\w+)?|postgis|pgsql|psql|pg|pgx\d?|asyncpg)$/,
-    word: /(^|[_-])(POSTGRES(QL|DB)?|POSTGIS|PGSQL|PG)([_-]|$|HOST)/i,
-    port: '5432',
-  },
-  mysql: {
-    scheme: /^(mysql\w*|mariadb|trilogy)$/,
-    word: /(^|[_-])(MYSQL(DB)?|MARIADB)([_-]|$|HOST)/i,
-    port: '3306',
-  },
-};
-const PRODUCTS = Object.keys(SIGNS) as Sql[];
+const PRODUCTS: readonly Sql[] = ['postgresql', 'mysql'];
 
 /** Celery writes `db+` before the URL of its result backend. */
 const URL_START =
@@ -53,7 +36,7 @@ const productOfValue = (value: string): Sql | undefined => {
   if (GO_ADDRESS.test(value)) return 'mysql';
   if (KEYWORDS.test(value) && !value.includes(':')) return 'postgresql';
   const product = URL_START.exec(value)?.groups?.['product'] ?? '';
-  return productWith(({ scheme }) => scheme.test(product));
+  return PRODUCTS.find((sql) => sql === productOfScheme(product)?.product);
 };
 
 const isHost = ({ name, value }: ProjectVariable): boolean =>
@@ -73,7 +56,7 @@ export const sqlNamedBy = (
   const [portVariable] = siblingsOf(variable, ['PORT'], variables);
   return (
     productWith(({ word }) => word.test(name)) ??
-    productWith(({ word, port }) => port === portVariable?.value || word.test(value))
+    productWith(({ word, port }) => String(port) === portVariable?.value || word.test(value))
   );
 };
 

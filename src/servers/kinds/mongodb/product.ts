@@ -5,12 +5,10 @@ import { ReplicaSetMember } from './server.ts';
 import { mongoStore } from './store.ts';
 
 export const mongoProduct: DatabaseProduct = {
-  scheme: /^mongodb$/,
   command: /(?:^|[\s/])mongod\s/,
   openStore: mongoStore,
   editReplies: helloEditor,
   service: 'mongodb',
-  program: 'mongod',
   role: 'other',
   connect: (name, address, ownAddress) => new ReplicaSetMember(name, address, ownAddress),
   async versionAt({ host, port }) {

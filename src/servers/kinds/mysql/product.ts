@@ -3,10 +3,8 @@ import { MysqlConnection } from './replication/connection.ts';
 import { mysqlStore } from './store.ts';
 
 export const mysqlProduct: DatabaseProduct = {
-  scheme: /^(?:mysql|mariadb)/,
   openStore: mysqlStore,
   service: 'mysql',
-  program: 'mariadbd',
   role: 'other',
   async versionAt(endpoint) {
     await using connection = new MysqlConnection('MySQL', { username: 'app', ...endpoint });

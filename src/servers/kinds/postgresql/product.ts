@@ -4,11 +4,9 @@ import { PostgresConnection } from './connection.ts';
 import { postgresStore } from './store.ts';
 
 export const postgresProduct: DatabaseProduct = {
-  scheme: /^postgres/,
   openStore: (endpoint, database, hasStandby = false) =>
     postgresStore({ endpoint, database, hasStandby }),
   service: 'postgres-1',
-  program: 'postgres',
   role: 'database',
   async versionAt(endpoint) {
     await using connection = new PostgresConnection('PostgreSQL', endpoint);

@@ -4,11 +4,9 @@ import { redisStore } from './store.ts';
 import { versionIn } from './version.ts';
 
 export const redisProduct: DatabaseProduct = {
-  scheme: /^redis/,
   openStore: redisStore,
   service: 'redis-1',
   portArguments: (port) => ['--port', String(port)],
-  program: 'redis-server',
   role: 'independent',
   async versionAt(endpoint) {
     await using server = new RedisServer('Redis', endpoint);

@@ -4,8 +4,10 @@
  * be reached, since the test's network is closed. Each caveat is a sentence for the user. It names
  * variables, and never shows their values.
  */
+
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
+import { productOfScheme } from '../../product-signs.ts';
 import { type Address, addressesIn, servicesAddressedBy, servicesUsedBy } from './addresses.ts';
 import { hasOpenNetwork } from './check-isolable.ts';
 import { emptiedFoldersInWords } from './data-folders.ts';
@@ -16,7 +18,6 @@ import type { Stack } from './stack.ts';
 
 const THIS_CONTAINER = /^(localhost|127\.[\d.]+|0\.0\.0\.0|0)$|\.localhost$/;
 export const THIS_MACHINE = /^(host|gateway)\.(docker|containers)\.internal$|^172\.17\.0\.1$/;
-const SERVER_SCHEME = /^(postgres|mysql|mariadb|redis|valkey|mongodb|amqp)/i;
 const SERVER_VARIABLE = /(^|_)(DB|DATABASE|POSTGRES(QL)?|MYSQL|REDIS|MONGO(DB)?)_?HOST|^PGHOST$/i;
 /**
  * Variables for an API that the application calls. Other URLs are often its own public address, or
@@ -31,7 +32,8 @@ const leadsOutside = (project: Project, { variable, host, scheme = '' }: Address
     hostNamesOf(project, name).includes(host),
   );
   if (isInside || THIS_CONTAINER.test(host) || BROWSER_VARIABLE.test(variable)) return false;
-  if (THIS_MACHINE.test(host) || SERVER_SCHEME.test(scheme)) return true;
+  const category = productOfScheme(scheme.toLowerCase())?.category;
+  if (THIS_MACHINE.test(host) || (category !== undefined && category !== 'web')) return true;
   return SERVER_VARIABLE.test(variable) || (API_VARIABLE.test(variable) && host.includes('.'));
 };
 

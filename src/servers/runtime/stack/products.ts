@@ -6,67 +6,12 @@
  * The image alone does not decide. A service that runs `pg_dump` in the image `postgres` is no
  * server, but a service that is built `FROM postgres` is.
  */
+
 import { PRODUCTS, type Product } from '../../../model/topology.ts';
+import { SIGNS } from '../../product-signs.ts';
 import { isAwaitedToExit, type Project, type Service } from './project.ts';
 import { redisDirectivesOf, valueAmong } from './redis-directives.ts';
 import { hasWord, type Program, programOf, variablesOf, wordsOf } from './service-program.ts';
-
-interface Signs {
-  /** A word in the name of the product's images. */
-  readonly image: RegExp;
-  /** A command that starts the server. */
-  readonly server: RegExp;
-  /** A command that only talks to a server. */
-  readonly client: RegExp;
-  /** A variable that sets the server up. */
-  readonly variable?: RegExp;
-  readonly dataFolder?: RegExp;
-  readonly port: number;
-  /** Absent for Redis, whose directives have the port. */
-  readonly portOption?: RegExp;
-  readonly portVariables: readonly string[];
-}
-
-const SIGNS: Readonly<Record<Product, Signs>> = {
-  redis: {
-    image: /^(redis(mod|json|earch)?|valkey|keydb|dragonfly(db)?)\d*$/,
-    server: /\b(redis|valkey|keydb)(-stack)?-server\b/,
-    client: /\b(redis|valkey|keydb)-(cli|benchmark)\b/,
-    port: 6379,
-    portVariables: ['REDIS_PORT_NUMBER', 'VALKEY_PORT_NUMBER'],
-  },
-  postgresql: {
-    image:
-      /^(postgres(ql)?|pgsql|postgis|timescale(db)?|pgvector|pgvecto|pgautoupgrade|pgrouting|paradedb|citus)\d*$/,
-    server: /(^|[;&]\s*|\b(exec|sh -c|entrypoint\.sh|gosu postgres) )postgres(\s|$)/,
-    client: /\b(psql|pg_dump(all)?|pg_restore|pg_isready|createdb|pgbench)\b/,
-    variable: /^POSTGRES(QL)?_(PASSWORD|HOST_AUTH_METHOD)/,
-    dataFolder: /^\/(var\/lib|bitnami)\/postgres/,
-    port: 5432,
-    portOption: /(?:(?:^|\s)-p ?|(?:--|-c ?)port=)(\d+)/,
-    portVariables: ['PGPORT', 'POSTGRESQL_PORT_NUMBER'],
-  },
-  mysql: {
-    image: /^(mysql|mariadb|percona)\d*$/,
-    server: /\b(mysqld|mariadbd)(_safe)?\b/,
-    client: /(^|\s)(mysql(dump|admin|sh)?|mariadb(-dump|-admin)?)\s/,
-    variable: /^(MYSQL|MARIADB)_(ROOT_PASSWORD|ALLOW_EMPTY|RANDOM_ROOT)/,
-    dataFolder: /^\/(var\/lib|bitnami)\/(mysql|mariadb)/,
-    port: 3306,
-    portOption: /(?:--port[ =]|(?:^|\s)-P ?)(\d+)/,
-    portVariables: ['MYSQL_TCP_PORT', 'MYSQL_PORT_NUMBER', 'MARIADB_PORT_NUMBER'],
-  },
-  mongodb: {
-    image: /^mongo(db)?\d*$/,
-    server: /\bmongod\b/,
-    client: /(^|\s)mongo(sh|dump|restore|import|export|s)?\s/,
-    variable: /^(MONGO_INITDB_|MONGODB_ROOT_PASSWORD)/,
-    dataFolder: /^\/(data\/db|bitnami\/mongodb)/,
-    port: 27_017,
-    portOption: /--port[ =]["']?(\d+)/,
-    portVariables: ['MONGODB_PORT_NUMBER'],
-  },
-};
 
 /** Words that may follow the product's in the name of a server's image: `redis-stack-server`. */
 const EDITION =
@@ -133,8 +78,6 @@ export const productOf = (project: Project, name: string): Product | undefined =
     productOfSettings(name, project.services[name] as Service);
   return product && runsServer(project, name, product, program) ? product : undefined;
 };
-
-export const usualPortOf = (product: Product): number => SIGNS[product].port;
 
 /** The port that a server's settings choose, as in `redis-server --port 6380`. */
 export const configuredPortOf = (

@@ -12,10 +12,11 @@ import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Product } from '../../../model/topology.ts';
+import { SIGNS } from '../../product-signs.ts';
 import { checkIsolable } from './check-isolable.ts';
 import { labelledKindOf, labelledPortOf } from './labels.ts';
 import { withHooksAsServices } from './pre-start.ts';
-import { configuredPortOf, productOf, usualPortOf } from './products.ts';
+import { configuredPortOf, productOf } from './products.ts';
 import {
   dependenciesOf,
   hostNamesOf,
@@ -113,7 +114,7 @@ export const serverOf = (project: Project, name: string): StackServer => {
   const product = productOf(project, name);
   // A mounted configuration file may choose another port than the usual one. If the compose file
   // lists only other ports, we believe it.
-  const usual = product && usualPortOf(product);
+  const usual = product && SIGNS[product].port;
   const likeliest = listed.find((port) => port === usual) ?? listed[0] ?? usual;
   return {
     name,

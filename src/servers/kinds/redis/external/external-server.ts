@@ -2,9 +2,11 @@
  * Parses the URLs of `--own-redis`, such as `rediss://user:password@host:6380/2`. No error message
  * repeats a URL, because it may contain a password.
  */
+
 import { isIP } from 'node:net';
 import { UsageError } from '../../../../model/errors.ts';
 import type { Endpoint } from '../../../../model/topology.ts';
+import { redisSigns } from '../signs.ts';
 
 export interface ExternalServer {
   /** `host:port` as the user wrote it, for messages. */
@@ -21,7 +23,6 @@ const FORMAT_HINT =
   'Write redis://user:password@host:port/db, or rediss:// for TLS; in a password, %40 for an @ and %2C for a comma.';
 
 const PROTOCOLS: readonly string[] = ['redis:', 'rediss:'];
-const DEFAULT_PORT = 6379;
 /** The number of independent servers for which docker-compose.yml has links. */
 const MAX_SERVERS = 5;
 
@@ -53,7 +54,7 @@ const readAddress = (text: string, index: number): ExternalServer => {
       'Certificates are checked by name, since the connection leads through a proxy.',
     );
   }
-  const port = Number(url.port || DEFAULT_PORT);
+  const port = Number(url.port || redisSigns.port);
   try {
     const username = decodeURIComponent(url.username);
     const password = decodeURIComponent(url.password);
