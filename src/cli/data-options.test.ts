@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { loadCommands } from '../model/options/parsers.ts';
 import { dataServerIn, parseOnOption } from '../model/options/server-options.ts';
 import { sourcesOf } from './custom-lock/load-lock.ts';
-import { withImpliedServers } from './data-options.ts';
+import { serversToStart } from './data-options.ts';
 import { withDefaults } from './run-flags.ts';
 
 const MONGO = 'mongod --port {port}';
@@ -39,7 +39,7 @@ it.each([
   ],
   [{ data: MONGO }, { server: [`data=${MONGO}`] }],
 ])('starts the right servers for %j', (typed, meant) =>
-  expect(withImpliedServers(typed)).toEqual(meant),
+  expect(serversToStart(typed)).toEqual(meant),
 );
 
 it.each([

@@ -1,75 +1,74 @@
-/** Works out which servers `--on` and `--data` imply together. */
+/** Decides from `--on`, `--data` and `--server` which server holds the lock, and which the data. */
 
-import { DATA_NODE, DATABASES, standaloneDatabaseIn } from '../model/data.ts';
+import { DATA_NODE, standaloneDatabaseIn } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
-import { productOfOn } from '../model/topology.ts';
+import { PRODUCTS, type Product, productOfOn } from '../model/topology.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
-type ServerChoice = Pick<ParsedOptions, 'on' | 'data' | 'infra' | 'server' | 'stack' | 'ownRedis'>;
+interface ServerFlags<On>
+  extends Pick<ParsedOptions, 'data' | 'infra' | 'server' | 'stack' | 'ownRedis'> {
+  readonly on?: On;
+}
 
-const hasOwnServers = ({ server, stack, ownRedis }: ServerChoice): boolean =>
-  Boolean(server ?? stack ?? ownRedis);
+/** The topology in which a product runs alone. The others are standalone databases. */
+const ALONE = { redis: 'single', postgresql: 'postgresql-single' } as const;
 
-/** Turns an option such as `--on mysql` into the special `--server mysql`. */
-const withDatabaseAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {
-  const { on, data, ...rest } = flags;
-  const database = standaloneDatabaseIn(on);
-  if (!database || hasOwnServers(flags)) return flags;
-  return { ...rest, ...(data && { data }), server: [database] } as unknown as Flags;
-};
+/** `on` or `server` is the lock's server, and `data` is a second one. */
+type Placement<On> = ServerFlags<On | (typeof ALONE)[keyof typeof ALONE]>;
 
-/** Handles a `--data` that is a start command. Its server runs as a process of this machine. */
-const withDataCommand = <Flags extends ServerChoice>(flags: Flags): Flags => {
-  const { on, data, ...rest } = flags;
-  if (flags.infra === 'docker' || flags.stack) {
+const setsDatabaseUrl = (product: Product | undefined): boolean =>
+  product !== undefined && 'DATABASE_URL' in databaseVariables(product, '', '');
+
+/** @param dataProduct undefined if `--data` is a start command */
+const checkAgreement = (
+  { on, data, infra, stack }: ServerFlags<string>,
+  dataProduct: Product | undefined,
+): void => {
+  if (dataProduct === undefined && (infra === 'docker' || stack)) {
     throw new UsageError(
       '--data: a command starts its server on this machine, and the others are in Docker',
       { hint: 'Leave out --infra, or make it a service of --stack.' },
     );
   }
-  // The lock has no server of its own, so the data's server becomes the only `--server`.
-  if (on === undefined && !hasOwnServers(flags)) {
-    return { ...rest, server: [`${DATA_NODE}=${data}`] } as unknown as Flags;
-  }
-  const isInfraUndecided = (flags.infra ?? 'auto') === 'auto';
-  return withDatabaseAsServer(isInfraUndecided ? { ...flags, infra: 'local' } : flags);
-};
-
-const setsDatabaseUrl = (value: string | undefined): boolean =>
-  DATABASES.some((name) => name === value && 'DATABASE_URL' in databaseVariables(name, '', ''));
-
-const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
-  const { on, data, ...rest } = flags;
-  const lockDatabase = DATABASES.find((name) => on?.startsWith(name));
-  const isSameDatabase = lockDatabase === data;
-  if (!isSameDatabase && [lockDatabase, data].every(setsDatabaseUrl)) {
+  const lockProduct = productOfOn(on);
+  if (lockProduct !== dataProduct && [lockProduct, dataProduct].every(setsDatabaseUrl)) {
     throw new UsageError(`--on ${on} and --data ${data} would both be DATABASE_URL`, {
       hint: 'Leave out one of them.',
     });
   }
-  const hasOtherLockServer = hasOwnServers(flags) || (on !== undefined && !isSameDatabase);
-  if (hasOtherLockServer) return withDatabaseAsServer(flags);
-  // One database serves both the lock and the data, so `--data` is dropped in favour of `--on`.
-  const defaultServers = standaloneDatabaseIn(data) ?? 'postgresql-single';
-  return withDatabaseAsServer({ ...rest, on: on ?? defaultServers } as Flags);
 };
 
-/** As with a database, one Redis serves for both options. */
-const withRedis = <Flags extends ServerChoice>(flags: Flags): Flags => {
-  const { on = 'single', data: _, ...rest } = flags;
-  if (hasOwnServers(flags) || productOfOn(on) !== 'redis') return withDatabaseAsServer(flags);
-  return { ...rest, on } as Flags;
+/** A standalone database has no topology, so `--on mysql` is stored as `--server mysql`. */
+const serverOfOn = <On extends string>(on: On): Placement<On> =>
+  standaloneDatabaseIn(on) ? { server: [on] } : { on };
+
+const serverOfData = (data: string): Placement<never> => {
+  if (data === 'redis' || data === 'postgresql') return { on: ALONE[data] };
+  return { server: [standaloneDatabaseIn(data) ?? `${DATA_NODE}=${data}`] };
 };
 
 /**
- * Rewrites the options so that they name exactly the servers to start. If the data's server is the
- * only one, it holds the lock too: `--data postgresql` alone becomes `--on postgresql-single`.
+ * Returns the options that take the place of `--on` and `--data`, as a run's folder stores them.
+ *
+ * The lock is on the user's own servers, or else on that of `--on`, or else on that of `--data`.
+ * `data` remains only if it means a second server. So `--data postgresql` alone becomes
+ * `--on postgresql-single`, and `--on managed --data redis` becomes `--on managed`.
  * @throws UsageError if the options contradict each other
  */
-export const withImpliedServers = <Flags extends ServerChoice>(flags: Flags): Flags => {
-  if (flags.data === undefined) return withDatabaseAsServer(flags);
-  if (flags.data === 'redis') return withRedis(flags);
-  const isKnownDatabase = DATABASES.some((name) => name === flags.data);
-  return isKnownDatabase ? withDatabase(flags) : withDataCommand(flags);
+export const serversToStart = <On extends string>(flags: ServerFlags<On>): Placement<On> => {
+  const { on, data, infra = 'auto' } = flags;
+  const dataProduct = PRODUCTS.find((product) => product === data);
+  if (data !== undefined) checkAgreement(flags, dataProduct);
+
+  const hasOwnServers = Boolean(flags.server ?? flags.stack ?? flags.ownRedis);
+  if (!hasOwnServers && on === undefined) return data === undefined ? {} : serverOfData(data);
+  const lockServer = on && (hasOwnServers ? { on } : serverOfOn(on));
+
+  const isOneServer =
+    !hasOwnServers && dataProduct !== undefined && dataProduct === productOfOn(on);
+  if (data === undefined || isOneServer) return { ...lockServer };
+  // A command starts its server on this machine, so the lock's server must run here too.
+  const mustBeLocal = dataProduct === undefined && infra === 'auto';
+  return { ...lockServer, data, ...(mustBeLocal && { infra: 'local' }) };
 };

@@ -15,7 +15,7 @@ import type { TopologyKind } from '../model/topology.ts';
 import type { Keep } from '../run/conductor/execute.ts';
 import { isServerCommand } from '../servers/kinds/other/server-command.ts';
 import type { Deployment } from '../testbed/deployment.ts';
-import { withImpliedServers } from './data-options.ts';
+import { serversToStart } from './data-options.ts';
 import { checkRedisVersionApplies } from './redis-version-option.ts';
 import { asksForDataCheck, type ServiceFlags } from './requests/service-flags.ts';
 
@@ -97,9 +97,10 @@ const withInfra = (flags: Partial<RunFlags>): RunFlags => ({
   ...(flags.stack && { infra: infraOfStack(flags) }),
 });
 
-/** Completes the options. `--on` and `--data` are first rewritten to name the servers to start. */
+/** Completes the options. `--on` and `--data` give way to the servers that they imply. */
 export const withDefaults = (flags: Partial<RunFlags>): RunFlags => {
-  const complete = withInfra(withImpliedServers(flags));
+  const { on: _on, data: _data, ...others } = flags;
+  const complete = withInfra({ ...others, ...serversToStart(flags) });
   checkRedisVersionApplies(complete);
   return complete;
 };
