@@ -143,6 +143,7 @@ module.exports = {
     home('toxiproxy-node-client', '^src/servers/links/'),
     home('ioredis', '^src/(servers|locks)/'),
     home('pg', '^src/servers/kinds/postgresql/'),
+    home('pg-connection-string', '^src/servers/addresses\\.ts$'),
     home('mysql2', '^src/servers/kinds/mysql/'),
     home('mongodb', '^src/servers/kinds/mongodb/'),
     home('bson', '^src/servers/kinds/mongodb/'),

@@ -6,6 +6,8 @@ import { POOLS_ABOVE_DRIVERS } from '../model/clients/drivers.ts';
 import { commandOf, type Source } from '../model/custom-lock.ts';
 import type { DependenciesLine, Dependency, ProjectTraits } from '../model/recovery-advice.ts';
 import { runsInContainers } from '../model/roles.ts';
+import { urlOf } from '../servers/addresses.ts';
+import { SIGNS } from '../servers/product-signs.ts';
 import {
   type ClientSigns,
   DJANGO_DATABASES,
@@ -20,8 +22,6 @@ const SOURCE_DEPTH = 4;
 const MOST_SOURCES = 1_500;
 
 const ASYNCIO_CLIENT = /\bredis\.asyncio\b|^[ \t]*from redis import .*\basyncio\b/m;
-
-const URL_SCHEMES = { redis: /^rediss?:\/\//, postgresql: /^postgres(ql)?(\+\w+)?:\/\// };
 
 interface SourceFile {
   readonly file: string;
@@ -123,11 +123,12 @@ const djangoSettingsIn = (
 
 /** Only their names are kept, since a URL may have a password. */
 const urlVariablesIn = (variables: Readonly<Record<string, unknown>>) =>
-  Object.entries(variables).flatMap(([name, value]) =>
-    Object.entries(URL_SCHEMES).flatMap(([product, scheme]) =>
-      scheme.test(String(value)) ? { name, product } : [],
-    ),
-  );
+  Object.entries(variables).flatMap(([name, value]) => {
+    const { wrapper, scheme = '', product } = urlOf(String(value)) ?? {};
+    // The remedies add parameters only to the plain URLs of these two.
+    if (wrapper !== '' || (product !== 'redis' && product !== 'postgresql')) return [];
+    return SIGNS[product].scheme.test(scheme) ? { name, product } : [];
+  });
 
 /** The files from the folder of the script that a command names, such as `api/server.js`. */
 const filesNear = (words: readonly string[], files: ProjectFiles): ProjectFiles => {

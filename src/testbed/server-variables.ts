@@ -12,7 +12,7 @@ import { databaseVariables } from '../servers/data-server.ts';
 import { postgresVariables } from '../servers/kinds/postgresql/clients.ts';
 import { clientsOf } from '../servers/kinds.ts';
 import type { ClusterPlan } from '../servers/runtime/plan.ts';
-import { addressesIn } from '../servers/runtime/stack/addresses.ts';
+import { hostsInVariables } from '../servers/runtime/stack/addresses.ts';
 import { inStack } from '../servers/stack-addresses.ts';
 import { serverPlaceholders, templatesOf } from './drivers/placeholders.ts';
 import type { UsersProgram } from './instance-resources.ts';
@@ -60,7 +60,7 @@ const namesServerOf = (plan: ClusterPlan, variable: Variables): boolean => {
   const templates = Object.values(templatesOf(variable, false).variables);
   return (
     placeholderNamesIn(templates).some((name) => placeholders.includes(name)) ||
-    addressesIn(variable).some(({ host }) => hostNames.includes(host))
+    hostsInVariables(variable).some(({ host }) => hostNames.includes(host))
   );
 };
 

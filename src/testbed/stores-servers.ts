@@ -1,19 +1,17 @@
 /** Finds the servers of a run that may have data of the application, and gives each its store. */
 
-import { unescape as unescapeText } from 'node:querystring';
 import { DATA_NODE } from '../model/data.ts';
 import {
   type Address,
-  type Endpoint,
   hasAbility,
   type KnownServer,
   type LockServers,
   type TopologyKind,
 } from '../model/topology.ts';
+import { type Host, urlOf } from '../servers/addresses.ts';
 import { postgresStore } from '../servers/kinds/postgresql/store.ts';
 import { type RedisStore, redisStore } from '../servers/kinds/redis/store.ts';
 import type { ProductStore } from '../servers/product.ts';
-import { productOfScheme } from '../servers/product-signs.ts';
 import { STORE_PRODUCTS } from '../servers/products.ts';
 import type { RowStore, SqlStore } from '../servers/store.ts';
 import type { Shell } from './shell.ts';
@@ -41,16 +39,6 @@ export const hasRows = (server: DataServer): server is DataServer<RowStore> =>
 export const isSql = (server: DataServer): server is DataServer<SqlStore> =>
   server.store?.holds === 'tables';
 
-/** Captures the scheme and the rest of a URL such as `mysql+pymysql://app@host:3306/shop`. */
-const URL_PARTS = /^(?:jdbc:)?([\w+]+)(:\/\/.+)/;
-
-/** JDBC passes the credentials in the query of its URL. */
-const endpointOf = ({ host, port }: Address, url: URL): Endpoint => {
-  const username = unescapeText(url.username) || url.searchParams.get('user');
-  const password = unescapeText(url.password) || url.searchParams.get('password');
-  return { host, port, ...(username && { username }), ...(password && { password }) };
-};
-
 /**
  * Finds the kind of a server and its credentials in the values of the program's variables. Only a
  * URL with the server's address counts, so no database outside the test is ever touched.
@@ -60,20 +48,19 @@ const storeAt = (
   variables: readonly string[],
   hasStandby = false,
 ): DataServer['store'] => {
-  for (const text of variables.flatMap((value) => value.split(','))) {
-    const [, scheme = '', rest] = URL_PARTS.exec(text) ?? [];
-    const product = productOfScheme(scheme)?.product;
-    if (!product || !URL.canParse(`db${rest}`)) continue;
-    const url = new URL(`db${rest}`);
-    const isThisServer =
-      Number(url.port) === address.port &&
-      [address.host, 'localhost', '127.0.0.1'].includes(url.hostname);
-    if (!isThisServer) continue;
-    const endpoint = endpointOf(address, url);
-    const database = unescapeText(url.pathname.slice(1)) || (endpoint.username ?? '');
-    return STORE_PRODUCTS[product].openStore(endpoint, database, hasStandby);
-  }
-  return undefined;
+  const isThisServer = ({ name, port }: Host): boolean =>
+    port === address.port && [address.host, 'localhost', '127.0.0.1'].includes(name);
+  const url = variables
+    .flatMap((value) => value.split(/,(?=[\w+]+:\/\/)/))
+    .flatMap((text) => urlOf(text) ?? [])
+    // R2DBC has its login elsewhere, and Celery's results need not be in the main database.
+    .filter(({ wrapper }) => wrapper === '' || wrapper === 'jdbc:')
+    .find(({ product, hosts }) => product && hosts.some(isThisServer));
+  if (!url?.product) return undefined;
+  const { product, username, password, database = username ?? '' } = url;
+  const { host, port } = address;
+  const endpoint = { host, port, ...(username && { username }), ...(password && { password }) };
+  return STORE_PRODUCTS[product].openStore(endpoint, database, hasStandby);
 };
 
 /** The store of a server that was recognised by its command, or in the user's compose file. */

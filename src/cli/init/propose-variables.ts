@@ -2,7 +2,7 @@
 import { list } from '../../model/phrases.ts';
 import { SENTINEL_GROUP } from '../../model/topology.ts';
 import { accessOf } from '../../servers/runtime/stack/access.ts';
-import { addressesIn } from '../../servers/runtime/stack/addresses.ts';
+import { hostsInVariables } from '../../servers/runtime/stack/addresses.ts';
 import { hostNamesOf, type Service } from '../../servers/runtime/stack/project.ts';
 import { type Variables, variablesOf } from '../../servers/runtime/stack/service-program.ts';
 import type { Stack } from '../../servers/runtime/stack/stack.ts';
@@ -159,7 +159,7 @@ const redisOfContainers = (variables: readonly ProjectVariable[], stack: Stack):
   const { project, servers } = stack;
   const hostNames = Object.keys(project.services).flatMap((name) => hostNamesOf(project, name));
   const isOutside = ({ value }: ProjectVariable): boolean =>
-    addressesIn({ HOST: value }).some(({ host }) => !hostNames.includes(host));
+    hostsInVariables({ HOST: value }).some(({ host }) => !hostNames.includes(host));
   const addresses = redisAddressesIn(variables);
   const outside = addresses.filter(isOutside);
   const [redis, ...otherRedises] = servers.filter(({ product }) => product === 'redis');

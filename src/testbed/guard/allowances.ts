@@ -14,7 +14,7 @@ import { commandsInProject, serverAddressesIn } from './command-addresses.ts';
 import { databaseUrlsIn, hostAddressIn, redisUrlsIn } from './database-urls.ts';
 import { ownMongoOf, ownRedisOf, ownSqlServerOf } from './own-servers.ts';
 import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
-import { addressesInVariables, urlsIn } from './variable-addresses.ts';
+import { addressesInVariables, urlHostsIn } from './variable-addresses.ts';
 
 export interface Allowances {
   /** The databases that the user has named as such, by a URL or with `--allow-database`. */
@@ -95,7 +95,7 @@ export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowanc
   const servers = allowedServersIn(source);
   const addressesIn = (texts: readonly string[], itsVariables = {}): DatabaseAddress[] => [
     ...passedDatabases({ ...test, texts, variables: itsVariables }),
-    ...[...texts.flatMap(urlsIn), ...addressesInVariables(itsVariables)].map(
+    ...[...texts.flatMap(urlHostsIn), ...addressesInVariables(itsVariables)].map(
       ({ address }) => address,
     ),
   ];

@@ -11,7 +11,7 @@ import { addressInWords, type DatabaseAddress, isLocalhost, REDIS_PORT } from '.
 import { databaseUrlsIn, redisUrlsIn } from './database-urls.ts';
 import { type PassedSettings, passedDatabases } from './passed-databases.ts';
 import { hasSqliteHeader } from './project-databases.ts';
-import { urlsIn } from './variable-addresses.ts';
+import { urlHostsIn } from './variable-addresses.ts';
 
 const WEB_URL = /\b(https?|wss?):\/\/[^\s"'`;&|]*/g;
 /** As deep as `init` looks for the application. */
@@ -58,7 +58,7 @@ export const serverAddressesIn = (
   const addresses = [
     ...databaseUrlsIn(command),
     ...redisUrlsIn(command),
-    ...urlsIn(command).flatMap(({ scheme, address }) =>
+    ...urlHostsIn(command).flatMap(({ scheme, address }) =>
       productOfScheme(scheme)?.category === 'broker' ? address : [],
     ),
     ...passedDatabases({ ...test, texts, variables: {} }).filter(isPlausible),

@@ -1,13 +1,8 @@
-/** Finds the URLs of databases in a text, in the forms that drivers and frameworks take. */
+/** Turns the hosts that a user has written for a database into the addresses that a client would use. */
 
-import { unescape as unescapeText } from 'node:querystring';
+import { type Host, hostOf, urlsIn } from '../../servers/addresses.ts';
 import { productOfScheme, SIGNS } from '../../servers/product-signs.ts';
 import { type DatabaseAddress, REDIS_PORT } from './address.ts';
-
-/** The scheme, the hosts behind any credentials, and the rest. */
-const URL_PARTS = /\b([a-z][\w+]*):\/\/(?:[^\s/"'`]*@)?([^\s/?;"'`]*)([^\s"'`]*)/gi;
-const HOST_AND_PORT = /^(?:\[([\da-f:]+)\]|([\w.%-]*))(?::(\d+))?$/i;
-const HOST_PARAMETERS = ['unix_socket', 'socketPath', 'socket', 'host'];
 
 /** The usual port of the product that a word names, such as the scheme `mysql+pymysql`. */
 export const usualPortOf = (word: string): number | undefined => {
@@ -31,31 +26,26 @@ export const addressAt = (host: string, port: number | undefined): DatabaseAddre
   return { path: isFolder ? `${host.replace(/\/$/, '')}/.s.PGSQL.${port}` : host };
 };
 
+/** @param usualPort undefined if the product is unknown */
+export const addressOfHost = ({ name, port }: Host, usualPort?: number): DatabaseAddress =>
+  addressAt(name || 'localhost', typeof port === 'number' ? port : usualPort);
+
 /** Undefined unless the text is a host, with or without a port. */
 export const hostAddressIn = (text: string, usualPort?: number): DatabaseAddress | undefined => {
-  const [whole, ipv6, name, port] = HOST_AND_PORT.exec(text) ?? [];
-  if (whole === undefined) return undefined;
-  const host = ipv6 ?? (unescapeText(name ?? '') || 'localhost');
-  return addressAt(host, port === undefined ? usualPort : Number(port));
+  const host = hostOf(text);
+  return host && addressOfHost(host, usualPort);
 };
 
 /** A URL with a placeholder or a variable for its host or its port is left out. */
-const urlsIn = (text: string, portOfScheme: typeof usualPortOf): DatabaseAddress[] =>
-  [...text.matchAll(URL_PARTS)].flatMap(([, scheme = '', hosts = '', rest = '']) => {
+const addressesInUrls = (text: string, portOfScheme: typeof usualPortOf): DatabaseAddress[] =>
+  urlsIn(text).flatMap(({ scheme, hosts }) => {
     const usualPort = portOfScheme(scheme);
-    // A bare scheme is no address, as in `replace('postgres://', 'postgresql://')`.
-    if (usualPort === undefined || `${hosts}${rest}` === '') return [];
-    // Parameters override the host, as in `postgresql:///shop?host=/tmp`.
-    const query = new URLSearchParams(rest.split('?')[1]);
-    const port = Number(query.get('port') ?? usualPort);
-    const [host] = HOST_PARAMETERS.flatMap((name) => query.get(name) ?? []);
-    if (host !== undefined) return /[{$]/.test(host) || !port ? [] : [addressAt(host, port)];
-    return hosts.split(',').flatMap((hostAndPort) => hostAddressIn(hostAndPort, port) ?? []);
+    if (usualPort === undefined) return [];
+    return hosts.flatMap((host) => (host.port === 'unknown' ? [] : addressOfHost(host, usualPort)));
   });
 
-export const databaseUrlsIn = (text: string): DatabaseAddress[] => urlsIn(text, usualPortOf);
+export const databaseUrlsIn = (text: string): DatabaseAddress[] =>
+  addressesInUrls(text, usualPortOf);
 
 export const redisUrlsIn = (text: string): DatabaseAddress[] =>
-  urlsIn(text, (scheme) =>
-    SIGNS.redis.scheme.test(scheme.toLowerCase()) ? REDIS_PORT : undefined,
-  );
+  addressesInUrls(text, (scheme) => (SIGNS.redis.scheme.test(scheme) ? REDIS_PORT : undefined));

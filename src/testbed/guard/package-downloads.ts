@@ -10,7 +10,7 @@ import { commandOf } from '../../servers/runtime/process-table.ts';
 import { filesInFolder } from '../project-files.ts';
 import { anyLeadsTo, type Destination, type HostAddress } from './address.ts';
 import type { Opening } from './opening.ts';
-import { mentionsInEnvFiles, urlsIn } from './variable-addresses.ts';
+import { mentionsInEnvFiles, urlHostsIn } from './variable-addresses.ts';
 
 /**
  * These run the project's code only in processes of their own, so whatever they reach themselves
@@ -46,7 +46,7 @@ const BUILD_FILES = [
 export const registriesOf = (project: string): HostAddress[] => [
   ...PUBLIC_REGISTRIES.map((host) => ({ host, port: 443 })),
   ...BUILD_FILES.flatMap((file) => filesInFolder(project).read(file).match(REPOSITORY) ?? [])
-    .flatMap((text) => urlsIn(text.replaceAll('\\:', ':')))
+    .flatMap((text) => urlHostsIn(text.replaceAll('\\:', ':')))
     .map(({ address }) => address),
 ];
 

@@ -4,6 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import { keywordAddressIn } from '../../servers/addresses.ts';
 import { type DatabaseAddress, isLocalhost, REDIS_PORT } from './address.ts';
 import { addressAt, databaseUrlsIn, hostAddressIn, redisUrlsIn } from './database-urls.ts';
 
@@ -47,13 +48,16 @@ const inOptions = (command: string): HostAndPort | undefined => {
   };
 };
 
-/** As in `host=db port=5433 dbname=shop`, or in `Server=db,1433;Database=shop`. */
-const inKeywords = (text: string): HostAndPort | undefined => {
-  if (!/\b(dbname|database|user|user id|username|initial catalog)=/i.test(text)) return undefined;
-  const [, host, portAfterComma] =
-    /(?<![\w-])(?:host|hostaddr|server|data source)=(?:tcp:)?([^\s;,"']+)(?:,(\d+))?/i.exec(text) ??
-    [];
-  return { host, port: portAfterComma ?? /(?<![\w-])port=([^\s;"']+)/i.exec(text)?.[1] };
+/** Other settings have a host and a port too, so a database or a user must stand beside them. */
+const inKeywords = (text: string): HostAndPort[] => {
+  const { hosts = [], database, username } = keywordAddressIn(text) ?? {};
+  if (database === undefined && username === undefined) return [];
+  return hosts
+    .filter(({ port }) => port !== 'unknown')
+    .map(({ name, port }) => ({
+      host: name || undefined,
+      port: port === 'usual' ? undefined : String(port),
+    }));
 };
 
 /** As in `{"host": "db", "port": 5433}`, or the same on two lines of YAML. */
@@ -128,7 +132,7 @@ export const passedDatabases = (settings: PassedSettings): DatabaseAddress[] => 
   const pairs = [
     ...[variables, ...texts.map(assignmentsIn)].flatMap(inVariables),
     ...texts.flatMap(inObjects),
-    ...commands.flatMap((command) => [inOptions(command) ?? [], inKeywords(command) ?? []].flat()),
+    ...commands.flatMap((command) => [inOptions(command) ?? [], inKeywords(command)].flat()),
   ];
   return [
     ...pairs.flatMap((pair) => addressOf(pair, settings)),

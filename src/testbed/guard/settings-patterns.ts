@@ -4,8 +4,15 @@
  * address.
  */
 
+import { goAddressesIn, keywordAddressIn } from '../../servers/addresses.ts';
 import { type DatabaseAddress, REDIS_PORT } from './address.ts';
-import { addressAt, databaseUrlsIn, redisUrlsIn, usualPortOf } from './database-urls.ts';
+import {
+  addressAt,
+  addressOfHost,
+  databaseUrlsIn,
+  redisUrlsIn,
+  usualPortOf,
+} from './database-urls.ts';
 
 /**
  * As in `adapter: postgresql`, `'ENGINE': 'django.db.backends.mysql'` or `DB_CONNECTION=pgsql`. The
@@ -140,21 +147,17 @@ const inArguments = (text: string): DatabaseAddress[] =>
 /** As in libpq's `"host=db dbname=shop"`, or .NET's `"Server=db;Database=shop"`. */
 const CONNECTION_STRING =
   /["'`](\w+=[^"'`\n]*\b(?:dbname|Database)=[^"'`\n]*|(?:dbname|Database)=[^"'`\n]*)/g;
-/** As in `app@tcp(db:3306)/shop`. */
-const GO_MYSQL_ADDRESS = /@tcp\(([\w.-]+):(\d+)\)/g;
 
-const inConnectionStrings = (text: string): DatabaseAddress[] => [
-  ...[...text.matchAll(CONNECTION_STRING)].flatMap(([, line = '']) => {
-    const [, host] = /\b(?:host|server)=([\w./-]+)/i.exec(line) ?? [];
-    const [, port] = /\bport=(\d+)/i.exec(line) ?? [];
-    return host === undefined
-      ? []
-      : [addressAt(host, port === undefined ? undefined : Number(port))];
-  }),
-  ...[...text.matchAll(GO_MYSQL_ADDRESS)].map(([, host = '', port]) =>
-    addressAt(host, Number(port)),
-  ),
-];
+const inConnectionStrings = (text: string): DatabaseAddress[] => {
+  const withKeywords = [...text.matchAll(CONNECTION_STRING)].flatMap(
+    ([, line = '']) => keywordAddressIn(line) ?? [],
+  );
+  // In a program, `tcp(…)` may be any function's call, with a variable as its argument.
+  const ofGo = goAddressesIn(text).filter(({ username }) => username !== undefined);
+  return [...withKeywords, ...ofGo]
+    .flatMap(({ hosts }) => hosts)
+    .flatMap((host) => (host.name === '' ? [] : addressOfHost(host)));
+};
 
 export const databasesInSettings = (settings: string): DatabaseAddress[] => {
   const text = withDefaults(searchableTextOf(settings));

@@ -1,13 +1,17 @@
 /** Finds the addresses of any kind of server in variables, such as an API, a broker or a relay for mail. */
 
 import { relative } from 'node:path';
+import {
+  bareHostsIn,
+  type Host,
+  hostOf,
+  type UrlAddress,
+  urlsIn,
+} from '../../servers/addresses.ts';
 import { productOfScheme } from '../../servers/product-signs.ts';
 import { envFilesOfProject, variablesInFile } from '../env-files.ts';
 import { type Destination, type HostAddress, isLocalhost, leadsTo } from './address.ts';
 
-const URL_START =
-  /\b([a-z][\w+]*):\/\/(?:[^\s/"'`]*@)?(\[[\da-f:]+\]|[\w.-]+)(?::(\d+))?(?![\w.:{$-])/gi;
-const HOST_AND_PORT = /(?:^|,)\s*([a-z][\w.-]*|\d+(?:\.\d+){3}):(\d{2,5})(?=$|[,/])/gi;
 const HOST_VARIABLE = /^(.+?)_?(?:HOST(?:NAME)?|SERVER|ADDRESS|ENDPOINT)$/i;
 
 export interface VariableAddress {
@@ -27,18 +31,27 @@ const hostAt = (host: string, port: number | undefined): HostAddress[] => {
   return isLocalhost(host) ? [] : [{ host, isAnyPort: true }];
 };
 
-/** A database's URL without a port stands for its whole host, since DNS may supply the port. */
-const usualPortOf = (scheme: string): number | undefined => {
+/**
+ * Without a port, the first host of a database's URL stands for all its ports, since DNS or the
+ * server itself may name another. Any further host gets only the usual port.
+ */
+const portOf = ({ scheme, authority }: UrlAddress, { name, port }: Host): number | undefined => {
+  if (typeof port === 'number') return port;
   const known = productOfScheme(scheme);
-  return known?.category === 'web' || known?.category === 'broker' ? known.port : undefined;
+  const isDatabase = known?.category === 'database' || known?.category === 'redis';
+  const isFirst = hostOf(authority.replace(/,.*/, ''))?.name === name;
+  if (!isDatabase) return known?.port;
+  // On this machine, `database-urls.ts` alone decides what such a URL allows.
+  return isFirst || isLocalhost(name) ? undefined : known.port;
 };
 
 /** A URL with a placeholder or a variable for its host or its port is left out. */
-export const urlsIn = (text: string): Omit<VariableAddress, 'variable'>[] =>
-  [...text.matchAll(URL_START)].flatMap(([, scheme = '', host = '', port]) =>
-    hostAt(host.replace(/[[\]]/g, ''), Number(port ?? usualPortOf(scheme.toLowerCase()))).map(
-      (address) => ({ address, scheme: scheme.toLowerCase() }),
-    ),
+export const urlHostsIn = (text: string): Omit<VariableAddress, 'variable'>[] =>
+  urlsIn(text).flatMap((url) =>
+    url.hosts
+      .filter(({ name, port }) => /^[^/@]/.test(name) && port !== 'unknown')
+      .flatMap((host) => hostAt(host.name, portOf(url, host)))
+      .map((address) => ({ address, scheme: url.scheme })),
   );
 
 export const addressesInVariables = (
@@ -50,13 +63,13 @@ export const addressesInVariables = (
     const isHost = prefix !== undefined && /^[\w.-]+$/.test(value) && !/[{$]/.test(port ?? '');
     const bare = isHost
       ? hostAt(value, Number(port))
-      : [...value.matchAll(HOST_AND_PORT)].flatMap(([, host = '', its]) =>
-          hostAt(host, Number(its)),
-        );
-    return [...urlsIn(value), ...bare.map((address) => ({ address, scheme: '' }))].map((found) => ({
-      ...found,
-      variable,
-    }));
+      : bareHostsIn(value).flatMap((host) => hostAt(host.name, Number(host.port)));
+    return [...urlHostsIn(value), ...bare.map((address) => ({ address, scheme: '' }))].map(
+      (found) => ({
+        ...found,
+        variable,
+      }),
+    );
   });
 
 export const addressesInEnvFiles = (): (VariableAddress & { readonly file: string })[] =>

@@ -1,5 +1,6 @@
 /** Recognises the variables that lead an application to MongoDB, and leads them to the test's. */
 
+import { urlOf } from '../../../servers/addresses.ts';
 import { databaseVariables } from '../../../servers/data-server.ts';
 import { SIGNS } from '../../../servers/product-signs.ts';
 import type { Servers } from '../dependencies.ts';
@@ -8,10 +9,10 @@ import type { ProjectVariable } from './project-variables.ts';
 const URL_NAME = /(MONGO\w*|^DATABASE|^DB)_(UR[LI]|DSN|CONNECTION(_STRING)?)$/;
 const PART_NAME = /(?:MONGO_?(?:DB_)?|^DB_|^DATABASE_)(HOST|PORT)$/;
 
-const MONGO_URL = /^mongodb(\+srv)?:/;
+const isMongoUrl = (value: string): boolean => urlOf(value)?.product === 'mongodb';
 
 export const namesMongo = ({ name, value }: ProjectVariable): boolean =>
-  MONGO_URL.test(value) || SIGNS.mongodb.word.test(name);
+  isMongoUrl(value) || SIGNS.mongodb.word.test(name);
 
 /** It includes the variables that the test sets by itself, if the project names them. */
 export const mongoValues = (
@@ -26,7 +27,7 @@ export const mongoValues = (
   );
   return Object.fromEntries(
     variables.flatMap(({ name, value }) => {
-      if (MONGO_URL.test(value) || URL_NAME.test(name)) return [[name, url]];
+      if (isMongoUrl(value) || URL_NAME.test(name)) return [[name, url]];
       const [, part] = PART_NAME.exec(name) ?? [];
       return part ? [[name, placeholderOf(part.toLowerCase())]] : [];
     }),

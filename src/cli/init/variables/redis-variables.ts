@@ -2,6 +2,7 @@
  * Recognises the variables that lead an application to Redis, and gives them placeholders for the
  * test's Redis. Of an old value, only the number of its database is kept.
  */
+import { urlOf } from '../../../servers/addresses.ts';
 import { SIGNS } from '../../../servers/product-signs.ts';
 import {
   ADDRESS_WORD,
@@ -15,7 +16,6 @@ export interface RedisAddress extends ProjectVariable {
   readonly form: 'url' | 'address' | 'host';
 }
 
-const REDIS_URL = /^(?<wrapper>async\+)?(redis|valkey)(s|cache|\+(socket|unix|tls|ssl))?:\/\//;
 const USUAL_PORT = String(SIGNS.redis.port);
 /** These have Redis in their names, and need more than the address of one plain Redis. */
 const OTHER_SERVICE = /(^|_)(SENTINELS?|CLUSTER|REST|COMMANDER|INSIGHT|EXPORTER)(_|$)/i;
@@ -39,7 +39,7 @@ const formOf = (
     value.includes(`${part.name}}`),
   );
   if (OTHER_SERVICE.test(name) || parts.length >= 2) return undefined;
-  if (REDIS_URL.test(value) || (value === '' && USUALLY_REDIS.test(name))) return 'url';
+  if (urlOf(value)?.product === 'redis' || (value === '' && USUALLY_REDIS.test(name))) return 'url';
   const [word] = ADDRESS_WORD.exec(name.toUpperCase()) ?? [];
   const [port] = siblingsOf(variable, ['PORT'], variables);
   const hasUsualPort = port?.value === USUAL_PORT || value.endsWith(`:${USUAL_PORT}`);
@@ -79,7 +79,7 @@ const addressEntries = ({ name, value, form }: RedisAddress, { service }: TestRe
   if (form === 'address') return [[name, server]];
   if (form === 'url') {
     const database = databaseNumberOf(value);
-    const { wrapper = '' } = REDIS_URL.exec(value)?.groups ?? {};
+    const { wrapper = '' } = urlOf(value) ?? {};
     return [[name, `${wrapper}redis://${server}${database ? `/${database}` : ''}`]];
   }
   const prefix = service ? `${service}.` : '';

@@ -3,8 +3,14 @@
  * test's database. Of an old value, only the driver and a few harmless parameters are kept.
  */
 
+import {
+  goAddressesIn,
+  keywordAddressIn,
+  type ServerAddress,
+  urlOf,
+} from '../../../servers/addresses.ts';
 import { databaseVariables } from '../../../servers/data-server.ts';
-import { productOfScheme, SIGNS } from '../../../servers/product-signs.ts';
+import { SIGNS } from '../../../servers/product-signs.ts';
 import type { Signs } from '../../../servers/signs.ts';
 import type { Servers } from '../dependencies.ts';
 import { type ProjectVariable, siblingName, siblingsOf } from './project-variables.ts';
@@ -12,13 +18,6 @@ import { type ProjectVariable, siblingName, siblingsOf } from './project-variabl
 type Sql = NonNullable<Servers['sql']>;
 
 const PRODUCTS: readonly Sql[] = ['postgresql', 'mysql'];
-
-/** Celery writes `db+` before the URL of its result backend. */
-const URL_START =
-  /^(?<wrapper>jdbc:|r2dbc:(?:pool:)?|db\+)?(?<product>\w+)(?<driver>\+[\w+]+)?:\/\//;
-/** The forms of libpq, and of Go's MySQL driver. */
-const KEYWORDS = /^(?=.*\bhost=)(?=.*\bdbname=)[^;]*$/;
-const GO_ADDRESS = /@tcp\(/;
 
 const URL_NAME = /(UR[LI]|DSN)$/;
 const HOST_NAME = /(HOST(NAME)?|_SERVER)$/;
@@ -32,11 +31,12 @@ const HARMLESS_PARAMETER = /(?<=[?&])((schema|currentSchema|charset|parseTime)=\
 const productWith = (isSign: (signs: Signs) => boolean): Sql | undefined =>
   PRODUCTS.find((product) => isSign(SIGNS[product]));
 
+const connectionStringOf = (value: string): ServerAddress | undefined =>
+  urlOf(value) ?? goAddressesIn(value)[0] ?? keywordAddressIn(value);
+
 const productOfValue = (value: string): Sql | undefined => {
-  if (GO_ADDRESS.test(value)) return 'mysql';
-  if (KEYWORDS.test(value) && !value.includes(':')) return 'postgresql';
-  const product = URL_START.exec(value)?.groups?.['product'] ?? '';
-  return PRODUCTS.find((sql) => sql === productOfScheme(product)?.product);
+  const product = connectionStringOf(value)?.product;
+  return PRODUCTS.find((sql) => sql === product);
 };
 
 const isHost = ({ name, value }: ProjectVariable): boolean =>
@@ -78,9 +78,9 @@ const testDatabaseOf = (sql: Sql, hasRedis: boolean): TestDatabase => {
 
 /** The address of the test's database, in the form of the old value. */
 const addressLike = (value: string, { sql, host, port, user, name }: TestDatabase): string => {
-  if (KEYWORDS.test(value) && !URL_START.test(value))
+  const { form, wrapper = '', scheme = sql } = connectionStringOf(value) ?? {};
+  if (form === 'keywords')
     return `host=${host} port=${port} user=${user} dbname=${name} sslmode=disable`;
-  const { wrapper = '', product = sql, driver = '' } = URL_START.exec(value)?.groups ?? {};
   // Some drivers, such as asyncpg, refuse `sslmode`. So it is only set where it was.
   const parameters = (value.match(HARMLESS_PARAMETER) ?? []).map((parameter) =>
     parameter === 'sslmode=' ? 'sslmode=disable' : parameter,
@@ -88,8 +88,8 @@ const addressLike = (value: string, { sql, host, port, user, name }: TestDatabas
   const isJdbc = wrapper === 'jdbc:';
   const query = [...(isJdbc ? [`user=${user}`] : []), ...parameters].join('&');
   const path = `/${name}${query && `?${query}`}`;
-  if (GO_ADDRESS.test(value)) return `${user}@tcp(${host}:${port})${path}`;
-  return `${wrapper}${product}${driver}://${isJdbc ? '' : `${user}@`}${host}:${port}${path}`;
+  if (form === 'go') return `${user}@tcp(${host}:${port})${path}`;
+  return `${wrapper}${scheme}://${isJdbc ? '' : `${user}@`}${host}:${port}${path}`;
 };
 
 /** The values for the user, the name and the like that stand beside a host or a URL. */

@@ -3,7 +3,7 @@
  * restore and compare the data, and to see which query waits for a lock. So it takes the most
  * privileged login that the file gives, which need not be the application's.
  */
-import { addressesIn } from './addresses.ts';
+import { hostsInVariables } from './addresses.ts';
 import { fileInContainer } from './container-file.ts';
 import type { Project, Service } from './project.ts';
 import { redisDirectivesOf } from './redis-directives.ts';
@@ -157,7 +157,7 @@ const redisLogin = (project: Project, name: string, setting: ReadSetting): Login
  */
 const databaseOfApplication = ({ project, application }: Stack, server: StackServer) => {
   const databases = application
-    .flatMap(({ name }) => addressesIn(variablesOf(project.services[name] as Service)))
+    .flatMap(({ name }) => hostsInVariables(variablesOf(project.services[name] as Service)))
     .filter(({ host, database }) => database !== undefined && server.hostNames.includes(host))
     .filter(({ variable }) => !/test|shadow/i.test(variable));
   // Rails has further URLs for its cache and its queue, such as CACHE_DATABASE_URL.

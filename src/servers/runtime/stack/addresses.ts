@@ -3,6 +3,7 @@
  * `DATABASE_URL=postgres://app@db/shop`. They show which other services it uses, also where the
  * compose file has no `depends_on`.
  */
+import { addressesIn } from '../../addresses.ts';
 import { hostNamesOf, type Project, type Service } from './project.ts';
 import { programOf, type Variables, variablesOf } from './service-program.ts';
 
@@ -16,29 +17,22 @@ export interface Address {
   readonly database?: string | undefined;
 }
 
-const FORMS = [
-  // postgres://app:secret@db:5432/shop
-  /(?<scheme>[a-z][\w+]*):\/\/(?:[^\s/]*@)?(?<host>[\w.-]+)(?::\d+)?(?:\/(?<database>[\w$-]+))?/gi,
-  // app:secret@tcp(db:3306)/shop, as Go's MySQL driver has it
-  /tcp\((?<host>[\w.-]+)(?::\d+)?\)(?:\/(?<database>[\w$-]+))?/g,
-  // host=db dbname=shop, or Server=db;Database=shop
-  /\b(?:host|server|data source)=(?<host>[\w.-]+)(?:.*\b(?:dbname|database)=(?<database>[\w$-]+))?/gi,
-  // kafka-1:9092,kafka-2:9092
-  /(?:^|[\s,;=])(?<host>[a-z][\w.-]*|\d+(?:\.\d+){3}):\d{2,5}(?=$|[\s,;/])/gi,
-];
-
+/** As in `--host=db` or `--redis-server=cache`. */
+const HOST_OPTION = /(?<=-(?:host|server)=)[\w.-]+/gi;
 /** A variable whose whole value may be a host. `POSTGRES_USER=postgres` does not match. */
 const HOST_VARIABLE = /host(name)?(_|$)|(server|addr|address|endpoint|url|uri|seeds|nodes)$/i;
 
-export const addressesIn = (variables: Variables): Address[] =>
+export const hostsInVariables = (variables: Variables): Address[] =>
   Object.entries(variables).flatMap(([variable, value]): Address[] => {
     if (HOST_VARIABLE.test(variable) && /^[\w.-]+$/.test(value)) return [{ variable, host: value }];
-    return FORMS.flatMap((form) =>
-      [...value.matchAll(form)].map(({ groups = {} }) => {
-        const { host = '', scheme, database } = groups;
-        return { variable, host, scheme, database };
-      }),
-    );
+    return [
+      ...addressesIn(value).flatMap(({ hosts, scheme, database }) =>
+        hosts
+          .filter(({ name }) => /^[\w.-]+$/.test(name))
+          .map(({ name }) => ({ variable, host: name, scheme, database })),
+      ),
+      ...(value.match(HOST_OPTION) ?? []).map((host) => ({ variable, host })),
+    ];
   });
 
 const otherServices = (project: Project, name: string): string[] =>
@@ -46,7 +40,7 @@ const otherServices = (project: Project, name: string): string[] =>
 
 /** The services whose host names stand in the variables or in the command of this one. */
 export const servicesAddressedBy = (project: Project, name: string): string[] => {
-  const hosts = addressesIn({
+  const hosts = hostsInVariables({
     ...variablesOf(project.services[name] as Service),
     command: programOf(project, name).command,
   }).map(({ host }) => host);

@@ -8,7 +8,12 @@
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import { productOfScheme } from '../../product-signs.ts';
-import { type Address, addressesIn, servicesAddressedBy, servicesUsedBy } from './addresses.ts';
+import {
+  type Address,
+  hostsInVariables,
+  servicesAddressedBy,
+  servicesUsedBy,
+} from './addresses.ts';
 import { hasOpenNetwork } from './check-isolable.ts';
 import { emptiedFoldersInWords } from './data-folders.ts';
 import { isIntermediary } from './products.ts';
@@ -32,7 +37,7 @@ const leadsOutside = (project: Project, { variable, host, scheme = '' }: Address
     hostNamesOf(project, name).includes(host),
   );
   if (isInside || THIS_CONTAINER.test(host) || BROWSER_VARIABLE.test(variable)) return false;
-  const category = productOfScheme(scheme.toLowerCase())?.category;
+  const category = productOfScheme(scheme.replace(/\+.*/, ''))?.category;
   if (THIS_MACHINE.test(host) || (category !== undefined && category !== 'web')) return true;
   return SERVER_VARIABLE.test(variable) || (API_VARIABLE.test(variable) && host.includes('.'));
 };
@@ -42,7 +47,7 @@ export const outsideVariablesOf = (project: Project, names: readonly string[]): 
   const addresses = names
     .map((name) => project.services[name] as Service)
     .filter((service) => !hasOpenNetwork(service))
-    .flatMap((service) => addressesIn(variablesOf(service)))
+    .flatMap((service) => hostsInVariables(variablesOf(service)))
     .filter((address) => leadsOutside(project, address));
   return [...new Set(addresses.map(({ variable }) => variable))];
 };
@@ -79,7 +84,7 @@ const poolerCaveats = (
       return [`The test cannot see or delay the queries that go through ${pooler}.`];
     }
     const variable = application
-      .flatMap(({ name }) => addressesIn(variablesOf(project.services[name] as Service)))
+      .flatMap(({ name }) => hostsInVariables(variablesOf(project.services[name] as Service)))
       .find(({ host }) => hostNamesOf(project, pooler).includes(host))?.variable;
     throw new UsageError(
       `${project.file}: the application reaches ${server} only through ${pooler}, where the test cannot see or delay its queries`,
