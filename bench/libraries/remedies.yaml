@@ -24,8 +24,5 @@ rueidislock-single:
     'ClientOption:   rueidis.MustParseURL(os.Getenv("REDIS_URL"))': "ClientOption: options"
     "NoLoopTracking: true,": "NoLoopTracking: true, TryNextAfter: 500 * time.Millisecond,"
     'rueidis/rueidislock"': 'rueidis/rueidislock"; "time"'
-redlock-universal-independent-using:
-  redlock-universal-timeout:
-    "new Redis(url)": "new Redis(url, { commandTimeout: 200 })"
 python-redis-lock-sentinel-renewing: {}
 redisson-single: {}

@@ -99,20 +99,6 @@ export const KNOWN_LIBRARIES: readonly KnownLibrary[] = [
     ],
   },
   {
-    name: 'redlock-universal',
-    title: 'redlock-universal 0.8.5',
-    scripts: ['e218d6', 'fd8316'],
-    remedies: [
-      {
-        name: 'redlock-universal-timeout',
-        language: 'js',
-        lines: ['new Redis(url, { commandTimeout: 200 })'],
-        note: 'A Redis that needs more than 200 ms then counts as down.',
-        mends: ['liveness:unused-majority', 'no-lost-signal', 'no-validity-check'],
-      },
-    ],
-  },
-  {
     name: 'python-redis-lock',
     title: 'python-redis-lock 4.0.1',
     scripts: ['90da91', 'fed161'],
