@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { recoveryTimeOf } from '../../src/judge/recovery/instance-figures.ts';
 import { CLIENTS, type ClientProduct } from '../../src/model/clients/clients.ts';
 import type { FailoverId } from '../../src/model/failovers.ts';
-import type { RecoveryOutcome, RecoveryResult } from '../../src/model/recovery.ts';
 import { shellWords } from '../../src/model/shell-words.ts';
+import type { RecoveryResult } from '../../src/model/stored/recovery-result.ts';
 import type { Millis } from '../../src/model/time.ts';
 import { type Miscount, miscountOf } from '../../src/model/work-count.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
@@ -16,7 +16,7 @@ import { CREATE_TABLES } from './tables.ts';
 
 /** How the instances of one row came through one failover. */
 export interface Cell {
-  readonly outcome: RecoveryOutcome;
+  readonly outcome: RecoveryResult['outcome'];
   /** The time of the slowest instance. Absent unless all have recovered. */
   readonly afterMillis?: Millis;
   readonly isSlow?: true;

@@ -10,10 +10,10 @@ import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../model/event
 import type { WorkHarm } from '../model/harm.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
 import type { ClientClue } from '../model/recovery-advice.ts';
+import type { UncountedReason } from '../model/stored/work-count.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
 import { BUSY_DELAY, STEADY_WORK } from '../model/tolerances.ts';
 import { arrangementOf } from '../model/topology.ts';
-import type { UncountedReason } from '../model/work-count.ts';
 import { classifySql, useOfVerb } from './queries/classify-sql.ts';
 import { plainName } from './queries/sql-names.ts';
 

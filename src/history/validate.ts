@@ -14,7 +14,6 @@ import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
 import { DATA_FAULT_NAMES, KEPT_OUT, VERIFY_MOMENTS, VERIFY_RESULTS } from '../model/data.ts';
 import { callProfileSchema, raceCauseSchema } from '../model/data-schema.ts';
 import { DELIVERIES } from '../model/delivery.ts';
-import { codeLocation, difference } from '../model/duty-schema.ts';
 import {
   type Body,
   HISTORY_VERSION,
@@ -34,10 +33,12 @@ import { LOCKING_METHODS, QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { CONTROL_RESULTS } from '../model/recovery.ts';
 import { WITNESSES } from '../model/service.ts';
+import { codeLocation } from '../model/stored/code-location.ts';
+import { difference } from '../model/stored/difference.ts';
+import { UNCOUNTED_REASONS } from '../model/stored/work-count.ts';
 import { isThreshold } from '../model/threshold.ts';
 import { FAILING_TOPOLOGIES, PRODUCTS } from '../model/topology.ts';
 import { WITNESS_NAMES } from '../model/witness.ts';
-import { UNCOUNTED_REASONS } from '../model/work-count.ts';
 
 type FieldTest = (value: unknown) => boolean;
 type FieldTests = Readonly<Record<string, FieldTest>>;

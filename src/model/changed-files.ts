@@ -1,14 +1,7 @@
 /** The existing files that the user's commands have changed in the test's copy. */
 
 import { list, plural } from './phrases.ts';
-
-export interface ChangedFiles {
-  /** The folder that has their changed versions. */
-  readonly folder: string;
-  readonly count: number;
-  /** The paths of the first few, from the working folder if they are in it. */
-  readonly examples: readonly string[];
-}
+import type { ChangedFiles } from './stored/test-facts.ts';
 
 export const changedFilesInAnswer = (changed: ChangedFiles | undefined): string[] => {
   if (!changed) return [];

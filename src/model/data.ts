@@ -4,7 +4,6 @@
  */
 
 import type { FollowUp, Pair, RequestIdentity, Side } from './app-request.ts';
-import type { Difference } from './duty.ts';
 import type { WorkHarm } from './harm.ts';
 import type {
   BackgroundLock,
@@ -16,6 +15,7 @@ import type { LostWrites } from './lost-writes.ts';
 import type { LockingMethod } from './query-traits.ts';
 import type { QuestionId } from './question.ts';
 import type { RecordedCall, RecordedPair } from './recording.ts';
+import type { Difference } from './stored/difference.ts';
 import type { Millis, Nanos } from './time.ts';
 import type { TopologyKind } from './topology.ts';
 import { type RepeatedCall, WORK_NODE } from './work-route.ts';

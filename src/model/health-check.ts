@@ -3,8 +3,6 @@
  * the path of `--health`, or else the check of the instance's container.
  */
 
-import type { Millis } from './time.ts';
-
 /** The test has run the health check of an instance, as often as a supervisor would. */
 export interface HealthLine {
   readonly type: 'health';
@@ -32,9 +30,3 @@ export const HEALTH_RESULTS = [
   'fails-anyway',
   'unknown',
 ] as const;
-
-export interface HealthWhileStuck extends Pick<HealthLine, 'path' | 'failure'> {
-  readonly result: (typeof HEALTH_RESULTS)[number];
-  /** When the test ran it, after the new primary was ready. */
-  readonly afterMillis?: Millis;
-}

@@ -51,39 +51,6 @@ export interface LostWrites {
   readonly witness?: LossWitness;
 }
 
-/** The patterns of the forgotten keys that no check has judged. */
-export interface ForgottenKeys {
-  readonly families: readonly string[];
-  /** Those of them that hold a number which each request moves. */
-  readonly counters: readonly string[];
-}
-
-/** What the trials that have passed leave to tell, besides lost work. */
-export interface FailoverFacts {
-  /** In how many trials confirmed work was not done, and the longest wait for it. */
-  readonly late?: { readonly trials: number; readonly after: Millis };
-  readonly forgottenKeys?: ForgottenKeys;
-  readonly witnesses?: readonly Witness[];
-}
-
-export const joinedFailoverFacts = (parts: readonly FailoverFacts[]): FailoverFacts => {
-  const late = parts.flatMap((part) => part.late ?? []);
-  const namesOf = (kind: keyof ForgottenKeys): string[] =>
-    [...new Set(parts.flatMap(({ forgottenKeys }) => forgottenKeys?.[kind] ?? []))].sort();
-  const families = namesOf('families');
-  const witnesses = [...new Set(parts.flatMap((part) => part.witnesses ?? []))].sort();
-  return {
-    ...(witnesses.length > 0 && { witnesses }),
-    ...(late.length > 0 && {
-      late: {
-        trials: late.reduce((sum, { trials }) => sum + trials, 0),
-        after: Math.max(...late.map(({ after }) => after)),
-      },
-    }),
-    ...(families.length > 0 && { forgottenKeys: { families, counters: namesOf('counters') } }),
-  };
-};
-
 /** @param laggingReplica default: all replicas lag */
 export const replicationCutOf = (laggingReplica: string | undefined): FaultSpec => ({
   kind: 'cut-replication',

@@ -3,9 +3,6 @@
  * finding.
  */
 
-import type { DataFault } from './data.ts';
-import type { Breach } from './duty.ts';
-
 export const FINDING_LEVELS = ['bug', 'seen-once', 'warning'] as const;
 
 /**
@@ -14,27 +11,10 @@ export const FINDING_LEVELS = ['bug', 'seen-once', 'warning'] as const;
  */
 export const FINDING_ID = /^(?:race|fault)-[\da-f]{4}$/;
 
-export interface Occurrence {
+interface Identified {
   readonly id: string;
-  /** A wider id, which a race keeps if its write changes a further column. */
   readonly alias?: string;
-  readonly level: (typeof FINDING_LEVELS)[number];
-  /** Such as `cancel with pay`. */
-  readonly pair: string;
-  /** The fault of the trial that has shown it. Absent for a race, or if it is unknown. */
-  readonly fault?: DataFault;
-  /** The columns, tables and keys that differ, and the invariant that has failed. */
-  readonly columns: readonly string[];
-  /** The name of the run folder with its evidence. */
-  readonly folder: string;
-  readonly breach: Breach;
-  /** Further remarks, such as why it is only a warning. The first is about its proof. */
-  readonly notes: readonly string[];
-  /** The reason in the baseline, which may be empty. Absent unless the baseline accepts it. */
-  readonly accepted?: string;
 }
-
-type Identified = Pick<Occurrence, 'id' | 'alias'>;
 
 /** The occurrences that the user means by an id. An alias counts only if no finding has that id. */
 export const withId = <Found extends Identified>(

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { joinedRecordings, type RecordingFacts } from './recording.ts';
+import { joinedRecordings } from './recording.ts';
+import type { RecordingFacts } from './stored/recording.ts';
 
 const partWith = (...routes: string[]): RecordingFacts => ({
   requests: 9,

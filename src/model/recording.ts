@@ -4,6 +4,7 @@
  */
 
 import type { Pair } from './app-request.ts';
+import type { PairCounts, RecordingFacts, RouteLeftOut } from './stored/recording.ts';
 
 /** Finds a request again, in another recording of the same client. */
 export interface RequestLocator {
@@ -48,42 +49,6 @@ export interface RecordedPair {
   readonly state: StateLocator;
   /** One of them only makes the writes that come with any request, so the pair is raced last. */
   readonly isRoutine?: true;
-}
-
-export interface RouteLeftOut {
-  readonly route: string;
-  /** A clause, such as `it is an event stream`. */
-  readonly why: string;
-  /** It changes data, and could not be replayed. That keeps the test from passing. */
-  readonly isBroken?: true;
-}
-
-/** The pairs of two different requests that were not raced. */
-export interface PairCounts {
-  /** Neither request affects the other. */
-  readonly unrelated: number;
-  /** The test found no data on which both requests work. */
-  readonly withoutData: number;
-  /** They are beyond the number of pairs that one test looks at. */
-  readonly overLimit: number;
-  /** The test ended before it had looked at them. */
-  readonly left: number;
-}
-
-export interface RecordingFacts {
-  readonly requests: number;
-  /** How many of the requests changed data. */
-  readonly writing: number;
-  /** The routes whose requests could be replayed, and so are raced. */
-  readonly routes: readonly string[];
-  /** The routes that are raced within one instance, and get no faults. */
-  readonly sticky: readonly string[];
-  readonly leftOut: readonly RouteLeftOut[];
-  readonly pairs: PairCounts;
-  /** For each raced route, how many of its requests changed data, if that was counted. */
-  readonly working?: Readonly<Record<string, number>>;
-  /** For each route that was raced with itself on the data of other routes, those routes. */
-  readonly hosts?: Readonly<Record<string, readonly string[]>>;
 }
 
 export const withRoutesLeftOut = (

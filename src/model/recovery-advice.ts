@@ -1,9 +1,6 @@
 /** What a client must change to come through a failover, and how the test has recognised it. */
 
-import type { ClientNeed } from './clients/client-needs.ts';
-import type { ClientId } from './clients/clients.ts';
 import type { LayerId } from './clients/layers.ts';
-import type { Remedy } from './clients/remedy.ts';
 
 /** What a query reveals about the code that has sent it. */
 export interface ClientClue {
@@ -53,38 +50,4 @@ export interface DependenciesLine {
   readonly clients: readonly Dependency[];
   /** Absent if it is unknown. */
   readonly project?: ProjectTraits;
-}
-
-export interface RecognisedClient {
-  /** Such as `BullMQ`. */
-  readonly name: string;
-  /** A clause, such as `it is a dependency in package.json`. */
-  readonly evidence: string;
-  /** The evidence also fits another client. */
-  readonly isUncertain?: true;
-}
-
-/** What the benchmark has seen of a client, as far as it applies to one project. */
-export interface FittedRemedy {
-  readonly remedy: Remedy;
-  /** Where the settings go: the variables that have a URL, or the file of Django's settings. */
-  readonly places?: readonly string[];
-  /** The project's versions that are too old for our settings, or older than the measured one. */
-  readonly olderVersions?: Partial<Record<ClientId, string>>;
-  /** The settings are code, but the test has found no source file that sets up this client. */
-  readonly isOutsideCode?: true;
-}
-
-export interface RecoveryAdvice extends FittedRemedy {
-  readonly need: ClientNeed;
-  /** The instances whose client it is, if they are known. */
-  readonly instances?: readonly string[];
-  /** Absent if the test has not recognised it. */
-  readonly client?: RecognisedClient;
-  /** The kind of failover in which `remedy` was measured, if that is not the kind of this run. */
-  readonly measuredIn?: 'frozen';
-  /** Present if the client waits on a silent connection, as it would if the host had vanished. */
-  readonly keepalives?: FittedRemedy;
-  /** This client is still connected to the failed server, but has sent nothing since the fault. */
-  readonly isUntried?: true;
 }

@@ -1,15 +1,7 @@
 /** The addresses outside the test that the user's commands have tried in vain to reach. */
 
 import { list } from './phrases.ts';
-
-export interface RefusedAddress {
-  /** A host, with its port if that is known, or the path of a Unix socket. */
-  readonly address: string;
-  /** The command that tried it first, such as `your application` or `--setup`. */
-  readonly by: string;
-  /** The names of the project's variables that hold it. */
-  readonly variables: readonly string[];
-}
+import type { RefusedAddress } from './stored/test-facts.ts';
 
 /** The advice for a request that fails without a fault. After a refusal it would mislead. */
 export const NAME_ANOTHER_REQUEST = 'name a request that can be repeated';

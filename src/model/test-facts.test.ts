@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { type DataFaultFacts, joinedFaults, trialsLeftIn } from './test-facts.ts';
+import type { DataFaultFacts } from './stored/data-facts.ts';
+import { joinedFaults, trialsLeftIn } from './test-facts.ts';
 
 const joined = (...shares: DataFaultFacts[]) =>
   shares.map((race) => ({ race })).reduce(joinedFaults, {})['race'] as DataFaultFacts;

@@ -6,13 +6,13 @@
  */
 
 import type { StandaloneDatabase } from './data.ts';
-import type { Breach, Proof, ProofLine } from './duty.ts';
 import type { ViolationClass } from './expectation.ts';
 import type { CheckName, PrecautionName } from './failures.ts';
 import type { Harm } from './harm.ts';
 import type { Asked } from './question.ts';
-import type { RecoveryResult } from './recovery.ts';
 import type { Witness } from './service.ts';
+import type { Breach, Proof, ProofLine } from './stored/breach.ts';
+import type { RecoveryResult } from './stored/recovery-result.ts';
 import type { Subject } from './subject.ts';
 import type { Millis, Nanos } from './time.ts';
 

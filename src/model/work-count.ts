@@ -4,75 +4,14 @@
  */
 
 import { duration, list, plural } from './phrases.ts';
+import type {
+  AccountPart,
+  CountedWork,
+  Measure,
+  RequestAccount,
+  WorkCount,
+} from './stored/work-count.ts';
 import type { Millis } from './time.ts';
-
-/** Something that each piece of work moves by the same step, such as the rows of a table. */
-export interface Measure {
-  /** Such as `rows of orders`, or `the sum of accounts.balance`. */
-  readonly name: string;
-  /** How many pieces of work it shows. */
-  readonly stored: number;
-  /**
-   * How many confirmed requests lack it, and how often it was repeated. Both are absent if only the
-   * total is known, as for the jobs of a worker.
-   */
-  readonly missing?: number;
-  readonly repeated?: number;
-  /** It is about only one of several requests, which was sent and confirmed this often. */
-  readonly of?: Pick<CountedWork, 'sent' | 'confirmed'> & { readonly request: string };
-  /** It is a sum beside the rows of the same request, such as a count of views. */
-  readonly isOnlySum?: true;
-}
-
-/** The rows that a request has in a table, or those in which a column has its usual value. */
-interface AccountPart {
-  readonly table: string;
-  readonly column?: string;
-  readonly stored: number;
-  readonly usual: number;
-}
-
-/** What one confirmed request has left, beside what the requests before the fault have. */
-export interface RequestAccount {
-  /** Such as `POST /orders`. */
-  readonly request: string;
-  /** These find its line of the history. Absent if the rows may be those of another request. */
-  readonly instance?: string;
-  readonly number?: number;
-  readonly parts: readonly AccountPart[];
-}
-
-export interface CountedWork {
-  readonly kind: 'counted';
-  /** The requests or jobs that the test has sent, whatever their replies. */
-  readonly sent: number;
-  readonly confirmed: number;
-  /** There is at least one. The one that is furthest from the confirmed work comes first. */
-  readonly measures: readonly Measure[];
-  /** A request for which the first measure is off. */
-  readonly example?: RequestAccount;
-  /** How many requests were under way together with another, because the fault had stalled them. */
-  readonly overlapping?: number;
-  /** How many of the confirmed requests are retries of requests that had failed. */
-  readonly retried?: number;
-  /** How long the test has waited for missing work, which may still be done later. */
-  readonly waitedMillis?: Millis;
-  /** The tables in which it has counted the work. */
-  readonly tables?: readonly string[];
-  /** The user has named them with `--count`. */
-  readonly isNamed?: true;
-  /** Something of each piece of missing work is stored, such as a pending row or a job. */
-  readonly isPartlyStored?: true;
-}
-
-/** Only with `nothing-to-count` does the question stay closed. */
-export const UNCOUNTED_REASONS = ['nothing-to-count', 'failed', 'out-of-time'] as const;
-export type UncountedReason = (typeof UNCOUNTED_REASONS)[number];
-
-export type WorkCount =
-  | CountedWork
-  /** `why` is a clause. */
-  | { readonly kind: 'uncounted'; readonly why: string; readonly reason: UncountedReason };
 
 export interface FalseInvariant {
   /** Its text, or the option `--delivery` with its value. */

@@ -2,10 +2,10 @@
 
 import { expect } from 'vitest';
 import { withAccepted } from '../judge/decision/baseline-changes.ts';
-import type { Occurrence } from '../model/occurrence.ts';
 import { drawOne, randomFrom } from '../model/random.ts';
-import type { RecoveryResult } from '../model/recovery.ts';
 import { itForSeeds } from '../model/seeds.fixture.ts';
+import type { Occurrence } from '../model/stored/occurrence.ts';
+import type { RecoveryResult } from '../model/stored/recovery-result.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { answerOf } from './answer/answer.ts';
 import { breachedRun, CANCEL_RACE, FOREIGN_DELETE, failedRun } from './breach.fixture.ts';

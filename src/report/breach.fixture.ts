@@ -2,7 +2,7 @@
  * Test data for reports: a breach, and runs that show it. In the example, c1 releases its lock too
  * late and deletes the key of the next holder, c2.
  */
-import type { Breach } from '../model/duty.ts';
+import type { Breach } from '../model/stored/breach.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { check, result } from './result.fixture.ts';
 

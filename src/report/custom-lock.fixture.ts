@@ -1,6 +1,6 @@
 /** Runs of a user's own lock, one for each kind of result, and a command that has made them. */
 
-import type { TestFacts } from '../model/test-facts.ts';
+import type { TestFacts } from '../model/stored/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { builtInQuestionsOn } from './answer/built-in-questions.ts';
 import { failedRun } from './breach.fixture.ts';

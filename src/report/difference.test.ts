@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Breach } from '../model/duty.ts';
+import type { Breach } from '../model/stored/breach.ts';
 import { CANCEL_RACE, racedRun } from './breach.fixture.ts';
 import { testOf } from './custom-lock.fixture.ts';
 import { renderGithub } from './formats/github.ts';

@@ -1,8 +1,8 @@
 /** Judged runs of the situation `recovery`, and a test that has made them. */
 
 import { FailoverHistory, SERVICE } from '../judge/recovery/failover-history.fixture.ts';
-import type { RecoveryResult } from '../model/recovery.ts';
-import type { TestFacts } from '../model/test-facts.ts';
+import type { RecoveryResult } from '../model/stored/recovery-result.ts';
+import type { TestFacts } from '../model/stored/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 
 /** A run whose instances get this reply from this node after the failover. */

@@ -6,7 +6,7 @@
 import type { Baseline } from '../model/problem.ts';
 import type { Asked } from '../model/question.ts';
 import type { Shard } from '../model/shard.ts';
-import type { TestFacts } from '../model/test-facts.ts';
+import type { TestFacts } from '../model/stored/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 import type { TerminalOptions } from './text/style.ts';
 

@@ -2,13 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { DATA_FAULT_NAMES, NO_LOCK_SEEN } from '../model/data.ts';
+import type { DataFacts } from '../model/stored/data-facts.ts';
+import type { TestFacts } from '../model/stored/test-facts.ts';
 import type { Subject } from '../model/subject.ts';
-import {
-  ALL_SCENARIOS,
-  type DataFacts,
-  NO_SERIAL_FACTS,
-  type TestFacts,
-} from '../model/test-facts.ts';
+import { ALL_SCENARIOS, NO_SERIAL_FACTS } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { answerOf } from './answer/answer.ts';
 import { inOneLine, printed as printedResults, testOf } from './custom-lock.fixture.ts';

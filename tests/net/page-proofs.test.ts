@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import type { TestFacts } from '../../src/model/test-facts.ts';
+import type { TestFacts } from '../../src/model/stored/test-facts.ts';
 import { renderHtml } from '../../src/report/html/html.ts';
 import type { Picture } from '../../src/report/html/picture-data.ts';
 import { reported } from '../../src/report/reported.fixture.ts';

@@ -17,6 +17,15 @@ import {
   run,
 } from './installed.fixture.ts';
 
+/** The stored types are inferred with zod, so they would become `any` if that were missing. */
+const USE_OF_TYPES = `
+import type { RunResult } from 'redlock-chaos';
+export { startServers } from 'redlock-chaos';
+export const crashes = (run: RunResult): number | undefined => run.recovery?.instances[0]?.crashes;
+// @ts-expect-error
+export const misspelt = (run: RunResult) => run.recovery?.instances[0]?.crahses;
+`;
+
 it('runs a failover, and exports the API with its types', {
   timeout: INSTALL_LIMIT,
 }, async (context) => {
@@ -34,7 +43,7 @@ it('runs a failover, and exports the API with its types', {
   const script = "console.log(typeof (await import('redlock-chaos')).holds)";
   expect(run(app, process.execPath, '--input-type=module', '--eval', script)).toBe('function\n');
   // Its types need neither Node's types nor a `lib` setting.
-  writeFileSync(join(app, 'use.mts'), "export { startServers } from 'redlock-chaos';");
+  writeFileSync(join(app, 'use.mts'), USE_OF_TYPES);
   const compilerOptions = { module: 'nodenext', target: 'es2022', types: [], noEmit: true };
   writeFileSync(
     join(app, 'tsconfig.json'),

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import type { TestFacts } from '../../model/test-facts.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { readEarlierTest, writeEarlierTest } from './earlier-test.ts';
 

@@ -3,7 +3,8 @@
  * that runs out of time says how long each has taken.
  */
 
-import type { Phase, TimeSpent } from '../../model/test-facts.ts';
+import type { TimeSpent } from '../../model/stored/test-facts.ts';
+import type { Phase } from '../../model/test-facts.ts';
 import type { Millis } from '../../model/time.ts';
 import type { CurrentPhase } from '../../report/terminal/test-progress.ts';
 

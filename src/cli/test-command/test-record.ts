@@ -11,28 +11,22 @@ import { askedByTrial } from '../../model/asked-by.ts';
 import { InterruptedError } from '../../model/errors.ts';
 import type { FailoverName } from '../../model/failovers.ts';
 import { checkOf } from '../../model/failures.ts';
-import type { Occurrence } from '../../model/occurrence.ts';
 import { duration } from '../../model/phrases.ts';
 import { type Baseline, DEFAULT_BASELINE } from '../../model/problem.ts';
 import type { QuestionId } from '../../model/question.ts';
-import {
-  RECOVERY_PREFIX,
-  type RecoveryFacts,
-  type StreamedRoutes,
-  type TroubleInChain,
-  type UnconfirmedFailover,
-  type UntriedFailover,
-} from '../../model/recovery.ts';
+import { RECOVERY_PREFIX } from '../../model/recovery.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
-import {
-  ALL_SCENARIOS,
-  DATA_PREFIX,
-  type DataFacts,
-  SWEEP_PREFIX,
-  type TestFacts,
-  type TimeNeeded,
-  type TimeSpent,
-} from '../../model/test-facts.ts';
+import type { DataFacts } from '../../model/stored/data-facts.ts';
+import type { Occurrence } from '../../model/stored/occurrence.ts';
+import type {
+  RecoveryFacts,
+  StreamedRoutes,
+  TroubleInChain,
+  UnconfirmedFailover,
+  UntriedFailover,
+} from '../../model/stored/recovery-facts.ts';
+import type { TestFacts, TimeNeeded, TimeSpent } from '../../model/stored/test-facts.ts';
+import { ALL_SCENARIOS, DATA_PREFIX, SWEEP_PREFIX } from '../../model/test-facts.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { bugsWithoutFault } from '../../report/answer/blame.ts';

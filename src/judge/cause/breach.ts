@@ -7,8 +7,8 @@
 import type { Hold } from '../../history/hold.ts';
 import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { Breach } from '../../model/duty.ts';
 import { BREACHES } from '../../model/failures.ts';
+import type { Breach } from '../../model/stored/breach.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 

@@ -4,8 +4,8 @@
  */
 
 import type { Change, Exchange } from '../../history/traffic.ts';
-import type { DecidingPart } from '../../model/duty.ts';
 import type { BreachName } from '../../model/failures.ts';
+import type { DecidingPart } from '../../model/stored/breach.ts';
 
 /** A query that a proof must show, with a comment on it. An empty comment only shows the query. */
 export type Remark = readonly [query: Exchange, comment: string, decides?: DecidingPart];

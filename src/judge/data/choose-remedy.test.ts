@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { EMPTY, recorded, redis, type Sent, sql } from '../../history/exchanges.fixture.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { ColumnTraits, Difference } from '../../model/duty.ts';
+import type { ColumnTraits, Difference } from '../../model/stored/difference.ts';
 import { remedyOf } from './choose-remedy.ts';
 import { remedyInWords } from './remedies.ts';
 

@@ -13,8 +13,8 @@ import {
   usesRows,
 } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { Counter } from '../../model/duty.ts';
 import { list } from '../../model/phrases.ts';
+import type { Counter } from '../../model/stored/difference.ts';
 import { acceptsTooMany, differingRowsOf, hasRefusal } from './harm.ts';
 import type { Interleaving } from './interleaving.ts';
 import { type Remedy, remedyFor } from './remedies.ts';

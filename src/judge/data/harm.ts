@@ -1,6 +1,6 @@
 /** Reads what has gone wrong from the serial check's table, whose first row has the replies. */
 
-import type { Difference, DifferenceRow } from '../../model/duty.ts';
+import type { Difference, DifferenceRow } from '../../model/stored/difference.ts';
 
 const acceptedIn = (replies = ''): number =>
   replies.split(', ').filter((reply) => /^(?:[23]\d\d|exit code 0)$/.test(reply)).length;

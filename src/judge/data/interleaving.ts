@@ -12,8 +12,8 @@ import {
   profilesOfTrial,
   type RaceLine,
 } from '../../model/data.ts';
-import type { Difference } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
+import type { Difference } from '../../model/stored/difference.ts';
 import type { Nanos } from '../../model/time.ts';
 import { instanceInWords, WEB_INSTANCES, workerOf } from '../../model/workers.ts';
 import { jobsOfCalls } from './jobs-of-calls.ts';

@@ -16,10 +16,10 @@ import { hasSucceeded, signatureOf, useOf, usesRows } from '../../history/call-q
 import { locksIn } from '../../history/lock-uses.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { ProofLine } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { conditionOf, withoutQuotes } from '../../model/sql-condition.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import { replyInWords, scriptInWords } from '../evidence/exchange-in-words.ts';
 import type { CallMistake, Remark } from './call-mistake.ts';

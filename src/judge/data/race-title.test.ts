@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Difference } from '../../model/duty.ts';
+import type { Difference } from '../../model/stored/difference.ts';
 import { harmsOnlyTimestamps } from './harm.ts';
 import { titleOfRace } from './race-title.ts';
 

@@ -10,12 +10,9 @@ import {
 import { hasSucceeded } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { isKeyName } from '../../model/data-names.ts';
-import {
-  ALL_DIFFERENT,
-  type Difference,
-  type DifferenceRow,
-  type FindingLabel,
-} from '../../model/duty.ts';
+import { ALL_DIFFERENT } from '../../model/difference-cells.ts';
+import type { FindingLabel } from '../../model/stored/breach.ts';
+import type { Difference, DifferenceRow } from '../../model/stored/difference.ts';
 import { preferring } from './conflict.ts';
 import { dataOf } from './finding-id.ts';
 import { acceptsTooMany, differingRowsOf, isTimestamp } from './harm.ts';

@@ -20,11 +20,11 @@ import { resentInWords, resentQueryBefore } from '../../history/resent-query.ts'
 import type { RunState } from '../../history/run-state.ts';
 import { type JobAttempt, withEffect } from '../../history/work-record.ts';
 import { forbidsLoss, forbidsRepeat, REPEAT_AFTER_CRASH } from '../../model/delivery.ts';
-import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Harm } from '../../model/harm.ts';
 import { duration, plural, span } from '../../model/phrases.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import { millisToNanos } from '../../model/time.ts';
 import { BACKOFF } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';

@@ -12,9 +12,9 @@ import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { type HeldTurn, type Turn, wasHeld } from '../../history/turn.ts';
 import { namesKey } from '../../model/conversation.ts';
-import type { ProofLine } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import { list, plural, span } from '../../model/phrases.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import {
   ASSUMED_LEASE,

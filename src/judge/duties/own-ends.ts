@@ -9,10 +9,10 @@
 
 import type { RunState } from '../../history/run-state.ts';
 import type { Moment } from '../../history/time-span.ts';
-import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { span } from '../../model/phrases.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import { type CheckResult, type Finding, GIVES_UP, RESTARTED } from '../../model/verdict.ts';
 import type { Handlers } from '../checkers/checker.ts';

@@ -12,10 +12,10 @@ import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { HeldTurn } from '../../history/turn.ts';
 import { hasOneHolder } from '../../model/contract.ts';
-import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { span } from '../../model/phrases.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import {
   leastRemaining,

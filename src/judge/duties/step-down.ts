@@ -15,8 +15,8 @@ import {
 import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Moment } from '../../history/time-span.ts';
-import type { ProofLine } from '../../model/duty.ts';
 import { span } from '../../model/phrases.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Accusation, faultLine, healLine } from './proof.ts';

@@ -11,9 +11,9 @@ import type { RunState } from '../../history/run-state.ts';
 import type { Theft } from '../../history/thefts.ts';
 import type { Change } from '../../history/traffic.ts';
 import type { HeldTurn, Turn } from '../../history/turn.ts';
-import type { ProofLine } from '../../model/duty.ts';
 import type { BreachName } from '../../model/failures.ts';
 import { keyInWords } from '../../model/postgres-lock.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import { CLOCK_ERROR } from '../../model/tolerances.ts';
 import {
   type Accusation,

@@ -10,8 +10,8 @@
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { JobAttempt } from '../../history/work-record.ts';
-import type { ProofLine } from '../../model/duty.ts';
 import { keyInWords } from '../../model/postgres-lock.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY } from '../../model/tolerances.ts';
 import { exchangeLine } from '../duties/proof.ts';

@@ -11,10 +11,10 @@
 import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
 import type { JobAttempt } from '../../history/work-record.ts';
-import type { ProofLine } from '../../model/duty.ts';
 import { CHECKS, type CheckName } from '../../model/failures.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { list, span } from '../../model/phrases.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import { SAMPLING_DELAY } from '../../model/tolerances.ts';
 import type { Finding, RepeatedError } from '../../model/verdict.ts';

@@ -5,7 +5,7 @@
 
 import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
-import type { ProofLine } from '../../model/duty.ts';
+import type { ProofLine } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import { exchangeLine, faultLine, healLine } from '../duties/proof.ts';
 

@@ -6,15 +6,14 @@ import { frozenNodesAt } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import type { InstanceRecovery } from '../../model/recovery.ts';
 import {
-  type ActivityLane,
   type ActivityState,
   MOST_STEPS,
-  type RecoveryActivity,
   SHORTEST_STEP,
   TIME_BEFORE_FAULT,
 } from '../../model/recovery-activity.ts';
+import type { ActivityLane, RecoveryActivity } from '../../model/stored/recovery-activity.ts';
+import type { InstanceRecovery } from '../../model/stored/recovery-result.ts';
 import { type Nanos, nanosToMillis } from '../../model/time.ts';
 import { type DrawnInstance, type WorkMark, workMarksOf } from './work-marks.ts';
 

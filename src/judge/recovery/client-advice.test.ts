@@ -1,9 +1,6 @@
 import { expect, it } from 'vitest';
-import {
-  type ClientClue,
-  JDBC_DRIVER,
-  type RecognisedClient,
-} from '../../model/recovery-advice.ts';
+import { type ClientClue, JDBC_DRIVER } from '../../model/recovery-advice.ts';
+import type { RecognisedClient } from '../../model/stored/recovery-advice.ts';
 import { cluesIn } from './connection-clues.ts';
 import { BOTH, FailoverHistory, SERVICE } from './failover-history.fixture.ts';
 import { recogniseClient } from './recognise-client.ts';

@@ -16,7 +16,7 @@ import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ClientNeed } from '../../model/clients/client-needs.ts';
 import { isInterruption } from '../../model/failovers.ts';
-import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
+import type { InstanceRecovery, RecoveryResult } from '../../model/stored/recovery-result.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import { precautionAgainst } from './stuck-instances.ts';

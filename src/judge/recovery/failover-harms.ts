@@ -2,7 +2,8 @@
 
 import { type FailoverName, failoverNameOf } from '../../model/failovers.ts';
 import { byHarm, type Harm, worstHarm } from '../../model/harm.ts';
-import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
+import type { RecoveryFacts } from '../../model/stored/recovery-facts.ts';
+import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { measuresOff, miscountOf } from '../../model/work-count.ts';
 

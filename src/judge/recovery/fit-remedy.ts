@@ -11,7 +11,8 @@ import {
   settingsFor,
 } from '../../model/clients/remedy.ts';
 import { isOlder } from '../../model/clients/versions.ts';
-import type { FittedRemedy, ProjectTraits, RecoveryAdvice } from '../../model/recovery-advice.ts';
+import type { ProjectTraits } from '../../model/recovery-advice.ts';
+import type { FittedRemedy, RecoveryAdvice } from '../../model/stored/recovery-advice.ts';
 import { type Neighbours, urlPlacesOf } from './url-places.ts';
 
 type Versions = ProjectTraits['versions'];

@@ -3,7 +3,7 @@
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import type { RollCallRecord } from '../../history/roll-call.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { HealthWhileStuck } from '../../model/health-check.ts';
+import type { HealthWhileStuck } from '../../model/stored/recovery-result.ts';
 import { nanosToMillis } from '../../model/time.ts';
 
 /** Undefined if the test knows no health check of this instance. */

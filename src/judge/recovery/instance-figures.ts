@@ -11,7 +11,7 @@ import { NEVER } from '../../history/time-span.ts';
 import type { FailoverId } from '../../model/failovers.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
-import type { InstanceRecovery } from '../../model/recovery.ts';
+import type { InstanceRecovery } from '../../model/stored/recovery-result.ts';
 import { sum } from '../../model/sum.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { BUSY_DELAY, LONGEST_AWAITED_SESSION, ROUND_TRIP } from '../../model/tolerances.ts';

@@ -3,8 +3,8 @@
 import { confirmedJobsAt, triesOf } from '../../history/failover/missing-jobs.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { type JobAttempt, withEffect } from '../../history/work-record.ts';
+import type { UncountedReason, WorkCount } from '../../model/stored/work-count.ts';
 import { sum } from '../../model/sum.ts';
-import type { UncountedReason, WorkCount } from '../../model/work-count.ts';
 
 const uncounted = (why: string, reason: UncountedReason = 'failed'): WorkCount => ({
   kind: 'uncounted',

@@ -12,7 +12,7 @@ import { type Expectation, holds, mayViolate } from '../../model/expectation.ts'
 import { isInterruption } from '../../model/failovers.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { keyInProse, plural, span } from '../../model/phrases.ts';
-import type { RecoveryOverlap } from '../../model/recovery.ts';
+import type { RecoveryOverlap } from '../../model/stored/recovery-result.ts';
 import { millisToNanos, type Nanos } from '../../model/time.ts';
 import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';

@@ -12,7 +12,8 @@ import {
   type PooledDriver,
 } from '../../model/clients/drivers.ts';
 import { clientsOfLayer, LAYER_IDS, LAYERS } from '../../model/clients/layers.ts';
-import type { ClientClue, Dependency, RecognisedClient } from '../../model/recovery-advice.ts';
+import type { ClientClue, Dependency } from '../../model/recovery-advice.ts';
+import type { RecognisedClient } from '../../model/stored/recovery-advice.ts';
 
 type Dependencies = readonly Dependency[];
 type IsInCode = (client: ClientId) => boolean;

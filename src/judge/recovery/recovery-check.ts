@@ -4,7 +4,7 @@ import { failingProductOf } from '../../history/failover/failing-server.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { blindnessInWords } from '../../model/conversation.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
+import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
 import type { CheckResult, RunResult } from '../../model/verdict.ts';
 import { countInWords } from '../../model/work-count.ts';
 import { activityOf } from './activity.ts';

@@ -10,7 +10,11 @@ import {
 import type { RunState } from '../../history/run-state.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
-import type { InstanceRecovery, RecoveryResult, Remark } from '../../model/recovery.ts';
+import type {
+  InstanceRecovery,
+  RecoveryResult,
+  Remark,
+} from '../../model/stored/recovery-result.ts';
 import { type Millis, millisToNanos, nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';

@@ -10,7 +10,7 @@ import { type Laggard, missingPartsOf, symptomOf } from '../../history/failover/
 import type { Exchange } from '../../history/traffic.ts';
 import { isBlockingRead } from '../../model/conversation.ts';
 import { list } from '../../model/phrases.ts';
-import type { InstanceRecovery } from '../../model/recovery.ts';
+import type { InstanceRecovery } from '../../model/stored/recovery-result.ts';
 import { partInWords, stoppedPartsOf } from './parts-in-words.ts';
 import { recentRequestsOf } from './requests-in-words.ts';
 

@@ -5,7 +5,7 @@ import type { RunState } from '../../history/run-state.ts';
 import { keepsAllWrites } from '../../model/failovers.ts';
 import { BREACHES, breachClassOf } from '../../model/failures.ts';
 import { duration, plural } from '../../model/phrases.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
+import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { countInWords, type FalseInvariant } from '../../model/work-count.ts';
 import { asSeenOnce } from '../data/data-findings.ts';

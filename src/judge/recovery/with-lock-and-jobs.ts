@@ -2,7 +2,7 @@
 
 import { EXIT } from '../../model/errors.ts';
 import { CHECKS } from '../../model/failures.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
+import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 import { violationInWords } from '../verdict/expectation-in-words.ts';
 import type { Judgement } from '../verdict/judge.ts';

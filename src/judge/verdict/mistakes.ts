@@ -5,7 +5,7 @@
  * `mistakesAmong` finds the mistakes while a run is judged, and the result stores their names.
  * `mistakesOf` and `harmOf` later choose from a stored result what the reports show.
  */
-import type { Breach, Proof } from '../../model/duty.ts';
+
 import type { Expectation } from '../../model/expectation.ts';
 import {
   BREACHES,
@@ -19,6 +19,7 @@ import {
   PRECAUTIONS,
   violationNamed,
 } from '../../model/failures.ts';
+import type { Breach, Proof } from '../../model/stored/breach.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TestFacts } from '../../model/test-facts.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { breachedRun, FOREIGN_DELETE } from '../breach.fixture.ts';
 import {

@@ -1,7 +1,7 @@
 /** The lines of code of a finding, as all formats show them. */
 
-import type { CodeFrame, CodeLocation } from '../../model/duty.ts';
 import { list } from '../../model/phrases.ts';
+import type { CodeFrame, CodeLocation } from '../../model/stored/code-location.ts';
 
 type Frames = readonly CodeFrame[];
 

@@ -10,15 +10,9 @@ import { INTERRUPTED_WRITE } from '../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
-import {
-  type DataFacts,
-  type DataFaultFacts,
-  failedCheckInWords,
-  type SeenOnce,
-  sumOfTrials,
-  type TestFacts,
-  trialsLeftIn,
-} from '../../model/test-facts.ts';
+import type { DataFacts, DataFaultFacts, SeenOnce } from '../../model/stored/data-facts.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
+import { failedCheckInWords, sumOfTrials, trialsLeftIn } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { WITNESSES } from '../../model/witness.ts';
 import { recordingInWords } from './recording-in-words.ts';

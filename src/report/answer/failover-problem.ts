@@ -6,7 +6,7 @@ import { checkOf } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { kindNameOf } from '../../model/name-tree.ts';
 import { list } from '../../model/phrases.ts';
-import type { InstanceRecovery } from '../../model/recovery.ts';
+import type { InstanceRecovery } from '../../model/stored/recovery-result.ts';
 import { measuresOff } from '../../model/work-count.ts';
 import { type AdviceParagraph, leadingFirst } from '../outcome/advice-paragraph.ts';
 import { cellNameOf } from '../outcome/server-names.ts';

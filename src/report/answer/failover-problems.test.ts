@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { withAccepted } from '../../judge/decision/baseline-changes.ts';
-import type { RecoveryFacts } from '../../model/recovery.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
+import type { RecoveryFacts } from '../../model/stored/recovery-facts.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { changed, runWith, testWith } from '../failover.fixture.ts';
 import { answerOf } from './answer.ts';

@@ -11,7 +11,8 @@ import { byReportOrder } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { byHarm, counts } from '../../model/harm.ts';
 import { asSentence, list, longDuration, plural } from '../../model/phrases.ts';
-import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
+import type { RecoveryFacts } from '../../model/stored/recovery-facts.ts';
+import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
 import {
   accountInWords,
   countInWords,

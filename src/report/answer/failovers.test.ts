@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { type DataFaultFacts, sumOfTrials } from '../../model/test-facts.ts';
+import type { DataFaultFacts } from '../../model/stored/data-facts.ts';
+import { sumOfTrials } from '../../model/test-facts.ts';
 import { passed, testOf } from '../custom-lock.fixture.ts';
 import { changed, runWith } from '../failover.fixture.ts';
 import { answerOf } from './answer.ts';

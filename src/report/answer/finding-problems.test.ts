@@ -1,8 +1,8 @@
 /** How every format shows the findings of `test`. */
 
 import { describe, expect, it } from 'vitest';
-import type { Occurrence } from '../../model/occurrence.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
+import type { Occurrence } from '../../model/stored/occurrence.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import { CANCEL_RACE, racedRun } from '../breach.fixture.ts';
 import { printed, testOf } from '../custom-lock.fixture.ts';
 import { FORMATS } from '../formats.fixture.ts';

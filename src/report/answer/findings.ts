@@ -1,9 +1,10 @@
 /** Joins the occurrences of a test into its findings, and orders them for the reader. */
 
 import { basename } from 'node:path';
-import type { CodeFrame } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
-import { FINDING_LEVELS, idsOf, type Occurrence } from '../../model/occurrence.ts';
+import { FINDING_LEVELS, idsOf } from '../../model/occurrence.ts';
+import type { CodeFrame } from '../../model/stored/code-location.ts';
+import type { Occurrence } from '../../model/stored/occurrence.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { linesToEdit } from './code-in-words.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FailoverId } from '../../model/failovers.ts';
-import type { HealthWhileStuck } from '../../model/health-check.ts';
+import type { HealthWhileStuck } from '../../model/stored/recovery-result.ts';
 import { healthAdviceOf, healthInWords } from './health-in-words.ts';
 
 const PASSES = { path: '/up', result: 'passes' } as const;

@@ -1,9 +1,13 @@
 /** Says whether the user's health check notices the instances that one problem leaves stuck. */
 
 import { grouped } from '../../model/grouped.ts';
-import { HEALTH_RESULTS, type HealthWhileStuck } from '../../model/health-check.ts';
+import { HEALTH_RESULTS } from '../../model/health-check.ts';
 import { asSentence, duration, list } from '../../model/phrases.ts';
-import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
+import type {
+  HealthWhileStuck,
+  InstanceRecovery,
+  RecoveryResult,
+} from '../../model/stored/recovery-result.ts';
 import type { AdviceParagraph } from '../outcome/advice-paragraph.ts';
 import { rolesOf } from './failover-problem.ts';
 

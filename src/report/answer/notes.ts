@@ -3,10 +3,11 @@
 import { isAbout, isOfLock, isSamePlace } from '../../judge/decision/baseline-entries.ts';
 import { changedFilesInAnswer } from '../../model/changed-files.ts';
 import { breachNamed, PRECAUTIONS } from '../../model/failures.ts';
-import { type ForgottenKeys, LOST_WRITE } from '../../model/lost-writes.ts';
+import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { BaselineEntry, Problem } from '../../model/problem.ts';
 import { refusalsInAnswer } from '../../model/refused-addresses.ts';
+import type { ForgottenKeys } from '../../model/stored/data-facts.ts';
 
 import type { CommandRuns } from '../report.ts';
 import { isApplicationBug } from './data-trials.ts';

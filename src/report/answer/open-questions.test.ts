@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { FIXED_CLOCK } from '../../model/fixed-clock.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { BUG, LOCK, passed, testOf } from '../custom-lock.fixture.ts';
 import { answerOf } from './answer.ts';

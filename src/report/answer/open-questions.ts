@@ -10,14 +10,11 @@ import { covers, groupOf, kindNameOf, LAGGING_STANDBY, scenarioIn } from '../../
 import { asSentence, list, plural } from '../../model/phrases.ts';
 import { isOnlyFailovers } from '../../model/question.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
+import type { DataFacts } from '../../model/stored/data-facts.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import { sum } from '../../model/sum.ts';
-import {
-  ALL_SCENARIOS,
-  type DataFacts,
-  type TestFacts,
-  trialsLeftIn,
-} from '../../model/test-facts.ts';
+import { ALL_SCENARIOS, trialsLeftIn } from '../../model/test-facts.ts';
 import { cellNameOf, serverNameOf } from '../outcome/server-names.ts';
 import type { CommandRuns } from '../report.ts';
 import { dataTrialsOf, whyUnjudged } from './data-trials.ts';

@@ -1,14 +1,9 @@
 /** Says where the time of `--for` went, and how much the test needs at its measured pace. */
 
 import { duration, list } from '../../model/phrases.ts';
+import type { TestFacts, TimeNeeded, TimeSpent } from '../../model/stored/test-facts.ts';
 import type { SubjectWords } from '../../model/subject.ts';
-import {
-  PHASES,
-  type Phase,
-  type TestFacts,
-  type TimeNeeded,
-  type TimeSpent,
-} from '../../model/test-facts.ts';
+import { PHASES, type Phase } from '../../model/test-facts.ts';
 import type { Millis } from '../../model/time.ts';
 
 const MINUTE: Millis = 60_000;

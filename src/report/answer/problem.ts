@@ -2,10 +2,10 @@
 
 import type { Decision } from '../../judge/decision/decide.ts';
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
-import type { Breach, Proof } from '../../model/duty.ts';
 import { type Harm, worstHarm } from '../../model/harm.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { QuestionId } from '../../model/question.ts';
+import type { Breach, Proof } from '../../model/stored/breach.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 import type { AdviceParagraph } from '../outcome/advice-paragraph.ts';
 

@@ -2,16 +2,12 @@
 
 import { unknownColumns } from '../../judge/decision/baseline-entries.ts';
 import { interruptsCall } from '../../model/data.ts';
-import { isSamePair, type Occurrence } from '../../model/occurrence.ts';
+import { isSamePair } from '../../model/occurrence.ts';
 import { list, plural } from '../../model/phrases.ts';
-import {
-  type EarlierOccurrence,
-  type NamesByPair,
-  type Recheck,
-  type RecheckOutcome,
-  recheckedAmong,
-} from '../../model/recheck.ts';
-import type { DataFacts } from '../../model/test-facts.ts';
+import { type RecheckOutcome, recheckedAmong } from '../../model/recheck.ts';
+import type { DataFacts } from '../../model/stored/data-facts.ts';
+import type { Occurrence } from '../../model/stored/occurrence.ts';
+import type { EarlierOccurrence, NamesByPair, Recheck } from '../../model/stored/recheck.ts';
 
 export interface RecheckResult {
   readonly outcome: RecheckOutcome;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { TestFacts } from '../../model/test-facts.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import { CANCEL_RACE } from '../breach.fixture.ts';
 import { passed, testOf } from '../custom-lock.fixture.ts';
 import { answerOf } from './answer.ts';

@@ -1,9 +1,10 @@
 /** A recheck asks only whether one finding is fixed, so it weighs the same problems differently. */
 
-import type { Occurrence } from '../../model/occurrence.ts';
 import { list } from '../../model/phrases.ts';
-import type { Recheck, RecheckOutcome } from '../../model/recheck.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
+import type { RecheckOutcome } from '../../model/recheck.ts';
+import type { Occurrence } from '../../model/stored/occurrence.ts';
+import type { Recheck } from '../../model/stored/recheck.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import { type ExplainedProblem, harmOfProblem, plainProblem } from './problem.ts';
 import { type RecheckResult, recheckResultOf } from './recheck-outcome.ts';
 

@@ -5,9 +5,9 @@
 
 import { grouped } from '../../model/grouped.ts';
 import { list, plural } from '../../model/phrases.ts';
-import type { RecordingFacts, RouteLeftOut } from '../../model/recording.ts';
-import type { StreamedRoutes } from '../../model/recovery.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import type { RecordingFacts, RouteLeftOut } from '../../model/stored/recording.ts';
+import type { StreamedRoutes } from '../../model/stored/recovery-facts.ts';
 import { firstNames } from './first-names.ts';
 
 const routesByReason = (leftOut: readonly RouteLeftOut[]): [string, string[]][] =>

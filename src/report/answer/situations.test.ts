@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckName } from '../../model/failures.ts';
 import type { QuestionId } from '../../model/question.ts';
-import type { DataFaultFacts } from '../../model/test-facts.ts';
+import type { DataFaultFacts } from '../../model/stored/data-facts.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import { CANCEL_RACE, racedRun } from '../breach.fixture.ts';
 import { failed, LOCK, passed, runOf, testOf, unproved } from '../custom-lock.fixture.ts';

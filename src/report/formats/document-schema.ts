@@ -2,163 +2,34 @@
  * The zod schemas of our JSON output: the document that `--report json` writes, and the
  * `result.json` of a single run. `merge`, `diff` and `report` validate their input with them, and
  * docs/runs.schema.json is generated from them, so the `describe` texts are public documentation.
+ * The parts whose types are inferred from their schemas are in model/stored/.
+ *
  * Most objects allow unknown fields, so that documents of later versions can be read.
  */
 
 import { z } from 'zod';
 import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
-import { type DataFault, STANDALONE_DATABASES } from '../../model/data.ts';
-import { codeFrames, codeLocation, difference } from '../../model/duty-schema.ts';
-import { FAILOVER_IDS, type FailoverId, type FailoverName } from '../../model/failovers.ts';
-import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
+import { STANDALONE_DATABASES } from '../../model/data.ts';
+import type { CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
 import { HARM_NAMES } from '../../model/harm.ts';
-import { HEALTH_RESULTS } from '../../model/health-check.ts';
-import { FINDING_LEVELS } from '../../model/occurrence.ts';
 import { PROBLEM_STATES } from '../../model/problem.ts';
 import { QUESTION_IDS, type QuestionId, SITUATION_IDS } from '../../model/question.ts';
 import { RECHECK_OUTCOMES } from '../../model/recheck.ts';
-import { RECOVERY_OUTCOMES, UNTRIED_REASONS } from '../../model/recovery.ts';
 import type { Witness } from '../../model/service.ts';
+import { alias, breach, proofLine } from '../../model/stored/breach.ts';
+import { codeFrames } from '../../model/stored/code-location.ts';
+import { difference } from '../../model/stored/difference.ts';
+import { occurrence } from '../../model/stored/occurrence.ts';
+import { recoveryResult } from '../../model/stored/recovery-result.ts';
+import { count, elapsed, nameOf, names, nanos, type Stored } from '../../model/stored/stored.ts';
+import { testFacts } from '../../model/stored/test-facts.ts';
 import { SUBJECTS, type Subject } from '../../model/subject.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
-import { PRODUCTS, type TopologyKind } from '../../model/topology.ts';
 import type { FaultTiming, Onset, RunResult } from '../../model/verdict.ts';
-import { WITNESS_NAMES } from '../../model/witness.ts';
 import { DOCUMENT_VERSION, type Runs } from '../report.ts';
-import { recheckSchema } from './recheck-schema.ts';
-import { recordingSchema } from './recording-schema.ts';
-import { recoveryActivity, recoveryAdvice, recoveryOverlap, workCount } from './recovery-schema.ts';
-
-/**
- * The schema of a name from a fixed list. It accepts any string, because later versions may add
- * names.
- */
-const nameOf = <T extends string>(description: string): z.ZodType<T> =>
-  z.string().describe(description) as unknown as z.ZodType<T>;
 
 const verdict = z.enum(['violated', 'unknown', 'inconclusive', 'unavailable', 'holds']);
-const count = z.int().nonnegative();
-const millis = z.number().nonnegative();
-const nanos = z.number().describe('nanoseconds since the run began');
 const sentences = z.array(z.string());
 const texts = z.record(z.string(), z.string());
-const names = (description: string) => z.array(z.string()).readonly().describe(description);
-
-const dataFaults = z.record(
-  z.string(),
-  z.object({
-    trials: count,
-    held: count.describe('the trials after which every invariant held'),
-    warned: z.exactOptional(
-      count.describe('those of them in which the serial check gave a warning'),
-    ),
-    lost: z.exactOptional(count.describe('those in which a failover lost confirmed work')),
-    late: z.exactOptional(
-      z
-        .object({ trials: count, after: z.number() })
-        .describe('those in which confirmed work was not done, and the longest wait for it in ms'),
-    ),
-    witnesses: z.exactOptional(
-      z.array(z.enum(WITNESS_NAMES)).describe('what shows that the trials could have failed'),
-    ),
-    forgottenKeys: z.exactOptional(
-      z.object({
-        families: names(
-          'the patterns of the keys that a failover forgot, and that no check judged',
-        ),
-        counters: names('those of them that hold a number which each request moves'),
-      }),
-    ),
-    repeated: z.exactOptional(
-      count.describe('those with a warning that a call to the mock API took effect again'),
-    ),
-    unjudged: z.exactOptional(
-      count.describe('those of the held trials whose results could not be compared'),
-    ),
-    isBroken: z.exactOptional(
-      z.literal(true).describe('a trial has broken an invariant, and again in its repeat'),
-    ),
-    provedBy: z.exactOptional(
-      names('the scenarios of the runs that prove its bugs; such a run may have had another fault'),
-    ),
-    left: z.exactOptional(
-      count.describe('the trials without an answer; present only if trials went on after a bug'),
-    ),
-    skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
-    isMoot: z.exactOptional(z.literal(true).describe('the skipped fault has nothing to test')),
-    untried: z.exactOptional(z.string().describe('why it was left out on one of the servers')),
-    unfinishedJob: z.exactOptional(
-      z.string().describe('why it has no answer: a job was still waiting to be done again'),
-    ),
-  }),
-);
-
-const findingId = z.string().describe('such as race-7f3a; it stays the same from test to test');
-
-const proofLine = z.looseObject({
-  at: nanos,
-  line: count.describe('its line in history.jsonl'),
-  actor: z.string().describe('a contender, a server, or test'),
-  node: z.exactOptional(z.string().describe('the server to which a request was sent')),
-  text: z.string().describe('the request, or the event'),
-  outcome: z.exactOptional(z.string().describe('the reply, and what the request did')),
-  decides: z.exactOptional(
-    z
-      .enum(['read', 'write'])
-      .describe('marks the write that does the harm, and the read that led to it'),
-  ),
-  arrivedAt: z.exactOptional(nanos),
-  answeredAt: z.exactOptional(nanos),
-});
-
-const alias = z.exactOptional(
-  z.string().describe('a second id that also names it, and which other findings may share'),
-);
-
-const breach = z.looseObject({
-  title: z.exactOptional(
-    z.string().describe('the mistake, where the proof names it more closely than `name`'),
-  ),
-  name: nameOf<BreachName>('such as release:foreign-delete'),
-  summary: z.exactOptional(z.string().describe('what happened, in a sentence')),
-  advice: z.string().describe('what to change, or empty if no remedy is known to fit'),
-  recursUntil: z.exactOptional(
-    z.number().describe('the last line of the history that shows the same breach again'),
-  ),
-  difference: z.exactOptional(difference),
-  label: z.exactOptional(
-    z.looseObject({
-      id: findingId,
-      alias,
-      title: z.string().describe('what happens to the data'),
-      harm: z.exactOptional(
-        z.enum(['lost', 'not-done']).describe('of a warning on confirmed work'),
-      ),
-      isGrave: z.exactOptional(z.literal(true).describe('an effect is lost or doubled')),
-      isOnlyTimestamp: z.exactOptional(z.literal(true).describe('only a timestamp goes wrong')),
-    }),
-  ),
-  code: z.exactOptional(codeLocation),
-  proof: z.array(proofLine).describe('in the order of time'),
-  zero: z.exactOptional(
-    z
-      .number()
-      .describe('the start of the workload in nanoseconds, from which reports count the times'),
-  ),
-});
-
-const occurrence = z.object({
-  id: findingId,
-  alias,
-  level: z.enum(FINDING_LEVELS),
-  pair: z.string().describe('such as "cancel with pay"'),
-  fault: z.exactOptional(nameOf<DataFault>('the fault that has shown it; absent for a race')),
-  columns: names('the columns, tables and keys that differ, and the invariant that has failed'),
-  folder: z.string().describe('the name of the run folder with its evidence'),
-  breach,
-  notes: names('further sentences, such as why it is only a warning'),
-  accepted: z.exactOptional(z.string().describe('the reason, if the baseline accepts it')),
-});
 
 const testFinding = occurrence.omit({ pair: true }).extend({
   title: z.string().describe('what happens to the data'),
@@ -182,336 +53,6 @@ const baselineEntry = z.object({
   reason: z.string(),
   date: z.string(),
 });
-
-const failoverId = nameOf<FailoverId>(FAILOVER_IDS.join(', '));
-
-const failoverName = nameOf<FailoverName>('a failover, and perhaps its server: closed-db');
-
-const recoveryResult = z.object({
-  failover: failoverId,
-  server: z.exactOptional(z.string().describe('the failing server, if the program has several')),
-  failingTopology: z.exactOptional(
-    nameOf<TopologyKind>('its topology, if the servers of both --on and --data can fail over'),
-  ),
-  product: z.exactOptional(z.enum(PRODUCTS)),
-  limitMillis: z.exactOptional(z.number().describe('--recover-within')),
-  isUnused: z.exactOptional(z.literal(true).describe('the work does not use this server')),
-  outcome: z
-    .enum(RECOVERY_OUTCOMES)
-    .describe('stuck is a bug, unprepared a missing precaution, and late a missed limit'),
-  waitedMillis: z.exactOptional(
-    z.number().describe('how long the test has waited for an instance'),
-  ),
-  isSlow: z.exactOptional(z.literal(true)),
-  remarks: z.exactOptional(
-    z
-      .array(z.object({ kind: z.string().describe('such as crash'), text: z.string() }))
-      .describe('the clauses of text that are no figures'),
-  ),
-  usesFormerPrimary: z.exactOptional(
-    z
-      .literal(true)
-      .describe('an instance works, but its next write would go to the former primary'),
-  ),
-  isProvisional: z.exactOptional(
-    z.literal(true).describe('some work still hung, or a refusal could not be checked'),
-  ),
-  leftLocks: z.exactOptional(
-    z
-      .array(
-        z.object({
-          key: z.string(),
-          holder: z.exactOptional(z.string()),
-          millisLeft: z.exactOptional(z.number().describe('absent if it never expires')),
-        }),
-      )
-      .describe('the locks that the failover left behind, and that kept the requests out'),
-  ),
-  text: z.string(),
-  instances: z.array(
-    z.object({
-      name: z.string(),
-      afterMillis: z.exactOptional(
-        z.number().describe('when it worked again, after the new primary was ready'),
-      ),
-      isStandby: z.exactOptional(z.literal(true)),
-      failedRequests: z.exactOptional(z.number()),
-      crashes: z.number(),
-      crashError: z.exactOptional(z.string()),
-      stoppedParts: z.exactOptional(names('the parts of its work that did not come back')),
-      stoppedWork: z.exactOptional(z.string().describe('the one that matters most, as a clause')),
-      harm: z.exactOptional(
-        z.enum(['partly-stuck', 'hanging']).describe('it still does some work'),
-      ),
-      health: z.exactOptional(
-        z
-          .object({
-            result: z.enum(HEALTH_RESULTS),
-            path: z.exactOptional(z.string().describe('absent for the check of a container')),
-            failure: z.exactOptional(z.string().describe('a clause, such as "answers 503"')),
-            afterMillis: z.exactOptional(z.number().describe('when the test ran it')),
-          })
-          .describe('what its health check said while it was stuck'),
-      ),
-      lastError: z.exactOptional(z.string()),
-    }),
-  ),
-  work: z.exactOptional(workCount),
-  keepsInvariants: z.exactOptional(z.literal(true).describe('your invariants held afterwards')),
-  falseInvariant: z.exactOptional(
-    z.object({
-      invariant: z.string(),
-      output: z.string(),
-      source: z.exactOptional(
-        z
-          .enum(['count', 'confirmation'])
-          .describe('it is that of --count, or that confirmed work is stored'),
-      ),
-      requests: z.number().describe('how many requests had been sent by then'),
-      isUnconfirmed: z.exactOptional(z.literal(true).describe('it proves no bug')),
-    }),
-  ),
-  overlap: z.exactOptional(recoveryOverlap),
-  activity: z.exactOptional(recoveryActivity),
-  clientAdvice: z.exactOptional(z.array(recoveryAdvice)),
-});
-
-/** What the command `test` records in addition to its runs. */
-const testFactsSchema = z.object({
-  required: names('--require: the full names of what must be tested'),
-  ignored: names('the names of known bugs, which do not fail the test'),
-  isRacesOnly: z.exactOptional(z.literal(true).describe('--races-only: no fault was to be tried')),
-  only: z.exactOptional(names('--only: the groups and scenarios that were to be tested')),
-  namedKinds: z.exactOptional(
-    names('the failovers in --only and --require, such as recovery/demoted'),
-  ),
-  skippedSituations: z.exactOptional(names('--skip: the groups that were left out')),
-  recovery: z.exactOptional(
-    z.object({
-      planned: z
-        .array(failoverName)
-        .describe('the failovers to run; one without a run is unfinished'),
-      ofAllParts: z.exactOptional(
-        z.array(failoverName).describe('the failovers of all parts of --shard'),
-      ),
-      vanishing: z.exactOptional(
-        z.array(failoverName).describe('the failovers that can let the host of a server vanish'),
-      ),
-      unconfirmed: z.exactOptional(
-        z
-          .array(
-            z.object({
-              failover: failoverName,
-              why: z.string(),
-              isOutOfTime: z.exactOptional(z.literal(true)),
-            }),
-          )
-          .describe('why an invariant that was false after a failover proves no bug'),
-      ),
-      troubleInChains: z.exactOptional(
-        z
-          .array(
-            z.object({
-              failover: failoverName,
-              text: z.string(),
-              isOnlySlow: z.exactOptional(z.literal(true)),
-              folder: z.exactOptional(z.string()),
-            }),
-          )
-          .describe('what went wrong after other failovers on the same processes, but not alone'),
-      ),
-      recorded: z.exactOptional(
-        z.object({
-          routes: names('the routes of a recorded client that were repeated during the failovers'),
-          leftOut: z.array(z.object({ route: z.string(), why: z.string() })),
-        }),
-      ),
-      untried: z.array(
-        z.object({
-          failover: failoverName,
-          why: z.string(),
-          reason: z.enum(UNTRIED_REASONS).describe('failed and out-of-time leave a question open'),
-        }),
-      ),
-    }),
-  ),
-  recoverWithin: z.exactOptional(z.number().describe('--recover-within, in milliseconds')),
-  recheck: z.exactOptional(recheckSchema),
-  failsOnWarnings: z.exactOptional(z.literal(true)),
-  unfinished: names('the scenarios that have no result, since the test ended early'),
-  isOutOfTime: z.boolean(),
-  seenAtEnd: z.exactOptional(names('what the unfinished scenarios had seen when the time ran out')),
-  timeLimit: z.exactOptional(z.number().describe('the ms of --for; present if they ran out')),
-  timeSpent: z.exactOptional(
-    z
-      .object({
-        firstRun: z.exactOptional(
-          millis.describe('stands for start and learning if no race began'),
-        ),
-        start: z.exactOptional(millis.describe('until the instances were ready, with --setup')),
-        learning: z.exactOptional(millis.describe('the requests, sent one after the other')),
-        lostWrites: z.exactOptional(millis.describe('if their trials came before the races')),
-        races: z.exactOptional(millis),
-        faults: z.exactOptional(millis),
-      })
-      .describe('the ms of each phase that has begun; present if the time ran out'),
-  ),
-  timeNeeded: z.exactOptional(
-    z
-      .object({
-        millis: millis.describe('for the whole test, at the measured pace'),
-        isAtLeast: z.exactOptional(z.literal(true).describe('some faults were not planned yet')),
-      })
-      .describe('present if the time ran out after the test had measured its pace'),
-  ),
-  refusedCommands: z.exactOptional(
-    z.string().describe('a warning, if Redis has kept refusing commands of the program'),
-  ),
-  refusedAddresses: z.exactOptional(
-    z
-      .array(
-        z.object({
-          address: z.string().describe('a host with or without its port, or a Unix socket'),
-          by: z.string().describe('the command that tried it first, such as `--setup`'),
-          variables: z.array(z.string()).describe("the project's variables that hold it"),
-        }),
-      )
-      .describe('the first 20 addresses outside the test that were refused'),
-  ),
-  changedFiles: z.exactOptional(
-    z
-      .object({
-        folder: z.string().describe('where their changed versions are saved'),
-        count: z.number(),
-        examples: z.array(z.string()).describe('the paths of the first few'),
-      })
-      .describe("the existing files that the commands have changed in the test's copy"),
-  ),
-  endedBy: z.exactOptional(z.string().describe('the first run, if its failure has ended the test')),
-  data: z.exactOptional(
-    z
-      .object({
-        requests: count.describe(
-          'the queries of one request; 0 if the invariants were only checked after each scenario',
-        ),
-        faults: dataFaults,
-        roles: z.exactOptional(
-          z
-            .array(
-              z.object({
-                name: z.string(),
-                isWorker: z.exactOptional(z.literal(true)),
-                faults: dataFaults,
-              }),
-            )
-            .describe('the trials that aim at each role; present if the application has workers'),
-        ),
-        pairs: z.exactOptional(
-          z
-            .object({
-              requests: count,
-              raced: count.describe('pairs whose races have an answer'),
-              unfinished: z.exactOptional(names('pairs whose races lack an answer')),
-              skipped: count.describe('pairs that share no table or key that one of them changes'),
-            })
-            .describe('present with several requests'),
-        ),
-        serial: z.exactOptional(
-          z
-            .object({
-              columns: names('their values differ even between equal serial orders'),
-              tablesOfJobs: names('the rows that background jobs write to them were left out'),
-              servers: names('their data was not compared'),
-              unjudged: names('a sentence for each pair of requests that could not be judged'),
-              keys: z.exactOptional(names('the patterns of the changed keys that were left out')),
-              databases: z.exactOptional(names('the further databases that could not be read')),
-              uncompared: z.exactOptional(names('the requests of which no write was compared')),
-              changed: recheckSchema.shape.changed,
-              changedTwice: recheckSchema.shape.changedTwice,
-              withoutData: z.exactOptional(
-                names('those of them that were not seen to change any data'),
-              ),
-            })
-            .describe('present if the serial check is on'),
-        ),
-        hasInvariant: z.exactOptional(
-          z.literal(true).describe('the user has given --verify or --verify-sql'),
-        ),
-        showsNoLock: z.exactOptional(
-          z.literal(true).describe('the requests show neither a lock nor jobs'),
-        ),
-        leftOut: z.exactOptional(
-          count.describe('trials that were not planned, since a request has too many queries'),
-        ),
-        heldFor: z.exactOptional(
-          z
-            .number()
-            .describe("ms for which requests were delayed, to pass the application's timeouts"),
-        ),
-        occurrences: z.exactOptional(
-          z.array(occurrence).describe('each finding in each of its pairs'),
-        ),
-        searched: z.exactOptional(
-          z.object({
-            race: names('the pairs whose races were all tried'),
-            fault: names('those whose faults were too'),
-          }),
-        ),
-        seenOnce: z.exactOptional(
-          z
-            .array(
-              z.object({
-                trial: z.string(),
-                output: z.string(),
-                isSerial: z.exactOptional(z.literal(true)),
-                requests: z.exactOptional(z.array(z.string())),
-                why: z.string(),
-                folder: z.string(),
-              }),
-            )
-            .describe(
-              'failures of an invariant that no repeat has confirmed, each with the run folder of its evidence',
-            ),
-        ),
-        warnings: z.exactOptional(
-          names('remarks on the invariants or the application, which fail nothing'),
-        ),
-        doubt: z.exactOptional(
-          z.string().describe('why the last trial without an answer has none'),
-        ),
-        recording: z.exactOptional(recordingSchema),
-        claimKeptFor: z.exactOptional(
-          z.number().describe("ms for which no other instance took over a killed one's claim"),
-        ),
-        withoutLock: z.exactOptional(z.string().describe('why no scenario ran')),
-        lockError: z.exactOptional(z.string().describe('why the test could not follow the lock')),
-      })
-      .describe('present with an invariant or the serial check'),
-  ),
-  sweep: z.object({
-    requests: count,
-    leftOut: z.exactOptional(
-      count.describe('further requests, which got no faults since a phase has at most eight'),
-    ),
-    trials: count,
-    tried: count,
-    slowest: z.exactOptional(
-      z
-        .object({ millis: z.number(), text: z.string() })
-        .describe('the slowest recovery, if the lock missed a deadline and then came back'),
-    ),
-    doubt: z.exactOptional(
-      z
-        .string()
-        .describe(
-          'why the faults at each query did not begin, or why their last trial without an answer has none',
-        ),
-    ),
-    skipped: z.exactOptional(
-      z.string().describe('why no fault is injected at each query of this lock'),
-    ),
-  }),
-}) satisfies z.ZodType<TestFacts>;
 
 const repeatedError = z.looseObject({
   error: z.string().describe('such as NOSCRIPT or 25006 read_only_sql_transaction'),
@@ -616,7 +157,7 @@ const phase = z.looseObject({
   name: z.enum(['topology', 'workload', 'faults', 'checks', 'removal']),
   ok: z.boolean(),
   summary: z.string(),
-  took: millis.describe('milliseconds'),
+  took: elapsed.describe('milliseconds'),
 });
 
 const questionId = nameOf<QuestionId>(QUESTION_IDS.join(', '));
@@ -775,7 +316,7 @@ const trials = z.looseObject({
         ),
     ),
   }),
-  took: millis.describe('milliseconds, the median'),
+  took: elapsed.describe('milliseconds, the median'),
 });
 
 /** The causes of failures, each with the runs that show it. */
@@ -905,8 +446,8 @@ export const factsSchema = z.object({
   ),
   unmeasured: z.exactOptional(names('the limits of --threshold that no run could measure')),
   test: z.exactOptional(
-    testFactsSchema
-      .extend({ sweep: testFactsSchema.shape.sweep.loose() })
+    testFacts
+      .extend({ sweep: testFacts.shape.sweep.loose() })
       .loose()
       .describe('of `test`: what it knows beside its runs'),
   ),
@@ -939,12 +480,7 @@ const derivedFields = z.object({
   ),
 });
 
-/** Makes a parsed type readonly, and removes the unknown fields that its loose objects allow. */
-type Known<T> = T extends readonly unknown[]
-  ? { readonly [Index in keyof T]: Known<T[Index]> }
-  : { readonly [Key in keyof T as string extends Key ? never : Key]: Known<T[Key]> };
-
-export type DerivedFields = Known<z.output<typeof derivedFields>> & { readonly schema: number };
+export type DerivedFields = Stored<typeof derivedFields> & { readonly schema: number };
 
 const documentSchema = resultsSchema
   .extend(derivedFields.shape)

@@ -5,8 +5,8 @@
  */
 
 import { relative, resolve } from 'node:path';
-import type { CodeFrame } from '../../model/duty.ts';
 import { plural } from '../../model/phrases.ts';
+import type { CodeFrame } from '../../model/stored/code-location.ts';
 import { RACES_ONLY } from '../../model/test-facts.ts';
 import { answerOf, needsAction } from '../answer/answer.ts';
 import type { DecidedProblem } from '../answer/problem.ts';

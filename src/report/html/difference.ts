@@ -1,6 +1,6 @@
 /** Renders the table that compares requests at once with the same requests one after the other. */
 
-import type { Difference } from '../../model/duty.ts';
+import type { Difference } from '../../model/stored/difference.ts';
 import { headingsOf, orderInWords } from '../outcome/difference-in-words.ts';
 import { html } from './text.ts';
 

@@ -1,12 +1,9 @@
 /** Renders the work of each instance around each failover, and the advice on its client, without scripts. */
 
 import { failoverInWords } from '../../model/failovers.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
-import {
-  ACTIVITY_STATES,
-  type ActivityLane,
-  type RecoveryActivity,
-} from '../../model/recovery-activity.ts';
+import { ACTIVITY_STATES } from '../../model/recovery-activity.ts';
+import type { ActivityLane, RecoveryActivity } from '../../model/stored/recovery-activity.ts';
+import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
 import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { AdviceParagraph } from '../outcome/advice-paragraph.ts';

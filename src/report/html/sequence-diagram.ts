@@ -2,8 +2,9 @@
  * Draws a proof as an SVG sequence diagram, for the HTML report. Each party (an instance, a server
  * or the test) gets a vertical lifeline. A query is an arrow with its reply, and an event is a box.
  */
-import type { DecidingPart, Proof, ProofLine } from '../../model/duty.ts';
+
 import { isContenderName } from '../../model/scenario.ts';
+import type { DecidingPart, Proof, ProofLine } from '../../model/stored/breach.ts';
 import { proofInWords, proofTime } from '../outcome/proof-in-words.ts';
 import { widthOf } from '../text/columns.ts';
 import { escapeControls } from '../text/escape.ts';

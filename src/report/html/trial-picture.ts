@@ -3,8 +3,8 @@
  * its queries, and one for its lock if it took any. The deciding write has a lane of its own.
  */
 
-import type { Proof } from '../../model/duty.ts';
 import { span } from '../../model/phrases.ts';
+import type { Proof } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { FindingTimeline, TrialTimeline } from '../timeline/finding-timeline.ts';
 import { faultLanes, pictureTimeFrom } from './picture.ts';

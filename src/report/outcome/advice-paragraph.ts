@@ -5,8 +5,8 @@ import type { Remedy, Settings } from '../../model/clients/remedy.ts';
 import { releasesInWords } from '../../model/clients/versions.ts';
 import { type FailoverCase, failoverInWords } from '../../model/failovers.ts';
 import { anyOf, list } from '../../model/phrases.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
-import type { FittedRemedy, RecoveryAdvice } from '../../model/recovery-advice.ts';
+import type { FittedRemedy, RecoveryAdvice } from '../../model/stored/recovery-advice.ts';
+import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
 
 export interface AdviceParagraph {
   readonly text: string;

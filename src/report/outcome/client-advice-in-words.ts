@@ -5,7 +5,7 @@ import type { Settings } from '../../model/clients/remedy.ts';
 import { releasesInWords } from '../../model/clients/versions.ts';
 import { FAILOVERS } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
-import type { RecognisedClient, RecoveryAdvice } from '../../model/recovery-advice.ts';
+import type { RecognisedClient, RecoveryAdvice } from '../../model/stored/recovery-advice.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import {
   type AdviceOnFailover,

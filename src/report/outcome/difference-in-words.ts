@@ -6,8 +6,10 @@
  *   replies        200, 409              200, 200
  *   orders.state   paid                  cancelled
  */
-import { type Difference, type DifferenceRow, HIDDEN_VALUES } from '../../model/duty.ts';
+
+import { HIDDEN_VALUES } from '../../model/difference-cells.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import type { Difference, DifferenceRow } from '../../model/stored/difference.ts';
 import { padTo, widthOf } from '../text/columns.ts';
 import { escapeText } from '../text/escape.ts';
 

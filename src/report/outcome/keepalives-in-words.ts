@@ -5,7 +5,7 @@
 
 import { FAILOVERS, type FailoverName, failoverNameOf } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
-import type { RecoveryFacts } from '../../model/recovery.ts';
+import type { RecoveryFacts } from '../../model/stored/recovery-facts.ts';
 import {
   type AdviceOnFailover,
   type AdviceParagraph,

@@ -10,11 +10,13 @@ import { EXIT } from '../../model/errors.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { joinedRecordings } from '../../model/recording.ts';
-import { RECOVERY_PREFIX, type RecoveryFacts } from '../../model/recovery.ts';
+import { RECOVERY_PREFIX } from '../../model/recovery.ts';
 import { optionDifference, type Shard, type SharedRun } from '../../model/shard.ts';
+import type { DataFacts } from '../../model/stored/data-facts.ts';
+import type { RecoveryFacts } from '../../model/stored/recovery-facts.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import {
   DATA_PREFIX,
-  type DataFacts,
   faultsOfAllRoles,
   joinedFaults,
   joinedPairs,
@@ -22,7 +24,6 @@ import {
   joinedSerialFacts,
   SWEEP_PREFIX,
   slowestOf,
-  type TestFacts,
 } from '../../model/test-facts.ts';
 import type { Runs } from '../report.ts';
 import { titleOf, titlesOf } from './run-in-words.ts';

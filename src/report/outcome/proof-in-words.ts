@@ -4,7 +4,7 @@
  *     3.05 s  c2 → redis-1  SET orders c2-91be NX PX 3000  OK
  *   > 3.51 s  c1 → redis-1  DEL orders                     1, and the key was c2's
  */
-import type { DecidingPart, Proof } from '../../model/duty.ts';
+import type { DecidingPart, Proof } from '../../model/stored/breach.ts';
 import type { Nanos } from '../../model/time.ts';
 import { padLeft, padTo, widest, widthOf } from '../text/columns.ts';
 import { escapeControls } from '../text/escape.ts';

@@ -2,13 +2,9 @@
 
 import { byReportOrder } from '../../model/failovers.ts';
 import { duration, plural } from '../../model/phrases.ts';
-import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
-import {
-  ACTIVITY_STATES,
-  type ActivityLane,
-  type ActivityState,
-  type RecoveryActivity,
-} from '../../model/recovery-activity.ts';
+import { ACTIVITY_STATES, type ActivityState } from '../../model/recovery-activity.ts';
+import type { ActivityLane, RecoveryActivity } from '../../model/stored/recovery-activity.ts';
+import type { InstanceRecovery, RecoveryResult } from '../../model/stored/recovery-result.ts';
 import { sum } from '../../model/sum.ts';
 import type { RunResult } from '../../model/verdict.ts';
 

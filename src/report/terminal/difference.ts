@@ -2,7 +2,7 @@
  * Draws the table that compares requests at once with the same requests one after the other. Cells
  * that are too long wrap inside their columns.
  */
-import type { Difference } from '../../model/duty.ts';
+import type { Difference } from '../../model/stored/difference.ts';
 import {
   COLUMN_GAP,
   columnWidthsOf,

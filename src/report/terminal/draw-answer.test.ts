@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { ClientNeed } from '../../model/clients/client-needs.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
-import type { RecoveryAdvice } from '../../model/recovery-advice.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
+import type { RecoveryAdvice } from '../../model/stored/recovery-advice.ts';
+import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
+import type { TestFacts } from '../../model/stored/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { answerOf } from '../answer/answer.ts';
 import { inOneLine, passed, printed as printedResults, testOf } from '../custom-lock.fixture.ts';

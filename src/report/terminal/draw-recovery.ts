@@ -8,13 +8,9 @@
 
 import { failoverInWords } from '../../model/failovers.ts';
 import { duration, plural } from '../../model/phrases.ts';
-import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
-import {
-  ACTIVITY_STATES,
-  type ActivityState,
-  MOST_STEPS,
-  type RecoveryActivity,
-} from '../../model/recovery-activity.ts';
+import { ACTIVITY_STATES, type ActivityState, MOST_STEPS } from '../../model/recovery-activity.ts';
+import type { RecoveryActivity } from '../../model/stored/recovery-activity.ts';
+import type { InstanceRecovery, RecoveryResult } from '../../model/stored/recovery-result.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import {
   BACKGROUND_IN_WORDS,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { QuestionId } from '../../model/question.ts';
+import type { DataFacts } from '../../model/stored/data-facts.ts';
 import { SUBJECT_WORDS } from '../../model/subject.ts';
-import type { DataFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { answerOf } from '../answer/answer.ts';
 import { breachedRun, FOREIGN_DELETE, failedRun } from '../breach.fixture.ts';

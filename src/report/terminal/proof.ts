@@ -2,7 +2,7 @@
  * Draws a proof in the terminal. Each query or event gets a line with its time, its parties and its
  * outcome, wrapped to the terminal's width.
  */
-import type { Proof } from '../../model/duty.ts';
+import type { Proof } from '../../model/stored/breach.ts';
 import { DECIDING_MARK, legendOf, type ProofRow, proofRows } from '../outcome/proof-in-words.ts';
 import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';

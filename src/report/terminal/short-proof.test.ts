@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Proof } from '../../model/duty.ts';
+import type { Proof } from '../../model/stored/breach.ts';
 import { styleOf } from '../text/style.ts';
 import { drawShortProof } from './short-proof.ts';
 

@@ -5,8 +5,9 @@
  * words of its lines.
  */
 
-import type { Difference, DifferenceRow, Proof, ProofLine } from '../../model/duty.ts';
 import { type Condition, conditionOf, shortCondition } from '../../model/sql-condition.ts';
+import type { Proof, ProofLine } from '../../model/stored/breach.ts';
+import type { Difference, DifferenceRow } from '../../model/stored/difference.ts';
 import { DECIDING_MARK } from '../outcome/proof-in-words.ts';
 import { headOf, padTo, widest, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';

@@ -8,8 +8,9 @@
 
 import type { PlannedWork } from '../../model/planned-work.ts';
 import type { QuestionId } from '../../model/question.ts';
+import type { TimeNeeded } from '../../model/stored/test-facts.ts';
 import { sum } from '../../model/sum.ts';
-import type { Phase, TimeNeeded } from '../../model/test-facts.ts';
+import type { Phase } from '../../model/test-facts.ts';
 import type { Millis } from '../../model/time.ts';
 
 /**

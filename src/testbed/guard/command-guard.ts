@@ -3,8 +3,9 @@
  * and the addresses that were refused. If one run must end the command, this ends all others.
  */
 
-import { type ChangedFiles, changedFilesInAnswer } from '../../model/changed-files.ts';
+import { changedFilesInAnswer } from '../../model/changed-files.ts';
 import { firstLineOf, type RedlockChaosError } from '../../model/errors.ts';
+import type { ChangedFiles } from '../../model/stored/test-facts.ts';
 import { type Ask, obtainConsent, type UnguardedStart } from './consent.ts';
 import { type Failure, limitError, limitInLogs } from './copy/copy-limits.ts';
 import { type CopyOptions, PrivateCopy } from './copy/private-copy.ts';

@@ -2,12 +2,9 @@
 
 import { BypassError, type RedlockChaosError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
-import {
-  NAME_ANOTHER_REQUEST,
-  type RefusedAddress,
-  refusedInWords,
-} from '../../model/refused-addresses.ts';
+import { NAME_ANOTHER_REQUEST, refusedInWords } from '../../model/refused-addresses.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import type { RefusedAddress } from '../../model/stored/test-facts.ts';
 import { addressInWords, type DatabaseAddress, type Destination, isWebPort } from './address.ts';
 import type { Attempt } from './guard-server.ts';
 import { isWebUrl, mentionsInEnvFiles } from './variable-addresses.ts';

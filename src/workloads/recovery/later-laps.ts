@@ -1,7 +1,7 @@
 /** Says what the result of a failover is worth if other failovers came before it in its chain. */
 
 import { relative } from 'node:path';
-import type { TroubleInChain } from '../../model/recovery.ts';
+import type { TroubleInChain } from '../../model/stored/recovery-facts.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import type { RunResult } from '../../model/verdict.ts';

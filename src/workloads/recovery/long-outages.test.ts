@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
+import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import { workloadOf } from '../catalogue.ts';
 import { chooseFailovers } from './choose-failovers.ts';

@@ -2,14 +2,14 @@
 
 import type { FailoverName } from '../../model/failovers.ts';
 import type { ParsedOptions } from '../../model/options/table.ts';
+import type { SituationChoice } from '../../model/situation-names.ts';
 import type {
   RecoveryFacts,
   StreamedRoutes,
   TroubleInChain,
   UnconfirmedFailover,
   UntriedFailover,
-} from '../../model/recovery.ts';
-import type { SituationChoice } from '../../model/situation-names.ts';
+} from '../../model/stored/recovery-facts.ts';
 import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { CountedRun } from '../../report/terminal/batch-progress.ts';

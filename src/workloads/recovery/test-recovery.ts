@@ -7,13 +7,13 @@ import type { ListedFailover } from '../../faults/server-failures/catalogue.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { failoverCaseOf, failoverInWords, failoverNameOf } from '../../model/failovers.ts';
+import type { UntriedReason } from '../../model/recovery.ts';
+import { whyLeftOut } from '../../model/situation-names.ts';
 import type {
   RecoveryFacts,
   StreamedRoutes,
   UntriedFailover,
-  UntriedReason,
-} from '../../model/recovery.ts';
-import { whyLeftOut } from '../../model/situation-names.ts';
+} from '../../model/stored/recovery-facts.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningCommand } from '../../../src/cli/command.fixture.ts';
-import type { Difference } from '../../../src/model/duty.ts';
+import type { Difference } from '../../../src/model/stored/difference.ts';
 import type { RunResult } from '../../../src/model/verdict.ts';
 import { pathOf } from '../service.fixture.ts';
 

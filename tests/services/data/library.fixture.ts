@@ -1,6 +1,6 @@
 /** The command lines that race the routes of library.mjs, and a reader of their findings. */
 import { RunningCommand } from '../../../src/cli/command.fixture.ts';
-import type { TestFacts } from '../../../src/model/test-facts.ts';
+import type { TestFacts } from '../../../src/model/stored/test-facts.ts';
 import type { RunResult } from '../../../src/model/verdict.ts';
 import { pathOf } from '../service.fixture.ts';
 

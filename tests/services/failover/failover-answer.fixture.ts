@@ -1,6 +1,6 @@
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';
 import { shellWords } from '../../../src/model/shell-words.ts';
-import type { TestFacts } from '../../../src/model/test-facts.ts';
+import type { TestFacts } from '../../../src/model/stored/test-facts.ts';
 
 /** Runs `test --only failover`. `setup` is the argument with which the program creates its tables. */
 export const failoverAnswerOf = async (

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';
 import { shellWords } from '../../../src/model/shell-words.ts';
-import type { TestFacts } from '../../../src/model/test-facts.ts';
+import type { TestFacts } from '../../../src/model/stored/test-facts.ts';
 import { temporaryFolder } from '../../documentation/reader.fixture.ts';
 
 const LIMIT = { timeout: 600_000 };

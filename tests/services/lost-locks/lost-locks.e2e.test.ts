@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';
 import { shellWords } from '../../../src/model/shell-words.ts';
-import type { TestFacts } from '../../../src/model/test-facts.ts';
+import type { TestFacts } from '../../../src/model/stored/test-facts.ts';
 
 const LIMIT = { timeout: 300_000 };
 const ACCOUNT = ['node', join(import.meta.dirname, 'account.mjs')];

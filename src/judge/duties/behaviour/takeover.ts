@@ -12,9 +12,9 @@ import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { type HeldTurn, reportsItsAttempt, type Turn, wasHeld } from '../../../history/turn.ts';
-import type { ProofLine } from '../../../model/duty.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { span } from '../../../model/phrases.ts';
+import type { ProofLine } from '../../../model/stored/breach.ts';
 import type { Nanos } from '../../../model/time.ts';
 import {
   BACKOFF,

@@ -1,6 +1,6 @@
 /** Compares the stacks of two queries of one call. In each, the innermost frame comes first. */
 
-import type { CodeFrame } from '../../../../model/duty.ts';
+import type { CodeFrame } from '../../../../model/stored/code-location.ts';
 import {
   isSameFunction,
   isSameLine,

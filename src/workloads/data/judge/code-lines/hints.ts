@@ -1,6 +1,6 @@
 /** The sentences that say how to get a line of code. None quotes the application's output. */
 
-import type { CodeFrame } from '../../../../model/duty.ts';
+import type { CodeFrame } from '../../../../model/stored/code-location.ts';
 import { isCutOff, type Stack } from './stacks.ts';
 
 export const NOT_TRIED = 'The test could not finish the experiment that finds the line of code.';

@@ -2,7 +2,7 @@
 
 import type { Side } from '../../../../model/app-request.ts';
 import type { CallQuery } from '../../../../model/data.ts';
-import type { CodeLocation } from '../../../../model/duty.ts';
+import type { CodeLocation } from '../../../../model/stored/code-location.ts';
 import {
   linesOfSharedFunction,
   ownFramesAmong,

@@ -1,6 +1,6 @@
 /** Finds the line at which a request has failed by itself, without an error from any query. */
 
-import type { CodeLocation } from '../../../../model/duty.ts';
+import type { CodeLocation } from '../../../../model/stored/code-location.ts';
 import { ownFramesAmong, stored } from './choose-frames.ts';
 import { hintOnBuild } from './hints.ts';
 import type { ProjectCode } from './project-code.ts';

@@ -3,7 +3,7 @@
  * names, so it only ever chooses among frames that a trace has shown.
  */
 
-import type { CodeFrame } from '../../../../model/duty.ts';
+import type { CodeFrame } from '../../../../model/stored/code-location.ts';
 
 /** A frame with what is needed to choose it. Only the fields of `CodeFrame` are stored. */
 export interface SourceFrame extends CodeFrame {

@@ -2,7 +2,7 @@
 
 import { grouped } from '../../../../model/grouped.ts';
 import { list } from '../../../../model/phrases.ts';
-import type { CountedWork, Measure, RequestAccount } from '../../../../model/work-count.ts';
+import type { CountedWork, Measure, RequestAccount } from '../../../../model/stored/work-count.ts';
 import type { SentRequest } from '../../play/stream/request-stream.ts';
 import type { Gauge } from './gauges.ts';
 import { isSum } from './quantities.ts';

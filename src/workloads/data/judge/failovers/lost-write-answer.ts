@@ -8,9 +8,9 @@ import {
   nameOfFamily,
 } from '../../../../model/data-names.ts';
 import { patternOfKey } from '../../../../model/key-pattern.ts';
-import type { ForgottenKeys } from '../../../../model/lost-writes.ts';
 import { duration, list } from '../../../../model/phrases.ts';
 import { shellWords } from '../../../../model/shell-words.ts';
+import type { ForgottenKeys } from '../../../../model/stored/data-facts.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import type { KeyFamily } from '../../play/failovers/forgotten-keys.ts';
 import { logsOfAttemptsIn, type Usual } from '../account/usual-work.ts';

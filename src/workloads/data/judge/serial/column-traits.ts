@@ -5,8 +5,8 @@
  */
 
 import { isKeyName } from '../../../../model/data-names.ts';
-import type { ColumnTraits, Counter } from '../../../../model/duty.ts';
 import { grouped } from '../../../../model/grouped.ts';
+import type { ColumnTraits, Counter } from '../../../../model/stored/difference.ts';
 import { textOfRow } from '../../../../model/table-changes.ts';
 import { differingFacts } from '../../learn/facts/facts.ts';
 import { splitColumn } from '../../learn/facts/fields.ts';

@@ -6,14 +6,10 @@
 
 import type { Side } from '../../../../model/app-request.ts';
 import { ignoreValueOf, isKeyName } from '../../../../model/data-names.ts';
-import {
-  ALL_DIFFERENT,
-  type Difference,
-  type DifferenceRow,
-  HIDDEN_VALUES,
-} from '../../../../model/duty.ts';
+import { ALL_DIFFERENT, HIDDEN_VALUES } from '../../../../model/difference-cells.ts';
 import { grouped } from '../../../../model/grouped.ts';
 import { list, plural } from '../../../../model/phrases.ts';
+import type { Difference, DifferenceRow } from '../../../../model/stored/difference.ts';
 import { textOfRow } from '../../../../model/table-changes.ts';
 import { without } from '../../../../model/without.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';

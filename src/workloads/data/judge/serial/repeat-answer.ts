@@ -6,9 +6,9 @@
 
 import { interruptsCall } from '../../../../model/data.ts';
 import { forbidsRepeat } from '../../../../model/delivery.ts';
-import type { Difference } from '../../../../model/duty.ts';
 import { plural } from '../../../../model/phrases.ts';
 import { appRequestsOf, type ServiceOptions } from '../../../../model/service.ts';
+import type { Difference } from '../../../../model/stored/difference.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../../model/work-route.ts';
 import { REPLIES, repliesInWords } from './difference.ts';
 import type { CountedTrial, Repeat } from './repeat-check.ts';

@@ -11,9 +11,9 @@ import {
   type InvariantReading,
   interruptsCall,
 } from '../../../../model/data.ts';
-import type { Difference } from '../../../../model/duty.ts';
 import { memoized } from '../../../../model/memoized.ts';
 import type { ServiceOptions } from '../../../../model/service.ts';
+import type { Difference } from '../../../../model/stored/difference.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../../model/work-route.ts';
 import { differingFacts, within } from '../../learn/facts/facts.ts';
 import { type Account, provedAmong } from '../account/account.ts';

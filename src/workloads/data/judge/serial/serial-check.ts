@@ -32,7 +32,8 @@ import {
   recordsClient,
   type ServiceOptions,
 } from '../../../../model/service.ts';
-import { NO_SERIAL_FACTS, type SerialFacts } from '../../../../model/test-facts.ts';
+import type { SerialFacts } from '../../../../model/stored/data-facts.ts';
+import { NO_SERIAL_FACTS } from '../../../../model/test-facts.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { listOfFacts } from '../../learn/facts/facts.ts';
 import { keysAtStakeIn } from '../../learn/requests/guarded-writes.ts';

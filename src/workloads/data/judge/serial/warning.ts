@@ -1,8 +1,8 @@
 /** A result of a trial that the user should look at, although it proves no bug. */
 
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { Difference } from '../../../../model/duty.ts';
 import type { WorkHarm } from '../../../../model/harm.ts';
+import type { Difference } from '../../../../model/stored/difference.ts';
 import { REPLIES } from './difference.ts';
 
 /** Each title gets what differs. The names of the kinds are a part of the ids of findings. */

@@ -1,8 +1,7 @@
 /** How a trial of the data has come out. */
 
 import type { CallQuery, JobFate, RaceLine } from '../../../../model/data.ts';
-import type { ForgottenKeys } from '../../../../model/lost-writes.ts';
-import type { SerialFacts } from '../../../../model/test-facts.ts';
+import type { ForgottenKeys, SerialFacts } from '../../../../model/stored/data-facts.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { RaceTrace } from '../../play/rounds/trace.ts';
 import type { PlannedCall } from '../../service/rows/observation.ts';

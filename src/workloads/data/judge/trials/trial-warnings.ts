@@ -14,7 +14,7 @@ import {
   type RaceLine,
   SERIAL_CHECK,
 } from '../../../../model/data.ts';
-import type { CodeLocation } from '../../../../model/duty.ts';
+import type { CodeLocation } from '../../../../model/stored/code-location.ts';
 import type { Round } from '../../play/rounds/round.ts';
 import type { AppCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';

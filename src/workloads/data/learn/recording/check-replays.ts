@@ -10,7 +10,7 @@ import { doneAt, lastingWrites } from '../../../../history/call-effects.ts';
 import { usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import { pause } from '../../../../model/deadline.ts';
-import type { RouteLeftOut } from '../../../../model/recording.ts';
+import type { RouteLeftOut } from '../../../../model/stored/recording.ts';
 import { millisToNanos, type Nanos } from '../../../../model/time.ts';
 import { RIVAL } from '../../../../model/trial.ts';
 import { fillsCacheAlike, mayHaveFilledCache, onlyAddsKeyedRows } from './cache-fill.ts';

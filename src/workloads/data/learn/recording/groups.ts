@@ -2,7 +2,7 @@
 
 import { lastingWrites } from '../../../../history/call-effects.ts';
 import { grouped } from '../../../../model/grouped.ts';
-import type { RouteLeftOut } from '../../../../model/recording.ts';
+import type { RouteLeftOut } from '../../../../model/stored/recording.ts';
 import { distinctShapesOf, type RecordedRequest } from './recording.ts';
 import * as words from './recording-words.ts';
 

@@ -3,7 +3,7 @@
  * it comes after the races of each request with itself, and hands over a few pairs at a time.
  */
 
-import type { PairCounts } from '../../../../model/recording.ts';
+import type { PairCounts } from '../../../../model/stored/recording.ts';
 import type { Candidate, Candidates } from './candidate-pairs.ts';
 import { type Fate, PairFinder } from './pair-finder.ts';
 import type { RacePlan } from './race-plan.ts';

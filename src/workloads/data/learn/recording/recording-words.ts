@@ -2,8 +2,8 @@
 
 import { UsageError } from '../../../../model/errors.ts';
 import { list, plural } from '../../../../model/phrases.ts';
-import type { RouteLeftOut } from '../../../../model/recording.ts';
 import type { ServiceOptions } from '../../../../model/service.ts';
+import type { RouteLeftOut } from '../../../../model/stored/recording.ts';
 import { LARGEST_BODY } from './request-list.ts';
 
 export const IS_STREAM = 'an event stream is not raced';

@@ -5,12 +5,9 @@
  */
 
 import { UsageError } from '../../../../model/errors.ts';
-import {
-  type RecordingFacts,
-  type RouteLeftOut,
-  withRoutesLeftOut,
-} from '../../../../model/recording.ts';
+import { withRoutesLeftOut } from '../../../../model/recording.ts';
 import { recordsClient, type ServiceOptions } from '../../../../model/service.ts';
+import type { RecordingFacts, RouteLeftOut } from '../../../../model/stored/recording.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import { Slots } from '../../../../testbed/slots.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';

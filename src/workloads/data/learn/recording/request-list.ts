@@ -3,8 +3,8 @@
  */
 
 import { UsageError } from '../../../../model/errors.ts';
-import type { RouteLeftOut } from '../../../../model/recording.ts';
 import type { ServiceOptions } from '../../../../model/service.ts';
+import type { RouteLeftOut } from '../../../../model/stored/recording.ts';
 import type { RequestHead } from '../../../../servers/http-passing.ts';
 import type { RecordedRequest } from './recording.ts';
 import { matchesRoute } from './route-patterns.ts';

@@ -1,7 +1,8 @@
 /** Says which recorded routes and pairs a command looks at, under `--shard` or `--recheck`. */
 
 import { pairOf } from '../../../../model/occurrence.ts';
-import { isRechecked, type Recheck, recheckedAmong } from '../../../../model/recheck.ts';
+import { isRechecked, recheckedAmong } from '../../../../model/recheck.ts';
+import type { Recheck } from '../../../../model/stored/recheck.ts';
 import { isInShard, type ShardPart } from '../../../../search/planned-trial.ts';
 
 export interface RecordingScope {

@@ -3,8 +3,9 @@
 import type { CallProfile } from '../../../../model/data.ts';
 import { INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
-import type { Occurrence } from '../../../../model/occurrence.ts';
-import { joinedSerialFacts, NO_SERIAL_FACTS, type SeenOnce } from '../../../../model/test-facts.ts';
+import type { SeenOnce } from '../../../../model/stored/data-facts.ts';
+import type { Occurrence } from '../../../../model/stored/occurrence.ts';
+import { joinedSerialFacts, NO_SERIAL_FACTS } from '../../../../model/test-facts.ts';
 import {
   type BatchHooks,
   type BatchOutcome,

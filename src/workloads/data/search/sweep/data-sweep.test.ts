@@ -12,7 +12,8 @@ import {
   type RaceLine,
 } from '../../../../model/data.ts';
 import { FIXED_CLOCK } from '../../../../model/fixed-clock.ts';
-import { type DataFacts, joinedFaults, NO_SERIAL_FACTS } from '../../../../model/test-facts.ts';
+import type { DataFacts } from '../../../../model/stored/data-facts.ts';
+import { joinedFaults, NO_SERIAL_FACTS } from '../../../../model/test-facts.ts';
 import { answerOf, needsAction } from '../../../../report/answer/answer.ts';
 import { hasResult, resultInWords } from '../../../../report/answer/problem.ts';
 import { mergeParts } from '../../../../report/outcome/merge-parts.ts';

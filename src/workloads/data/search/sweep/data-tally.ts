@@ -10,14 +10,14 @@ import {
   type RaceLine,
 } from '../../../../model/data.ts';
 import { FIXED_CLOCK } from '../../../../model/fixed-clock.ts';
-import {
-  type FailoverFacts,
-  joinedFailoverFacts,
-  LOST_WRITE,
-  NO_LOCK_TO_BLAME,
-} from '../../../../model/lost-writes.ts';
+import { LOST_WRITE, NO_LOCK_TO_BLAME } from '../../../../model/lost-writes.ts';
 import { valuesOf } from '../../../../model/options/table.ts';
-import { DATA_PREFIX, type DataFacts, type DataFaultFacts } from '../../../../model/test-facts.ts';
+import type {
+  DataFacts,
+  DataFaultFacts,
+  FailoverFacts,
+} from '../../../../model/stored/data-facts.ts';
+import { DATA_PREFIX, joinedFailoverFacts } from '../../../../model/test-facts.ts';
 import { without } from '../../../../model/without.ts';
 import type { Witness } from '../../../../model/witness.ts';
 import { isInShard, type ShardPart } from '../../../../search/planned-trial.ts';

@@ -1,7 +1,7 @@
 /** Turns a confirmed failure or a warning into occurrences, each with a saved proof. */
 
 import type { CallProfile } from '../../../../model/data.ts';
-import type { Occurrence } from '../../../../model/occurrence.ts';
+import type { Occurrence } from '../../../../model/stored/occurrence.ts';
 import type { RunResult } from '../../../../model/verdict.ts';
 import { findingOf, type Suspicion } from '../../../../search/search.ts';
 import type { ProvedMistakes } from '../../judge/trials/proved-mistakes.ts';

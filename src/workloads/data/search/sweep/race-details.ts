@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../../model/data.ts';
-import type { CodeLocation } from '../../../../model/duty.ts';
+import type { CodeLocation } from '../../../../model/stored/code-location.ts';
 import { NOT_TRIED } from '../../judge/code-lines/hints.ts';
 import { locateCode, type QueryOfTrial } from '../../judge/code-lines/locate-code.ts';
 import type { QueryLocation } from '../../judge/code-lines/read-location.ts';

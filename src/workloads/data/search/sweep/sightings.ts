@@ -4,8 +4,9 @@
  * sighting that remains at the end is reported as seen once, and keeps the test from passing.
  */
 
-import { type Occurrence, pairOf } from '../../../../model/occurrence.ts';
-import type { SeenOnce } from '../../../../model/test-facts.ts';
+import { pairOf } from '../../../../model/occurrence.ts';
+import type { SeenOnce } from '../../../../model/stored/data-facts.ts';
+import type { Occurrence } from '../../../../model/stored/occurrence.ts';
 import type { RunResult } from '../../../../model/verdict.ts';
 import { removeRun } from '../../../../testbed/privacy/private-folders.ts';
 import { proofIn } from './occurrences.ts';

@@ -4,13 +4,8 @@ import { type CallProfile, profilesIn } from '../../../../model/data.ts';
 import { grouped } from '../../../../model/grouped.ts';
 import { rolesOf } from '../../../../model/roles.ts';
 import { hasInvariant } from '../../../../model/service.ts';
-import {
-  type DataFacts,
-  faultsOfAllRoles,
-  joinedFaults,
-  type PairFacts,
-  type RoleFacts,
-} from '../../../../model/test-facts.ts';
+import type { DataFacts, PairFacts, RoleFacts } from '../../../../model/stored/data-facts.ts';
+import { faultsOfAllRoles, joinedFaults } from '../../../../model/test-facts.ts';
 import type { DataService } from '../../service/data-service.ts';
 import { pairsOf } from '../plan/pairs.ts';
 import { failedMeasurementInWords, type Takeover, timeoutsOf } from '../plan/plan-faults.ts';

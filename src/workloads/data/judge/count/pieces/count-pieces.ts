@@ -1,9 +1,9 @@
 /** Ties each request of a stream to its piece of work, and lets the account judge it by that. */
 
+import type { RequestAccount } from '../../../../../model/stored/work-count.ts';
 import { sum } from '../../../../../model/sum.ts';
 import type { TableRow } from '../../../../../model/table-changes.ts';
 import type { Nanos } from '../../../../../model/time.ts';
-import type { RequestAccount } from '../../../../../model/work-count.ts';
 import type { SentRequest } from '../../../play/stream/request-stream.ts';
 import { account, evenPart, type Part } from '../../account/account.ts';
 import type { Gauge } from '../gauges.ts';

@@ -1,6 +1,6 @@
 /** Chooses the few recorded requests that a stream repeats. */
 
-import type { RouteLeftOut } from '../../../../../model/recording.ts';
+import type { RouteLeftOut } from '../../../../../model/stored/recording.ts';
 import type { Candidate, RouteCandidates } from './candidates.ts';
 import type { RepeatCheck } from './repeat-check.ts';
 import type { Repeatable } from './repeated-request.ts';

@@ -5,8 +5,8 @@
 
 import { SIDES, type Side } from '../../../../../model/app-request.ts';
 import { abortedAfter } from '../../../../../model/deadline.ts';
-import type { StreamedRoutes } from '../../../../../model/recovery.ts';
 import { startLimitOf } from '../../../../../model/service.ts';
+import type { StreamedRoutes } from '../../../../../model/stored/recovery-facts.ts';
 import { Slots } from '../../../../../testbed/slots.ts';
 import { asStoreError, StoreError } from '../../../../../testbed/stores.ts';
 import type { Recording } from '../../../learn/recording/recording.ts';
