@@ -1,7 +1,9 @@
 /** Reads the options that state a lock's contract, such as `--permits 3` for a semaphore. */
-import { type Contract, type ContractFlags, isMutex } from '../model/contract.ts';
+
+import { type ContractFlags, isMutex } from '../model/contract.ts';
 import { UsageError } from '../model/errors.ts';
 import { parsePeriod } from '../model/period.ts';
+import type { Contract } from '../model/stored/contract.ts';
 
 /**
  * The contract that the options state, or undefined for a plain mutex.

@@ -5,10 +5,11 @@
 
 import type { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
-import type { FaultLine, HistoryEvent } from '../model/event.ts';
+import type { HistoryEvent } from '../model/event.ts';
 import type { FaultKind } from '../model/fault-kinds.ts';
 import { firstIssue } from '../model/first-issue.ts';
 import type { FaultSpec } from '../model/scenario.ts';
+import type { FaultLine } from '../model/stored/conductor-lines.ts';
 import type { Clock, Millis } from '../model/time.ts';
 import type { Ability } from '../model/topology.ts';
 import type { ProxyControl } from '../model/trap.ts';

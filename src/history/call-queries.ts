@@ -1,6 +1,6 @@
 /** Interprets the queries of one call: which of them do work, and with which outcome. */
 
-import type { QueryUse } from '../model/query-traits.ts';
+import type { QueryUse } from '../model/stored/query-traits.ts';
 import { without } from '../model/without.ts';
 import { WORK_NODE } from '../model/work-route.ts';
 import { formatSignature, hasUse, type QueryOutcome } from './signature.ts';

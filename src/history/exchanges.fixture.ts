@@ -3,8 +3,8 @@
  * is a transaction of c1 on its connection 1.
  */
 
-import type { ReplyLine } from '../model/conversation.ts';
-import type { QueryTraits } from '../model/query-traits.ts';
+import type { ReplyLine } from '../model/stored/conversation.ts';
+import type { QueryTraits } from '../model/stored/query-traits.ts';
 import type { Millis } from '../model/time.ts';
 import { createMigration } from './migrate-history.ts';
 import { type Exchange, Traffic } from './traffic.ts';

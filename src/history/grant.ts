@@ -1,6 +1,7 @@
 /** The type of a grant, with functions that compute when its lease ends. */
 
-import type { EventOf, NodeAnswer, Outcome } from '../model/event.ts';
+import type { EventOf, Outcome } from '../model/event.ts';
+import type { NodeAnswer } from '../model/stored/contender-lines.ts';
 import type { Nanos } from '../model/time.ts';
 import { SHORTEST_GAP } from '../model/tolerances.ts';
 import type { Hold } from './hold.ts';

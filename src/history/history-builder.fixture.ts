@@ -4,8 +4,10 @@
  * HistoryBuilder().acquireAndEnter('c1').acquireAndEnter('c2').exit('c1').finish()`.
  */
 
-import type { Begin, Body, HistoryEvent, NodeAnswer, OperationKind } from '../model/event.ts';
+import type { Body, HistoryEvent } from '../model/event.ts';
 import type { Expectation } from '../model/expectation.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
+import type { NodeAnswer, OperationKind } from '../model/stored/contender-lines.ts';
 import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { arrangementOf } from '../model/topology.ts';
 

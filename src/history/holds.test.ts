@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Begin, NodeAnswer } from '../model/event.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
+import type { NodeAnswer } from '../model/stored/contender-lines.ts';
 import { millisToNanos } from '../model/time.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
 import { RunState } from './run-state.ts';

@@ -1,6 +1,7 @@
 /** The holds of a run, and which of them are open. turns.ts opens and closes them. */
 
-import { blockersOf, type Claim, type Contract, MUTEX } from '../model/contract.ts';
+import { blockersOf, type Claim, MUTEX } from '../model/contract.ts';
+import type { Contract } from '../model/stored/contract.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Hold } from './hold.ts';
 import type { RunSettings } from './run-description.ts';

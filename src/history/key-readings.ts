@@ -4,7 +4,8 @@
  * they show what a restart or a failover has left.
  */
 
-import type { EventOf, ObservedKey } from '../model/event.ts';
+import type { EventOf } from '../model/event.ts';
+import type { ObservedKey } from '../model/stored/conductor-lines.ts';
 import type { Nanos } from '../model/time.ts';
 import { SpanIndex } from './span-index.ts';
 import type { Moment, TimeSpan } from './time-span.ts';

@@ -4,8 +4,8 @@
  */
 
 import { certainLeaseOf } from '../model/application.ts';
-import type { Begin } from '../model/event.ts';
 import type { RunSubject } from '../model/run-subject.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
 import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { BACKOFF, leastRemaining, nearlyAll } from '../model/tolerances.ts';
 import { arrangementOf } from '../model/topology.ts';

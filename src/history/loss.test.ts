@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { ChangeLine } from '../model/conversation.ts';
 import { PROXY } from '../model/conversation.ts';
-import type { Begin } from '../model/event.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
+import type { ChangeLine } from '../model/stored/conversation.ts';
 import { nanosToMillis } from '../model/time.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
 import { earlyLossOf, lossOf } from './loss.ts';

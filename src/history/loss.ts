@@ -7,10 +7,10 @@
  * majority of independent servers, a consensus cluster, or the primary.
  */
 
-import type { ObservedKey } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
 import { processOf } from '../model/incarnation.ts';
 import { lockNameOf } from '../model/postgres-lock.ts';
+import type { ObservedKey } from '../model/stored/conductor-lines.ts';
 import type { Nanos } from '../model/time.ts';
 import { CLOCK_ERROR, nearlyAll, RECORDING_LAG } from '../model/tolerances.ts';
 import {

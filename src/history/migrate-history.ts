@@ -5,11 +5,10 @@
  * must go on matching that wording, whatever the proxy writes today.
  */
 
-import type { ErrorKind } from '../model/conversation.ts';
 import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../model/event.ts';
 import type { WorkHarm } from '../model/harm.ts';
-import type { QueryTraits } from '../model/query-traits.ts';
-import type { ClientClue } from '../model/recovery-advice.ts';
+import type { ClientClue, ErrorKind } from '../model/stored/conversation.ts';
+import type { QueryTraits } from '../model/stored/query-traits.ts';
 import type { UncountedReason } from '../model/stored/work-count.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
 import { BUSY_DELAY, STEADY_WORK } from '../model/tolerances.ts';

@@ -6,7 +6,7 @@
  */
 
 import { type StatedClaim, statedClaim } from '../model/contract.ts';
-import type { Safeguards } from '../model/delivery.ts';
+import type { Safeguards } from '../model/stored/contender-lines.ts';
 import { parseObject } from './parse-object.ts';
 
 export interface ProgramLine extends StatedClaim, Safeguards {

@@ -1,6 +1,6 @@
 /** Answers questions about the servers of a recorded run, above all how many must grant a lock. */
 
-import type { Begin } from '../model/event.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
 import { arrangementOf, type QuorumRule } from '../model/topology.ts';
 
 type ServersOfHistory = Pick<Begin, 'topology'>;

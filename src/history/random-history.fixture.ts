@@ -5,8 +5,9 @@
  * compare that with what the judge finds.
  */
 
-import type { HistoryEvent, NodeAnswer } from '../model/event.ts';
+import type { HistoryEvent } from '../model/event.ts';
 import { drawOne, randomFrom } from '../model/random.ts';
+import type { NodeAnswer } from '../model/stored/contender-lines.ts';
 import { millisToNanos, type Nanos } from '../model/time.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
 

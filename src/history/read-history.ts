@@ -120,13 +120,15 @@ export class HistoryReader {
     return this.#migrate?.(value) ?? value;
   }
 
+  /** Undefined if it names no version that has ever existed. */
   #inPresentVersion(begin: Readonly<Record<string, unknown>>): unknown {
     const { version } = begin;
     if (typeof version === 'number' && version > HISTORY_VERSION) {
       const name = typeof this.#source === 'string' ? this.#source : 'the history';
       throw newerFormat(name, version, HISTORY_VERSION);
     }
-    if (version !== 1) return begin;
+    if (version === HISTORY_VERSION) return begin;
+    if (version !== 1) return undefined;
     this.#migrate ??= createMigration();
     return migratedBegin(begin);
   }

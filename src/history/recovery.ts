@@ -5,7 +5,7 @@
  * also distinguishes the line from a scenario's own step with the same name.
  */
 
-import type { Milestone } from '../model/event.ts';
+import type { Milestone } from '../model/stored/conductor-lines.ts';
 import type { Millis } from '../model/time.ts';
 
 /** The `step` of the lines about the recovery. */

@@ -1,7 +1,7 @@
 /** Decodes the `begin` line once, so that no rule has to deduce the kind of run from its flags. */
 
-import type { Begin } from '../model/event.ts';
 import { type RunSubject, runSubjectOf, type SubjectFlag } from '../model/run-subject.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
 import { type LockFlag, type LockModel, lockModelOf } from './lock-model.ts';
 
 /**

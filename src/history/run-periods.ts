@@ -5,8 +5,9 @@
  * period is taken to begin `TIMER_ERROR` sooner.
  */
 
-import type { Begin, EventOf } from '../model/event.ts';
+import type { EventOf } from '../model/event.ts';
 import { type Period, periodOf, startOfPeriod } from '../model/period.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../model/time.ts';
 import { TIMER_ERROR } from '../model/tolerances.ts';
 

@@ -8,10 +8,12 @@
  * - What disturbed a process? `faults.disturbing` and `pauses`.
  */
 
-import { type Contract, hasOneHolder, MUTEX } from '../model/contract.ts';
-import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
+import { hasOneHolder, MUTEX } from '../model/contract.ts';
+import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/incarnation.ts';
 import type { RunSubject } from '../model/run-subject.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
+import type { Contract } from '../model/stored/contract.ts';
 import type { Nanos } from '../model/time.ts';
 import { ControlLines } from './control-lines.ts';
 import { Entries } from './entries.ts';

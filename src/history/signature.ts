@@ -5,7 +5,7 @@
  *     use    node  shape                 outcome
  */
 
-import type { QueryUse } from '../model/query-traits.ts';
+import type { QueryUse } from '../model/stored/query-traits.ts';
 import { plainName } from './queries/sql-names.ts';
 
 /** A `pending` query has no reply yet. An `empty` one has found or changed nothing. */

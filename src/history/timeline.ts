@@ -1,6 +1,6 @@
 /** The parts of a `RunState` that the lines fill directly. Its other parts are derived from these. */
 
-import type { Contract } from '../model/contract.ts';
+import type { Contract } from '../model/stored/contract.ts';
 import type { Entries } from './entries.ts';
 import type { FaultSpans } from './fault-spans.ts';
 import type { Grants } from './grants.ts';

@@ -5,8 +5,9 @@
  */
 
 import { isBlockingRead } from '../model/conversation.ts';
-import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
-import type { QueryTraits } from '../model/query-traits.ts';
+import type { EventOf, HistoryEvent } from '../model/event.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
+import type { QueryTraits } from '../model/stored/query-traits.ts';
 import type { Nanos } from '../model/time.ts';
 import { loneServerFor } from '../model/topology.ts';
 import { createTraitsReader } from './queries/classify-other.ts';

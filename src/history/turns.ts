@@ -1,6 +1,7 @@
 /** The turns of a run, indexed by process and time. follow-turns.ts begins and ends them. */
 
-import { blockersOf, type Claim, type Contract } from '../model/contract.ts';
+import { blockersOf, type Claim } from '../model/contract.ts';
+import type { Contract } from '../model/stored/contract.ts';
 import type { Nanos } from '../model/time.ts';
 import { SpanIndex } from './span-index.ts';
 import type { Moment } from './time-span.ts';

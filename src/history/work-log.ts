@@ -11,8 +11,9 @@
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { InfrastructureError } from '../model/errors.ts';
-import type { Body, EventOf, Exit, HistoryEvent } from '../model/event.ts';
+import type { Body, EventOf, HistoryEvent } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/incarnation.ts';
+import type { Exit } from '../model/stored/contender-lines.ts';
 import { every } from '../model/ticks.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../model/time.ts';
 import { OUTPUT_DELAY } from '../model/tolerances.ts';

@@ -2,9 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../history/history-builder.fixture.ts';
 import { ALL_PERMITS, missedInWords, RECOVERY } from '../history/recovery.ts';
-import type { Contract } from '../model/contract.ts';
-import type { Begin, HistoryEvent } from '../model/event.ts';
+import type { HistoryEvent } from '../model/event.ts';
 import { parsePeriod } from '../model/period.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
+import type { Contract } from '../model/stored/contract.ts';
 import type { Millis } from '../model/time.ts';
 import { checkHistory, type Judged } from './check-history.ts';
 

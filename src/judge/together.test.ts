@@ -1,8 +1,8 @@
 /** Servers that decide together: what one of them has granted, each of them keeps. */
 import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../history/history-builder.fixture.ts';
-import type { NodeAnswer } from '../model/event.ts';
 import { parseExpect } from '../model/parse-expect.ts';
+import type { NodeAnswer } from '../model/stored/contender-lines.ts';
 import { checkHistory } from './check-history.ts';
 
 const MEMBERS = ['etcd-1', 'etcd-2', 'etcd-3'];

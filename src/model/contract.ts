@@ -1,28 +1,9 @@
 /**
- * The types of contracts and claims. `blockersOf` combines the two, and says which holders may not
+ * The rules of contracts and claims. `blockersOf` combines the two, and says which holders may not
  * be in the critical section together.
  */
 
-import type { Period } from './period.ts';
-
-/** Without any field the lock is a mutex. */
-export interface Contract {
-  /** A semaphore: this many holders may be inside at once. At least 2. */
-  readonly permits?: number;
-  /**
-   * A read-write lock: shared holds may overlap each other, and an exclusive hold may overlap none.
-   */
-  readonly readWrite?: true;
-  /** A holder may take the lock again, and keeps it until its outer release. */
-  readonly reentrant?: true;
-  /**
-   * An election: the lock's entry stays while its holder changes, and a leader may leave without
-   * releasing it.
-   */
-  readonly leader?: true;
-  /** The work is done once in each period. Holds of different periods may overlap. */
-  readonly oncePer?: Period;
-}
+import type { Contract } from './stored/contract.ts';
 
 /** A contract as users state it: in flags, the configuration or `testLock`. */
 export interface ContractFlags {

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { FOLLOW_UPS, REQUEST_IDENTITIES } from './app-request.ts';
 import { CAUSE_KINDS, DATA_FAULT_NAMES, QUERY_PURPOSES } from './data.ts';
-import { LOCKING_METHODS } from './query-traits.ts';
+import { LOCKING_METHODS } from './stored/query-traits.ts';
 
 const flag = z.literal(true).optional();
 const signatures = z.array(z.string());

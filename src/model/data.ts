@@ -5,17 +5,12 @@
 
 import type { FollowUp, Pair, RequestIdentity, Side } from './app-request.ts';
 import type { WorkHarm } from './harm.ts';
-import type {
-  BackgroundLock,
-  Interruption,
-  LeaderChange,
-  LeaderLock,
-} from './interrupted-writes.ts';
-import type { LostWrites } from './lost-writes.ts';
-import type { LockingMethod } from './query-traits.ts';
+import type { BackgroundLock, Interruption, LeaderChange, LeaderLock } from './interrupted-writes.ts';
 import type { QuestionId } from './question.ts';
 import type { RecordedCall, RecordedPair } from './recording.ts';
 import type { Difference } from './stored/difference.ts';
+import type { LostWrites } from './stored/lost-writes.ts';
+import type { LockingMethod } from './stored/query-traits.ts';
 import type { Millis, Nanos } from './time.ts';
 import type { TopologyKind } from './topology.ts';
 import { type RepeatedCall, WORK_NODE } from './work-route.ts';

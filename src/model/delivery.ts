@@ -19,11 +19,3 @@ export const REPEAT_AFTER_CRASH = "A crash after the API's answer repeats the ca
 
 /** The placeholder in `--load` that is replaced by the number of each new job. */
 export const JOB = '{job}';
-
-/** The headers of a call that can make an overlap or a repeat harmless. */
-export interface Safeguards {
-  /** A digest of its `Idempotency-Key`. */
-  readonly idempotency?: string;
-  /** Its `Fencing-Token`, a non-negative integer in decimal. */
-  readonly fencing?: string;
-}

@@ -3,18 +3,6 @@
  * the path of `--health`, or else the check of the instance's container.
  */
 
-/** The test has run the health check of an instance, as often as a supervisor would. */
-export interface HealthLine {
-  readonly type: 'health';
-  readonly instance: string;
-  /** Absent for the check of a container. */
-  readonly path?: string;
-  /** How its last try ended, as a clause such as `answers 503`. Absent if a try has passed. */
-  readonly failure?: string;
-  /** It has passed only after a try that failed. */
-  readonly isRetry?: true;
-}
-
 /**
  * What the health check of an instance says while that is stuck.
  * - `passes`: it does not notice.

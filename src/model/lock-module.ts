@@ -4,7 +4,7 @@
  * then acquires and releases the returned `OwnLock` while it injects faults.
  */
 
-import type { Contract } from './contract.ts';
+import type { Contract } from './stored/contract.ts';
 import type { Millis } from './time.ts';
 
 /**

@@ -7,9 +7,10 @@
  * Its `answers` say what each server replied, and go into the history of the run.
  */
 
-import type { Contract } from './contract.ts';
 import type { CustomLock, ReportedTraits } from './custom-lock.ts';
-import type { Cancellable, NodeAnswer, StorageMode } from './event.ts';
+import type { StorageMode } from './stored/begin-line.ts';
+import type { Cancellable, NodeAnswer } from './stored/contender-lines.ts';
+import type { Contract } from './stored/contract.ts';
 import type { Clock, Millis, Nanos } from './time.ts';
 import type { LockServers, TopologyKind } from './topology.ts';
 

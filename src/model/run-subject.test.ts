@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Begin } from './event.ts';
-import type { FoundLock } from './found-lock.ts';
 import { runSubjectOf } from './run-subject.ts';
+import type { Begin } from './stored/begin-line.ts';
+import type { FoundLock } from './stored/found-lock.ts';
 
 const MEASURED = { work: true, witness: 'work', application: { interval: 500 } } as const;
 const LOGGED_LEADER = { ...MEASURED, application: { interval: 500, leads: true } } as const;

@@ -4,9 +4,10 @@
  */
 
 import type { ApplicationTraits, LeaseTiming } from './application.ts';
-import type { Begin } from './event.ts';
-import { type FoundLock, hasPhases } from './found-lock.ts';
+import { hasPhases } from './found-lock.ts';
 import type { Witness } from './service.ts';
+import type { Begin } from './stored/begin-line.ts';
+import type { FoundLock } from './stored/found-lock.ts';
 
 /** A lock that takes orders from the test, so that all its attempts are recorded. */
 interface DirectedLock {

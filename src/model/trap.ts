@@ -5,7 +5,7 @@
  * let the traffic go on.
  */
 
-import type { Topic } from './conversation.ts';
+import type { Topic } from './topic.ts';
 import type { Address } from './topology.ts';
 
 export interface TrapSpec {

@@ -11,33 +11,6 @@ import type {
   RequestAccount,
   WorkCount,
 } from './stored/work-count.ts';
-import type { Millis } from './time.ts';
-
-export interface FalseInvariant {
-  /** Its text, or the option `--delivery` with its value. */
-  readonly invariant: string;
-  readonly output: string;
-  /** It is the promise of `--delivery`, which a server that has lost a write cannot let anyone keep. */
-  readonly isDelivery?: true;
-  /**
-   * Set if the count has broken it. `count` is the promise of that option, and `confirmation` is
-   * that of any service: work that it has confirmed is stored somewhere.
-   */
-  readonly source?: 'count' | 'confirmation';
-}
-
-/** What a web service has stored after the roll call of a failover. */
-export interface CountLine {
-  readonly type: 'count';
-  readonly work: WorkCount;
-  /** How many requests the stream has sent, also if nothing could be counted. */
-  readonly requests: number;
-  /** The user's invariants held before the fault, and were checked again. */
-  readonly checksInvariants?: true;
-  readonly falseInvariant?: FalseInvariant;
-  /** How long the test has waited in vain for missing work, or for an invariant. */
-  readonly waited?: Millis;
-}
 
 type Bounds = Pick<CountedWork, 'sent' | 'confirmed'>;
 

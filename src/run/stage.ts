@@ -8,7 +8,7 @@
 
 import type { FailWork } from '../faults/fault.ts';
 import type { HistoryEvent } from '../model/event.ts';
-import type { ControlResult, LoadLine } from '../model/recovery.ts';
+import type { ControlResult, LoadLine } from '../model/stored/recovery-lines.ts';
 import type { Millis } from '../model/time.ts';
 import type { ContenderControl } from '../testbed/contender-control.ts';
 import type { Watch } from '../testbed/watch.ts';

@@ -10,11 +10,11 @@
  */
 
 import type { LockTraits, Source } from '../model/custom-lock.ts';
-import type { Begin } from '../model/event.ts';
 import type { Expectation, Reference } from '../model/expectation.ts';
 import type { LockDefinition } from '../model/lock.ts';
 import type { RunProgress } from '../model/run-progress.ts';
 import type { Scenario, Story } from '../model/scenario.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { Trial } from '../model/trial.ts';

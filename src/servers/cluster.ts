@@ -1,6 +1,6 @@
 /** The interface of a running cluster, through which faults act. */
 
-import type { ObservedKey } from '../model/event.ts';
+import type { ObservedKey } from '../model/stored/conductor-lines.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address, Endpoint, LockServers, NodeRole } from '../model/topology.ts';
 import type { ClientLink, Link } from './links/links.ts';

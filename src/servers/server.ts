@@ -4,7 +4,7 @@
  * some kinds support are optional.
  */
 
-import type { ObservedKey } from '../model/event.ts';
+import type { ObservedKey } from '../model/stored/conductor-lines.ts';
 import type { Millis } from '../model/time.ts';
 import type { Link } from './links/links.ts';
 import type { Runtime } from './runtime/runtime.ts';

@@ -5,8 +5,8 @@
 
 import { setupLimitOf } from '../model/custom-lock.ts';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
-import type { ObservedKey } from '../model/event.ts';
 import { list } from '../model/phrases.ts';
+import type { ObservedKey } from '../model/stored/conductor-lines.ts';
 import type { Millis } from '../model/time.ts';
 import { type Address, ARRANGEMENTS, type Endpoint, type NodeRole } from '../model/topology.ts';
 import { checkReachable } from './check-reachable.ts';

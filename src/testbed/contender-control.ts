@@ -2,7 +2,7 @@
 
 import type { ClientTraffic } from '../model/client-traffic.ts';
 import type { ReportedTraits } from '../model/custom-lock.ts';
-import type { Cancellable, GateName } from '../model/event.ts';
+import type { Cancellable, GateName } from '../model/stored/contender-lines.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 

@@ -10,11 +10,11 @@ import type { ClientTraffic } from '../model/client-traffic.ts';
 import type { InstanceAssignment, ReportedTraits, Source } from '../model/custom-lock.ts';
 import { within } from '../model/deadline.ts';
 import { CrashError, InfrastructureError } from '../model/errors.ts';
-import type { Cancellable, GateName } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/incarnation.ts';
 import type { LockSpeed } from '../model/lock.ts';
 import { askersOf } from '../model/scenario.ts';
 import { startLimitOf } from '../model/service.ts';
+import type { Cancellable, GateName } from '../model/stored/contender-lines.ts';
 import {
   type Clock,
   type Millis,

@@ -9,7 +9,8 @@
 import { Tail } from '../history/tail.ts';
 import { WorkLog } from '../history/work-log.ts';
 import { HistoryWriter } from '../history/writer.ts';
-import type { Begin, HistoryEvent } from '../model/event.ts';
+import type { HistoryEvent } from '../model/event.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
 import type { Clock, Millis } from '../model/time.ts';
 import { commandMask } from './privacy/command-mask.ts';
 import { unlessLate } from './unless-late.ts';

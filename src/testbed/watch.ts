@@ -8,7 +8,8 @@
 import { RunState } from '../history/run-state.ts';
 import { PROXY } from '../model/conversation.ts';
 import { TooLateError } from '../model/errors.ts';
-import type { Begin, HistoryEvent } from '../model/event.ts';
+import type { HistoryEvent } from '../model/event.ts';
+import type { Begin } from '../model/stored/begin-line.ts';
 import type { Millis } from '../model/time.ts';
 import { unlessLate } from './unless-late.ts';
 

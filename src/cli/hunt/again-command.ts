@@ -3,7 +3,7 @@
  * find's scenario file, so it must be ready to paste and hold no secret.
  */
 import { relative } from 'node:path';
-import { type Contract, MUTEX } from '../../model/contract.ts';
+import { MUTEX } from '../../model/contract.ts';
 import { type Source, type SourceOptions, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { standaloneDatabaseIn } from '../../model/data.ts';
 import {
@@ -16,6 +16,7 @@ import {
 } from '../../model/options/table.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import type { Contract } from '../../model/stored/contract.ts';
 import type { Subject } from '../../search/story-runner.ts';
 import { wordsOfRoles } from '../custom-lock/role-options.ts';
 import type { RunFlags } from '../run-flags.ts';

@@ -1,7 +1,7 @@
 /** Tells what a recorded command and its reply show about a client during a failover. */
 
-import type { Begin } from '../../model/event.ts';
 import type { FailoverError } from '../../model/layout.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import { arrangementOf, FAILOVER_ERRORS } from '../../model/topology.ts';
 import type { RunSettings } from '../run-description.ts';
 import type { Exchange } from '../traffic.ts';

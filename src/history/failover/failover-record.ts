@@ -8,11 +8,11 @@
 
 import { hasOneHolder } from '../../model/contract.ts';
 import { type Blindness, isBlindness } from '../../model/conversation.ts';
-import type { EventOf, HistoryEvent, RollCallAspect } from '../../model/event.ts';
+import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/incarnation.ts';
-import type { RefusalControl } from '../../model/recovery.ts';
 import type { RunSubject } from '../../model/run-subject.ts';
+import type { RefusalControl, RollCallAspect } from '../../model/stored/recovery-lines.ts';
 import { sum } from '../../model/sum.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
 import { PART_PERIOD, SAME_OCCASION, STEADY_WORK } from '../../model/tolerances.ts';

@@ -4,9 +4,9 @@
  * comes without a fault: before this one, or in a *control*, which is a run with the same requests.
  */
 
-import type { EventOf, RollCallAspect } from '../../model/event.ts';
+import type { EventOf } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
-import type { RefusalControl } from '../../model/recovery.ts';
+import type { RefusalControl, RollCallAspect } from '../../model/stored/recovery-lines.ts';
 import type { Nanos } from '../../model/time.ts';
 import { hasSucceeded } from '../call-queries.ts';
 import type { Exchange } from '../traffic.ts';

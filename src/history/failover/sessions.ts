@@ -1,7 +1,7 @@
 /** Follows the sessions of the instances, and the ephemeral keys that belong to them. */
 
 import type { HistoryEvent } from '../../model/event.ts';
-import type { EphemeralKey, Session } from '../../model/session.ts';
+import type { EphemeralKey, Session } from '../../model/stored/session.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
 import { LONGEST_AWAITED_SESSION } from '../../model/tolerances.ts';
 import { type Moment, NEVER } from '../time-span.ts';

@@ -4,9 +4,9 @@
  * `schedule:*`. A *sighting* is one time that it has done so.
  */
 
-import type { QueryLine } from '../../model/conversation.ts';
 import { ANY_LABEL } from '../../model/hidden-labels.ts';
 import { ID_PLACEHOLDER, patternOfKey } from '../../model/key-pattern.ts';
+import type { QueryLine } from '../../model/stored/conversation.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { RunSettings } from '../run-description.ts';
 import type { Exchange } from '../traffic.ts';

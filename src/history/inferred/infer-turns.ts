@@ -11,8 +11,8 @@
  * that can explain it, and an instance may use its grant until it sends a release.
  */
 
-import type { FoundLock } from '../../model/found-lock.ts';
 import { lockNameOf } from '../../model/postgres-lock.ts';
+import type { FoundLock } from '../../model/stored/found-lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BACKOFF, OUTPUT_DELAY, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
 import { type Entry, releaseOf, renewalShapesOf } from '../entries.ts';

@@ -7,8 +7,8 @@
  * two need a pattern. A hold that could belong to several keys gets none.
  */
 
-import type { FoundLock } from '../../model/found-lock.ts';
 import { namingsIn } from '../../model/job-lock.ts';
+import type { FoundLock } from '../../model/stored/found-lock.ts';
 import { BACKOFF, RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Entry, endedWithoutQuery } from '../entries.ts';
 import type { HeldTurn } from '../turn.ts';

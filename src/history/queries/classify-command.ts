@@ -3,7 +3,7 @@
  * keys that it uses are recorded beside its traits.
  */
 
-import type { QueryTraits, QueryUse } from '../../model/query-traits.ts';
+import type { QueryTraits, QueryUse } from '../../model/stored/query-traits.ts';
 
 const USES: readonly (readonly [QueryUse, RegExp])[] = [
   ['commit', /^EXEC$/],

@@ -1,7 +1,7 @@
 /** Gives traits to a query for which the proxy has recorded none, such as one to etcd or ZooKeeper. */
 
 import type { EventOf } from '../../model/event.ts';
-import type { QueryTraits } from '../../model/query-traits.ts';
+import type { QueryTraits } from '../../model/stored/query-traits.ts';
 import { basicUseOf, classifyCommand } from './classify-command.ts';
 
 /** The shapes of settings, of DDL, and of the steps of a protocol. */

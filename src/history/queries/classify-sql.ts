@@ -3,10 +3,16 @@
  * and records the result in the history, whose own text of a long query lacks the middle.
  */
 
-import { MAX_SET_COLUMNS, type QueryTraits, type QueryUse } from '../../model/query-traits.ts';
+import type { QueryTraits, QueryUse } from '../../model/stored/query-traits.ts';
 import { functionsIn, touchesNoTable } from './sql-functions.ts';
 import { isHousekeeping, type SqlDialect } from './sql-housekeeping.ts';
 import { plainName, tablesIn } from './sql-names.ts';
+
+/**
+ * The columns of an UPDATE are recorded up to this number. With more, it saves a whole row, and the
+ * list would only fill the history.
+ */
+export const MAX_SET_COLUMNS = 8;
 
 export interface SqlClass {
   /**

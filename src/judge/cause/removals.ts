@@ -7,7 +7,7 @@ import { grantedEntriesOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { mayBeListOfPermits } from '../../history/thefts.ts';
-import type { ChangeKind } from '../../model/conversation.ts';
+import type { ChangeKind } from '../../model/stored/conversation.ts';
 import type { Nanos } from '../../model/time.ts';
 
 export interface Removal {

@@ -4,7 +4,8 @@
  *
  * Checkers are pure, with no clock and no I/O, so the same history always gets the same verdict.
  */
-import type { EventOf, HistoryEvent, OperationKind } from '../../model/event.ts';
+import type { EventOf, HistoryEvent } from '../../model/event.ts';
+import type { OperationKind } from '../../model/stored/contender-lines.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, CompleteCheckResult } from '../../model/verdict.ts';
 

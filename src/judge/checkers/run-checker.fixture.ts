@@ -3,7 +3,8 @@
  * history, and returns the checker's result.
  */
 import { RunState } from '../../history/run-state.ts';
-import type { Begin, HistoryEvent } from '../../model/event.ts';
+import type { HistoryEvent } from '../../model/event.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import { arrangementOf } from '../../model/topology.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import type { Checker } from './checker.ts';

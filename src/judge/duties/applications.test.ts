@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { KEY } from '../../history/history-builder.fixture.ts';
-import type { FoundLock } from '../../model/found-lock.ts';
+import type { FoundLock } from '../../model/stored/found-lock.ts';
 import { waitedOutLease } from '../checkers/availability/left-lease.ts';
 import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { KEY } from '../../history/history-builder.fixture.ts';
-import type { Begin } from '../../model/event.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import { millisToNanos } from '../../model/time.ts';
 import { breachesIn } from './breaches.ts';
 import { grantedToBoth } from './connection-locks.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Delivery, Safeguards } from '../../model/delivery.ts';
-import type { Exit } from '../../model/event.ts';
+import type { Delivery } from '../../model/delivery.ts';
 import { RESTART_WITH_DATA } from '../../model/job-trials.ts';
+import type { Exit, Safeguards } from '../../model/stored/contender-lines.ts';
 import { callTokensCheck } from '../checkers/safety/safeguards.ts';
 import { DeliveryCheck } from './delivery.ts';
 import { Talk } from './talk.fixture.ts';

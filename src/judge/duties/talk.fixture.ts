@@ -8,8 +8,9 @@
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import { createMigration } from '../../history/migrate-history.ts';
 import { RunState } from '../../history/run-state.ts';
-import { type ChangeLine, PROXY, type QueryLine } from '../../model/conversation.ts';
-import type { Begin } from '../../model/event.ts';
+import { PROXY } from '../../model/conversation.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
+import type { ChangeLine, QueryLine } from '../../model/stored/conversation.ts';
 import { EventDispatcher } from '../checkers/event-dispatcher.ts';
 import { breachesIn } from './breaches.ts';
 

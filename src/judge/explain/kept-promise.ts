@@ -3,8 +3,9 @@
  * a time: semaphores, read-write locks, and locks for work that is due once in each period. For
  * example: "40 holds, and never more than 3 at once."
  */
-import type { Contract } from '../../model/contract.ts';
+
 import { plural } from '../../model/phrases.ts';
+import type { Contract } from '../../model/stored/contract.ts';
 
 interface Counts {
   readonly holds: number;

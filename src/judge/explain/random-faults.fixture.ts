@@ -6,9 +6,10 @@
  */
 
 import { randomHistory } from '../../history/random-history.fixture.ts';
-import type { Begin, Body, HistoryEvent } from '../../model/event.ts';
+import type { Body, HistoryEvent } from '../../model/event.ts';
 import { incarnationOf } from '../../model/incarnation.ts';
 import { drawOne, randomFrom } from '../../model/random.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import { arrangementOf } from '../../model/topology.ts';
 
 const NODES = ['redis-1', 'redis-2', 'redis-3'];

@@ -9,9 +9,9 @@ import { type Grant, type LeaseExtension, leaseEndAt } from '../../history/grant
 import type { Hold } from '../../history/hold.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { NodeAnswer } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { list } from '../../model/phrases.ts';
+import type { NodeAnswer } from '../../model/stored/contender-lines.ts';
 import type { Nanos } from '../../model/time.ts';
 
 /**

@@ -2,7 +2,9 @@
 import { expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import { missedInWords, RECOVERY } from '../../history/recovery.ts';
-import type { Begin, HistoryEvent, Milestone } from '../../model/event.ts';
+import type { HistoryEvent } from '../../model/event.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
+import type { Milestone } from '../../model/stored/conductor-lines.ts';
 import { checkHistory } from '../check-history.ts';
 
 class Run extends HistoryBuilder {

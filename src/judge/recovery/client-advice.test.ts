@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { type ClientClue, JDBC_DRIVER } from '../../model/recovery-advice.ts';
+import { JDBC_DRIVER } from '../../model/clients/drivers.ts';
+import type { ClientClue } from '../../model/stored/conversation.ts';
 import type { RecognisedClient } from '../../model/stored/recovery-advice.ts';
 import { cluesIn } from './connection-clues.ts';
 import { BOTH, FailoverHistory, SERVICE } from './failover-history.fixture.ts';

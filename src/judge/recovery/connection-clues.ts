@@ -1,7 +1,7 @@
 /** Gathers what each connection of an instance has revealed about its client. */
 
 import type { Exchange } from '../../history/traffic.ts';
-import type { ClientClue } from '../../model/recovery-advice.ts';
+import type { ClientClue } from '../../model/stored/conversation.ts';
 
 /** By connection. */
 export const cluesIn = (

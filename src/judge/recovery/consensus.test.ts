@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Begin } from '../../model/event.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import { BOTH, FailoverHistory, SERVICE, WORKER } from './failover-history.fixture.ts';
 
 const ON_ETCD: Partial<Begin> = { topology: 'etcd', failover: 'leader-killed' };

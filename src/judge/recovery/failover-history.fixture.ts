@@ -2,13 +2,14 @@
 
 import { Readable } from 'node:stream';
 import { classifyCommand } from '../../history/queries/classify-command.ts';
-import type { ChangeLine } from '../../model/conversation.ts';
-import { type Begin, HISTORY_VERSION, type RollCallLine } from '../../model/event.ts';
+import { HISTORY_VERSION } from '../../model/event.ts';
 import { holds } from '../../model/expectation.ts';
 import type { FaultKind } from '../../model/fault-kinds.ts';
 import { patternOfKey } from '../../model/key-pattern.ts';
-import type { QueryTraits } from '../../model/query-traits.ts';
-import type { ClientClue } from '../../model/recovery-advice.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
+import type { ChangeLine, ClientClue } from '../../model/stored/conversation.ts';
+import type { QueryTraits } from '../../model/stored/query-traits.ts';
+import type { RollCallLine } from '../../model/stored/recovery-lines.ts';
 import { arrangementOf } from '../../model/topology.ts';
 import { checkHistory } from '../check-history.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ClientId } from '../../model/clients/clients.ts';
 import type { RemedyQuestion } from '../../model/clients/remedy.ts';
-import type { ProjectTraits } from '../../model/recovery-advice.ts';
+import type { ProjectTraits } from '../../model/stored/recovery-lines.ts';
 import { fitKeepalives, fitRemedy, type ProjectEvidence } from './fit-remedy.ts';
 
 const urls = (...names: string[]) => names.map((name) => ({ name, product: 'redis' }));

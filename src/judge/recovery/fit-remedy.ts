@@ -11,8 +11,8 @@ import {
   settingsFor,
 } from '../../model/clients/remedy.ts';
 import { isOlder } from '../../model/clients/versions.ts';
-import type { ProjectTraits } from '../../model/recovery-advice.ts';
 import type { FittedRemedy, RecoveryAdvice } from '../../model/stored/recovery-advice.ts';
+import type { ProjectTraits } from '../../model/stored/recovery-lines.ts';
 import { type Neighbours, urlPlacesOf } from './url-places.ts';
 
 type Versions = ProjectTraits['versions'];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Begin } from '../../model/event.ts';
-import type { ControlResult } from '../../model/recovery.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
+import type { ControlResult } from '../../model/stored/recovery-lines.ts';
 import { BOTH, FailoverHistory, SERVICE, WORKER } from './failover-history.fixture.ts';
 
 type Command = Parameters<FailoverHistory['command']>[2];

@@ -2,7 +2,7 @@
 
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { clientsOfLayer, queuesOn } from '../../model/clients/layers.ts';
-import type { ClientClue } from '../../model/recovery-advice.ts';
+import type { ClientClue } from '../../model/stored/conversation.ts';
 import { cluesIn } from './connection-clues.ts';
 import type { ProjectEvidence } from './fit-remedy.ts';
 import { clientIdOf } from './recognise-client.ts';

@@ -12,8 +12,9 @@ import {
   type PooledDriver,
 } from '../../model/clients/drivers.ts';
 import { clientsOfLayer, LAYER_IDS, LAYERS } from '../../model/clients/layers.ts';
-import type { ClientClue, Dependency } from '../../model/recovery-advice.ts';
+import type { ClientClue } from '../../model/stored/conversation.ts';
 import type { RecognisedClient } from '../../model/stored/recovery-advice.ts';
+import type { Dependency } from '../../model/stored/recovery-lines.ts';
 
 type Dependencies = readonly Dependency[];
 type IsInCode = (client: ClientId) => boolean;

@@ -5,9 +5,10 @@ import type { RunState } from '../../history/run-state.ts';
 import { keepsAllWrites } from '../../model/failovers.ts';
 import { BREACHES, breachClassOf } from '../../model/failures.ts';
 import { duration, plural } from '../../model/phrases.ts';
+import type { FalseInvariant } from '../../model/stored/recovery-lines.ts';
 import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
-import { countInWords, type FalseInvariant } from '../../model/work-count.ts';
+import { countInWords } from '../../model/work-count.ts';
 import { asSeenOnce } from '../data/data-findings.ts';
 import { faultLines } from '../data/proof-lines.ts';
 

@@ -16,7 +16,7 @@ import {
 import type { RollCallStep, SeenWork } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { PrecautionName } from '../../model/failures.ts';
-import type { LeftLock } from '../../model/recovery.ts';
+import type { LeftLock } from '../../model/stored/recovery-lines.ts';
 import { comparisonIn } from '../duties/hung-instance.ts';
 import { stoppedPartsOf } from './parts-in-words.ts';
 

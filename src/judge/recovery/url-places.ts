@@ -6,7 +6,7 @@
 
 import { CLIENTS, type ClientId } from '../../model/clients/clients.ts';
 import { queuesOn } from '../../model/clients/layers.ts';
-import type { ProjectTraits } from '../../model/recovery-advice.ts';
+import type { ProjectTraits } from '../../model/stored/recovery-lines.ts';
 
 /** What the test knows of the other users of the server, in all instances. */
 export interface Neighbours {

@@ -5,7 +5,8 @@
  */
 
 import { RunState } from '../../history/run-state.ts';
-import type { Begin, HistoryEvent } from '../../model/event.ts';
+import type { HistoryEvent } from '../../model/event.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import { Facts } from '../cause/facts.ts';
 import { EventDispatcher } from '../checkers/event-dispatcher.ts';

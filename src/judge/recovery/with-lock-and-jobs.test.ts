@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Delivery } from '../../model/delivery.ts';
-import type { Begin } from '../../model/event.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import { FailoverHistory, WORKER } from './failover-history.fixture.ts';
 
 const working = (subject: Partial<Begin>): FailoverHistory => {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { bytesOf } from '../../history/history-builder.fixture.ts';
-import { PROXY, type ProxyFull, type UnreadableLine } from '../../model/conversation.ts';
+import { PROXY } from '../../model/conversation.ts';
+import type { ProxyFull, UnreadableLine } from '../../model/stored/conversation.ts';
 import { checkHistory } from '../check-history.ts';
 import { CREATED, DELETED, Talk } from '../duties/talk.fixture.ts';
 

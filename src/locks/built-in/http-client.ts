@@ -7,9 +7,9 @@
 
 import { text } from 'node:stream/consumers';
 import { messageOf } from '../../model/errors.ts';
-import type { NodeAnswer } from '../../model/event.ts';
 import { type RequestOptions, sendRequest } from '../../model/http.ts';
 import type { LockContext } from '../../model/lock.ts';
+import type { NodeAnswer } from '../../model/stored/contender-lines.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
 
 /** Which server answered, and when. */

@@ -5,7 +5,8 @@
  * Events arrive in the order of their lines or times. Little more than the open holds is
  * remembered, so that memory does not grow with the length of a log.
  */
-import { blockersOf, type Contract, conflicts, permitsFor } from '../../model/contract.ts';
+import { blockersOf, conflicts, permitsFor } from '../../model/contract.ts';
+import type { Contract } from '../../model/stored/contract.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { LogEventType } from '../events/event-columns.ts';
 import type { Chronology, LogLine } from '../time/chronology.ts';

@@ -4,7 +4,8 @@
  * about something else. Such a pair never proves an overlap, but it prevents a pass if it would be
  * one.
  */
-import { blockersOf, type Claim, type Contract } from '../../model/contract.ts';
+import { blockersOf, type Claim } from '../../model/contract.ts';
+import type { Contract } from '../../model/stored/contract.ts';
 import type { LogLine } from '../time/chronology.ts';
 
 interface HoldStart extends Claim {

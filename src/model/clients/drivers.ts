@@ -3,8 +3,10 @@
  * above them. Only the project shows which pool that is.
  */
 
-import { JDBC_DRIVER } from '../recovery-advice.ts';
 import type { ClientId } from './clients.ts';
+
+/** The `application_name` of PostgreSQL's JDBC driver. The other drivers send none by default. */
+export const JDBC_DRIVER = 'PostgreSQL JDBC Driver';
 
 export interface PooledDriver {
   /** A `ClientId` if the driver has a pool of its own. */

@@ -1,4 +1,4 @@
-/** The schemas of the simple values that stored files have, and the type of what a schema accepts. */
+/** The schemas of the simple values in stored files, and the type of what a schema accepts. */
 
 import { z } from 'zod';
 import type { Millis, Nanos } from '../time.ts';
@@ -18,13 +18,15 @@ type DeepReadonly<T> = T extends string | number | boolean | null | undefined
  */
 export type Stored<Schema extends z.ZodType> = DeepReadonly<z.output<Schema>>;
 
+export const flag = z.literal(true).exactOptional();
+export const texts = z.array(z.string());
 export const count = z.int().nonnegative();
 export const millis: z.ZodType<Millis> = z.number();
 export const positiveMillis: z.ZodType<Millis> = z.number().positive();
 export const elapsed: z.ZodType<Millis> = z.number().nonnegative();
 export const nanos: z.ZodType<Nanos> = z.number().describe('nanoseconds since the run began');
 
-export const names = (description: string) => z.array(z.string()).readonly().describe(description);
+export const names = (description: string) => texts.readonly().describe(description);
 
 /**
  * The schema of a name from a fixed list. It accepts any string, because later versions may add
@@ -32,3 +34,14 @@ export const names = (description: string) => z.array(z.string()).readonly().des
  */
 export const nameOf = <T extends string>(description: string): z.ZodType<T> =>
   z.string().describe(description) as unknown as z.ZodType<T>;
+
+/** A field that readers take on trust. It may even be missing, so that old histories still open. */
+export const unchecked = <T>(): z.ZodType<T> => z.any().optional();
+
+/** A field that version 1 of the history may lack. The migration fills it in after the check. */
+export const addedLater = <T>(schema: z.ZodType<T>): z.ZodType<T> =>
+  unchecked<T>().refine((value) => value === undefined || z.validate(schema, value));
+
+/** A field whose type is declared elsewhere, and is narrower than what `schema` accepts. */
+export const checkedBy = <T>(schema: z.ZodType): z.ZodType<T> =>
+  z.custom<T>((value) => z.validate(schema, value));

@@ -3,7 +3,7 @@
  * A step has a trigger and an action, and may keep the lock's holder in its critical section
  * meanwhile. An example: `crash: when c1 enters: kill (primary)`.
  */
-import type { OperationKind } from '../../model/event.ts';
+
 import { list, plural } from '../../model/phrases.ts';
 import type {
   Detain,
@@ -13,6 +13,7 @@ import type {
   Trigger,
   TriggerEvent,
 } from '../../model/scenario.ts';
+import type { OperationKind } from '../../model/stored/contender-lines.ts';
 import { rangeInWords, timeInWords, ttlOrTime } from './time-in-words.ts';
 import { trialInWords } from './trial-in-words.ts';
 

@@ -4,9 +4,10 @@
  */
 
 import { decodeBegin } from '../../history/run-description.ts';
-import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
+import { HISTORY_VERSION } from '../../model/event.ts';
 import type { Expectation } from '../../model/expectation.ts';
 import { askerNames, isLongWork, type Recovery } from '../../model/scenario.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import type { Clock, Origin } from '../../model/time.ts';
 import { OVERTIME } from '../../model/tolerances.ts';
 import { ARRANGEMENTS } from '../../model/topology.ts';

@@ -20,7 +20,6 @@ import {
   UsageError,
   withoutBlame,
 } from '../../model/errors.ts';
-import type { Begin } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { roleOf } from '../../model/roles.ts';
@@ -33,6 +32,7 @@ import {
   longestHold,
   testsData,
 } from '../../model/scenario.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import {
   type Clock,
   type Millis,

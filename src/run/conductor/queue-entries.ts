@@ -6,8 +6,9 @@
  */
 
 import { pause } from '../../model/deadline.ts';
-import type { HistoryEvent, QueueEntry } from '../../model/event.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 import { endedIncarnation, incarnationOf } from '../../model/incarnation.ts';
+import type { QueueEntry } from '../../model/stored/conductor-lines.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 

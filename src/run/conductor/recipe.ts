@@ -6,7 +6,6 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { contractSchema } from '../../model/contract-schema.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
 import { callProfileSchema } from '../../model/data-schema.ts';
 import { DELIVERIES } from '../../model/delivery.ts';
@@ -14,12 +13,13 @@ import { newerFormat, UsageError } from '../../model/errors.ts';
 import type { Reference } from '../../model/expectation.ts';
 import { referenceSchema } from '../../model/expectation-schema.ts';
 import { firstIssue } from '../../model/first-issue.ts';
-import { foundLockSchema } from '../../model/found-lock-schema.ts';
 import { isRecord } from '../../model/is-record.ts';
 import type { OptionRule } from '../../model/options/rules.ts';
 import { OPTIONS, optionsStoredIn } from '../../model/options/table.ts';
 import { redisVersionIn } from '../../model/redis-version.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { contractSchema } from '../../model/stored/contract.ts';
+import { foundLockSchema } from '../../model/stored/found-lock.ts';
 import type { StoredOptions } from '../../model/stored-options.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';

@@ -7,8 +7,8 @@
  * many lines were left out.
  */
 
-import type { End } from '../../model/event.ts';
 import { incarnationName, incarnationOf } from '../../model/incarnation.ts';
+import type { End } from '../../model/stored/conductor-lines.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { linesAbout } from './excerpt-filter.ts';

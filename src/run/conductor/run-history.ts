@@ -6,8 +6,9 @@
 
 import type { HistoryWriter } from '../../history/writer.ts';
 import { PROXY } from '../../model/conversation.ts';
-import type { Begin, HistoryEvent } from '../../model/event.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import { LiveHistory, type LiveHistoryOptions } from '../../testbed/live-history.ts';
 import { Schedule } from './schedule.ts';
 import { Tally } from './tally.ts';

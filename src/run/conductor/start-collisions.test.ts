@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { RunState } from '../../history/run-state.ts';
-import type { Begin, HistoryEvent } from '../../model/event.ts';
+import type { HistoryEvent } from '../../model/event.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import { startCollisionsIn } from './start-collisions.ts';
 
 const runOf = (begin: Partial<Begin>): RunState =>

@@ -8,7 +8,7 @@
  */
 
 import type { Turns } from '../../history/turns.ts';
-import { type Contract, MUTEX } from '../../model/contract.ts';
+import { MUTEX } from '../../model/contract.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import {
   askerNames,
@@ -16,6 +16,7 @@ import {
   type Detain,
   isContenderName,
 } from '../../model/scenario.ts';
+import type { Contract } from '../../model/stored/contract.ts';
 
 type DetainedUntil = Detain['until'];
 

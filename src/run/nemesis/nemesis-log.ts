@@ -5,8 +5,10 @@
 
 import type { AimedFault, Proof } from '../../faults/fault.ts';
 import type { HistoryWriter } from '../../history/writer.ts';
-import type { Body, FaultLine, FaultPhase, Milestone, RollCallLine } from '../../model/event.ts';
-import type { EphemeralKey } from '../../model/session.ts';
+import type { Body } from '../../model/event.ts';
+import type { FaultLine, FaultPhase, Milestone } from '../../model/stored/conductor-lines.ts';
+import type { RollCallLine } from '../../model/stored/recovery-lines.ts';
+import type { EphemeralKey } from '../../model/stored/session.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 
 export interface InjectedFault {

@@ -6,9 +6,9 @@
  * After a wait in vain the run gets no more overtime, since the stall is then known to last.
  */
 
-import type { Begin } from '../../model/event.ts';
 import { duration } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
+import type { Begin } from '../../model/stored/begin-line.ts';
 import type { Millis } from '../../model/time.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { classifyCommand } from '../../history/queries/classify-command.ts';
 import { RunState } from '../../history/run-state.ts';
-import { type ConversationLine, PROXY } from '../../model/conversation.ts';
+import { PROXY } from '../../model/conversation.ts';
+import type { ConversationLine } from '../../model/stored/conversation.ts';
 import type { Shard } from '../../servers/cluster.ts';
 import { ShardChoice } from './shard-choice.ts';
 

@@ -4,11 +4,11 @@
  * cannot run.
  */
 
-import type { Contract } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Expectation, Reference } from '../../model/expectation.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Story } from '../../model/scenario.ts';
+import type { Contract } from '../../model/stored/contract.ts';
 import { parseThreshold } from '../../model/threshold.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';

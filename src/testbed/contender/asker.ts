@@ -4,8 +4,8 @@
  */
 
 import { HistoryWriter } from '../../history/writer.ts';
-import type { Cancellable } from '../../model/event.ts';
 import type { Lock, LockSpeed } from '../../model/lock.ts';
+import type { Cancellable } from '../../model/stored/contender-lines.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import { Gates } from './gates.ts';
 import type { Assignment } from './protocol.ts';

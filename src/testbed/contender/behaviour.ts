@@ -4,8 +4,9 @@
  * than its lease. Each `Range` is a span of milliseconds, from which a time is drawn at random.
  */
 
-import { type Contract, MUTEX } from '../../model/contract.ts';
+import { MUTEX } from '../../model/contract.ts';
 import type { ContenderSettings, Extension, Range } from '../../model/scenario.ts';
+import type { Contract } from '../../model/stored/contract.ts';
 import type { Millis } from '../../model/time.ts';
 
 export interface LoopBehaviour {

@@ -5,7 +5,7 @@
  */
 
 import { addAbortListener } from 'node:events';
-import type { GateLine, GateName } from '../../model/event.ts';
+import type { GateLine, GateName } from '../../model/stored/contender-lines.ts';
 import type { Millis } from '../../model/time.ts';
 
 interface ClosedGate {

@@ -9,7 +9,7 @@
 
 import { pause } from '../../model/deadline.ts';
 import { messageOf, UsageError } from '../../model/errors.ts';
-import type { EventOf, OperationKind } from '../../model/event.ts';
+import type { EventOf } from '../../model/event.ts';
 import type {
   Granted,
   HolderStatus,
@@ -20,6 +20,7 @@ import type {
   Unanswered,
 } from '../../model/lock.ts';
 import { draw } from '../../model/random.ts';
+import type { OperationKind } from '../../model/stored/contender-lines.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { Ledger, LedgerAnswer } from '../../servers/ledger.ts';
 import type { LoopBehaviour } from './behaviour.ts';

@@ -6,7 +6,7 @@
  * The kernel's counters for each thread are usually sampled ten times a second.
  */
 
-import type { Gap } from '../../model/event.ts';
+import type { Gap } from '../../model/stored/contender-lines.ts';
 import type { every } from '../../model/ticks.ts';
 import { type Clock, type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 import {

@@ -4,9 +4,9 @@
  */
 
 import type { CustomLockAssignment, ReportedTraits } from '../../model/custom-lock.ts';
-import type { Cancellable, GateName } from '../../model/event.ts';
 import type { LockSpeed } from '../../model/lock.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
+import type { Cancellable, GateName } from '../../model/stored/contender-lines.ts';
 import type { Millis, Origin } from '../../model/time.ts';
 import type { Address, LockServers } from '../../model/topology.ts';
 import type { Refusal } from '../../servers/refusing-forwarder.ts';

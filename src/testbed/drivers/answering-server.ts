@@ -5,7 +5,7 @@
  * timeout.
  */
 
-import type { NodeAnswer } from '../../model/event.ts';
+import type { NodeAnswer } from '../../model/stored/contender-lines.ts';
 import { type Clock, type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
 import { KnockedServer } from '../../servers/kinds/other/server.ts';

@@ -4,7 +4,7 @@
  * thread gets an AbortSignal from `run`, and `cancel` aborts it.
  */
 
-import type { Cancellable } from '../../model/event.ts';
+import type { Cancellable } from '../../model/stored/contender-lines.ts';
 
 type OnCancel = (operation: Cancellable) => void;
 

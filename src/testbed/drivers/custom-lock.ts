@@ -11,7 +11,6 @@
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { messageOf } from '../../model/errors.ts';
-import type { Cancellable, NodeAnswer } from '../../model/event.ts';
 import type {
   Granted,
   LeaseBounds,
@@ -20,6 +19,7 @@ import type {
   ReleaseOrExtension,
   Unanswered,
 } from '../../model/lock.ts';
+import type { Cancellable, NodeAnswer } from '../../model/stored/contender-lines.ts';
 import {
   type Clock,
   type Millis,

@@ -7,7 +7,9 @@
 
 import type { OpenServer } from '../../model/custom-lock.ts';
 import { within } from '../../model/deadline.ts';
-import { FOR_EVER, type NodeAnswer, type ObservedKey } from '../../model/event.ts';
+import { FOR_EVER } from '../../model/event.ts';
+import type { ObservedKey } from '../../model/stored/conductor-lines.ts';
+import type { NodeAnswer } from '../../model/stored/contender-lines.ts';
 import { type Clock, type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 import { roleDefinition } from '../../model/topology.ts';
 import { kindOf } from '../../servers/kinds.ts';

@@ -6,16 +6,11 @@
 
 import { extname } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import {
-  type Contract,
-  contractOfClaim,
-  isMutex,
-  MUTEX,
-  statedClaim,
-} from '../../model/contract.ts';
+import { contractOfClaim, isMutex, MUTEX, statedClaim } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { OwnLock, OwnLockContext, OwnLockModule } from '../../model/lock-module.ts';
 import { MOST_ASKERS } from '../../model/scenario.ts';
+import type { Contract } from '../../model/stored/contract.ts';
 import type { AskerDriver, LockDriver } from './driver.ts';
 import { ModuleAsker, takesSignal } from './module-asker.ts';
 import { type InnerRelease, reentering } from './reentering.ts';

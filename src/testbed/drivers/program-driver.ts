@@ -8,9 +8,10 @@
  * recognised by its key, here `orders`, which the preflight finds out.
  */
 
-import { type Contract, contractOfClaim, isMutex, MUTEX } from '../../model/contract.ts';
+import { contractOfClaim, isMutex, MUTEX } from '../../model/contract.ts';
 import { within } from '../../model/deadline.ts';
 import { MOST_ASKERS } from '../../model/scenario.ts';
+import type { Contract } from '../../model/stored/contract.ts';
 import type { Millis } from '../../model/time.ts';
 import { signalAll } from '../../servers/runtime/process-family.ts';
 import { EndedError, type LockDriver } from './driver.ts';

@@ -5,7 +5,7 @@
  */
 
 import { createHmac, randomBytes } from 'node:crypto';
-import type { Safeguards } from '../../model/delivery.ts';
+import type { Safeguards } from '../../model/stored/contender-lines.ts';
 import { type ApiRequest, fieldOf } from './call-route.ts';
 
 /**

@@ -3,10 +3,9 @@
 import { harmsIn, isPlayed } from '../../judge/recovery/failover-harms.ts';
 import { isBreakdown, isUnfit } from '../../judge/verdict/exit-code.ts';
 import { isInterruption } from '../../model/failovers.ts';
-import type { ControlResult } from '../../model/recovery.ts';
+import type { ControlResult, CountLine } from '../../model/stored/recovery-lines.ts';
 import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import type { CountLine } from '../../model/work-count.ts';
 import { failoverInProgress, lateInProgress } from '../../report/answer/failovers.ts';
 import type { Chain } from '../../run/conductor/chain/chain.ts';
 import { type ExecuteOptions, execute, type RunHandle } from '../../run/conductor/execute.ts';

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import type { CountLine } from '../../model/work-count.ts';
+import type { CountLine } from '../../model/stored/recovery-lines.ts';
 import { FalseInvariants } from './false-invariants.ts';
 
 const SIGHTING = { invariant: 'all billed', output: 'false', requests: 100 };

@@ -3,8 +3,8 @@
  * same stream of requests without a fault, and must be false after a second failover too.
  */
 
+import type { CountLine } from '../../model/stored/recovery-lines.ts';
 import type { RecoveryResult } from '../../model/stored/recovery-result.ts';
-import type { CountLine } from '../../model/work-count.ts';
 
 const OUT_OF_TIME = 'the test ended before it could confirm that';
 

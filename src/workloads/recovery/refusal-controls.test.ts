@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import type { ControlResult } from '../../model/recovery.ts';
+import type { ControlResult } from '../../model/stored/recovery-lines.ts';
 import { RefusalControls } from './refusal-controls.ts';
 
 const after = (requests: number, reply = '429') => ({

@@ -1,7 +1,7 @@
 /** Lets the failovers of one test share the controls for their refusals, since each costs a start. */
 
 import { refusalIdOf } from '../../history/failover/refusals.ts';
-import type { ControlResult } from '../../model/recovery.ts';
+import type { ControlResult } from '../../model/stored/recovery-lines.ts';
 import { covers, type RefusalQuestion } from '../data/play/stream/refusal-control.ts';
 
 interface Control {

@@ -5,8 +5,8 @@
  */
 import { isEmpty, type KeyReading } from '../../../history/key-readings.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { QueueEntry } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
+import type { QueueEntry } from '../../../model/stored/conductor-lines.ts';
 import type { Nanos } from '../../../model/time.ts';
 
 /** A time in which the lock was free but blocked by these queue entries. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
-import type { Begin } from '../../../model/event.ts';
+import type { Begin } from '../../../model/stored/begin-line.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { Liveness } from './liveness.ts';
 

@@ -2,8 +2,9 @@
  * Words the liveness finding for an application that has stopped working before any fault, although
  * it has work left. The run detects that and writes a `standstill` event into the history.
  */
-import type { EventOf, Standstill } from '../../../model/event.ts';
+import type { EventOf } from '../../../model/event.ts';
 import { span } from '../../../model/phrases.ts';
+import type { Standstill } from '../../../model/stored/conductor-lines.ts';
 import type { StallFinding } from '../hold-findings.ts';
 
 const SIGN_WORDS: Readonly<Record<Standstill['sign'], string>> = {

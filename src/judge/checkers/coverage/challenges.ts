@@ -12,9 +12,10 @@ import type { RunState } from '../../../history/run-state.ts';
 import { SpanIndex } from '../../../history/span-index.ts';
 import { NEVER, type TimeSpan } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
-import type { NodeAnswer, Outcome } from '../../../model/event.ts';
+import type { Outcome } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
+import type { NodeAnswer } from '../../../model/stored/contender-lines.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { wasContended } from './contention.ts';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
-import type { Begin, NodeAnswer } from '../../../model/event.ts';
+import type { Begin } from '../../../model/stored/begin-line.ts';
+import type { NodeAnswer } from '../../../model/stored/contender-lines.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { coverageCheck } from './coverage.ts';
 

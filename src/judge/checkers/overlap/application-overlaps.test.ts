@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../../history/history-builder.fixture.ts';
 import type { Hold } from '../../../history/hold.ts';
 import { RunState } from '../../../history/run-state.ts';
-import type { Begin } from '../../../model/event.ts';
+import type { Begin } from '../../../model/stored/begin-line.ts';
 import { millisToNanos } from '../../../model/time.ts';
 import { classOfApplication } from './application-overlaps.ts';
 

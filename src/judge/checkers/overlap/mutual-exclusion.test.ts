@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
 import { PROXY } from '../../../model/conversation.ts';
-import type { HistoryEvent, NodeAnswer } from '../../../model/event.ts';
+import type { HistoryEvent } from '../../../model/event.ts';
+import type { NodeAnswer } from '../../../model/stored/contender-lines.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { MutualExclusion } from './mutual-exclusion.ts';

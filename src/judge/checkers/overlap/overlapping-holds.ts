@@ -7,8 +7,9 @@
  */
 import { grantingNodes } from '../../../history/grant.ts';
 import type { Hold } from '../../../history/hold.ts';
-import { blockersOf, type Contract, conflicts, permitsFor } from '../../../model/contract.ts';
+import { blockersOf, conflicts, permitsFor } from '../../../model/contract.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
 
 /** Two holds in the order in which they began: `entering` began before the `exit` of `inside`. */
 export interface HoldPair {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../../history/history-builder.fixture.ts';
-import type { Begin, HistoryEvent } from '../../../model/event.ts';
+import type { HistoryEvent } from '../../../model/event.ts';
+import type { Begin } from '../../../model/stored/begin-line.ts';
 import type { Millis } from '../../../model/time.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { MutualExclusion } from './mutual-exclusion.ts';

@@ -6,7 +6,6 @@
 
 import { until, within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../../model/errors.ts';
-import type { NodeAnswer } from '../../../model/event.ts';
 import type {
   LockContext,
   LockDefinition,
@@ -14,6 +13,7 @@ import type {
   ReleaseOrExtension,
   Unanswered,
 } from '../../../model/lock.ts';
+import type { NodeAnswer } from '../../../model/stored/contender-lines.ts';
 import type { Millis } from '../../../model/time.ts';
 import { PostgresClient, type Row } from '../../../servers/kinds/postgresql/client.ts';
 import { timeOption } from '../options.ts';

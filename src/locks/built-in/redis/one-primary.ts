@@ -5,7 +5,6 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import type { NodeAnswer } from '../../../model/event.ts';
 import type {
   Granted,
   Lock,
@@ -14,6 +13,7 @@ import type {
   ReleaseOrExtension,
   Unanswered,
 } from '../../../model/lock.ts';
+import type { NodeAnswer } from '../../../model/stored/contender-lines.ts';
 import type { RedisNode } from './redis-node.ts';
 
 /**

@@ -8,7 +8,7 @@
 import { Cluster, type Redis, type RedisOptions } from 'ioredis';
 import { within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
-import type { NodeAnswer } from '../../../model/event.ts';
+import type { NodeAnswer } from '../../../model/stored/contender-lines.ts';
 import type { Clock, Millis } from '../../../model/time.ts';
 import { PLAIN_HANDSHAKE } from '../../../servers/kinds/redis/plain-handshake.ts';
 

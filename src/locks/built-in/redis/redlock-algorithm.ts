@@ -10,7 +10,6 @@
 import { randomBytes } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { InfrastructureError } from '../../../model/errors.ts';
-import type { NodeAnswer } from '../../../model/event.ts';
 import type {
   Granted,
   Lock,
@@ -19,6 +18,7 @@ import type {
   Refused,
   ReleaseOrExtension,
 } from '../../../model/lock.ts';
+import type { NodeAnswer } from '../../../model/stored/contender-lines.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { choiceOption, numberOption, timeOption } from '../options.ts';
 import { connectCluster } from './cluster.ts';

@@ -7,8 +7,8 @@
 
 import { abortedAfter, pause, until as pollUntil, within } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
-import type { NodeAnswer } from '../../../model/event.ts';
 import type { LockContext } from '../../../model/lock.ts';
+import type { NodeAnswer } from '../../../model/stored/contender-lines.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import {
   type Session,

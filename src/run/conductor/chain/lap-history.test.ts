@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Begin, HistoryEvent } from '../../../model/event.ts';
+import type { HistoryEvent } from '../../../model/event.ts';
+import type { Begin } from '../../../model/stored/begin-line.ts';
 import { HistoryIndex } from '../history-index.ts';
 import { LapHistory } from './lap-history.ts';
 

@@ -4,8 +4,9 @@
  */
 
 import { SUBSCRIBES, UNSUBSCRIBES } from '../../../history/failover/listening.ts';
-import type { Begin, HistoryEvent } from '../../../model/event.ts';
+import type { HistoryEvent } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
+import type { Begin } from '../../../model/stored/begin-line.ts';
 import type { HistoryIndex, IndexedLine } from '../history-index.ts';
 
 const isConnectionClosed = ({ event }: IndexedLine): boolean =>

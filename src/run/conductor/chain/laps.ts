@@ -1,7 +1,7 @@
 /** Plays the laps of a chain one after the other, and keeps their histories apart. */
 
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
-import type { Begin } from '../../../model/event.ts';
+import type { Begin } from '../../../model/stored/begin-line.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { RunPlan } from '../../planning/plan-run.ts';
 import type { HistoryIndex } from '../history-index.ts';

@@ -15,9 +15,9 @@ import {
 } from '../../../history/failover/routine.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { RARE_WORK, WORK_LIMIT } from '../../../model/application.ts';
-import type { RollCallLine } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { duration } from '../../../model/phrases.ts';
+import type { RollCallLine } from '../../../model/stored/recovery-lines.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { PART_PERIOD, STEADY_WORK } from '../../../model/tolerances.ts';
 import type { Roster } from './roster.ts';

@@ -3,7 +3,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { ID_PLACEHOLDER, patternOfKey } from '../../../model/key-pattern.ts';
-import type { EphemeralKey } from '../../../model/session.ts';
+import type { EphemeralKey } from '../../../model/stored/session.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import type { Node } from '../../../servers/cluster.ts';
 

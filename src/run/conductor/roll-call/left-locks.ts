@@ -8,7 +8,7 @@ import { latelyIn } from '../../../history/failover/lately.ts';
 import type { Blockade } from '../../../history/failover/request-locks.ts';
 import type { RollCallStep } from '../../../history/roll-call.ts';
 import { FOR_EVER } from '../../../model/event.ts';
-import type { LeftLock } from '../../../model/recovery.ts';
+import type { LeftLock } from '../../../model/stored/recovery-lines.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { Server } from '../../../servers/server.ts';

@@ -9,13 +9,14 @@ import type { FailoverRecord } from '../../../history/failover/failover-record.t
 import { usualPauseOf } from '../../../history/failover/recovery-limit.ts';
 import { arePeers, hasCommandParts, routineOf } from '../../../history/failover/routine.ts';
 import { sightingOfKey } from '../../../history/failover/sightings.ts';
-import { isBlockingRead, TOPICS } from '../../../model/conversation.ts';
+import { isBlockingRead } from '../../../model/conversation.ts';
 import { within } from '../../../model/deadline.ts';
 import type { FailoverId } from '../../../model/failovers.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { sum } from '../../../model/sum.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, STUCK_AFTER } from '../../../model/tolerances.ts';
+import { TOPICS } from '../../../model/topic.ts';
 import { keyFamilyOf, type ProxyControl, type Trap } from '../../../model/trap.ts';
 import type { Roster } from './roster.ts';
 

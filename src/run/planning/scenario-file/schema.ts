@@ -5,7 +5,6 @@
 
 import { z } from 'zod';
 import { FAULTS } from '../../../faults/catalogue.ts';
-import { contractSchema } from '../../../model/contract-schema.ts';
 import { expectationSchema } from '../../../model/expectation-schema.ts';
 import { FAILOVER_IDS } from '../../../model/failovers.ts';
 import {
@@ -24,6 +23,7 @@ import {
   MOST_CONTENDERS,
   TRIGGER_EVENTS,
 } from '../../../model/scenario.ts';
+import { contractSchema } from '../../../model/stored/contract.ts';
 import { timeSchema } from '../../../model/time-schema.ts';
 import {
   ARRANGEMENTS,

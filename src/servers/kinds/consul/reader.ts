@@ -4,8 +4,8 @@
  * `ConsulWrites`, which finds the query behind each change of a key.
  */
 
-import type { Topic } from '../../../model/conversation.ts';
-import type { Session } from '../../../model/session.ts';
+import type { Session } from '../../../model/stored/session.ts';
+import type { Topic } from '../../../model/topic.ts';
 import { type HttpMessage, HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';

@@ -6,7 +6,7 @@
  * A call may come as gRPC or as JSON, so each field is read by both its name and its number in
  * etcd's protobuf definitions, as in `query.integer('lease', 3)`.
  */
-import type { Session } from '../../../model/session.ts';
+import type { Session } from '../../../model/stored/session.ts';
 import type { Fields } from './fields.ts';
 
 /** From `key` up to `end`. An empty `end` means only `key`, and `\0` means no limit. */

@@ -5,7 +5,8 @@
  */
 
 import { fromBase64, toBase64 } from '../../../model/base64.ts';
-import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
+import { FOR_EVER } from '../../../model/event.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ElectingMember, LeaderView } from '../../elected-leader.ts';

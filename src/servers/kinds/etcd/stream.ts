@@ -4,7 +4,7 @@
  * but a watch or a lease's keep-alive has many. Each outcome is also passed to `EtcdWrites`, which
  * finds the query behind each change of a key.
  */
-import type { Topic } from '../../../model/conversation.ts';
+import type { Topic } from '../../../model/topic.ts';
 import type { SentQuery } from '../../links/proxy/attribution.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { withRefusal, withTraits } from '../../links/proxy/path-traits.ts';

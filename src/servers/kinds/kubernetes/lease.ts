@@ -2,7 +2,8 @@
  * Interprets a Lease object of Kubernetes as a lock: who holds it (`value`), and how many
  * milliseconds it has left (`pttl`). https://kubernetes.io/docs/concepts/architecture/leases/
  */
-import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
+import { FOR_EVER } from '../../../model/event.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import type { Millis } from '../../../model/time.ts';
 
 export const SECOND: Millis = 1_000;

@@ -2,7 +2,7 @@
  * The admin link to a Kubernetes API server. It reads Lease objects, which are the locks of
  * Kubernetes: which ones exist, who holds each, and for how long.
  */
-import type { ObservedKey } from '../../../model/event.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import { clockFrom, newOrigin } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import { type MetricsApi, MetricsServer } from '../../metrics-server.ts';

@@ -3,7 +3,7 @@
  * names that the user chose, and are left out.
  */
 
-import type { ClientClue } from '../../../model/recovery-advice.ts';
+import type { ClientClue } from '../../../model/stored/conversation.ts';
 
 const PLAIN_TEXT = /^[\w ./+-]{1,60}$/;
 

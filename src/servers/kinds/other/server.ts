@@ -10,7 +10,7 @@
 
 import { abortedAfter } from '../../../model/deadline.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
-import type { ObservedKey } from '../../../model/event.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import { clockFrom, type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import { deleteData } from '../../delete-data.ts';

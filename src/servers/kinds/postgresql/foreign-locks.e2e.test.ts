@@ -1,6 +1,6 @@
 /** Which foreign locks are found on PostgreSQL, with their names and owners. */
 import { expect, it } from 'vitest';
-import type { ObservedKey } from '../../../model/event.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import type { Address } from '../../../model/topology.ts';
 import { withCluster } from '../../cluster.fixture.ts';
 import type { Cluster } from '../../cluster.ts';

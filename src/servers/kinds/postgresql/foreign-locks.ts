@@ -13,8 +13,9 @@
  */
 
 import type { StoredFields } from '../../../history/stored-lock.ts';
-import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
+import { FOR_EVER } from '../../../model/event.ts';
 import { keyOf, type LockName } from '../../../model/postgres-lock.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import type { Row } from './client.ts';
 import { readLockRow } from './lock-row.ts';
 import { quoted, SESSION } from './schema.ts';

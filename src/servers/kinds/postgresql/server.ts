@@ -1,8 +1,9 @@
 /** The admin link to one PostgreSQL server, and its probe. */
 
 import { randomBytes } from 'node:crypto';
-import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
+import { FOR_EVER } from '../../../model/event.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { answeredWithin } from '../../answered-within.ts';

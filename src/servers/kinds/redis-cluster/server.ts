@@ -2,7 +2,7 @@
  * The admin link to one node of a Redis Cluster. In addition to what any Redis can be asked, it
  * reads the node's identity, the cluster's masters, and whether the cluster is ready.
  */
-import type { ObservedKey } from '../../../model/event.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import { RedisServer } from '../redis/server.ts';
 
 export interface Membership {

@@ -6,7 +6,8 @@
 import { randomBytes } from 'node:crypto';
 import { decodeLock, fieldsOf } from '../../../history/stored-lock.ts';
 import { messageOf } from '../../../model/errors.ts';
-import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
+import { FOR_EVER } from '../../../model/event.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import { clockFrom, type Millis, newOrigin } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { answeredWithin } from '../../answered-within.ts';

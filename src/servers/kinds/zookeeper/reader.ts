@@ -4,7 +4,7 @@
  * concern the lock. It also passes queries and their results to `ZookeeperWrites`, which finds the
  * query behind each change of a znode.
  */
-import type { Topic } from '../../../model/conversation.ts';
+import type { Topic } from '../../../model/topic.ts';
 import type { SentQuery } from '../../links/proxy/attribution.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import type { Ending, MessageReader } from '../../links/proxy/observed-protocol.ts';

@@ -5,7 +5,7 @@
  */
 
 import { until } from '../../../model/deadline.ts';
-import type { ObservedKey } from '../../../model/event.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import { clockFrom, type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import { answeredWithin } from '../../answered-within.ts';

@@ -6,7 +6,7 @@
  * the znode (an inquiry). The reply has the owning session and a zxid (transaction id), with which
  * `ZookeeperWrites` can match the change to one of the queries that the proxy has seen.
  */
-import type { ChangeKind } from '../../../model/conversation.ts';
+import type { ChangeKind } from '../../../model/stored/conversation.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Attributed } from '../../links/proxy/attribution.ts';
 import type { KindContext } from '../../links/proxy/protocol.ts';

@@ -9,7 +9,7 @@
 
 import { createHash, type Hash } from 'node:crypto';
 import QuickLRU from 'quick-lru';
-import type { ReplyLine } from '../../../model/conversation.ts';
+import type { ReplyLine } from '../../../model/stored/conversation.ts';
 import { bounded } from './proxy-log.ts';
 
 /** The content of one reply, which is hashed as it arrives. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ConversationLine } from '../../../model/conversation.ts';
+import type { ConversationLine } from '../../../model/stored/conversation.ts';
 import { millisToNanos } from '../../../model/time.ts';
 import { FailoverSample } from './failover-sample.ts';
 

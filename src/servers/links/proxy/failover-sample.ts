@@ -14,7 +14,7 @@ import type {
   ConversationLine,
   QueryLine,
   ReplyLine,
-} from '../../../model/conversation.ts';
+} from '../../../model/stored/conversation.ts';
 import { type Clock, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { Sampler } from './sampler.ts';
 

@@ -3,7 +3,7 @@
  * ZooKeeper). There, waiters often queue by creating keys below the lock's own:
  * `/orders/lock-0000000007` is the entry `lock-0000000007` in the queue of the lock `/orders`.
  */
-import type { ChangeLine } from '../../../model/conversation.ts';
+import type { ChangeLine } from '../../../model/stored/conversation.ts';
 import type { LockKeys } from './lock-keys.ts';
 
 /** The lock's key, the entry below it if any, and whether that entry is a place in a queue. */

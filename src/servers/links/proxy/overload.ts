@@ -8,7 +8,7 @@
  */
 
 import QuickLRU from 'quick-lru';
-import type { ConversationLine, ProxyOverloaded } from '../../../model/conversation.ts';
+import type { ConversationLine, ProxyOverloaded } from '../../../model/stored/conversation.ts';
 import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 
 const WINDOW: Nanos = millisToNanos(5_000);

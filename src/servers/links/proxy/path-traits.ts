@@ -4,7 +4,7 @@
  *
  * The other kinds of run follow a lock by the changes of its keys. Their histories get none of this.
  */
-import type { QueryTraits } from '../../../model/query-traits.ts';
+import type { QueryTraits } from '../../../model/stored/query-traits.ts';
 import type { LockKeys } from './lock-keys.ts';
 import type { Query, Reply } from './protocol.ts';
 

@@ -6,7 +6,12 @@
  * records only bursts.
  */
 import type { Socket } from 'node:net';
-import type { ChangeLine, QueryLine, ReplyLine, WatchLine } from '../../../model/conversation.ts';
+import type {
+  ChangeLine,
+  QueryLine,
+  ReplyLine,
+  WatchLine,
+} from '../../../model/stored/conversation.ts';
 import type { Clock } from '../../../model/time.ts';
 import type { Address, Endpoint, NodeRole } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';

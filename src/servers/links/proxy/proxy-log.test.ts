@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { ConversationLine } from '../../../model/conversation.ts';
+import type { ConversationLine } from '../../../model/stored/conversation.ts';
 import { clockFrom, type Millis, millisToNanos, newOrigin } from '../../../model/time.ts';
 import { ProxyLog } from './proxy-log.ts';
 

@@ -9,14 +9,10 @@
 
 import { closeSync, openSync } from 'node:fs';
 import { writeLine } from '../../../history/writer.ts';
-import {
-  type ConversationLine,
-  MOST_PROXY_MEGABYTES,
-  PROXY,
-  type QueryLine,
-} from '../../../model/conversation.ts';
-import type { Gap } from '../../../model/event.ts';
-import type { QueryTraits } from '../../../model/query-traits.ts';
+import { MOST_PROXY_MEGABYTES, PROXY } from '../../../model/conversation.ts';
+import type { Gap } from '../../../model/stored/contender-lines.ts';
+import type { ConversationLine, QueryLine } from '../../../model/stored/conversation.ts';
+import type { QueryTraits } from '../../../model/stored/query-traits.ts';
 import { every } from '../../../model/ticks.ts';
 import { type Clock, type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { FailoverSample } from './failover-sample.ts';

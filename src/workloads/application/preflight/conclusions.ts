@@ -14,10 +14,10 @@ import {
   USUAL_WORK,
 } from '../../../model/application.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
-import type { Tenure } from '../../../model/found-lock.ts';
 import { encodeLease, fixedAt, fixedLease, type Lease, NO_LEASE } from '../../../model/lease.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { ServiceTraits } from '../../../model/service.ts';
+import type { Tenure } from '../../../model/stored/found-lock.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { LONGEST_LEASE } from '../../lock/preflight/lease-experiments.ts';
 import type { SeenLock } from './describe-lock.ts';

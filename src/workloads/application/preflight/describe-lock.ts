@@ -6,11 +6,11 @@
 import { type Entry, releaseOf } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
-import type { FoundLock, Tenure } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { upperMedian } from '../../../model/median.ts';
 import { list } from '../../../model/phrases.ts';
 import { belongsToSession, keyInWords, lockNameOf } from '../../../model/postgres-lock.ts';
+import type { FoundLock, Tenure } from '../../../model/stored/found-lock.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { AGREEING_SHARE } from './confirm-candidate.ts';

@@ -7,13 +7,14 @@
  * show which key is the lock.
  */
 
-import { type Contract, contractOfClaim, hasOneHolder, isMutex } from '../../../model/contract.ts';
+import { contractOfClaim, hasOneHolder, isMutex } from '../../../model/contract.ts';
 import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
-import type { FoundLock } from '../../../model/found-lock.ts';
 import { namesOfJob } from '../../../model/job-lock.ts';
 import { AS_REQUESTED, encodeLease, fixedAt, NO_LEASE } from '../../../model/lease.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
+import type { FoundLock } from '../../../model/stored/found-lock.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { hasAbility } from '../../../model/topology.ts';
 import { expires, observedLeaseOf, removedKeys } from '../../lock/preflight/observed-keys.ts';

@@ -8,9 +8,10 @@
 import { checkHistory } from '../../../judge/check-history.ts';
 import { applicationOf, type CustomLock } from '../../../model/custom-lock.ts';
 import { RedlockChaosError } from '../../../model/errors.ts';
-import type { Begin, Body, HistoryEvent } from '../../../model/event.ts';
+import type { Body, HistoryEvent } from '../../../model/event.ts';
 import { incarnationOf } from '../../../model/incarnation.ts';
 import type { Scenario } from '../../../model/scenario.ts';
+import type { Begin } from '../../../model/stored/begin-line.ts';
 import { isoDate, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { beginLineOf } from '../../../run/conductor/begin-line.ts';

@@ -5,11 +5,11 @@
 
 import { writeFileSync } from 'node:fs';
 import { Tail } from '../../../history/tail.ts';
-import type { Contract } from '../../../model/contract.ts';
 import { blindnessInWords, isBlindness } from '../../../model/conversation.ts';
 import { BlindProxyError, UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { type ServiceOptions, startLimitOf } from '../../../model/service.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';

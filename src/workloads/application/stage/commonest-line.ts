@@ -6,10 +6,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import type { Standstill } from '../../../model/event.ts';
 import { tailOf } from '../../../model/file-part.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
+import type { Standstill } from '../../../model/stored/conductor-lines.ts';
 
 const MOST_BYTES_READ = 4 * 2 ** 20;
 const LONGEST_LINE = 200;

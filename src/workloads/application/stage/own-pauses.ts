@@ -5,7 +5,7 @@
  * to blame the lock.
  */
 
-import type { Gap } from '../../../model/event.ts';
+import type { Gap } from '../../../model/stored/contender-lines.ts';
 import { every } from '../../../model/ticks.ts';
 import { type Clock, type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { ownCpuTime } from '../../../servers/runtime/processor-time.ts';

@@ -11,10 +11,12 @@
 
 import type { RunState } from '../../../history/run-state.ts';
 import { namesKey } from '../../../model/conversation.ts';
-import type { EventOf, HistoryEvent, Standstill } from '../../../model/event.ts';
-import { exactKeysOf, type FoundLock, hasPhases } from '../../../model/found-lock.ts';
+import type { EventOf, HistoryEvent } from '../../../model/event.ts';
+import { exactKeysOf, hasPhases } from '../../../model/found-lock.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
 import { matchesPattern } from '../../../model/service.ts';
+import type { Standstill } from '../../../model/stored/conductor-lines.ts';
+import type { FoundLock } from '../../../model/stored/found-lock.ts';
 import type { Nanos } from '../../../model/time.ts';
 
 export interface KnownWork {

@@ -6,8 +6,8 @@
  * 'order:7').events`.
  */
 
-import type { ChangeLine } from '../../../model/conversation.ts';
 import type { Body, HistoryEvent } from '../../../model/event.ts';
+import type { ChangeLine } from '../../../model/stored/conversation.ts';
 import { type Millis, millisToNanos } from '../../../model/time.ts';
 
 type Effect = Pick<ChangeLine, 'what'> & Partial<ChangeLine>;

@@ -7,9 +7,8 @@
  */
 
 import type { WorkLog } from '../../../history/work-log.ts';
-import type { Safeguards } from '../../../model/delivery.ts';
-import type { Exit } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';
+import type { Exit, Safeguards } from '../../../model/stored/contender-lines.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 
 /**

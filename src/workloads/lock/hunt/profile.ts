@@ -3,12 +3,12 @@
  * that a correct lock survives, so this profile decides which faults apply.
  */
 
-import type { Contract } from '../../../model/contract.ts';
 import { hasHiddenLease, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { fixedLease } from '../../../model/lease.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { canChoosePhase, steeringOf } from '../../../model/lock-profile.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
 import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, hasAbility, type TopologyKind } from '../../../model/topology.ts';
 

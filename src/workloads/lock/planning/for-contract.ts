@@ -5,7 +5,7 @@
  * three permits. So two companions take the other permits.
  */
 
-import { type Contract, contractInWords, isMutex, MUTEX } from '../../../model/contract.ts';
+import { contractInWords, isMutex, MUTEX } from '../../../model/contract.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { profileOf, steeringOf } from '../../../model/lock-profile.ts';
@@ -17,6 +17,7 @@ import {
   type Step,
   type Story,
 } from '../../../model/scenario.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
 import type { Millis } from '../../../model/time.ts';
 import {
   injects,

@@ -3,12 +3,13 @@
  * reports. A step that fails tells the user what the program did wrong.
  */
 
-import { type Contract, isMutex } from '../../../model/contract.ts';
+import { isMutex } from '../../../model/contract.ts';
 import type { ReportedTraits, Source } from '../../../model/custom-lock.ts';
 import { InfrastructureError, ProgramError, UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { list } from '../../../model/phrases.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
 import { checkLinksAreUsed } from './bypass-checks.ts';

@@ -8,7 +8,6 @@
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunState } from '../../../history/run-state.ts';
-import type { Contract } from '../../../model/contract.ts';
 import { PROXY } from '../../../model/conversation.ts';
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
@@ -23,6 +22,7 @@ import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { RUNS } from '../../../model/runs-folder.ts';
 import type { ContenderSettings, Story } from '../../../model/scenario.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
 import {
   clockFrom,
   type Millis,

@@ -4,10 +4,11 @@
  * gives up or queues, and whether each holder writes a value of its own.
  */
 
-import { type Contract, hasOneHolder, MUTEX } from '../../../model/contract.ts';
+import { hasOneHolder, MUTEX } from '../../../model/contract.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import { encodeLease } from '../../../model/lease.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import type { FirstHold, SeenTraits } from './first-hold.ts';

@@ -4,12 +4,13 @@
  * gives up or joins a queue.
  */
 
-import { type Contract, hasOneHolder } from '../../../model/contract.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import { PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { ProgramError, UsageError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
 import type { Millis } from '../../../model/time.ts';
 import { lastErrorIn } from '../../../run/conductor/last-error.ts';
 import { refusedLeaseError } from '../../../run/conductor/refused-lease.ts';

@@ -7,9 +7,10 @@
  * which the next client takes it over.
  */
 
-import { type Contract, hasOneHolder } from '../../../model/contract.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
 import { type LockTraits, PREFLIGHT_TTL, RENEWAL_TTL } from '../../../model/custom-lock.ts';
 import { encodeLease, fixedAt, fixedLease, hasLease } from '../../../model/lease.ts';
+import type { Contract } from '../../../model/stored/contract.ts';
 import type { Millis } from '../../../model/time.ts';
 import { nanosToMillis } from '../../../model/time.ts';
 import { nearlyAll, SERVER_DELAY } from '../../../model/tolerances.ts';

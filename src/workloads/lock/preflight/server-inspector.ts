@@ -8,7 +8,7 @@
  * or advisory lock of PostgreSQL.
  */
 
-import type { ObservedKey } from '../../../model/event.ts';
+import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
 import { sum } from '../../../model/sum.ts';
 import type { Cluster } from '../../../servers/cluster.ts';
 import { confineTo, refusedTo } from '../../../servers/kinds/redis/confined.ts';

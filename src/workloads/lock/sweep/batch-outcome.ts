@@ -8,9 +8,9 @@
  */
 
 import { HistoryReader } from '../../../history/read-history.ts';
-import type { Milestone } from '../../../model/event.ts';
 import { ROLL_CALL_BREACHES } from '../../../model/failures.ts';
 import type { QuestionId } from '../../../model/question.ts';
+import type { Milestone } from '../../../model/stored/conductor-lines.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { hasRepeatedStall } from '../../../run/conductor/repeated-stall.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';

@@ -7,8 +7,8 @@
  * released the lock again when the fault ends.
  */
 
-import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
+import type { Cancellable } from '../../../model/stored/contender-lines.ts';
 import { type LockPhase, type Trial, VICTIM } from '../../../model/trial.ts';
 
 /**

@@ -6,11 +6,13 @@
 
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
 import { decodeBegin, type RunDescription } from '../../../history/run-description.ts';
-import { type ChangeKind, takesMaintenanceLock } from '../../../model/conversation.ts';
+import { takesMaintenanceLock } from '../../../model/conversation.ts';
 import { forbidsLoss } from '../../../model/delivery.ts';
-import type { EventOf, HistoryEvent, Milestone } from '../../../model/event.ts';
+import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { RunSubject } from '../../../model/run-subject.ts';
+import type { Milestone } from '../../../model/stored/conductor-lines.ts';
+import type { ChangeKind } from '../../../model/stored/conversation.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { type LockPhase, sweptTopics, type Trial, victimOf } from '../../../model/trial.ts';
 import { byPhase } from './query-phases.ts';

@@ -6,8 +6,9 @@
 
 import { createHash } from 'node:crypto';
 import type { Document } from 'bson';
+import { MAX_SET_COLUMNS } from '../../../../history/queries/classify-sql.ts';
 import { plainName } from '../../../../history/queries/sql-names.ts';
-import { MAX_SET_COLUMNS, type QueryTraits } from '../../../../model/query-traits.ts';
+import type { QueryTraits } from '../../../../model/stored/query-traits.ts';
 import type { Query } from '../../../links/proxy/protocol.ts';
 import { isSystemDatabase } from '../documents.ts';
 import { VERSION_KEY } from '../rows.ts';

@@ -1,6 +1,7 @@
 /** Reads what a message reveals about the client library. A name that the user chose is left out. */
 
-import { type ClientClue, JDBC_DRIVER } from '../../../../model/recovery-advice.ts';
+import { JDBC_DRIVER } from '../../../../model/clients/drivers.ts';
+import type { ClientClue } from '../../../../model/stored/conversation.ts';
 
 /** Bytes. Longer messages carry data, and are not worth a search. */
 const LONGEST_GREETING = 1_000;

@@ -1,6 +1,6 @@
 /** The interface between `server-watch.ts` and its followers. */
 import type { Client } from 'pg';
-import type { ChangeLine } from '../../../../model/conversation.ts';
+import type { ChangeLine } from '../../../../model/stored/conversation.ts';
 import type { Clock } from '../../../../model/time.ts';
 import type { Sessions } from './sessions.ts';
 

@@ -15,8 +15,8 @@
  */
 
 import QuickLRU from 'quick-lru';
-import type { Topic } from '../../../../model/conversation.ts';
-import type { ClientClue } from '../../../../model/recovery-advice.ts';
+import type { ClientClue } from '../../../../model/stored/conversation.ts';
+import type { Topic } from '../../../../model/topic.ts';
 import type { PostgresError } from '../../../../model/trap.ts';
 import type {
   ConnectionContext,

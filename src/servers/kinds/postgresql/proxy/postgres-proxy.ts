@@ -5,8 +5,8 @@
  */
 import pLimit from 'p-limit';
 import QuickLRU from 'quick-lru';
-import type { Topic } from '../../../../model/conversation.ts';
 import { belongsToSession, type LockName, lockNameOf } from '../../../../model/postgres-lock.ts';
+import type { Topic } from '../../../../model/topic.ts';
 import type { OpenKindProxy, ProxiedServer } from '../../../links/proxy/protocol.ts';
 import { PostgresProtocol } from './postgres-protocol.ts';
 import { ServerWatch } from './server-watch.ts';

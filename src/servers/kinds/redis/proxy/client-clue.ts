@@ -1,7 +1,7 @@
 /** Reads what a command reveals about the client library, without recording any name of the user. */
 
 import type { LayerId } from '../../../../model/clients/layers.ts';
-import type { ClientClue } from '../../../../model/recovery-advice.ts';
+import type { ClientClue } from '../../../../model/stored/conversation.ts';
 import { parseCommand } from './describe-command.ts';
 
 /** Celery has a list for each priority of a queue, and puts this between the two. */

@@ -3,7 +3,7 @@
  * command has a `Disclosure` that says how much of its reply may be shown. The same reply reads
  * `"c1-7f3a"` with the disclosure `values`, and `a string` with `numbers` or `nothing`.
  */
-import type { ErrorKind } from '../../../../model/conversation.ts';
+import type { ErrorKind } from '../../../../model/stored/conversation.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
 import type { Reply } from '../../../links/proxy/protocol.ts';
 import { type Command, type Disclosure, shortened } from './describe-command.ts';

@@ -8,7 +8,7 @@
  * (`TrackedKey`), and reports what changed for each entry.
  */
 import { createHash } from 'node:crypto';
-import type { ChangeLine } from '../../../../model/conversation.ts';
+import type { ChangeLine } from '../../../../model/stored/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
 import { describeCommand } from './describe-command.ts';

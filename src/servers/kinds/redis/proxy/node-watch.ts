@@ -6,7 +6,7 @@
  * them. When the connection is lost, for example because a fault has killed the server, the watch
  * records that it is off, and attaches again.
  */
-import type { ChangeLine } from '../../../../model/conversation.ts';
+import type { ChangeLine } from '../../../../model/stored/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { Endpoint } from '../../../../model/topology.ts';
 import type { KeyWatch, KindContext } from '../../../links/proxy/protocol.ts';

@@ -6,7 +6,7 @@
  * A key consists of entries: the fields of a hash, the members of a set or sorted set, or a single
  * entry for other types. `HSET orders c1 1` on a missing key yields "entry c1 was created".
  */
-import type { ChangeKind } from '../../../../model/conversation.ts';
+import type { ChangeKind } from '../../../../model/stored/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { optionsOf } from './describe-command.ts';
 import type { MonitorLine } from './monitor-line.ts';

@@ -1,8 +1,9 @@
 /** Turns the gauges of the work into the stored count, and says which promise that breaks. */
 
 import { type Delivery, forbidsLoss, forbidsRepeat } from '../../../../model/delivery.ts';
+import type { FalseInvariant } from '../../../../model/stored/recovery-lines.ts';
 import type { CountedWork } from '../../../../model/stored/work-count.ts';
-import { countInWords, type FalseInvariant } from '../../../../model/work-count.ts';
+import { countInWords } from '../../../../model/work-count.ts';
 import type { Count } from './count-work.ts';
 import { type Counted, countedWorkOf, isOff } from './measures.ts';
 import type { Shortfall } from './shortfall.ts';

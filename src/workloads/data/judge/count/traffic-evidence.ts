@@ -7,7 +7,7 @@ import {
 } from '../../../../history/failover/failing-server.ts';
 import { plainName } from '../../../../history/queries/sql-names.ts';
 import { keepsAllWrites } from '../../../../model/failovers.ts';
-import type { QueryTraits } from '../../../../model/query-traits.ts';
+import type { QueryTraits } from '../../../../model/stored/query-traits.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 import type { ShortfallEvidence } from './shortfall.ts';
 

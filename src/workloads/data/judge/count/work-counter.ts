@@ -6,10 +6,10 @@
 
 import { UsageError } from '../../../../model/errors.ts';
 import { hasInvariant } from '../../../../model/service.ts';
+import type { CountLine, FalseInvariant } from '../../../../model/stored/recovery-lines.ts';
 import type { WorkCount } from '../../../../model/stored/work-count.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { PART_PERIOD } from '../../../../model/tolerances.ts';
-import type { CountLine, FalseInvariant } from '../../../../model/work-count.ts';
 import type { RequestStream, SentRequest } from '../../play/stream/request-stream.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 import { failureAmong } from '../../service/calls/invariants.ts';

@@ -5,7 +5,7 @@
 
 import { plainName } from '../../../../history/queries/sql-names.ts';
 import { coversKey, KEY_PREFIX } from '../../../../model/data-names.ts';
-import type { QueryTraits } from '../../../../model/query-traits.ts';
+import type { QueryTraits } from '../../../../model/stored/query-traits.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import type { Gauge } from './gauges.ts';
 import { sharesRequest } from './measures.ts';

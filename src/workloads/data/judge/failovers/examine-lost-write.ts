@@ -2,7 +2,8 @@
 
 import { FOLLOW_UPS } from '../../../../model/app-request.ts';
 import { hasWorkEffects } from '../../../../model/data.ts';
-import { isShortfall, type LostWrites } from '../../../../model/lost-writes.ts';
+import { isShortfall } from '../../../../model/lost-writes.ts';
+import type { LostWrites } from '../../../../model/stored/lost-writes.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { decidingWriteOf } from '../../play/failovers/forgotten.ts';

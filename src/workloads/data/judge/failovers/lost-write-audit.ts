@@ -1,6 +1,7 @@
 /** Reads the data of a trial `lost-write` whenever its script asks, and keeps what has gone wrong. */
 
-import { LOST_WRITE, type LossWitness } from '../../../../model/lost-writes.ts';
+import { LOST_WRITE } from '../../../../model/lost-writes.ts';
+import type { LossWitness } from '../../../../model/stored/lost-writes.ts';
 import { type Nanos, nanosToMillis } from '../../../../model/time.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { hasArrived, hasChangedData, type Try, tryOf } from '../../play/failovers/client.ts';

@@ -10,7 +10,7 @@
 
 import type { Exchange } from '../../../../history/traffic.ts';
 import type { CallQuery } from '../../../../model/data.ts';
-import type { LossWitness } from '../../../../model/lost-writes.ts';
+import type { LossWitness } from '../../../../model/stored/lost-writes.ts';
 import { hasArrived, type Try } from '../../play/failovers/client.ts';
 import {
   blamedNamesOf,

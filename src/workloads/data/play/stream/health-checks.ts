@@ -4,8 +4,8 @@
  */
 
 import { abortedAfter } from '../../../../model/deadline.ts';
-import type { HealthLine } from '../../../../model/health-check.ts';
 import { duration } from '../../../../model/phrases.ts';
+import type { HealthLine } from '../../../../model/stored/recovery-lines.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { Stage } from '../../../../run/stage.ts';
 import type { Caller } from '../../service/calls/callers.ts';

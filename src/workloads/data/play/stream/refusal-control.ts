@@ -5,7 +5,7 @@
 
 import { LASTING, longestStreakOf, needsServer } from '../../../../history/failover/refusals.ts';
 import { SIDES } from '../../../../model/app-request.ts';
-import type { ControlResult } from '../../../../model/recovery.ts';
+import type { ControlResult } from '../../../../model/stored/recovery-lines.ts';
 import { type Millis, nanosToMillis } from '../../../../model/time.ts';
 import type { Stage } from '../../../../run/stage.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';

@@ -8,10 +8,10 @@
 
 import { SIDES, type Side } from '../../../../model/app-request.ts';
 import { abortedAfter, pause } from '../../../../model/deadline.ts';
-import type { Gap } from '../../../../model/event.ts';
-import type { LoadLine } from '../../../../model/recovery.ts';
 import { NAME_ANOTHER_REQUEST } from '../../../../model/refused-addresses.ts';
 import { startLimitOf } from '../../../../model/service.ts';
+import type { Gap } from '../../../../model/stored/contender-lines.ts';
+import type { LoadLine } from '../../../../model/stored/recovery-lines.ts';
 import { every } from '../../../../model/ticks.ts';
 import type { Millis, Nanos } from '../../../../model/time.ts';
 import { newJobNumber } from '../../../../testbed/drivers/service-process.ts';

@@ -4,7 +4,7 @@
  */
 
 import { openTogether } from '../../../../model/open-together.ts';
-import type { CountLine } from '../../../../model/work-count.ts';
+import type { CountLine } from '../../../../model/stored/recovery-lines.ts';
 import type { Stage } from '../../../../run/stage.ts';
 import type { Workload, WorkloadContext } from '../../../../run/workload.ts';
 import { WorkCounter } from '../../judge/count/work-counter.ts';

@@ -5,7 +5,7 @@
 
 import { failingTopologyOf } from '../../../../history/failover/failing-server.ts';
 import type { CallQuery } from '../../../../model/data.ts';
-import type { Begin } from '../../../../model/event.ts';
+import type { Begin } from '../../../../model/stored/begin-line.ts';
 import { arrangementOf, loneServerFor } from '../../../../model/topology.ts';
 
 export const nodesServing = (

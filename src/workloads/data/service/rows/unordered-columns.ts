@@ -5,7 +5,7 @@
 
 import { plainName } from '../../../../history/queries/sql-names.ts';
 import { isRecord } from '../../../../model/is-record.ts';
-import type { QueryTraits } from '../../../../model/query-traits.ts';
+import type { QueryTraits } from '../../../../model/stored/query-traits.ts';
 import type { TableChanges, TableRow } from '../../../../model/table-changes.ts';
 
 const sortedText = (value: unknown): string => {

@@ -4,12 +4,13 @@
  */
 
 import { isAboutVotes } from '../../../../faults/target.ts';
-import { type Contract, contractInWords, hasOneHolder, MUTEX } from '../../../../model/contract.ts';
+import { contractInWords, hasOneHolder, MUTEX } from '../../../../model/contract.ts';
 import { effectsOf, type FaultSpec } from '../../../../model/fault-kinds.ts';
 import { steeringOf } from '../../../../model/lock-profile.ts';
 import type { Objection } from '../../../../model/objection.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../../model/period.ts';
 import { faultsOf, type Story } from '../../../../model/scenario.ts';
+import type { Contract } from '../../../../model/stored/contract.ts';
 import type { Millis } from '../../../../model/time.ts';
 import {
   losesLockInFailover,

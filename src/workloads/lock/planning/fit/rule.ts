@@ -3,10 +3,10 @@
  * running them together. The scenario is then skipped or refused, with the objection as the reason.
  */
 
-import type { Contract } from '../../../../model/contract.ts';
 import type { LockDefinition } from '../../../../model/lock.ts';
 import type { Objection } from '../../../../model/objection.ts';
 import type { Story } from '../../../../model/scenario.ts';
+import type { Contract } from '../../../../model/stored/contract.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { TopologyKind } from '../../../../model/topology.ts';
 

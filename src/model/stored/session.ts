@@ -4,24 +4,27 @@
  * registration of a service are such keys.
  */
 
-import type { Millis, Nanos } from './time.ts';
+import { z } from 'zod';
+import { millis, nanos, type Stored } from './stored.ts';
 
-export interface Session {
-  readonly id: string;
+export interface Session extends Stored<typeof session> {}
+export const session = z.object({
+  id: z.string(),
   /** The servers end it at the latest this long after its last renewal. Absent if they never do. */
-  readonly timeout?: Millis;
-}
+  timeout: millis.exactOptional(),
+});
 
-export interface EphemeralKey {
+export interface EphemeralKey extends Stored<typeof ephemeralKey> {}
+const ephemeralKey = z.object({
   /** Such as `/services/prices/*`. The rest of a key's name may be the user's data. */
-  readonly family: string;
-  readonly session: string;
+  family: z.string(),
+  session: z.string(),
   /** When the test first saw it. */
-  readonly since: Nanos;
-}
+  since: nanos,
+});
 
 /** All ephemeral keys that the servers have now. A run of `recovery` writes it after each change. */
-export interface EphemeralLine {
-  readonly type: 'ephemeral';
-  readonly keys: readonly EphemeralKey[];
-}
+export const ephemeralLine = z.object({
+  type: z.literal('ephemeral'),
+  keys: z.array(ephemeralKey),
+});

@@ -4,6 +4,9 @@
  * names of tables and functions, and never a value.
  */
 
+import { z } from 'zod';
+import { flag, type Stored, texts } from './stored.ts';
+
 /**
  * - `chatter`: it sets up, tests or resets a connection, or manages or reads the schema.
  * - `control`: it begins a transaction, sets a savepoint, or rolls back.
@@ -32,67 +35,62 @@ export type QueryUse = (typeof QUERY_USES)[number];
 export const LOCKING_METHODS = ['session', 'transaction', 'key', 'ephemeral', 'queue'] as const;
 export type LockingMethod = (typeof LOCKING_METHODS)[number];
 
-/**
- * The columns of an UPDATE are recorded up to this number. With more, it saves a whole row, and the
- * list would only fill the history.
- */
-export const MAX_SET_COLUMNS = 8;
-
-export interface QueryTraits {
-  readonly use: QueryUse;
+export interface QueryTraits extends Stored<typeof queryTraits> {}
+export const queryTraits = z.object({
+  use: z.enum(QUERY_USES),
   /** Its first word, such as `SELECT` or `HSET`. A script of Redis has `script` or `function`. */
-  readonly verb: string;
+  verb: z.string(),
   /**
    * What an SQL statement is mainly about: the function of an advisory lock, or else its first
    * table, or else its first function. Names are in lower case, and without schema and quotes.
    */
-  readonly target?: string;
+  target: z.string().exactOptional(),
   /**
    * The tables that it names besides `writes`. Every SQL statement that does work has both `reads`
    * and `writes`.
    */
-  readonly reads?: readonly string[];
+  reads: texts.exactOptional(),
   /** The tables that an INSERT, UPDATE, DELETE, MERGE or REPLACE changes. */
-  readonly writes?: readonly string[];
+  writes: texts.exactOptional(),
   /** The columns that an UPDATE sets. Absent if they are not known, or are very many. */
-  readonly sets?: readonly string[];
+  sets: texts.exactOptional(),
   /**
    * It may read and write any table, whatever its use and its lists say. For example,
    * `SELECT pay(id) FROM orders` is a read of `orders` with unknown effects.
    */
-  readonly hasUnknownEffects?: true;
+  hasUnknownEffects: flag,
   /** It locks the rows that it reads, as with `FOR UPDATE` or `FOR SHARE`. */
-  readonly rowLock?: 'update' | 'share';
+  rowLock: z.enum(['update', 'share']).exactOptional(),
   /** It has `SKIP LOCKED`. */
-  readonly skipsLocked?: true;
-  readonly takesLock?: LockingMethod;
+  skipsLocked: flag,
+  takesLock: z.enum(LOCKING_METHODS).exactOptional(),
   /** It releases an advisory lock or the lock of its key, or it ends a session with its locks. */
-  readonly releasesLock?: true;
+  releasesLock: flag,
   /**
    * It goes to etcd, ZooKeeper or Consul. Their keys are paths, and a query may cover the paths
    * below the one that it names.
    */
-  readonly isOnPaths?: true;
+  isOnPaths: flag,
   /** It deletes the paths that it names. */
-  readonly deletesPaths?: true;
+  deletesPaths: flag,
   /** It begins a transaction, or rolls a whole one back. */
-  readonly transaction?: 'begin' | 'rollback';
+  transaction: z.enum(['begin', 'rollback']).exactOptional(),
   /** It has `count`, `sum`, `max` or `exists`, whose result no row lock can protect. */
-  readonly aggregates?: true;
-  readonly hasSubquery?: true;
+  aggregates: flag,
+  hasSubquery: flag,
   /** It is an upsert: it changes an existing row if it meets one, and otherwise inserts one. */
-  readonly updatesOnConflict?: true;
+  updatesOnConflict: flag,
   /**
    * Its tables are collections, and its rows are documents. Its verb is that of SQL, except that a
    * read has `FIND`. Only such a query has the traits below.
    */
-  readonly isOnDocuments?: true;
+  isOnDocuments: flag,
   /** It is an update that builds on a stored value, as an increment does. */
-  readonly isRelative?: true;
+  isRelative: flag,
   /** The columns with an array to which it adds a member unless that is there, as to a set. */
-  readonly addsToSets?: readonly string[];
+  addsToSets: texts.exactOptional(),
   /** The database that it writes to, if the test can neither compare nor restore that one. */
-  readonly unreadDatabase?: string;
+  unreadDatabase: z.string().exactOptional(),
   /** It is a write that also returns its row. */
-  readonly returnsRows?: true;
-}
+  returnsRows: flag,
+});
