@@ -4,8 +4,8 @@
  */
 
 import { sessionOf } from '../model/conversation.ts';
-import type { CallProfile } from '../model/data.ts';
 import { grouped } from '../model/grouped.ts';
+import type { CallProfile } from '../model/stored/call-profile.ts';
 import type { Nanos } from '../model/time.ts';
 import { keyFamilyOf } from '../model/trap.ts';
 import { hasSucceeded, signatureOf, useOf } from './call-queries.ts';

@@ -9,11 +9,11 @@
 import type { Damage } from '../history/damage.ts';
 import { HistoryReader, type HistorySource } from '../history/read-history.ts';
 import { RunState } from '../history/run-state.ts';
-import type { CallProfile } from '../model/data.ts';
 import type { EventOf } from '../model/event.ts';
 import { type Expectation, NOTHING_VIOLATED } from '../model/expectation.ts';
 import { CHECKS } from '../model/failures.ts';
 import type { Begin } from '../model/stored/begin-line.ts';
+import type { CallProfile } from '../model/stored/call-profile.ts';
 import { subjectOfHistory } from '../model/subject.ts';
 import type { Nanos } from '../model/time.ts';
 import { type CheckResult, caveatsIn, type Finding, type RunResult } from '../model/verdict.ts';

@@ -5,13 +5,13 @@
 
 import { relative } from 'node:path';
 import { type Application, decodeTakeover, takeoverLimitOf } from './application.ts';
-import type { CallProfile } from './data.ts';
 import { hasPhases } from './found-lock.ts';
 import { fixedLease, hasLease, type StoredLease } from './lease.ts';
 import { list } from './phrases.ts';
 import { lockNameOf } from './postgres-lock.ts';
 import { type Role, roleOf, wordsOfCommand } from './roles.ts';
 import type { ServiceOptions, ServiceTraits } from './service.ts';
+import type { CallProfile } from './stored/call-profile.ts';
 import type { Contract } from './stored/contract.ts';
 import type { FoundLock } from './stored/found-lock.ts';
 import type { Millis } from './time.ts';

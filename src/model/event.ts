@@ -3,11 +3,11 @@
  * `stored/`, and `src/history/FORMAT.md` refers users to those schemas.
  */
 
-import type { DataLine } from './data.ts';
 import type { Begin } from './stored/begin-line.ts';
 import type { ConductorLine } from './stored/conductor-lines.ts';
 import type { ContenderLine } from './stored/contender-lines.ts';
 import type { ConversationLine } from './stored/conversation.ts';
+import type { DataLine } from './stored/data-lines.ts';
 import type { RecoveryLine } from './stored/recovery-lines.ts';
 import type { Stamp } from './stored/stamp.ts';
 

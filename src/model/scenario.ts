@@ -6,7 +6,6 @@
  * comes the recovery, in which the lock must work again.
  */
 
-import type { DataTrial } from './data.ts';
 import type { Expectation } from './expectation.ts';
 import type { FailoverId } from './failovers.ts';
 import { effectsOf, type FaultSpec } from './fault-kinds.ts';
@@ -14,6 +13,7 @@ import { replicationCutOf } from './lost-writes.ts';
 import type { CoverageDemand } from './stored/begin-line.ts';
 import type { GateName, OperationKind } from './stored/contender-lines.ts';
 import type { Contract } from './stored/contract.ts';
+import type { DataTrial } from './stored/data-trial.ts';
 import type { Millis } from './time.ts';
 import { type Ability, hasAbility, TOPOLOGY_KINDS, type TopologyKind } from './topology.ts';
 import type { Trial } from './trial.ts';

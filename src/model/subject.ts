@@ -7,10 +7,11 @@
  * joins those of its runs into one (`subjectOfRuns`).
  */
 
-import { type CallProfile, profilesIn } from './data.ts';
+import { profilesIn } from './call-profile.ts';
 import { CHECKS, type Effect, VIOLATIONS } from './failures.ts';
 import { QUESTIONS, type QuestionId } from './question.ts';
 import type { RunSubject } from './run-subject.ts';
+import type { CallProfile } from './stored/call-profile.ts';
 
 /**
  * - `service`: the test sends it requests, and checks its data.

@@ -4,7 +4,7 @@
  */
 
 import type { LeaseTiming } from './application.ts';
-import type { CallProfile } from './data.ts';
+import type { CallProfile } from './stored/call-profile.ts';
 import { type Millis, nanosToMillis } from './time.ts';
 import { BACKOFF, BUSY_DELAY } from './tolerances.ts';
 

@@ -7,8 +7,8 @@
  * ordinary fault, such as a kill or a pause (`FaultSpec`).
  */
 
-import type { DataTrial } from './data.ts';
 import type { FaultSpec } from './fault-kinds.ts';
+import type { DataTrial } from './stored/data-trial.ts';
 import type { Millis } from './time.ts';
 import { SERVER_ERRORS, type TrapSpec } from './trap.ts';
 

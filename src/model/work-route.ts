@@ -4,7 +4,6 @@
  */
 
 import { UsageError } from './errors.ts';
-import type { Nanos } from './time.ts';
 
 /** The work address's name among the servers. No server of the user can have this name. */
 export const WORK_NODE = '{work}';
@@ -76,18 +75,6 @@ export interface WorkRoute {
   readonly route: string;
   /** The call changes something at the API, as a charge does. Otherwise it only reads. */
   readonly isEffect: boolean;
-}
-
-/**
- * A call that has taken effect more often in a trial than it does when the same requests run one
- * after the other, in any order.
- */
-export interface RepeatedCall {
-  readonly route: string;
-  /** Each time that it took effect: who had made it, and when it arrived. */
-  readonly effects: readonly { readonly copy: string; readonly at: Nanos }[];
-  /** Each of those calls had an idempotency key, and no two had the same. */
-  readonly hasChangingKey?: true;
 }
 
 /** With `--call`, exactly the calls that fit are effects. Without it, the method decides. */

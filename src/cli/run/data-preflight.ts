@@ -6,13 +6,15 @@
  */
 
 import { join, relative } from 'node:path';
+import { profilesIn } from '../../model/call-profile.ts';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
-import { CALLS_IN_TURN, type CallProfile, profilesIn } from '../../model/data.ts';
+import { CALLS_IN_TURN } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { isChosen, isOnlyFailovers } from '../../model/question.ts';
 import { appRequestsOf, checksData } from '../../model/service.ts';
+import type { CallProfile } from '../../model/stored/call-profile.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';

@@ -5,12 +5,12 @@
 
 import { askedBy } from '../../model/asked-by.ts';
 import { applicationOf, type CustomLock } from '../../model/custom-lock.ts';
-import type { CallProfile } from '../../model/data.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { scenarioIn } from '../../model/name-tree.ts';
 import { isOnlyFailovers, type QuestionId } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
+import type { CallProfile } from '../../model/stored/call-profile.ts';
 import { hasAbility } from '../../model/topology.ts';
 import { figureIn, type RunResult } from '../../model/verdict.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';

@@ -5,15 +5,9 @@
  * test of the lock. With `--races-only`, it ends after the races.
  */
 
+import { hasWorkEffects, profilesIn } from '../../model/call-profile.ts';
 import type { Source } from '../../model/custom-lock.ts';
-import {
-  type CallProfile,
-  DATA_FAULTS,
-  hasWorkEffects,
-  NO_LOCK_SEEN,
-  profilesIn,
-  RACE_FIRST,
-} from '../../model/data.ts';
+import { DATA_FAULTS, NO_LOCK_SEEN, RACE_FIRST } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { LAGGING_STANDBY, needsTest, scenarioIn } from '../../model/name-tree.ts';
 import { duration } from '../../model/phrases.ts';
@@ -21,6 +15,7 @@ import { entriesForOthers } from '../../model/recheck.ts';
 import { rolesOf } from '../../model/roles.ts';
 import { recordsClient, type ServiceOptions } from '../../model/service.ts';
 import { isKindNamed, remainingSituations } from '../../model/situation-names.ts';
+import type { CallProfile } from '../../model/stored/call-profile.ts';
 import type { DataFacts } from '../../model/stored/data-facts.ts';
 import { RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';

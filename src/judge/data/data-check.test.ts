@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { VerifyLine } from '../../model/data.ts';
+import type { VerifyLine } from '../../model/stored/data-lines.ts';
 import { RENEWED, Talk } from '../duties/talk.fixture.ts';
 import { DataCheck } from './data-check.ts';
 

@@ -19,10 +19,11 @@ import { hasSucceeded, useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import { type CallProfile, SERIAL_CHECK } from '../../model/data.ts';
+import { SERIAL_CHECK } from '../../model/data.ts';
 import type { Body, EventOf } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import { list, plural } from '../../model/phrases.ts';
+import type { CallProfile } from '../../model/stored/call-profile.ts';
 import type { Nanos } from '../../model/time.ts';
 import type {
   CheckResult,

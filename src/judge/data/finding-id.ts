@@ -7,9 +7,9 @@ import { createHash } from 'node:crypto';
 import { targetOf } from '../../history/call-effects.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { RaceLine } from '../../model/data.ts';
 import { withoutIds } from '../../model/occurrence.ts';
 import type { FindingLabel } from '../../model/stored/breach.ts';
+import type { RaceLine } from '../../model/stored/data-lines.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 
 const idOf = (needsFault: boolean, parts: readonly unknown[]): string => {

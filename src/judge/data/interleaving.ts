@@ -6,13 +6,10 @@ import { unsharedBackground, withoutBackground } from '../../history/background.
 import { hasSucceeded, isWork, missingFrom } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { type Exchange, serverOf } from '../../history/traffic.ts';
-import {
-  type CallProfile,
-  isStickyPair,
-  profilesOfTrial,
-  type RaceLine,
-} from '../../model/data.ts';
+import { isStickyPair, profilesOfTrial } from '../../model/call-profile.ts';
 import { grouped } from '../../model/grouped.ts';
+import type { CallProfile } from '../../model/stored/call-profile.ts';
+import type { RaceLine } from '../../model/stored/data-lines.ts';
 import type { Difference } from '../../model/stored/difference.ts';
 import type { Nanos } from '../../model/time.ts';
 import { instanceInWords, WEB_INSTANCES, workerOf } from '../../model/workers.ts';

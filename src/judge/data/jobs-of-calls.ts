@@ -6,7 +6,7 @@
 
 import { doneAt } from '../../history/call-effects.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { RaceLine } from '../../model/data.ts';
+import type { RaceLine } from '../../model/stored/data-lines.ts';
 
 /** Returns a function that tells whether a worker's query belongs to the rival's job. */
 const rivalTestOf = (

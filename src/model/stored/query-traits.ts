@@ -33,7 +33,6 @@ export type QueryUse = (typeof QUERY_USES)[number];
  *   not mean that the lock is granted.
  */
 export const LOCKING_METHODS = ['session', 'transaction', 'key', 'ephemeral', 'queue'] as const;
-export type LockingMethod = (typeof LOCKING_METHODS)[number];
 
 export interface QueryTraits extends Stored<typeof queryTraits> {}
 export const queryTraits = z.object({

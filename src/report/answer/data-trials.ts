@@ -4,9 +4,14 @@
  * selects them.
  */
 
-import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../../model/data.ts';
+import {
+  DATA_FAULT_NAMES,
+  DATA_FAULTS,
+  type DataFault,
+  INTERRUPTED_WRITE,
+  RACE_FIRST,
+} from '../../model/data.ts';
 import { checkOf } from '../../model/failures.ts';
-import { INTERRUPTED_WRITE } from '../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';

@@ -2,6 +2,7 @@
 
 import { type FailoverRun, harmsIn, isPlayed } from '../../judge/recovery/failover-harms.ts';
 import { recoveryTimeOf } from '../../judge/recovery/instance-figures.ts';
+import { INTERRUPTED_WRITE } from '../../model/data.ts';
 import {
   byReportOrder,
   type FailoverCase,
@@ -11,7 +12,6 @@ import {
 } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { counts, HARMS } from '../../model/harm.ts';
-import { INTERRUPTED_WRITE } from '../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { kindNameOf } from '../../model/name-tree.ts';
 import { duration } from '../../model/phrases.ts';

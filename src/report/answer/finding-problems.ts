@@ -1,8 +1,8 @@
 /** Turns what the trials of the data have found into problems. */
 
 import { basename } from 'node:path';
+import { INTERRUPTED_WRITE } from '../../model/data.ts';
 import { HARMS, type Harm } from '../../model/harm.ts';
-import { INTERRUPTED_WRITE } from '../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { asClause, asSentence } from '../../model/phrases.ts';
 import type { SeenOnce } from '../../model/stored/data-facts.ts';

@@ -12,9 +12,10 @@ import { type LockUse, locksIn } from '../../history/lock-uses.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import { type CallProfile, profilesIn } from '../../model/data.ts';
+import { profilesIn } from '../../model/call-profile.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { witnessOfWork } from '../../model/run-subject.ts';
+import type { CallProfile } from '../../model/stored/call-profile.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 

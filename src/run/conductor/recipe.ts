@@ -7,7 +7,6 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { CustomLock } from '../../model/custom-lock.ts';
-import { callProfileSchema } from '../../model/data-schema.ts';
 import { DELIVERIES } from '../../model/delivery.ts';
 import { newerFormat, UsageError } from '../../model/errors.ts';
 import type { Reference } from '../../model/expectation.ts';
@@ -18,6 +17,7 @@ import type { OptionRule } from '../../model/options/rules.ts';
 import { OPTIONS, optionsStoredIn } from '../../model/options/table.ts';
 import { redisVersionIn } from '../../model/redis-version.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { callProfileSchema } from '../../model/stored/call-profile.ts';
 import { contractSchema } from '../../model/stored/contract.ts';
 import { foundLockSchema } from '../../model/stored/found-lock.ts';
 import type { StoredOptions } from '../../model/stored-options.ts';

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
 import { readEvents } from '../../history/read-history.ts';
 import { checkHistory } from '../../judge/check-history.ts';
-import type { VerifyLine } from '../../model/data.ts';
 import type { HistoryEvent } from '../../model/event.ts';
+import type { VerifyLine } from '../../model/stored/data-lines.ts';
 import { indexOf } from './history-index.fixture.ts';
 import { type ExcerptSubject, endedHistory } from './run-excerpt.ts';
 

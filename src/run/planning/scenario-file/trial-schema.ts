@@ -3,8 +3,8 @@
  */
 
 import { z } from 'zod';
-import { dataTrialSchema } from '../../../model/data-schema.ts';
 import { CONTENDER_NAME } from '../../../model/scenario.ts';
+import { dataTrialSchema } from '../../../model/stored/data-trial.ts';
 import { timeSchema } from '../../../model/time-schema.ts';
 import { PHASES, PROBES, QUERY_FAULTS, TRIAL_LENGTHS } from '../../../model/trial.ts';
 

@@ -1,8 +1,9 @@
 /** Describes the user's service for a test of its data. */
 
+import { profilesIn } from '../../../model/call-profile.ts';
 import type { Source } from '../../../model/custom-lock.ts';
-import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
+import type { CallProfile } from '../../../model/stored/call-profile.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { AppServer } from '../../../testbed/app-servers.ts';

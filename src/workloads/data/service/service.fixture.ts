@@ -1,6 +1,7 @@
 /** A small service, and profiles of its calls, for unit tests that need no servers. */
 
-import type { CallProfile, CallQuery, QueryPurpose } from '../../../model/data.ts';
+import type { CallProfile } from '../../../model/stored/call-profile.ts';
+import type { CallQuery, QueryPurpose } from '../../../model/stored/call-query.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { appServersOf } from '../../../testbed/app-servers.ts';
 import type { UsersServers } from '../../../testbed/users-servers.ts';

@@ -1,6 +1,6 @@
 /** Chooses the queries whose stacks are compared with that of a finding's marked query. */
 
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 
 const sharesData = (one: CallQuery, other: CallQuery): boolean =>
   one.touches?.some((name) => other.touches?.includes(name)) === true;

@@ -1,7 +1,7 @@
 /** Each query has a stack of lines in one small file. The tests read what a finding would print. */
 
 import { expect, it } from 'vitest';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { codeInWords } from '../../../../report/answer/code-in-words.ts';
 import { CUT_OFF, WRITE_NOT_FOUND } from './hints.ts';
 import { locateCode, type QueryOfTrial } from './locate-code.ts';

@@ -1,7 +1,7 @@
 /** Finds the lines that send the marked queries of a finding, and the line to edit. */
 
 import type { Side } from '../../../../model/app-request.ts';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { CodeLocation } from '../../../../model/stored/code-location.ts';
 import {
   linesOfSharedFunction,

@@ -1,7 +1,9 @@
 /** What the examiners of the three failover trials share. */
 
 import { ONLY_PAIR } from '../../../../model/app-request.ts';
-import { AS_IN_TURN, type CallProfile, followUpOf } from '../../../../model/data.ts';
+import { followUpOf } from '../../../../model/call-profile.ts';
+import { AS_IN_TURN } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Round } from '../../play/rounds/round.ts';
 import type { RoundStarter } from '../../play/rounds/round-starter.ts';
 import type { Script, StoredTrial } from '../../play/rounds/steps.ts';

@@ -7,10 +7,11 @@ import {
   transactionOf,
 } from '../../../../history/call-effects.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import { type CallQuery, effectsIn } from '../../../../model/data.ts';
+import { effectsIn } from '../../../../model/call-profile.ts';
 import { KEY_PREFIX } from '../../../../model/data-names.ts';
-import type { Interruption } from '../../../../model/interrupted-writes.ts';
 import { duration, list } from '../../../../model/phrases.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { Interruption } from '../../../../model/stored/interrupted-writes.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { Failover } from '../../play/failovers/failover.ts';
 import { interruption } from '../../play/failovers/failover-scripts.ts';

@@ -1,9 +1,9 @@
 /** Judges the trials that take its lock from a background loop or from a scheduled task. */
 
 import { serverOf } from '../../../../history/traffic.ts';
-import type { CallQuery } from '../../../../model/data.ts';
-import type { BackgroundLock } from '../../../../model/interrupted-writes.ts';
 import { list, plural } from '../../../../model/phrases.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import { learnWorkOfTask, writesSince } from '../../learn/requests/watch-tasks.ts';
 import { Failover } from '../../play/failovers/failover.ts';

@@ -1,7 +1,7 @@
 /** Judges the trial `lost-write`. The README of this folder has its steps and its verdicts. */
 
 import { FOLLOW_UPS } from '../../../../model/app-request.ts';
-import { hasWorkEffects } from '../../../../model/data.ts';
+import { hasWorkEffects } from '../../../../model/call-profile.ts';
 import { isShortfall } from '../../../../model/lost-writes.ts';
 import type { LostWrites } from '../../../../model/stored/lost-writes.ts';
 import type { Nanos } from '../../../../model/time.ts';

@@ -1,8 +1,8 @@
 /** Chooses who judges a trial by its account, and not by a comparison of all its data. */
 
-import type { DataTrial } from '../../../../model/data.ts';
-import { INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
+import { INTERRUPTED_WRITE } from '../../../../model/data.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import type { Round } from '../../play/rounds/round.ts';
 import type { EndedRound, Examination } from './examination.ts';
 import { examineInterruption } from './examine-interruption.ts';

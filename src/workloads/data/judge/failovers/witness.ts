@@ -9,7 +9,7 @@
  */
 
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { LossWitness } from '../../../../model/stored/lost-writes.ts';
 import { hasArrived, type Try } from '../../play/failovers/client.ts';
 import {

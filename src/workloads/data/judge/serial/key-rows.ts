@@ -6,9 +6,10 @@
 import { mayWrite } from '../../../../history/call-effects.ts';
 import { signatureOf, usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
 import { nameOfFamily } from '../../../../model/data-names.ts';
 import type { KeyPattern } from '../../../../model/key-pattern.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { KeyChange, StoredKey, TableRow } from '../../../../model/table-changes.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import type { RowChange } from '../../learn/facts/row-changes.ts';

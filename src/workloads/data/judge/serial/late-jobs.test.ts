@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { place, profileOf } from '../../service/service.fixture.ts';
 import { ordersWithLateJob } from './late-jobs.ts';
 

@@ -5,8 +5,10 @@
  */
 
 import type { Pair } from '../../../../model/app-request.ts';
-import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../../model/data.ts';
+import { profilesOfTrial } from '../../../../model/call-profile.ts';
 import { grouped } from '../../../../model/grouped.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { SerialOrder } from '../../service/rows/observation.ts';
 
 /** The first query of each worker's job, after the queries that have fetched it. */

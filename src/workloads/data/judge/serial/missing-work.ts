@@ -5,14 +5,11 @@
  */
 
 import { lastingWrites } from '../../../../history/call-effects.ts';
-import {
-  type CallProfile,
-  type CallQuery,
-  type DataFault,
-  profilesIn,
-  replacesPrimary,
-} from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import { type DataFault, replacesPrimary } from '../../../../model/data.ts';
 import { coversPattern, isKeyName } from '../../../../model/data-names.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { without } from '../../../../model/without.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { CallProfile, DataFault } from '../../../../model/data.ts';
+import type { DataFault } from '../../../../model/data.ts';
 import type { ServiceOptions } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { callOf } from '../../learn/facts/observations.fixture.ts';
 import type { Observation, SerialOrder } from '../../service/rows/observation.ts';

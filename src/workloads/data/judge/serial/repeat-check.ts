@@ -9,8 +9,10 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type CallProfile, type DataFault, hasWorkEffects } from '../../../../model/data.ts';
+import { hasWorkEffects } from '../../../../model/call-profile.ts';
+import type { DataFault } from '../../../../model/data.ts';
 import type { ServiceOptions } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import type { WorkCall } from '../../../../testbed/work-address/call-ledger.ts';

@@ -1,7 +1,8 @@
 /** Chooses and plays the serial orders of one pair of requests, and adds them to the samples. */
 
 import type { AppRequest, FollowUp, Pair } from '../../../../model/app-request.ts';
-import { type CallProfile, isStickyPair } from '../../../../model/data.ts';
+import { isStickyPair } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { HOMES } from '../../service/clients/clients.ts';
 import type { PlannedCall, PlayOrder, SerialOrder } from '../../service/rows/observation.ts';

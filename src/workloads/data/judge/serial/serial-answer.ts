@@ -5,16 +5,12 @@
  */
 
 import type { AppRequest, FollowUp, RequestIdentity, Side } from '../../../../model/app-request.ts';
-import {
-  AS_IN_TURN,
-  type DataFault,
-  type InvariantReading,
-  interruptsCall,
-} from '../../../../model/data.ts';
+import { AS_IN_TURN, type DataFault, interruptsCall } from '../../../../model/data.ts';
 import { memoized } from '../../../../model/memoized.ts';
 import type { ServiceOptions } from '../../../../model/service.ts';
+import type { InvariantReading, RepeatedCall } from '../../../../model/stored/data-lines.ts';
 import type { Difference } from '../../../../model/stored/difference.ts';
-import { type RepeatedCall, WORK_NODE } from '../../../../model/work-route.ts';
+import { WORK_NODE } from '../../../../model/work-route.ts';
 import { differingFacts, within } from '../../learn/facts/facts.ts';
 import { type Account, provedAmong } from '../account/account.ts';
 import { accountOfTrial, type StoredWork } from '../account/trial-account.ts';

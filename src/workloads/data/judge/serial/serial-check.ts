@@ -19,12 +19,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { polledTablesOf } from '../../../../history/background.ts';
 import type { AppRequest, FollowUp, Pair, Side } from '../../../../model/app-request.ts';
-import {
-  type CallProfile,
-  type DataFault,
-  interruptsCall,
-  profilesIn,
-} from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import { type DataFault, interruptsCall } from '../../../../model/data.ts';
 import { isKeyName } from '../../../../model/data-names.ts';
 import {
   appRequestsOf,
@@ -32,6 +28,7 @@ import {
   recordsClient,
   type ServiceOptions,
 } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { SerialFacts } from '../../../../model/stored/data-facts.ts';
 import { NO_SERIAL_FACTS } from '../../../../model/test-facts.ts';
 import type { Millis } from '../../../../model/time.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { Pair } from '../../../../model/app-request.ts';
-import type { CallProfile } from '../../../../model/data.ts';
 import type { ServiceOptions } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { Lifetimes } from '../../play/rounds/lifetimes.ts';
 import { OverdueWork } from '../../service/calls/late-work.ts';
 import type { Observation, SerialOrder } from '../../service/rows/observation.ts';

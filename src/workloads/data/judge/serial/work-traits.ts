@@ -3,7 +3,8 @@
  * decides whether the scenarios of a lock can judge it.
  */
 
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import type { WorkCall } from '../../../../testbed/work-address/call-ledger.ts';
 import { effectsAmong } from '../../service/rows/work-calls.ts';

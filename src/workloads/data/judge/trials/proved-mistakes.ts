@@ -3,7 +3,8 @@
  * pairs of requests, and the slow experiments on its harm are needed only once for each request.
  */
 
-import type { RaceCause, RaceLine } from '../../../../model/data.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
+import type { RaceCause } from '../../../../model/stored/data-trial.ts';
 import type { RaceTrace } from '../../play/rounds/trace.ts';
 
 interface Mistake {

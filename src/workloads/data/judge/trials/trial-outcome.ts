@@ -1,7 +1,8 @@
 /** How a trial of the data has come out. */
 
-import type { CallQuery, JobFate, RaceLine } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { ForgottenKeys, SerialFacts } from '../../../../model/stored/data-facts.ts';
+import type { JobFate, RaceLine } from '../../../../model/stored/data-lines.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { RaceTrace } from '../../play/rounds/trace.ts';
 import type { PlannedCall } from '../../service/rows/observation.ts';

@@ -11,19 +11,13 @@
 import { polledTablesOf } from '../../../../history/background.ts';
 import { failingTopologyOf } from '../../../../history/failover/failing-server.ts';
 import { ONLY_PAIR } from '../../../../model/app-request.ts';
-import {
-  AS_IN_TURN,
-  type CallProfile,
-  type CallQuery,
-  followUpOf,
-  profilesOfTrial,
-  type RaceLine,
-  replacesPrimary,
-  SERIAL_CHECK,
-  sendsWait,
-} from '../../../../model/data.ts';
+import { followUpOf, profilesOfTrial, sendsWait } from '../../../../model/call-profile.ts';
+import { AS_IN_TURN, replacesPrimary, SERIAL_CHECK } from '../../../../model/data.ts';
 import { TooLateError } from '../../../../model/errors.ts';
 import { pairOf } from '../../../../model/occurrence.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { TopologyKind } from '../../../../model/topology.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';

@@ -8,13 +8,11 @@ import type { Exchange } from '../../../../history/traffic.ts';
 import { idOfWarning } from '../../../../judge/data/finding-id.ts';
 import { queryInWords } from '../../../../judge/data/proof-lines.ts';
 import type { Side } from '../../../../model/app-request.ts';
-import {
-  type CallProfile,
-  profilesIn,
-  type RaceLine,
-  SERIAL_CHECK,
-} from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import { SERIAL_CHECK } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { CodeLocation } from '../../../../model/stored/code-location.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import type { Round } from '../../play/rounds/round.ts';
 import type { AppCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';

@@ -7,7 +7,7 @@
 import { effectOf, lastingWrites, transactionOf } from '../../../../history/call-effects.ts';
 import { plainName } from '../../../../history/queries/sql-names.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { type RowChange, rowChangesOf } from '../facts/row-changes.ts';
 import { withoutDates } from '../facts/times.ts';
 import type { Replay } from './replay.ts';

@@ -1,6 +1,7 @@
 /** Turns a recording into the profile from which the trials are planned, and later extends that. */
 
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { RouteLeftOut } from '../../../../model/stored/recording.ts';
 import { StoreError } from '../../../../testbed/stores.ts';
 import type { Caller } from '../../service/calls/callers.ts';

@@ -1,7 +1,8 @@
 /** Tells whether one page view can stand for another in its race with itself. */
 
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
-import { touchesAny } from '../../../../model/data.ts';
+import { touchesAny } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { TableChanges } from '../../../../model/table-changes.ts';
 import { rowChangesOf } from '../facts/row-changes.ts';
 import { withoutTimes } from '../facts/times.ts';

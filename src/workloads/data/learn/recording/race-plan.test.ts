@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { place, profileOf } from '../../service/service.fixture.ts';
 import { changesInWords } from './page-views.ts';
 import { RacePlan } from './race-plan.ts';

@@ -2,7 +2,7 @@
 
 import { missingFrom } from '../../../../history/call-queries.ts';
 import type { Pair } from '../../../../model/app-request.ts';
-import type { RecordedPair } from '../../../../model/recording.ts';
+import type { RecordedPair } from '../../../../model/stored/recorded-call.ts';
 import { isPageView, routineWritesOf } from './candidate-pairs.ts';
 import { standsFor } from './page-views.ts';
 import type { RecordedRequest } from './recording.ts';

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type { Background } from '../../../../history/background.ts';
 import { lastingWrites } from '../../../../history/call-effects.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { RequestLocator, UsualAnswer } from '../../../../model/recording.ts';
+import type { RequestLocator, UsualAnswer } from '../../../../model/stored/recorded-call.ts';
 import type { RouteLeftOut } from '../../../../model/stored/recording.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import type { Generators, SavedData } from '../../../../testbed/stores.ts';

@@ -2,7 +2,7 @@
 
 import { plainName } from '../../../../history/queries/sql-names.ts';
 import { list } from '../../../../model/phrases.ts';
-import type { UsualAnswer } from '../../../../model/recording.ts';
+import type { UsualAnswer } from '../../../../model/stored/recorded-call.ts';
 import { type TableChanges, textOfRow } from '../../../../model/table-changes.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { SavedData } from '../../../../testbed/stores.ts';

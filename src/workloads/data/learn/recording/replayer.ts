@@ -2,8 +2,12 @@
 
 import { lastingWrites } from '../../../../history/call-effects.ts';
 import { usesRows } from '../../../../history/call-queries.ts';
-import type { CallProfile } from '../../../../model/data.ts';
-import type { RecordedCall, StateLocator, UsualAnswer } from '../../../../model/recording.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type {
+  RecordedCall,
+  StateLocator,
+  UsualAnswer,
+} from '../../../../model/stored/recorded-call.ts';
 import { RIVAL, VICTIM } from '../../../../model/trial.ts';
 import type { SavedData } from '../../../../testbed/stores.ts';
 import type { AppCall, Calls, Rhythm } from '../../service/calls/calls.ts';

@@ -3,9 +3,11 @@
 import { useOf, usesRows } from '../../../../history/call-queries.ts';
 import { grantsIn, type LockUse } from '../../../../history/lock-uses.ts';
 import { type Exchange, serverOf } from '../../../../history/traffic.ts';
-import { type CallProfile, type CallQuery, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
 import { grouped } from '../../../../model/grouped.ts';
-import type { BackgroundLock, LeaderLock } from '../../../../model/interrupted-writes.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { BackgroundLock, LeaderLock } from '../../../../model/stored/interrupted-writes.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';

@@ -1,6 +1,6 @@
 /** Says whether two requests can affect each other, by the tables and keys that they use. */
 
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 
 /** Whether a call with this profile may write any of these tables or keys. */
 export const mayWriteAny = ({ access }: CallProfile, names: readonly string[]): boolean =>

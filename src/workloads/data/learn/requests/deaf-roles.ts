@@ -4,8 +4,8 @@
  * a kill.
  */
 
-import type { CallProfile } from '../../../../model/data.ts';
 import { INSTANCES_PER_ROLE } from '../../../../model/roles.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 

@@ -1,13 +1,10 @@
 /** Orders the writes that a lock guards, for the faults that can be tried at only a few of them. */
 
-import {
-  type CallProfile,
-  type CallQuery,
-  type DataFault,
-  interruptsCall,
-  touchesAny,
-} from '../../../../model/data.ts';
+import { touchesAny } from '../../../../model/call-profile.ts';
+import { type DataFault, interruptsCall } from '../../../../model/data.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 
 /** The place itself, and in a transaction also the writes just after it, for which it stands. */
 const writesFrom = (at: CallQuery, places: readonly CallQuery[]): CallQuery[] => {

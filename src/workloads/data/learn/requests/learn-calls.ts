@@ -2,10 +2,11 @@
 
 import { withoutBackground } from '../../../../history/background.ts';
 import { missingFrom } from '../../../../history/call-queries.ts';
-import { AS_IN_TURN, type CallProfile, SERIAL_CHECK } from '../../../../model/data.ts';
+import { AS_IN_TURN, SERIAL_CHECK } from '../../../../model/data.ts';
 import { pause } from '../../../../model/deadline.ts';
 import { UsageError } from '../../../../model/errors.ts';
 import { appRequestsOf } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import { VICTIM } from '../../../../model/trial.ts';
 import { UnrestorableData } from '../../../../servers/store.ts';

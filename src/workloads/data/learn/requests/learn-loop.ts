@@ -10,11 +10,12 @@
 import { useOf } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import { WORK_LIMIT } from '../../../../model/application.ts';
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
 import { pause } from '../../../../model/deadline.ts';
 import { CrashError, TooLateError, UsageError } from '../../../../model/errors.ts';
 import { grouped } from '../../../../model/grouped.ts';
 import { duration } from '../../../../model/phrases.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { VICTIM } from '../../../../model/trial.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../../testbed/stores.ts';

@@ -1,7 +1,7 @@
 /** What the steps that learn a service's requests work with, and what they hand on. */
 
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Calls, FinishedCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 import type { PreparedState } from '../../service/calls/prepared-state.ts';

@@ -4,7 +4,8 @@
  * which makes the test slower.
  */
 
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 
 const limitsOfRequest = ({ whyNoComparison, whyNoRestore, whyNoLoop }: CallProfile): string[] =>
   [

@@ -24,7 +24,8 @@ import { isSql, signatureOf, useOf, usesRows } from '../../../../history/call-qu
 import { isUnderLock, locksIn } from '../../../../history/lock-uses.ts';
 import { type Exchange, serverOf } from '../../../../history/traffic.ts';
 import { sessionOf } from '../../../../model/conversation.ts';
-import type { CallProfile, CallQuery, QueryPurpose } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery, QueryPurpose } from '../../../../model/stored/call-query.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { type RoleNames, workerOf } from '../../../../model/workers.ts';

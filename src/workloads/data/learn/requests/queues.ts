@@ -10,7 +10,8 @@ import { lastingWrites, mayWrite, transactionOf } from '../../../../history/call
 import { isWork, usesRows } from '../../../../history/call-queries.ts';
 import { locksIn } from '../../../../history/lock-uses.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { namesIn } from '../../service/rows/data-access.ts';

@@ -2,8 +2,8 @@
 
 import { lastingWrites } from '../../../../history/call-effects.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallProfile } from '../../../../model/data.ts';
 import { pause } from '../../../../model/deadline.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Millis, Nanos } from '../../../../model/time.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 import { type Background, isWorkOfTask, type Task, tasksIn } from './background-locks.ts';

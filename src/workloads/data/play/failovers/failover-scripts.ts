@@ -1,13 +1,12 @@
 /** The scripts of the trials that aim a failover at one request. */
 
-import {
-  type CallProfile,
-  type CallQuery,
-  type DataTrial,
-  sendsWait,
-} from '../../../../model/data.ts';
-import { type BackgroundLock, INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
+import { sendsWait } from '../../../../model/call-profile.ts';
+import { INTERRUPTED_WRITE } from '../../../../model/data.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
+import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
 import { VICTIM } from '../../../../model/trial.ts';
 import type { Task } from '../../learn/requests/background-locks.ts';
 import { quietTimeOf } from '../../service/calls/calls.ts';

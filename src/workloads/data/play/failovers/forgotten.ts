@@ -3,8 +3,8 @@
 import { lastingWrites } from '../../../../history/call-effects.ts';
 import { deletesKeys, usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallProfile } from '../../../../model/data.ts';
 import { coversKey } from '../../../../model/data-names.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { SHORT_LIFE } from '../../../../model/table-changes.ts';
 import type { AppCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';

@@ -1,6 +1,7 @@
 /** Watches the keys of Redis that a request usually releases, or gives an expiry, before it ends. */
 
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { KeyChange } from '../../../../model/table-changes.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import type { SavedData } from '../../../../testbed/stores.ts';

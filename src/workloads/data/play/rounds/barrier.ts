@@ -6,7 +6,7 @@
 import { lastingWrites } from '../../../../history/call-effects.ts';
 import { usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { namesIn } from '../../service/rows/data-access.ts';
 import { compareWithUsual } from './call-progress.ts';
 

@@ -12,7 +12,8 @@
 import { doneAt } from '../../../../history/call-effects.ts';
 import { hasSucceeded, signatureOf, usesRows } from '../../../../history/call-queries.ts';
 import { type Exchange, serverOf } from '../../../../history/traffic.ts';
-import type { CallProfile, KeptOut } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { KeptOut } from '../../../../model/stored/data-lines.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { AppCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';

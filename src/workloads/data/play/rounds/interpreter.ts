@@ -4,8 +4,8 @@
  * servers and instances.
  */
 
-import type { CallQuery } from '../../../../model/data.ts';
 import type { FaultSpec } from '../../../../model/fault-kinds.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../../model/trial.ts';
 import { WEB_INSTANCES } from '../../../../model/workers.ts';

@@ -9,8 +9,9 @@
 
 import { doneAt, lastingWrites } from '../../../../history/call-effects.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallProfile, JobFate } from '../../../../model/data.ts';
 import { duration, list } from '../../../../model/phrases.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { JobFate } from '../../../../model/stored/data-lines.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../../model/time.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import type { StoredParts } from '../../../../testbed/stores.ts';

@@ -4,8 +4,9 @@
  * its queue will try again. job-watch.ts follows the jobs of separate workers.
  */
 
-import { type CallProfile, interruptsCall } from '../../../../model/data.ts';
+import { interruptsCall } from '../../../../model/data.ts';
 import { timeIn } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 import { effectsAmong } from '../../service/rows/work-calls.ts';

@@ -23,7 +23,8 @@ import {
 } from '../../../../history/call-queries.ts';
 import { locksIn } from '../../../../history/lock-uses.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { WEB_INSTANCES } from '../../../../model/workers.ts';

@@ -6,7 +6,7 @@
 
 import { isPollWithWork } from '../../../../history/background.ts';
 import { hasSucceeded } from '../../../../history/call-queries.ts';
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { AppCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 

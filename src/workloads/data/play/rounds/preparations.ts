@@ -11,7 +11,8 @@
 
 import { doesWorkOf } from '../../../../history/call-queries.ts';
 import type { Pair } from '../../../../model/app-request.ts';
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { type RowChange, rowChangesOf } from '../../learn/facts/row-changes.ts';
 import {

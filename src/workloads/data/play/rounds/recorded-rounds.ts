@@ -1,8 +1,9 @@
 /** Gets a round with recorded requests ready: it finds them, and restores the data they need. */
 
 import type { Pair } from '../../../../model/app-request.ts';
-import { type CallProfile, isStickyPair, profilesIn } from '../../../../model/data.ts';
-import type { RecordedCall, RequestLocator } from '../../../../model/recording.ts';
+import { isStickyPair, profilesIn } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { RecordedCall, RequestLocator } from '../../../../model/stored/recorded-call.ts';
 import { located, type RecordedRequest, type Recording } from '../../learn/recording/recording.ts';
 import type { Recordings } from '../../learn/recording/recordings.ts';
 import { sessionsOf } from '../../learn/recording/replay.ts';

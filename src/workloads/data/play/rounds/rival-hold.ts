@@ -3,7 +3,9 @@
  * then writes first.
  */
 
-import type { CallProfile, CallQuery, RaceLine } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import type { Millis, Nanos } from '../../../../model/time.ts';
 import type { Trap, TrappedQuery } from '../../../../model/trap.ts';
 import { type AppCall, CALL_LIMIT } from '../../service/calls/calls.ts';

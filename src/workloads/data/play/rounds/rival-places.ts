@@ -10,15 +10,12 @@
 
 import { usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import {
-  type CallProfile,
-  type CallQuery,
-  type DataTrial,
-  interruptsCall,
-  isSameTrap,
-  type RaceLine,
-  touchesAny,
-} from '../../../../model/data.ts';
+import { isSameTrap, touchesAny } from '../../../../model/call-profile.ts';
+import { interruptsCall } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import type { RoleNames } from '../../../../model/workers.ts';
 import { profileOfCall } from '../../learn/requests/places.ts';
 import { namesIn } from '../../service/rows/data-access.ts';

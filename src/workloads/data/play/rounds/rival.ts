@@ -5,10 +5,11 @@
 
 import { doneAt } from '../../../../history/call-effects.ts';
 import { doesWorkOf, hasSucceeded, missingFrom } from '../../../../history/call-queries.ts';
-import type { CallProfile, RaceLine } from '../../../../model/data.ts';
 import { pause } from '../../../../model/deadline.ts';
 import { TooLateError } from '../../../../model/errors.ts';
 import { duration } from '../../../../model/phrases.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../../model/time.ts';
 import { type AppCall, CALL_LIMIT } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';

@@ -5,13 +5,10 @@
 
 import { interleavingOf } from '../../../../judge/data/interleaving.ts';
 import { ONLY_PAIR } from '../../../../model/app-request.ts';
-import {
-  type CallProfile,
-  profilesIn,
-  profilesOfTrial,
-  type RaceLine,
-} from '../../../../model/data.ts';
+import { profilesIn, profilesOfTrial } from '../../../../model/call-profile.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import type { ReadChanges } from '../../../../model/table-changes.ts';
 import { WEB_INSTANCES } from '../../../../model/workers.ts';
 import type { TrialsOptions } from '../../../../run/nemesis/trial-runner.ts';

@@ -11,20 +11,16 @@ import { effectOf, lastingWrites } from '../../../../history/call-effects.ts';
 import { doesWorkOf, hasSucceeded, signatureOf } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import type { FollowUp } from '../../../../model/app-request.ts';
-import {
-  type CallProfile,
-  type CallQuery,
-  type DataFault,
-  type DataTrial,
-  followUpOf,
-  interruptsCall,
-  type JobFate,
-  type RaceLine,
-} from '../../../../model/data.ts';
+import { followUpOf } from '../../../../model/call-profile.ts';
+import { type DataFault, interruptsCall } from '../../../../model/data.ts';
 import { isEvictedWith } from '../../../../model/data-names.ts';
 import { pause } from '../../../../model/deadline.ts';
 import { TooLateError } from '../../../../model/errors.ts';
 import type { FaultSpec } from '../../../../model/fault-kinds.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { JobFate, RaceLine } from '../../../../model/stored/data-lines.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../../model/time.ts';
 import { WEB_INSTANCES } from '../../../../model/workers.ts';
 import type { TrialsOptions } from '../../../../run/nemesis/trial-runner.ts';

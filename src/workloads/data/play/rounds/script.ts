@@ -12,15 +12,12 @@
 
 import { lockLossNamed, serverFailureOn } from '../../../../faults/server-failures/lock-losses.ts';
 import { SIDES } from '../../../../model/app-request.ts';
-import {
-  type CallProfile,
-  type CallQuery,
-  type DataTrial,
-  isServerFault,
-} from '../../../../model/data.ts';
+import { INTERRUPTED_WRITE, isServerFault } from '../../../../model/data.ts';
 import type { FaultSpec } from '../../../../model/fault-kinds.ts';
-import { INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
 import { LOST_WRITE, replicationCutOf } from '../../../../model/lost-writes.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { TopologyKind } from '../../../../model/topology.ts';
 import { RIVAL, VICTIM } from '../../../../model/trial.ts';

@@ -1,9 +1,11 @@
 /** The steps of which the script of a trial consists. */
 
 import type { FollowUp, Side } from '../../../../model/app-request.ts';
-import type { CallQuery, DataFault, DataTrial } from '../../../../model/data.ts';
+import type { DataFault } from '../../../../model/data.ts';
 import type { FaultSpec } from '../../../../model/fault-kinds.ts';
-import type { BackgroundLock } from '../../../../model/interrupted-writes.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
+import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { TrapSpec } from '../../../../model/trap.ts';
 import type { Trial } from '../../../../model/trial.ts';

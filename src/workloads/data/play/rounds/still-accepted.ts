@@ -4,8 +4,9 @@
  */
 
 import type { AppRequest } from '../../../../model/app-request.ts';
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
 import { appRequestsOf, hasInvariant } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { AppCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 import { HOMES } from '../../service/clients/clients.ts';

@@ -4,7 +4,8 @@
  */
 
 import { doesWorkOf } from '../../../../history/call-queries.ts';
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { WEB_INSTANCES } from '../../../../model/workers.ts';
 import type { Calls } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';

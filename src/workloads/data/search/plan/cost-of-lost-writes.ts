@@ -1,7 +1,8 @@
 /** Estimates what the trials `lost-write` will cost, for the forecast of a test. */
 
 import { LATE_WORK_LIMIT } from '../../../../model/application.ts';
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { sum } from '../../../../model/sum.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { SAMPLES_OF_ORDER } from '../../judge/serial/sampler.ts';

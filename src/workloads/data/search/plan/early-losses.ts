@@ -8,7 +8,9 @@
  *   hold would catch it on a connection that dies too.
  */
 
-import type { CallProfile, CallQuery, DataTrial } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 
 type EarlyLoss = Pick<DataTrial, 'beforeReply'> & Required<Pick<DataTrial, 'at' | 'rivalAt'>>;
 

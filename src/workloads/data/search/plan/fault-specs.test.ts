@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { TopologyKind } from '../../../../model/topology.ts';
 import { place, profileOf, SERVICE, serviceOn } from '../../service/service.fixture.ts';
 import { type FaultTargets, injectionsOf } from './fault-specs.ts';

@@ -10,9 +10,10 @@ import {
   lockLossNamed,
   type ServerFailure,
 } from '../../../../faults/server-failures/lock-losses.ts';
-import type { CallProfile, DataFault } from '../../../../model/data.ts';
+import type { DataFault } from '../../../../model/data.ts';
 import type { FaultSpec } from '../../../../model/fault-kinds.ts';
 import { timeIn } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../../model/topology.ts';
 import { VICTIM } from '../../../../model/trial.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CallProfile, DataAccess } from '../../../../model/data.ts';
+import type { CallProfile, DataAccess } from '../../../../model/stored/call-profile.ts';
 import { profileOf } from '../../service/service.fixture.ts';
 import { aimedAtPair, pairNameOf, pairsOf } from './pairs.ts';
 import { caseOf } from './plan-data.ts';

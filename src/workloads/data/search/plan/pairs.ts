@@ -5,7 +5,8 @@
  */
 
 import { ONLY_PAIR, type Pair, type Side } from '../../../../model/app-request.ts';
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { canConflict } from '../../learn/requests/conflicts.ts';
 import type { DataCase } from './plan-data.ts';
 

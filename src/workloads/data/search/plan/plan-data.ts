@@ -4,19 +4,15 @@
  */
 
 import { serverFailureOn } from '../../../../faults/server-failures/lock-losses.ts';
-import {
-  type CallProfile,
-  type CallQuery,
-  type DataTrial,
-  effectsIn,
-  followUpOf,
-  interruptsCall,
-  sendsWait,
-} from '../../../../model/data.ts';
+import { effectsIn, followUpOf, sendsWait } from '../../../../model/call-profile.ts';
+import { interruptsCall } from '../../../../model/data.ts';
 import { holds } from '../../../../model/expectation.ts';
 import type { FaultSpec } from '../../../../model/fault-kinds.ts';
 import { instancesOf } from '../../../../model/roles.ts';
 import type { Servers, Story } from '../../../../model/scenario.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import { type TopologyKind, topologiesLike } from '../../../../model/topology.ts';
 import type { PlannedTrial } from '../../../../search/planned-trial.ts';
 import { type AppServer, type FailingServer, mentionOf } from '../../../../testbed/app-servers.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type CallProfile, type DataFault, RACE_FIRST } from '../../../../model/data.ts';
+import { type DataFault, RACE_FIRST } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { namesOf, place, profileOf, SERVICE } from '../../service/service.fixture.ts';
 import { caseOf } from './plan-data.ts';

@@ -10,20 +10,19 @@
  * Each plan is for one role of the application: for a worker, or else for web.
  */
 
+import { effectsIn } from '../../../../model/call-profile.ts';
 import {
-  type CallProfile,
-  type CallQuery,
   DATA_FAULT_NAMES,
   type DataFault,
-  effectsIn,
+  INTERRUPTED_WRITE,
   interruptsCall,
   isServerFault,
-  type JobFate,
   RACE_FIRST,
-  type RaceLine,
 } from '../../../../model/data.ts';
-import { INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { JobFate, RaceLine } from '../../../../model/stored/data-lines.ts';
 import { wellPast } from '../../../../model/takeover-waits.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';

@@ -1,9 +1,10 @@
 /** Plans the trials `interrupted-write` of one request. */
 
 import { KILL_PRIMARY } from '../../../../faults/server-failures/steps.ts';
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
-import { effectsIn } from '../../../../model/data.ts';
-import { INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
+import { effectsIn } from '../../../../model/call-profile.ts';
+import { INTERRUPTED_WRITE } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { type AppServer, mentionOf, serverAt } from '../../../../testbed/app-servers.ts';
 import type { DataService } from '../../service/data-service.ts';

@@ -5,8 +5,9 @@
  */
 
 import { WORK_LIMIT } from '../../../../model/application.ts';
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
 import { timeIn } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { DataService } from '../../service/data-service.ts';
 import { KILL_HOLDER } from './fault-specs.ts';

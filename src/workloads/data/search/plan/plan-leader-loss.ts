@@ -2,8 +2,10 @@
 
 import { KILL_PRIMARY } from '../../../../faults/server-failures/steps.ts';
 import { WORK_LIMIT } from '../../../../model/application.ts';
-import type { CallProfile, CallQuery, DataTrial } from '../../../../model/data.ts';
-import type { BackgroundLock } from '../../../../model/interrupted-writes.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
+import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
 import type { Task } from '../../learn/requests/background-locks.ts';
 import type { DataService } from '../../service/data-service.ts';
 import { caseOf, type DataCase } from './plan-data.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { namesOf, place, profileOf, serviceOn } from '../../service/service.fixture.ts';
 import { planLostWrites } from './plan-lost-writes.ts';
 

@@ -1,14 +1,16 @@
 /** Plans the trials `lost-write` of one request. */
 
 import { KILL_PRIMARY } from '../../../../faults/server-failures/steps.ts';
-import type { CallProfile, CallQuery, DataTrial } from '../../../../model/data.ts';
-import { touchesAny } from '../../../../model/data.ts';
+import { touchesAny } from '../../../../model/call-profile.ts';
 import {
   LOST_WRITE,
   NOTHING_ON_STANDBY,
   NOTHING_REPLICATED,
   STANDBY_ON_REQUEST,
 } from '../../../../model/lost-writes.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import { ARRANGEMENTS } from '../../../../model/topology.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { serverAt } from '../../../../testbed/app-servers.ts';

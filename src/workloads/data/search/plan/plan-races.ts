@@ -4,9 +4,10 @@
  * The folder `races/` chooses all others.
  */
 
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
-import { effectsIn } from '../../../../model/data.ts';
+import { effectsIn } from '../../../../model/call-profile.ts';
 import { appRequestsOf, type ServiceOptions } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { quietTimeOf } from '../../service/calls/calls.ts';
 import { caseOf, type DataCase, ofRole } from './plan-data.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { EMPTY, recorded, type Sent, sql } from '../../../../history/exchanges.fixture.ts';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { profileOfCall } from '../../learn/requests/places.ts';
 import { type PlayedOverlap, rivalPlacesIn } from '../../play/rounds/rival-places.ts';
 import { profileOf } from '../../service/service.fixture.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { CallProfile, RaceLine } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import { namesOf, profileOf, SERVICE } from '../../service/service.fixture.ts';
 import type { SafePlace } from './plan-faults.ts';
 import { planTakeover, type TimingOutcome } from './takeover.ts';

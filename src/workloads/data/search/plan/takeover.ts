@@ -7,7 +7,9 @@
  */
 
 import { WORK_LIMIT } from '../../../../model/application.ts';
-import type { CallProfile, CallQuery, RaceLine } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import { RIVAL_DELAY } from '../../../../model/takeover-waits.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { DataService } from '../../service/data-service.ts';

@@ -3,7 +3,8 @@
  * where a race has shown that the lock keeps the rival out, and that the data is right without a fault.
  */
 
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { type AppServer, serverAt } from '../../../../testbed/app-servers.ts';
 import { likeliestFirst } from '../../learn/requests/guarded-writes.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../../history/call-effects.ts';
 import { hasSucceeded, signatureOf, useOf } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { RaceCause } from '../../../../model/data.ts';
+import type { RaceCause } from '../../../../model/stored/data-trial.ts';
 import { hasSameAnswer, type RaceTrace } from '../../play/rounds/trace.ts';
 import { isPlainRead } from '../../service/rows/data-access.ts';
 import { mayFixSnapshot, meets, visibleWritesIn } from './dependence.ts';

@@ -7,7 +7,7 @@
 import { commitAfter, mayWrite, transactionOf } from '../../../../history/call-effects.ts';
 import { signatureOf, useOf, usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { hasSameAnswer, type RaceTrace } from '../../play/rounds/trace.ts';
 import { concernsLock, isPlainRead, namesIn, onlyAdds } from '../../service/rows/data-access.ts';
 

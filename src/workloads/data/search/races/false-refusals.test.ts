@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { EMPTY, recorded, redis, type Sent } from '../../../../history/exchanges.fixture.ts';
-import type { CallProfile, CallQuery, RaceLine } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import type { RaceTrace } from '../../play/rounds/trace.ts';
 import { place, profileOf } from '../../service/service.fixture.ts';
 import { withoutFalseRefusal } from './false-refusals.ts';

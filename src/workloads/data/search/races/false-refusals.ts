@@ -5,7 +5,8 @@
 
 import { lastingWrites } from '../../../../history/call-effects.ts';
 import { missingFrom, signatureOf } from '../../../../history/call-queries.ts';
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import { dataWritesIn } from '../../play/rounds/barrier.ts';
 import type { RaceTrace } from '../../play/rounds/trace.ts';

@@ -4,7 +4,7 @@
  */
 
 import { isNamedIn, lastingWrites } from '../../../../history/call-effects.ts';
-import type { RaceCause } from '../../../../model/data.ts';
+import type { RaceCause } from '../../../../model/stored/data-trial.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import { causeOf } from './causes.ts';
 import { boundsOf } from './parallel-reads.ts';

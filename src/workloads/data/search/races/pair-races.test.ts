@@ -13,7 +13,8 @@ import {
   type Sent,
   sql,
 } from '../../../../history/exchanges.fixture.ts';
-import type { CallProfile, RaceLine } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import { ProvedMistakes } from '../../judge/trials/proved-mistakes.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import { profileOfCall } from '../../learn/requests/places.ts';

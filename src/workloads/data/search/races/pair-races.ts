@@ -4,9 +4,11 @@
  */
 
 import type { Pair, Side } from '../../../../model/app-request.ts';
-import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../../model/data.ts';
+import { profilesOfTrial } from '../../../../model/call-profile.ts';
 import { grouped } from '../../../../model/grouped.ts';
 import { rolesOf } from '../../../../model/roles.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import type { DataService } from '../../service/data-service.ts';
 import { aimedAtPair } from '../plan/pairs.ts';

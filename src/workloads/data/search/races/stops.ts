@@ -1,7 +1,8 @@
 /** Lists the places of a call that its walks go along. */
 
-import type { CallProfile, CallQuery } from '../../../../model/data.ts';
-import { effectsIn, isSameTrap } from '../../../../model/data.ts';
+import { effectsIn, isSameTrap } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { ofRole } from '../plan/plan-data.ts';
 
 /** The places of web, or of this worker, at which a trap can hold a usual call. */

@@ -4,7 +4,7 @@
  */
 
 import { lastingWrites } from '../../../../history/call-effects.ts';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import { type Dependence, dependenceAt } from './dependence.ts';

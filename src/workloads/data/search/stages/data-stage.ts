@@ -5,10 +5,12 @@
  * learns what a call does, unless an earlier run has. Then it hands over to its director.
  */
 
-import { type CallProfile, type CallQuery, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
 import { UsageError } from '../../../../model/errors.ts';
 import { openTogether } from '../../../../model/open-together.ts';
 import { appRequestsOf } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { type Millis, millisToNanos } from '../../../../model/time.ts';
 import type { TrialRunner, TrialsOptions } from '../../../../run/nemesis/trial-runner.ts';
 import type { Stage } from '../../../../run/stage.ts';

@@ -3,9 +3,9 @@
  * after the scenario `failover` has tested the lock, this checks that the stock is not negative.
  */
 
-import type { CallProfile } from '../../../../model/data.ts';
 import { isDataApart } from '../../../../model/data.ts';
 import { hasTrials } from '../../../../model/scenario.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import { BUSY_DELAY } from '../../../../model/tolerances.ts';
 import type { Workload, WorkloadContext, WorkloadProgram } from '../../../../run/workload.ts';

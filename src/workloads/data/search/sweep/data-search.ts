@@ -1,8 +1,8 @@
 /** Tells the search how to play and confirm the trials of the data. */
 
-import type { CallProfile } from '../../../../model/data.ts';
-import { INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
+import { INTERRUPTED_WRITE } from '../../../../model/data.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { SeenOnce } from '../../../../model/stored/data-facts.ts';
 import type { Occurrence } from '../../../../model/stored/occurrence.ts';
 import { joinedSerialFacts, NO_SERIAL_FACTS } from '../../../../model/test-facts.ts';

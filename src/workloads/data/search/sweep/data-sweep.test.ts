@@ -3,16 +3,13 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import {
-  type CallProfile,
-  type CallQuery,
-  type DataTrial,
-  type QueryPurpose,
-  RACE_FIRST,
-  type RaceLine,
-} from '../../../../model/data.ts';
+import { RACE_FIRST } from '../../../../model/data.ts';
 import { FIXED_CLOCK } from '../../../../model/fixed-clock.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery, QueryPurpose } from '../../../../model/stored/call-query.ts';
 import type { DataFacts } from '../../../../model/stored/data-facts.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import { joinedFaults, NO_SERIAL_FACTS } from '../../../../model/test-facts.ts';
 import { answerOf, needsAction } from '../../../../report/answer/answer.ts';
 import { hasResult, resultInWords } from '../../../../report/answer/problem.ts';

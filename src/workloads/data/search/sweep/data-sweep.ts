@@ -9,18 +9,18 @@
  */
 
 import type { Pair } from '../../../../model/app-request.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
 import {
-  type CallProfile,
   DATA_FAULTS,
   type DataFault,
+  INTERRUPTED_WRITE,
   isServerFault,
-  profilesIn,
 } from '../../../../model/data.ts';
 import type { OnInternalError } from '../../../../model/errors.ts';
-import { INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
 import { LOST_WRITE, NO_LOCK_TO_BLAME } from '../../../../model/lost-writes.ts';
 import { isChosen, type QuestionId } from '../../../../model/question.ts';
 import { isRechecked } from '../../../../model/recheck.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { DataFacts } from '../../../../model/stored/data-facts.ts';
 import type { Recheck } from '../../../../model/stored/recheck.ts';
 import { sum } from '../../../../model/sum.ts';

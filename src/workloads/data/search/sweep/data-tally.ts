@@ -3,12 +3,7 @@
  * fault, and what the search decided about their failures.
  */
 
-import {
-  type DataFault,
-  type DataTrial,
-  RACE_FIRST,
-  type RaceLine,
-} from '../../../../model/data.ts';
+import { type DataFault, RACE_FIRST } from '../../../../model/data.ts';
 import { FIXED_CLOCK } from '../../../../model/fixed-clock.ts';
 import { LOST_WRITE, NO_LOCK_TO_BLAME } from '../../../../model/lost-writes.ts';
 import { valuesOf } from '../../../../model/options/table.ts';
@@ -17,6 +12,8 @@ import type {
   DataFaultFacts,
   FailoverFacts,
 } from '../../../../model/stored/data-facts.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import { DATA_PREFIX, joinedFailoverFacts } from '../../../../model/test-facts.ts';
 import { without } from '../../../../model/without.ts';
 import type { Witness } from '../../../../model/witness.ts';

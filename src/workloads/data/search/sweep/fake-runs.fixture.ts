@@ -9,12 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import {
-  type CallProfile,
-  type DataTrial,
-  type RaceLine,
-  replacesPrimary,
-} from '../../../../model/data.ts';
+import { replacesPrimary } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import { result } from '../../../../report/result.fixture.ts';
 import type { ExcerptSubject } from '../../../../run/conductor/run-excerpt.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';

@@ -9,8 +9,9 @@
 
 import { askedBy } from '../../../../model/asked-by.ts';
 import { MOST_PROXY_BYTES_OF_DATA } from '../../../../model/conversation.ts';
-import { CALLS_IN_TURN, type CallProfile } from '../../../../model/data.ts';
+import { CALLS_IN_TURN } from '../../../../model/data.ts';
 import { BlindProxyError } from '../../../../model/errors.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { RunResult } from '../../../../model/verdict.ts';
 import type { RunHandle } from '../../../../run/conductor/execute.ts';

@@ -8,7 +8,7 @@
  */
 
 import { availableParallelism } from 'node:os';
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { Admit } from '../../../../search/run-batches.ts';
 import type { DataCase } from '../plan/plan-data.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { idByRoutes, idOfWarning } from '../../../../judge/data/finding-id.ts';
-import type { RaceLine } from '../../../../model/data.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import type { RunResult } from '../../../../model/verdict.ts';
 import { Occurrences } from './occurrences.ts';
 

@@ -5,10 +5,10 @@
 import { basename } from 'node:path';
 import { idByRoutes } from '../../../../judge/data/finding-id.ts';
 import { entryAbout, isIn, unknownColumns } from '../../../../judge/decision/baseline-entries.ts';
-import type { RaceLine } from '../../../../model/data.ts';
 import { idsOf, pairOf } from '../../../../model/occurrence.ts';
 import { list } from '../../../../model/phrases.ts';
 import type { BaselineEntry } from '../../../../model/problem.ts';
+import type { RaceLine } from '../../../../model/stored/data-lines.ts';
 import type { Occurrence } from '../../../../model/stored/occurrence.ts';
 import type { RunResult } from '../../../../model/verdict.ts';
 import { REPLIES } from '../../judge/serial/difference.ts';

@@ -6,19 +6,15 @@
  */
 
 import type { Pair, Side } from '../../../../model/app-request.ts';
-import {
-  type CallProfile,
-  type DataFault,
-  isStickyPair,
-  type JobFate,
-  profilesOfTrial,
-} from '../../../../model/data.ts';
-import { INTERRUPTED_WRITE } from '../../../../model/interrupted-writes.ts';
+import { isStickyPair, profilesOfTrial } from '../../../../model/call-profile.ts';
+import { type DataFault, INTERRUPTED_WRITE } from '../../../../model/data.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
 import { pairOf } from '../../../../model/occurrence.ts';
 import { rolesOf } from '../../../../model/roles.ts';
 import { appRequestsOf } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { DataFaultFacts } from '../../../../model/stored/data-facts.ts';
+import type { JobFate } from '../../../../model/stored/data-lines.ts';
 import { trialsLeftIn } from '../../../../model/test-facts.ts';
 import type { ShardPart } from '../../../../search/planned-trial.ts';
 import { serverAt } from '../../../../testbed/app-servers.ts';

@@ -1,6 +1,6 @@
 /** Turns a confirmed failure or a warning into occurrences, each with a saved proof. */
 
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Occurrence } from '../../../../model/stored/occurrence.ts';
 import type { RunResult } from '../../../../model/verdict.ts';
 import { findingOf, type Suspicion } from '../../../../search/search.ts';

@@ -4,7 +4,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../../model/data.ts';
+import { profilesOfTrial } from '../../../../model/call-profile.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { CodeLocation } from '../../../../model/stored/code-location.ts';
 import { NOT_TRIED } from '../../judge/code-lines/hints.ts';
 import { locateCode, type QueryOfTrial } from '../../judge/code-lines/locate-code.ts';

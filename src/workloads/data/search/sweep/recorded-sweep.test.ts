@@ -2,7 +2,7 @@
 
 import { expect, it, vi } from 'vitest';
 import type { Pair } from '../../../../model/app-request.ts';
-import type { CallProfile } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { Slots } from '../../../../testbed/slots.ts';
 import { SerialChecks } from '../../judge/serial/serial-checks.ts';
 import { SERVICE } from '../../service/service.fixture.ts';

@@ -1,9 +1,10 @@
 /** Sums up for the report what a sweep of the data has tried and found. */
 
-import { type CallProfile, profilesIn } from '../../../../model/data.ts';
+import { profilesIn } from '../../../../model/call-profile.ts';
 import { grouped } from '../../../../model/grouped.ts';
 import { rolesOf } from '../../../../model/roles.ts';
 import { hasInvariant } from '../../../../model/service.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { DataFacts, PairFacts, RoleFacts } from '../../../../model/stored/data-facts.ts';
 import { faultsOfAllRoles, joinedFaults } from '../../../../model/test-facts.ts';
 import type { DataService } from '../../service/data-service.ts';

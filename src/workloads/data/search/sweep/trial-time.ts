@@ -1,12 +1,10 @@
 /** Estimates how long a trial takes, for the queue and for the progress display. */
 
 import { FAILOVER_TIME } from '../../../../faults/server-failures/lock-losses.ts';
-import {
-  type CallProfile,
-  type DataTrial,
-  interruptsCall,
-  profilesOfTrial,
-} from '../../../../model/data.ts';
+import { profilesOfTrial } from '../../../../model/call-profile.ts';
+import { interruptsCall } from '../../../../model/data.ts';
+import type { CallProfile } from '../../../../model/stored/call-profile.ts';
+import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import { quietTimeOf } from '../../service/calls/calls.ts';

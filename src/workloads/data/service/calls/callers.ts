@@ -4,11 +4,11 @@
  */
 
 import type { Pair, RequestIdentity } from '../../../../model/app-request.ts';
-import type { CallQuery } from '../../../../model/data.ts';
 import { NotReadyError, TooLateError } from '../../../../model/errors.ts';
 import { openTogether } from '../../../../model/open-together.ts';
 import { duration } from '../../../../model/phrases.ts';
 import { startLimitOf } from '../../../../model/service.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { sum } from '../../../../model/sum.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { Trap } from '../../../../model/trap.ts';

@@ -3,10 +3,11 @@
  * history. Both kinds reach the servers directly, so no fault affects them.
  */
 
-import { DEFAULT_SETTLE, type InvariantReading, type VerifyLine } from '../../../../model/data.ts';
+import { DEFAULT_SETTLE } from '../../../../model/data.ts';
 import { abortedAfter, pause } from '../../../../model/deadline.ts';
 import { firstLineOf, UsageError } from '../../../../model/errors.ts';
 import type { ServiceOptions } from '../../../../model/service.ts';
+import type { InvariantReading, VerifyLine } from '../../../../model/stored/data-lines.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { SqlStore } from '../../../../servers/store.ts';
 import type { Shell, ShellResult } from '../../../../testbed/shell.ts';

@@ -9,7 +9,7 @@
 
 import { lastingWrites } from '../../../../history/call-effects.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { WEB_INSTANCES } from '../../../../model/workers.ts';
 
 export const isByWeb = ({ by }: Exchange): boolean => WEB_INSTANCES.includes(by);

@@ -4,8 +4,8 @@
  */
 
 import { failingTopologyOf } from '../../../../history/failover/failing-server.ts';
-import type { CallQuery } from '../../../../model/data.ts';
 import type { Begin } from '../../../../model/stored/begin-line.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { arrangementOf, loneServerFor } from '../../../../model/topology.ts';
 
 export const nodesServing = (

@@ -6,7 +6,7 @@
 import { mayWrite } from '../../../../history/call-effects.ts';
 import { useOf, usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import type { DataAccess } from '../../../../model/data.ts';
+import type { DataAccess } from '../../../../model/stored/call-profile.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 

@@ -5,7 +5,7 @@
  */
 
 import type { FollowUp, Pair, Side } from '../../../../model/app-request.ts';
-import type { CallQuery } from '../../../../model/data.ts';
+import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { KeyChange, TableChanges } from '../../../../model/table-changes.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { WorkCall } from '../../../../testbed/work-address/call-ledger.ts';

@@ -3,7 +3,7 @@
  * success, since an application may turn a user away with a redirect to its login, or with a page.
  */
 
-import type { UsualAnswer } from '../../../../../model/recording.ts';
+import type { UsualAnswer } from '../../../../../model/stored/recorded-call.ts';
 import { asksForLogin } from '../../../learn/recording/replay.ts';
 import { leadsTo } from '../../../learn/recording/routes.ts';
 import type { HttpAnswer } from '../../../service/clients/reply.ts';

@@ -1,9 +1,7 @@
 /** What the trials that aim a failover at one write store in a history. */
 
-import type { Millis, Nanos } from './time.ts';
-
-/** A connection breaks, or the primary dies, just before a write arrives or before its reply. */
-export const INTERRUPTED_WRITE = 'interrupted-write';
+import { z } from 'zod';
+import { count, elapsed, flag, millis, nanos, type Stored, texts, unchecked } from './stored.ts';
 
 /**
  * - `repeated`: one request has stored its work more than once.
@@ -12,45 +10,49 @@ export const INTERRUPTED_WRITE = 'interrupted-write';
  */
 export const INTERRUPTION_HARMS = ['repeated', 'missing', 'blocked'] as const;
 
-export interface Interruption {
+export interface Interruption extends Stored<typeof interruption> {}
+export const interruption = z.object({
   /** When the replica had taken over. Absent if the test has only closed the connection. */
-  readonly promotedAt?: Nanos;
+  promotedAt: nanos.exactOptional(),
   /** Absent if the trial has passed, or only an invariant has failed. */
-  readonly harm?: (typeof INTERRUPTION_HARMS)[number];
+  harm: z.enum(INTERRUPTION_HARMS).exactOptional(),
   /** The tables with repeated or missing work, or the keys that block. */
-  readonly names?: readonly string[];
+  names: texts.exactOptional(),
   /** It was the client's retry that repeated the work, or that was confirmed without it. */
-  readonly isByRetry?: true;
+  isByRetry: unchecked<true>().exactOptional(),
   /** For how long the work stayed missing, or the lock stayed blocked. */
-  readonly waited?: Millis;
+  waited: millis.exactOptional(),
   /** When the test deleted the keys that block, after which a request got through. */
-  readonly unblockedAt?: Nanos;
-}
+  unblockedAt: nanos.exactOptional(),
+});
 
 /** A lock that no request takes, but a background loop or a scheduled task. */
-export interface BackgroundLock {
+export interface BackgroundLock extends Stored<typeof backgroundLock> {}
+export const backgroundLock = z.object({
   /** The server and the shape of the query that asks for it. */
-  readonly node: string;
-  readonly shape: string;
+  node: z.string(),
+  shape: z.string(),
   /** The family of its key. Absent for an advisory lock of SQL. */
-  readonly key?: string;
+  key: z.string().exactOptional(),
   /** The time to live of that key. */
-  readonly lease?: Millis;
+  lease: elapsed.exactOptional(),
   /** The loop releases it after each round. Otherwise an instance keeps it as long as it can. */
-  readonly isPerRound?: true;
-}
+  isPerRound: flag,
+});
 
 /** The loop under this lock does the work of a request, so soon that the test waits for it. */
-export interface LeaderLock extends BackgroundLock {
+export interface LeaderLock extends Stored<typeof leaderLock> {}
+export const leaderLock = backgroundLock.extend({
   /** The position of the first write that is made under it, among the places of the request. */
-  readonly write: number;
-}
+  write: count,
+});
 
-/** What a failover has done to a `LeaderLock`. */
-export interface LeaderChange {
-  readonly promotedAt: Nanos;
+/** What a failover has done to a `BackgroundLock`. */
+export interface LeaderChange extends Stored<typeof leaderChange> {}
+export const leaderChange = z.object({
+  promotedAt: nanos,
   /** The `id` of the query with which an instance got the lock from the new primary, if one did. */
-  readonly grant?: number;
+  grant: count.exactOptional(),
   /** The `id` of the write that a second instance sent while the same write of the first was held. */
-  readonly twin?: number;
-}
+  twin: count.exactOptional(),
+});
