@@ -10,6 +10,7 @@ import type { Millis } from '../../model/time.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import {
+  bugsIn,
   type Comparison,
   gapIn,
   holdersDuringWorkIn,
@@ -80,6 +81,12 @@ const figuresOf = (
     failover: holdersIn(runsOf(failover)),
     restart: holdersIn(runsOf(restart)),
     pause: holdersIn(runsOf(pause)),
+    bugs: [
+      ...planned.leases.flatMap(({ lease, cells }) =>
+        bugsIn(runsOf(Object.values(cells).flat()), lease),
+      ),
+      ...bugsIn(runsOf([...failover, ...restart, ...pause])),
+    ],
   };
 };
 

@@ -63,6 +63,13 @@ export const planLock = (lock: LockDefinition, settings: ComparisonSettings): Pl
   };
   const builtIn = (name: string, overrides?: Partial<Overrides>): Cell[] =>
     cellsOf(findByName('scenario', name, catalogue), { chosen: 'with-all', ...overrides });
+  // The user's library may refuse a lease that is shorter than any for which they have asked.
+  const hazard = (name: string): Cell[] => {
+    const cells = builtIn(name);
+    const isTooShort = cells.some(({ plan }) => plan.story.workload.ttl < shortestLease);
+    const takesLease = lock.customLock && fixedLease(lock.customLock.traits) === undefined;
+    return isTooShort && takesLease ? builtIn(name, { ttl: shortestLease }) : cells;
+  };
   const planLease = (lease: Millis | undefined): PlannedLock['leases'][number] => {
     const ttl = lease ?? shortestLease;
     checkLease(ttl, ttl, lock, {});
@@ -81,9 +88,9 @@ export const planLock = (lock: LockDefinition, settings: ComparisonSettings): Pl
     leases: ownLeases.map(planLease),
     speed: planRun(lossScenario('holderDies', alone.ttl), workload, alone, seed),
     hazards: {
-      failover: builtIn('failover'),
-      restart: builtIn('crash-restart'),
-      pause: builtIn(lock.fenced ? 'fenced-holder' : 'pause-holder'),
+      failover: hazard('failover'),
+      restart: hazard('crash-restart'),
+      pause: hazard(lock.fenced ? 'fenced-holder' : 'pause-holder'),
     },
   };
 };

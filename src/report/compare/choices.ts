@@ -1,20 +1,28 @@
 /** Concludes from a comparison which locks and leases fit which purpose. */
 
+import { grouped } from '../../model/grouped.ts';
 import { anyOf } from '../../model/phrases.ts';
+import { shellWords } from '../../model/shell-words.ts';
 import { type Comparison, type Holders, LOSSES, type LockFigures } from './figures.ts';
 import { timeInWords, waitInWords } from './table.ts';
 
 export interface Choices {
-  /** Says what the locks have in common, or that there is none. */
+  /** Says what the entries have in common, or that there is none. */
   readonly lead: string;
   readonly locks: readonly string[];
 }
 
-/** A lock that a dead holder blocks for good suits no purpose. */
-const suitableLeasesOf = ({ leases }: LockFigures) =>
-  leases
+/**
+ * A lock that a dead holder blocks for good suits no purpose. A lease with which a bug has shown is
+ * named only if the bug leaves no other choice.
+ */
+const suitableLeasesOf = ({ leases, bugs }: LockFigures) => {
+  const working = leases
     .filter(({ work, holderDies }) => work.kind === 'one' && holderDies.kind !== 'stuck')
     .map(({ lease }) => lease);
+  const withoutBug = working.filter((lease) => bugs.every((bug) => bug.lease !== lease));
+  return withoutBug.length > 0 ? withoutBug : working;
+};
 
 const withLeases = (lock: LockFigures): string => {
   const leases = suitableLeasesOf(lock).flatMap((lease) =>
@@ -24,7 +32,8 @@ const withLeases = (lock: LockFigures): string => {
   return `${lock.name} (${waitInWords(lock.speed.medianWait)})${lease}`;
 };
 
-const warningOn = ({ leases }: LockFigures): string => {
+const warningOn = ({ leases, bugs }: LockFigures): string => {
+  if (bugs.length > 0) return ', although it has a bug';
   const isStuck = leases.some((figures) => LOSSES.some((loss) => figures[loss].kind === 'stuck'));
   return isStuck ? ', although it stayed unusable after a fault' : '';
 };
@@ -36,12 +45,25 @@ const leavesDataRight = (holders: Holders): boolean =>
  * A failover that loses the lock loses the latest writes too, so a run that has kept them was lucky.
  * Servers without a failover must survive their restart.
  */
-const protectsData = ({ failover, restart, pause }: LockFigures): boolean => {
+const protectsData = ({ failover, restart, pause, bugs }: LockFigures): boolean => {
   const survivesServers =
     failover.kind === 'one'
       ? restart.kind === 'untested' || leavesDataRight(restart)
       : failover.kind === 'untested' && leavesDataRight(restart);
-  return survivesServers && leavesDataRight(pause);
+  return survivesServers && leavesDataRight(pause) && bugs.length === 0;
+};
+
+const bugsInWords = ({ name, bugs }: LockFigures): string[] =>
+  [...grouped(bugs, ({ title }) => title)].map(([title, alike]) => {
+    const leases = alike.flatMap(({ lease }) => (lease === undefined ? [] : timeInWords(lease)));
+    const when = leases.length > 0 ? `, with a lease of ${anyOf(leases)}` : '';
+    return `${name}${when}: ${title}. The proof: \`npx redlock-chaos report ${shellWords([alike[0].folder])}\``;
+  });
+
+/** The bugs that the runs have proved. The choices leave out what these have spoiled. */
+export const bugListOf = ({ locks }: Comparison): Choices[] => {
+  const bugs = locks.flatMap(bugsInWords);
+  return bugs.length > 0 ? [{ lead: 'The runs have also proved bugs.', locks: bugs }] : [];
 };
 
 /** For a lock that only saves work, and for one that protects data. */

@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { CheckResult, RunResult } from '../../model/verdict.ts';
 import { check, result } from '../result.fixture.ts';
 import { styleOf } from '../text/style.ts';
-import { choicesOf } from './choices.ts';
+import { bugListOf, choicesOf } from './choices.ts';
 import { comparisonPage } from './comparison-page.ts';
 import { drawComparison } from './draw-comparison.ts';
 import {
+  bugsIn,
   type Comparison,
   gapIn,
   type Holders,
@@ -83,6 +84,7 @@ const lock = (name: string, medianWait: number, more: Partial<LockFigures> = {})
   failover: ONE,
   restart: UNTESTED,
   pause: WRONG,
+  bugs: [],
   ...more,
 });
 const comparisonOf = (...locks: LockFigures[]): Comparison => ({
@@ -107,6 +109,20 @@ describe('the choices', () => {
     ]);
     expect(protecting?.locks).toEqual([
       'etcd (3 ms), with a lease of 2 s or 5 s, if your data checks its fencing token',
+    ]);
+  });
+
+  it('names a bug, and recommends no lease with which it has shown', () => {
+    const breach = { name: 'continuity:needless-loss', title: 'It stops too early' };
+    const findings = [{ breach, counts: true }] as never;
+    const failed = run([{ ...check('continuity', 'fail', '', ''), findings }], { folder: 'a run' });
+    const comparison = comparisonOf({ ...etcd, bugs: bugsIn([failed, failed], 2_000) });
+    expect([...bugListOf(comparison), ...choicesOf(comparison)].map(({ locks }) => locks)).toEqual([
+      [
+        "etcd, with a lease of 2 s: It stops too early. The proof: `npx redlock-chaos report 'a run'`",
+      ],
+      ['etcd (3 ms), with a lease of 5 s, although it has a bug'],
+      [],
     ]);
   });
 

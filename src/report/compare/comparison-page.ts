@@ -4,7 +4,7 @@ import { list } from '../../model/phrases.ts';
 import { MARKS } from '../html/icons.ts';
 import { pageStart } from '../html/page-start.ts';
 import { html, prose } from '../html/text.ts';
-import { choicesOf } from './choices.ts';
+import { bugListOf, choicesOf } from './choices.ts';
 import type { Comparison } from './figures.ts';
 import { type Cell, notesOf, type Section, sectionsOf } from './table.ts';
 
@@ -33,10 +33,12 @@ export const comparisonPage = (comparison: Comparison, version: string): string 
   );
   const sections = sectionsOf(comparison).map((section) => sectionHtml(section, locks.length + 1));
   const notes = notesOf(comparison).map((note) => `<p class="about">${prose(note)}</p>`);
-  const choices = choicesOf(comparison).map(({ lead, locks: fitting }) => {
-    const items = fitting.map((lock) => `<li>${html(lock)}</li>`);
-    return `<p class="remark">${html(lead)}</p><ul>${items.join('')}</ul>`;
-  });
+  const choices = [...bugListOf(comparison), ...choicesOf(comparison)].map(
+    ({ lead, locks: fitting }) => {
+      const items = fitting.map((lock) => `<li>${prose(lock)}</li>`);
+      return `<p class="remark">${html(lead)}</p><ul>${items.join('')}</ul>`;
+    },
+  );
   return `${pageStart(title, version)}<header><h1>${html(title)}</h1></header>
 <main><section><div class="card table comparison"><table><thead><tr><td></td>${headings.join('')}</tr></thead>
 ${sections.join('\n')}</table></div>

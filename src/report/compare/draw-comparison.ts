@@ -4,7 +4,7 @@ import { blocksOf, markOf } from '../terminal/draw-tables.ts';
 import { padTo, widest, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
-import { choicesOf } from './choices.ts';
+import { bugListOf, choicesOf } from './choices.ts';
 import type { Comparison } from './figures.ts';
 import { type Cell, notesOf, sectionsOf } from './table.ts';
 
@@ -53,7 +53,7 @@ export const drawComparison = (comparison: Comparison, style: Style): string => 
     ...tableLines(comparison, style),
     '',
     ...notesOf(comparison).flatMap((note) => paragraph(note).map(style.dim)),
-    ...choicesOf(comparison).flatMap(({ lead, locks }) => [
+    ...[...bugListOf(comparison), ...choicesOf(comparison)].flatMap(({ lead, locks }) => [
       '',
       ...paragraph(lead),
       ...locks.flatMap((lock) => paragraph(lock, INDENT)),

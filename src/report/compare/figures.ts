@@ -1,6 +1,8 @@
 /** Reads the figures of a comparison from the results of its runs. It judges nothing itself. */
 
 import { hasCheckFailed } from '../../judge/checkers/coverage/coverage-rule.ts';
+import { BREACHES } from '../../model/failures.ts';
+import { grouped } from '../../model/grouped.ts';
 import type { LockSpeed } from '../../model/lock.ts';
 import type { Millis } from '../../model/time.ts';
 import { figureIn, type RunResult } from '../../model/verdict.ts';
@@ -41,6 +43,14 @@ export interface LeaseFigures extends Readonly<Record<Loss, Gap>> {
   readonly work: Holders;
 }
 
+/** A bug that a run has proved beside its figure. */
+export interface ComparedBug {
+  readonly title: string;
+  /** Absent if it has shown under a fault that does not depend on the lease. */
+  readonly lease?: Millis;
+  readonly folder: string;
+}
+
 export interface LockFigures extends Readonly<Record<Hazard, Holders>> {
   readonly name: string;
   /** Its servers, in words. */
@@ -52,6 +62,7 @@ export interface LockFigures extends Readonly<Record<Hazard, Holders>> {
   readonly speed: LockSpeed;
   /** From the shortest lease to the longest. */
   readonly leases: readonly LeaseFigures[];
+  readonly bugs: readonly ComparedBug[];
 }
 
 /** This is also the document that `compare --json` prints. */
@@ -117,6 +128,20 @@ export const holdersDuringWorkIn = (runs: Runs): Holders => {
       figureIn(checks, ['lost-signal', 'early']) || figureIn(checks, ['lost-signal', 'told']),
   );
   return holders.kind !== 'two' && hasReportedLoss ? { kind: 'gives-up' } : holders;
+};
+
+/** @param lease the one that these runs were given */
+export const bugsIn = (runs: Runs = [], lease?: Millis): ComparedBug[] => {
+  const all = runs.flatMap(({ checks, folder }) =>
+    checks
+      .flatMap(({ findings }) => findings)
+      .flatMap(({ breach, counts }) => (breach && counts ? breach : []))
+      .map(({ name, title = BREACHES[name].title }) => ({ title, folder })),
+  );
+  return [...grouped(all, ({ title }) => title).values()].map(([bug]) => ({
+    ...bug,
+    ...(lease !== undefined && { lease }),
+  }));
 };
 
 export const missingIn = ({ locks }: Comparison) =>
