@@ -346,7 +346,10 @@ const describeLongHold = (
   ) {
     return `${contender} stayed inside after its lease had ended.`;
   }
-  const work = duration(nanosToMillis(Math.max(hold.endAt, hold.certainAt) - hold.enterAt));
+  // If its own work has outlasted the lease, the time for which the test has kept it is no work.
+  const { from: keptFrom = 0 } = hold.turn.detained ?? {};
+  const workEnd = keptFrom > lostAt ? keptFrom : Math.max(hold.endAt, hold.certainAt);
+  const work = duration(nanosToMillis(workEnd - hold.enterAt));
   if (renewedAt !== undefined) {
     return `Its work took ${work}, and nothing renewed the lease after ${time(renewedAt)}.`;
   }
