@@ -51,8 +51,12 @@ const requestsOf = ({ mismatch: { trial }, followUp, hazard }: StoredWork): Requ
   };
 };
 
-/** How the table shows more work than these calls leave without a fault. Undefined if it does not. */
-const traceIn = (table: string, work: StoredWork): 'usual' | 'odd' | undefined => {
+/**
+ * What the table has beyond all that these calls leave without a fault, if anything.
+ * - `copy`: more of the usual work, such as a second payment.
+ * - `odd`: rows that no usual call writes, such as the log of an error.
+ */
+const surplusIn = (table: string, work: StoredWork): 'copy' | 'odd' | undefined => {
   const { mismatch, usual, followUp = 'retry', queues } = work;
   const rowsOf = (result: Result) => changesIn(result, table);
   const rows = rowsOf(mismatch.trial);
@@ -61,10 +65,12 @@ const traceIn = (table: string, work: StoredWork): 'usual' | 'odd' | undefined =
   const usualTexts = new Set(Object.values(usual).flat().flatMap(rowsOf).map(textOfChange));
   const countUsual = (result: Result): number =>
     rowsOf(result).filter((row) => usualTexts.has(textOfChange(row))).length;
-  if (allowed.every((sample) => countUsual(mismatch.trial) > countUsual(sample))) return 'usual';
+  if (allowed.every((sample) => countUsual(mismatch.trial) > countUsual(sample))) return 'copy';
   const others = without(rows, allowed.flatMap(rowsOf), textOfChange);
   if (queues.includes(table) || others.length === 0) return undefined;
-  return others.some(isShared) && usual.alone.flatMap(rowsOf).some(isShared) ? 'usual' : 'odd';
+  // A second update of a balance adds no row, but leaves a value that no sample has.
+  const isUpdatedFurther = others.some(isShared) && usual.alone.flatMap(rowsOf).some(isShared);
+  return isUpdatedFurther ? 'copy' : 'odd';
 };
 
 const tallyOf = (part: UsualPart, work: StoredWork): Tally => {
@@ -72,18 +78,20 @@ const tallyOf = (part: UsualPart, work: StoredWork): Tally => {
   const { name, shape, kind } = part;
   const amount = amountIn(mismatch.trial, part);
   const wasAttempted = isAmong(name, attempted);
+  // The rows of a table show what is missing, and the writes to it show what is repeated.
   if (shape === undefined) return { stored: amount, copies: 0, wasAttempted };
   const differs = mismatch.tables.includes(name);
   // Any command of Redis may be the write to a key, and a queue ends a retried job in another way.
   const mayDoWithout = isKeyName(name) || (hazard === 'interruption' && queues.includes(name));
-  // An API counts its calls by their subject and their idempotency key, as `surplusIn` does.
-  const trace = differs && kind !== 'call' ? traceIn(name, work) : undefined;
+  const canBeMissing = differs && !mayDoWithout;
+  // Whether a call to an API is a repeat depends on its idempotency key, which repeat-check.ts reads.
+  const surplus = differs && kind !== 'call' ? surplusIn(name, work) : undefined;
   const isTurnedAway =
     hazard === 'forgotten-keys' && isAnsweredAsDuplicate(mismatch.trial, usual.alone);
   return {
-    stored: differs && !mayDoWithout ? amount : Number.POSITIVE_INFINITY,
-    copies: trace ? amount : 0,
-    isOdd: trace === 'odd' || isTurnedAway,
+    stored: canBeMissing ? amount : Number.POSITIVE_INFINITY,
+    copies: surplus ? amount : 0,
+    isOdd: surplus === 'odd' || isTurnedAway,
     wasAttempted,
   };
 };

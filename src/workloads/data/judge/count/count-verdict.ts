@@ -10,7 +10,9 @@ import type { Shortfall } from './shortfall.ts';
 
 export interface CountFacts {
   readonly shortfall: Shortfall | undefined;
+  /** How many requests began while another was still open. */
   readonly overlapping: number;
+  /** How many confirmed requests are retries of failed ones. */
   readonly retried: number;
   /** The tables of `--count`. */
   readonly named: readonly string[] | undefined;

@@ -26,11 +26,11 @@ const hasMade = (expected: readonly ObservedWrite[], { writes }: ObservedCall): 
 };
 
 /**
- * A call that throws at the release of its lock skips what follows, such as a line in a ledger. Its
- * earlier writes stand for the whole if they have their tables to themselves, and no later write
- * has refused the call.
+ * A call that throws at the release of its lock skips what follows, such as a line in a ledger. So
+ * the writes under the lock stand for the whole. A later one is still needed if it goes to one of the
+ * same tables, or if this call has sent it without changing a row, since it then refused the call.
  */
-const writesUpToRelease = (
+const essentialWritesOf = (
   usual: ObservedCall,
   { vainWrites = [] }: ObservedCall,
 ): readonly ObservedWrite[] => {
@@ -50,9 +50,11 @@ const hasCommitted = (call: ObservedCall, samples: readonly Result[]): boolean =
   const usualCalls = samples
     .flatMap(({ calls }) => calls.slice(0, 1))
     .filter((usual) => isOfSide(usual) && usual.outcome === 'accepted');
-  // If only one call can succeed, the skipped writes may be all that must not happen twice.
+  // If a second call is usually refused, as with a voucher, the write after the release may be the
+  // very one that must not happen twice. The call has then committed only if it has made them all.
+  const needsAllWrites = unsuccessful.length > 0;
   return usualCalls
-    .map((usual) => (unsuccessful.length > 0 ? usual.writes : writesUpToRelease(usual, call)))
+    .map((usual) => (needsAllWrites ? usual.writes : essentialWritesOf(usual, call)))
     .some(
       (expected) =>
         hasMade(expected, call) &&

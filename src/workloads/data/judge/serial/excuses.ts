@@ -20,6 +20,12 @@ import type { Reference } from './reference.ts';
 import { tokenGapsIn } from './token-gaps.ts';
 import { isUnfinished, writesTo } from './unfinished-calls.ts';
 
+/**
+ * - `numbers`: two calls have drawn their numbers from a counter in the other order.
+ * - `token-gap`: a fencing token was skipped.
+ * - `other-rows`: a call has taken another free row of a pool, such as another voucher.
+ * - `other-batches`: a worker has put other jobs into one batch.
+ */
 export type Excuse =
   | { readonly kind: 'numbers' | 'token-gap' | 'other-rows' | 'other-batches' }
   /** This call was refused or has failed, and has only added rows. */
@@ -118,11 +124,10 @@ const isMarkOfWorker = (
   const isOfJobs = samples.some((sample) => writesIn(sample).some(({ isOfJob }) => isOfJob));
   const writers = new Set(writesIn(trial).map(({ by }) => by));
   const hasOneWriter = writers.size === 1;
-  return (
-    isOfJobs &&
-    (kind === 'twins' || kind === 'copy') &&
-    (hasOneWriter || (kind === 'twins' && !items.includes('1')))
-  );
+  const isAboutEqualValues = kind === 'twins' || kind === 'copy';
+  // Each item says how many rows had that value in the sample. None had a value of its own.
+  const wasAlwaysShared = kind === 'twins' && !items.includes('1');
+  return isOfJobs && isAboutEqualValues && (hasOneWriter || wasAlwaysShared);
 };
 
 const excuseAgainst = (
@@ -142,8 +147,8 @@ const excuseAgainst = (
   if (!unexcusedRelations.every((relation) => isMarkOfWorker(relation, trial, samples)))
     return undefined;
   const numbers = [...drawn.columns, ...drawn.counters];
-  // Each blur hides more than the one before. The first that makes the results fit names the
-  // excuse.
+  // The first blur that makes the results fit names the excuse. The very first hides nothing, for
+  // results that differ only in the relations that were excused above.
   const blurs = [
     {
       kind: unexcusedRelations.length > 0 ? 'other-batches' : 'other-rows',

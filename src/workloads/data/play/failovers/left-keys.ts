@@ -1,4 +1,7 @@
-/** Watches the keys of Redis that a request usually releases, or gives an expiry, before it ends. */
+/**
+ * Watches the keys of Redis that a request usually releases, or gives an expiry, before it ends. If a
+ * failover comes in between, such a key may stay for ever, and keep all later requests out.
+ */
 
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
@@ -13,7 +16,7 @@ const MOST_KEYS_OF_LOCK = 2;
 const firstKeysOf = (places: readonly CallQuery[]): string[] =>
   places.flatMap(({ touches = [] }) => touches[0] ?? []);
 
-/** The families of those keys. */
+/** The families of the keys that this request locks, and of those that it gives an expiry. */
 const passingKeysOf = ({ requests, sqlServers = [] }: CallProfile) => {
   const places = requests.filter(
     ({ node, worker, isQueue }) => !sqlServers.includes(node) && !worker && !isQueue,

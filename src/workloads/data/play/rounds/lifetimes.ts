@@ -8,6 +8,7 @@ import type { Millis } from '../../../../model/time.ts';
 import { agreementOf } from '../../learn/facts/facts.ts';
 import { differingChanges, type RowChange } from '../../learn/facts/row-changes.ts';
 
+/** preparations.ts fills these fields in, as it reuses a state. */
 class Lifetime {
   /**
    * The greatest age of a prepared state at which the request still did the same as on a fresh one.

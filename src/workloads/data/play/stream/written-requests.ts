@@ -18,13 +18,15 @@ export const addWrittenRequests = async (
   caller: Caller,
 ): Promise<string | undefined> => {
   for (const [index, request] of appRequestsOf(bed.options).entries()) {
-    const prepare = () => caller.prepare([index, index], HOMES);
+    // Both sides send this request.
+    const pair = [index, index] as const;
+    const prepare = () => caller.prepare(pair, HOMES);
     const sessions = await untilAvailable(bed, prepare, () => false);
     const whyNot = await stream.add({
       name: request.name,
       isRetrySafe: isRetrySafe(request),
       send(side, signal, job) {
-        caller.assign([index, index], sessions);
+        caller.assign(pair, sessions);
         return caller.call(HOMES[side], { side, signal, job });
       },
     });

@@ -40,32 +40,37 @@ const positionsOf = ({ opensWith, closesWith = -1 }: HarmWindow, stops: readonly
   closesWith: stops[closesWith]?.position,
 });
 
+/**
+ * The clearest proof holds the call at its dependent write. That stop may have had no race, so the
+ * last race up to it must show that the rival still gets through, and does the same harm. Otherwise
+ * the proof is the race that has failed inside the window.
+ */
+const stopOfProof = (walk: Walk, { inside, harm }: HarmWindow, cause: RaceCause): number => {
+  const { stops } = walk;
+  const atWrite = stops.findIndex(({ position }) => position === (cause.write ?? cause.closesWith));
+  if (atWrite <= inside) return inside;
+  const lastRaced = stops.findLastIndex((_, stop) => stop <= atWrite && walk.outcomeAt(stop));
+  const writesOfRivalAt = (stop: number): number =>
+    lastingWrites(walk.outcomeAt(stop)?.trace?.meanwhile ?? []).length;
+  const showsHarm = harm.every((name) => harmIn(walk.outcomeAt(lastRaced))?.includes(name));
+  return showsHarm && writesOfRivalAt(lastRaced) === writesOfRivalAt(inside) ? atWrite : inside;
+};
+
+/** A window counts the stops of its walk, whereas a cause counts the places of the profile. */
 const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
   const bounds = boundsOf(walk, window);
   if (!bounds) return [];
-  const { opensWith, closesWith, control } = bounds;
+  const { opensWith: openingStop, closesWith: closingStop, control } = bounds;
   const { inside, harm } = window;
   const { stops } = walk;
-  const showsHarm = (stop: number): boolean =>
-    harm.every((name) => harmIn(walk.outcomeAt(stop))?.includes(name));
   const harmless = walk.outcomeAt(control)?.trace;
   const failure = walk.outcomeAt(inside);
   if (!harmless || failure?.result !== 'broken' || !failure.trace) return [];
   const { trace: harmful, dependentData = harm } = failure;
   const evidence = { harmless, harmful, dependentData };
-  const closing = closesWith === undefined ? undefined : stops[closesWith];
-  const cause = causeOf(stops[opensWith] as Stop, closing, evidence);
+  const closing = closingStop === undefined ? undefined : stops[closingStop];
+  const cause = causeOf(stops[openingStop] as Stop, closing, evidence);
   if (!cause) return [];
-  // The clearest proof holds the call at the dependent write. That stop may have had no race, so
-  // the last race up to it must show that the rival still gets through, and does the same harm.
-  const writeStop = Math.max(
-    inside,
-    stops.findIndex(({ position }) => position === (cause.write ?? cause.closesWith)),
-  );
-  const standIn = stops.findLastIndex((_, stop) => stop <= writeStop && walk.outcomeAt(stop));
-  const writesAt = (stop: number) => lastingWrites(walk.outcomeAt(stop)?.trace?.meanwhile ?? []);
-  const failsAtWriteToo =
-    showsHarm(standIn) && writesAt(standIn).length === writesAt(inside).length;
   const dependentWrite = harmful.queries.get(cause.write ?? -1);
   const clarity = [
     cause.kind !== 'exposure',
@@ -82,11 +87,12 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
   return [
     {
       walk,
-      race: raceAt(failsAtWriteToo ? writeStop : inside),
+      race: raceAt(stopOfProof(walk, window, cause)),
       cause: {
         ...cause,
         ...(subject && { subject }),
-        ...(opensWith !== window.opensWith && { window: positionsOf(window, stops) }),
+        // Only among parallel branches does the cause lie elsewhere than at the window's start.
+        ...(openingStop !== window.opensWith && { window: positionsOf(window, stops) }),
       },
       control: raceAt(control),
       harm,

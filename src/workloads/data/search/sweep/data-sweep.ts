@@ -4,8 +4,10 @@
  *
  * 1. `race` lets two calls overlap. That also shows where something keeps the rival out.
  * 2. `planFaults` measures how long that lasts after the first instance has died, and how soon the
- *    job of a dead worker is done again.
- * 3. `injectFaults` kills calls, loses their replies, and holds them for longer than that.
+ *    job of a dead worker is done again. It also looks for scheduled tasks that take a lock.
+ * 3. `injectFaults` plays the planned trials, in the order of fault-order.ts.
+ *
+ * The trials `lost-write` need no result of the races, so `loseWritesEarly` may start them sooner.
  */
 
 import type { Pair } from '../../../../model/app-request.ts';
@@ -17,7 +19,7 @@ import {
   isServerFault,
 } from '../../../../model/data.ts';
 import type { OnInternalError } from '../../../../model/errors.ts';
-import { LOST_WRITE, NO_LOCK_TO_BLAME } from '../../../../model/lost-writes.ts';
+import { LOST_WRITE } from '../../../../model/lost-writes.ts';
 import { isChosen, type QuestionId } from '../../../../model/question.ts';
 import { isRechecked } from '../../../../model/recheck.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
@@ -45,9 +47,9 @@ import { serversThatMayLag } from '../plan/plan-lost-writes.ts';
 import { isLeaseTooLong, planTakeover, type TimingOutcome } from '../plan/takeover.ts';
 import { likelyRacesOf } from '../races/forecast.ts';
 import { type DataSearchOptions, DataSearchRules } from './data-search.ts';
-import { fitsAnyRun, inFailoverSeries } from './failover-series.ts';
+import { FaultOrder } from './fault-order.ts';
 import { mostRunsFor } from './live-runs.ts';
-import { PairSweep, type RoleFault, talliesOf, workersAmong } from './pair-sweep.ts';
+import { PairSweep, type RoleFault, workersAmong } from './pair-sweep.ts';
 import type { DataSuspicion, PlayedBatch } from './played-batch.ts';
 import { factsOfSweep, roleFactsOf } from './sweep-facts.ts';
 import { type DataWork, progressOfSweep } from './sweep-progress.ts';
@@ -90,11 +92,9 @@ export class DataSweep {
   readonly #pairTimes = new Map<DataCase, Millis>();
   /** By the position of the request. */
   readonly #takeovers = new Map<number, Takeover>();
-  /** Whether a run that has finished its trials may get more, and so is worth keeping. */
-  #hasMoreTrials = true;
+  readonly #order: FaultOrder;
   #areDeploysPlanned = false;
   #hasTaskLosses = false;
-  #earlyLostWrites = Promise.resolve();
 
   constructor(options: DataSweepOptions) {
     const { service, profile, runs, signal, ignored, shard, onInternalError } = options;
@@ -120,12 +120,20 @@ export class DataSweep {
     this.#pairs = this.#sweepsOf(pairsOf(profile, options.recheck !== undefined).raced).filter(
       ({ shardName }) => !profile.others || isInShard(shardName, shard),
     );
+    this.#order = new FaultOrder({
+      ...options,
+      pairs: this.#pairs,
+      faults: this.#faults,
+      tryAll: (cases, round) => this.#tryAll(cases, round),
+      planDeploys: () => this.#planDeploys(),
+      takeoverOf: this.#takeoverOf,
+    });
     this.#search = new Search<DataCase, DataSuspicion, PlayedBatch>(this.#rules, {
       admit: runs.admit,
       signal,
       ignored,
       onInternalError,
-      discard: (batch) => runs.giveBack(batch.runs, this.#hasMoreTrials),
+      discard: (batch) => runs.giveBack(batch.runs, this.#order.hasMoreTrials),
       onDecision: (suspicion, decision) =>
         this.#pairOf(suspicion.blamed)
           .tallies.get(suspicion.blamed.trial.data.at?.worker)
@@ -347,7 +355,7 @@ export class DataSweep {
     return isFailoverAnswered ? [...new Set([...answered, 'failover' as const])] : answered;
   }
 
-  /** The run that has been up longest has seen most of the rounds already. */
+  /** The scheduled tasks that take a lock. A run that is up has seen most of their rounds already. */
   async #findTasks(): Promise<Task[]> {
     const { runs, service, profile, signal } = this.#options;
     const canFailOver = service.servers.some(({ failingTopology }) => failingTopology);
@@ -379,12 +387,11 @@ export class DataSweep {
    * Plays the trials `lost-write` beside all others, since they need no result of the races. Call it
    * after `race` has taken the first run. `injectFaults` waits for them.
    */
-  loseWritesEarly(): Promise<void> {
+  async loseWritesEarly(): Promise<void> {
     // Recorded requests may depend on sessions in the first run, which such a trial would end.
     if (!this.#options.profile.recordedPairs && this.#planLostWrites()) {
-      this.#earlyLostWrites = this.#inject([LOST_WRITE], { isLast: false });
+      await this.#order.loseWritesEarly();
     }
-    return this.#earlyLostWrites;
   }
 
   /** @returns whether there is any such trial */
@@ -474,95 +481,14 @@ export class DataSweep {
     };
   }
 
-  /**
-   * The faults that the others must wait for. The kills decide which deploys are needed. And a bug
-   * is proved by the first fault that shows it, so that should be one that is likely in production.
-   */
-  get #leadingFaults(): DataFault[] {
-    const isPlanned = (fault: DataFault): boolean => this.#casesOf(fault).length > 0;
-    const mayLoseLock = this.#pairs.some(({ showsLease }) => showsLease);
-    if (!mayLoseLock && !this.#faults.includes('deploy')) return [];
-    const likeliest = (['failover', 'pause'] as const).filter(isPlanned);
-    return [...(likeliest.length > 0 ? likeliest : (['restart'] as const)), 'kill'];
-  }
-
-  #casesOf(fault: DataFault): DataCase[] {
-    return talliesOf(this.#pairs).flatMap((tally) => tally.casesToRun(fault));
-  }
-
-  /**
-   * A marker such as an idempotency key keeps the rival out as a lock does, so it gets the slow
-   * trials of a lost lock. They can show nothing new if forgetting it does harm even without a rival.
-   */
-  async #loseMarkersFirst(): Promise<void> {
-    const pairs = this.#selfPairs.filter(
-      ({ showsLease, tally, profile }) =>
-        !showsLease && !profile.leader && tally.casesToRun('failover').length > 0,
-    );
-    if (pairs.length > 0) await this.#earlyLostWrites;
-    const cases = pairs.flatMap(({ tally }) => tally.casesToRun(LOST_WRITE));
-    if (cases.length > 0) await this.#tryAll(cases, { mostRuns: mostRunsFor('faults') });
-    for (const { tally } of pairs.filter(({ isMarkerLossKnown }) => isMarkerLossKnown)) {
-      tally.setPlan('failover', { cases: [], skipped: NO_LOCK_TO_BLAME });
-    }
-  }
-
   /** Call it after `planFaults`. */
-  async injectFaults(): Promise<void> {
-    await (this.#options.service.isOnlyFailovers ? this.#injectFailovers() : this.#injectAll());
-    await this.#earlyLostWrites;
-    // Each of these needs fresh servers and may wait for a minute, so they come last.
-    if (!this.#options.signal.aborted) await this.#inject([LOST_WRITE], { isLast: true });
+  injectFaults(): Promise<void> {
+    return this.#order.playAll();
   }
 
-  /** The loss of a lock tells most, so it gets the run that is still up. */
-  async #injectFailovers(): Promise<void> {
-    const { service } = this.#options;
-    await this.#loseMarkersFirst();
-    const losses = this.#sharedCasesOf(['failover']);
-    const interruptions = this.#casesOf(INTERRUPTED_WRITE);
-    // A loss that needs other servers would only make the idle run give way.
-    const fitsIdleRun = losses.some((loss) => fitsAnyRun(loss, service));
-    const rounds = fitsIdleRun ? [losses, interruptions] : [interruptions, losses];
-    const mostRuns = mostRunsFor(this.#options.areStartsCostly ? 'costly-failovers' : 'faults');
-    const ends = rounds.map((cases) => this.#tryAll(cases, { mostRuns }));
-    await Promise.allSettled(ends).then(() => Promise.all(ends));
-    for (const pair of this.#pairs) pair.aimAtUnsafePlaces(this.#takeoverOf);
-    await this.#inject(['failover'], { isLast: true });
-  }
-
-  async #injectAll(): Promise<void> {
-    // The run of the races is still up, and would have to make way for the failovers that follow.
-    if (!this.#faults.includes('lost-reply')) {
-      await this.#inject([INTERRUPTED_WRITE], { isLast: false });
-    }
-    await this.#loseMarkersFirst();
-    const leading = this.#leadingFaults;
-    const remaining = this.#faults.filter((fault) => !leading.includes(fault));
-    await this.#inject(leading, { isLast: remaining.length === 0 });
-    if (this.#options.signal.aborted) return;
-    if (remaining.includes('deploy')) {
-      for (const worker of workersAmong(this.#pairs)) this.#planFault({ fault: 'deploy', worker });
-      this.#areDeploysPlanned = true;
-    }
-    for (const pair of this.#pairs) pair.aimAtUnsafePlaces(this.#takeoverOf);
-    await this.#inject(this.#faults, { isLast: true });
-  }
-
-  #sharedCasesOf(faults: readonly DataFault[]): DataCase[] {
-    const { service, areStartsCostly } = this.#options;
-    return faults
-      .flatMap((fault) => this.#casesOf(fault))
-      .map((dataCase) => (areStartsCostly ? inFailoverSeries(dataCase, service) : dataCase));
-  }
-
-  async #inject(faults: readonly DataFault[], { isLast }: { isLast: boolean }): Promise<void> {
-    // A request has only three such trials, of which usually one waits for long.
-    const mostRuns = faults.includes(LOST_WRITE) ? 1 : mostRunsFor('faults');
-    const onProgress = (progress: { readonly waiting: number }): void => {
-      this.#hasMoreTrials = progress.waiting > 0 || !isLast;
-    };
-    await this.#tryAll(this.#sharedCasesOf(faults), { onProgress, mostRuns });
+  #planDeploys(): void {
+    for (const worker of workersAmong(this.#pairs)) this.#planFault({ fault: 'deploy', worker });
+    this.#areDeploysPlanned = true;
   }
 
   readonly #timeOf = ({ trial }: DataCase): Millis => {

@@ -43,6 +43,7 @@ const refersTo = (from: NewRows, column: string, to: NewRows, key: string): bool
   from.references?.[column] === to.table && isKeyOf(to, key);
 
 /**
+ * Whether each value of the column is the key of a row in the other table.
  * An invoice's number may equal the id of its log entry by chance. A failover shows that, since it
  * makes a sequence skip some values.
  */
