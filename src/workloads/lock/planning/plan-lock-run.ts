@@ -100,7 +100,9 @@ export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions):
     story = withHoldTime(story, holdTime, renewsOnDemand);
   }
   story = forContract(story, contract, lock);
-  if (customLock && !isReplay(overrides)) story = withLateRival(story, profileOf(customLock));
+  // Work whose length the user has stated is never prolonged.
+  const mayProlongWork = !isReplay(overrides) && overrides.holdTime === undefined;
+  if (customLock && mayProlongWork) story = withLateRival(story, profileOf(customLock));
   story = withThresholds(story, overrides.thresholds);
 
   const expectation = overrides.expect ?? expectationOf(scenario, story, lock);

@@ -205,7 +205,7 @@ const explainMissingKey = async (
       throw new UsageError(
         `${name} printed \`enter ${printedName}\` after its key ${key} on ${node} had ${what === 'deleted' ? 'been deleted' : what}`,
         {
-          hint: 'Is its lease too short, or does an inner function release the lock? Test a lock that its holder takes twice with --reentrant.',
+          hint: 'Is its lease too short, or is it released before the work is over, as by an inner function or after a missing `await`? Test a lock that its holder takes twice with --reentrant.',
         },
       );
     }

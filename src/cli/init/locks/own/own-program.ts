@@ -4,6 +4,7 @@ import type { Place } from '../toolchains.ts';
 import type { Declaration } from './declarations.ts';
 import type { OwnLock } from './find-own-lock.ts';
 import { type Meaning, meaningsOf } from './parameters.ts';
+import { resultOf } from './results.ts';
 
 /** No language knows this name, so the program ends at once while a line has it. */
 export const FILL_IN = 'FILL_IN';
@@ -16,13 +17,39 @@ const TAKEN_NAME = /^(locks?|turn|work|serve|os|sys)$/;
 
 /** The calls of one program, with the variables that the user must fill in for them. */
 class Calls {
-  readonly blanks = new Set<string>();
+  /** By the name of each variable: an example of its value, if its name does not suffice. */
+  readonly #blanks = new Map<string, string | undefined>();
   readonly #values: Values;
+  readonly #lock: OwnLock;
   readonly #isPython: boolean;
 
-  constructor(values: Values, { language }: OwnLock) {
+  constructor(values: Values, lock: OwnLock) {
     this.#values = values;
-    this.#isPython = language === 'Python';
+    this.#lock = lock;
+    this.#isPython = lock.language === 'Python';
+  }
+
+  get blankLines(): string[] {
+    return [...this.#blanks].map(([name, example]) => {
+      const line = this.#isPython ? `${name} = ${FILL_IN}` : `const ${name} = ${FILL_IN};`;
+      return example ? `${line}${this.#isPython ? '  #' : ' //'} Such as ${example}` : line;
+    });
+  }
+
+  /** A call of a function that the user must write, and that reads one part of the result. */
+  partOfResult(part: 'acquired' | 'token'): string {
+    const name = `${part}${this.#isPython ? '_of' : 'Of'}`;
+    const index = Number(part === 'token');
+    const example = this.#isPython ? `lambda lock: lock[${index}]` : `(lock) => lock.${part}`;
+    this.#blanks.set(name, example);
+    return `${name}(lock)`;
+  }
+
+  /** The token that the release needs may be one that the acquire was given, or a part of its result. */
+  #grantFor(name: string): string {
+    if (this.#blanks.has(name)) return name;
+    const isWhole = /^(lock|handle)$/i.test(name) || !resultOf(this.#lock.take, 'return').hasParts;
+    return isWhole ? this.#values.grant : this.partOfResult('token');
   }
 
   /** An optional parameter keeps its default, which is the project's own setting. */
@@ -33,9 +60,10 @@ class Calls {
       const meaning = meanings[index] ?? 'unknown';
       const isNeeded = index === firstWork || meaning in KEYS;
       if (isOptional && !isNeeded) return undefined;
+      if (meaning === 'grant') return this.#grantFor(name);
       if (meaning !== 'unknown') return this.#values[meaning];
       const variable = name.startsWith('{') ? 'options' : name.replace(TAKEN_NAME, 'my_$&');
-      this.blanks.add(variable);
+      this.#blanks.set(variable, undefined);
       return variable;
     });
     const passed = texts.slice(0, texts.findLastIndex(Boolean) + 1);
@@ -50,8 +78,19 @@ class Calls {
   }
 }
 
-/** Such a function says by its result whether it got the lock. Any other throws if it did not. */
-const returnsGrant = ({ body }: Declaration): boolean => /\breturn [^\s;]/.test(body);
+/** What is true if the acquire has got the lock. Undefined if it says so only by not throwing. */
+const grantedIn = ({ take }: OwnLock, calls: Calls): string | undefined => {
+  const { hasValue, isAlwaysTrue } = resultOf(take, 'return');
+  if (isAlwaysTrue) return calls.partOfResult('acquired');
+  return hasValue ? 'lock' : undefined;
+};
+
+/** A context manager that yields nothing when it has the lock can say no only with `False`. */
+const enteredIn = ({ take }: OwnLock, calls: Calls): string => {
+  const { hasValue, mayBeBare, isAlwaysTrue } = resultOf(take, 'yield');
+  if (isAlwaysTrue) return calls.partOfResult('acquired');
+  return hasValue && !mayBeBare ? 'lock' : 'lock is not False';
+};
 
 const importedNames = (lock: OwnLock): string[] =>
   lock.receiver
@@ -75,13 +114,13 @@ const inJavaScript = (lock: OwnLock, { module, folder }: Place): string[] => {
   );
   const { prefix, lines } = receiverOf(lock, calls, (call) => `const locks = new ${call};`);
   const take = `${prefix}${lock.take.name}(${calls.argumentsOf(lock.take)})`;
-  const hasResult = returnsGrant(lock.take);
+  const granted = lock.form === 'pair' && grantedIn(lock, calls);
   const turn =
     lock.form === 'pair'
       ? [
           'await serve(async () => {',
-          ...(hasResult
-            ? [`  const lock = await ${take};`, '  if (!lock) return;']
+          ...(granted
+            ? [`  const lock = await ${take};`, `  if (!${granted}) return;`]
             : [`  await ${take};`]),
           '  await work();',
           `  await ${prefix}${lock.release.name}(${calls.argumentsOf(lock.release, true)});`,
@@ -94,11 +133,7 @@ const inJavaScript = (lock: OwnLock, { module, folder }: Place): string[] => {
     'm',
   ).test(lock.source.text);
   const path = posix.relative(posix.join(module, folder), lock.source.path);
-  const body = [
-    ...[...calls.blanks].map((name) => `const ${name} = ${FILL_IN};`),
-    ...lines,
-    ...turn,
-  ];
+  const body = [...calls.blankLines, ...lines, ...turn];
   return [
     '// Takes and releases your own lock. Pass the arguments that your code passes.',
     `import ${isDefault ? names[0] : `{ ${names.join(', ')} }`} from ${JSON.stringify(path)};`,
@@ -137,17 +172,17 @@ const turnInPython = (lock: OwnLock, calls: Calls, prefix: string, isAsync: bool
   const work = isAsync ? 'await work_async()' : 'work()';
   if (lock.form === 'callback') return [`${wait}${take}`];
   if (lock.form !== 'pair') {
-    // Some context managers yield whether they got the lock.
     return [
       `${isAsync ? 'async ' : ''}with ${take} as lock:`,
-      '    if lock is not False:',
+      `    if ${enteredIn(lock, calls)}:`,
       `        ${work}`,
     ];
   }
+  const granted = grantedIn(lock, calls);
   const release = `${prefix}${lock.release.name}(${calls.argumentsOf(lock.release, true)})`;
   return [
-    ...(returnsGrant(lock.take)
-      ? [`lock = ${wait}${take}`, 'if not lock:', '    return']
+    ...(granted
+      ? [`lock = ${wait}${take}`, `if not ${granted}:`, '    return']
       : [`${wait}${take}`]),
     work,
     `${lock.release.isAsync ? wait : ''}${release}`,
@@ -170,7 +205,7 @@ const inPython = (lock: OwnLock, place: Place): string[] => {
   );
   const { prefix, lines } = receiverOf(lock, calls, (call) => `locks = ${call}`);
   const turn = turnInPython(lock, calls, prefix, isAsync).map((line) => `    ${line}`);
-  const variables = [...[...calls.blanks].map((name) => `${name} = ${FILL_IN}`), ...lines];
+  const variables = [...calls.blankLines, ...lines];
   const body = [
     ...(variables.length > 0 ? ['', ...variables] : []),
     '',

@@ -73,7 +73,7 @@ it.each<[string, Files, string[]]>([
     inPython(
       '@contextmanager\ndef task_lock(\n    timeout=30,\n    *,\n    name: str,\n):\n    yield redis.set(name, 1, nx=True)',
     ),
-    ['from shop.locks import task_lock', 'with task_lock(name=KEY) as lock:', 'is not False'],
+    ['from shop.locks import task_lock', 'with task_lock(name=KEY) as lock:', 'if lock:'],
   ],
   [
     'an asynchronous class',
@@ -95,6 +95,51 @@ it.each<[string, Files, string[]]>([
   const { program, text } = initIn(files);
   for (const part of parts) expect(program).toContain(part);
   expect(text).toContain('runs your own code');
+});
+
+const pairInNode = (parameters: string, result: string, release = 'key, token'): Files =>
+  inNode(
+    `export async function acquireLock(${parameters}) {\n  return ${result};\n}\nexport async function releaseLock(${release}) {}`,
+  );
+const managerWith = (...yields: string[]): Files =>
+  inPython(
+    `@contextmanager\ndef task_lock(name):\n    r.set(name, 1, nx=True)\n${yields.map((one) => `    ${one}\n`).join('')}`,
+  );
+
+it.each<[string, Files, string[]]>([
+  [
+    'an object with a flag',
+    pairInNode('key', "{ acquired: (await redis.set(key, token)) === 'OK', token }"),
+    ['const acquiredOf = FILL_IN;', 'if (!acquiredOf(lock))', 'releaseLock(KEY, tokenOf(lock))'],
+  ],
+  [
+    'an object or null',
+    pairInNode('key', `(await ${SET}) ? { token } : null`),
+    ['if (!lock)', 'const tokenOf = FILL_IN;'],
+  ],
+  [
+    'an object that the release takes whole',
+    pairInNode('key', 'isMine ? { key, token } : null', 'lock'),
+    ['if (!lock)', 'releaseLock(lock)'],
+  ],
+  [
+    'a flag, beside a token of the caller',
+    pairInNode('key, token', "(await redis.set(key, token, { NX: true })) === 'OK'"),
+    ['if (!lock)', 'releaseLock(KEY, token)'],
+  ],
+  [
+    'a tuple',
+    inPython(
+      'def acquire_lock(name):\n    ok = r.set(name, token, nx=True)\n    return bool(ok), token\n\ndef release_lock(name, token):\n    pass',
+    ),
+    ['acquired_of = FILL_IN', 'if not acquired_of(lock):', 'release_lock(KEY, token_of(lock))'],
+  ],
+  ['a token or None', managerWith('yield None', 'yield token'), ['if lock:']],
+  ['nothing or False', managerWith('yield False', 'yield'), ['if lock is not False:']],
+  ['only None', managerWith('yield None'), ['if lock is not False:']],
+])('does not misread a result that is %s', (_, files, parts) => {
+  const { program } = initIn(files);
+  for (const part of parts) expect(program).toContain(part);
 });
 
 it('leaves an argument to the user, rather than guess its unit', () => {
