@@ -1,6 +1,6 @@
 /**
  * Checks the duty "keep it": a holder must not lose its lock by the lock's own doing. This file
- * finds a lock that deletes its own key too early. keep-renewing.ts has the rules about renewals.
+ * finds a lock that ends its own key too early. keep-renewing.ts has the rules about missing renewals.
  */
 
 import { lastWrite, renewalsOf } from '../../history/entries.ts';
@@ -10,7 +10,9 @@ import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { reportsItsAttempt, type Turn } from '../../history/turn.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { duration, span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { OUTPUT_DELAY, REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import { abandonedRenewal, shrinkingLease, stoppedRenewing } from './keep-renewing.ts';
@@ -133,6 +135,39 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
 };
 
 /**
+ * One renewal has left less than a tenth of the time that the key still had, as when it passes
+ * seconds to PEXPIRE. A fault could have delayed a renewal that names a point in time.
+ */
+const cutShort = ({ turn, entry, change }: WatchedLoss, run: RunState): Accusation | undefined => {
+  const [before, last] = [entry.created, ...renewalsOf(entry)].slice(-2);
+  if (change.what !== 'expired' || !before?.ttl || !last?.ttl || last.by !== turn.process) {
+    return undefined;
+  }
+  const timeLeft = before.at + millisToNanos(before.ttl) - last.at;
+  const isUndisturbed =
+    run.faults.disturbing(turn.process, 'servers', turn.from, change.at).length === 0;
+  const isCutShort = 10 * millisToNanos(last.ttl) < timeLeft;
+  if (!isCutShort || !isUndisturbed || workedOnAfter(turn, change.at, run) <= REACTION_TIME) {
+    return undefined;
+  }
+  return {
+    name: 'continuity:shrinking-lease',
+    title: 'Its renewal cuts its own lease short',
+    contenders: [turn.asker],
+    key: turn.key,
+    text: `A renewal of ${turn.asker} cut the rest of its lease from ${span(0, timeLeft)} to ${duration(last.ttl)}, and the key expired.`,
+    advice:
+      'Check the unit of the new lease. PEXPIRE takes milliseconds, and EXPIRE takes seconds.',
+    proof: [
+      ...enterLine(turn),
+      asDecidingWrite(changeLine(last, `${duration(last.ttl)} left`)),
+      changeLine(change),
+      ...endLine(turn),
+    ],
+  };
+};
+
+/**
  * The inner release of a reentrant lock deleted the key. In such a run, each holder takes the lock
  * twice and releases it once before it enters. An expired outer lease is no bug, since any lock is
  * free then.
@@ -206,6 +241,7 @@ export function* keepIt(
     ({ turn, change }) => !run.faults.shutdownOf(turn.process, change.at),
   )) {
     yield shrinkingLease(loss, run) ??
+      cutShort(loss, run) ??
       earlyRelease(loss, run) ??
       stoppedRenewing(loss, run) ??
       abandonedRenewal(loss, run);
