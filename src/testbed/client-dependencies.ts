@@ -5,13 +5,13 @@ import { CLIENTS, type ClientId } from '../model/clients/clients.ts';
 import { POOLS_ABOVE_DRIVERS } from '../model/clients/drivers.ts';
 import { commandOf, type Source } from '../model/custom-lock.ts';
 import { runsInContainers } from '../model/roles.ts';
-import { urlOf } from '../servers/addresses.ts';
-import { SIGNS } from '../servers/product-signs.ts';
 import type {
   DependenciesLine,
   Dependency,
   ProjectTraits,
 } from '../model/stored/recovery-lines.ts';
+import { urlOf } from '../servers/addresses.ts';
+import { SIGNS } from '../servers/product-signs.ts';
 import {
   type ClientSigns,
   DJANGO_DATABASES,
