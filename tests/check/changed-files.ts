@@ -58,10 +58,7 @@ export const TESTED_BY: Readonly<Record<string, readonly string[]>> = {
   'src/workloads/data/play/stream/': FAILOVERS,
   'src/workloads/data/judge/account/': FAILOVERS,
   'src/workloads/data/judge/failovers/': FAILOVERS,
-  'src/workloads/data/learn/recording/': [
-    'tests/services/recording/',
-    'tests/services/browser/',
-  ],
+  'src/workloads/data/learn/recording/': ['tests/services/recording/', 'tests/services/browser/'],
   'src/workloads/data/judge/count/': FAILOVERS,
   'src/workloads/data/': DATA,
   'src/workloads/lock/hunt/': ['tests/hunt/', 'src/cli/hunt/'],
