@@ -129,7 +129,7 @@ const exit = z.object({
   type: z.literal('exit'),
   op: count,
   key: z.string(),
-  /** The program had left by itself, and nobody knows when. */
+  /** The program had left the critical section by itself, at an unrecorded time. */
   left: flag,
   /**
    * The call to the work address took no effect. `failed`: a fault made it fail. `fenced`: its

@@ -88,7 +88,7 @@ describe('lost-signal', () => {
     expect(early.findings[0]?.text).toMatch(
       /^c1 was told that it had lost lock:orders 69\d ms before its lease ended\.$/,
     );
-    expect(early.measured.value).toBe('1 told before any loss');
+    expect(early.measured.value).toBe('1 notified before any loss');
   });
 
   it('has nothing to tell where nobody lost anything', () => {

@@ -1,7 +1,7 @@
 /**
  * The check `lost-signal`: measures how long a holder that had lost its lock stayed in the critical
- * section before the lock told it so. It also counts the holders that were never told, and those
- * told before any loss. The check only informs, but the user can limit that time with a threshold.
+ * section before its lost signal. It also counts the holders without a signal, and those that got
+ * one before any loss. The check only informs, but the user can limit that time with a threshold.
  */
 
 import { type Grant, possibleLeaseEnd } from '../../../history/grant.ts';
@@ -16,7 +16,7 @@ import type { Finding } from '../../../model/verdict.ts';
 import type { Checker } from '../checker.ts';
 import { MOST_FINDINGS } from '../checker.ts';
 
-/** What a holder was told about the loss of its lock. `early` is a precaution or a false alarm. */
+/** Whether and when a holder got its lost signal. `early` is a precaution or a false alarm. */
 type Signal =
   | { readonly kind: 'told'; readonly delay: Nanos }
   | { readonly kind: 'never' | 'early'; readonly finding: Finding };
@@ -100,7 +100,7 @@ export const lostSignalCheck = (run: RunState): Checker => ({
     const parts = [
       never.length > 0 && `${never.length} without a lost signal`,
       told.length > 0 && `told within ${duration(longest)}`,
-      early.length > 0 && `${early.length} told before any loss`,
+      early.length > 0 && `${early.length} notified before any loss`,
     ];
     const summary = parts.filter(Boolean).join(', ') || 'no loss to report';
     const isOneUntoldLoss = never.length === 1 && signals.length === 1;

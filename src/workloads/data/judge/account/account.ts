@@ -40,7 +40,7 @@ export interface Part {
   readonly others?: readonly OtherTable[];
 }
 
-/** Requests whose rows cannot be told apart. A request is confirmed if any of its tries is. */
+/** A group of requests that share their rows in the count. A request is confirmed if any of its tries is. */
 export interface Requests {
   readonly confirmed: number;
   readonly failed: number;

@@ -92,7 +92,7 @@ export const leaderLockIn = (
     }))
     .find(({ write }) => write !== -1);
 
-export const isSameLock = (one: BackgroundLock, other: BackgroundLock | undefined): boolean =>
+const isSameLock = (one: BackgroundLock, other: BackgroundLock | undefined): boolean =>
   one.node === other?.node && one.shape === other.shape && one.key === other.key;
 
 /** Only rows and calls count, since a queue guards its own keys with locks too. */

@@ -177,11 +177,13 @@ export const withJobs = (
   return profiles.map((profile) => withQueues(profile, evidence));
 };
 
-const withLeaders = (bed: DataBed, profiles: readonly CallProfile[]): CallProfile[] =>
-  profiles.map((profile) => {
-    const leader = leaderLockIn(backgroundOf(bed), profile);
+const withLeaders = (bed: DataBed, profiles: readonly CallProfile[]): CallProfile[] => {
+  const background = backgroundOf(bed);
+  return profiles.map((profile) => {
+    const leader = leaderLockIn(background, profile);
     return { ...profile, ...(leader && { leader }) };
   });
+};
 
 /**
  * Records that the serial check holds so far, and warns about mistyped values of `--ignore`. Call

@@ -52,7 +52,7 @@ const REQUEST_PAUSE: Millis = 300;
 const TWIN_REPLY_LIMIT: Millis = 1_000;
 const LOOK_INTERVAL: Millis = 200;
 
-/** What the steps ask of whoever reads the data. */
+/** The examiner of a trial implements this, so that the steps can wait for its data. */
 export interface Audit {
   /** Gives the work that is owed so far its time. Resolves to whether a follow-up could show more. */
   awaitWork(): Promise<boolean>;

@@ -33,7 +33,7 @@ import { type Learned, learnCalls } from '../../learn/requests/learn-calls.ts';
 import { learnLoop } from '../../learn/requests/learn-loop.ts';
 import { migrationIn } from '../../learn/requests/start-migration.ts';
 import { warnOfOtherDatabases, withUnusedDatabase } from '../../learn/requests/unused-database.ts';
-import { findTasks } from '../../learn/requests/watch-tasks.ts';
+import { backgroundOf, findTasks } from '../../learn/requests/watch-tasks.ts';
 import type { StoredTrial } from '../../play/rounds/steps.ts';
 import {
   type Caller,
@@ -185,8 +185,7 @@ class Instances implements AsyncDisposable {
   async #learnRequests(step: string, index: number | undefined) {
     const bed = this.#bed;
     const caller = await this.start();
-    const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
-    const migration = migrationIn(sent.sort((one, other) => one.line - other.line));
+    const migration = migrationIn(backgroundOf(bed).sent);
     if (migration) await bed.testbed.keepMigratedDatabase(bed.stores, migration);
     const deafRoleTraits = await learnDeafRoles(bed, { mayEnd: !this.#isDeployLeftOut });
     const restarted = bed.instances.filter((instance) => bed.lifeOf(instance) > 0);
