@@ -14,6 +14,10 @@ export const followUpOf = ({
 }: Pick<DataTrial, 'fault' | 'followUp'>): FollowUp | undefined =>
   followUp ?? (interruptsCall(fault) || fault === 'lost-write' ? 'retry' : undefined);
 
+/** The servers from which the call gets a lock that its queries show. */
+export const lockNodesOf = ({ locks, requests }: CallProfile): string[] =>
+  requests.flatMap(({ role, node }) => (locks && role === 'lock' ? node : []));
+
 /** The profile of each `--request`, in their order. */
 export const profilesIn = (profile: CallProfile): CallProfile[] => {
   const { others = [], ...first } = profile;

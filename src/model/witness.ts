@@ -9,6 +9,8 @@ export const WITNESSES = {
   'got-in': 'the other request got to the data while the write of the old holder was held back',
   'kept-out': 'the other request kept trying, and was kept out for the whole fault',
   'new-leader': "an instance got the leader's lock from the new primary",
+  'idle-task':
+    "an instance got a task's lock from the new primary. The request gave that task no work, so only an invariant could have failed",
 } as const;
 
 export type Witness = keyof typeof WITNESSES;

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { REQUEST_IDENTITIES } from '../app-request.ts';
 import { callQuery } from './call-query.ts';
-import { leaderLock } from './interrupted-writes.ts';
+import { backgroundLock } from './interrupted-writes.ts';
 import { recordedCall, recordedPair } from './recorded-call.ts';
 import { count, elapsed, flag, type Stored, texts } from './stored.ts';
 
@@ -89,8 +89,8 @@ const profileOfOneRequest = z.object({
   locks: flag,
   /** The longest time to live of such a lock. */
   lease: elapsed.exactOptional(),
-  /** Its work after the reply is done by a background loop that holds this lock. */
-  leader: leaderLock.exactOptional(),
+  /** Stored profiles may have it, in place of the `taskLock` of their trial. */
+  leader: backgroundLock.exactOptional(),
   /** The servers to which it speaks the protocol of PostgreSQL or MySQL. */
   sqlServers: texts.exactOptional(),
   /** Why `restores` is false, as a clause. A self-driven application has `whyNoLoop` instead. */

@@ -83,9 +83,9 @@ export const dataTrialSchema = z.strictObject({
   replicatedServer: z.string().exactOptional(),
   /** In a trial `lost-write`, the primary dies after the request's job, and not while that waits. */
   afterJob: flag,
-  /** A trial `failover` takes away the lock `leader` of the profile, and has no rival request. */
+  /** A trial `failover` takes away the lock of a leader or a task, and has no rival request. */
   ofLeader: flag,
-  /** It takes away this lock of a scheduled task instead. `at` is the first query of each round. */
+  /** That lock. `at` is then the first query of each round. */
   taskLock: backgroundLock.exactOptional(),
   /** Read it through `followUpOf`, which knows the default of each fault. */
   followUp: z.enum(FOLLOW_UPS).exactOptional(),

@@ -40,19 +40,14 @@ export const backgroundLock = z.object({
   isPerRound: flag,
 });
 
-/** The loop under this lock does the work of a request, so soon that the test waits for it. */
-export interface LeaderLock extends Stored<typeof leaderLock> {}
-export const leaderLock = backgroundLock.extend({
-  /** The position of the first write that is made under it, among the places of the request. */
-  write: count,
-});
-
 /** What a failover has done to a `BackgroundLock`. */
 export interface LeaderChange extends Stored<typeof leaderChange> {}
 export const leaderChange = z.object({
   promotedAt: nanos,
   /** The `id` of the query with which an instance got the lock from the new primary, if one did. */
   grant: count.exactOptional(),
-  /** The `id` of the write that a second instance sent while the same write of the first was held. */
+  /** The `id` of the query that a second instance sent while the same query of the first was held. */
   twin: count.exactOptional(),
+  /** The request has given the task nothing to write. */
+  isIdle: flag,
 });

@@ -1,10 +1,13 @@
-/** Keeps the account of a scheduled task, whose work comes too late for the serial orders. */
+/** Keeps the account of a task by its writes, since those may come too late for a serial order. */
 
 import { buildsOnStoredValue } from '../../../../history/call-effects.ts';
+import { usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
+import { KEY_PREFIX } from '../../../../model/data-names.ts';
 import { grouped } from '../../../../model/grouped.ts';
+import { keyFamilyOf } from '../../../../model/trap.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
-import { account, evenPart, provedAmong } from './account.ts';
+import { account, evenPart, type Part, provedAmong } from './account.ts';
 
 export interface TaskWork {
   readonly writes: readonly Exchange[];
@@ -18,37 +21,46 @@ export interface RepeatedWrite {
   readonly stored: number;
 }
 
-const nameOf = ({ node, traits, shape }: Exchange): string =>
-  node === WORK_NODE ? shape : (traits.target ?? shape);
+const ADDS_TO_KEY = /^(?:[HZ]?(?:INCR|DECR)|[LR]PUSH|XADD|APPEND)/;
 
-/** Setting a status a second time changes nothing. */
-const addsUp = (write: Exchange): boolean =>
-  write.node === WORK_NODE ||
-  buildsOnStoredValue(write) ||
-  (/^insert/i.test(write.traits.verb) && !write.traits.updatesOnConflict);
+const nameOf = (write: Exchange): string => {
+  if (write.node === WORK_NODE) return write.shape;
+  return usesRows(write) ? (write.traits.target ?? write.shape) : KEY_PREFIX + keyFamilyOf(write);
+};
+
+/** Undefined for a write that changes nothing the second time, such as one that sets a status. */
+const kindOf = (write: Exchange): Part['kind'] | undefined => {
+  const { verb, updatesOnConflict } = write.traits;
+  if (write.node === WORK_NODE) return 'call';
+  if (buildsOnStoredValue(write) || ADDS_TO_KEY.test(verb)) return 'updated';
+  return /^insert/i.test(verb) && !updatesOnConflict ? 'added' : undefined;
+};
 
 /**
- * The writes that two holders have both made for one request. If a condition has stopped the second
- * holder at any write, the others may only record its attempt.
- * @param usual what the task writes for one request without a fault
+ * The writes that two holders have both made for one request.
+ * @param ofTask the task's own part of `usual`, which is all that one request leaves without a fault
  */
-export const repeatedWritesIn = (trial: TaskWork, usual: TaskWork): RepeatedWrite[] => {
-  const kinds = [...grouped(usual.writes, ({ shape }) => shape)].map(([shape, alike]) => {
-    const [first] = alike;
-    const sent = trial.writes.filter((write) => write.shape === shape).length;
-    const most = first.node === WORK_NODE ? alike.length + trial.effects - usual.effects : sent;
-    return { shape, first, usual: alike.length, stored: Math.min(sent, most) };
+export const repeatedWritesIn = (
+  ofTask: readonly Exchange[],
+  trial: TaskWork,
+  usual: TaskWork,
+): RepeatedWrite[] => {
+  const kinds = [...grouped(ofTask, ({ shape }) => shape)].flatMap(([shape, [first]]) => {
+    const kind = kindOf(first);
+    const amountIn = ({ writes }: TaskWork) => writes.filter((one) => one.shape === shape).length;
+    const most = kind === 'call' ? amountIn(usual) + trial.effects - usual.effects : Infinity;
+    const stored = Math.min(amountIn(trial), most);
+    return kind ? { kind, shape, name: nameOf(first), usual: amountIn(usual), stored } : [];
   });
-  const parts = kinds.map((kind) => ({
-    ...evenPart(kind.shape, kind.usual),
+  const parts = kinds.map(({ kind, shape, usual, stored }, position) => ({
+    ...evenPart(shape, usual),
+    kind,
+    stored,
     others: kinds
-      .filter((other) => other !== kind)
-      .map(({ shape }) => ({ name: shape, isWrittenLater: true, recurs: true })),
-    stored: kind.stored,
+      .slice(position + 1)
+      .map((later) => ({ name: later.shape, isWrittenLater: true, recurs: true })),
   }));
-  const requests = { confirmed: 1, failed: 0, hazard: 'interruption' } as const;
+  const requests = { confirmed: 1, failed: 0 };
   const { repeated } = account(parts, requests, ({ stored }) => ({ stored, copies: stored }));
-  return kinds
-    .filter(({ shape, first }) => provedAmong(repeated).includes(shape) && addsUp(first))
-    .map(({ first, usual, stored }) => ({ name: nameOf(first), usual, stored }));
+  return kinds.filter(({ shape }) => provedAmong(repeated).includes(shape));
 };

@@ -1,62 +1,23 @@
-/** Judges the trials that take its lock from a background loop or from a scheduled task. */
+/** Judges the trial that takes its lock from a leader or a scheduled task. */
 
-import { serverOf } from '../../../../history/traffic.ts';
 import { list, plural } from '../../../../model/phrases.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
 import type { Nanos } from '../../../../model/time.ts';
-import { learnWorkOfTask, writesSince } from '../../learn/requests/watch-tasks.ts';
+import { watchRound, writesSince } from '../../learn/requests/watch-tasks.ts';
 import { Failover } from '../../play/failovers/failover.ts';
 import { lostTask } from '../../play/failovers/failover-scripts.ts';
 import { playScript } from '../../play/rounds/interpreter.ts';
 import type { Round } from '../../play/rounds/round.ts';
-import type { Script } from '../../play/rounds/steps.ts';
 import { tableOfEffects } from '../../service/rows/work-calls.ts';
-import { provedAmong } from '../account/account.ts';
-import { type RepeatedWrite, repeatedWritesIn } from '../account/task-account.ts';
-import { accountIn, type SerialAnswer } from '../serial/serial-answer.ts';
-import { type Examination, failureOf, PASSED, readWork } from './examination.ts';
+import { type RepeatedWrite, repeatedWritesIn, type TaskWork } from '../account/task-account.ts';
+import type { SerialAnswer } from '../serial/serial-answer.ts';
+import { type Examination, PASSED } from './examination.ts';
 
 const NO_ELECTION = "no instance asked for the leader's lock after the failover";
+const TOO_LATE = 'the task had done the work of the request before the test could hold it back';
 
-const repeatInWords = (tables: readonly string[]): string =>
-  `two instances have stored the work of one request in ${list(tables)}`;
-
-/** @param judge reads the data, if a second holder has sent the held query too */
-const loseLock = async (
-  { bed, starter, step, trial, request, check }: Examination,
-  script: Script,
-  judge: (round: Round) => Promise<SerialAnswer | undefined>,
-) => {
-  const round = await starter.start(step, script, trial.data);
-  const failover = new Failover({ bed, round, request });
-  if (!(await playScript(script, round, failover))) return { round };
-
-  const { twin, election } = failover;
-  round.failoverFacts = {
-    leaderChange: {
-      promotedAt: failover.promotedAt as Nanos,
-      ...(election?.grant && { grant: election.grant.id }),
-      ...(twin && { twin: twin.id }),
-    },
-  };
-  // Without a second write, a false invariant could only come from a job that was forgotten.
-  await (twin ? round.check('trial') : round.end('trial'));
-  return {
-    round,
-    serial: (twin && (await judge(round))) ?? (check && PASSED),
-    whyUntested: election?.hasAnyAsked ? undefined : NO_ELECTION,
-  };
-};
-
-export const examineLeader = (examination: Examination) =>
-  loseLock(examination, examination.script, async (round) => {
-    const reading = await readWork(examination, round);
-    const tables = provedAmong(accountIn(reading).repeated);
-    return reading && tables.length > 0 ? failureOf(repeatInWords(tables), reading) : undefined;
-  });
-
-const failureOfTask = (repeated: readonly RepeatedWrite[]): SerialAnswer => {
+const failureOf = (repeated: readonly RepeatedWrite[]): SerialAnswer => {
   const tables = [...new Set(repeated.map(({ name }) => name))];
   const rows = repeated.map(({ name, usual, stored }) => ({
     what: name,
@@ -64,27 +25,50 @@ const failureOfTask = (repeated: readonly RepeatedWrite[]): SerialAnswer => {
     atOnce: plural(stored, 'write'),
   }));
   const difference = { rows, hasFault: true as const, order: [], ignorable: [] };
-  return { result: 'broken', output: repeatInWords(tables), difference, harm: tables, tables };
+  const output = `two instances have stored the work of one request in ${list(tables)}`;
+  return { result: 'broken', output, difference, harm: tables, tables };
 };
 
-const effectsIn = ({ workCalls }: Round): number => tableOfEffects(workCalls).length;
-
-export const examineTask = async (examination: Examination) => {
-  const { bed, starter, step, script, trial, request, check } = examination;
-  const task = { lock: trial.data.taskLock as BackgroundLock, at: trial.data.at as CallQuery };
-  const calm = await starter.start(`${step}-serial`, script, trial.data);
-  await playScript(script, calm);
-  const writes = await learnWorkOfTask(bed, task, request, calm.latest.from);
-  if (!writes) return { round: calm };
-
-  const usual = { writes, effects: effectsIn(calm) };
-  const [first] = writes;
-  const write = first && { node: serverOf(first), shape: first.shape, count: 1 };
-  return await loseLock(examination, lostTask(task, write), async (round) => {
-    // The former holder has only just been let go.
-    await round.wait(bed.invariants.settle);
-    const work = { writes: writesSince(bed, round.latest.from), effects: effectsIn(round) };
-    const repeated = check ? repeatedWritesIn(work, usual) : [];
-    return repeated.length > 0 ? failureOfTask(repeated) : undefined;
+export const examineLeader = async (examination: Examination) => {
+  const { bed, starter, step, script, trial, profile, request, check } = examination;
+  const lock = (trial.data.taskLock ?? request.leader) as BackgroundLock;
+  const task = { lock, at: trial.data.at as CallQuery };
+  const workIn = ({ latest, workCalls }: Round): TaskWork => ({
+    writes: writesSince(bed, profile, latest.from),
+    effects: tableOfEffects(workCalls).length,
   });
+
+  const calm = await starter.start(`${step}-serial`, script, trial.data);
+  await playScript(script, calm, new Failover({ bed, round: calm, request }));
+  const usualRound = await watchRound(bed, task, profile, calm.latest);
+  if (!usualRound) return { round: calm };
+  const usual = workIn(calm);
+
+  const loss = lostTask(task, usualRound);
+  const round = await starter.start(step, loss, trial.data);
+  const failover = new Failover({ bed, round, request });
+  if (!(await playScript(loss, round, failover))) return { round };
+  const { twin, election } = failover;
+  const { first } = usualRound;
+  round.failoverFacts = {
+    leaderChange: {
+      promotedAt: failover.promotedAt as Nanos,
+      ...(election?.grant && { grant: election.grant.id }),
+      ...(twin && { twin: twin.id }),
+      ...(!first && { isIdle: true }),
+    },
+  };
+  const work = workIn(round);
+  // Without a second holder, a false invariant could only come from a job that was forgotten.
+  await (twin ? round.check('trial') : round.end('trial'));
+  const repeated = twin ? repeatedWritesIn(usualRound.writes, work, usual) : [];
+  const wasDone = work.writes.some(
+    ({ shape, at }) => shape === first?.shape && at < (round.heldQuery?.at ?? 0),
+  );
+  const whyVain = wasDone ? TOO_LATE : undefined;
+  return {
+    round,
+    serial: check && (repeated.length > 0 ? failureOf(repeated) : PASSED),
+    whyUntested: election?.hasAnyAsked ? whyVain : NO_ELECTION,
+  };
 };

@@ -6,22 +6,16 @@ import type { DataTrial } from '../../../../model/stored/data-trial.ts';
 import type { Round } from '../../play/rounds/round.ts';
 import type { EndedRound, Examination } from './examination.ts';
 import { examineInterruption } from './examine-interruption.ts';
-import { examineLeader, examineTask } from './examine-leader.ts';
+import { examineLeader } from './examine-leader.ts';
 import { examineLostWrite } from './examine-lost-write.ts';
 
 /** Resolves to the round alone if the query to hold back did not come. */
 type Examiner = (examination: Examination) => Promise<EndedRound | { readonly round: Round }>;
 
-export const examinerOf = ({
-  fault,
-  ofLeader,
-  taskLock,
-  inTurn,
-}: DataTrial): Examiner | undefined => {
+export const examinerOf = ({ fault, ofLeader, inTurn }: DataTrial): Examiner | undefined => {
   if (inTurn) return undefined;
   if (fault === LOST_WRITE) return examineLostWrite;
   if (fault === INTERRUPTED_WRITE) return examineInterruption;
-  if (taskLock) return examineTask;
   return ofLeader ? examineLeader : undefined;
 };
 

@@ -7,7 +7,7 @@ import { profilesIn } from '../../../../model/call-profile.ts';
 import { grouped } from '../../../../model/grouped.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
-import type { BackgroundLock, LeaderLock } from '../../../../model/stored/interrupted-writes.ts';
+import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
@@ -19,10 +19,16 @@ export interface Background {
   readonly isOpen: (query: Exchange) => boolean;
 }
 
-/** A scheduled task: its lock, and the query with which each of its rounds begins. */
+/** The work that is done under such a lock. */
 export interface Task {
   readonly lock: BackgroundLock;
+  /** The query with which each round begins. It `isShared` if rounds also come without any work. */
   readonly at: CallQuery;
+}
+
+export interface FoundTask extends Task {
+  /** The places of the requests that are sent under its lock, since it does their work at once. */
+  readonly places: readonly CallQuery[];
 }
 
 interface SeenLock {
@@ -76,48 +82,58 @@ const locksBeside = (places: readonly CallQuery[], { sent, isOpen }: Background)
   });
 };
 
-const isFirstWriteOfWork = ({ role, isQueue, isFirstOnly, isShared, node }: CallQuery): boolean =>
-  (role === 'statement' || role === 'write' || role === 'command') &&
-  !(isQueue || isFirstOnly || isShared || node === WORK_NODE);
+const ownPlacesIn = (profile: CallProfile): CallQuery[] =>
+  profilesIn(profile)
+    .flatMap(({ requests }) => requests)
+    .filter(({ isShared }) => !isShared);
 
-/** The lock under which a background loop makes one of the writes of this request. */
-export const leaderLockIn = (
-  background: Background,
-  { requests: places, isAsync }: Pick<CallProfile, 'requests' | 'isAsync'>,
-): LeaderLock | undefined =>
-  (isAsync ? locksBeside(places, background) : [])
-    .map(({ lock, guards }) => ({
-      ...lock,
-      write: places.findIndex((place) => isFirstWriteOfWork(place) && guards(place.shape)),
-    }))
-    .find(({ write }) => write !== -1);
-
-const isSameLock = (one: BackgroundLock, other: BackgroundLock | undefined): boolean =>
-  one.node === other?.node && one.shape === other.shape && one.key === other.key;
-
-/** Only rows and calls count, since a queue guards its own keys with locks too. */
-export const isWorkOfTask = (query: Exchange): boolean =>
+/** A queue guards its own keys with locks too, so a key counts only if it has a request's work. */
+export const isWorkOfTask = (query: Exchange, profile: CallProfile): boolean =>
   query.node === WORK_NODE ||
-  (usesRows(query) && !query.traits.takesLock && ['read', 'write'].includes(useOf(query)));
+  (usesRows(query)
+    ? !query.traits.takesLock && ['read', 'write'].includes(useOf(query))
+    : ownPlacesIn(profile).some(
+        ({ shape, role, isQueue, touches = [] }) =>
+          shape === query.shape &&
+          role === 'command' &&
+          !isQueue &&
+          touches.includes(keyFamilyOf(query)),
+      ));
 
-/**
- * The tasks whose locks are not among the leaders' locks of the profile.
- * @param readyAt a lock that guards nothing after the start is that of a migration
- */
-export const tasksIn = (background: Background, profile: CallProfile, readyAt: Nanos): Task[] => {
-  const profiles = profilesIn(profile);
-  const places = profiles.flatMap(({ requests }) => requests).filter(({ isShared }) => !isShared);
-  const ofRequests = new Set(places.map(({ shape }) => shape));
-  const work = background.sent.filter(
-    (query) => isWorkOfTask(query) && !ofRequests.has(query.shape),
+/** Tells whether all queries of a shape were sent under this lock. */
+export const guardOf = (
+  { shape, key }: BackgroundLock,
+  background: Background,
+  profile: CallProfile,
+): SeenLock['guards'] => {
+  const locks = locksBeside(ownPlacesIn(profile), background).filter(
+    ({ lock }) => lock.shape === shape && lock.key === key,
   );
+  return (guarded) => locks.some(({ guards }) => guards(guarded));
+};
+
+/** @param readyAt a lock that guards nothing after the start is that of a migration */
+export const tasksIn = (
+  background: Background,
+  profile: CallProfile,
+  readyAt: Nanos,
+): FoundTask[] => {
+  const places = ownPlacesIn(profile);
+  const ofRequests = new Set(places.map(({ shape }) => shape));
+  const work = background.sent.filter((query) => isWorkOfTask(query, profile));
   const tasks = locksBeside(places, background).flatMap(({ lock, uses, guards }) => {
-    if (profiles.some(({ leader }) => isSameLock(lock, leader))) return [];
     const since = Math.max(readyAt, uses[0]?.acquire.at ?? 0);
-    const first = work.find(({ at, shape }) => at > since && guards(shape));
-    // A round that finds no work may do without the query, which then leaves no question open.
-    const at = first && { node: serverOf(first), shape: first.shape, count: 1 };
-    return at ? { lock, at: { ...at, isShared: true as const } } : [];
+    const guarded = new Set([...new Set(work.map(({ shape }) => shape))].filter(guards));
+    const queries = work.filter(({ at, shape }) => at > since && guarded.has(shape));
+    const poll = queries.find(({ shape }) => !ofRequests.has(shape));
+    const first = poll ?? queries[0];
+    if (!first) return [];
+    const at = { node: serverOf(first), shape: first.shape, count: 1 };
+    return {
+      lock,
+      at: poll ? { ...at, isShared: true as const } : at,
+      places: places.filter(({ shape }) => guarded.has(shape)),
+    };
   });
   // A key may have the time of its round in its name.
   return [...grouped(tasks, ({ at }) => at.shape).values()].map(([task]) => task);

@@ -21,13 +21,11 @@ import {
   restoreState,
 } from '../../service/calls/prepared-state.ts';
 import { accessOf } from '../../service/rows/data-access.ts';
-import { leaderLockIn } from './background-locks.ts';
 import { checkEffects } from './check-effects.ts';
 import { DataChanges } from './data-changes.ts';
 import { learnFirstRequest, learnFurtherRequest } from './learn-request.ts';
 import type { LearnedRequest, Learning } from './learning.ts';
 import { withQueues } from './queues.ts';
-import { backgroundOf } from './watch-tasks.ts';
 
 /** What the trials of the same run can go on with. */
 export interface Learned {
@@ -177,14 +175,6 @@ export const withJobs = (
   return profiles.map((profile) => withQueues(profile, evidence));
 };
 
-const withLeaders = (bed: DataBed, profiles: readonly CallProfile[]): CallProfile[] => {
-  const background = backgroundOf(bed);
-  return profiles.map((profile) => {
-    const leader = leaderLockIn(background, profile);
-    return { ...profile, ...(leader && { leader }) };
-  });
-};
-
 /**
  * Records that the serial check holds so far, and warns about mistyped values of `--ignore`. Call
  * it when every request has been sent, since the requests may create tables.
@@ -235,7 +225,7 @@ export const learnCalls = async (
       : profile,
   );
   return {
-    profile: joinedProfiles(withLeaders(bed, withJobs(learning, profiles))),
+    profile: joinedProfiles(withJobs(learning, profiles)),
     saved: restorable,
     states: [...learning.states.values()],
   };

@@ -4,9 +4,17 @@ import { lastingWrites } from '../../../../history/call-effects.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import { pause } from '../../../../model/deadline.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
-import type { Millis, Nanos } from '../../../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../../model/time.ts';
+import type { AppCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
-import { type Background, isWorkOfTask, type Task, tasksIn } from './background-locks.ts';
+import {
+  type Background,
+  type FoundTask,
+  guardOf,
+  isWorkOfTask,
+  type Task,
+  tasksIn,
+} from './background-locks.ts';
 
 /** An instance may ask for a background lock only twice a minute. The test misses a rarer task. */
 export const LONGEST_PERIOD: Millis = 35_000;
@@ -24,43 +32,68 @@ export const findTasks = async (
   bed: DataBed,
   profile: CallProfile,
   readyAt: Nanos,
-): Promise<Task[]> => {
+): Promise<FoundTask[]> => {
   await pause(Math.max(0, LONGEST_PERIOD - bed.since(readyAt)), bed.signal);
   return tasksIn(backgroundOf(bed), profile, readyAt);
 };
 
-export const writesSince = (bed: DataBed, from: Nanos): Exchange[] =>
+export const writesSince = (bed: DataBed, profile: CallProfile, from: Nanos): Exchange[] =>
   bed.instances
     .flatMap((instance) => lastingWrites(bed.sentBy(instance, from)))
-    .filter(isWorkOfTask)
+    .filter((write) => isWorkOfTask(write, profile))
     .sort((one, other) => one.line - other.line);
 
+/** What a task does for one request without a fault. */
+export interface UsualRound {
+  /** All writes of the round that has found the request's work, and of the jobs that it began. */
+  readonly writes: readonly Exchange[];
+  /** The first of those that the task itself has sent. */
+  readonly first: Exchange | undefined;
+  /** From the beginning of that round to its last write. */
+  readonly length: Millis;
+  /** The longest time between two rounds. It is 0 if only work begins a round. */
+  readonly period: Millis;
+}
+
 /**
- * The writes that the task makes for a request that has just ended. Its next round finds that work.
- * What the round after that writes too, such as a heartbeat, does not depend on any request.
- * @param from when the request began
+ * Watches the round that finds the work of a call which has just ended. What a later round writes
+ * too, such as a heartbeat, does not depend on any request.
  * @returns undefined if the task has stopped
  */
-export const learnWorkOfTask = async (
+export const watchRound = async (
   bed: DataBed,
-  { at }: Task,
-  { requests: places }: CallProfile,
-  from: Nanos,
-): Promise<Exchange[] | undefined> => {
+  { lock, at }: Task,
+  profile: CallProfile,
+  call: AppCall,
+): Promise<UsualRound | undefined> => {
+  const roundsSince = (from: Nanos): Nanos[] =>
+    bed
+      .queriesOf(bed.instances, from)
+      .flatMap((query) => (query.shape === at.shape ? query.at : []))
+      .sort((one, other) => one - other);
   const endedAt = bed.now;
-  const rounds = (): Exchange[] =>
-    bed.queriesOf(bed.instances, endedAt).filter(({ shape }) => shape === at.shape);
   // Only the beginning of a third round shows that the second is over.
-  if (!(await bed.until(() => rounds().length >= 3, 3 * LONGEST_PERIOD, LOOK_INTERVAL))) {
-    return undefined;
-  }
-  const [, idle] = rounds()
-    .map((round) => round.at)
-    .sort((one, other) => one - other);
-  const writes = writesSince(bed, from);
-  const ofOthers = new Set([
-    ...places.map(({ shape }) => shape),
-    ...writes.filter((write) => write.at >= (idle as Nanos)).map(({ shape }) => shape),
-  ]);
-  return writes.filter(({ shape }) => !ofOthers.has(shape));
+  const hasIdled = (): boolean => !at.isShared || roundsSince(endedAt).length >= 3;
+  if (!(await bed.until(hasIdled, 3 * LONGEST_PERIOD, LOOK_INTERVAL))) return undefined;
+  const [next = 0, idle = bed.now, last = 0] = roundsSince(endedAt);
+
+  const guards = guardOf(lock, backgroundOf(bed), profile);
+  const repliedAt = call.returned()?.at ?? endedAt;
+  const sent = writesSince(bed, profile, call.from);
+  const heartbeats = new Set(sent.flatMap((write) => (write.at >= idle ? write.shape : [])));
+  const work = sent.filter(
+    ({ shape, at }) => !heartbeats.has(shape) && (guards(shape) || at > repliedAt),
+  );
+  // A task may hand its work to a job, which then writes it without the lock.
+  const first =
+    work.find(({ shape }) => guards(shape)) ??
+    work.find((write) => at.isShared && write.at > endedAt);
+  const began = roundsSince(call.from).findLast((round) => round <= (first?.at ?? 0));
+  const writes = work.filter((write) => write.at >= (began ?? bed.now));
+  return {
+    writes,
+    first,
+    length: nanosToMillis((writes.at(-1)?.at ?? 0) - (began ?? 0)),
+    period: at.isShared ? nanosToMillis(Math.max(idle - next, last - idle)) : 0,
+  };
 };

@@ -1,14 +1,15 @@
 /** The scripts of the trials that aim a failover at one request. */
 
+import { serverOf } from '../../../../history/traffic.ts';
 import { sendsWait } from '../../../../model/call-profile.ts';
 import { INTERRUPTED_WRITE } from '../../../../model/data.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { DataTrial } from '../../../../model/stored/data-trial.ts';
-import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
 import { VICTIM } from '../../../../model/trial.ts';
 import type { Task } from '../../learn/requests/background-locks.ts';
+import type { UsualRound } from '../../learn/requests/watch-tasks.ts';
 import { quietTimeOf } from '../../service/calls/calls.ts';
 import type { Hold, Script, StoredTrial } from '../rounds/steps.ts';
 
@@ -56,14 +57,29 @@ const interruptedWrite = ({ data, fault }: StoredTrial, request: Request): Scrip
   ...(request.identity ? [{ do: 'try-locks' } as const] : []),
 ];
 
-/** @param holdWork the steps that end with a held query of the lock's holder */
-const lostLock = (
-  lock: BackgroundLock,
-  at: CallQuery,
-  holdWork: (scope: Hold['scope']) => Script,
-  request: Request,
-): Script => {
+const ONE_REQUEST: Script = [{ do: 'start', on: VICTIM, side: 1 }, { do: 'finish' }];
+
+/** A request that comes just after a round is over before the next one looks for its work. */
+const afterRound = ({ at }: Pick<Task, 'at'>): Script =>
+  at.isShared ? [{ do: 'await-task', at }] : [];
+
+const holdOfTask = ({ lock, at }: Task, { first }: UsualRound): Omit<Hold, 'scope'> => {
+  // A held write would die with the lock's server, whereas a reply still reaches the task.
+  if (!first || (lock.isPerRound && serverOf(first) === lock.node)) return { at, holds: 'reply' };
+  // A statement that finds its work itself must have run, or it would see the other one's result.
+  return { at: { node: serverOf(first), shape: first.shape, count: 1 }, holds: 'commit' };
+};
+
+export const lostTask = (task: Task, usual: UsualRound): Script => {
+  const { lock, at } = task;
   const { node, key, lease = 0, isPerRound } = lock;
+  const hold = holdOfTask(task, usual);
+  // Without work, the request comes before the replica lags, so that only the lock is forgotten.
+  const before = usual.first ? [] : ONE_REQUEST;
+  const holdWork = (scope: Hold['scope']): Script => [
+    ...(usual.first ? afterRound(task) : []),
+    { do: 'hold-task', hold: { ...hold, scope }, needsWork: usual.first !== undefined },
+  ];
   // An advisory lock belongs to a connection, so no standby ever has it.
   const isLossless = key === undefined;
   const lag: Script = [{ do: 'cut-replication' }, { do: 'wait', for: isPerRound ? 0 : lease }];
@@ -75,41 +91,19 @@ const lostLock = (
   // But a held write would die with the lock's server, so there it is held afterwards, when each
   // loop has replaced its dead connections.
   const overlap: Script =
-    at.node === node
+    hold.at.node === node && !isPerRound
       ? [
           ...election,
-          { do: 'wait', for: quietTimeOf({ gap: 0, ...request }) },
+          { do: 'wait', for: quietTimeOf({ gap: usual.period }) },
           ...holdWork('connection'),
         ]
       : [...holdWork('machine'), ...election];
-  return [...(isLossless ? [] : lag), ...overlap, { do: 'await-twin' }, { do: 'finish' }];
-};
-
-/** A statement that finds its work itself must have run, or it would see the other one's result. */
-const lostLeader = (at: CallQuery, request: Request): Script =>
-  lostLock(
-    request.leader as BackgroundLock,
-    at,
-    (scope) => [{ do: 'hold-work', hold: { at, holds: 'commit', scope } }],
-    request,
-  );
-
-const ONE_REQUEST: Script = [{ do: 'start', on: VICTIM, side: 1 }, { do: 'finish' }];
-
-/**
- * @param write the first that the task makes for a request. Without one, the request comes before
- *   the replica lags, so that the failover forgets nothing but the lock.
- */
-export const lostTask = ({ lock, at }: Task, write: CallQuery | undefined): Script => {
-  const holdWork = (scope: Hold['scope']): Script =>
-    write
-      ? [
-          { do: 'await-task', at },
-          ...ONE_REQUEST,
-          { do: 'hold-task', hold: { at: write, holds: 'commit', scope } },
-        ]
-      : [{ do: 'hold-task', hold: { at, holds: 'reply', scope } }];
-  return [...(write ? [] : ONE_REQUEST), ...lostLock(lock, write ?? at, holdWork, {})];
+  return [
+    ...before,
+    ...(isLossless ? [] : lag),
+    ...overlap,
+    { do: 'await-twin', at, period: usual.period, length: usual.length },
+  ];
 };
 
 /** Undefined for any other kind of trial. */
@@ -119,6 +113,5 @@ export const failoverScriptOf = (trial: StoredTrial, request: Request): Script |
   if (data.fault === LOST_WRITE) return lostWrite(data, request);
   if (data.fault === INTERRUPTED_WRITE) return interruptedWrite(trial, request);
   // What the task does for this request decides the rest, which is `lostTask`.
-  if (data.taskLock) return ONE_REQUEST;
-  return data.ofLeader ? lostLeader(data.at as CallQuery, request) : undefined;
+  return data.ofLeader ? [...afterRound({ at: data.at as CallQuery }), ...ONE_REQUEST] : undefined;
 };

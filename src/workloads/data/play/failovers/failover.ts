@@ -48,8 +48,8 @@ const JOB_AFTER_CLOSE: Millis = 35_000;
 /** The first requests after a failover may each meet a dead connection of the pool. */
 const MOST_REQUESTS = 10;
 const REQUEST_PAUSE: Millis = 300;
-/** The second write may have to wait for a row that the held one's transaction has locked. */
-const TWIN_REPLY_LIMIT: Millis = 1_000;
+/** The second holder may never finish, since the first can have locked a row that it needs. */
+const TWIN_TIME: Millis = 1_000;
 const LOOK_INTERVAL: Millis = 200;
 
 /** The examiner of a trial implements this, so that the steps can wait for its data. */
@@ -83,7 +83,7 @@ export class Failover implements FailoverActions {
   /** The client had its reply before the fault, so the interrupted write is that of a job. */
   isInJob = false;
   election: { readonly hasAnyAsked: boolean; readonly grant: Exchange | undefined } | undefined;
-  /** The held write, as another instance has sent it meanwhile. */
+  /** The held query, as another instance has sent it meanwhile. */
   twin: Exchange | undefined;
   readonly #context: FailoverContext;
   #readKeys: () => Promise<KeyChange[]> = async () => [];
@@ -105,11 +105,10 @@ export class Failover implements FailoverActions {
     'await-work': () => this.#awaitWork(),
     'follow-up': ({ as }) => this.#followUp(as),
     'try-locks': () => this.#tryLocks(),
-    'hold-work': ({ hold }) => this.#holdWork(hold),
     'await-task': ({ at }) => this.#awaitTask(at),
-    'hold-task': ({ hold }) => this.#context.round.holdTask(hold, LONGEST_PERIOD),
+    'hold-task': ({ hold, needsWork }) => this.#holdTask(hold, needsWork),
     'await-election': ({ lock }) => this.#awaitElection(lock),
-    'await-twin': () => this.#awaitTwin(),
+    'await-twin': (step) => this.#awaitTwin(step),
   };
 
   has(step: ScriptStep): step is FailoverStep {
@@ -244,14 +243,26 @@ export class Failover implements FailoverActions {
     if (isLocked) await this.#send('new');
   }
 
-  async #holdWork(hold: Hold): Promise<boolean> {
-    const { round } = this.#context;
+  readonly #giveWork = async (): Promise<void> => {
+    const { bed, round } = this.#context;
     for (let tries = 0; tries < MOST_REQUESTS; tries += 1) {
-      if ((await round.startHeld({ instance: VICTIM, side: 1 }, hold)) !== undefined) return true;
-      if (lastingWrites(round.latest.queries()).length > 0) return false;
+      await round.start({ instance: VICTIM, side: 1 });
+      const { latest } = round;
+      const hasWritten = (): boolean => lastingWrites(latest.queries()).length > 0;
+      await bed.news.until(() => latest.returned() !== undefined, REPLY_LIMIT);
+      // A second request beside one that may have worked would look like repeated work.
+      const reply = latest.returned()?.reply;
+      if (!reply || reply.outcome === 'accepted' || hasWritten()) return;
       await round.wait(REQUEST_PAUSE);
     }
-    return false;
+  };
+
+  async #holdTask(hold: Hold, needsWork: boolean): Promise<boolean> {
+    const { round } = this.#context;
+    // Each round sends its poll, so that is held only when there is work to find.
+    if (needsWork && hold.at.isShared) await this.#giveWork();
+    const giveWork = needsWork && !hold.at.isShared ? this.#giveWork : undefined;
+    return await round.holdTask(hold, LONGEST_PERIOD, giveWork);
   }
 
   /** Resolves to the first query since `from` that fits, or to undefined after the limit. */
@@ -280,17 +291,17 @@ export class Failover implements FailoverActions {
     this.election = { grant, hasAnyAsked: Boolean(await this.#awaitQuery(isAttempt, killedAt, 0)) };
   }
 
-  async #awaitTwin(): Promise<void> {
-    const { bed, round, request } = this.#context;
+  async #awaitTwin({ at, period, length }: FailoverStep & { do: 'await-twin' }): Promise<void> {
+    const { bed, round } = this.#context;
     const held = round.heldQuery as Exchange;
-    const twin = await this.#awaitQuery(
-      ({ shape, by }) => shape === held.shape && by !== held.by,
-      held.at,
-      Math.max(bed.invariants.settle, 2 * quietTimeOf(request)),
-    );
-    if (twin) await bed.until(() => twin.reply !== undefined, TWIN_REPLY_LIMIT);
+    const ofOther = (wanted: string) => (query: Exchange) =>
+      query.shape === wanted && query.by !== held.by;
+    const roundTime = bed.invariants.settle + 2 * length;
+    await this.#awaitQuery(ofOther(at.shape), held.at, roundTime + 2 * period);
+    this.twin = await this.#awaitQuery(ofOther(held.shape), held.at, roundTime);
+    if (this.twin) await round.wait(TWIN_TIME + length);
     await round.release();
     await bed.until(() => !bed.isPending(held), bed.invariants.settle);
-    this.twin = twin;
+    if (this.twin) await round.wait(roundTime);
   }
 }

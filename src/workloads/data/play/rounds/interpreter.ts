@@ -103,7 +103,6 @@ export const plannedCallsOf = (script: Script): PlannedCall[] => {
   return script.flatMap((step): PlannedCall | readonly PlannedCall[] => {
     if (step.do === 'start-together') return step.calls;
     if (step.do === 'follow-up') return { side: 1, instance: RIVAL };
-    if (step.do === 'hold-work') return { side: 1, instance: VICTIM };
     return step.do === 'start' ? callOf(step, held) : [];
   });
 };

@@ -209,12 +209,16 @@ export class Round implements Actions {
     return held?.instance;
   }
 
-  /** @returns whether any instance has sent the query within the limit */
-  async holdTask(hold: Hold, limit: Millis): Promise<boolean> {
+  /**
+   * @param giveWork is called when the traps are set
+   * @returns whether any instance has sent the query within the limit
+   */
+  async holdTask(hold: Hold, limit: Millis, giveWork?: () => Promise<void>): Promise<boolean> {
     const { bed } = this.#context;
-    const held = await this.#hold(bed.instances, hold, (isSprung) =>
-      bed.news.until(isSprung, limit),
-    );
+    const held = await this.#hold(bed.instances, hold, async (isSprung) => {
+      await giveWork?.();
+      await bed.news.until(isSprung, limit);
+    });
     return held !== undefined;
   }
 

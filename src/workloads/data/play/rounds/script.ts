@@ -187,10 +187,11 @@ const heldPartOf = ({ beforeCommit, beforeReply }: DataTrial) => {
  * held back too, and the first one goes on first.
  */
 const overlap = (trial: TrialWithSpec, at: CallQuery, { lease }: ScriptContext): Script => {
-  const { fault, oneInstance, holdsFor, heldSide, rivalAt } = trial;
+  const { fault, oneInstance, holdsFor, heldSide = 1, rivalAt, followUp } = trial;
+  const otherSide = heldSide === 2 ? 1 : 2;
   const { inject, heal } = faultSteps(trial);
   const secondCall: Script = [
-    { do: 'start', on: oneInstance ? 'held' : 'other', side: heldSide === 2 ? 1 : 2 },
+    { do: 'start', on: oneInstance ? 'held' : 'other', side: followUp ? heldSide : otherSide },
     { do: 'await' },
   ];
   // A lock without a lease ends only when its server gives up the connection.

@@ -101,16 +101,19 @@ export type FailoverStep =
   | { readonly do: 'follow-up'; readonly as: FollowUp }
   /** Sends a new request if a lock is still taken, since a retry may not have needed it. */
   | { readonly do: 'try-locks' }
-  /** Sends a request, and holds back the write of whichever instance does its work. */
-  | { readonly do: 'hold-work'; readonly hold: Hold }
   /** Waits until a round of a scheduled task has begun with this query, and is over. */
   | { readonly do: 'await-task'; readonly at: CallQuery }
-  /** Holds back this query of a scheduled task, in whichever instance sends it next. */
-  | { readonly do: 'hold-task'; readonly hold: Hold }
+  /** Holds back this query of a task in whichever instance sends it. A request gives it its work. */
+  | { readonly do: 'hold-task'; readonly hold: Hold; readonly needsWork: boolean }
   /** Waits until an instance has got the lock from the new primary. */
   | { readonly do: 'await-election'; readonly lock: BackgroundLock }
-  /** Waits for another instance to send the held write too, and then releases that. */
-  | { readonly do: 'await-twin' };
+  /** Gives another instance a round, which begins with `at`. Then lets the held one finish its own. */
+  | {
+      readonly do: 'await-twin';
+      readonly at: CallQuery;
+      readonly period: Millis;
+      readonly length: Millis;
+    };
 
 export type ScriptStep = RoundStep | FailoverStep;
 export type Script = readonly ScriptStep[];

@@ -135,7 +135,6 @@ const nameOf = (
     jobDeadline,
     afterJob,
     ofLeader,
-    taskLock,
     followUp,
   }: DataTrial,
   { requests: places }: CallProfile,
@@ -144,7 +143,7 @@ const nameOf = (
   [
     fault,
     at ? 'at' : 'plain',
-    at && !taskLock && String(places.indexOf(at) + 1),
+    at && !ofLeader && String(places.indexOf(at) + 1),
     at && slugOf(at),
     at?.worker && `in-${at.worker}`,
     jobDeadline !== undefined && !interruptsCall(fault) && 'past-its-job-timeout',
@@ -152,7 +151,7 @@ const nameOf = (
     beforeReply && 'before-its-reply',
     server && `of-${slugOfText(server)}`,
     afterJob && 'after-its-job',
-    ofLeader && (taskLock ? 'of-a-task' : 'of-its-leader'),
+    ofLeader && 'of-a-task',
     followUp === 'new' && 'with-a-new-request',
     oneInstance && 'in-one-instance',
   ]

@@ -34,7 +34,6 @@ import { type FaultTargets, injectionsOf } from './fault-specs.ts';
 import { caseOf, type DataCase, killPlacesIn, ofRole, ownStalePlacesIn } from './plan-data.ts';
 import { MOST_MOMENTS, planInterruptedWrites } from './plan-interrupted-writes.ts';
 import { jobDeadlineOf, ownWorkFirst } from './plan-jobs.ts';
-import { leaderLossesOf } from './plan-leader-loss.ts';
 
 /**
  * Only an application with roles gets deploys here. Any other gets them in the test of its lock.
@@ -119,6 +118,8 @@ export interface FaultPlanning extends FaultTargets, Pick<FaultPlan, 'isMain'> {
   readonly safePlaces: readonly SafePlace[];
   /** The rival sends another request, whose queries `profile` does not have. */
   readonly isMixedPair?: boolean;
+  /** The call takes a lock on the servers `barriers`, which has kept no rival out. */
+  readonly isLockUntried?: boolean;
   /** A race breaks the data, and the user has not ignored that bug. */
   readonly hasRace: boolean;
   /** Some races broke the data, or were dropped after that, so `safePlaces` is incomplete. */
@@ -145,7 +146,14 @@ export const timeoutsOf = (profile: CallProfile, { ttl }: DataService): Millis =
 /** A trial's place, and how long its query is held back. */
 type Aim = Pick<
   DataCase['trial']['data'],
-  'at' | 'rivalAt' | 'beforeReply' | 'patience' | 'repairTime' | 'holdsFor' | 'jobDeadline'
+  | 'at'
+  | 'rivalAt'
+  | 'beforeReply'
+  | 'patience'
+  | 'repairTime'
+  | 'holdsFor'
+  | 'jobDeadline'
+  | 'followUp'
 >;
 
 /** A place is *guarded* if the rival was kept out there. */
@@ -263,8 +271,28 @@ const unguardedAims = (planning: FaultPlanning): Aim[] => {
     .toReversed();
 };
 
-const aimsOfServerDeath = (planning: FaultPlanning): Aim[] =>
-  guardedAims(planning).flatMap((aim) => [...aimsJustBefore(aim, planning), aim]);
+/**
+ * A lock may have kept nobody out in the races. One that has the request's idempotency key in its
+ * name guards only against a retry, and one that guards the filling of a cache has no effect under
+ * it. Such a lock is lost once, at the last query that can outlive its server.
+ */
+const aimsUnderUntriedLock = (planning: FaultPlanning): GuardedAim[] => {
+  const { profile, worker, barriers } = planning;
+  const locked = ofRole(profile, worker).requests.filter(
+    (at) => at.isLocked && !at.releasesLock && !at.isQueue && !at.isFirstOnly,
+  );
+  const elsewhere = locked.filter(({ node }) => !barriers.includes(node));
+  const effects = ownStalePlacesIn(profile).filter((at) => locked.includes(at));
+  const at = likeliestFirst(effects, profile)[0] ?? elsewhere.at(-1);
+  if (!at) return [];
+  const rival = profile.identity && !worker ? ({ followUp: 'retry' } as const) : {};
+  return [{ at, patience: patienceOf(planning), ...rival }];
+};
+
+const aimsOfServerDeath = (planning: FaultPlanning): Aim[] => {
+  const aims = planning.isLockUntried ? aimsUnderUntriedLock(planning) : guardedAims(planning);
+  return aims.flatMap((aim) => [...aimsJustBefore(aim, planning), aim]);
+};
 
 /**
  * These trials look for bugs that no other place shows, so they do not count against the limit of
@@ -368,22 +396,7 @@ const planAtPlaces = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
   return { ...plan, skipped: failedMeasurementInWords(takeover.cause) };
 };
 
-/**
- * While the write of a leader is held, the next job waits for that leader, as if the request had a
- * lock. So a request without one gets only the trial that takes the leader's lock away.
- */
-const planFailover = (planning: FaultPlanning): FaultPlan => {
-  const { profile, service, worker, isMixedPair, onlyAt } = planning;
-  const plan = planAtPlaces('failover', planning);
-  const ofLeader = isMixedPair || onlyAt ? [] : leaderLossesOf(profile, service, worker);
-  if (ofLeader.length === 0) return plan;
-  return profile.locks && hasTrials(plan)
-    ? { ...plan, cases: [...ofLeader, ...plan.cases] }
-    : { cases: ofLeader };
-};
-
 export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
-  if (fault === 'failover') return planFailover(planning);
   if (fault !== INTERRUPTED_WRITE) return planAtPlaces(fault, planning);
   return planInterruptedWrites(planning.profile, planning.service);
 };

@@ -27,7 +27,7 @@ import {
   learnRecording,
   withMorePairs,
 } from '../../learn/recording/learn-recording.ts';
-import type { Task } from '../../learn/requests/background-locks.ts';
+import type { FoundTask } from '../../learn/requests/background-locks.ts';
 import { learnDeafRoles } from '../../learn/requests/deaf-roles.ts';
 import { type Learned, learnCalls } from '../../learn/requests/learn-calls.ts';
 import { learnLoop } from '../../learn/requests/learn-loop.ts';
@@ -64,7 +64,7 @@ export interface DirectedRun {
    * @param isAwaited whether another run has nothing to race
    */
   findPairs(isAwaited: () => boolean): Promise<Extension>;
-  findTasks(): Promise<Task[]>;
+  findTasks(): Promise<FoundTask[]>;
   /** Goes on with a profile that `findPairs` has extended, in this run or in another. */
   adopt(profile: CallProfile): void;
 }
@@ -205,7 +205,7 @@ class Instances implements AsyncDisposable {
     return withMorePairs(this.#bed, await this.start(), profile, { recordings, isAwaited });
   }
 
-  async findTasks(profile: CallProfile): Promise<Task[]> {
+  async findTasks(profile: CallProfile): Promise<FoundTask[]> {
     await this.start();
     return findTasks(this.#bed, profile, millisToNanos(this.startTime));
   }

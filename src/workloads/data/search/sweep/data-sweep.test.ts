@@ -177,7 +177,7 @@ describe('a test of nothing but failovers', () => {
 
   it('takes its lock from a task, although the request has none', async () => {
     const lock = { node: 'redis-1', shape: 'SET NX', key: 'sweep', isPerRound: true } as const;
-    const tasks = [{ lock, at: place('read', { shape: 'due' }) }];
+    const tasks = [{ lock, at: place('read', { shape: 'due', isShared: true }), places: [] }];
     const profile = profileWith(writes());
     const { trialsOf, facts } = await sweepWith(() => FREE, { ...options, profile, tasks });
     expect([trialsOf('failover'), facts.showsNoLock]).toEqual([

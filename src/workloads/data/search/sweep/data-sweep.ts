@@ -19,6 +19,7 @@ import {
   isServerFault,
 } from '../../../../model/data.ts';
 import type { OnInternalError } from '../../../../model/errors.ts';
+import { grouped } from '../../../../model/grouped.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
 import { isChosen, type QuestionId } from '../../../../model/question.ts';
 import { isRechecked } from '../../../../model/recheck.ts';
@@ -30,7 +31,7 @@ import type { Millis } from '../../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../../search/search.ts';
 import type { PairSearch } from '../../learn/recording/pair-search.ts';
-import type { Task } from '../../learn/requests/background-locks.ts';
+import type { FoundTask } from '../../learn/requests/background-locks.ts';
 import { withProfile } from '../../service/data-service.ts';
 import type { FaultPlan } from '../plan/fault-plan.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
@@ -42,7 +43,7 @@ import {
   sharedAmong,
   type Takeover,
 } from '../plan/plan-faults.ts';
-import { canLoseLeader, taskLossesOf } from '../plan/plan-leader-loss.ts';
+import { placeOfTask, taskLossesOf } from '../plan/plan-leader-loss.ts';
 import { serversThatMayLag } from '../plan/plan-lost-writes.ts';
 import { isLeaseTooLong, planTakeover, type TimingOutcome } from '../plan/takeover.ts';
 import { likelyRacesOf } from '../races/forecast.ts';
@@ -180,10 +181,7 @@ export class DataSweep {
       rules: this.#rules,
       takeovers: [...this.#takeovers.values()],
       doubt: this.#latestDoubt,
-      showsLock:
-        this.#hasTaskLosses ||
-        profilesIn(profile).some((request) => canLoseLeader(request, service)) ||
-        this.showsLock,
+      showsLock: this.#hasTaskLosses || this.showsLock,
     });
   }
 
@@ -356,11 +354,11 @@ export class DataSweep {
   }
 
   /** The scheduled tasks that take a lock. A run that is up has seen most of their rounds already. */
-  async #findTasks(): Promise<Task[]> {
+  async #findTasks(): Promise<FoundTask[]> {
     const { runs, service, profile, signal } = this.#options;
     const canFailOver = service.servers.some(({ failingTopology }) => failingTopology);
-    // The loop of a self-driven application is its call, and the trial of a task restores the data.
-    const mayLoseTask = canFailOver && !profile.loop && profile.restores;
+    // The loop of a self-driven application is its call.
+    const mayLoseTask = canFailOver && !profile.loop;
     if (!this.#faults.includes('failover') || !mayLoseTask || signal.aborted) return [];
     using _ = await runs.admit();
     const run = await runs.take(ON_ANY_RUN);
@@ -370,16 +368,23 @@ export class DataSweep {
   }
 
   /** A task may do the work of any request, so each of them gets a trial. */
-  #planTaskLosses(tasks: readonly Task[]): void {
+  #planTaskLosses(tasks: readonly FoundTask[]): void {
     const { service } = this.#options;
     for (const pair of this.#selfPairs.filter(({ isSticky }) => !isSticky)) {
       const losses = tasks.flatMap((task) => taskLossesOf(task, pair.profile, service));
       if (losses.length === 0 || pair.tally.hasRace) continue;
       this.#hasTaskLosses = true;
-      pair.tally.extendPlan(
-        'failover',
-        losses.map((loss) => pair.aimed(loss)),
-      );
+      // While a leader is held, the next job waits for it, as if the request had a lock of its own.
+      const waitsForLeader =
+        !pair.profile.locks && tasks.some((task) => placeOfTask(task, pair.profile));
+      for (const [worker, cases] of grouped(losses, ({ trial }) => trial.data.at?.worker)) {
+        const tally = pair.tallies.get(worker);
+        if (waitsForLeader) tally?.setPlan('failover', { cases: [] });
+        tally?.extendPlan(
+          'failover',
+          cases.map((loss) => pair.aimed(loss)),
+        );
+      }
     }
   }
 

@@ -34,7 +34,9 @@ const WITHOUT_LOCK = { skipped: NO_LOCK_TO_BLAME, isMoot: true } as const;
 
 const witnessIn = (race: RaceLine): Witness | undefined => {
   if (race.lostWrites) return race.lostWrites.witness?.kind;
-  if (race.leaderChange) return race.leaderChange.grant === undefined ? undefined : 'new-leader';
+  const { grant, isIdle } = race.leaderChange ?? {};
+  if (grant !== undefined) return isIdle ? 'idle-task' : 'new-leader';
+  if (race.leaderChange) return undefined;
   if (race.fault !== 'failover') return undefined;
   return race.enteredAfter === undefined ? race.keptOut && 'kept-out' : 'got-in';
 };

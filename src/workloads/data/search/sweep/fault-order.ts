@@ -62,10 +62,11 @@ export class FaultOrder {
    * trials of a lost lock. They can show nothing new if forgetting it does harm even without a rival.
    */
   async #loseMarkersFirst(): Promise<void> {
-    const pairs = this.#sweep.pairs.filter(
-      ({ isSelf, showsLease, tally, profile }) =>
-        isSelf && !showsLease && !profile.leader && tally.casesToRun('failover').length > 0,
-    );
+    const pairs = this.#sweep.pairs.filter(({ isSelf, showsLease, tally }) => {
+      const losses = tally.casesToRun('failover');
+      const hasTask = losses.some(({ trial }) => trial.data.ofLeader);
+      return isSelf && !showsLease && losses.length > 0 && !hasTask;
+    });
     if (pairs.length > 0) await this.#earlyLostWrites;
     const cases = pairs.flatMap(({ tally }) => tally.casesToRun(LOST_WRITE));
     if (cases.length > 0) await this.#sweep.tryAll(cases, { mostRuns: mostRunsFor('faults') });

@@ -21,7 +21,7 @@ import { planStory, type StoryRunner } from '../../../../search/story-runner.ts'
 import type { FailedQuery, QueryToFail } from '../../judge/code-lines/query-failer.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import type { SharedByRuns } from '../../judge/trials/trial-player.ts';
-import type { Task } from '../../learn/requests/background-locks.ts';
+import type { FoundTask } from '../../learn/requests/background-locks.ts';
 import { failsOver } from '../../play/rounds/script.ts';
 import { type DataService, withProfile } from '../../service/data-service.ts';
 import type { Observation, SerialOrder } from '../../service/rows/observation.ts';
@@ -240,7 +240,7 @@ export class LiveRun {
   }
 
   /** Waits for the scheduled tasks that take a lock. There are none if the run has ended. */
-  async findTasks(): Promise<Task[]> {
+  async findTasks(): Promise<FoundTask[]> {
     const found =
       this.#end &&
       (await this.#directed?.findTasks().catch((error: unknown) => this.#end?.(error)));

@@ -6,7 +6,7 @@
  */
 
 import type { Pair, Side } from '../../../../model/app-request.ts';
-import { isStickyPair, profilesOfTrial } from '../../../../model/call-profile.ts';
+import { isStickyPair, lockNodesOf, profilesOfTrial } from '../../../../model/call-profile.ts';
 import { type DataFault, INTERRUPTED_WRITE } from '../../../../model/data.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
 import { pairOf } from '../../../../model/occurrence.ts';
@@ -20,7 +20,7 @@ import type { ShardPart } from '../../../../search/planned-trial.ts';
 import { serverAt } from '../../../../testbed/app-servers.ts';
 import type { FaultPlan } from '../plan/fault-plan.ts';
 import { aimedAtPair, pairNameOf } from '../plan/pairs.ts';
-import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
+import { type DataCase, ofRole, topologyOfCases } from '../plan/plan-data.ts';
 import {
   type FaultPlanning,
   hasTrials,
@@ -223,6 +223,11 @@ export class PairSweep {
     const profile = this.#profilesOf(side).held;
     const safePlaces = this.#placesForFaults(side, worker);
     const takeover = takeoverOf(this.pair[side - 1] as number);
+    const barriers = safePlaces.flatMap(({ barrier }) => barrier ?? []);
+    const serverOf = (node: string) => serverAt(node, service.servers);
+    const hasKeptOut = (node: string) => barriers.map(serverOf).includes(serverOf(node));
+    const lockNodes = this.isSelf ? lockNodesOf(ofRole(profile, worker)) : [];
+    const untriedLocks = lockNodes.some(hasKeptOut) ? [] : lockNodes;
     const plan = planFault(fault, {
       ...choice,
       service,
@@ -231,7 +236,8 @@ export class PairSweep {
       job: this.#jobFateOf(worker),
       // One server, where that can stand in for a cluster.
       fewestServers: topologyOfCases([], service),
-      barriers: safePlaces.flatMap(({ barrier }) => barrier ?? []),
+      barriers: untriedLocks.length > 0 ? untriedLocks : barriers,
+      isLockUntried: untriedLocks.length > 0,
       safePlaces,
       isMixedPair: !this.isSelf,
       hasRace: this.tally.hasRace,
