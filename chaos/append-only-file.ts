@@ -2,14 +2,9 @@
  * One Redis with an append-only file, the most common setup. A lock survives a restart if Redis had
  * written it to the file.
  */
-import {
-  defineScenario,
-  holds,
-  type Scenario,
-  type Step,
-  type Story,
-  violates,
-} from '../src/index.ts';
+import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
+import { A_ASKS, B_ASKS, B_HAS_TRIED, faultAfterGrant } from './story-parts.ts';
 
 const crash = (atMost: number): Step => ({
   name: 'crash',
@@ -17,41 +12,15 @@ const crash = (atMost: number): Step => ({
   detain: { gate: 'exit', until: 'another-exit', atMost },
   inject: { kind: 'kill', nodes: 'all' },
 });
-const a: Step = { name: 'a', when: { on: 'previous' }, let: ['c1'] };
 const back: Step = { name: 'back', when: { on: 'previous' }, heal: ['crash'] };
-const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
-/** The other contender makes a few attempts while c1 holds the lock. */
-const tried: Step = {
-  name: 'tried',
-  when: { on: 'event', type: 'invoke', by: 'c2', count: 6 },
-  let: [],
-};
 
 const story = (ttl: number, steps: readonly Step[], expect: Story['expect']): Story => ({
   servers: { redis: { appendonly: 'yes', appendfsync: 'everysec' } },
-  workload: {
-    contenders: 2,
-    ttl,
-    hold: [80, 160],
-    think: [20, 60],
-    retry: [20, 60],
-    waiting: ['c1', 'c2'],
-    roles: { c1: { hold: [0, 0], attempts: 1 } },
-  },
-  steps,
-  recovery: { grants: 2, within: 8_000 },
-  coverage: { faultsMeetLiveLock: ['crash'] },
-  expect,
+  ...faultAfterGrant('crash', ttl, steps, expect),
 });
 
 const sources = [
   'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#performance-crash-recovery-and-fsync',
-];
-const broken: Scenario['broken'] = [
-  {
-    lock: 'always-granted',
-    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-  },
 ];
 
 export default [
@@ -66,11 +35,11 @@ export default [
     stories: {
       single: story(
         8_000,
-        [a, crash(4_000), back, b, tried],
+        [A_ASKS, crash(4_000), back, B_ASKS, B_HAS_TRIED],
         holds('the server restarted with the key'),
       ),
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'aof-slow-disk',
@@ -91,12 +60,12 @@ export default [
             when: { on: 'previous' },
             inject: { kind: 'slow-disk', nodes: 'all', delay: 5_000 },
           },
-          a,
+          A_ASKS,
           // Redis postpones a write for one to two seconds.
           { ...crash(29_000), landsWithin: 1_000 },
           // It writes earlier if the fdatasync ends, or if another write has waited for longer.
           { ...back, losesKey: true },
-          b,
+          B_ASKS,
         ],
         violates(
           'mutual-exclusion:split-brain',
@@ -104,6 +73,6 @@ export default [
         ),
       ),
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
 ];

@@ -1,13 +1,9 @@
 /** No fault at all: a lock must work under normal conditions first. */
-import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
+import { defineScenario, type Story, violates, wherever } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
+import { onSeveralRedisServers, withoutFault } from './story-parts.ts';
 
-const story: Story = {
-  workload: { contenders: 4, ttl: 3_000, hold: [10, 40], think: [5, 20], retry: [5, 20] },
-  steps: [],
-  recovery: { grants: 25, within: 30_000 },
-  coverage: { faultsMeetLiveLock: false },
-  expect: holds('there is no fault'),
-};
+const story = withoutFault('there is no fault');
 
 /**
  * Contenders leave the queue at once, and new ones arrive during each hold. Only that reveals a
@@ -29,18 +25,12 @@ export default defineScenario({
   locks: ['single', 'sentinel', 'redlock'],
   stories: {
     ...wherever(['sole-server'], story),
-    sentinel: story,
-    managed: story,
-    cluster: story,
-    independent: story,
+    ...onSeveralRedisServers(story),
     etcd: story,
     'zookeeper-single': queued,
   },
   broken: [
-    {
-      lock: 'always-granted',
-      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-    },
+    ALWAYS_GRANTED,
     {
       lock: 'zookeeper-by-name',
       expect: violates('mutual-exclusion', 'the name of a later instance sorts first', [

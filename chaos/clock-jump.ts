@@ -3,53 +3,30 @@
  * forgets a running lease.
  */
 import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
-import { lostIn } from './crash-restart.ts';
+import { ALWAYS_GRANTED, ONE_VOTE } from './broken-locks.ts';
+import {
+  A_ASKS,
+  B_ASKS,
+  B_HAS_TRIED,
+  BARE_MAJORITY,
+  faultAfterGrant,
+  lostIn,
+  oneGrant,
+  PATIENT,
+} from './story-parts.ts';
 
-const TTL = 4_000;
 const JUMP = 60_000;
 
-/**
- * c1 has one attempt, with a long timeout: a slow machine must not look like a node that does not
- * answer.
- */
-const PATIENT = { nodeTimeout: '2000' } as const;
-
-const workload = {
-  contenders: 2,
-  ttl: TTL,
-  hold: [80, 160],
-  think: [20, 60],
-  retry: [20, 60],
-  waiting: ['c1', 'c2'],
-  roles: { c1: { hold: [0, 0], attempts: 1 } },
-} as const satisfies Story['workload'];
-
-const bareMajority: Step = {
-  name: 'apart',
-  when: { on: 'previous' },
-  inject: { kind: 'refuse', nodes: ['redis-4', 'redis-5'], from: 'c1' },
-};
-const a: Step = { name: 'a', when: { on: 'previous' }, let: ['c1'] };
 const jump = (nodes: string | readonly string[], by = JUMP, atMost = 3_000): Step => ({
   name: 'jump',
   when: { on: 'event', type: 'enter', by: 'c1' },
   detain: { gate: 'exit', until: 'another-exit', atMost },
   inject: { kind: 'step-clock', nodes, by },
 });
-const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
-const tried: Step = {
-  name: 'tried',
-  when: { on: 'event', type: 'invoke', by: 'c2', count: 6 },
-  let: [],
-};
 
 const story = (steps: readonly Step[], expect: Story['expect']): Story => ({
   options: PATIENT,
-  workload,
-  steps,
-  recovery: { grants: 2, within: 8_000 },
-  coverage: { faultsMeetLiveLock: ['jump'] },
-  expect,
+  ...faultAfterGrant('jump', 4_000, steps, expect),
 });
 
 const sources = [
@@ -58,12 +35,6 @@ const sources = [
   'https://github.com/valkey-io/valkey/issues/2651',
 ];
 const forgets = 'the key expires early on the node whose clock jumped';
-const oneVote = [
-  {
-    lock: 'redlock-one-vote',
-    expect: violates('mutual-exclusion:split-brain', 'one node without the key is enough'),
-  },
-] as const;
 
 export default [
   defineScenario({
@@ -78,38 +49,41 @@ export default [
     stories: {
       independent: lostIn(
         story(
-          [bareMajority, a, jump(['redis-3']), b],
+          [BARE_MAJORITY, A_ASKS, jump(['redis-3']), B_ASKS],
           violates('mutual-exclusion:split-brain', forgets),
         ),
       ),
       single: lostIn(
-        story([a, jump(['redis-1']), b], violates('mutual-exclusion:split-brain', forgets)),
+        story(
+          [A_ASKS, jump(['redis-1']), B_ASKS],
+          violates('mutual-exclusion:split-brain', forgets),
+        ),
       ),
       // etcd's clock is only known in whole seconds, so the proof takes longer.
       etcd: {
         ...story(
-          [a, jump('primary', JUMP, 9_000), b, tried],
+          [A_ASKS, jump('primary', JUMP, 9_000), B_ASKS, B_HAS_TRIED],
           holds('leases of etcd expire late rather than early'),
         ),
-        workload: { ...workload, ttl: 10_000 },
+        workload: oneGrant(10_000),
       },
       'postgresql-single': {
         ...story(
-          [a, jump('postgres-1'), b, tried],
+          [A_ASKS, jump('postgres-1'), B_ASKS, B_HAS_TRIED],
           violates('mutual-exclusion:split-brain', forgets),
         ),
         expectOf: { session: holds('a session does not depend on a clock') },
       },
       'consul-single': story(
-        [a, jump('consul-0'), b, tried],
+        [A_ASKS, jump('consul-0'), B_ASKS, B_HAS_TRIED],
         holds('sessions expire by a monotonic clock'),
       ),
       'zookeeper-single': story(
-        [a, jump('zookeeper-0'), b, tried],
+        [A_ASKS, jump('zookeeper-0'), B_ASKS, B_HAS_TRIED],
         holds('sessions expire by a monotonic clock'),
       ),
     },
-    broken: oneVote,
+    broken: [ONE_VOTE],
   }),
   defineScenario({
     name: 'clock-jump-minority',
@@ -121,11 +95,11 @@ export default [
     locks: ['redlock'],
     stories: {
       independent: story(
-        [a, jump(['redis-1', 'redis-2']), b, tried],
+        [A_ASKS, jump(['redis-1', 'redis-2']), B_ASKS, B_HAS_TRIED],
         holds('three of five nodes still have the key'),
       ),
     },
-    broken: oneVote,
+    broken: [ONE_VOTE],
   }),
   defineScenario({
     name: 'clock-jump-majority',
@@ -137,12 +111,12 @@ export default [
     stories: {
       independent: lostIn(
         story(
-          [a, jump(['redis-1', 'redis-2', 'redis-3']), b],
+          [A_ASKS, jump(['redis-1', 'redis-2', 'redis-3']), B_ASKS],
           violates('mutual-exclusion:split-brain', 'the key expires early on a majority'),
         ),
       ),
     },
-    broken: oneVote,
+    broken: [ONE_VOTE],
   }),
   defineScenario({
     name: 'clock-jump-backward',
@@ -155,16 +129,16 @@ export default [
     stories: {
       independent: {
         options: { nodeTimeout: '300' },
-        workload: { ...workload, ttl: 1_000 },
+        workload: oneGrant(1_000),
         steps: [
-          a,
+          A_ASKS,
           {
             name: 'jump',
             when: { on: 'event', type: 'enter', by: 'c1' },
             detain: { gate: 'exit', until: 'exit of c2', atMost: 900 },
             inject: { kind: 'step-clock', nodes: 'majority', by: -3_000 },
           },
-          b,
+          B_ASKS,
           {
             name: 'tried',
             when: { on: 'event', type: 'invoke', by: 'c2', count: 3 },
@@ -179,11 +153,6 @@ export default [
         expect: holds('a key that expires late only delays the next holder'),
       },
     },
-    broken: [
-      {
-        lock: 'always-granted',
-        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-      },
-    ],
+    broken: [ALWAYS_GRANTED],
   }),
 ];

@@ -2,7 +2,8 @@
  * The contenders' wall clocks disagree. Only a lock that takes the end of a lease from those clocks
  * can fail.
  */
-import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
+import { defineScenario, holds, type Story, wherever } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
 
 const SKEW = 600_000;
 
@@ -52,10 +53,5 @@ export default defineScenario({
   ],
   locks: ['single'],
   stories: { ...wherever(['sole-server'], story), independent: story },
-  broken: [
-    {
-      lock: 'always-granted',
-      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-    },
-  ],
+  broken: [ALWAYS_GRANTED],
 });

@@ -12,46 +12,23 @@ import {
   violates,
   wherever,
 } from '../src/index.ts';
+import {
+  A_ASKS,
+  B_ASKS,
+  B_HAS_TRIED,
+  BARE_MAJORITY,
+  faultAfterGrant,
+  lostIn,
+  oneGrant,
+  PATIENT,
+} from './story-parts.ts';
 
-/**
- * c1 has one attempt, with a long timeout: a slow machine must not look like a node that does not
- * answer.
- */
-const PATIENT = { nodeTimeout: '2000' } as const;
+const workload = oneGrant(8_000);
 
-const workload = {
-  contenders: 2,
-  ttl: 8_000,
-  hold: [80, 160],
-  think: [20, 60],
-  retry: [20, 60],
-  waiting: ['c1', 'c2'],
-  roles: { c1: { hold: [0, 0], attempts: 1 } },
-} as const satisfies Story['workload'];
-
-/**
- * c1 reaches only three nodes, so that it has the smallest possible majority: redis-1, redis-2 and
- * redis-3.
- */
-const bareMajority: readonly Step[] = [
-  {
-    name: 'apart',
-    when: { on: 'previous' },
-    inject: { kind: 'refuse', nodes: ['redis-4', 'redis-5'], from: 'c1' },
-  },
-];
 const otherMajority: Step = {
   name: 'far',
   when: { on: 'previous' },
   inject: { kind: 'refuse', nodes: ['redis-1', 'redis-2'], from: 'c2' },
-};
-const a: Step = { name: 'a', when: { on: 'previous' }, let: ['c1'] };
-const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
-/** The other contender makes a few attempts while c1 holds the lock. */
-const tried: Step = {
-  name: 'tried',
-  when: { on: 'event', type: 'invoke', by: 'c2', count: 6 },
-  let: [],
 };
 const entered = { on: 'event', type: 'enter', by: 'c1' } as const;
 /** Shorter than the lease, so that a detained holder does not overrun it. */
@@ -60,23 +37,7 @@ const detain = { gate: 'exit', until: 'another-exit', atMost: 7_000 } as const;
 const story = (steps: readonly Step[], expect: Story['expect'], servers?: Servers): Story => ({
   ...(servers && { servers }),
   options: PATIENT,
-  workload,
-  steps,
-  recovery: { grants: 2, within: 8_000 },
-  coverage: { faultsMeetLiveLock: ['crash'] },
-  expect,
-});
-
-/**
- * The lock is lost, and another contender enters at once. The lease is long, so that a slow machine
- * has enough time.
- */
-export const lostIn = ({ workload, steps, ...rest }: Story): Story => ({
-  ...rest,
-  workload: { ...workload, ttl: 30_000 },
-  steps: steps.map((step) =>
-    step.detain ? { ...step, detain: { ...step.detain, atMost: 29_000 } } : step,
-  ),
+  ...faultAfterGrant('crash', workload.ttl, steps, expect),
 });
 
 const everysec: Servers = { redis: { appendonly: 'yes', appendfsync: 'everysec' } };
@@ -102,12 +63,6 @@ const losesOnlyCounter: Scenario['expect'] = {
 };
 
 const forgets = 'a node that granted the lock restarted without the key';
-/** With `appendfsync everysec` a write is on the disk after a second. */
-const settled: Step = {
-  name: 'settled',
-  when: { on: 'previous', plus: 2_000 },
-  inject: { kind: 'kill', nodes: 'redis-3' },
-};
 
 const crash: Step = {
   name: 'crash',
@@ -122,37 +77,42 @@ const back: Step = { name: 'back', when: { on: 'previous' }, heal: ['crash'] };
  * with its data.
  */
 const afterAWhile = (lose?: 'last set' | 'last byte'): readonly Step[] => [
-  ...bareMajority,
-  a,
+  BARE_MAJORITY,
+  A_ASKS,
   { name: 'inside', when: entered, detain, let: [] },
-  { ...settled, name: 'crash', inject: { kind: 'kill', nodes: 'redis-3', ...(lose && { lose }) } },
+  // With `appendfsync everysec` a write is on the disk after a second.
+  {
+    name: 'crash',
+    when: { on: 'previous', plus: 2_000 },
+    inject: { kind: 'kill', nodes: 'redis-3', ...(lose && { lose }) },
+  },
   back,
-  b,
+  B_ASKS,
 ];
 
 /** The only server stores locks on its disk, and starts slowly. */
 const keptOnDisk: Story = {
   ...story(
     [
-      a,
+      A_ASKS,
       { ...crash, detain: { ...detain, atMost: 9_000 }, inject: { kind: 'kill', nodes: 'all' } },
       back,
-      b,
-      tried,
+      B_ASKS,
+      B_HAS_TRIED,
     ],
     holds('the server restarted with the session and its keys'),
   ),
-  workload: { ...workload, ttl: 20_000 },
+  workload: oneGrant(20_000),
 };
 
 /** The story for servers whose protocol is unknown. */
 const othersRestart: Story = {
   ...story(
     [
-      a,
+      A_ASKS,
       { ...crash, inject: { kind: 'kill', nodes: 'all' } },
       back,
-      b,
+      B_ASKS,
       { name: 'over', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, let: [] },
     ],
     holds('the server restarted with the data on its disk'),
@@ -183,7 +143,12 @@ const othersLoseDisk: Story = {
 
 const diskLost: Story = lostIn({
   ...story(
-    [a, { ...crash, inject: { kind: 'kill', nodes: 'all', lose: 'everything' } }, back, b],
+    [
+      A_ASKS,
+      { ...crash, inject: { kind: 'kill', nodes: 'all', lose: 'everything' } },
+      back,
+      B_ASKS,
+    ],
     violates(
       'mutual-exclusion:split-brain',
       'the server restarted without the lock, and its counter was reset',
@@ -208,7 +173,7 @@ export default [
     stories: {
       independent: lostIn(
         story(
-          [...bareMajority, a, crash, back, b],
+          [BARE_MAJORITY, A_ASKS, crash, back, B_ASKS],
           violates('mutual-exclusion:split-brain', forgets),
         ),
       ),
@@ -216,7 +181,7 @@ export default [
       single: {
         ...lostIn(
           story(
-            [a, { ...crash, inject: { kind: 'kill', nodes: 'redis-1' } }, back, b],
+            [A_ASKS, { ...crash, inject: { kind: 'kill', nodes: 'redis-1' } }, back, B_ASKS],
             violates('mutual-exclusion:split-brain', 'the server restarted without the key'),
           ),
         ),
@@ -230,7 +195,13 @@ export default [
       },
       'postgresql-single': {
         ...story(
-          [a, { ...crash, inject: { kind: 'kill', nodes: 'postgres-1' } }, back, b, tried],
+          [
+            A_ASKS,
+            { ...crash, inject: { kind: 'kill', nodes: 'postgres-1' } },
+            back,
+            B_ASKS,
+            B_HAS_TRIED,
+          ],
           holds('the lease is an ordinary row, which survives the restart'),
         ),
         expectOf: {
@@ -275,7 +246,7 @@ export default [
     stories: {
       independent: lostIn({
         ...story(
-          [...bareMajority, otherMajority, a, crash, back, b],
+          [BARE_MAJORITY, otherMajority, A_ASKS, crash, back, B_ASKS],
           violates(
             ['mutual-exclusion:split-brain', 'fencing', 'ledger'],
             'a counter in Redis is lost together with the lock',
@@ -297,16 +268,16 @@ export default [
       independent: {
         ...story(
           [
-            ...bareMajority,
-            a,
+            BARE_MAJORITY,
+            A_ASKS,
             { ...crash, detain: { ...detain, atMost: 1_700 } },
-            b,
-            tried,
+            B_ASKS,
+            B_HAS_TRIED,
             { ...back, when: { on: 'previous', plus: 'ttl' } },
           ],
           holds('all leases of the node expired before it restarted'),
         ),
-        workload: { ...workload, ttl: 2_000 },
+        workload: oneGrant(2_000),
       },
     },
     broken: twoVotes,
@@ -321,7 +292,7 @@ export default [
     locks: ['redlock'],
     stories: {
       independent: story(
-        [...afterAWhile(), tried],
+        [...afterAWhile(), B_HAS_TRIED],
         holds('the node restarted with the key'),
         everysec,
       ),
@@ -377,7 +348,7 @@ export default [
       independent: lostIn(
         story(
           [
-            ...bareMajority,
+            BARE_MAJORITY,
             // The proof takes half of the delay. The rest must outlast the two seconds for which
             // Redis postpones a write.
             {
@@ -385,12 +356,12 @@ export default [
               when: { on: 'previous' },
               inject: { kind: 'slow-disk', nodes: 'redis-3', delay: 5_000 },
             },
-            a,
+            A_ASKS,
             // Redis postpones a write for one to two seconds.
             { ...crash, landsWithin: 1_000 },
             // It writes earlier if the fdatasync ends, or if another write has waited for longer.
             { ...back, losesKey: true },
-            b,
+            B_ASKS,
           ],
           violates('mutual-exclusion:split-brain', forgets),
           everysec,

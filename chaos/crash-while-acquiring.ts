@@ -2,17 +2,11 @@
  * A contender dies while it acquires the lock. The keys that it has set must expire by themselves.
  */
 import { defineScenario, holds, type Story, unavailable } from '../src/index.ts';
+import { DEAD_OWNER } from './broken-locks.ts';
+import { A_ASKS, takingTurns } from './story-parts.ts';
 
 const story: Story = {
-  workload: {
-    contenders: 4,
-    ttl: 1_500,
-    hold: [60, 120],
-    think: [20, 60],
-    retry: [20, 60],
-    waiting: ['c1'],
-    roles: { c1: { hold: [1_000, 1_000] } },
-  },
+  workload: { ...takingTurns(4, 1_500), waiting: ['c1'], roles: { c1: { hold: [1_000, 1_000] } } },
   steps: [
     { name: 'turns', when: { on: 'gate', gate: 'acquire', after: 3 }, keep: ['c2', 'c3', 'c4'] },
     // c1 gets no answers, so it stops after its first command.
@@ -21,7 +15,7 @@ const story: Story = {
       when: { on: 'previous' },
       inject: { kind: 'hold-replies', nodes: 'all', from: 'c1' },
     },
-    { name: 'a', when: { on: 'previous' }, let: ['c1'] },
+    A_ASKS,
     {
       name: 'kill',
       when: { on: 'key', nodes: 'all', state: 'present' },
@@ -71,9 +65,6 @@ export default defineScenario({
       lock: 'single-setnx-pexpire',
       expect: unavailable('an orphaned key without a TTL never expires'),
     },
-    {
-      lock: 'postgres-owner',
-      expect: unavailable('the row names a dead owner until an operator clears it'),
-    },
+    DEAD_OWNER,
   ],
 });

@@ -11,19 +11,12 @@ import {
   violates,
   wherever,
 } from '../src/index.ts';
+import { ALWAYS_GRANTED, ALWAYS_GRANTED_WITH_OVERRUN, DEAD_OWNER } from './broken-locks.ts';
+import { B_ASKS, MUST_LEAVE_BY_ITSELF, oneHolder } from './story-parts.ts';
 
 /** Holds are longer than the lease, so the lock must renew it. */
-const workload = (ttl: number, holdTime: number): Story['workload'] => ({
-  contenders: 2,
-  ttl,
-  hold: [60, 120],
-  think: [20, 60],
-  retry: [20, 60],
-  waiting: ['c2'],
-  roles: {
-    c1: { attempts: 1, hold: [holdTime, holdTime], extend: { every: 500, onRefusal: 'stay' } },
-  },
-});
+const workload = (ttl: number, holdTime: number): Story['workload'] =>
+  oneHolder(ttl, { hold: [holdTime, holdTime], extend: { every: 500, onRefusal: 'stay' } });
 
 const cut = (more: Partial<Step> & { readonly for?: number } = {}): Step => ({
   name: 'cut',
@@ -31,7 +24,6 @@ const cut = (more: Partial<Step> & { readonly for?: number } = {}): Step => ({
   inject: { kind: 'cut', nodes: 'all', from: 'c1', direction: 'both' },
   ...more,
 });
-const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
 
 /**
  * B waits before the fault lands. Otherwise a holder that has lost the lock could notice that and
@@ -39,7 +31,7 @@ const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
  */
 const withWaiter = (fault: Step): readonly Step[] => [
   { name: 'inside', when: { on: 'event', type: 'enter', by: 'c1' }, let: [] },
-  b,
+  B_ASKS,
   { ...fault, when: { on: 'previous' } },
   { name: 'leaves', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, let: [] },
 ];
@@ -86,16 +78,10 @@ const back: Step = {
 const cutOff: Story = {
   options: { timeout: '300' },
   workload: workload(3_000, 100),
-  steps: [cut({ detain: untilAnother }), b, back],
+  steps: [cut({ detain: untilAnother }), B_ASKS, back],
   recovery: { grants: 2, within: 20_000 },
   coverage: { faultsMeetLiveLock: true },
-  expect: {
-    ...violates(
-      'mutual-exclusion:overrun',
-      'a holder that cannot renew its lease must leave by itself',
-    ),
-    avoidable: true,
-  },
+  expect: MUST_LEAVE_BY_ITSELF,
 };
 
 /**
@@ -105,7 +91,7 @@ const cutOff: Story = {
 const watchedForLong: Story = {
   ...cutOff,
   steps: [
-    { ...b, when: { on: 'event', type: 'enter', by: 'c1' }, detain: untilAnother },
+    { ...B_ASKS, when: { on: 'event', type: 'enter', by: 'c1' }, detain: untilAnother },
     cut({ when: { on: 'previous' } }),
     back,
   ],
@@ -120,7 +106,7 @@ const onPostgresql: Story = {
   workload: workload(1_500, 5_000),
   steps: [
     cut(),
-    b,
+    B_ASKS,
     { name: 'over', when: { on: 'previous', plus: 'ttl' }, let: [] },
     { name: 'back', when: { on: 'event', type: 'done', by: 'c2', count: 3 }, heal: ['cut'] },
   ],
@@ -138,10 +124,10 @@ const onOthers: Story = {
  */
 const onZookeeper: Story = {
   ...cutOff,
-  workload: { ...workload(3_000, 8_000), roles: { c1: { attempts: 1, hold: [8_000, 8_000] } } },
+  workload: oneHolder(3_000, { hold: [8_000, 8_000] }),
   steps: [
     cut(),
-    b,
+    B_ASKS,
     { name: 'back', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 20_000, heal: ['cut'] },
   ],
   expect: holds('the client makes the holder leave before the session can expire'),
@@ -153,7 +139,7 @@ const refused: Story = {
   needs: ['renewal'],
   steps: [
     { ...cut({ detain: untilAnother }), inject: { kind: 'refuse', nodes: 'all', from: 'c1' } },
-    b,
+    B_ASKS,
     back,
   ],
 };
@@ -165,12 +151,7 @@ const refused: Story = {
 const powerLoss: Story = {
   options: { timeout: '300' },
   // On a busy machine it takes seconds to prove the fault, and the lease must outlast that.
-  workload: {
-    ...workload(7_000, 6_000),
-    roles: {
-      c1: { attempts: 1, hold: [6_000, 6_000], extend: { every: 1_000, onRefusal: 'stay' } },
-    },
-  },
+  workload: oneHolder(7_000, { hold: [6_000, 6_000], extend: { every: 1_000, onRefusal: 'stay' } }),
   steps: [
     { name: 'b', when: { on: 'event', type: 'enter', by: 'c1' }, let: ['c2'] },
     {
@@ -204,12 +185,7 @@ export default [
     sources,
     locks: ['single'],
     stories: { ...wherever(['sole-server'], briefly), etcd: briefly },
-    broken: [
-      {
-        lock: 'always-granted',
-        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-      },
-    ],
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'lost-connection',
@@ -227,10 +203,7 @@ export default [
       etcd: connectionLost,
     },
     broken: [
-      {
-        lock: 'always-granted',
-        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-      },
+      ALWAYS_GRANTED,
       {
         lock: 'postgres-session-reconnected',
         expect: violates(
@@ -263,14 +236,7 @@ export default [
       other: onOthers,
     },
     broken: [
-      {
-        lock: 'always-granted',
-        expect: violates(
-          'mutual-exclusion:split-brain',
-          'it grants every request',
-          'mutual-exclusion:overrun',
-        ),
-      },
+      ALWAYS_GRANTED_WITH_OVERRUN,
       {
         lock: 'zookeeper-untold',
         expect: violates(
@@ -296,16 +262,7 @@ export default [
       'postgresql-single': refused,
       other: refused,
     },
-    broken: [
-      {
-        lock: 'always-granted',
-        expect: violates(
-          'mutual-exclusion:split-brain',
-          'it grants every request',
-          'mutual-exclusion:overrun',
-        ),
-      },
-    ],
+    broken: [ALWAYS_GRANTED_WITH_OVERRUN],
   }),
   defineScenario({
     name: 'holder-power-loss',
@@ -324,10 +281,7 @@ export default [
       etcd: powerLoss,
     },
     broken: [
-      {
-        lock: 'postgres-owner',
-        expect: unavailable('the row names a dead owner until an operator clears it'),
-      },
+      DEAD_OWNER,
       {
         lock: 'semaphore-counter',
         expect: unavailable('nothing returns the permit of the dead holder'),

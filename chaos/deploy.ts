@@ -7,20 +7,11 @@ import {
   type Story,
   wherever,
 } from '../src/index.ts';
+import { LONG_WORK, onSeveralRedisServers } from './story-parts.ts';
 
 const storiesWith = (steps: readonly Step[]): Scenario['stories'] => {
   const story: Story = {
-    workload: {
-      contenders: 2,
-      ttl: 3_000,
-      hold: [60, 120],
-      think: [20, 60],
-      retry: [20, 60],
-      waiting: ['c2'],
-      roles: {
-        c1: { attempts: 1, hold: [5_000, 5_000], extend: { every: 1_000, onRefusal: 'stay' } },
-      },
-    },
+    workload: LONG_WORK,
     steps: [
       {
         name: 'sigterm',
@@ -36,10 +27,7 @@ const storiesWith = (steps: readonly Step[]): Scenario['stories'] => {
   };
   return {
     ...wherever(['sole-server'], story),
-    sentinel: story,
-    managed: story,
-    cluster: story,
-    independent: story,
+    ...onSeveralRedisServers(story),
   };
 };
 

@@ -1,14 +1,12 @@
 /** The holder's event loop is blocked: its process runs, but timers and extensions wait. */
 import { defineScenario, type Story, violates } from '../src/index.ts';
+import { ALWAYS_GRANTED_WITH_OVERRUN } from './broken-locks.ts';
+import { takingTurns } from './story-parts.ts';
 
 const story: Story = {
   options: { nodeTimeout: '2000' },
   workload: {
-    contenders: 2,
-    ttl: 1_000,
-    hold: [40, 80],
-    think: [20, 60],
-    retry: [20, 60],
+    ...takingTurns(2, 1_000, [40, 80]),
     waiting: ['c2'],
     roles: { c1: { hold: [1_500, 1_500], attempts: 1, extend: { every: 200, onRefusal: 'stay' } } },
   },
@@ -45,14 +43,5 @@ export default defineScenario({
   ],
   locks: ['single', 'sentinel', 'redlock'],
   stories: { single: story, sentinel: story, managed: story, independent: story },
-  broken: [
-    {
-      lock: 'always-granted',
-      expect: violates(
-        'mutual-exclusion:split-brain',
-        'it grants every request',
-        'mutual-exclusion:overrun',
-      ),
-    },
-  ],
+  broken: [ALWAYS_GRANTED_WITH_OVERRUN],
 });

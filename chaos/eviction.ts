@@ -3,18 +3,11 @@
  * the key of a lease is one of those.
  */
 import { defineScenario, type NodeSelector, type Story, violates } from '../src/index.ts';
+import { oneHolder } from './story-parts.ts';
 
 const evictedFrom = (nodes: NodeSelector): Story => ({
   needs: ['eviction'],
-  workload: {
-    contenders: 2,
-    ttl: 10_000,
-    hold: [60, 120],
-    think: [20, 60],
-    retry: [20, 60],
-    waiting: ['c2'],
-    roles: { c1: { attempts: 1 } },
-  },
+  workload: oneHolder(10_000),
   steps: [
     {
       name: 'full',

@@ -1,28 +1,16 @@
 /** min-replicas-to-write checks that replicas are connected, not that they have the key. */
-import { defineScenario, holds, type Servers, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Servers, type Story } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
 import { lostWithPrimary } from './failover.ts';
+import { THROUGH_FAILOVER } from './story-parts.ts';
 
 /** `lag` is the number of seconds for which the primary still counts a silent replica. */
 const minReplicas = (lag: string): Servers => ({
   redis: { 'min-replicas-to-write': '1', 'min-replicas-max-lag': lag },
 });
-/** The lease outlasts the promotion, even on a busy machine. */
-const workload = {
-  contenders: 3,
-  ttl: 60_000,
-  hold: [80, 160],
-  think: [20, 60],
-  retry: [20, 60],
-} as const;
 const sources = [
   'https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/#example-2-basic-setup-with-three-boxes',
 ];
-const broken = [
-  {
-    lock: 'always-granted',
-    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-  },
-] as const;
 
 const killed = (direction: 'downstream' | 'both', why: string): Story => ({
   ...lostWithPrimary({ direction }, why),
@@ -43,7 +31,7 @@ export default [
     stories: {
       sentinel: killed('downstream', 'the replicas looked healthy, but did not have the key'),
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'failover-min-replicas-lag',
@@ -57,7 +45,7 @@ export default [
     stories: {
       sentinel: killed('both', 'the primary had not noticed yet that its replicas were gone'),
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'failover-min-replicas-late',
@@ -72,7 +60,7 @@ export default [
     stories: {
       sentinel: {
         servers: minReplicas('1'),
-        workload: { ...workload, waiting: ['c1', 'c2', 'c3'] },
+        workload: { ...THROUGH_FAILOVER, waiting: ['c1', 'c2', 'c3'] },
         steps: [
           {
             name: 'cut',
@@ -87,6 +75,6 @@ export default [
         expect: holds('the primary rejects writes while it has no replica'),
       },
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
 ];

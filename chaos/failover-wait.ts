@@ -1,15 +1,9 @@
 /** WAIT does not prevent the loss: Sentinel may promote a replica without the key. */
-import { defineScenario, holds, type Servers, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Servers, type Story } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
 import { lostWithPrimary } from './failover.ts';
+import { THROUGH_FAILOVER } from './story-parts.ts';
 
-/** The lease outlasts the promotion, even on a busy machine. */
-const workload = {
-  contenders: 3,
-  ttl: 60_000,
-  hold: [80, 160],
-  think: [20, 60],
-  retry: [20, 60],
-} as const;
 /** redis-7 lags behind, but Sentinel prefers it: the priority counts more than the offset. */
 const servers: Servers = { nodes: { 'redis-7': { 'replica-priority': '10' } } };
 const sources = [
@@ -31,7 +25,7 @@ const all: Story = {
   needs: ['WAIT'],
   servers,
   options: { wait: '2', waitTimeout: '300' },
-  workload,
+  workload: THROUGH_FAILOVER,
   steps: [
     {
       name: 'cut',
@@ -71,12 +65,7 @@ export default [
     sources,
     locks: ['sentinel'],
     stories: { sentinel: one },
-    broken: [
-      {
-        lock: 'always-granted',
-        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-      },
-    ],
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'failover-wait-all',
@@ -87,11 +76,6 @@ export default [
     sources,
     locks: ['sentinel'],
     stories: { sentinel: all },
-    broken: [
-      {
-        lock: 'always-granted',
-        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-      },
-    ],
+    broken: [ALWAYS_GRANTED],
   }),
 ];

@@ -10,13 +10,15 @@ import {
   violates,
   wherever,
 } from '../src/index.ts';
+import { ALWAYS_GRANTED, BLIND_TAKE_BACK } from './broken-locks.ts';
+import { THROUGH_FAILOVER, takingTurns } from './story-parts.ts';
 
 /**
  * `holdTime` is how long the holder is detained if no other contender gets the lock. It is long
  * enough for a new leader to refuse another contender.
  */
 const leaderKilled = (ttl: number, holdTime: number): Story => ({
-  workload: { contenders: 3, ttl, hold: [80, 160], think: [20, 60], retry: [20, 60] },
+  workload: takingTurns(3, ttl, [80, 160]),
   steps: [
     {
       name: 'kill',
@@ -37,8 +39,7 @@ const leaderKilled = (ttl: number, holdTime: number): Story => ({
  * and the replicas.
  */
 export const lostWithPrimary = (cut: Omit<FaultSpec, 'kind'>, why: string): Story => ({
-  // The lease outlasts the promotion, even on a busy machine.
-  workload: { contenders: 3, ttl: 60_000, hold: [80, 160], think: [20, 60], retry: [20, 60] },
+  workload: THROUGH_FAILOVER,
   steps: [
     {
       name: 'cut',
@@ -88,7 +89,7 @@ export default defineScenario({
     managed: notReplicated,
     cluster: notReplicated,
     independent: {
-      workload: { contenders: 3, ttl: 1_500, hold: [80, 160], think: [20, 60], retry: [20, 60] },
+      workload: takingTurns(3, 1_500, [80, 160]),
       steps: [
         {
           name: 'crash',
@@ -108,7 +109,7 @@ export default defineScenario({
     consul: leaderKilled(20_000, 9_000),
     // The old primary stays down, since it would restart as a second primary.
     postgresql: {
-      workload: { contenders: 3, ttl: 20_000, hold: [80, 160], think: [20, 60], retry: [20, 60] },
+      workload: takingTurns(3, 20_000, [80, 160]),
       steps: [
         {
           name: 'cut',
@@ -146,10 +147,7 @@ export default defineScenario({
     ),
   },
   broken: [
-    {
-      lock: 'always-granted',
-      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-    },
+    ALWAYS_GRANTED,
     {
       lock: 'redlock-on-cluster',
       expect: violates(
@@ -157,13 +155,6 @@ export default defineScenario({
         'its only vote is that of the master that dies',
       ),
     },
-    {
-      lock: 'redlock-blind-take-back',
-      expect: violates(
-        'mutual-exclusion',
-        "undoing a failed attempt deletes the key, even if it is another instance's",
-        'release',
-      ),
-    },
+    BLIND_TAKE_BACK,
   ],
 });

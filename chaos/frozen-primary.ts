@@ -2,7 +2,9 @@
  * The primary freezes, and another is promoted. Clients stay connected to the frozen one, which
  * does not answer.
  */
-import { defineScenario, unavailable, violates } from '../src/index.ts';
+import { defineScenario, unavailable } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
+import { takingTurns } from './story-parts.ts';
 
 export default defineScenario({
   name: 'frozen-primary',
@@ -19,7 +21,7 @@ export default defineScenario({
   stories: {
     sentinel: {
       // The lease outlasts the promotion, so the key of the old holder still blocks the others.
-      workload: { contenders: 3, ttl: 6_000, hold: [40, 80], think: [20, 60], retry: [20, 60] },
+      workload: takingTurns(3, 6_000, [40, 80]),
       steps: [
         {
           name: 'freeze',
@@ -35,10 +37,5 @@ export default defineScenario({
       expect: unavailable('clients stay connected to a primary that does not reply'),
     },
   },
-  broken: [
-    {
-      lock: 'always-granted',
-      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-    },
-  ],
+  broken: [ALWAYS_GRANTED],
 });

@@ -3,15 +3,12 @@
  * until it expires.
  */
 import { defineScenario, holds, type Story, unavailable } from '../src/index.ts';
+import { A_ASKS, takingTurns } from './story-parts.ts';
 
 /** `deaf` lists the nodes whose answers do not reach c1. */
 const story = (deaf: readonly string[]): Story => ({
   workload: {
-    contenders: 3,
-    ttl: 10_000,
-    hold: [60, 120],
-    think: [20, 60],
-    retry: [20, 60],
+    ...takingTurns(3, 10_000),
     waiting: ['c1', 'c3'],
     roles: { c1: { attempts: 1 }, c2: { hold: [300, 300] } },
   },
@@ -23,7 +20,7 @@ const story = (deaf: readonly string[]): Story => ({
       when: { on: 'previous' },
       inject: { kind: 'cut', nodes: deaf, from: 'c1', direction: 'downstream' },
     },
-    { name: 'a', when: { on: 'previous' }, let: ['c1'] },
+    A_ASKS,
     { name: 'heal', when: { on: 'event', type: 'fail', by: 'c1' }, heal: ['deaf'] },
     { name: 'b', when: { on: 'previous' }, let: ['c2', 'c3'] },
   ],

@@ -10,11 +10,12 @@ import {
   violates,
   wherever,
 } from '../src/index.ts';
+import { takingTurns } from './story-parts.ts';
 
 const ALL = ['c1', 'c2', 'c3'] as const;
 
 const story = (ttl: number, within = 8_000): Story => ({
-  workload: { contenders: 3, ttl, hold: [60, 120], think: [20, 60], retry: [20, 60] },
+  workload: takingTurns(3, ttl),
   steps: [
     { name: 'idle', when: { on: 'gate', gate: 'acquire', after: 4 }, keep: ALL },
     {

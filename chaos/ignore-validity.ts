@@ -3,15 +3,13 @@
  * is the holder's, not the lock's.
  */
 import { defineScenario, holds, type Story, violates } from '../src/index.ts';
+import { ALWAYS_GRANTED_WITH_OVERRUN } from './broken-locks.ts';
+import { A_ASKS, takingTurns } from './story-parts.ts';
 
 const story: Story = {
   options: { nodeTimeout: '2000', timeout: '2000' },
   workload: {
-    contenders: 2,
-    ttl: 2_000,
-    hold: [40, 80],
-    think: [20, 60],
-    retry: [20, 60],
+    ...takingTurns(2, 2_000, [40, 80]),
     waiting: ['c1', 'c2'],
     roles: { c1: { hold: [1_200, 1_200] } },
   },
@@ -22,7 +20,7 @@ const story: Story = {
       inject: { kind: 'latency', nodes: 'all', from: 'c1', latency: 1_000 },
       limit: 15_000,
     },
-    { name: 'a', when: { on: 'previous' }, let: ['c1'] },
+    A_ASKS,
     {
       name: 'b',
       when: { on: 'event', type: 'enter', by: 'c1' },
@@ -59,14 +57,5 @@ export default defineScenario({
       expectOf: { session: holds('a session has no expiry that its holder could miss') },
     },
   },
-  broken: [
-    {
-      lock: 'always-granted',
-      expect: violates(
-        'mutual-exclusion:split-brain',
-        'it grants every request',
-        'mutual-exclusion:overrun',
-      ),
-    },
-  ],
+  broken: [ALWAYS_GRANTED_WITH_OVERRUN],
 });

@@ -3,13 +3,10 @@
  * never releases it.
  */
 import { defineScenario, holds, type Story, unavailable } from '../src/index.ts';
+import { takingTurns } from './story-parts.ts';
 
 const workload: Story['workload'] = {
-  contenders: 3,
-  ttl: 15_000,
-  hold: [60, 120],
-  think: [20, 60],
-  retry: [20, 60],
+  ...takingTurns(3, 15_000),
   waiting: ['c2', 'c3'],
   roles: { c1: { attempts: 1, hold: [3_000, 3_000] }, c2: { attempts: 1 } },
 };

@@ -1,16 +1,10 @@
 /** The holder's process dies. The lock must end without it. */
-import { defineScenario, holds, type Story, unavailable } from '../src/index.ts';
+import { defineScenario, holds, type Story } from '../src/index.ts';
+import { DEAD_OWNER } from './broken-locks.ts';
+import { oneHolder, onSeveralRedisServers } from './story-parts.ts';
 
 const story: Story = {
-  workload: {
-    contenders: 3,
-    ttl: 3_000,
-    hold: [60, 120],
-    think: [20, 60],
-    retry: [20, 60],
-    waiting: ['c2', 'c3'],
-    roles: { c1: { attempts: 1 } },
-  },
+  workload: oneHolder(3_000, {}, ['c2', 'c3']),
   steps: [
     {
       name: 'rivals',
@@ -42,17 +36,9 @@ export default defineScenario({
   locks: ['single'],
   stories: {
     single: story,
-    sentinel: story,
-    managed: story,
-    cluster: story,
-    independent: story,
+    ...onSeveralRedisServers(story),
     'postgresql-single': story,
     other: story,
   },
-  broken: [
-    {
-      lock: 'postgres-owner',
-      expect: unavailable('the row names a dead owner until an operator clears it'),
-    },
-  ],
+  broken: [DEAD_OWNER],
 });

@@ -3,6 +3,7 @@
  * not check the time is granted anyway.
  */
 import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
+import { A_ASKS, takingTurns } from './story-parts.ts';
 
 const unchecked: Story['expect'] = {
   ...violates(
@@ -32,11 +33,7 @@ const story = (
     // The timeout is long, so that the lock itself must check how long the answers took.
     options: { nodeTimeout: '20000', timeout: '20000' },
     workload: {
-      contenders: 2,
-      ttl: 1_500,
-      hold: [60, 120],
-      think: [20, 60],
-      retry: [20, 60],
+      ...takingTurns(2, 1_500),
       waiting: ['c1', 'c2'],
       roles: { c1: { attempts: 1 }, c2: { hold: [0, 0], think: [300, 400] } },
     },
@@ -46,7 +43,7 @@ const story = (
         when: { on: 'previous' },
         inject: { kind: 'hold-replies', nodes, from: 'c1' },
       },
-      { name: 'a', when: { on: 'previous' }, let: ['c1'] },
+      A_ASKS,
       meanwhile ? { ...meanwhile, when: there } : { name: 'asked', when: there, let: [] },
       { name: 'b', when: { on: 'key', nodes: 'all', state: 'absent' }, let: ['c2'] },
       {

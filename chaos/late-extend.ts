@@ -3,6 +3,7 @@
  * holder, and continues as if it had the lock.
  */
 import { defineScenario, type Story, violates } from '../src/index.ts';
+import { B_ASKS } from './story-parts.ts';
 
 const story: Story = {
   needs: ['renewal'],
@@ -27,7 +28,7 @@ const story: Story = {
       when: { on: 'event', type: 'enter', by: 'c1' },
       inject: { kind: 'stop-contender', contender: 'c1' },
     },
-    { name: 'b', when: { on: 'previous' }, let: ['c2'] },
+    B_ASKS,
     {
       name: 'go',
       when: { on: 'event', type: 'enter', by: 'c2' },

@@ -3,6 +3,7 @@
  * delayed. A plain DEL deletes the other's lock.
  */
 import { defineScenario, holds, type Step, type Story, violates, wherever } from '../src/index.ts';
+import { B_ASKS, onSeveralRedisServers } from './story-parts.ts';
 
 const story: Story = {
   // One attempt, with a long timeout: a slow machine must not look like a node that does not
@@ -24,7 +25,7 @@ const story: Story = {
       detain: { gate: 'exit', until: 'done', atMost: 1_200 },
       inject: { kind: 'stop-contender', contender: 'c1' },
     },
-    { name: 'b', when: { on: 'previous' }, let: ['c2'] },
+    B_ASKS,
     {
       name: 'go',
       when: { on: 'event', type: 'enter', by: 'c2' },
@@ -68,7 +69,7 @@ const delayed: Story = {
       detain: { gate: 'exit', until: 'done', atMost: 2_500 },
       inject: { kind: 'cut', nodes: 'all', from: 'c1', direction: 'both' },
     },
-    { name: 'b', when: { on: 'previous' }, let: ['c2'] },
+    B_ASKS,
     {
       name: 'back',
       when: { on: 'event', type: 'enter', by: 'c2' },
@@ -109,10 +110,7 @@ export default [
     locks: ['single', 'sentinel', 'cluster', 'redlock'],
     stories: {
       single: story,
-      sentinel: story,
-      managed: story,
-      cluster: story,
-      independent: story,
+      ...onSeveralRedisServers(story),
       'postgresql-single': ifItExpires('late-release', story),
     },
     broken: [
@@ -138,10 +136,7 @@ export default [
       ...wherever(['sole-server'], delayed),
       'postgresql-single': ifItExpires('delayed-release', delayed),
       other: ifItExpires('delayed-release', delayed),
-      sentinel: delayed,
-      managed: delayed,
-      cluster: delayed,
-      independent: delayed,
+      ...onSeveralRedisServers(delayed),
       etcd: delayed,
     },
     broken: [

@@ -3,6 +3,7 @@
  * notice.
  */
 import { defineScenario, holds, mayViolate, violates } from '../src/index.ts';
+import { takingTurns } from './story-parts.ts';
 
 export default defineScenario({
   name: 'late-turn',
@@ -21,11 +22,7 @@ export default defineScenario({
       needs: ['queue', 'renewal'],
       options: { wait: '20000' },
       workload: {
-        contenders: 3,
-        ttl: 2_000,
-        hold: [300, 400],
-        think: [20, 60],
-        retry: [20, 60],
+        ...takingTurns(3, 2_000, [300, 400]),
         waiting: ['c2', 'c3'],
         roles: {
           c1: { attempts: 1, hold: [6_500, 6_500], extend: { every: 400, onRefusal: 'stay' } },

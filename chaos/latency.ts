@@ -1,5 +1,6 @@
 /** A slow network with jitter. No answer is so late that a lease ends. */
-import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
+import { defineScenario, holds, type Story, wherever } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
 
 /** The slower the servers, the longer the delay must be to be provable. */
 const story = (
@@ -53,10 +54,5 @@ export default defineScenario({
     // links.
     other: story(60, 20, 'another-exit'),
   },
-  broken: [
-    {
-      lock: 'always-granted',
-      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-    },
-  ],
+  broken: [ALWAYS_GRANTED],
 });

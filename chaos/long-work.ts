@@ -1,18 +1,10 @@
 /** Tests, without any fault, whether the lock lasts as long as the work. */
 import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
+import { ALWAYS_GRANTED_WITH_OVERRUN } from './broken-locks.ts';
+import { LONG_WORK, onSeveralRedisServers } from './story-parts.ts';
 
 const story: Story = {
-  workload: {
-    contenders: 2,
-    ttl: 3_000,
-    hold: [60, 120],
-    think: [20, 60],
-    retry: [20, 60],
-    waiting: ['c2'],
-    roles: {
-      c1: { attempts: 1, hold: [5_000, 5_000], extend: { every: 1_000, onRefusal: 'stay' } },
-    },
-  },
+  workload: LONG_WORK,
   steps: [
     { name: 'b', when: { on: 'event', type: 'enter', by: 'c1' }, let: ['c2'] },
     { name: 'done', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, let: [] },
@@ -35,10 +27,7 @@ export default defineScenario({
   locks: ['single'],
   stories: {
     ...wherever(['sole-server'], story),
-    sentinel: story,
-    managed: story,
-    cluster: story,
-    independent: story,
+    ...onSeveralRedisServers(story),
     etcd: story,
   },
   broken: [
@@ -46,13 +35,6 @@ export default defineScenario({
       lock: 'single-unrenewed',
       expect: violates('mutual-exclusion:overrun', 'its lease ends while its holder works'),
     },
-    {
-      lock: 'always-granted',
-      expect: violates(
-        'mutual-exclusion:split-brain',
-        'it grants every request',
-        'mutual-exclusion:overrun',
-      ),
-    },
+    ALWAYS_GRANTED_WITH_OVERRUN,
   ],
 });

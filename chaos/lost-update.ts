@@ -3,6 +3,8 @@
  * are lost.
  */
 import { defineScenario, holds, violates } from '../src/index.ts';
+import { EARLY_UNLOCK } from './broken-locks.ts';
+import { withoutFault } from './story-parts.ts';
 
 export default defineScenario({
   name: 'lost-update',
@@ -15,26 +17,13 @@ export default defineScenario({
   sources: ['https://www.postgresql.org/docs/current/explicit-locking.html#LOCKING-ROWS'],
   locks: ['postgres-row', 'postgres-version'],
   stories: {
-    'postgresql-single': {
-      workload: { contenders: 4, ttl: 3_000, hold: [10, 40], think: [5, 20], retry: [5, 20] },
-      steps: [],
-      recovery: { grants: 25, within: 30_000 },
-      coverage: { faultsMeetLiveLock: false },
-      expect: holds('the row stays locked from the read until the commit'),
-    },
+    'postgresql-single': withoutFault('the row stays locked from the read until the commit'),
   },
   expect: {
     'postgres-version': holds('an update is rejected if the row has changed since it was read'),
   },
   broken: [
-    {
-      lock: 'postgres-row-autocommit',
-      expect: violates(
-        ['mutual-exclusion', 'ledger'],
-        'the row is unlocked before the write',
-        'release',
-      ),
-    },
+    EARLY_UNLOCK,
     {
       lock: 'postgres-version-unchecked',
       expect: violates('ledger', 'the last write wins, whichever version it has read'),

@@ -3,6 +3,7 @@
  * to another contender.
  */
 import { defineScenario, holds, type Step, violates } from '../src/index.ts';
+import { B_ASKS, oneHolder } from './story-parts.ts';
 
 const apart: Step = {
   name: 'apart',
@@ -26,20 +27,13 @@ export default defineScenario({
       needs: ['renewal'],
       // A slow machine must not look like a cut to nodes 1 and 2 as well.
       options: { nodeTimeout: '300' },
-      workload: {
-        contenders: 2,
-        ttl: 3_000,
-        hold: [60, 120],
-        think: [20, 60],
-        retry: [20, 60],
-        waiting: ['c2'],
-        roles: {
-          c1: { attempts: 1, hold: [9_000, 9_000], extend: { every: 800, onRefusal: 'leave' } },
-        },
-      },
+      workload: oneHolder(3_000, {
+        hold: [9_000, 9_000],
+        extend: { every: 800, onRefusal: 'leave' },
+      }),
       steps: [
         apart,
-        { name: 'b', when: { on: 'previous' }, let: ['c2'] },
+        B_ASKS,
         {
           name: 'next',
           when: { on: 'event', type: 'exit', by: 'c2' },

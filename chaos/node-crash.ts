@@ -10,20 +10,10 @@ import {
   violates,
   wherever,
 } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
+import { takingTurns } from './story-parts.ts';
 
-const workload = {
-  contenders: 3,
-  ttl: 1_500,
-  hold: [40, 80],
-  think: [20, 60],
-  retry: [20, 60],
-} as const;
-const broken = [
-  {
-    lock: 'always-granted',
-    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-  },
-] as const;
+const workload = takingTurns(3, 1_500, [40, 80]);
 const sources = [
   'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/',
   'https://antirez.com/news/101',
@@ -118,7 +108,7 @@ export default [
       consul: granterDies,
     },
     broken: [
-      ...broken,
+      ALWAYS_GRANTED,
       {
         lock: 'redlock-all-votes',
         expect: unavailable('it needs the votes of all nodes, and two are dead'),
@@ -150,6 +140,6 @@ export default [
       independent: majority('majority'),
       'postgresql-single': majority('all'),
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
 ];

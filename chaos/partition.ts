@@ -3,6 +3,8 @@
  * direction is cut.
  */
 import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
+import { BLIND_TAKE_BACK } from './broken-locks.ts';
+import { oneHolder, takingTurns } from './story-parts.ts';
 
 const ALL = ['redis-1', 'redis-2', 'redis-3', 'redis-4', 'redis-5'] as const;
 
@@ -19,28 +21,17 @@ const sees = (contender: string, nodes: readonly string[], all: readonly string[
 });
 
 const workload = (waiting: readonly string[]): Story['workload'] => ({
-  contenders: waiting.length,
-  ttl: 2_000,
-  hold: [60, 120],
-  think: [20, 60],
-  retry: [20, 60],
+  ...takingTurns(waiting.length, 2_000),
   waiting,
 });
 
 /** The leader and the holder are on one side, all others on the other. */
 const leaderApart: Story = {
   options: { timeout: '300' },
-  workload: {
-    contenders: 3,
-    ttl: 3_000,
-    hold: [60, 120],
-    think: [20, 60],
-    retry: [20, 60],
-    waiting: ['c2', 'c3'],
-    roles: {
-      c1: { hold: [8_000, 8_000], attempts: 1, extend: { every: 500, onRefusal: 'leave' } },
-    },
-  },
+  workload: oneHolder(3_000, { hold: [8_000, 8_000], extend: { every: 500, onRefusal: 'leave' } }, [
+    'c2',
+    'c3',
+  ]),
   steps: [
     {
       name: 'stays',
@@ -64,11 +55,7 @@ const leaderApart: Story = {
 const leaderApartInLine: Story = {
   ...leaderApart,
   options: { wait: '100' },
-  workload: {
-    ...leaderApart.workload,
-    ttl: 8_000,
-    roles: { c1: { attempts: 1 } },
-  },
+  workload: oneHolder(8_000, {}, ['c2', 'c3']),
   steps: leaderApart.steps.map((step) =>
     step.name === 'stays'
       ? { ...step, detain: { gate: 'exit', until: 'another-exit', atMost: 25_000 } }
@@ -151,16 +138,7 @@ export default [
         expect: holds('two replies are not a majority'),
       },
     },
-    broken: [
-      {
-        lock: 'redlock-blind-take-back',
-        expect: violates(
-          'mutual-exclusion',
-          "undoing a failed attempt deletes the key, even if it is another instance's",
-          'release',
-        ),
-      },
-    ],
+    broken: [BLIND_TAKE_BACK],
   }),
   defineScenario({
     name: 'even-quorum',

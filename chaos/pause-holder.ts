@@ -3,17 +3,11 @@
  * continues as if it had the lock.
  */
 import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
+import { ALWAYS_GRANTED_WITH_OVERRUN } from './broken-locks.ts';
+import { B_ASKS, oneHolder, onSeveralRedisServers } from './story-parts.ts';
 
 export const stoppedHolder: Story = {
-  workload: {
-    contenders: 2,
-    ttl: 1_000,
-    hold: [60, 120],
-    think: [20, 60],
-    retry: [20, 60],
-    waiting: ['c2'],
-    roles: { c1: { attempts: 1 } },
-  },
+  workload: oneHolder(1_000),
   steps: [
     {
       name: 'stop',
@@ -21,7 +15,7 @@ export const stoppedHolder: Story = {
       detain: { gate: 'exit', until: 'done', atMost: 900 },
       inject: { kind: 'stop-contender', contender: 'c1' },
     },
-    { name: 'b', when: { on: 'previous' }, let: ['c2'] },
+    B_ASKS,
     { name: 'go', when: { on: 'event', type: 'exit', by: 'c2' }, heal: ['stop'] },
   ],
   recovery: { grants: 2, within: 5_000 },
@@ -72,21 +66,9 @@ export default defineScenario({
   stories: {
     ...wherever(['sole-server'], story),
     ...wherever(['sole-server', 'connection-locks'], stoppedOnPostgresql),
-    sentinel: story,
-    managed: story,
-    cluster: story,
-    independent: story,
+    ...onSeveralRedisServers(story),
     etcd: story,
     'zookeeper-single': stoppedOnZookeeper,
   },
-  broken: [
-    {
-      lock: 'always-granted',
-      expect: violates(
-        'mutual-exclusion:split-brain',
-        'it grants every request',
-        'mutual-exclusion:overrun',
-      ),
-    },
-  ],
+  broken: [ALWAYS_GRANTED_WITH_OVERRUN],
 });

@@ -2,28 +2,11 @@
  * Nodes are stopped, but their connections stay open. A lock must wait for each only until its
  * timeout, and continue with the others.
  */
-import {
-  defineScenario,
-  holds,
-  type Story,
-  unavailable,
-  violates,
-  wherever,
-} from '../src/index.ts';
+import { defineScenario, holds, type Story, unavailable, wherever } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
+import { B_ASKS, MUST_LEAVE_BY_ITSELF, oneHolder, takingTurns } from './story-parts.ts';
 
-const workload = {
-  contenders: 3,
-  ttl: 1_500,
-  hold: [40, 80],
-  think: [20, 60],
-  retry: [20, 60],
-} as const;
-const broken = [
-  {
-    lock: 'always-granted',
-    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-  },
-] as const;
+const workload = takingTurns(3, 1_500, [40, 80]);
 const sources = [
   'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#the-redlock-algorithm',
 ];
@@ -78,11 +61,8 @@ const leaderStopsInLine: Story = {
 /** The holder cannot renew its lease until the only server continues. */
 const onlyOneStops: Story = {
   workload: {
-    ...workload,
-    contenders: 2,
-    ttl: 3_000,
-    waiting: ['c2'],
-    roles: { c1: { attempts: 1, extend: { every: 500, onRefusal: 'stay' } } },
+    ...oneHolder(3_000, { extend: { every: 500, onRefusal: 'stay' } }),
+    hold: workload.hold,
   },
   steps: [
     {
@@ -91,20 +71,14 @@ const onlyOneStops: Story = {
       detain: { gate: 'exit', until: 'exit of c2', atMost: 10_000 },
       inject: { kind: 'pause', nodes: 'all' },
     },
-    { name: 'b', when: { on: 'previous' }, let: ['c2'] },
+    B_ASKS,
     { name: 'back', when: { on: 'previous', plus: 'ttl' }, heal: ['pause'] },
     // Waits for c2, since c1 may have left during the pause, when its renewals failed.
     { name: 'over', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 20_000, let: [] },
   ],
   recovery: { grants: 2, within: 20_000 },
   coverage: { faultsMeetLiveLock: true },
-  expect: {
-    ...violates(
-      'mutual-exclusion:overrun',
-      'a holder that cannot renew its lease must leave by itself',
-    ),
-    avoidable: true,
-  },
+  expect: MUST_LEAVE_BY_ITSELF,
 };
 
 const majority: Story = {
@@ -141,7 +115,7 @@ export default [
         except: ['single', 'etcd-single', 'postgresql-single', 'zookeeper-single', 'consul-single'],
       }),
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'pause-node-majority',
@@ -151,6 +125,6 @@ export default [
     sources,
     locks: ['redlock'],
     stories: { independent: majority },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
 ];

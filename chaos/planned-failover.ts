@@ -1,5 +1,7 @@
 /** Maintenance: a healthy primary is replaced, and clients may stay connected to the old one. */
 import { defineScenario, holds, mayViolate, violates } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
+import { takingTurns } from './story-parts.ts';
 
 export default defineScenario({
   name: 'planned-failover',
@@ -17,7 +19,7 @@ export default defineScenario({
   locks: ['sentinel'],
   stories: {
     sentinel: {
-      workload: { contenders: 3, ttl: 6_000, hold: [80, 160], think: [20, 60], retry: [20, 60] },
+      workload: takingTurns(3, 6_000, [80, 160]),
       steps: [
         {
           name: 'exchange',
@@ -38,7 +40,7 @@ export default defineScenario({
     // The old primary would not notice the promotion. So it is shut down first, which waits until
     // the standby has all data.
     postgresql: {
-      workload: { contenders: 3, ttl: 8_000, hold: [80, 160], think: [20, 60], retry: [20, 60] },
+      workload: takingTurns(3, 8_000, [80, 160]),
       steps: [
         {
           name: 'stop',
@@ -57,10 +59,5 @@ export default defineScenario({
       },
     },
   },
-  broken: [
-    {
-      lock: 'always-granted',
-      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-    },
-  ],
+  broken: [ALWAYS_GRANTED],
 });

@@ -2,7 +2,9 @@
  * A connection pooler assigns a free connection to each transaction. So a lock that belongs to a
  * connection has no clear owner.
  */
-import { defineScenario, holds, violates } from '../src/index.ts';
+import { defineScenario, violates } from '../src/index.ts';
+import { EARLY_UNLOCK } from './broken-locks.ts';
+import { withoutFault } from './story-parts.ts';
 
 export default defineScenario({
   name: 'pooled-connections',
@@ -17,13 +19,7 @@ export default defineScenario({
   ],
   locks: ['postgres-session', 'postgres-row'],
   stories: {
-    'postgresql-pooled': {
-      workload: { contenders: 4, ttl: 3_000, hold: [10, 40], think: [5, 20], retry: [5, 20] },
-      steps: [],
-      recovery: { grants: 25, within: 30_000 },
-      coverage: { faultsMeetLiveLock: false },
-      expect: holds('the lock uses a connection for only one transaction'),
-    },
+    'postgresql-pooled': withoutFault('the lock uses a connection for only one transaction'),
   },
   expect: {
     'postgres-session': violates(
@@ -32,14 +28,5 @@ export default defineScenario({
       ['ledger', 'release', 'continuity'],
     ),
   },
-  broken: [
-    {
-      lock: 'postgres-row-autocommit',
-      expect: violates(
-        ['mutual-exclusion', 'ledger'],
-        'the row is unlocked before the write',
-        'release',
-      ),
-    },
-  ],
+  broken: [EARLY_UNLOCK],
 });

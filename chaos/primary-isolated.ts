@@ -3,6 +3,8 @@
  * primary that has been replaced.
  */
 import { defineScenario, violates } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
+import { A_ASKS, takingTurns } from './story-parts.ts';
 
 export default defineScenario({
   name: 'primary-isolated',
@@ -23,11 +25,7 @@ export default defineScenario({
       // does not answer.
       options: { timeout: '20000' },
       workload: {
-        contenders: 2,
-        ttl: 60_000,
-        hold: [80, 160],
-        think: [20, 60],
-        retry: [20, 60],
+        ...takingTurns(2, 60_000, [80, 160]),
         waiting: ['c1', 'c2'],
         roles: { c1: { hold: [0, 0], attempts: 1 }, c2: { connects: 'late' } },
       },
@@ -39,7 +37,7 @@ export default defineScenario({
           inject: { kind: 'isolate-primary' },
         },
         { name: 'promotion', when: { on: 'previous' }, await: 'promotion', limit: 50_000 },
-        { name: 'a', when: { on: 'previous' }, let: ['c1'] },
+        A_ASKS,
         {
           name: 'b',
           when: { on: 'event', type: 'enter', by: 'c1' },
@@ -62,10 +60,5 @@ export default defineScenario({
       ),
     },
   },
-  broken: [
-    {
-      lock: 'always-granted',
-      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-    },
-  ],
+  broken: [ALWAYS_GRANTED],
 });

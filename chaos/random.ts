@@ -2,7 +2,8 @@
  * Random faults that Redlock should survive, chosen by the seed. One at a time: each is healed
  * before the next.
  */
-import { defineScenario, holds, violates } from '../src/index.ts';
+import { defineScenario, holds } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
 
 export default defineScenario({
   name: 'random',
@@ -42,10 +43,5 @@ export default defineScenario({
       expect: holds('a majority is left each time'),
     },
   },
-  broken: [
-    {
-      lock: 'always-granted',
-      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-    },
-  ],
+  broken: [ALWAYS_GRANTED],
 });

@@ -3,6 +3,7 @@
  * one.
  */
 import { defineScenario, holds, violates } from '../src/index.ts';
+import { takingTurns } from './story-parts.ts';
 
 export default defineScenario({
   name: 'reachable-quorum',
@@ -16,11 +17,7 @@ export default defineScenario({
     independent: {
       needs: ['module'],
       workload: {
-        contenders: 2,
-        ttl: 4_000,
-        hold: [100, 200],
-        think: [20, 60],
-        retry: [20, 60],
+        ...takingTurns(2, 4_000, [100, 200]),
         waiting: ['c1', 'c2'],
         roles: { c1: { connects: 'late' } },
       },

@@ -2,7 +2,8 @@
  * Twenty contenders retry. With a fixed delay they collide again and again, and split the votes
  * each time.
  */
-import { defineScenario, holds, type Story, unavailable, violates } from '../src/index.ts';
+import { defineScenario, holds, type Story, unavailable } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
 
 const story = (retry: Story['workload']['retry'], expect: Story['expect']): Story => ({
   options: { nodeTimeout: '200' },
@@ -25,12 +26,6 @@ const sources = [
   'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#retry-on-failure',
   'https://github.com/mike-marcacci/node-redlock/issues/168',
 ];
-const broken = [
-  {
-    lock: 'always-granted',
-    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-  },
-] as const;
 
 export default [
   defineScenario({
@@ -42,7 +37,7 @@ export default [
     sources,
     locks: ['redlock'],
     stories: { independent: story([0, 1_000], holds('a random delay spreads the attempts out')) },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'retry-storm-fixed',
@@ -58,6 +53,6 @@ export default [
         unavailable('instances that split the votes retry together, and split them again'),
       ),
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
 ];

@@ -3,6 +3,7 @@
  * after the other.
  */
 import { defineScenario, mayViolate, type Step, violates } from '../src/index.ts';
+import { ONE_VOTE } from './broken-locks.ts';
 
 /**
  * The next node is restarted after an extension. A restart is shorter than the period between
@@ -68,10 +69,5 @@ export default defineScenario({
       "each extension restores missing keys, unless another instance's attempt has its own key there",
     ),
   },
-  broken: [
-    {
-      lock: 'redlock-one-vote',
-      expect: violates('mutual-exclusion:split-brain', 'one node without the key is enough'),
-    },
-  ],
+  broken: [ONE_VOTE],
 });

@@ -10,6 +10,8 @@ import {
   type Story,
   violates,
 } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
+import { A_ASKS, B_ASKS, takingTurns } from './story-parts.ts';
 
 const freeze: Step = {
   name: 'freeze',
@@ -23,8 +25,6 @@ const promotion: Step = {
   await: 'promotion',
   limit: 50_000,
 };
-/** c2 connects late, and so to the new primary. c1 is still connected to the old one. */
-const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
 const thaw: Step = {
   name: 'thaw',
   when: { on: 'event', type: 'enter', by: 'c2' },
@@ -32,7 +32,6 @@ const thaw: Step = {
   limit: 30_000,
   heal: ['freeze'],
 };
-const a: Step = { name: 'a', when: { on: 'previous' }, let: ['c1'] };
 /** The standby of PostgreSQL must be promoted explicitly. */
 const takeover: Step = {
   name: 'takeover',
@@ -52,12 +51,9 @@ const story = (steps: readonly Step[], expect: Story['expect'], servers?: Server
   ...(servers && { servers }),
   options: { timeout: '60000' },
   workload: {
-    contenders: 2,
-    ttl: 60_000,
-    hold: [80, 160],
-    think: [20, 60],
-    retry: [20, 60],
+    ...takingTurns(2, 60_000, [80, 160]),
     waiting: ['c1', 'c2'],
+    // c2 connects late, and so to the new primary. c1 is still connected to the old one.
     roles: { c1: { attempts: 1 }, c2: { hold: [0, 0], connects: 'late' } },
   },
   steps,
@@ -71,12 +67,6 @@ const sources = [
   'https://github.com/redis/ioredis/issues/1314',
   'https://aphyr.com/posts/283-jepsen-redis',
 ];
-const broken = [
-  {
-    lock: 'always-granted',
-    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-  },
-] as const;
 
 export default [
   defineScenario({
@@ -90,18 +80,18 @@ export default [
     locks: ['sentinel'],
     stories: {
       sentinel: story(
-        [freeze, promotion, b, thaw, a, both],
+        [freeze, promotion, B_ASKS, thaw, A_ASKS, both],
         violates(splitBrain, 'for some seconds there are two primaries'),
       ),
       postgresql: {
         ...story(
-          [freeze, takeover, promotion, b, thaw, a, both],
+          [freeze, takeover, promotion, B_ASKS, thaw, A_ASKS, both],
           violates(splitBrain, 'the old primary is never demoted', ['fencing', 'ledger']),
         ),
         options: {},
       },
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'split-brain-min-replicas',
@@ -116,7 +106,7 @@ export default [
       // If the primary was stopped while it was busy, it may notice its demotion first, and refuse
       // (about 1 in 10 runs on a busy machine).
       sentinel: story(
-        [freeze, a, promotion, b, thaw, demotion],
+        [freeze, A_ASKS, promotion, B_ASKS, thaw, demotion],
         mayViolate(
           splitBrain,
           'the primary usually answers the waiting command before it checks its replicas',
@@ -126,6 +116,6 @@ export default [
         },
       ),
     },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
 ];

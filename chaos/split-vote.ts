@@ -2,7 +2,9 @@
  * A minority of nodes is silent, and the others disagree. Among several contenders that happens only
  * by chance, so this scenario arranges it. An attempt must then end without the silent nodes' votes.
  */
-import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Step, type Story } from '../src/index.ts';
+import { ALWAYS_GRANTED } from './broken-locks.ts';
+import { A_ASKS, B_ASKS, BARE_MAJORITY, takingTurns } from './story-parts.ts';
 
 const turn: Step = {
   name: 'turn',
@@ -26,23 +28,14 @@ const returnDuringAttempt: readonly Step[] = [
 
 const storyWith = (kind: 'pause' | 'kill', ending: readonly Step[] = [turn, comeBack]): Story => ({
   workload: {
-    contenders: 2,
-    ttl: 3_000,
-    hold: [40, 80],
-    think: [20, 60],
-    retry: [20, 60],
+    ...takingTurns(2, 3_000, [40, 80]),
     waiting: ['c1', 'c2'],
     roles: { c1: { attempts: 1 } },
   },
   options: { nodeTimeout: '500' },
   steps: [
-    // c1 gets the smallest possible majority: redis-1, redis-2 and redis-3.
-    {
-      name: 'apart',
-      when: { on: 'previous' },
-      inject: { kind: 'refuse', nodes: ['redis-4', 'redis-5'], from: 'c1' },
-    },
-    { name: 'a', when: { on: 'previous' }, let: ['c1'] },
+    BARE_MAJORITY,
+    A_ASKS,
     {
       name: 'silence',
       when: { on: 'event', type: 'enter', by: 'c1' },
@@ -50,7 +43,7 @@ const storyWith = (kind: 'pause' | 'kill', ending: readonly Step[] = [turn, come
       inject: { kind, nodes: 'minority of votes' },
     },
     // The third of those nodes refuses c2, and redis-4 and redis-5 grant it the lock.
-    { name: 'b', when: { on: 'previous' }, let: ['c2'] },
+    B_ASKS,
     ...ending,
   ],
   recovery: { grants: 2, within: 8_000 },
@@ -58,12 +51,6 @@ const storyWith = (kind: 'pause' | 'kill', ending: readonly Step[] = [turn, come
   expect: holds('c2 gives up its two votes, and gets all three once c1 has left'),
 });
 
-const broken = [
-  {
-    lock: 'always-granted',
-    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
-  },
-] as const;
 const sources = [
   'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#retry-on-failure',
 ];
@@ -78,7 +65,7 @@ export default [
     sources,
     locks: ['redlock'],
     stories: { independent: storyWith('pause') },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'split-vote-crash',
@@ -88,7 +75,7 @@ export default [
     sources,
     locks: ['redlock'],
     stories: { independent: storyWith('kill') },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
   defineScenario({
     name: 'split-vote-return',
@@ -99,6 +86,6 @@ export default [
     sources,
     locks: ['redlock'],
     stories: { independent: storyWith('kill', returnDuringAttempt) },
-    broken,
+    broken: [ALWAYS_GRANTED],
   }),
 ];

@@ -11,20 +11,13 @@ import {
   type Story,
   unavailable,
 } from '../src/index.ts';
+import { takingTurns } from './story-parts.ts';
 
 const limit = 50_000;
 
 /** @param election waits until the other servers can grant the lock without the dead ones */
 const startWithout = (nodes: NodeSelector, ...election: Step[]): Story => ({
-  workload: {
-    contenders: 2,
-    ttl: 5_000,
-    hold: [60, 120],
-    think: [20, 60],
-    retry: [20, 60],
-    waiting: ['c2'],
-    roles: { c2: { connects: 'late' } },
-  },
+  workload: { ...takingTurns(2, 5_000), waiting: ['c2'], roles: { c2: { connects: 'late' } } },
   steps: [
     {
       name: 'down',

@@ -11,27 +11,21 @@ import {
   violates,
   wherever,
 } from '../src/index.ts';
+import { oneHolder } from './story-parts.ts';
 
 /** `holdTime` is the length of the first hold, during which the lease is extended. */
 const story = (ttl: number, holdTime: number, waits: number): Story => ({
   needs: ['queue', ...(holdTime > ttl ? (['renewal'] as const) : [])],
   // The others keep waiting in the queue.
   options: { wait: '20000' },
-  workload: {
-    contenders: 3,
+  workload: oneHolder(
     ttl,
-    hold: [60, 120],
-    think: [20, 60],
-    retry: [20, 60],
-    waiting: ['c2', 'c3'],
-    roles: {
-      c1: {
-        attempts: 1,
-        hold: [holdTime, holdTime],
-        ...(holdTime > ttl && { extend: { every: ttl / 5, onRefusal: 'stay' } }),
-      },
+    {
+      hold: [holdTime, holdTime],
+      ...(holdTime > ttl && { extend: { every: ttl / 5, onRefusal: 'stay' } }),
     },
-  },
+    ['c2', 'c3'],
+  ),
   steps: [
     { name: 'line', when: { on: 'event', type: 'enter', by: 'c1' }, let: ['c2'] },
     { name: 'behind', when: { on: 'previous', plus: 500 }, let: ['c3'] },

@@ -3,9 +3,10 @@
  * follows from its preflight.
  */
 import { defineScenario, holds, type Story, wherever } from '../src/index.ts';
+import { onSeveralRedisServers, takingTurns } from './story-parts.ts';
 
 const story: Story = {
-  workload: { contenders: 2, ttl: 3_000, hold: [60, 120], think: [20, 60], retry: [20, 60] },
+  workload: takingTurns(2, 3_000),
   steps: [
     {
       name: 'reset',
@@ -28,9 +29,6 @@ export default defineScenario({
   locks: [],
   stories: {
     ...wherever(['sole-server'], story),
-    sentinel: story,
-    managed: story,
-    cluster: story,
-    independent: story,
+    ...onSeveralRedisServers(story),
   },
 });
