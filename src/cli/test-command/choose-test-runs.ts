@@ -18,10 +18,7 @@ import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { modeFor } from '../../testbed/deployment.ts';
-import { restartWithDataScenarios } from '../../workloads/application/stories/restart-with-data.ts';
-import { slowInstanceScenarios } from '../../workloads/application/stories/slow-instance.ts';
-import { unansweredWorkScenarios } from '../../workloads/application/stories/unanswered-work.ts';
-import { waitingJobScenarios } from '../../workloads/application/stories/waiting-job.ts';
+import { furtherScenariosOf } from '../../workloads/application/stories/for-application.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { recordSelection } from '../run/choose-runs.ts';
@@ -124,19 +121,9 @@ export const chooseTestRuns = async (
     await withOneRedis(customLockDefinition(customLock), catalogue, test, signal),
     profile,
   );
-  const application = applicationOf(lock.customLock?.traits);
-  const scenariosOfApplication = [
-    // For jobs, these scenarios let a call to the work address take effect without its instance
-    // learning of it.
-    ...(findsRepeatedWork ? [] : unansweredWorkScenarios(application)),
-    // For a migration or a periodic job, these delay one instance just before it takes the lock.
-    ...slowInstanceScenarios(application),
-    ...waitingJobScenarios(application),
-    ...restartWithDataScenarios(application),
-  ];
   const candidates = await cellsOf(
     flags,
-    [...catalogue, ...scenariosOfApplication],
+    [...catalogue, ...furtherScenariosOf(lock, findsRepeatedWork)],
     [async () => lock],
   );
   const getsFaultAtEachQuery = whyNoSweep(lock, flags) === undefined;

@@ -12,12 +12,21 @@ import type { Expectation } from '../../../model/expectation.ts';
 import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import { duration } from '../../../model/phrases.ts';
 import {
+  type ContenderSettings,
   type FaultSpec,
   NO_FURTHER_GRANTS,
+  type Scenario,
   type Step,
   type Story,
 } from '../../../model/scenario.ts';
 import { patienceOf } from '../../../model/takeover-waits.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+
+/** A scenario that is not in the catalogue, since only certain applications get it. */
+export interface FurtherScenario extends Pick<Scenario, 'name' | 'sentence' | 'story'> {
+  /** Undefined if the scenario is for other servers. */
+  readonly storyOn: (topology: TopologyKind) => Story | undefined;
+}
 
 /**
  * This is added to the limits of steps. It covers the start of an instance that the story does not
@@ -108,12 +117,13 @@ interface Outline {
    */
   readonly meeting?: readonly string[];
   readonly instances?: number;
+  readonly workload?: Pick<Partial<ContenderSettings>, 'hold' | 'waiting' | 'roles'>;
 }
 
 /** Completes the steps to a story, with settings and a recovery that suit the application. */
 export const storyOf = (
   application: Application,
-  { steps, expect, unhealed, meeting, instances = 2 }: Outline,
+  { steps, expect, unhealed, meeting, instances = 2, workload }: Outline,
 ): Story => {
   const {
     lease = certainLeaseOf(application),
@@ -138,6 +148,7 @@ export const storyOf = (
       hold: [hold, hold],
       think: [0, 0],
       retry: [0, 0],
+      ...workload,
     },
     steps,
     recovery: {

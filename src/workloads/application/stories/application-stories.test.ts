@@ -4,7 +4,7 @@ import { askedBy } from '../../../model/asked-by.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { checkStoredScenario } from '../../../run/planning/scenario-file/check-scenario.ts';
 import { APPLICATION_STORIES } from './application-stories.ts';
-import { slowInstanceStory } from './slow-instance.ts';
+import { slowInstanceScenarios } from './slow-instance.ts';
 
 const QUEUE: Application = {
   callsWork: true,
@@ -86,10 +86,11 @@ it('keeps the server of a queue down for longer than its clients retry', () => {
 });
 
 it('lets the slow instance of a frequent job go on within its period', () => {
-  const story = slowInstanceStory('slow-copy-1', {
+  const [scenario] = slowInstanceScenarios({
     ...FREQUENT,
     approach: [{ shape: 'SET NX', count: 1 }],
   });
+  const story = scenario?.storyOn('single');
   expect(story?.steps.find(({ name }) => name === 'late')?.when).toMatchObject({ plus: 667 });
 });
 

@@ -74,6 +74,13 @@ type StoryBuilder = (
  */
 const USEFUL_HOLD = 1_500;
 
+/** Keeps the next holder inside, and watches whether a rival enters meanwhile. */
+const watchedHold = (application: Application, holdTime: number, watchTime = holdTime): Step[] => [
+  { ...onHolder(application, 'inside', holdTime), let: [] },
+  watchForRival(watchTime),
+  LET_OVERLAP_SHOW,
+];
+
 /**
  * No fault. A holder stays inside until a rival must have asked, and twice the usual number of
  * further holds must follow.
@@ -84,11 +91,7 @@ const baseline: StoryBuilder = (application) => {
     period === undefined
       ? Math.min(safeHoldTimeOf(application), 2 * interval + backOff + 2_000)
       : USUAL_WORK;
-  const steps = [
-    { ...onHolder(application, 'inside', holdTime), let: [] },
-    watchForRival(Math.max(holdTime, 2_000)),
-    LET_OVERLAP_SHOW,
-  ];
+  const steps = watchedHold(application, holdTime, Math.max(holdTime, 2_000));
   const base = storyOf(application, { steps, expect: holds('there is no fault') });
   return { ...base, recovery: { ...base.recovery, grants: 2 * base.recovery.grants } };
 };
@@ -96,21 +99,12 @@ const baseline: StoryBuilder = (application) => {
 /** No fault, but the holder's work outlasts its lease. */
 const longWork: StoryBuilder = (application) => {
   const time = longWorkOf(application);
-  const steps = [
-    { ...onHolder(application, 'inside', time), let: [] },
-    watchForRival(time),
-    LET_OVERLAP_SHOW,
-  ];
-  const base = storyOf(application, {
-    steps,
+  const story = storyOf(application, {
+    steps: watchedHold(application, time),
     expect: holds('its lease is renewed while the work lasts'),
+    workload: { hold: [time, time] },
   });
-  return (
-    whyCannotHold(application, time) ?? {
-      ...base,
-      workload: { ...base.workload, hold: [time, time] },
-    }
-  );
+  return whyCannotHold(application, time) ?? story;
 };
 
 const KILL: FaultSpec = { kind: 'kill-contender', contender: 'the holder' };
@@ -289,24 +283,12 @@ const latency: StoryBuilder = (application) => {
           (application.backOff ?? application.interval) + 1_000,
         ),
       );
-  const steps = [
-    { ...slow, when: NOW },
-    { ...onHolder(application, 'inside', holdTime), let: [] },
-    watchForRival(holdTime),
-    LET_OVERLAP_SHOW,
-  ];
+  const steps = [{ ...slow, when: NOW }, ...watchedHold(application, holdTime)];
+  const expect = holds('the lease is longer than the delays');
   // Work that is done only once has a single hold, which the steps above could miss while they slow
   // the links down. So its holder is detained first, and the links are slowed during that hold.
-  if (application.worksOnce) {
-    return faultDuringHold(application, slow, {
-      expect: holds('the lease is longer than the delays'),
-    });
-  }
-  return storyOf(application, {
-    steps,
-    expect: holds('the lease is longer than the delays'),
-    unhealed: true,
-  });
+  if (application.worksOnce) return faultDuringHold(application, slow, { expect });
+  return storyOf(application, { steps, expect, unhealed: true });
 };
 
 /**

@@ -80,6 +80,7 @@ export const deployStory = (
   const base = storyOf(application, {
     steps,
     instances: 3,
+    workload: { waiting: ['c3'], roles: { c3: { connects: 'late' } } },
     expect: holds('a holder keeps its lock until its work has ended'),
   });
   // However rare the work is, one grant is needed to show that the lock is free again. Only work
@@ -88,9 +89,5 @@ export const deployStory = (
     ...base.recovery,
     grants: application.worksOnce ? NO_FURTHER_GRANTS : Math.max(1, base.recovery.grants),
   };
-  return {
-    ...base,
-    recovery,
-    workload: { ...base.workload, waiting: ['c3'], roles: { c3: { connects: 'late' } } },
-  };
+  return { ...base, recovery };
 };

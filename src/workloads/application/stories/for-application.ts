@@ -4,6 +4,7 @@
  * separate story for applications. Any other scenario is skipped, or its usual story is adapted.
  */
 
+import type { Application } from '../../../model/application.ts';
 import { applicationOf } from '../../../model/custom-lock.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
@@ -17,12 +18,13 @@ import type { StoryPlan } from '../../../run/workload.ts';
 import { referenceOf } from '../../lock/planning/expected-outcome.ts';
 import { checkServers } from '../../lock/planning/fit/fit.ts';
 import { lockOn } from '../../lock/planning/plan-lock-run.ts';
+import type { FurtherScenario } from './application-steps.ts';
 import { APPLICATION_STORIES } from './application-stories.ts';
-import { restartWithDataStory } from './restart-with-data.ts';
-import { slowInstanceStory } from './slow-instance.ts';
-import { unansweredWorkStory } from './unanswered-work.ts';
+import { restartWithDataScenarios } from './restart-with-data.ts';
+import { slowInstanceScenarios } from './slow-instance.ts';
+import { unansweredWorkScenarios } from './unanswered-work.ts';
 import { waiterStoryOfReadLock } from './waiter-story.ts';
-import { waitingJobStory } from './waiting-job.ts';
+import { waitingJobScenarios } from './waiting-job.ts';
 
 interface ApplicationStory {
   readonly topology: TopologyKind;
@@ -32,6 +34,35 @@ interface ApplicationStory {
 const NEEDS_PROGRAM: Objection = {
   why: 'must decide when each instance asks for the lock, and an application decides that itself. Test its lock in a small program too',
   inShort: 'that needs a small test program, which `init` can write',
+};
+
+/** @param findsRepeatedWork whether the test of the data already asks what a repeated call does */
+const furtherScenarios = (
+  application: Application,
+  findsRepeatedWork = false,
+): FurtherScenario[] => [
+  ...(findsRepeatedWork ? [] : unansweredWorkScenarios(application)),
+  ...slowInstanceScenarios(application),
+  ...waitingJobScenarios(application),
+  ...restartWithDataScenarios(application),
+];
+
+/**
+ * The scenarios that this lock gets beside those of the catalogue. Their `stories` are empty, since
+ * those are for locks that take orders.
+ */
+export const furtherScenariosOf = (
+  lock: LockDefinition,
+  findsRepeatedWork?: boolean,
+): Scenario[] => {
+  const application = applicationOf(lock.customLock?.traits);
+  if (!application) return [];
+  return furtherScenarios(application, findsRepeatedWork).map(({ storyOn: _, ...description }) => ({
+    ...description,
+    sources: [],
+    locks: [],
+    stories: {},
+  }));
 };
 
 /**
@@ -49,13 +80,11 @@ const ownStoryOf = (
   // one scenario with a separate story for a lock that was read, too.
   const storyOfReadLock =
     name === 'late-turn' && lock.customLock ? waiterStoryOfReadLock(lock.customLock) : undefined;
+  const further = application && furtherScenarios(application).find((one) => one.name === name);
   for (const topology of lock.topologies.toReversed()) {
     const story = application
       ? (APPLICATION_STORIES[name]?.(application, topology, stories[topology]) ??
-        slowInstanceStory(name, application) ??
-        unansweredWorkStory(name, application) ??
-        waitingJobStory(name, application, topology) ??
-        restartWithDataStory(name, application, topology))
+        further?.storyOn(topology))
       : storyOfReadLock;
     if (story !== undefined) return 'why' in story ? story : { topology, story };
   }

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import type { Application } from '../../../model/application.ts';
 import { askedBy } from '../../../model/asked-by.ts';
-import { askedByJobTrial, JOB_TRIALS, WAITING_JOB } from '../../../model/job-trials.ts';
+import { askedByJobTrial, JOB_TRIALS } from '../../../model/job-trials.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
 import { checkStoredScenario } from '../../../run/planning/scenario-file/check-scenario.ts';
-import { restartWithDataStory } from './restart-with-data.ts';
-import { waitingJobScenarios, waitingJobStory } from './waiting-job.ts';
+import { restartWithDataScenarios } from './restart-with-data.ts';
+import { waitingJobScenarios } from './waiting-job.ts';
 
 const QUEUE: Application = {
   callsWork: true,
@@ -24,8 +25,10 @@ const QUEUE: Application = {
 it.each(['managed', 'sentinel', 'cluster'] as const)(
   'has job trials on %s that ask their questions, and that a replay can read',
   (on) => {
-    for (const name of JOB_TRIALS) {
-      const story = waitingJobStory(name, QUEUE, on) ?? restartWithDataStory(name, QUEUE, on);
+    const trials = [...waitingJobScenarios(QUEUE), ...restartWithDataScenarios(QUEUE)];
+    expect(trials.map(({ name }) => name)).toEqual(JOB_TRIALS);
+    for (const { name, storyOn } of trials) {
+      const story = storyOn(on);
       expect(story && askedBy(story, on)).toEqual(askedByJobTrial(name));
       const scenario = { name, sentence: name, story: name, sources: [], locks: ['app'] };
       const stored = JSON.parse(JSON.stringify({ ...scenario, stories: { [on]: story } }));
@@ -35,7 +38,9 @@ it.each(['managed', 'sentinel', 'cluster'] as const)(
 );
 
 it('keeps no job waiting without a replica of Redis, or if jobs may be lost', () => {
-  expect(waitingJobStory(WAITING_JOB, QUEUE, 'single')).toBeUndefined();
-  expect(waitingJobStory(WAITING_JOB, QUEUE, 'postgresql')).toBeUndefined();
+  const storiesOn = (on: TopologyKind) =>
+    waitingJobScenarios(QUEUE).map(({ storyOn }) => storyOn(on));
+  expect(storiesOn('single')).toEqual([undefined]);
+  expect(storiesOn('postgresql')).toEqual([undefined]);
   expect(waitingJobScenarios({ ...QUEUE, jobs: { promise: 'at-most-once' } })).toEqual([]);
 });

@@ -35,10 +35,6 @@ export const lateStartStory = (
     { name: 'back', ...workOf('c2'), heal: ['down', 'gone'] },
   ];
   const expect = holds('the other servers are enough to grant the lock');
-  const story = storyOf(application, { steps, expect });
-  return {
-    ...story,
-    workload: { ...story.workload, waiting: ['c2'], roles: { c2: { connects: 'late' } } },
-    coverage: usualStory.coverage,
-  };
+  const workload = { waiting: ['c2'], roles: { c2: { connects: 'late' } } } as const;
+  return { ...storyOf(application, { steps, expect, workload }), coverage: usualStory.coverage };
 };

@@ -8,11 +8,12 @@ import { restartOn } from '../../../faults/server-failures/lock-losses.ts';
 import { type Application, startsWithStory } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
 import { RESTART_WITH_DATA } from '../../../model/job-trials.ts';
-import type { Scenario, Servers, Step, Story } from '../../../model/scenario.ts';
+import type { Servers, Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import {
   after,
+  type FurtherScenario,
   onHolder,
   STEP_SLACK,
   safeHoldTimeOf,
@@ -29,29 +30,25 @@ const OUTAGE_TIME: Millis = 2_000;
 const applies = (application: Application): boolean =>
   application.jobs !== undefined && application.callsWork && !startsWithStory(application);
 
-/** Its `stories` are empty, since those are for locks. */
-export const restartWithDataScenarios = (application: Application | undefined): Scenario[] =>
-  application && applies(application)
+export const restartWithDataScenarios = (application: Application): FurtherScenario[] =>
+  applies(application)
     ? [
         {
           name: RESTART_WITH_DATA,
           sentence: 'Redis is killed during a job, and comes back with all its data.',
           story:
             'Redis syncs every write to its append-only file. It is killed while a job is running, and starts again. No job may be lost.',
-          sources: [],
-          locks: [],
-          stories: {},
+          storyOn: (topology) => restartWithDataStory(application, topology),
         },
       ]
     : [];
 
-/** Undefined for any other scenario, and unless the servers are Redis. */
-export const restartWithDataStory = (
-  scenarioName: string,
+/** Undefined unless the servers are Redis. */
+const restartWithDataStory = (
   application: Application,
   topology: TopologyKind,
 ): Story | undefined => {
-  if (scenarioName !== RESTART_WITH_DATA || !hasAbility(topology, 'redis')) return undefined;
+  if (!hasAbility(topology, 'redis')) return undefined;
   const { fault } = restartOn(topology);
   const holdTime = Math.min(safeHoldTimeOf(application), OUTAGE_TIME / 2);
   const steps: Step[] = [

@@ -9,36 +9,33 @@
 
 import { type Application, startsWithStory, USUAL_WORK } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
-import type { Scenario, Step, Story } from '../../../model/scenario.ts';
+import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import {
   after,
   beforeTimers,
+  type FurtherScenario,
   LET_OVERLAP_SHOW,
   NOW,
   STEP_SLACK,
   storyOf,
 } from './application-steps.ts';
 
-const SCENARIO_NAME = /^slow-copy-(\d+)$/;
+type Query = NonNullable<Application['approach']>[number];
+
 /**
  * How long a step waits for a command to start, work and end. c1 never ends if the slow instance
  * has the lock already.
  */
 const COMMAND_LIMIT: Millis = 15_000;
 
-/**
- * One scenario for each query of the approach. They have no `stories`, since `slowInstanceStory`
- * builds the story from the name.
- */
-export const slowInstanceScenarios = (application: Application | undefined): Scenario[] =>
-  (application?.approach ?? []).map((_, index) => ({
+/** `slow-copy-1` delays the last query before the work, `slow-copy-2` the one before that. */
+export const slowInstanceScenarios = (application: Application): FurtherScenario[] =>
+  (application.approach ?? []).toReversed().map((query, index) => ({
     name: `slow-copy-${index + 1}`,
     sentence: 'An instance is slow between its check and its lock.',
     story: 'One request of B is held back until A has done the work. B must not do it again.',
-    sources: [],
-    locks: [],
-    stories: {},
+    storyOn: () => storyWithSlow(query, application),
   }));
 
 /**
@@ -67,17 +64,7 @@ const inOnePeriod = (slow: Step, application: Application): Step[] => {
   return [done, { ...slow, when: after(USUAL_WORK), limit: 4 * interval }, ...closingSteps];
 };
 
-/**
- * The steps of such a scenario. `slow-copy-1` delays the last query before the work, `slow-copy-2`
- * the one before that. Undefined for any other scenario.
- */
-export const slowInstanceStory = (
-  scenario: string,
-  application: Application,
-): Story | undefined => {
-  const number = Number(SCENARIO_NAME.exec(scenario)?.[1]);
-  const query = application.approach?.toReversed()[number - 1];
-  if (!query) return undefined;
+const storyWithSlow = (query: Query, application: Application): Story => {
   const slow: Step = {
     name: 'slow',
     when: NOW,
@@ -103,6 +90,5 @@ export const slowInstanceStory = (
     { name: 'late', ...untilEndOf('c1'), heal: ['slow'] },
     { name: 'over', ...untilEndOf('c2'), let: [] },
   ];
-  const base = storyOf(application, { steps, ...outline });
-  return { ...base, workload: { ...base.workload, waiting: ['c1', 'c2'] } };
+  return storyOf(application, { steps, ...outline, workload: { waiting: ['c1', 'c2'] } });
 };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Application } from '../../../model/application.ts';
 import { askedBy } from '../../../model/asked-by.ts';
-import { unansweredWorkScenarios, unansweredWorkStory } from './unanswered-work.ts';
+import { unansweredWorkScenarios } from './unanswered-work.ts';
 
 const SCHEDULER: Application = {
   callsWork: true,
@@ -18,8 +18,8 @@ const SCHEDULER: Application = {
 const QUEUE: Application = { ...SCHEDULER, jobs: {} };
 
 it('asks a queue what a crash and a lost answer do to its calls', () => {
-  const questions = unansweredWorkScenarios(QUEUE).map(({ name }) => {
-    const story = unansweredWorkStory(name, QUEUE);
+  const questions = unansweredWorkScenarios(QUEUE).map(({ storyOn }) => {
+    const story = storyOn('single');
     return story && askedBy(story, 'single');
   });
   expect(questions).toEqual([{ question: 'holder-dies' }, { question: 'work-fails' }]);

@@ -9,10 +9,17 @@
 
 import type { Application } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
-import type { Scenario, Step, Story } from '../../../model/scenario.ts';
-import { NOW, onHolder, STEP_SLACK, storyOf, withoutFurtherGrants } from './application-steps.ts';
+import type { Step } from '../../../model/scenario.ts';
+import {
+  type FurtherScenario,
+  NOW,
+  onHolder,
+  STEP_SLACK,
+  storyOf,
+  withoutFurtherGrants,
+} from './application-steps.ts';
 
-interface UnansweredWork extends Pick<Scenario, 'name' | 'sentence' | 'story'> {
+interface UnansweredWork extends Omit<FurtherScenario, 'storyOn'> {
   /** @param onCall the trigger of a step that begins when a holder calls the work address */
   readonly stepsFrom: (onCall: ReturnType<typeof onHolder>) => Step[];
 }
@@ -42,31 +49,14 @@ const SCENARIOS: readonly UnansweredWork[] = [
 ];
 
 /** Work that recurs by itself, such as a report every minute, has no call that must not repeat. */
-const scenariosFor = (application: Application | undefined): readonly UnansweredWork[] =>
-  application?.jobs && application.callsWork ? SCENARIOS : [];
-
-/** A scenario's `stories` are for locks. An application gets one from `unansweredWorkStory`. */
-const ONLY_FOR_APPLICATIONS = { sources: [], locks: [], stories: {} };
-
-export const unansweredWorkScenarios = (application: Application | undefined): Scenario[] =>
-  scenariosFor(application).map(({ name, sentence, story }) => ({
-    name,
-    sentence,
-    story,
-    ...ONLY_FOR_APPLICATIONS,
-  }));
-
-/** Undefined for any other scenario. */
-export const unansweredWorkStory = (
-  scenarioName: string,
-  application: Application,
-): Story | undefined => {
-  const scenario = scenariosFor(application).find(({ name }) => name === scenarioName);
-  if (!scenario) return undefined;
-  const story = storyOf(application, {
-    steps: scenario.stepsFrom(onHolder(application, 'unanswered', STEP_SLACK)),
-    expect: holds('a job that comes again has the same idempotency key'),
+export const unansweredWorkScenarios = (application: Application): FurtherScenario[] => {
+  if (!application.jobs || !application.callsWork) return [];
+  return SCENARIOS.map(({ stepsFrom, ...description }) => {
+    const story = storyOf(application, {
+      steps: stepsFrom(onHolder(application, 'unanswered', STEP_SLACK)),
+      expect: holds('a job that comes again has the same idempotency key'),
+    });
+    // `kill-holder` and `work-fails` already demand that other work goes on.
+    return { ...description, storyOn: () => withoutFurtherGrants(story) };
   });
-  // `kill-holder` and `work-fails` already demand that other work goes on.
-  return withoutFurtherGrants(story);
 };

@@ -12,10 +12,17 @@ import { nearestToFailoverOn } from '../../../faults/server-failures/lock-losses
 import { type Application, startsWithStory } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
 import { PRODUCER, WAITING_JOB } from '../../../model/job-trials.ts';
-import type { FaultSpec, Scenario, Servers, Step, Story } from '../../../model/scenario.ts';
+import type { FaultSpec, Servers, Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
-import { after, NOW, STEP_SLACK, storyOf, withoutFurtherGrants } from './application-steps.ts';
+import {
+  after,
+  type FurtherScenario,
+  NOW,
+  STEP_SLACK,
+  storyOf,
+  withoutFurtherGrants,
+} from './application-steps.ts';
 
 const WORKER = 'c1';
 /** Longer than the pause between two runs of `--load`, so that one begins in this time. */
@@ -38,29 +45,22 @@ const applies = (application: Application): boolean =>
   application.jobs?.promise !== 'at-most-once' &&
   !startsWithStory(application);
 
-/** Its `stories` are empty, since those are for locks. */
-export const waitingJobScenarios = (application: Application | undefined): Scenario[] =>
-  application && applies(application)
+export const waitingJobScenarios = (application: Application): FurtherScenario[] =>
+  applies(application)
     ? [
         {
           name: WAITING_JOB,
           sentence: 'The primary dies with a job that is still waiting.',
           story:
             'A job is submitted while the replica lags and no worker can take it. The primary is killed, and the replica takes over. If the job was confirmed, it must still be done.',
-          sources: [],
-          locks: [],
-          stories: {},
+          storyOn: (topology) => waitingJobStory(application, topology),
         },
       ]
     : [];
 
-/** Undefined for any other scenario, and unless the servers are a Redis with a replica. */
-export const waitingJobStory = (
-  scenarioName: string,
-  application: Application,
-  topology: TopologyKind,
-): Story | undefined => {
-  if (scenarioName !== WAITING_JOB || !hasAbility(topology, 'redis')) return undefined;
+/** Undefined unless the servers are a Redis with a replica. */
+const waitingJobStory = (application: Application, topology: TopologyKind): Story | undefined => {
+  if (!hasAbility(topology, 'redis')) return undefined;
   const failure = nearestToFailoverOn(topology);
   if ('whyNot' in failure || !failure.preparation) return undefined;
   const { preparation, fault, ending } = failure;
@@ -89,10 +89,7 @@ export const waitingJobStory = (
     expect: holds('a job is confirmed only when it is safe, or is enqueued again'),
     unhealed: true,
     meeting: [],
+    workload: { roles: { [PRODUCER]: { onlySubmits: true } } },
   });
-  return {
-    ...withoutFurtherGrants(story),
-    ...(isSentinel && { servers: PREFERS_LAGGING }),
-    workload: { ...story.workload, roles: { [PRODUCER]: { onlySubmits: true } } },
-  };
+  return { ...withoutFurtherGrants(story), ...(isSentinel && { servers: PREFERS_LAGGING }) };
 };
