@@ -5,8 +5,8 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { orEmpty } from '../model/or-undefined.ts';
 import { readComposeFile } from '../servers/runtime/compose/file.ts';
-import { orEmpty } from '../servers/runtime/connections.ts';
 import { composePath } from '../servers/runtime/package-root.ts';
 import { unescaped } from '../servers/runtime/stack/host-paths.ts';
 import { type Project, readProject } from '../servers/runtime/stack/project.ts';

@@ -6,6 +6,8 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { PROXY } from '../model/conversation.ts';
 import type { HistoryEvent } from '../model/event.ts';
+import { bytesAt } from '../model/file-part.ts';
+import { jsonIn } from '../model/or-undefined.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 const NEWLINE = 0x0a;
@@ -74,19 +76,14 @@ export class Tail implements Disposable {
 }
 
 /** Reads again what `Tail.read` has returned between two of its offsets. */
-export const eventsBetween = (file: string, from: number, to: number): HistoryEvent[] => {
-  const descriptor = openSync(file, 'r');
-  using _ = { [Symbol.dispose]: () => closeSync(descriptor) };
-  const bytes = Buffer.allocUnsafe(to - from);
-  const length = readSync(descriptor, bytes, 0, bytes.length, from);
-  return bytes.toString('utf8', 0, length).trimEnd().split('\n').flatMap(parse);
-};
+export const eventsBetween = (file: string, from: number, to: number): HistoryEvent[] =>
+  bytesAt(file, from, to - from)
+    .toString()
+    .trimEnd()
+    .split('\n')
+    .flatMap(parse);
 
 const parse = (line: string): HistoryEvent[] => {
-  try {
-    const value = JSON.parse(line);
-    return typeof value?.writer === 'string' ? [value as HistoryEvent] : [];
-  } catch {
-    return [];
-  }
+  const event = jsonIn(line) as HistoryEvent | null | undefined;
+  return typeof event?.writer === 'string' ? [event] : [];
 };

@@ -4,6 +4,7 @@
  */
 
 import { UsageError } from './errors.ts';
+import { orUndefined } from './or-undefined.ts';
 
 /** The work address's name among the servers. No server of the user can have this name. */
 export const WORK_NODE = '{work}';
@@ -27,11 +28,7 @@ export const withoutOuterSlashes = (path: string): string => path.replace(/^\/+|
 export const partsOfTarget = (target: string): { path: string; query: URLSearchParams } => {
   const [encodedPath = '', ...rest] = target.split('?');
   const query = new URLSearchParams(rest.join('?'));
-  try {
-    return { path: decodeURIComponent(encodedPath), query };
-  } catch {
-    return { path: encodedPath, query };
-  }
+  return { path: orUndefined(() => decodeURIComponent(encodedPath)) ?? encodedPath, query };
 };
 
 interface MethodAndPath {

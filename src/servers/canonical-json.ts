@@ -2,7 +2,9 @@
  * Gives equal JSON documents the same text. PostgreSQL's type `json` and MariaDB's `JSON` store a
  * document as it was written, with its spaces and its order of keys.
  */
+
 import { parseExactJson } from '../model/exact-json.ts';
+import { orUndefined } from '../model/or-undefined.ts';
 
 const sortedText = (value: unknown): string => {
   if (JSON.isRawJSON(value)) return value.rawJSON;
@@ -15,10 +17,5 @@ const sortedText = (value: unknown): string => {
 };
 
 /** Sorts the keys, and evens out the spaces. Invalid JSON is returned as it is. */
-export const canonicalJson = (json: string): string => {
-  try {
-    return sortedText(parseExactJson(json, JSON.rawJSON));
-  } catch {
-    return json;
-  }
-};
+export const canonicalJson = (json: string): string =>
+  orUndefined(() => sortedText(parseExactJson(json, JSON.rawJSON))) ?? json;

@@ -7,18 +7,11 @@
  * of the time. A lock inside Node.js reads it through contender/clock-steps.ts.
  */
 
-import {
-  closeSync,
-  existsSync,
-  openSync,
-  readFileSync,
-  readSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs';
+import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
+import { bytesAt } from '../model/file-part.ts';
 import type { Millis } from '../model/time.ts';
 import { membersOf } from '../servers/runtime/group-members.ts';
 import {
@@ -38,13 +31,8 @@ const LOADING_LIMIT: Millis = 1_000;
  * Whether the process is a Go program. Go's linker puts an ELF note with the name `Go` into the
  * first pages of the file.
  */
-const isGo = (pid: number): boolean => {
-  const file = openSync(`/proc/${pid}/exe`, 'r');
-  const head = Buffer.alloc(8_192);
-  using _ = { [Symbol.dispose]: () => closeSync(file) };
-  readSync(file, head);
-  return head.includes('\x04\0\0\0Go\0\0');
-};
+const isGo = (pid: number): boolean =>
+  bytesAt(`/proc/${pid}/exe`, 0, 8_192).includes('\x04\0\0\0Go\0\0');
 
 /**
  * Whether the process reads its time with the offset in `file`. A process that has ended passes

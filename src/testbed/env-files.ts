@@ -3,8 +3,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { variablesInEnvText } from '../model/env-text.ts';
+import { orEmpty } from '../model/or-undefined.ts';
 import { decodeText } from '../model/text-encoding.ts';
-import { orEmpty } from '../servers/runtime/connections.ts';
 import { EXAMPLE_WORD } from '../servers/runtime/stack/env-files.ts';
 
 /** Such as `.env`, `.env.local`, `.envrc` and `web.env`. */

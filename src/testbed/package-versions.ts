@@ -6,6 +6,7 @@ import { SaxesParser } from 'saxes';
 import { parse as parseToml } from 'smol-toml';
 import { isOlder } from '../model/clients/versions.ts';
 import { isRecord } from '../model/is-record.ts';
+import { orEmpty, orUndefined } from '../model/or-undefined.ts';
 import { nearestOf, type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 export interface Package {
@@ -17,23 +18,13 @@ export interface Package {
 export type FindPackage = (name: string) => Package | undefined;
 
 const tableIn = (text: string, parse: (text: string) => unknown): Record<string, unknown> => {
-  try {
-    const value = parse(text);
-    return isRecord(value) ? value : {};
-  } catch {
-    return {};
-  }
+  const value = orUndefined(() => parse(text));
+  return isRecord(value) ? value : {};
 };
 
 const jsonIn = (text: string): Record<string, unknown> => tableIn(text, JSON.parse);
 
-const namesIn = (folder: string): string[] => {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-};
+const namesIn = (folder: string): readonly string[] => orEmpty(() => readdirSync(folder));
 
 /** Each match of `pin` has a name and a version. */
 const pinsIn = (

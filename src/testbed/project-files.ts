@@ -4,9 +4,11 @@
  * `manage.py` in its working folder is `src/manage.py` here. A file that cannot be read counts as
  * missing, since the callers only look for clues.
  */
+
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { basename, join, posix, resolve } from 'node:path';
 import { isRecord } from '../model/is-record.ts';
+import { orEmpty, orUndefined } from '../model/or-undefined.ts';
 import { decodeText } from '../model/text-encoding.ts';
 import { readDockerfile } from '../servers/runtime/stack/dockerfile.ts';
 import { unescaped } from '../servers/runtime/stack/host-paths.ts';
@@ -35,39 +37,25 @@ export interface ProjectFiles {
   readonly outerFolders: readonly string[];
 }
 
-const statsOf = (path: string): Stats | undefined => {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
-  }
-};
+const statsOf = (path: string): Stats | undefined => orUndefined(() => statSync(path));
 
 const textAt = (path: string): string => {
   const stats = statsOf(path);
-  try {
-    if (!stats?.isFile() || stats.size > LARGEST_FILE) return '';
-    return decodeText(readFileSync(path)).replace(/\r\n?/g, '\n');
-  } catch {
-    return '';
-  }
+  if (!stats?.isFile() || stats.size > LARGEST_FILE) return '';
+  return orUndefined(() => decodeText(readFileSync(path)).replace(/\r\n?/g, '\n')) ?? '';
 };
 
 const filesBelow = (folder: string, depth: number): string[] => {
-  try {
-    const entries = readdirSync(folder, { withFileTypes: true });
-    const folders = entries.filter(
-      (entry) => depth > 0 && entry.isDirectory() && !FOREIGN_FOLDER.test(entry.name),
-    );
-    return [
-      ...entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name),
-      ...folders.flatMap(({ name }) =>
-        filesBelow(join(folder, name), depth - 1).map((path) => `${name}/${path}`),
-      ),
-    ];
-  } catch {
-    return [];
-  }
+  const entries = orEmpty(() => readdirSync(folder, { withFileTypes: true }));
+  const folders = entries.filter(
+    (entry) => depth > 0 && entry.isDirectory() && !FOREIGN_FOLDER.test(entry.name),
+  );
+  return [
+    ...entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name),
+    ...folders.flatMap(({ name }) =>
+      filesBelow(join(folder, name), depth - 1).map((path) => `${name}/${path}`),
+    ),
+  ];
 };
 
 const depthOf = (path: string): number => path.split('/').length;
@@ -138,11 +126,7 @@ export const packageSectionIn = (
   files: ProjectFiles,
   key: 'scripts' | 'dependencies',
 ): ReadonlyMap<string, string> => {
-  try {
-    const section: unknown = JSON.parse(files.read('package.json'))[key];
-    const entries = Object.entries(isRecord(section) ? section : {});
-    return new Map(entries.map(([name, value]) => [name, String(value)]));
-  } catch {
-    return new Map();
-  }
+  const section: unknown = orUndefined(() => JSON.parse(files.read('package.json'))[key]);
+  const entries = Object.entries(isRecord(section) ? section : {});
+  return new Map(entries.map(([name, value]) => [name, String(value)]));
 };

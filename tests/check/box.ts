@@ -17,8 +17,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { engineAnswers } from '../../src/servers/runtime/docker/engine.ts';
 import { everyPid } from '../../src/servers/runtime/group-members.ts';
-import { HAS_PROC } from '../../src/servers/runtime/proc-stat.ts';
-import { procFile } from '../../src/servers/runtime/process-family.ts';
+import { HAS_PROC, procFile } from '../../src/servers/runtime/proc-stat.ts';
 import { SHORT_PATH_START } from '../../src/servers/runtime/short-path.ts';
 import { type CommandResult, runCommand } from './run-command.ts';
 
@@ -47,7 +46,7 @@ const removeShortPathsInto = (folder: string): void => {
 };
 
 const isTemporaryFolderOfProcess = (folder: string): boolean =>
-  HAS_PROC && everyPid().some((pid) => procFile(pid, 'environ').includes(`TMPDIR=${folder}\0`));
+  HAS_PROC && everyPid().some((pid) => procFile(pid, 'environ')?.includes(`TMPDIR=${folder}\0`));
 
 export interface BoxNeeds {
   /** The machine's network, for example to reach a registry. */

@@ -6,6 +6,7 @@
 import { mkdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { InfrastructureError, unwritable } from '../../model/errors.ts';
+import { orUndefined } from '../../model/or-undefined.ts';
 import { targetOf } from '../../model/replace-file.ts';
 import type { Millis } from '../../model/time.ts';
 import { ownerInWords, ownerState, thisOwner } from '../../servers/runtime/owner.ts';
@@ -24,13 +25,8 @@ const tryToTake = (lock: string): boolean => {
   }
 };
 
-const ownerOf = (lock: string): string => {
-  try {
-    return readlinkSync(lock);
-  } catch {
-    return ''; // it has just been released
-  }
-};
+/** Empty if the lock has just been released. */
+const ownerOf = (lock: string): string => orUndefined(() => readlinkSync(lock)) ?? '';
 
 const take = (file: string): string => {
   mkdirSync(dirname(file), { recursive: true });

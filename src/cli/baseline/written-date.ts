@@ -3,16 +3,13 @@
  * form.
  */
 
+import { orUndefined } from '../../model/or-undefined.ts';
+
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
 /** The date as `YYYY-MM-DD`, or undefined if the calendar has no such day. */
-const isoDate = (year: number, month: number, day: number): string | undefined => {
-  try {
-    return new Temporal.PlainDate(year, month, day).toString();
-  } catch {
-    return undefined;
-  }
-};
+const isoDate = (year: number, month: number, day: number): string | undefined =>
+  orUndefined(() => new Temporal.PlainDate(year, month, day).toString());
 
 /**
  * Converts `21.12.2026`, `12/21/2026` or `Dec 21, 2026` to `2026-12-21`. Undefined if the text is

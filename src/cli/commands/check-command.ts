@@ -21,6 +21,7 @@ import { HARMS } from '../../model/harm.ts';
 import { parseTime } from '../../model/length-of-time.ts';
 import { lengthOfTime, offering, RUN_FOLDERS, repeated } from '../../model/options/parsers.ts';
 import { OPTIONS } from '../../model/options/table.ts';
+import { orUndefined } from '../../model/or-undefined.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import { parsePeriod } from '../../model/period.ts';
 import { type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
@@ -89,13 +90,8 @@ const isHistory = async (source: LogFile): Promise<boolean> => {
 };
 
 const historyFileOrPath = (path: string): string => {
-  try {
-    return path !== STANDARD_INPUT && statSync(join(path, 'history.jsonl')).isFile()
-      ? join(path, 'history.jsonl')
-      : path;
-  } catch {
-    return path;
-  }
+  const history = join(path, 'history.jsonl');
+  return path !== STANDARD_INPUT && orUndefined(() => statSync(history))?.isFile() ? history : path;
 };
 
 const TERMINAL = 'terminal';
@@ -195,12 +191,8 @@ const lastHistory = (): string => {
  * one.
  */
 const isPiped = (descriptor: number): boolean => {
-  try {
-    const input = fstatSync(descriptor);
-    return input.isFIFO() || input.isSocket() || input.isFile();
-  } catch {
-    return false;
-  }
+  const input = orUndefined(() => fstatSync(descriptor));
+  return input !== undefined && (input.isFIFO() || input.isSocket() || input.isFile());
 };
 
 const HELP: HelpPage = {

@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../../model/errors.ts';
+import { orUndefined } from '../../model/or-undefined.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
@@ -28,14 +29,6 @@ const START_ANEW_HINT = 'Begin a new one without --resume.';
 export const writeHunt = (hunt: StoredHunt): void =>
   writeIn(RUNS, NAME, `${JSON.stringify(hunt, null, 2)}\n`);
 
-const contentOf = (file: string): unknown => {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8'));
-  } catch {
-    return undefined;
-  }
-};
-
 /**
  * @throws UsageError if no hunt of this lock is stored, or it had another seed than the requested
  *   one
@@ -44,7 +37,8 @@ export const readHunt = (lock: string, topology: string, seed: string | undefine
   if (!existsSync(FILE)) {
     throw new UsageError('--resume: this folder has no hunt to resume', { hint: START_ANEW_HINT });
   }
-  const { data: stored } = schema.safeParse(commandMask.revealed(contentOf(FILE)));
+  const content = orUndefined(() => JSON.parse(readFileSync(FILE, 'utf8')));
+  const { data: stored } = schema.safeParse(commandMask.revealed(content));
   if (!stored) throw new UsageError(`${FILE}: not the state of a hunt`, { hint: START_ANEW_HINT });
   if (stored.lock !== lock || stored.topology !== topology) {
     throw new UsageError(

@@ -9,6 +9,7 @@ import { messageOf, UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { idsOf, withId } from '../../model/occurrence.ts';
 import { optionsStoredIn, valuesOf } from '../../model/options/table.ts';
+import { orEmpty } from '../../model/or-undefined.ts';
 import { isRechecked } from '../../model/recheck.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import type { Occurrence } from '../../model/stored/occurrence.ts';
@@ -46,12 +47,8 @@ const summaryOf = ({ level, pair, fault, columns, ...found }: Occurrence): Earli
 
 /** The finding whose folder this is. A damaged file must not hide the other findings. */
 const findingIn = (folder: string) => {
-  try {
-    const ids = z.object({ id: z.string(), alias: z.exactOptional(z.string()) });
-    return [{ ...ids.parse(readJson(join(folder, TEST_FILE))), folder }];
-  } catch {
-    return [];
-  }
+  const ids = z.object({ id: z.string(), alias: z.exactOptional(z.string()) });
+  return orEmpty(() => [{ ...ids.parse(readJson(join(folder, TEST_FILE))), folder }]);
 };
 
 const readTestIn = (folder: string, id: string): EarlierTest => {

@@ -9,6 +9,7 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { EXIT } from '../../model/errors.ts';
+import { orUndefined } from '../../model/or-undefined.ts';
 import { makeOutputFolder, RUNS } from '../../model/runs-folder.ts';
 import { readJson } from '../../model/user-file.ts';
 import type { Runs } from '../../report/report.ts';
@@ -31,12 +32,8 @@ type Unfinished = z.output<typeof schema>;
 
 const read = (): Unfinished | undefined => {
   if (!existsSync(PATH)) return undefined;
-  try {
-    return schema.parse(readJson(PATH));
-  } catch {
-    // A full disk leaves the file empty.
-    return { id: '', failure: NO_RESULT };
-  }
+  // A full disk leaves the file empty.
+  return orUndefined(() => schema.parse(readJson(PATH))) ?? { id: '', failure: NO_RESULT };
 };
 
 let hasCreatedFolder = false;

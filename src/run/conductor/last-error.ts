@@ -1,6 +1,7 @@
 /** Finds the last error in what a program has printed, whether as text or as a structured log. */
 
 import { stripVTControlCharacters } from 'node:util';
+import { jsonIn } from '../../model/or-undefined.ts';
 
 const LONGEST_TEXT = 200;
 const ERROR =
@@ -28,13 +29,7 @@ const isFields = (value: unknown): value is Fields => typeof value === 'object' 
 
 /** Undefined unless the line is a record of a structured log, in JSON or in logfmt. */
 const fieldsIn = (line: string): Fields | undefined => {
-  if (/^\s*\{.*\}\s*$/.test(line)) {
-    try {
-      return JSON.parse(line) as Fields;
-    } catch {
-      return undefined;
-    }
-  }
+  if (/^\s*\{.*\}\s*$/.test(line)) return jsonIn(line) as Fields | undefined;
   const pairs = [...line.matchAll(LOGFMT_FIELD)].map(([, name, quoted, bare]) => [
     name,
     quoted ?? bare,

@@ -13,6 +13,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
+import { orEmpty } from '../../model/or-undefined.ts';
 import { clockFrom, type Millis, millisToNanos } from '../../model/time.ts';
 import { membersOf } from './group-members.ts';
 
@@ -32,14 +33,6 @@ const decodeAddress = (address: string): string => {
     .reverse()
     .map((byte) => Number.parseInt(byte, 16))
     .join('.')}:${Number.parseInt(port, 16)}`;
-};
-
-export const orEmpty = <T>(read: () => readonly T[]): readonly T[] => {
-  try {
-    return read();
-  } catch {
-    return []; // the process has just ended, or belongs to another user
-  }
 };
 
 /**

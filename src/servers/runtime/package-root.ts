@@ -3,20 +3,16 @@
  * its own programs. The paths are right both in the built package (dist/) and when tests run from
  * the source.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The nearest parent folder with a package.json, from source as from dist/. */
 const packageRoot = (): string => {
   for (let folder = dirname(fileURLToPath(import.meta.url)); ; folder = dirname(folder)) {
-    try {
-      readFileSync(join(folder, 'package.json'));
-      return folder;
-    } catch {
-      if (folder === dirname(folder)) {
-        throw new Error('redlock-chaos is installed without its package.json');
-      }
+    if (existsSync(join(folder, 'package.json'))) return folder;
+    if (folder === dirname(folder)) {
+      throw new Error('redlock-chaos is installed without its package.json');
     }
   }
 };

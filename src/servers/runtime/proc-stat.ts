@@ -2,8 +2,10 @@
  * Parses Linux's /proc/<pid>/stat, which has a process's state, parent, group, start time and CPU
  * time. The indexes of the fields here are the numbers in proc(5) minus 3.
  */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { orEmpty, orUndefined } from '../../model/or-undefined.ts';
 import type { Millis } from '../../model/time.ts';
 
 /** The unit of the times in the file. USER_HZ is 100 on all current architectures. */
@@ -47,36 +49,36 @@ export const cpuIn = (stat: string): Millis =>
 
 export const HAS_PROC = existsSync('/proc/self/stat');
 
+/** Undefined if the process has ended or belongs to another user, or the system lacks that file. */
+export const procFile = (pid: number, name: string): string | undefined =>
+  orUndefined(() => readFileSync(`/proc/${pid}/${name}`, 'utf8'));
+
+export const threadsOf = (pid: number): number[] =>
+  orEmpty(() => readdirSync(`/proc/${pid}/task`)).map(Number);
+
 /**
  * Whether all threads of a process have ended, even if its parent has not yet waited for it. Always
  * false without /proc.
  */
 export const hasJustEnded = (pid: number): boolean => {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    return stateIn(stat) === 'Z' && threadCountIn(stat) <= 1;
-  } catch {
-    return HAS_PROC;
-  }
+  const stat = procFile(pid, 'stat');
+  return stat === undefined ? HAS_PROC : stateIn(stat) === 'Z' && threadCountIn(stat) <= 1;
 };
 
 /** Undefined if there is no such process, or no /proc. */
 export const procStat = (pid: number): ProcStat | undefined => {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const fields = fieldsOf(stat);
-    return {
-      parent: Number(fields[1]),
-      group: Number(fields[2]),
-      session: Number(fields[3]),
-      hasTerminal: fields[4] !== '0',
-      state: fields[0] ?? '',
-      startedAt: fields[19] ?? '',
-      cpu: cpuIn(stat),
-    };
-  } catch {
-    return undefined;
-  }
+  const stat = procFile(pid, 'stat');
+  if (stat === undefined) return undefined;
+  const fields = fieldsOf(stat);
+  return {
+    parent: Number(fields[1]),
+    group: Number(fields[2]),
+    session: Number(fields[3]),
+    hasTerminal: fields[4] !== '0',
+    state: fields[0] ?? '',
+    startedAt: fields[19] ?? '',
+    cpu: cpuIn(stat),
+  };
 };
 
 /**

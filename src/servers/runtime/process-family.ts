@@ -11,11 +11,12 @@
  *
  * Without /proc (macOS), only groups and parents are known.
  */
+
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { orUndefined } from '../../model/or-undefined.ts';
 import { thisOwner } from './owner.ts';
-import { procStat } from './proc-stat.ts';
+import { procFile, procStat } from './proc-stat.ts';
 import { processTable } from './process-table.ts';
 
 export const FAMILY_VARIABLE = 'REDLOCK_CHAOS_FAMILY';
@@ -67,18 +68,10 @@ export const markOwnProcess = (): void => {
   spawnSync('/bin/sh', ['-c', markingCommand(String(process.pid))], { stdio: 'ignore' });
 };
 
-export const procFile = (pid: number, name: string): string => {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'latin1');
-  } catch {
-    return ''; // it has ended, or belongs to another user
-  }
-};
-
 /** The limit decides if it looks like a mark, and otherwise the environment does. */
 const hasMark = (pid: number, mark: string): boolean =>
-  /^Max file locks +(\d{19}) /m.exec(procFile(pid, 'limits'))?.[1]?.startsWith(mark) ??
-  `\0${procFile(pid, 'environ')}`.includes(`\0${FAMILY_VARIABLE}=${mark}`);
+  /^Max file locks +(\d{19}) /m.exec(procFile(pid, 'limits') ?? '')?.[1]?.startsWith(mark) ??
+  `\0${procFile(pid, 'environ') ?? ''}`.includes(`\0${FAMILY_VARIABLE}=${mark}`);
 
 /**
  * The strays of a family: its members that a signal to its process group does not reach. Members
@@ -112,11 +105,7 @@ const straysOf = ({ mark, group }: Family, since: number): number[] => {
 
 /** Signals each process, and ignores failures: a process may have ended, or may now run as root. */
 export const signalAll = (pids: readonly number[], signal: NodeJS.Signals): void => {
-  for (const pid of pids) {
-    try {
-      process.kill(pid, signal);
-    } catch {}
-  }
+  for (const pid of pids) orUndefined(() => process.kill(pid, signal));
 };
 
 /** The start of this process, in ticks since boot. No family that it has started can be older. */

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Millis } from '../../model/time.ts';
 import { everyPid, membersOf } from './group-members.ts';
-import { HAS_PROC, procStat, stateIn } from './proc-stat.ts';
+import { HAS_PROC, procFile, procStat, stateIn } from './proc-stat.ts';
 
 interface Relations {
   readonly pid: number;
@@ -39,13 +39,8 @@ export interface ProcessTable {
   commands(): ReadonlyMap<number, string>;
 }
 
-export const commandOf = (pid: number): string => {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
-  } catch {
-    return ''; // it has just ended
-  }
-};
+export const commandOf = (pid: number): string =>
+  procFile(pid, 'cmdline')?.replaceAll('\0', ' ') ?? '';
 
 /**
  * All threads are read, since a process shows only the state of its first thread, and that of a JVM

@@ -3,9 +3,9 @@
  * Linux's `schedstat` files (see proc(5)). A run uses this to tell a program that a busy machine
  * has held up from one that was paused or is idle.
  */
-import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import type { Nanos } from '../../model/time.ts';
-import { stateIn, threadCountIn } from './proc-stat.ts';
+import { procFile, stateIn, threadCountIn, threadsOf } from './proc-stat.ts';
 
 /** Totals since the thread began. */
 export interface ThreadTime {
@@ -24,30 +24,10 @@ export interface ProgramTime {
   readonly stopped: boolean;
 }
 
-/** Undefined for a process that has just ended, and on systems that do not report it. */
-const readIfPresent = (file: string): string | undefined => {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return undefined;
-  }
-};
-
-const threadsOf = (pid: number): number[] => {
-  try {
-    return readdirSync(`/proc/${pid}/task`).map(Number);
-  } catch {
-    return [];
-  }
-};
-
 export const descendantsOf = (pid: number): number[] =>
   threadsOf(pid)
     .flatMap((thread) =>
-      (readIfPresent(`/proc/${pid}/task/${thread}/children`) ?? '')
-        .split(' ')
-        .filter(Boolean)
-        .map(Number),
+      (procFile(pid, `task/${thread}/children`) ?? '').split(' ').filter(Boolean).map(Number),
     )
     .flatMap((child) => [child, ...descendantsOf(child)]);
 
@@ -131,9 +111,7 @@ export class ProgramMeter implements Disposable {
       this.#meters.delete(pid);
       meter[Symbol.dispose]();
     }
-    for (const pid of pids) {
-      if (!this.#meters.has(pid)) this.#meters.set(pid, new ProcessMeter(pid));
-    }
+    for (const pid of pids) this.#meters.getOrInsertComputed(pid, () => new ProcessMeter(pid));
     const threads = new Map<number, ThreadTime>();
     const living = [...this.#meters.values()]
       .map((meter) => meter.measure(threads))
@@ -154,5 +132,5 @@ export const ownCpuTime = (): Nanos => {
 
 /** Whether this system has the necessary files: only Linux does, and some kernels omit them. */
 export const hasProcessorTime = (): boolean =>
-  /^[1-9]\d* \d+ \d+/.test(readIfPresent(`/proc/${process.pid}/schedstat`) ?? '') &&
-  readIfPresent(`/proc/${process.pid}/task/${process.pid}/children`) !== undefined;
+  /^[1-9]\d* \d+ \d+/.test(procFile(process.pid, 'schedstat') ?? '') &&
+  procFile(process.pid, `task/${process.pid}/children`) !== undefined;

@@ -5,6 +5,7 @@ import { realpathSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
+import { orUndefined } from '../../model/or-undefined.ts';
 import { DATABASE_PORTS, SIGNS } from '../../servers/product-signs.ts';
 
 /** Without a port, it stands for the usual port of every database. */
@@ -58,11 +59,7 @@ export const addressInWords = (address: DatabaseAddress): string => {
  */
 export const realPathOf = (path: string): string => {
   if (path.startsWith('@')) return path; // Linux's abstract sockets have no file
-  try {
-    return realpathSync(path);
-  } catch {
-    return resolve(path);
-  }
+  return orUndefined(() => realpathSync(path)) ?? resolve(path);
 };
 
 /** Empty if the host name cannot be resolved. */

@@ -6,10 +6,10 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BypassError } from '../../model/errors.ts';
+import { orEmpty } from '../../model/or-undefined.ts';
 import { list } from '../../model/phrases.ts';
 import { makeOutputFolder, RUNS } from '../../model/runs-folder.ts';
 import { shellWords } from '../../model/shell-words.ts';
-import { orEmpty } from '../../servers/runtime/connections.ts';
 import { textsOf } from '../env-files.ts';
 import {
   addressInWords,

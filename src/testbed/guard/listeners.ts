@@ -9,8 +9,9 @@ import { readdirSync, readlinkSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { basename } from 'node:path';
 import { abortedAfter } from '../../model/deadline.ts';
+import { orEmpty } from '../../model/or-undefined.ts';
 import type { Millis } from '../../model/time.ts';
-import { linesOf, orEmpty } from '../../servers/runtime/connections.ts';
+import { linesOf } from '../../servers/runtime/connections.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
 import {
   addressInWords,

@@ -4,8 +4,10 @@
  * where no guard can run, and to name the file behind a connection that the guard has stopped.
  */
 
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
+import { bytesAt } from '../../model/file-part.ts';
+import { orUndefined } from '../../model/or-undefined.ts';
 import { foldersUpToRoot } from '../env-files.ts';
 import { filesInFolder } from '../project-files.ts';
 import { addressInWords, type DatabaseAddress } from './address.ts';
@@ -32,15 +34,9 @@ const IGNORED_FILE =
 const SQLITE_FILE = /\.(sqlite3?|db3?)$/i;
 
 export const hasSqliteHeader = (path: string): boolean => {
-  const head = Buffer.alloc(15);
-  try {
-    // Opening a named pipe would wait for its writer.
-    if (!statSync(path).isFile()) return false;
-    const file = openSync(path, 'r');
-    readSync(file, head);
-    closeSync(file);
-  } catch {} // `head` stays empty
-  return head.toString('latin1') === 'SQLite format 3';
+  // Opening a named pipe would wait for its writer.
+  const head = orUndefined(() => (statSync(path).isFile() ? bytesAt(path, 0, 15) : undefined));
+  return head?.toString('latin1') === 'SQLite format 3';
 };
 
 /** In a monorepo, the settings may lie above the application, or in a package beside it. */

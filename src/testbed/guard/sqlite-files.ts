@@ -2,7 +2,7 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { orEmpty } from '../../servers/runtime/connections.ts';
+import { orEmpty } from '../../model/or-undefined.ts';
 import { filesInFolder } from '../project-files.ts';
 import { realPathOf } from './address.ts';
 import { hasSqliteHeader, SETTINGS_FILE } from './project-databases.ts';

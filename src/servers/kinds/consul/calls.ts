@@ -5,8 +5,9 @@
  *
  * Only the URL parameters that locks use are read, since another one may be an access token.
  */
+import { jsonIn } from '../../../model/or-undefined.ts';
 import type { Millis } from '../../../model/time.ts';
-import { type HttpMessage, jsonIn } from '../../links/proxy/http-messages.ts';
+import type { HttpMessage } from '../../links/proxy/http-messages.ts';
 import { millisOf } from './duration.ts';
 
 /** What a query may do to the holder of a key. */

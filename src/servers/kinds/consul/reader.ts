@@ -4,9 +4,10 @@
  * `ConsulWrites`, which finds the query behind each change of a key.
  */
 
+import { jsonIn } from '../../../model/or-undefined.ts';
 import type { Session } from '../../../model/stored/session.ts';
 import type { Topic } from '../../../model/topic.ts';
-import { type HttpMessage, HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
+import { type HttpMessage, HttpMessages } from '../../links/proxy/http-messages.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
 import { withRefusal, withTraits } from '../../links/proxy/path-traits.ts';

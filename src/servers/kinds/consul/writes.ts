@@ -4,6 +4,7 @@
  * - Which query caused a change?
  * - May a key have been acquired and lost again between two states that the watch has seen?
  */
+import { jsonIn } from '../../../model/or-undefined.ts';
 import type { Millis } from '../../../model/time.ts';
 import {
   Attribution,
@@ -13,7 +14,6 @@ import {
   type SentQuery,
   type Suspect,
 } from '../../links/proxy/attribution.ts';
-import { jsonIn } from '../../links/proxy/http-messages.ts';
 import type { ConsulCall, ConsulWrite } from './calls.ts';
 
 /** The fact that a session holds a key. */

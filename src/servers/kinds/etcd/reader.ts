@@ -2,8 +2,10 @@
  * Parses one client's connection to etcd for the proxy. etcd serves gRPC and a JSON gateway on the
  * same port, so there is a reader for each, and the client's first bytes choose between them.
  */
+
 import { longIntegerAsText, parseExactJson } from '../../../model/exact-json.ts';
-import { HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
+import { jsonIn } from '../../../model/or-undefined.ts';
+import { HttpMessages } from '../../links/proxy/http-messages.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
 import type { Reply } from '../../links/proxy/protocol.ts';

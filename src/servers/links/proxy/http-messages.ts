@@ -3,7 +3,9 @@
  * arrive, and reports each complete message with the offset at which it ends. It only looks at the
  * bytes, so the caller may pass them on at once.
  */
+
 import { gunzipSync } from 'node:zlib';
+import { jsonIn } from '../../../model/or-undefined.ts';
 import type { Ending } from './observed-protocol.ts';
 
 export interface HttpMessage {
@@ -23,14 +25,6 @@ const MAX_KEPT_BYTES = 1 << 20;
 const START_LINE = /^(?:([A-Z]+) (\S+) HTTP\/1\.[01]|(HTTP\/1\.[01]) (\d{3})(?: .*)?)$/;
 /** The status codes of responses that never have a body. */
 const BODILESS = ['204', '304'];
-
-export const jsonIn = (text: string): unknown => {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-};
 
 /**
  * What the parser expects next. After the headers comes either a `body` of known length, or a

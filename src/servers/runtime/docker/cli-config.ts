@@ -2,10 +2,12 @@
  * Reads config.json of the `docker` command. We talk to the engine's API directly, and need this
  * file to use the same engine (the current context) and the same registry logins as `docker` would.
  */
+
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { orUndefined } from '../../../model/or-undefined.ts';
 
 const login = z.object({ auth: z.string().optional(), identitytoken: z.string().optional() });
 
@@ -21,13 +23,8 @@ const cliConfig = z.object({
 });
 
 /** Parses a JSON file. Undefined if it is missing or invalid. */
-export const readConfigFile = (path: string): unknown => {
-  try {
-    return JSON.parse(readFileSync(path, 'utf8'));
-  } catch {
-    return undefined;
-  }
-};
+export const readConfigFile = (path: string): unknown =>
+  orUndefined(() => JSON.parse(readFileSync(path, 'utf8')));
 
 export const cliFolder = (): string => process.env['DOCKER_CONFIG'] || join(homedir(), '.docker');
 

@@ -3,11 +3,13 @@
  * the current context, or else the default socket. An engine is reached through a Unix socket, TCP
  * (with or without TLS) or SSH.
  */
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { InfrastructureError } from '../../../model/errors.ts';
+import { orUndefined } from '../../../model/or-undefined.ts';
 import { cliFolder, readCliConfig, readConfigFile } from './cli-config.ts';
 
 const DEFAULT_SOCKET = '/var/run/docker.sock';
@@ -44,17 +46,9 @@ const contextMeta = z.object({
   }),
 });
 
-const readIfPresent = (path: string): Buffer | undefined => {
-  try {
-    return readFileSync(path);
-  } catch {
-    return undefined;
-  }
-};
-
 const readMaterial = (folder: string): Omit<TlsMaterial, 'rejectUnauthorized'> | undefined => {
   const [ca, cert, key] = ['ca', 'cert', 'key'].map((name) =>
-    readIfPresent(join(folder, `${name}.pem`)),
+    orUndefined(() => readFileSync(join(folder, `${name}.pem`))),
   );
   return ca || cert || key
     ? { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) }

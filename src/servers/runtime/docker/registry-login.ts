@@ -3,10 +3,12 @@
  * expects the client to send it, so this looks where the `docker` command does: in
  * DOCKER_AUTH_CONFIG, then in a credential helper or in config.json.
  */
+
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { z } from 'zod';
 import { InfrastructureError } from '../../../model/errors.ts';
+import { jsonIn } from '../../../model/or-undefined.ts';
 import type { Millis } from '../../../model/time.ts';
 import { type Logins, logins, readCliConfig } from './cli-config.ts';
 
@@ -57,14 +59,6 @@ const loginIn = (stored: Logins | undefined, registry: string): RegistryLogin | 
   };
 };
 
-const parseJson = (text: string): unknown => {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-};
-
 const authConfigVariable = z.object({ auths: logins });
 const helperAnswer = z.object({ Username: z.string(), Secret: z.string() });
 
@@ -93,7 +87,7 @@ const askHelper = async (name: string, registry: string): Promise<RegistryLogin 
   const program = `docker-credential-${name}`;
   const { printed, failed } = await runHelper(program, registry);
   if (failed && printed.includes('credentials not found')) return undefined;
-  const answer = helperAnswer.safeParse(failed ? undefined : parseJson(printed));
+  const answer = helperAnswer.safeParse(failed ? undefined : jsonIn(printed));
   // An invalid answer is left out of the error, since it may contain the secret.
   if (!answer.success) {
     throw new InfrastructureError(
@@ -114,7 +108,7 @@ export const findLogin = async (image: string): Promise<RegistryLogin | undefine
   const registry = registryOf(image);
   const { auths, credsStore, credHelpers } = readCliConfig();
   const fromEnvironment = loginIn(
-    authConfigVariable.safeParse(parseJson(process.env['DOCKER_AUTH_CONFIG'] ?? '')).data?.auths,
+    authConfigVariable.safeParse(jsonIn(process.env['DOCKER_AUTH_CONFIG'] ?? '')).data?.auths,
     registry,
   );
   if (fromEnvironment) return fromEnvironment;

@@ -3,12 +3,14 @@
  * log for each server. No list of process ids is kept, since the run may have been killed. Its
  * servers are found in /proc instead, by the folder that they work in or log to.
  */
+
 import { execFile } from 'node:child_process';
 import { readlinkSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, sep } from 'node:path';
 import { promisify } from 'node:util';
 import { until } from '../../../model/deadline.ts';
+import { orUndefined } from '../../../model/or-undefined.ts';
 import type { Millis } from '../../../model/time.ts';
 import { everyPid } from '../group-members.ts';
 import { kill } from '../process-table.ts';
@@ -16,13 +18,9 @@ import { kill } from '../process-table.ts';
 const GONE_LIMIT: Millis = 5_000;
 const STDERR = 2;
 
-const procLink = (pid: string, name: string): string | undefined => {
-  try {
-    return readlinkSync(`/proc/${pid}/${name}`);
-  } catch {
-    return undefined; // the process has ended, or belongs to another user
-  }
-};
+/** Undefined if the process has ended, or belongs to another user. */
+const procLink = (pid: string, name: string): string | undefined =>
+  orUndefined(() => readlinkSync(`/proc/${pid}/${name}`));
 
 /**
  * Each server gets its log on this descriptor too. That identifies its processes even if they have

@@ -3,9 +3,11 @@
  * `--stack`, such as compose.override.yml. We pass files with `--file`, and Compose then reads only
  * the named ones, so we have to add the others ourselves.
  */
+
 import { existsSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { variablesInEnvText } from '../../../model/env-text.ts';
+import { orUndefined } from '../../../model/or-undefined.ts';
 import { readUserText } from '../../../model/user-file.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
@@ -19,13 +21,9 @@ const OVERRIDES = [
   'docker-compose.override.yaml',
 ];
 
-const dotEnvIn = (folder: string): Variables => {
-  try {
-    return variablesInEnvText(readUserText(join(folder, '.env')));
-  } catch {
-    return {}; // Compose reports a file that it cannot read
-  }
-};
+/** Empty if the file cannot be read, which Compose reports. */
+const dotEnvIn = (folder: string): Variables =>
+  orUndefined(() => variablesInEnvText(readUserText(join(folder, '.env')))) ?? {};
 
 /**
  * The files to pass to Compose. If the user has named several, they are taken as they are. A single

@@ -1,18 +1,17 @@
 /** Reads a file of a service's container without starting it, if the project supplies that file. */
+
 import { readFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
+import { orUndefined } from '../../../model/or-undefined.ts';
 import { readDockerfile } from './dockerfile.ts';
 import { statOf, unescaped } from './host-paths.ts';
 import { buildOf, type Project, type Service } from './project.ts';
 
-const textOf = (hostPath: string | undefined): string | undefined => {
-  try {
-    if (hostPath === undefined || !statOf(hostPath)?.isFile()) return undefined;
-    return readFileSync(unescaped(hostPath), 'utf8');
-  } catch {
-    return undefined; // The server then refuses our login, and that error is shown.
-  }
-};
+/** If the file cannot be read, the server refuses our login, and that error is shown. */
+const textOf = (hostPath: string | undefined): string | undefined =>
+  hostPath !== undefined && statOf(hostPath)?.isFile()
+    ? orUndefined(() => readFileSync(unescaped(hostPath), 'utf8'))
+    : undefined;
 
 const secretOrConfigAt = (project: Project, service: Service, path: string): string | undefined => {
   for (const [key, folder] of [

@@ -3,7 +3,9 @@
  * those to watch, restore and replicate the server, and no later option can bring one back. So a
  * run's copy of that file lacks their lines. Commands such as FLUSHALL stay disabled.
  */
+
 import { readFileSync } from 'node:fs';
+import { orUndefined } from '../../../model/or-undefined.ts';
 import { statOf, unescaped } from './host-paths.ts';
 
 const NEEDED_COMMANDS =
@@ -22,10 +24,7 @@ export const withNeededCommands = (configuration: string): string =>
 export const disablesNeededCommands = (source: string): boolean => {
   const stats = statOf(source);
   if (!stats?.isFile() || stats.size > LARGEST_FILE) return false;
-  try {
-    const text = readFileSync(unescaped(source), 'latin1');
-    return withNeededCommands(text) !== text;
-  } catch {
-    return false; // only the server's own user may read it
-  }
+  // Perhaps only the server's own user may read it.
+  const text = orUndefined(() => readFileSync(unescaped(source), 'latin1')) ?? '';
+  return withNeededCommands(text) !== text;
 };

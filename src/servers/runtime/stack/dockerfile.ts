@@ -3,9 +3,11 @@
  * command and its ports. That tells an application from a customised server, such as PostgreSQL
  * with one more extension, without building anything.
  */
+
 import { readFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { Copy, DockerfileParser, type Instruction, PropertyInstruction } from 'dockerfile-ast';
+import { jsonIn, orUndefined } from '../../../model/or-undefined.ts';
 import { decodeText } from '../../../model/text-encoding.ts';
 import { unescaped } from './host-paths.ts';
 import type { Build } from './project.ts';
@@ -27,12 +29,8 @@ export interface BuiltImage {
 
 /** The library's `getJSONStrings` would read `["a b"]` as `ab`. */
 const commandLineOf = (argument: string): CommandLine => {
-  try {
-    const words: unknown = JSON.parse(argument);
-    return Array.isArray(words) ? words.map(String) : argument;
-  } catch {
-    return argument;
-  }
+  const words = jsonIn(argument);
+  return Array.isArray(words) ? words.map(String) : argument;
 };
 
 const wordsOf = (argument: string): string[] => {
@@ -118,10 +116,6 @@ export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | u
 export const readDockerfile = (build: Build, folder: string): BuiltImage | undefined => {
   const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline } = build;
   if (inline !== undefined) return parseDockerfile(unescaped(inline), build);
-  try {
-    const path = resolve(folder, unescaped(context), unescaped(dockerfile));
-    return parseDockerfile(decodeText(readFileSync(path)), build);
-  } catch {
-    return undefined;
-  }
+  const path = resolve(folder, unescaped(context), unescaped(dockerfile));
+  return orUndefined(() => parseDockerfile(decodeText(readFileSync(path)), build));
 };

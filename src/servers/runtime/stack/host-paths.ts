@@ -3,7 +3,9 @@
  * decide whether to copy each into a run, or to refuse it. A `written` path is as
  * `docker compose config` prints it.
  */
+
 import { readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { orUndefined } from '../../../model/or-undefined.ts';
 
 /** Compose writes a literal `$` as `$$`. */
 export const unescaped = (written: string): string => written.replaceAll('$$', '$');
@@ -13,13 +15,8 @@ const COMMON_DEVICE = /^\/dev\/(null|zero|u?random)$/;
 /** /proc and /sys with all that is in them, /dev itself, and the root folder. */
 const KERNEL_PATH = /^\/((proc|sys)(\/|$)|dev$|$)/;
 
-export const statOf = (written: string): Stats | undefined => {
-  try {
-    return statSync(unescaped(written));
-  } catch {
-    return undefined;
-  }
-};
+export const statOf = (written: string): Stats | undefined =>
+  orUndefined(() => statSync(unescaped(written)));
 
 /** What is at this path. It also counts as `missing` if this user may not look at it. */
 export const kindAt = (
@@ -36,10 +33,5 @@ export const kindAt = (
 };
 
 /** The names in a folder. Undefined if it is missing, or if this user may not list it. */
-export const entriesOf = (written: string): string[] | undefined => {
-  try {
-    return readdirSync(unescaped(written));
-  } catch {
-    return undefined;
-  }
-};
+export const entriesOf = (written: string): string[] | undefined =>
+  orUndefined(() => readdirSync(unescaped(written)));

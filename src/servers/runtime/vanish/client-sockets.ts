@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { orUndefined } from '../../../model/or-undefined.ts';
 
 const POLL_INTERVAL = 250;
 /** The local port, the last four bytes of the peer's address with its port, and the queued bytes. */
@@ -23,16 +24,10 @@ interface WatchedClient {
 const clients = new Map<Socket, WatchedClient>();
 let timer: NodeJS.Timeout | undefined;
 
-/** The kernel's tables of the TCP sockets in this network namespace. */
+/** The kernel's tables of the TCP sockets in this network namespace. IPv6 may be missing. */
 export const readTcpTables = (): string =>
   ['tcp', 'tcp6']
-    .map((name) => {
-      try {
-        return readFileSync(`/proc/net/${name}`, 'latin1');
-      } catch {
-        return ''; // this system has no IPv6
-      }
-    })
+    .map((name) => orUndefined(() => readFileSync(`/proc/net/${name}`, 'latin1')) ?? '')
     .join('\n');
 
 const hex = (value: number, digits: number): string =>

@@ -3,12 +3,13 @@
  * kernel reports them to the command alone, so they are found in what that command has printed.
  */
 
-import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { BypassError, InfrastructureError, type RedlockChaosError } from '../../../model/errors.ts';
+import { tailOf } from '../../../model/file-part.ts';
+import { orEmpty } from '../../../model/or-undefined.ts';
 import { shellWords } from '../../../model/shell-words.ts';
-import { orEmpty } from '../../../servers/runtime/connections.ts';
 import { isLog } from '../../privacy/stored-logs.ts';
 import { isWithin } from './paths.ts';
 
@@ -74,18 +75,10 @@ const forOption = (path: string): string =>
 const showsLimit = (line: string): boolean =>
   NO_ROOM.test(line) || LIMITS.some(({ sign }) => sign.test(line));
 
-const endOf = (file: string): string => {
-  const descriptor = openSync(file, 'r');
-  using _ = { [Symbol.dispose]: () => closeSync(descriptor) };
-  const bytes = Buffer.alloc(END_OF_LOG);
-  const position = Math.max(0, fstatSync(descriptor).size - END_OF_LOG);
-  return bytes.toString('utf8', 0, readSync(descriptor, bytes, { position }));
-};
-
 /** The last line in a folder's logs that shows a limit of the copy. */
 export const limitInLogs = (folder: string): string | undefined =>
   orEmpty(() => readdirSync(folder).filter(isLog))
-    .flatMap((name) => orEmpty(() => endOf(join(folder, name)).split('\n')))
+    .flatMap((name) => orEmpty(() => tailOf(join(folder, name), END_OF_LOG).split('\n')))
     .findLast(showsLimit)
     ?.trim()
     .slice(0, LONGEST_LINE);

@@ -15,7 +15,7 @@ import {
   type Stats,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { orEmpty } from '../../../servers/runtime/connections.ts';
+import { orEmpty, orUndefined } from '../../../model/or-undefined.ts';
 import { isWithin } from './paths.ts';
 
 export const rawOf = (path: string): string => Buffer.from(path).toString('latin1');
@@ -39,7 +39,7 @@ const JOURNAL_ENDING = /-(journal|wal|shm)$/;
 
 const CHUNK_BYTES = 64 * 1_024;
 
-const statsOf = (path: string): Stats | undefined => orEmpty(() => [lstatSync(bytesOf(path))])[0];
+const statsOf = (path: string): Stats | undefined => orUndefined(() => lstatSync(bytesOf(path)));
 
 const namesIn = (folder: string): readonly string[] =>
   orEmpty(() => readdirSync(bytesOf(folder), 'latin1'));

@@ -3,7 +3,7 @@
 import { accessSync, constants, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { orEmpty } from '../../../servers/runtime/connections.ts';
+import { orEmpty } from '../../../model/or-undefined.ts';
 import { realPathOf } from '../address.ts';
 import { isWithin } from './paths.ts';
 

@@ -10,8 +10,9 @@ import { chmodSync, chownSync, closeSync, mkdirSync, openSync, statSync } from '
 import { homedir, tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { orEmpty } from '../../../model/or-undefined.ts';
 import { makeOutputFolder, RUNS } from '../../../model/runs-folder.ts';
-import { linesOf, orEmpty } from '../../../servers/runtime/connections.ts';
+import { linesOf } from '../../../servers/runtime/connections.ts';
 import { removeFolder } from '../../../servers/runtime/local/leftovers.ts';
 import { makeTempFolder, tempFoldersPattern } from '../../../servers/runtime/temp-folder.ts';
 import { startWatchdog } from '../../../servers/runtime/watchdog.ts';
