@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { succeeds } from '../model/deadline.ts';
 import type { Link } from '../servers/links/links.ts';
 import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
 import { aimAtLinks, linkNeeds, linkParameters } from './link-fault.ts';
@@ -31,10 +32,7 @@ export const refuse = defineFault({
       async prove(): Promise<Proof> {
         // `silence` is a generous time for an answer. If the link were open, the probe would have
         // connected again by then.
-        const isProbeAnswered = await probe.answered(silence).then(
-          () => true,
-          () => false,
-        );
+        const isProbeAnswered = await succeeds(probe.answered(silence));
         const answersDirectly = await node.server.answers();
         const isClosed = await link.isClosed();
         return {

@@ -1,8 +1,7 @@
 /** The holds of a run, and which of them are open. turns.ts opens and closes them. */
 
-import { blockersOf, type Claim, MUTEX } from '../model/contract.ts';
+import { blockersOf, MUTEX } from '../model/contract.ts';
 import type { Contract } from '../model/stored/contract.ts';
-import type { Nanos } from '../model/time.ts';
 import type { Hold } from './hold.ts';
 import type { RunSettings } from './run-description.ts';
 import { RunPeriods } from './run-periods.ts';
@@ -45,15 +44,6 @@ export class Holds {
   /** The open holds that must not coexist with this one, by what the lock promises. */
   rivalsOf(hold: Hold): readonly Hold[] {
     return blockersOf(this.#contract, hold, this.open(hold.key));
-  }
-
-  /**
-   * Whether the open holds of a key leave room for one more hold, which by default is exclusive.
-   */
-  isFree(key: string, at: Nanos, { shared }: Pick<Claim, 'shared'> = {}): boolean {
-    const open = this.open(key);
-    const claim = { shared, permits: open[0]?.permits, period: this.periods?.numberAt(at) };
-    return blockersOf(this.#contract, claim, open).length === 0;
   }
 
   add(hold: Hold): void {

@@ -10,6 +10,7 @@
 
 import { PROXY } from '../model/conversation.ts';
 import type { EventOf } from '../model/event.ts';
+import { sum } from '../model/sum.ts';
 import type { Nanos } from '../model/time.ts';
 import { lengthWithin, longestWithin } from './time-span.ts';
 
@@ -48,10 +49,7 @@ export class Pauses {
    * Pauses that overlap count twice.
    */
   timePausedWithProxy(process: string, from: Nanos, to: Nanos): Nanos {
-    return [...this.of(process), ...this.of(PROXY)].reduce(
-      (sum, gap) => sum + lengthWithin(gap, from, to),
-      0,
-    );
+    return sum([...this.of(process), ...this.of(PROXY)].map((gap) => lengthWithin(gap, from, to)));
   }
 
   /** The pauses of the proxy, and those of this contender that its own work has not caused. */

@@ -2,6 +2,7 @@
 
 import { ANY_LABEL } from './hidden-labels.ts';
 import { ID_PLACEHOLDER, type KeyPattern, PLACEHOLDERS, patternOfKey } from './key-pattern.ts';
+import { matchesStars } from './matches-stars.ts';
 import { shellWords } from './shell-words.ts';
 
 export const KEY_PREFIX = 'key:';
@@ -44,17 +45,10 @@ const withoutLabels = (key: string, pattern: string): string => {
     .join(':');
 };
 
-const matchesStars = (name: string, key: string): boolean => {
+const coversByStars = (name: string, key: string): boolean => {
   const text = withoutLabels(KEY_PREFIX + key, name).toLowerCase();
-  const [start = '', ...pieces] = name.toLowerCase().split('*');
-  const end = pieces.pop();
-  if (end === undefined) return text === start;
-  let position = start.length;
-  for (const piece of pieces) {
-    if (!text.includes(piece, position)) return false;
-    position = text.indexOf(piece, position) + piece.length;
-  }
-  return isKeyName(name) && text.startsWith(start) && text.slice(position).endsWith(end);
+  const parts = name.toLowerCase().split('*');
+  return (parts.length === 1 || isKeyName(name)) && matchesStars(parts, text);
 };
 
 /** It stands for a text that is known to be an id, and looks like Base64. */
@@ -66,7 +60,7 @@ const coversPatternOf = (name: string, key: string): boolean => {
   // A label hides the form of its id.
   const comparable = (pattern: string): string =>
     texts.length > 1 ? pattern.replaceAll(PLACEHOLDERS, ID_PLACEHOLDER) : pattern;
-  return matchesStars(comparable(name), comparable(text));
+  return coversByStars(comparable(name), comparable(text));
 };
 
 /**
@@ -75,7 +69,7 @@ const coversPatternOf = (name: string, key: string): boolean => {
  * values of `--ignore`.
  */
 export const coversKey = (name: string, key: string): boolean =>
-  matchesStars(name, key) || (name.search(PLACEHOLDERS) !== -1 && coversPatternOf(name, key));
+  coversByStars(name, key) || (name.search(PLACEHOLDERS) !== -1 && coversPatternOf(name, key));
 
 /** Like `coversKey`, for a pattern of keys such as `wallet:*`, which is tried with a sample id. */
 export const coversPattern = (name: string, pattern: string): boolean =>

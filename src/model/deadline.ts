@@ -93,6 +93,13 @@ export const namedWithin = async <T>(limit: Millis, what: string, work: Promise<
   }
 };
 
+/** Whether `work` resolves. It is for probes, whose failure is an answer and not an error. */
+export const succeeds = (work: Promise<unknown>): Promise<boolean> =>
+  work.then(
+    () => true,
+    () => false,
+  );
+
 // Only differences between readings are used, so the clock's origin does not matter.
 const { now } = clockFrom('0');
 const MAX_POLL_PAUSE: Millis = 500;

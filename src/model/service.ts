@@ -7,6 +7,7 @@ import type { AppRequest } from './app-request.ts';
 import type { ApplicationTraits } from './application.ts';
 import type { Delivery } from './delivery.ts';
 import { parseTime, type TimeLimits } from './length-of-time.ts';
+import { matchesStars } from './matches-stars.ts';
 import type { Millis } from './time.ts';
 
 /**
@@ -188,14 +189,9 @@ export const witnessOf = ({ callsWork, log, application }: ServiceTraits): Witne
   return application ? 'events' : 'requests';
 };
 
-/** Whether the key matches a pattern with at most one `*`, such as `order:*`. */
-export const matchesPattern = (pattern: string, key: string): boolean => {
-  const [prefix = '', suffix] = pattern.split('*');
-  if (suffix === undefined) return key === pattern;
-  return (
-    key.length >= prefix.length + suffix.length && key.startsWith(prefix) && key.endsWith(suffix)
-  );
-};
+/** Whether the key matches a pattern such as `order:*`. */
+export const matchesPattern = (pattern: string, key: string): boolean =>
+  matchesStars(pattern.split('*'), key);
 
 /**
  * Splits a key, and keeps the separators: `order:7` gives `order`, `:` and `7`. `-` and `_`

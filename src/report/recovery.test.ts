@@ -10,7 +10,7 @@ import { answerOf } from './answer/answer.ts';
 import { renderJunit } from './formats/junit.ts';
 import { renderMarkdown } from './formats/markdown.ts';
 import { renderHtml } from './html/html.ts';
-import { adviceLinesOf, adviceParagraphsOf } from './outcome/client-advice-in-words.ts';
+import { adviceParagraphsOf } from './outcome/client-advice-in-words.ts';
 import type { Reported } from './report.ts';
 import { renderConclusion, renderWholeProblem } from './terminal/conclusion.ts';
 import { drawRecoveries } from './terminal/draw-recovery.ts';
@@ -123,14 +123,19 @@ it.each<[Partial<RecoveryAdvice>, string]>([
   [{ remedy: { kind: 'unmeasured' } }, 'no settings of ioredis'],
   [{ remedy: { kind: 'unfit', reason: 'client' } }, 'Nothing shows that your project has'],
 ])('describes what the client must do for %j', async (change, words) => {
-  const text = adviceLinesOf(await stuckRun('frozen', { ...ADVICE, ...change })).join(' ');
+  const run = await stuckRun('frozen', { ...ADVICE, ...change });
+  const text = adviceParagraphsOf([run])
+    .map((paragraph) => paragraph.text)
+    .join(' ');
   expect(text).toContain(words);
   expect(text).toContain('must close a connection that stays silent');
 });
 
 it('prints the lines of a client that a framework creates, and says where they go', async () => {
   const run = await stuckRun('frozen', { ...ADVICE, isOutsideCode: true });
-  expect(adviceLinesOf(run)).toEqual([expect.stringContaining('redisOptions'), `  ${LINE}`]);
+  expect(adviceParagraphsOf([run])).toMatchObject([
+    { text: expect.stringContaining('redisOptions'), settings: { lines: [LINE] } },
+  ]);
 });
 
 it.each([
@@ -147,7 +152,9 @@ it.each([
 
 it('says why a timeout was not enough, beside the lines for a pool', async () => {
   const run = await stuckRun('frozen', { ...ADVICE, need: 'renew-pool' });
-  expect(adviceLinesOf(run)).toEqual([expect.stringContaining('a timeout already'), `  ${LINE}`]);
+  expect(adviceParagraphsOf([run])).toMatchObject([
+    { text: expect.stringContaining('a timeout already'), settings: { lines: [LINE] } },
+  ]);
 });
 
 const since = { ioredis: '5.4.2' };
@@ -156,7 +163,7 @@ const IN_URL = { kind: 'settings', version: '9.9', form: 'url', language: 'text'
 it('says where the parameters of a URL go, and which version they need', async () => {
   const remedy = { ...IN_URL, lines: ['?a=1'] };
   const run = await stuckRun('frozen', { ...ADVICE, remedy, places: ['QUEUE_URL'] });
-  expect(adviceLinesOf(run).join(' ')).toContain(
+  expect(adviceParagraphsOf([run])[0]?.text).toContain(
     'They need at least ioredis 5.4.2. Add them to the URL in QUEUE_URL:',
   );
 });
@@ -164,9 +171,12 @@ it('says where the parameters of a URL go, and which version they need', async (
 it('prints no lines for a version that is too old', async () => {
   const remedy = { kind: 'unfit', reason: 'version', since } as const;
   const run = await stuckRun('frozen', { ...ADVICE, remedy, olderVersions: { ioredis: '5.3.2' } });
-  expect(adviceLinesOf(run)).toEqual([
-    expect.stringContaining('no settings for your ioredis 5.3.2. Ours need at least ioredis 5.4.2'),
-  ]);
+  const [paragraph, ...others] = adviceParagraphsOf([run]);
+  expect(paragraph?.text).toContain(
+    'no settings for your ioredis 5.3.2. Ours need at least ioredis 5.4.2',
+  );
+  expect(paragraph?.settings).toBeUndefined();
+  expect(others).toEqual([]);
 });
 
 const KEEPALIVE_LINE = 'keepalives_idle=4,';

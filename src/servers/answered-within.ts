@@ -1,5 +1,5 @@
 /** Tells whether a server has answered a probe's query in time. */
-import { pause } from '../model/deadline.ts';
+import { pause, succeeds } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 
 /**
@@ -7,10 +7,7 @@ import type { Millis } from '../model/time.ts';
  * the query fails at once, because the server needs that time to notice a closed connection.
  */
 export const answeredWithin = async (limit: Millis, query: Promise<unknown>): Promise<boolean> => {
-  const answer = query.then(
-    () => true,
-    () => false,
-  );
+  const answer = succeeds(query);
   const [answered] = await Promise.all([
     Promise.race([answer, pause(limit).then(() => false)]),
     pause(limit),

@@ -2,11 +2,12 @@
  * The test's own HTTP client for a server with an HTTP API (etcd, Consul, Kubernetes). It keeps its
  * connections alive and numbers them, so that a probe can tell whether a fault has closed one.
  */
+
 import { Agent, request } from 'node:http';
 import { Agent as TlsAgent } from 'node:https';
 import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { namedWithin, within } from '../model/deadline.ts';
+import { namedWithin, succeeds, within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 import type { Connection } from './server.ts';
@@ -117,14 +118,8 @@ export class HttpConnection implements Connection {
 
   async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     const { healthRequest } = this.#api;
-    return within(
-      limit,
-      `${this.#name} ${healthRequest.path}`,
-      this.send(healthRequest),
-      signal,
-    ).then(
-      () => true,
-      () => false,
+    return succeeds(
+      within(limit, `${this.#name} ${healthRequest.path}`, this.send(healthRequest), signal),
     );
   }
 

@@ -1,3 +1,4 @@
+import { succeeds } from '../model/deadline.ts';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
 import type { Node } from './cluster.ts';
@@ -20,10 +21,7 @@ export const waitForAnswer = async (
   signal: AbortSignal,
 ): Promise<void> => {
   for (let waited = 0; waited < limit; waited += EXIT_CHECK_INTERVAL) {
-    const answers = await server.answered(EXIT_CHECK_INTERVAL, signal).then(
-      () => true,
-      () => false,
-    );
+    const answers = await succeeds(server.answered(EXIT_CHECK_INTERVAL, signal));
     signal.throwIfAborted();
     if (answers) return;
     if ((await runtime.state(name)) === 'exited') break;

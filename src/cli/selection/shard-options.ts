@@ -2,7 +2,7 @@
  * What each part of a command that `--shard` splits records about its options, so that `merge` can
  * check that all parts agree. Reports become artifacts of CI jobs, so they must hold no secret.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Source } from '../../model/custom-lock.ts';
 import { isRecord } from '../../model/is-record.ts';
 import {
@@ -26,8 +26,7 @@ const textOf = (value: unknown): string => {
   return text.replaceAll(`${process.cwd()}/`, './');
 };
 
-const digestOf = (value: unknown): string =>
-  DIGEST + createHash('sha256').update(textOf(value)).digest('hex').slice(0, 12);
+const digestOf = (value: unknown): string => DIGEST + hash('sha256', textOf(value)).slice(0, 12);
 
 /**
  * A value from the machine's environment, or a value that may be secret, counts only by its name.

@@ -7,13 +7,12 @@
 import { checkFault } from '../../faults/catalogue.ts';
 import type { AimedFault, FaultContext, Proof } from '../../faults/fault.ts';
 import { successionOf } from '../../faults/target.ts';
-import { until, within } from '../../model/deadline.ts';
+import { until } from '../../model/deadline.ts';
 import { InfrastructureError, TooLateError, UsageError } from '../../model/errors.ts';
 import type { FaultSpec, NodeSelector } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
+import { healInTime } from '../../run/nemesis/injected-faults.ts';
 
-/** How long healing may take, unless the fault's own `healLimit` is longer. */
-const HEAL_LIMIT: Millis = 15_000;
 /**
  * How long to wait for a new primary. It is generous: most servers need 2 to 4 s, and more on a
  * busy machine.
@@ -73,11 +72,7 @@ export class RequestedFaults {
   }
 
   async #heal(fault: AimedFault): Promise<string> {
-    await within(
-      Math.max(HEAL_LIMIT, fault.healLimit ?? 0),
-      `healing ${fault.words}`,
-      fault.heal(),
-    );
+    await healInTime(fault);
     this.#active.splice(this.#active.indexOf(fault), 1);
     return evidenceOrThrow(`healing ${fault.words}`, fault.proveHealed());
   }

@@ -30,7 +30,7 @@ export const workingPrimary = (name = 'promotion'): Step => ({
   await: 'primary',
 });
 
-export const demotion = (name = 'demotion'): Step => ({ name, ...AT_ONCE, await: 'demotion' });
+export const demotion = (): Step => ({ name: 'demotion', ...AT_ONCE, await: 'demotion' });
 
 export const delayed = (delay: Millis, step: Step): Step => ({
   ...step,

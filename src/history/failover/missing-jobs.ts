@@ -11,7 +11,6 @@ import type { JobAttempt } from '../work-record.ts';
 import { longestBackOffIn } from './back-off.ts';
 
 export interface SubmittedJob {
-  readonly tries: readonly JobAttempt[];
   /**
    * - `pending`: it is running, or its deadline has not passed.
    * - `killed`: the roll call has killed an instance that had it, or may have fetched it.
@@ -60,7 +59,4 @@ const stateOf = (submission: Submission, now: Nanos, run: RunState): SubmittedJo
 export const confirmedJobsAt = (now: Nanos, run: RunState): SubmittedJob[] =>
   run.work.submissions
     .filter(({ at }) => at < now)
-    .map((submission) => ({
-      tries: triesOf(submission.job, run),
-      state: stateOf(submission, now, run),
-    }));
+    .map((submission) => ({ state: stateOf(submission, now, run) }));

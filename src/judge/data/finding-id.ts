@@ -3,7 +3,7 @@
  * what goes into an id must never change.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { targetOf } from '../../history/call-effects.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -13,7 +13,7 @@ import type { RaceLine } from '../../model/stored/data-lines.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 
 const idOf = (needsFault: boolean, parts: readonly unknown[]): string => {
-  const digest = createHash('sha256').update(JSON.stringify(parts)).digest('hex');
+  const digest = hash('sha256', JSON.stringify(parts));
   return `${needsFault ? 'fault' : 'race'}-${digest.slice(0, 4)}`;
 };
 

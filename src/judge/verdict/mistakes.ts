@@ -191,8 +191,6 @@ export interface Mistake {
   readonly breach?: Breach;
   /** Without a breach: the claims of a job, and the queries that kept failing. */
   readonly evidence?: Proof;
-  /** Its proof or evidence shows an error that a server kept returning. */
-  readonly hasRepeatedError?: true;
   /** What happened, unless the report already explains it as the run's overlap. */
   readonly text?: string;
 }
@@ -206,7 +204,7 @@ const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]
   const rank = ({ name }: Mistake): number =>
     mistakes.includes(name) ? mistakes.indexOf(name) : mistakes.length;
   return findings
-    .flatMap(({ breach, text, repeatedErrors }): Mistake[] =>
+    .flatMap(({ breach, text }): Mistake[] =>
       breach
         ? [
             {
@@ -216,7 +214,6 @@ const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]
               ...(breach.advice !== '' && { advice: breach.advice }),
               breach,
               text,
-              ...(repeatedErrors && { hasRepeatedError: true }),
             },
           ]
         : [],
@@ -226,11 +223,9 @@ const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]
 };
 
 /** The evidence of the first of these findings that has any. */
-const evidenceAmong = (
-  findings: readonly Finding[],
-): Pick<Mistake, 'evidence' | 'hasRepeatedError'> => {
-  const { evidence, repeatedErrors } = findings.find((finding) => finding.evidence) ?? {};
-  return { ...(evidence && { evidence }), ...(repeatedErrors && { hasRepeatedError: true }) };
+const evidenceAmong = (findings: readonly Finding[]): Pick<Mistake, 'evidence'> => {
+  const evidence = findings.find((finding) => finding.evidence)?.evidence;
+  return evidence ? { evidence } : {};
 };
 
 /**

@@ -8,7 +8,7 @@
 import { text } from 'node:stream/consumers';
 import { messageOf } from '../../model/errors.ts';
 import { type RequestOptions, sendRequest } from '../../model/http.ts';
-import type { LockContext } from '../../model/lock.ts';
+import type { LockContext, ReleaseOrExtension } from '../../model/lock.ts';
 import type { NodeAnswer } from '../../model/stored/contender-lines.ts';
 import type { Millis, Nanos } from '../../model/time.ts';
 
@@ -59,6 +59,27 @@ export interface HttpClientOptions {
 export const answerOf = (reply: HttpReply<unknown>, said: NodeAnswer['said']): NodeAnswer => {
   if (reply.failure === undefined || reply.failure === 'refused') return { ...reply.source, said };
   return { ...reply.source, said: reply.failure === 'unsent' ? 'unsent' : 'error' };
+};
+
+/** What a reply means for a release or an extension. `until` is the end of the renewed lease. */
+export const outcomeOf = (
+  reply: HttpReply<unknown>,
+  reasonIfRefused: string,
+  until?: Nanos,
+): ReleaseOrExtension => {
+  if (reply.failure === undefined) {
+    return {
+      outcome: 'done',
+      ...(until !== undefined && { until }),
+      answers: [answerOf(reply, '1')],
+    };
+  }
+  const answers = [answerOf(reply, '0')];
+  // A refusal proves nothing if a server that was asked earlier may have applied the query.
+  if (reply.failure === 'refused' && !reply.uncertain) {
+    return { outcome: 'refused', reason: reasonIfRefused, answers };
+  }
+  return { outcome: 'unknown', reason: reply.source.detail ?? 'no answer', answers };
 };
 
 export class HttpClient {

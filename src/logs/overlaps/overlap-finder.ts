@@ -71,7 +71,6 @@ interface OpenHold {
   /** The last line that shows the worker inside. */
   seen: LogLine;
   exit: LogLine | undefined;
-  hasEnded: boolean;
   /** Whether a later event showed that the worker never got the lock. */
   isUndone: boolean;
   /** Encounters that wait for its end. */
@@ -150,8 +149,6 @@ export class OverlapFinder {
   overlapCount = 0;
   /** How many overlaps began after the earlier holder's lease had ended. */
   overrunCount = 0;
-  /** Some overlaps were not counted. */
-  hasMoreOverlaps = false;
   longest: LoggedOverlap | undefined;
   /** The handover with the shortest gap. */
   closest: Handover | undefined;
@@ -345,7 +342,6 @@ export class OverlapFinder {
       leaseEnd,
       seen: line,
       exit: undefined,
-      hasEnded: false,
       isUndone: false,
       encounters: undefined,
     };
@@ -401,10 +397,7 @@ export class OverlapFinder {
   }
 
   #beginEncounter(later: OpenHold, others: readonly OpenHold[]): void {
-    if (others.some(({ encounters = [] }) => encounters.length >= ENCOUNTERS_KEPT)) {
-      this.hasMoreOverlaps = true;
-      return;
-    }
+    if (others.some(({ encounters = [] }) => encounters.length >= ENCOUNTERS_KEPT)) return;
     const encounter: Encounter = { later, others, stillOpen: others.length + 1 };
     for (const hold of [later, ...others]) {
       hold.encounters ??= [];
@@ -461,7 +454,6 @@ export class OverlapFinder {
   }
 
   #endHold(state: KeyState, hold: OpenHold): void {
-    hold.hasEnded = true;
     this.#allOpen?.delete(hold);
     state.open.splice(state.open.indexOf(hold), 1);
     for (const encounter of hold.encounters ?? []) {

@@ -15,7 +15,6 @@ import {
   leadingFirst,
   misfitInWords,
   type SomeAdvice,
-  unwrappedLinesOf,
   whenInWords,
 } from './advice-paragraph.ts';
 import {
@@ -147,11 +146,3 @@ export const adviceParagraphsOf = (
   runs: readonly RunResult[],
   vanishing?: Vanishing,
 ): AdviceParagraph[] => [...clientParagraphsOf(runs, vanishing), ...latenessParagraphsOf(runs)];
-
-/** For the formats in which each run stands alone, as a test case of JUnit does. */
-export const adviceLinesOf = (run: RunResult): string[] =>
-  adviceParagraphsOf([run]).flatMap((paragraph) => [
-    paragraph.text,
-    ...unwrappedLinesOf(paragraph).map((line) => `  ${line}`),
-    ...(paragraph.settings?.note ? [paragraph.settings.note] : []),
-  ]);

@@ -8,6 +8,7 @@
  */
 
 import { harmsIn, isPlayed } from '../../judge/recovery/failover-harms.ts';
+import { overlapsIn } from '../../judge/verdict/decisive-overlap.ts';
 import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
 import { type FailureClass, failureClassOf, isTooSlow } from '../../judge/verdict/failure-class.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
@@ -16,7 +17,7 @@ import { EXIT } from '../../model/errors.ts';
 import type { CheckName } from '../../model/failures.ts';
 import { counts, HARMS, type Harm } from '../../model/harm.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
-import type { CheckResult, Finding, RunResult, Verdict } from '../../model/verdict.ts';
+import type { CheckResult, RunResult, Verdict } from '../../model/verdict.ts';
 import { isCustomLock, serversInWords } from './limits.ts';
 
 export const VERDICT_WORDS = {
@@ -198,11 +199,6 @@ export const verdictInWords = (
 /** The colon between the word and its remark. Only a remark that begins with a clause needs one. */
 export const colonBefore = (remark: string): string => (/^[^(]/.test(remark) ? ':' : '');
 
-const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
-  checks.flatMap(({ name, findings }) =>
-    name === 'mutual-exclusion' ? findings.filter(({ counts }) => counts) : [],
-  );
-
 /**
  * Whether two processes held the lock, as expected, but no harm was done: the resource refused the
  * late writes by their fencing tokens, or rolled back the transaction. A holder that is notified of
@@ -216,7 +212,7 @@ const isDataSafe = (result: RunResult): boolean => {
   const fencing = valuesUnlessFailed('fencing');
   const lostSignal = valuesUnlessFailed('lost-signal');
   if (!ledger || result.checks.some(isTheft)) return false;
-  const overlaps = overlapsOf(result);
+  const overlaps = overlapsIn(result.checks);
   const resourceChecksTokens = fencing?.['checked'] === 1;
   // `told` and `never` count the holders that did, and did not, learn that they had lost the lock.
   const allNotified = Number(lostSignal?.['told'] ?? 0) > 0 && lostSignal?.['never'] === 0;
@@ -266,7 +262,7 @@ export const expectedOutcomeInWords = (run: RunResult): string => {
 const whyExpected = (result: RunResult): string => {
   const { lock } = result;
   if (isBrokenOnPurpose(result)) return 'this lock is known to be broken';
-  const overlaps = overlapsOf(result);
+  const overlaps = overlapsIn(result.checks);
   const areAllOverruns =
     overlaps.length > 0 && overlaps.every((finding) => finding.class === 'overrun');
   const howLocksEnd =

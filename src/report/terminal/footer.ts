@@ -4,21 +4,12 @@
  */
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import {
-  colonBefore,
-  colourOf,
-  VERDICT_COLOURS,
-  type VerdictWord,
-  verdictInWords,
-} from '../outcome/verdict-in-words.ts';
+import { colonBefore, colourOf, verdictInWords } from '../outcome/verdict-in-words.ts';
 import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
 const MARGIN = ' '.repeat(12);
-
-export const paintVerdict = (word: VerdictWord, style: Style, text: string = word): string =>
-  style[VERDICT_COLOURS[word]](text);
 
 /** `history` is the file's path, in a form that the user can copy. */
 export const drawFooter = (result: RunResult, style: Style, history: string): string[] => [

@@ -1,7 +1,3 @@
-/**
- * Builds the cells of one row in the terminal's summary table. A row stands for one scenario on one
- * lock. It sums up the trials, or says why it was skipped.
- */
 import { duration } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { TrialSummary } from '../outcome/trials.ts';
@@ -16,7 +12,6 @@ import {
 import { rateInWords } from '../outcome/violation-rate.ts';
 import type { SkippedRun } from '../report.ts';
 import type { Style } from '../text/style.ts';
-import { paintVerdict } from './footer.ts';
 
 export interface TableCell {
   /** Further lines stand below the first. */
@@ -96,7 +91,7 @@ const verdictsOf = (runs: readonly RunResult[], style: Style): TableCell => {
     'g',
   );
   const paint = (text: string): string =>
-    text.replaceAll(verdictPattern, (word) => paintVerdict(word as VerdictWord, style));
+    text.replaceAll(verdictPattern, (word) => style[VERDICT_COLOURS[word as VerdictWord]](word));
   if (words.length === 1) return { lines: words, paint };
   const lines = words.map((word) => `${word} ${counts.get(word)}`);
   const line = lines.join(', ');

@@ -4,6 +4,7 @@
  * its own, so that it still happens after the run was interrupted.
  */
 
+import type { AimedFault } from '../../faults/fault.ts';
 import { within } from '../../model/deadline.ts';
 import { messageOf } from '../../model/errors.ts';
 import type { Millis } from '../../model/time.ts';
@@ -11,6 +12,9 @@ import type { InjectedFault, NemesisLog } from './nemesis-log.ts';
 
 /** The time for a healing, and again for its proof. A fault may ask for more with `healLimit`. */
 const HEAL_LIMIT: Millis = 15_000;
+
+export const healInTime = (fault: AimedFault): Promise<void> =>
+  within(Math.max(HEAL_LIMIT, fault.healLimit ?? 0), `healing ${fault.words}`, fault.heal());
 
 export class InjectedFaults {
   readonly #log: NemesisLog;
@@ -74,11 +78,7 @@ export class InjectedFaults {
     const { fault } = injected;
     this.#log.fault(injected, 'heal');
     try {
-      await within(
-        Math.max(HEAL_LIMIT, fault.healLimit ?? 0),
-        `healing ${fault.words}`,
-        fault.heal(),
-      );
+      await healInTime(fault);
     } catch (error) {
       if (!this.#failures.has(injected)) this.#failures.set(injected, error);
       this.#log.fault(injected, 'unhealed', messageOf(error));

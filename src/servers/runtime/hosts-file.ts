@@ -3,8 +3,10 @@
  * make a server's host name lead to our proxy for the program under test, without changing the
  * machine's file. Everything else looks to the program as it does outside.
  */
+
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { succeeds } from '../../model/deadline.ts';
 import { lookForProgram } from './programs.ts';
 
 /**
@@ -79,8 +81,5 @@ export const canReplaceHostsFile = (): Promise<boolean> => {
   const [program, ...words] = withHostsFile('', ['true']);
   // Node.js uses sockets for a child's standard streams. Without SHLVL, bash takes those for a sign
   // of a remote login, and runs ~/.bashrc.
-  return promisify(execFile)(program, words, { env: { ...process.env, SHLVL: '1' } }).then(
-    () => true,
-    () => false,
-  );
+  return succeeds(promisify(execFile)(program, words, { env: { ...process.env, SHLVL: '1' } }));
 };

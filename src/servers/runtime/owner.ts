@@ -4,8 +4,9 @@
  * command can then tell whether the owner is still alive, and remove the leftovers of dead runs
  * without touching those of live ones.
  */
+
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { processTable } from './process-table.ts';
@@ -25,7 +26,7 @@ const thisPidNamespace = (): string => {
     process.platform === 'linux'
       ? [readFileSync('/proc/sys/kernel/random/boot_id', 'utf8'), readlinkSync('/proc/self/ns/pid')]
       : [execFileSync('sysctl', ['-n', 'kern.bootsessionuuid'], { encoding: 'utf8' }), ''];
-  return createHash('sha256').update(`${boot}${namespace}`).digest('hex').slice(0, 12);
+  return hash('sha256', `${boot}${namespace}`).slice(0, 12);
 };
 
 const hostWord = (): string =>

@@ -3,7 +3,7 @@
  * bytes, on macOS 103, and our temporary folders use most of them. The link's name follows from the
  * folder's path, so the clean-up of a dead run finds the link too.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 
@@ -11,7 +11,7 @@ import { resolve } from 'node:path';
 export const SHORT_PATH_START = '/tmp/rlc-';
 
 const linkPathFor = (folder: string): string =>
-  `${SHORT_PATH_START}${createHash('sha256').update(folder).digest('hex').slice(0, 10)}`;
+  `${SHORT_PATH_START}${hash('sha256', folder).slice(0, 10)}`;
 
 /**
  * Creates the link, and returns its path. If /tmp is read-only or the name is taken, it returns the

@@ -19,8 +19,6 @@ export interface Assignment {
   readonly incarnation: number;
   /** The path of the history file. */
   readonly history: string;
-  /** The folder of the contenders' logs. */
-  readonly logs?: string;
   /** The zero of the clock that all processes of the run share. */
   readonly origin: Origin;
   readonly seed: string;

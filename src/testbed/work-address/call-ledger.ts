@@ -3,7 +3,7 @@
  * provider would. Their keys are the user's data, so they are never written to a file.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { isSelfDriven, type ServiceOptions } from '../../model/service.ts';
 import type { Nanos } from '../../model/time.ts';
 import { callPatternOf, type WorkRoute, workRouteOf } from '../../model/work-route.ts';
@@ -34,9 +34,7 @@ export class CallLedger {
     // requests, only the path counts: two of them may rightly lead to equal bodies, such as two
     // deposits of one amount.
     const unnamedSubjectOf = ({ path, query, body }: ApiRequest): string =>
-      isSelfDriven(options)
-        ? createHash('sha256').update(`${path}?${query} ${body}`).digest('hex')
-        : path;
+      isSelfDriven(options) ? hash('sha256', `${path}?${query} ${body}`) : path;
     this.#describe = (request) => ({
       ...workRouteOf(request, pattern),
       subject: pattern ? keyOf(request) : unnamedSubjectOf(request),

@@ -6,7 +6,7 @@
  * the key `7`. `--call-key body.order.id` takes the key from a field instead.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { parseObject } from '../../history/parse-object.ts';
 import { UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
@@ -36,7 +36,7 @@ const DEEPEST_FIELD = 3;
 const shortened = (key: string): string =>
   key.length <= LONGEST_KEY
     ? key
-    : `${key.slice(0, LONGEST_KEY - DIGEST_LENGTH - 1)}~${createHash('sha256').update(key).digest('hex').slice(0, DIGEST_LENGTH)}`;
+    : `${key.slice(0, LONGEST_KEY - DIGEST_LENGTH - 1)}~${hash('sha256', key).slice(0, DIGEST_LENGTH)}`;
 
 const bodyOf = ({ body, headers }: ApiRequest): Readonly<Record<string, unknown>> => {
   const isForm = String(headers['content-type']).includes('x-www-form-urlencoded');

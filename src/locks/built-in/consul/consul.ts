@@ -18,7 +18,7 @@ import type {
   Unanswered,
 } from '../../../model/lock.ts';
 import { type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
-import { answerOf, type HttpReply } from '../http-client.ts';
+import { answerOf, outcomeOf } from '../http-client.ts';
 import { timeOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
 import { ConsulClient, type ConsulKey, type SessionOptions, type Verb } from './consul-client.ts';
@@ -153,26 +153,6 @@ class ConsulLock {
     );
   }
 }
-
-const outcomeOf = (
-  reply: HttpReply<unknown>,
-  reasonIfRefused: string,
-  until?: Nanos,
-): ReleaseOrExtension => {
-  if (reply.failure === undefined) {
-    return {
-      outcome: 'done',
-      ...(until !== undefined && { until }),
-      answers: [answerOf(reply, '1')],
-    };
-  }
-  const answers = [answerOf(reply, '0')];
-  // A refusal proves nothing if a server that was asked earlier may have applied the query.
-  if (reply.failure === 'refused' && !reply.uncertain) {
-    return { outcome: 'refused', reason: reasonIfRefused, answers };
-  }
-  return { outcome: 'unknown', reason: reply.source.detail ?? 'no answer', answers };
-};
 
 const connect =
   (mistakes: ConsulLockMistakes) =>

@@ -6,7 +6,7 @@
 
 import type { ReleaseOrExtension } from '../../../model/lock.ts';
 import { type Millis, millisToNanos } from '../../../model/time.ts';
-import { answerOf, type HttpReply } from '../http-client.ts';
+import { answerOf, type HttpReply, outcomeOf } from '../http-client.ts';
 import type { EtcdClient } from './etcd-client.ts';
 
 export class EtcdLeases {
@@ -61,13 +61,6 @@ export class EtcdLeases {
 
   /** Like `drop`, but for a release: the outcome says whether the lock was still held. */
   async revoke(lease: string): Promise<ReleaseOrExtension> {
-    const reply = await this.#client.askAny('lease/revoke', { ID: lease });
-    if (reply.failure === undefined) return { outcome: 'done', answers: [answerOf(reply, '1')] };
-    const answers = [answerOf(reply, '0')];
-    // A refusal proves nothing if a server that was asked earlier may have applied the query.
-    if (reply.failure === 'refused' && !reply.uncertain) {
-      return { outcome: 'refused', reason: 'no longer held', answers };
-    }
-    return { outcome: 'unknown', reason: reply.source.detail ?? 'no answer', answers };
+    return outcomeOf(await this.#client.askAny('lease/revoke', { ID: lease }), 'no longer held');
   }
 }

@@ -19,7 +19,7 @@ import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../
 import { answerOf, type HttpReply } from '../http-client.ts';
 import { timeOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
-import { connectEtcd, ETCD_OPTIONS, etcd } from './etcd.ts';
+import { connectEtcd, ETCD_OPTIONS, etcd, refusal } from './etcd.ts';
 import type { EtcdClient } from './etcd-client.ts';
 import type { EtcdLeases } from './etcd-lease.ts';
 
@@ -84,13 +84,7 @@ class Queue {
       // etcd refuses to create the shared lease if another contender has created it already.
       token = sharedLease;
     }
-    if (token === undefined) {
-      return {
-        outcome: 'refused',
-        reason: lease.source.detail ?? 'no lease',
-        answers: [answerOf(lease, 'refused')],
-      };
-    }
+    if (token === undefined) return refusal(lease, 'no lease');
     const ownKey = `${key}/${token}`;
     // Create this contender's key. If it exists already, as it may with a shared lease, read it.
     const put = await this.#client.ask<

@@ -7,7 +7,7 @@
 import { toBase64 } from '../../../model/base64.ts';
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { answerOf } from '../http-client.ts';
-import { connectEtcd, etcd } from './etcd.ts';
+import { connectEtcd, etcd, refusal } from './etcd.ts';
 import { QUEUE_OPTIONS } from './etcd-queue.ts';
 
 const connect = async (context: LockContext): Promise<Lock> => {
@@ -16,13 +16,7 @@ const connect = async (context: LockContext): Promise<Lock> => {
   return {
     async acquire(key) {
       const lease = await leases.grant();
-      if (lease.failure !== undefined) {
-        return {
-          outcome: 'refused',
-          reason: lease.source.detail ?? 'no lease',
-          answers: [answerOf(lease, 'refused')],
-        };
-      }
+      if (lease.failure !== undefined) return refusal(lease, 'no lease');
       const token = lease.value.ID;
       // After `maxWait` the connection is closed, which takes the query out of the queue.
       const reply = await client.askPatiently(

@@ -56,7 +56,7 @@ interface Txn {
 }
 
 /** The outcome of an attempt that ends before it has written anything. */
-const refusal = (reply: HttpReply<unknown>, defaultReason: string): Refused => ({
+export const refusal = (reply: HttpReply<unknown>, defaultReason: string): Refused => ({
   outcome: 'refused',
   reason: reply.source.detail ?? defaultReason,
   answers: [answerOf(reply, 'refused')],

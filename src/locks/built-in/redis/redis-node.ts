@@ -6,7 +6,7 @@
  */
 
 import { Cluster, type Redis, type RedisOptions } from 'ioredis';
-import { within } from '../../../model/deadline.ts';
+import { succeeds, within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/stored/contender-lines.ts';
 import type { Clock, Millis } from '../../../model/time.ts';
@@ -100,10 +100,7 @@ export class RedisNode {
       }
       return this.#redis.ping();
     };
-    return within(limit, this.#currentServerName(), answered()).then(
-      () => true,
-      () => false,
-    );
+    return succeeds(within(limit, this.#currentServerName(), answered()));
   }
 
   async set(key: string, token: string, ttl: Millis): Promise<NodeAnswer> {

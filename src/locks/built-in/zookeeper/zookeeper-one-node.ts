@@ -17,12 +17,13 @@ import type {
 } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { queuePathOf } from '../../../servers/kinds/zookeeper/queue-order.ts';
-import { int, NO_NODE, NODE_EXISTS, text } from '../../../servers/kinds/zookeeper/wire-client.ts';
+import { int, NODE_EXISTS, text } from '../../../servers/kinds/zookeeper/wire-client.ts';
 import { withMistake } from '../with-mistake.ts';
 import {
   ANY_VERSION,
   EVERYBODY,
   isRefusedWith,
+  outcomeOfError,
   ZOOKEEPER_OPTIONS,
   zookeeper,
 } from './zookeeper.ts';
@@ -80,17 +81,8 @@ class NodeLock implements Lock {
         await this.#session.ask('delete', text(queuePathOf(key)), ANY_VERSION);
         return { outcome: 'done', answers: [this.#session.said('1')] };
       } catch (error) {
-        const reason = messageOf(error);
-        if (isRefusedWith(error, NO_NODE)) {
-          return {
-            outcome: 'refused',
-            reason: 'no longer held',
-            answers: [this.#session.said('0')],
-          };
-        }
-        if (this.#stop.signal.aborted) {
-          return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
-        }
+        const result = outcomeOfError(error, this.#session);
+        if (result.outcome === 'refused' || this.#stop.signal.aborted) return result;
         await pause(RETRY_DELAY, this.#stop.signal).catch(() => {});
       }
     }

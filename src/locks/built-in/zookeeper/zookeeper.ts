@@ -80,6 +80,15 @@ const RETRY_DELAY: Millis = 50;
 export const isRefusedWith = (error: unknown, code: number): boolean =>
   error instanceof ZookeeperRefusal && error.code === code;
 
+/** The outcome of a release or an extension whose query has failed. */
+export const outcomeOfError = (error: unknown, session: ZookeeperSession): ReleaseOrExtension => {
+  if (isRefusedWith(error, NO_NODE)) {
+    return { outcome: 'refused', reason: 'no longer held', answers: [session.said('0')] };
+  }
+  const reason = messageOf(error);
+  return { outcome: 'unknown', reason, answers: [session.said('error', reason)] };
+};
+
 /** The name of a contender's znode is also its token for the release. */
 class WaitQueue {
   readonly #session: ZookeeperSession;
@@ -240,12 +249,8 @@ class WaitQueue {
       await this.#delete(`${queuePath}/${token}`);
       return { outcome: 'done', answers: [this.#session.said('1')] };
     } catch (error) {
-      const reason = messageOf(error);
-      if (isRefusedWith(error, NO_NODE)) {
-        return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
-      }
-      void this.#removeEntry(queuePath, token);
-      return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
+      if (!isRefusedWith(error, NO_NODE)) void this.#removeEntry(queuePath, token);
+      return outcomeOfError(error, this.#session);
     }
   }
 
@@ -258,14 +263,7 @@ class WaitQueue {
       await this.#session.ask('exists', text(`${queuePathOf(key)}/${token}`), NO_WATCH);
       return { outcome: 'done', until: this.#session.until, answers: [this.#session.said('1')] };
     } catch (error) {
-      if (isRefusedWith(error, NO_NODE)) {
-        return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
-      }
-      return {
-        outcome: 'unknown',
-        reason: messageOf(error),
-        answers: [this.#session.said('error', messageOf(error))],
-      };
+      return outcomeOfError(error, this.#session);
     }
   }
 

@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod';
-import { plural } from '../../../model/phrases.ts';
+import { anyOf, plural } from '../../../model/phrases.ts';
 import { similarName } from '../find-by-name.ts';
 
 /** One mistake in a file. `path` has the keys that lead to it, such as `['steps', 0, 'when']`. */
@@ -38,12 +38,6 @@ export const quote = (value: unknown): string => {
   return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE)}…` : text;
 };
 
-/** `a`, `a or b`, `a, b or c`. */
-const joinWithOr = (words: readonly string[]): string =>
-  words.length < 2
-    ? (words[0] ?? '')
-    : `${words.slice(0, -1).join(', ')} or ${words[words.length - 1]}`;
-
 const similarValue = (value: unknown, known: readonly string[]): string | undefined =>
   typeof value === 'string' && known.length > 0
     ? (similarName(value, known) ?? similarName(value.toLowerCase(), known))
@@ -62,7 +56,7 @@ export const unknownValue = (
   if (similar !== undefined) return `${quote(value)}: not known. Did you mean ${similar}?`;
   // To keep the list short, a value such as `violated:ledger` is left out if `violated` is in it.
   const distinct = known.filter((word) => !known.some((prefix) => word.startsWith(`${prefix}:`)));
-  const expected = joinWithOr([...distinct, ...types]);
+  const expected = anyOf([...distinct, ...types]);
   if (value !== undefined) return `${quote(value)}: expected ${expected}`;
   return known.length === 0 ? 'missing' : `missing. Write ${expected}`;
 };

@@ -3,6 +3,7 @@
  * (`member`).
  */
 
+import { succeeds } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { ClientSupport, ServerKind } from '../../kind.ts';
@@ -31,10 +32,7 @@ const etcdClients: ClientSupport = {
 /** A majority must store a new lease, and it leaves no key behind. */
 const takesWrite = async (name: string, endpoint: Endpoint): Promise<boolean> => {
   await using member = new EtcdServer(name, endpoint);
-  return await member.call('lease/grant', { TTL: 1 }).then(
-    () => true,
-    () => false,
-  );
+  return await succeeds(member.call('lease/grant', { TTL: 1 }));
 };
 
 export const etcd: ServerKind = {

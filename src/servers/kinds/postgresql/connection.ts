@@ -4,7 +4,7 @@
  * connections, so that a caller can tell whether a fault has closed one.
  */
 
-import { namedWithin, within } from '../../../model/deadline.ts';
+import { namedWithin, succeeds, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { Connection } from '../../server.ts';
@@ -55,9 +55,8 @@ export class PostgresConnection implements Connection {
   }
 
   async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
-    return within(limit, `${this.#name} select 1`, this.#client.query('select 1'), signal).then(
-      () => true,
-      () => false,
+    return succeeds(
+      within(limit, `${this.#name} select 1`, this.#client.query('select 1'), signal),
     );
   }
 

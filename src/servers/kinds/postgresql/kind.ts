@@ -4,6 +4,7 @@
  */
 
 import { join } from 'node:path';
+import { succeeds } from '../../../model/deadline.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { ReadyServers, ServerKind, StartContext } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
@@ -42,10 +43,7 @@ const startPostgresql = async (context: StartContext): Promise<ReadyServers> => 
 /** Only a primary gives out transaction ids, and asking for one changes no data. */
 const takesWrite = async (name: string, endpoint: Endpoint): Promise<boolean> => {
   await using connection = new PostgresConnection(name, endpoint);
-  return await connection.call('select txid_current()').then(
-    () => true,
-    () => false,
-  );
+  return await succeeds(connection.call('select txid_current()'));
 };
 
 export const postgresql: ServerKind = {

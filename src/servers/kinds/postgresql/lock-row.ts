@@ -5,7 +5,7 @@
  * if a column such as `locked` is false. Other columns may be business data, so only their hash is
  * kept.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   decodeLock,
   namesOwner,
@@ -43,7 +43,7 @@ const TIME_OR_NUMBER_TYPE = /^(?:timestamp|interval|smallint|integer|bigint|nume
 type Field = readonly [name: string, value: unknown];
 
 const digestOf = (value: unknown): string =>
-  `#${createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12)}`;
+  `#${hash('sha256', JSON.stringify(value)).slice(0, 12)}`;
 
 /**
  * Replaces values by hashes, since a lease may share its row with business data. A hash still shows

@@ -4,7 +4,7 @@
  * and twenty tables take as many round trips as one.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Client, QueryResult } from 'pg';
 
 /** A statement that takes longer to plan than to run. */
@@ -14,7 +14,7 @@ export interface Prepared {
 }
 
 export const prepared = (sql: string): Prepared => ({
-  name: `redlock_chaos_${createHash('sha256').update(sql).digest('hex').slice(0, 32)}`,
+  name: `redlock_chaos_${hash('sha256', sql).slice(0, 32)}`,
   sql,
 });
 

@@ -3,9 +3,10 @@
  * network fault. It wraps ioredis so that each command has a deadline and is never sent again:
  * faults kill servers all the time, and a late answer would describe the wrong moment.
  */
+
 import { once } from 'node:events';
 import { Redis } from 'ioredis';
-import { namedWithin, pause, ScopedAbort, within } from '../../../model/deadline.ts';
+import { namedWithin, pause, ScopedAbort, succeeds, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { Connection } from '../../server.ts';
@@ -72,10 +73,7 @@ export class RedisConnection implements Connection {
   }
 
   async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
-    return within(limit, `${this.#name} PING`, this.#send('PING', []), signal).then(
-      () => true,
-      () => false,
-    );
+    return succeeds(within(limit, `${this.#name} PING`, this.#send('PING', []), signal));
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {

@@ -1,7 +1,7 @@
 /** Reads a key as a text that is equal for equal contents, however Redis has encoded them. */
 
 import { isUtf8 } from 'node:buffer';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Redis } from 'ioredis';
 import { registersOf } from './hyperloglog.ts';
 import type { KeyContent } from './key-mirror.ts';
@@ -9,8 +9,7 @@ import type { KeyContent } from './key-mirror.ts';
 export const textOfBytes = (bytes: Buffer): string =>
   isUtf8(bytes) ? bytes.toString() : `0x${bytes.toString('hex')}`;
 
-const digestOf = (type: string, bytes: Uint8Array): string =>
-  `${type}:${createHash('sha1').update(bytes).digest('hex')}`;
+const digestOf = (type: string, bytes: Uint8Array): string => `${type}:${hash('sha1', bytes)}`;
 
 const textOfString = (bytes: Buffer): string => {
   const registers = registersOf(bytes);

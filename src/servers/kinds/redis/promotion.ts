@@ -2,7 +2,7 @@
  * Failover under Redis Sentinel, where sentinels monitor the primary and promote a replica when it
  * fails.
  */
-import { until } from '../../../model/deadline.ts';
+import { succeeds, until } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Node } from '../../cluster.ts';
@@ -87,10 +87,7 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
           signal,
         ),
       );
-      return Promise.all(waits).then(
-        () => true,
-        () => false,
-      );
+      return succeeds(Promise.all(waits));
     },
   };
 };

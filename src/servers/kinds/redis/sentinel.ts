@@ -1,7 +1,9 @@
 /** Wraps the `SENTINEL` commands that the test sends to one Redis sentinel. */
-import { until } from '../../../model/deadline.ts';
+
+import { succeeds, until } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
+import { pairsOf } from '../../pairs-of.ts';
 import type { RedisConnection } from './connection.ts';
 
 /**
@@ -12,11 +14,7 @@ const INFO_REFRESH_LIMIT: Millis = 1_500;
 
 /** Turns Sentinel's flat lists of names and values into objects. */
 const recordsOf = (reply: unknown): Readonly<Record<string, string>>[] =>
-  (reply as string[][]).map((flat) =>
-    Object.fromEntries(
-      flat.flatMap((name, index) => (index % 2 === 0 ? [[name, flat[index + 1] ?? '']] : [])),
-    ),
-  );
+  (reply as string[][]).map((flat) => Object.fromEntries(pairsOf(flat)));
 
 /**
  * The sentinel's timers in milliseconds. It works with these short periods until the cluster is
@@ -107,10 +105,7 @@ export class Sentinel {
    * nothing on versions that do not support that.
    */
   async shortenPeriods(): Promise<void> {
-    this.#hasShortPeriods = await this.#ask('DEBUG', ...SHORT_PERIODS).then(
-      () => true,
-      () => false,
-    );
+    this.#hasShortPeriods = await succeeds(this.#ask('DEBUG', ...SHORT_PERIODS));
   }
 
   /** Sets the timers for the run. A sentinel forgets them when it restarts. */

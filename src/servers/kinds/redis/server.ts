@@ -8,10 +8,12 @@ import { decodeLock, fieldsOf } from '../../../history/stored-lock.ts';
 import { messageOf } from '../../../model/errors.ts';
 import { FOR_EVER } from '../../../model/event.ts';
 import type { ObservedKey } from '../../../model/stored/conductor-lines.ts';
+import { sum } from '../../../model/sum.ts';
 import { clockFrom, type Millis, newOrigin } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { answeredWithin } from '../../answered-within.ts';
 import type { Node } from '../../cluster.ts';
+import { pairsOf } from '../../pairs-of.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import {
   type Arrival,
@@ -182,9 +184,7 @@ export class RedisServer extends RedisConnection implements Server {
       };
     }
     if (!words || type !== 'hash') return { value, pttl: timeLeft };
-    const fields = Object.fromEntries(
-      words.flatMap((field, index) => (index % 2 === 0 ? [[field, words[index + 1]]] : [])),
-    );
+    const fields = Object.fromEntries(pairsOf(words));
     // `owner` is the text of the fields without their times and counters.
     const { owner, isFree } = decodeLock(fields, this.#clock.wall());
     return isFree
@@ -257,9 +257,7 @@ export class RedisServer extends RedisConnection implements Server {
       return [[key, String(await this.#read(db, 'GET', key).catch(() => type))]];
     }
     if (type !== 'hash') return words.map((word) => [`${key} ${word}`, '']);
-    return words.flatMap((field, index) =>
-      index % 2 === 0 ? [[`${key} ${field}`, words[index + 1] ?? ''] as const] : [],
-    );
+    return pairsOf(words).map(([field, value]) => [`${key} ${field}`, value]);
   }
 
   /**
@@ -282,9 +280,10 @@ export class RedisServer extends RedisConnection implements Server {
 
   async cpuTime(): Promise<Millis> {
     const info = await this.info('cpu');
-    return [...info.matchAll(/^used_cpu_(?:user|sys):([\d.]+)/gm)].reduce(
-      (sum, [, seconds]) => sum + 1_000 * Number(seconds),
-      0,
+    return sum(
+      [...info.matchAll(/^used_cpu_(?:user|sys):([\d.]+)/gm)].map(
+        ([, seconds]) => 1_000 * Number(seconds),
+      ),
     );
   }
 

@@ -4,7 +4,7 @@
  * of the keys, and another their texts, so that only changed keys are fetched.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { within } from '../../../model/deadline.ts';
 import type { StoredKey } from '../../../model/table-changes.ts';
@@ -192,12 +192,7 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
     removeKeysOf: (copy) => withClient((client) => removeKeysOf(client, copy)),
     async fingerprints() {
       const { keys } = await withClient(dumpAll);
-      return new Map(
-        [...keys].map(([part, { value }]) => [
-          part,
-          createHash('sha1').update(value).digest('hex'),
-        ]),
-      );
+      return new Map([...keys].map(([part, { value }]) => [part, hash('sha1', value)]));
     },
     keysChangedBetween: (before: Dumps, after: Dumps) =>
       changedParts(before, after).map((part) => keyOf(part).toString()),

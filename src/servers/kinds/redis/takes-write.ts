@@ -1,5 +1,5 @@
 /** The test's own write to a Redis, which shows that a client could work there. */
-import { within } from '../../../model/deadline.ts';
+import { succeeds, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { WRITE_TEST_PREFIX } from '../../links/proxy/lock-keys.ts';
@@ -16,8 +16,5 @@ const KEYS = ['{b}', '{c}', '{a}'].map((tag) => `${WRITE_TEST_PREFIX}${tag}`);
 export const takesWrite = async (name: string, endpoint: Endpoint): Promise<boolean> => {
   await using connection = new RedisConnection(name, endpoint);
   const writes = KEYS.map((key) => connection.call('SET', key, '', 'PX', KEY_LIFETIME));
-  return await within(LIMIT, `a write to ${name}`, Promise.any(writes)).then(
-    () => true,
-    () => false,
-  );
+  return await succeeds(within(LIMIT, `a write to ${name}`, Promise.any(writes)));
 };

@@ -3,9 +3,10 @@
  * commands that ZooKeeper calls four-letter words, such as `ruok`, which need no session.
  * `SessionConnection` keeps a real client session, for example to check a network fault with pings.
  */
+
 import { addAbortListener } from 'node:events';
 import { connect } from 'node:net';
-import { abortedAfter, namedWithin, within } from '../../../model/deadline.ts';
+import { abortedAfter, namedWithin, succeeds, within } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
@@ -136,10 +137,7 @@ export class SessionConnection implements Connection {
 
   async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     const pong = this.open().then((connection) => connection.ask('ping'));
-    return within(limit, `${this.#name} ping`, pong, signal).then(
-      () => true,
-      () => false,
-    );
+    return succeeds(within(limit, `${this.#name} ping`, pong, signal));
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {

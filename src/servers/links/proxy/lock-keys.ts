@@ -10,7 +10,9 @@
  *
  * An exact key is at level 3 from the start.
  */
+
 import QuickLRU from 'quick-lru';
+import { matchesStars } from '../../../model/matches-stars.ts';
 
 /**
  * What the proxy records, by the kind of run.
@@ -71,19 +73,6 @@ const CONDITIONAL = /\b(?:F?NX|IFD?(?:EQ|NE))\b|SETNX|^(?:script|function) /;
 /** The shapes of deletions. A lock that is set without a condition is recognised by its release. */
 const REMOVAL = /^(?:DEL|UNLINK|GETDEL)/;
 
-/** Whether a key matches a pattern. `parts` is the pattern, split at its stars. */
-const matches = (parts: readonly string[], key: string): boolean => {
-  const first = parts[0] ?? '';
-  const last = parts.at(-1) ?? '';
-  if (parts.length === 1) return key === first;
-  let at = key.startsWith(first) ? first.length : -1;
-  for (const part of parts.slice(1, -1)) {
-    const found = at < 0 ? -1 : key.indexOf(part, at);
-    at = found < 0 ? -1 : found + part.length;
-  }
-  return at >= 0 && key.length - last.length >= at && key.endsWith(last);
-};
-
 export class LockKeys {
   readonly exact: readonly string[];
   readonly patterns: readonly string[];
@@ -124,7 +113,7 @@ export class LockKeys {
   }
 
   #matchesNarrowly(key: string): boolean {
-    return this.#narrowPatterns.some((parts) => matches(parts, key));
+    return this.#narrowPatterns.some((parts) => matchesStars(parts, key));
   }
 
   follows(key: string): boolean {

@@ -2,6 +2,7 @@
  * Wraps each call to the Docker engine with a deadline and a readable error. For example,
  * `call('starting redis-1', …)` fails with `Docker, starting redis-1: …` and the engine's reason.
  */
+import type Docker from 'dockerode';
 import { within } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -76,3 +77,12 @@ export const callUnlessGone = async (
     }),
   );
 };
+
+export const inspect = (
+  name: string,
+  container: Docker.Container,
+): Promise<Docker.ContainerInspectInfo> =>
+  call(`looking at ${name}`, (abortSignal) => container.inspect({ abortSignal }));
+
+export const inspectImage = (docker: Docker, name: string): Promise<Docker.ImageInspectInfo> =>
+  call(`looking at the image ${name}`, () => docker.getImage(name).inspect());

@@ -4,7 +4,7 @@
  * (with or without TLS) or SSH.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -90,7 +90,7 @@ const parseEndpoint = (name: string, tls: TlsMaterial | undefined): EngineEndpoi
 
 /** Reads the files of a context, which `docker` stores under the SHA-256 of its name. */
 const endpointOfContext = (context: string, folder: string): EngineEndpoint => {
-  const digest = createHash('sha256').update(context).digest('hex');
+  const digest = hash('sha256', context);
   const meta = contextMeta.safeParse(
     readConfigFile(join(folder, 'contexts', 'meta', digest, 'meta.json')),
   );

@@ -3,12 +3,13 @@
  * for it. If no engine answers, the error has advice that fits the reason, such as missing
  * permissions or TLS.
  */
+
 import { existsSync } from 'node:fs';
 import { Agent } from 'node:https';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import { until, within } from '../../../model/deadline.ts';
+import { succeeds, until, within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import { statusOf } from './call.ts';
@@ -86,9 +87,9 @@ const adviceFor = (endpoint: EngineEndpoint, cause: unknown): string => {
 };
 
 /** @throws InfrastructureError with the endpoint that was tried, and a hint */
-export const connectEngine = async (atMost?: Millis): Promise<Docker> => {
+export const connectEngine = async (): Promise<Docker> => {
   const endpoint = findEndpoint();
-  const limit = atMost ?? (endpoint.kind === 'ssh' ? SSH_PING_LIMIT : PING_LIMIT);
+  const limit = endpoint.kind === 'ssh' ? SSH_PING_LIMIT : PING_LIMIT;
   const timeout = new AbortController();
   try {
     const docker = await clientFor(endpoint);
@@ -132,8 +133,4 @@ export const despiteRestart = async (docker: Docker, work: () => Promise<void>):
   }
 };
 
-export const engineAnswers = (): Promise<boolean> =>
-  connectEngine().then(
-    () => true,
-    () => false,
-  );
+export const engineAnswers = (): Promise<boolean> => succeeds(connectEngine());

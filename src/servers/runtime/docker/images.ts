@@ -4,6 +4,7 @@
  * Otherwise, unless the user has set the variable or chosen a version, an image that
  * `redlock-chaos images build` made here stands in. As a last resort the image is pulled.
  */
+
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { InfrastructureError, messageOf, UsageError } from '../../../model/errors.ts';
@@ -11,7 +12,7 @@ import type { Millis } from '../../../model/time.ts';
 import { interpolate, userValue } from '../compose/interpolate.ts';
 import type { ServicePlan } from '../plan.ts';
 import type { Program } from '../programs.ts';
-import { call, statusOf } from './call.ts';
+import { call, inspectImage, statusOf } from './call.ts';
 import { followToEnd } from './progress-lines.ts';
 import { findLogin, loginCommandFor } from './registry-login.ts';
 
@@ -85,9 +86,7 @@ export const programIn = async (
   name: string,
   template: string,
 ): Promise<Program> => {
-  const { Config } = await call(`looking at the image ${name}`, () =>
-    docker.getImage(name).inspect(),
-  );
+  const { Config } = await inspectImage(docker, name);
   const [version] = (Config.Env ?? []).flatMap(
     (variable) => VERSION_VARIABLE.exec(variable)?.[1] ?? [],
   );

@@ -9,7 +9,7 @@ import { until } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { NamespacePlan, ServicePlan } from '../plan.ts';
-import { call } from './call.ts';
+import { inspect } from './call.ts';
 import { memberOptions, namespaceOptions, type Publishing } from './container-options.ts';
 import { routesNeighboursToPorts } from './engine-kind.ts';
 import { networkLabels } from './labels.ts';
@@ -99,9 +99,7 @@ export class Namespaces {
     signal: AbortSignal,
   ): Promise<RunningNamespace['ports']> {
     const allPublished = async (): Promise<ReadonlyMap<number, number> | undefined> => {
-      const { NetworkSettings, State } = await call(`looking at ${name}`, (abortSignal) =>
-        container.inspect({ abortSignal }),
-      );
+      const { NetworkSettings, State } = await inspect(name, container);
       if (!State.Running) {
         throw new InfrastructureError(await earlyExitMessage(name, container));
       }

@@ -2,6 +2,7 @@
  * Copies the preload library into a server's container, and sets the process controls while the
  * server runs. The library reads them from a small file that it has mapped into memory.
  */
+
 import { readFileSync } from 'node:fs';
 import type Docker from 'dockerode';
 import type { Container } from 'dockerode';
@@ -15,7 +16,7 @@ import {
   type ProcessControl,
   preloadLibrary,
 } from '../preload.ts';
-import { call } from './call.ts';
+import { call, inspectImage } from './call.ts';
 import { writeContainerFiles } from './files.ts';
 
 const LIBRARY_PATH = '/redlock-chaos/preload.so';
@@ -28,9 +29,7 @@ export const CONTROLS_ENVIRONMENT = controlsEnvironment(LIBRARY_PATH, CONTROLS_P
  * @throws UsageError if there is none for it
  */
 export const preloadFor = async (docker: Docker, image: string): Promise<Buffer> => {
-  const { Architecture } = await call(`looking at the image ${image}`, () =>
-    docker.getImage(image).inspect(),
-  );
+  const { Architecture } = await inspectImage(docker, image);
   return readFileSync(preloadLibrary(Architecture, `the image ${image}`));
 };
 

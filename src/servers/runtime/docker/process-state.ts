@@ -2,12 +2,13 @@
  * Finds out from the Docker engine whether a container's server is running, stopped (paused by a
  * signal or by the engine), exited or absent.
  */
+
 import type { Container } from 'dockerode';
 import { until } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { ProcessState } from '../runtime.ts';
-import { call, statusOf } from './call.ts';
+import { call, inspect, statusOf } from './call.ts';
 
 const FREEZE_LIMIT: Millis = 5_000;
 
@@ -32,9 +33,7 @@ export const freeze = (name: string, container: Container): Promise<true> =>
  */
 const containerState = async (container: Container, name: string): Promise<ProcessState> => {
   try {
-    const { State } = await call(`looking at ${name}`, (abortSignal) =>
-      container.inspect({ abortSignal }),
-    );
+    const { State } = await inspect(name, container);
     if (State.Paused) return 'stopped';
     return State.Running ? 'running' : 'exited';
   } catch (error) {

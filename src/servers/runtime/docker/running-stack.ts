@@ -31,7 +31,7 @@ import { dependenciesOf, isAwaitedToBeHealthy } from '../stack/project.ts';
 import { runsOwnCode } from '../stack/purposes.ts';
 import { replicaNameOf, replicatedDatabasesIn, wrapperOf } from '../stack/replica.ts';
 import { isRole, type SetupWait, type Stack, servicesOf } from '../stack/stack.ts';
-import { call, callUnlessGone } from './call.ts';
+import { call, callUnlessGone, inspect } from './call.ts';
 import { readLog } from './logs.ts';
 import { StackCopier } from './stack-copies.ts';
 import { wrapProgram } from './wrap-program.ts';
@@ -411,10 +411,8 @@ export class RunningStack implements AsyncDisposable {
     return { service, reason, isFinal: hasFailed, isOptional };
   }
 
-  #inspect(service: string): Promise<ContainerInspectInfo> {
-    return call(`looking at ${service}`, (abortSignal) =>
-      this.container(service).inspect({ abortSignal }),
-    );
+  async #inspect(service: string): Promise<ContainerInspectInfo> {
+    return inspect(service, this.container(service));
   }
 
   /** Ends Compose, so that it creates nothing more. */

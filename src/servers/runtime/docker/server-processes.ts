@@ -10,7 +10,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { ProcessControl } from '../preload.ts';
 import { type PauseKind, type ProcessState, THROTTLE_PERIOD } from '../runtime.ts';
 import { betweenHealthChecks } from './between-health-checks.ts';
-import { call, callUnlessGone } from './call.ts';
+import { call, callUnlessGone, inspect } from './call.ts';
 import { psColumns } from './engine-kind.ts';
 import type { Members } from './members.ts';
 import { setContainerControl } from './process-controls.ts';
@@ -43,10 +43,8 @@ export class ServerProcesses {
     this.#members = members;
   }
 
-  #inspect(node: string): Promise<ContainerInspectInfo> {
-    return call(`looking at ${node}`, (abortSignal) =>
-      this.#members.get(node).inspect({ abortSignal }),
-    );
+  async #inspect(node: string): Promise<ContainerInspectInfo> {
+    return inspect(node, this.#members.get(node));
   }
 
   /** The engine may be on another machine, with another clock. */

@@ -2,11 +2,12 @@
  * Pulls or builds the images of a stack. That happens before the first run, so that no run's
  * deadline includes a pull or a build.
  */
+
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
 import { runCompose } from '../stack/compose-program.ts';
 import { builderOf, imageOf, type Project } from '../stack/project.ts';
 import { type Stack, type StackServer, servicesOf, tcpPortsIn } from '../stack/stack.ts';
-import { call } from './call.ts';
+import { inspectImage } from './call.ts';
 import { connectEngine } from './engine.ts';
 import { leakyNetworkWarning } from './engine-kind.ts';
 import { adviceOnRateLimit, imageId } from './images.ts';
@@ -73,9 +74,7 @@ export const fetchStackImages = async (
     else await buildOnce(project, builder, { say, signal });
   }
   const exposedPort = async (image: string): Promise<number | undefined> => {
-    const { Config } = await call(`looking at the image ${image}`, () =>
-      docker.getImage(image).inspect(),
-    );
+    const { Config } = await inspectImage(docker, image);
     const ports = tcpPortsIn(Object.keys(Config.ExposedPorts ?? {}));
     return ports.length === 1 ? ports[0] : undefined;
   };

@@ -8,7 +8,7 @@
  * mounted read-only.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { posix } from 'node:path';
 import { startsEmpty } from './data-folders.ts';
 import { disablesNeededCommands, withNeededCommands } from './disabled-commands.ts';
@@ -43,8 +43,7 @@ export interface IsolatedMounts {
  * The name of the volume that replaces a folder. Services that mount the same folder get the same
  * volume.
  */
-const volumeFor = (source: string): string =>
-  `folder-${createHash('sha256').update(source).digest('hex').slice(0, 8)}`;
+const volumeFor = (source: string): string => `folder-${hash('sha256', source).slice(0, 8)}`;
 
 const isInside = (path: string, folder: string): boolean =>
   path.startsWith(posix.join(folder, '/'));

@@ -4,7 +4,7 @@
  */
 
 import { execFile } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
@@ -25,7 +25,7 @@ const MOST_NAMED = 3;
  */
 const folderForVersions = (): string => {
   const state = process.env['XDG_STATE_HOME'] || join(homedir(), '.local/state');
-  const digest = createHash('sha256').update(process.cwd()).digest('hex').slice(0, 8);
+  const digest = hash('sha256', process.cwd()).slice(0, 8);
   return join(state, 'redlock-chaos/changed', `${basename(process.cwd())}-${digest}`);
 };
 

@@ -4,7 +4,7 @@
  * of the test treats `users.updateOne(…)` as an UPDATE of `users`.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Document } from 'bson';
 import { MAX_SET_COLUMNS } from '../../../../history/queries/classify-sql.ts';
 import { plainName } from '../../../../history/queries/sql-names.ts';
@@ -176,15 +176,13 @@ const WORK: Readonly<Record<string, (command: Document) => Work>> = {
 
 /** The words are sorted, since a driver may send the fields of a map in any order. */
 const digestOf = (text: string): string =>
-  createHash('sha256')
-    .update(
-      text
-        .split(/[\s,{}()[\]]+/)
-        .sort()
-        .join(' '),
-    )
-    .digest('hex')
-    .slice(0, 6);
+  hash(
+    'sha256',
+    text
+      .split(/[\s,{}()[\]]+/)
+      .sort()
+      .join(' '),
+  ).slice(0, 6);
 
 const describeWork = (collection: string | undefined, work: Work): Description => {
   const { use, verb, call, form = call, traits: { reads: joined = [], ...traits } = {} } = work;

@@ -1,7 +1,7 @@
 /** The test's own connections to a MySQL that can fail over. Each statement has a deadline. */
 
 import type { Connection as Client } from 'mysql2/promise';
-import { within } from '../../../../model/deadline.ts';
+import { succeeds, within } from '../../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../../model/errors.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { Endpoint } from '../../../../model/topology.ts';
@@ -83,10 +83,7 @@ export class MysqlConnection implements AsyncDisposable {
 
 export class MysqlProbe extends MysqlConnection implements Probe {
   answers(limit: Millis = PROBE_TIMEOUT): Promise<boolean> {
-    return this.call('select 1', limit).then(
-      () => true,
-      () => false,
-    );
+    return succeeds(this.call('select 1', limit));
   }
 
   answered(limit: Millis, signal?: AbortSignal): Promise<void> {

@@ -150,7 +150,6 @@ export class PostgresProtocol implements Protocol {
       by: context.by,
       unsettled: [],
       isHolder: false,
-      isClosed: false,
       resume: () => context.resume?.(),
     };
   }

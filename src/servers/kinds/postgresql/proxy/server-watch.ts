@@ -3,7 +3,7 @@
  * and then polls one follower for each lock. If the connection is lost, the watch records that it
  * is off, and attaches again.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Client } from 'pg';
 import { pause } from '../../../../model/deadline.ts';
 import { belongsToSession, keyOf, type LockName } from '../../../../model/postgres-lock.ts';
@@ -79,7 +79,7 @@ export class ServerWatch implements KeyWatch {
   async #follow(lock: LockName, client: Client): Promise<Look> {
     const { node, sessions, clock, write } = this.#options;
     const key = keyOf(lock);
-    const name = `redlock_chaos_${createHash('sha256').update(key).digest('hex').slice(0, 8)}`;
+    const name = `redlock_chaos_${hash('sha256', key).slice(0, 8)}`;
     const context: FollowerContext = {
       client,
       name,

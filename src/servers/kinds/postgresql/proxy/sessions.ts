@@ -23,7 +23,6 @@ export interface ProxiedSession {
   unsettled: SentStatement[];
   /** Whether it has the lock, as far as the watch knows. */
   isHolder: boolean;
-  isClosed: boolean;
   /** Passes on the queries that waited for the watch. */
   resume(): void;
 }
@@ -87,7 +86,6 @@ export class Sessions {
    * may still be running in the server.
    */
   closed(session: ProxiedSession): void {
-    session.isClosed = true;
     // The session stays in `byBackend`, and this function would keep its whole connection in memory.
     session.resume = () => {};
     if (session.isHolder) this.onNews();

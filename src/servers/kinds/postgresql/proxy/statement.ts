@@ -3,7 +3,7 @@
  * `UPDATE leases SET owner = 'c1'` becomes `UPDATE leases SET owner = ?`.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import QuickLRU from 'quick-lru';
 import { classifySql, type SqlClass } from '../../../../history/queries/classify-sql.ts';
 import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts';
@@ -92,10 +92,10 @@ export const withComments = (
 
 /** A short hash of a statement, which ignores the signs of values and the lengths of lists. */
 const digestOf = (sql: string): string =>
-  createHash('sha256')
-    .update(sql.replaceAll(/[ -]/g, '').replaceAll(/(?:\?|\$\d+)(?:,(?:\?|\$\d+))*/g, '?'))
-    .digest('hex')
-    .slice(0, 6);
+  hash(
+    'sha256',
+    sql.replaceAll(/[ -]/g, '').replaceAll(/(?:\?|\$\d+)(?:,(?:\?|\$\d+))*/g, '?'),
+  ).slice(0, 6);
 
 /**
  * Classifies a query whose end `withoutValues` has hidden. Its effects, such as whether it writes,

@@ -77,10 +77,10 @@ export const typeOf = (message: Buffer): string => String.fromCharCode(message[0
 /** Strings are cut to this many bytes, since a statement with its values may have megabytes. */
 export const LONGEST_STRING = 16_384;
 
-/** The first `count` zero-terminated strings of a message, from `offset` in its body. */
-export const stringsOf = (message: Buffer, count: number, offset = 0): string[] => {
+/** The first `count` zero-terminated strings of a message. */
+export const stringsOf = (message: Buffer, count: number): string[] => {
   const strings: string[] = [];
-  for (let at = HEADER + offset; strings.length < count;) {
+  for (let at = HEADER; strings.length < count;) {
     const end = message.indexOf(0, at);
     if (end < 0) break;
     strings.push(message.toString('utf8', at, Math.min(end, at + LONGEST_STRING)));

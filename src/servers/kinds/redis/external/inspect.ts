@@ -3,7 +3,9 @@
  * them. It refuses those on which a run would be meaningless: a sentinel, a cluster node, a
  * replica, a server that answers too slowly, or the same server under two addresses.
  */
+
 import { InfrastructureError, UsageError } from '../../../../model/errors.ts';
+import { sum } from '../../../../model/sum.ts';
 import { type Clock, type Millis, nanosToMillis } from '../../../../model/time.ts';
 import { versionIn } from '../version.ts';
 import type { ExternalServer } from './external-server.ts';
@@ -73,10 +75,7 @@ const inspect = async (externalServer: ExternalServer, clock: Clock): Promise<In
       },
     );
   }
-  const keys = [...info.matchAll(/^db\d+:keys=(\d+)/gm)].reduce(
-    (sum, [, count]) => sum + Number(count),
-    0,
-  );
+  const keys = sum([...info.matchAll(/^db\d+:keys=(\d+)/gm)].map(([, count]) => Number(count)));
   const refusal = refusalOf(info);
   // Later connections use this IP address, in case the host name resolves differently by then.
   const endpoint = { ...externalServer.endpoint, host: address ?? externalServer.endpoint.host };

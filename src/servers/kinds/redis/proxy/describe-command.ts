@@ -6,7 +6,7 @@
  * command, and the shape is `SET NX`. The same command on an unrelated key has the topic `other`,
  * and just `SET` as its text.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { MORE_READS_OF_ONE_KEY } from '../../../../history/queries/classify-command.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
 import type { Query } from '../../../links/proxy/protocol.ts';
@@ -126,7 +126,7 @@ export const scriptHashOf = (
   [, script = '']: readonly string[],
 ): string | undefined => {
   if (name.startsWith('EVALSHA')) return script.toLowerCase();
-  return name.startsWith('EVAL') ? createHash('sha1').update(script).digest('hex') : undefined;
+  return name.startsWith('EVAL') ? hash('sha1', script) : undefined;
 };
 
 const shapeOf = (name: string, words: readonly string[]): string => {

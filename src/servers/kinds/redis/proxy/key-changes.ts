@@ -7,7 +7,7 @@
  * which client. It pairs each event with its command, applies both to its own copy of the key
  * (`TrackedKey`), and reports what changed for each entry.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { ChangeLine } from '../../../../model/stored/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
@@ -178,7 +178,7 @@ export class KeyChanges {
   ) {
     return {
       ...(entry !== undefined && {
-        entry: showsValues ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8),
+        entry: showsValues ? entry : hash('sha1', entry).slice(0, 8),
       }),
       ...(value !== undefined && showsValues && { value }),
       ...(adds && { adds }),

@@ -6,8 +6,10 @@
  * A key consists of entries: the fields of a hash, the members of a set or sorted set, or a single
  * entry for other types. `HSET orders c1 1` on a missing key yields "entry c1 was created".
  */
+
 import type { ChangeKind } from '../../../../model/stored/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
+import { pairsOf } from '../../../pairs-of.ts';
 import { optionsOf } from './describe-command.ts';
 import type { MonitorLine } from './monitor-line.ts';
 
@@ -56,12 +58,6 @@ const UNNAMED: EntryName = undefined;
 const ZADD_OPTION = /^(?:NX|XX|GT|LT|CH|INCR)$/;
 
 const upper = (word = ''): string => word.toUpperCase();
-
-/** Turns `[a, 1, b, 2]` into `[[a, 1], [b, 2]]`. */
-const pairsOf = (words: readonly string[]): (readonly [string, string])[] =>
-  words.flatMap((word, index) =>
-    index % 2 === 0 ? [[word, words[index + 1] ?? ''] as const] : [],
-  );
 
 /** Parses a score or a bound of a range, such as `1.5`, `(10` or `-inf`. */
 export const scoreOf = (word: string): number =>

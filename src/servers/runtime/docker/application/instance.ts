@@ -11,7 +11,7 @@ import pLimit from 'p-limit';
 import { pause } from '../../../../model/deadline.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { InstanceContainer, InstanceOptions, Variables } from '../../application.ts';
-import { call, callUnlessGone } from '../call.ts';
+import { callUnlessGone, inspect } from '../call.ts';
 import { freeze } from '../process-state.ts';
 import { attach, followOutput } from './attach.ts';
 import type { RelayAccess } from './engine-access.ts';
@@ -134,9 +134,7 @@ export class Instance implements InstanceContainer {
   pause(): Promise<void> {
     return this.#whileRunning(async (container) => {
       if (!this.#isPaused) await freeze(this.#name, container);
-      const { State } = await call(`looking at ${this.#name}`, (abortSignal) =>
-        container.inspect({ abortSignal }),
-      );
+      const { State } = await inspect(this.#name, container);
       this.#isPaused = State.Paused;
     });
   }

@@ -32,7 +32,7 @@ import { hostNamesOf, type Service } from '../../stack/project.ts';
 import { portOf, type Stack, type StackServer } from '../../stack/stack.ts';
 import { allDroppers } from '../../vanish/dropper.ts';
 import { Hop } from '../../vanish/vanished-addresses.ts';
-import { call } from '../call.ts';
+import { call, inspect } from '../call.ts';
 import { attach, followOutput } from './attach.ts';
 import { nodeScriptOptions, type RelayAccess } from './engine-access.ts';
 
@@ -204,9 +204,7 @@ export class RelayContainer implements Disposable {
       const settings = containerOptionsOf(engine, `${role}-${number}-${label}`);
       const container = await engine.create(`${role}-relay`, settings);
       await start(container, its);
-      const { NetworkSettings } = await call(`looking at ${name}`, (abortSignal) =>
-        container.inspect({ abortSignal }),
-      );
+      const { NetworkSettings } = await inspect(name, container);
       return NetworkSettings.Networks[closedNetworkOf(engine.run)]?.IPAddress ?? '';
     };
     const forwardAllowed = async ([hostName, ports]: [string, readonly number[]]) => {

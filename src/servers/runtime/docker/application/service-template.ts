@@ -6,7 +6,7 @@
 
 import type { Container, ContainerCreateOptions, ContainerInspectInfo } from 'dockerode';
 import type { Variables } from '../../application.ts';
-import { call } from '../call.ts';
+import { inspect } from '../call.ts';
 import { type ContainerFile, readContainerFile, writeContainerFiles } from '../files.ts';
 import type { EngineAccess } from './engine-access.ts';
 import { healthCheckIn } from './health-check.ts';
@@ -62,9 +62,7 @@ export class ServiceTemplate {
     container: Container,
     paths: readonly string[],
   ): Promise<ServiceTemplate> {
-    const info = await call(`looking at ${service}`, (abortSignal) =>
-      container.inspect({ abortSignal }),
-    );
+    const info = await inspect(service, container);
     const files = await Promise.all(paths.map((path) => readContainerFile(container, path)));
     return new ServiceTemplate(
       engine,
