@@ -12,6 +12,7 @@ import { appRequestsOf } from '../../../../model/service.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { type Millis, millisToNanos } from '../../../../model/time.ts';
+import type { Trial } from '../../../../model/trial.ts';
 import type { TrialRunner, TrialsOptions } from '../../../../run/nemesis/trial-runner.ts';
 import type { Stage } from '../../../../run/stage.ts';
 import type { WorkloadContext } from '../../../../run/workload.ts';
@@ -111,24 +112,39 @@ const milestoneOf = (outcome: TrialOutcome): ['settled' | 'missed' | 'stuck', st
   ];
 };
 
-/** Starts the instances of one run when they are first needed, and owns their `Caller`. */
-class Instances implements AsyncDisposable {
+/** Starts the instances of one run when they are first needed, and plays its trials on them. */
+class DataRun implements DirectedRun, AsyncDisposable {
+  startTime: Millis = 0;
   readonly #bed: DataBed;
+  readonly #service: DataService;
   readonly #shared: RunCompany;
-  readonly #isDeployLeftOut: boolean;
   #caller: Caller | undefined;
   #calls: Calls | undefined;
-  /** How long the run took until all instances were ready. */
-  startTime: Millis = 0;
+  #learned: Learned | undefined;
+  #player: TrialPlayer | undefined;
+  #nemesis!: TrialsOptions;
 
-  constructor(bed: DataBed, shared: RunCompany, isDeployLeftOut = false) {
-    this.#shared = shared;
-    this.#isDeployLeftOut = isDeployLeftOut;
+  constructor(bed: DataBed, service: DataService, shared: RunCompany) {
     this.#bed = bed;
+    this.#service = service;
+    this.#shared = shared;
+  }
+
+  get profile(): CallProfile | undefined {
+    return this.#learned?.profile;
+  }
+
+  get isOutdated(): boolean | undefined {
+    return this.#shared.recordings?.isOutdated(this.#bed);
+  }
+
+  get #known(): Learned {
+    if (!this.#learned) throw new Error('the requests are not known yet');
+    return this.#learned;
   }
 
   /** @param loop the query with which a self-driven application begins each round */
-  async start(loop?: CallQuery): Promise<Caller> {
+  async #start(loop?: CallQuery): Promise<Caller> {
     if (this.#caller) return this.#caller;
     const bed = this.#bed;
     const caller = await (loop ? loopCaller(bed, loop) : requestCaller(bed));
@@ -139,8 +155,8 @@ class Instances implements AsyncDisposable {
   }
 
   /** Does all that needs no profile, while another run learns that. */
-  async startAsSpare(): Promise<void> {
-    await this.start();
+  async #startAsSpare(): Promise<void> {
+    await this.#start();
     const { recordings } = this.#shared;
     if (!recordings) return;
     await recordings.awaitLoading(this.#bed);
@@ -149,7 +165,7 @@ class Instances implements AsyncDisposable {
   }
 
   /** Undefined if the invariants fail even for calls that are made one after the other. */
-  async learn(step: string, index?: number): Promise<Learned | undefined> {
+  async #learn(step: string, index?: number): Promise<Learned | undefined> {
     const bed = this.#bed;
     if (bed.isSelfDriven && bed.workers.length > 0) {
       throw new UsageError('an application of several processes needs a request to test', {
@@ -184,10 +200,10 @@ class Instances implements AsyncDisposable {
    */
   async #learnRequests(step: string, index: number | undefined) {
     const bed = this.#bed;
-    const caller = await this.start();
+    const caller = await this.#start();
     const migration = migrationIn(backgroundOf(bed).sent);
     if (migration) await bed.testbed.keepMigratedDatabase(bed.stores, migration);
-    const deafRoleTraits = await learnDeafRoles(bed, { mayEnd: !this.#isDeployLeftOut });
+    const deafRoleTraits = await learnDeafRoles(bed, { mayEnd: !this.#service.isDeployLeftOut });
     const restarted = bed.instances.filter((instance) => bed.lifeOf(instance) > 0);
     await Promise.all(restarted.map((instance) => caller.ready(instance)));
     const { recordings, director } = this.#shared;
@@ -199,21 +215,76 @@ class Instances implements AsyncDisposable {
     return { learned, deaf: deafRoleTraits };
   }
 
-  async findPairs(profile: CallProfile, isAwaited: () => boolean): Promise<Extension> {
+  async findPairs(isAwaited: () => boolean): Promise<Extension> {
     const { recordings } = this.#shared;
     if (!recordings) throw new Error('only a recording has further pairs');
-    return withMorePairs(this.#bed, await this.start(), profile, { recordings, isAwaited });
+    const { profile } = this.#known;
+    return withMorePairs(this.#bed, await this.#start(), profile, { recordings, isAwaited });
   }
 
-  async findTasks(profile: CallProfile): Promise<FoundTask[]> {
-    await this.start();
-    return findTasks(this.#bed, profile, millisToNanos(this.startTime));
+  async findTasks(): Promise<FoundTask[]> {
+    await this.#start();
+    return findTasks(this.#bed, this.#known.profile, millisToNanos(this.startTime));
   }
 
-  async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
-    const { profile } = learned;
-    this.#calls = new Calls(this.#bed, await this.start(profile.loop), profilesIn(profile));
-    return new TrialPlayer({ bed: this.#bed, calls: this.#calls }, learned, nemesis, this.#shared);
+  async #readyPlayer(): Promise<TrialPlayer> {
+    if (this.#player) return this.#player;
+    const bed = this.#bed;
+    const learned = this.#known;
+    const calls = new Calls(
+      bed,
+      await this.#start(learned.profile.loop),
+      profilesIn(learned.profile),
+    );
+    this.#calls = calls;
+    this.#player = new TrialPlayer({ bed, calls }, learned, this.#nemesis, this.#shared);
+    return this.#player;
+  }
+
+  async play(step: string, trial: StoredTrial): Promise<TrialOutcome> {
+    await this.#bed.beginTrial();
+    return (await this.#readyPlayer()).play(step, trial);
+  }
+
+  async observe(step: string, order: SerialOrder): Promise<Observation[]> {
+    return (await this.#readyPlayer()).observe(step, order);
+  }
+
+  async failQuery(query: QueryToFail): Promise<FailedQuery> {
+    return (await this.#readyPlayer()).queryFailer.fail(query);
+  }
+
+  adopt(profile: CallProfile): void {
+    const bed = this.#bed;
+    this.#learned = { saved: undefined, ...this.#learned, profile };
+    bed.options = withRecordedRoutes(bed.options, profile);
+    this.#player?.adopt(profile);
+    bed.write({ type: 'call-profile', profile });
+  }
+
+  runnerFor(nemesis: TrialsOptions): TrialRunner {
+    this.#nemesis = nemesis;
+    if (this.#service.profile) this.adopt(this.#service.profile);
+    return { run: (step, trial) => this.#runStep(step, trial) };
+  }
+
+  async #runStep(step: string, trial: Trial): Promise<boolean> {
+    if (!trial.data) throw new Error(`${step} is no trial of the data`);
+    if (trial.data.fault !== 'learn') {
+      // Only a replay has its trial as a step of the run.
+      const outcome = await this.play(step, trial as StoredTrial);
+      this.#nemesis.log.milestone(step, ...milestoneOf(outcome));
+      return !('spoilsRun' in outcome);
+    }
+    const { director } = this.#shared;
+    if (director?.isSpare) {
+      await this.#startAsSpare();
+    } else if (!this.#service.profile || !director) {
+      this.#learned = await this.#learn(step, director?.learns);
+      if (this.#learned) this.adopt(this.#learned.profile);
+    }
+    if (this.#learned || director?.isSpare) await director?.direct(this, this.#bed.signal);
+    return true;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -222,99 +293,22 @@ class Instances implements AsyncDisposable {
   }
 }
 
-interface RunParts extends RunCompany {
-  readonly bed: DataBed;
-  readonly instances: Instances;
-  /** Undefined in the first run of a test. */
-  readonly knownProfile: CallProfile | undefined;
-}
-
-const runnerOf = (
-  { bed, instances, knownProfile, director, recordings }: RunParts,
-  nemesis: TrialsOptions,
-): TrialRunner => {
-  let learned: Learned | undefined;
-  let player: TrialPlayer | undefined;
-  const playerFor = async (step: string): Promise<TrialPlayer> => {
-    if (!learned) throw new Error(`${step} comes before the requests are known`);
-    player ??= await instances.playerFor(learned, nemesis);
-    return player;
-  };
-  const play: DirectedRun['play'] = async (step, trial) => {
-    await bed.beginTrial();
-    return (await playerFor(step)).play(step, trial);
-  };
-  const adopt = (profile: CallProfile): void => {
-    learned = { saved: undefined, ...learned, profile };
-    bed.options = withRecordedRoutes(bed.options, profile);
-    player?.adopt(profile);
-    bed.write({ type: 'call-profile', profile });
-  };
-  if (knownProfile) adopt(knownProfile);
-  return {
-    async run(step, trial) {
-      if (!trial.data) throw new Error(`${step} is no trial of the data`);
-      if (trial.data.fault !== 'learn') {
-        // Only a replay has its trial as a step of the run.
-        const outcome = await play(step, trial as StoredTrial);
-        nemesis.log.milestone(step, ...milestoneOf(outcome));
-        return !('spoilsRun' in outcome);
-      }
-      if (director?.isSpare) {
-        await instances.startAsSpare();
-      } else if (!knownProfile || !director) {
-        learned = await instances.learn(step, director?.learns);
-        if (learned) adopt(learned.profile);
-      }
-      if (learned || director?.isSpare) {
-        await director?.direct(
-          {
-            profile: learned?.profile,
-            get startTime() {
-              return instances.startTime;
-            },
-            get isOutdated() {
-              return recordings?.isOutdated(bed);
-            },
-            play,
-            adopt,
-            findPairs: (isAwaited) => instances.findPairs((learned as Learned).profile, isAwaited),
-            findTasks: () => instances.findTasks((learned as Learned).profile),
-            observe: async (name, order) => (await playerFor(name)).observe(name, order),
-            failQuery: async (query) => (await playerFor(step)).queryFailer.fail(query),
-          },
-          bed.signal,
-        );
-      }
-      return true;
-    },
-  };
-};
-
 /** Call this once the supervising processes know which command to start. */
 export const openDataStage = (
-  { source, on, profile: knownProfile, isDeployLeftOut }: DataService,
+  service: DataService,
   context: WorkloadContext,
   company: RunCompany,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
-    const bed = open(
-      await DataBed.open({
-        ...context,
-        source,
-        on,
-        hasWorkedBefore: knownProfile !== undefined,
-        onWarning: company.director?.onWarning,
-      }),
-    );
-    const instances = open(new Instances(bed, company, isDeployLeftOut));
+    const { source, on, profile } = service;
+    const hasWorkedBefore = profile !== undefined;
+    const onWarning = company.director?.onWarning;
+    const bed = open(await DataBed.open({ ...context, source, on, hasWorkedBefore, onWarning }));
+    const run = open(new DataRun(bed, service, company));
     // Calls to the work address are answered at once.
     context.bed.work.onCall = (call) => {
       bed.workCalls.add(call.instance, call, bed.now);
       call.answer(bed.options.callAnswer ?? '{}');
     };
-    return {
-      trialsOf: (nemesis) => runnerOf({ bed, instances, knownProfile, ...company }, nemesis),
-      [Symbol.asyncDispose]: close,
-    };
+    return { trialsOf: (nemesis) => run.runnerFor(nemesis), [Symbol.asyncDispose]: close };
   });

@@ -190,6 +190,12 @@ export class LiveRun {
     return this.#hasFailedOver;
   }
 
+  /** An error ends the run. Undefined then, and if the run had ended before. */
+  async #ask<Answer>(task: (run: DirectedRun) => Promise<Answer>): Promise<Answer | undefined> {
+    if (!this.#end || !this.#directed) return undefined;
+    return await task(this.#directed).catch((error: unknown) => void this.#end?.(error));
+  }
+
   /** A trial that spoils the run ends it. */
   async play(dataCase: DataCase): Promise<PlayedTrial> {
     this.#hasFailedOver ||= failsOver(dataCase.trial);
@@ -204,9 +210,7 @@ export class LiveRun {
     this.#tries.set(name, tries);
     const step = tries === 1 ? name : `${name}-try${tries}`;
     if (this.#end) this.#bytesBeforeTrial = this.#historyBytes;
-    const outcome =
-      this.#end &&
-      (await this.#directed?.play(step, trial).catch((error: unknown) => this.#end?.(error)));
+    const outcome = await this.#ask((run) => run.play(step, trial));
     if (await this.#closeIfFull()) return { result: 'open', why: HISTORY_IS_FULL, step };
     if (outcome && !('spoilsRun' in outcome)) return { ...outcome, step };
     const result = await this.close();
@@ -232,19 +236,14 @@ export class LiveRun {
    * has ended.
    */
   async findPairs(isAwaited: () => boolean): Promise<CallProfile | undefined> {
-    const found =
-      this.#end &&
-      (await this.#directed?.findPairs(isAwaited).catch((error: unknown) => this.#end?.(error)));
+    const found = await this.#ask((run) => run.findPairs(isAwaited));
     if (!found || found.spoilsRun) await this.close();
-    return found ? found.profile : undefined;
+    return found?.profile;
   }
 
   /** Waits for the scheduled tasks that take a lock. There are none if the run has ended. */
   async findTasks(): Promise<FoundTask[]> {
-    const found =
-      this.#end &&
-      (await this.#directed?.findTasks().catch((error: unknown) => this.#end?.(error)));
-    return found ?? [];
+    return (await this.#ask((run) => run.findTasks())) ?? [];
   }
 
   adopt(profile: CallProfile): void {
