@@ -7,7 +7,7 @@ import { commandOf } from '../../../../model/custom-lock.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { Millis } from '../../../../model/time.ts';
-import type { Trap, TrappedQuery } from '../../../../model/trap.ts';
+import type { HeldQuery, Round } from '../../play/rounds/round.ts';
 import type { RoundStarter } from '../../play/rounds/round-starter.ts';
 import type { AppCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
@@ -52,12 +52,6 @@ export interface FailedQuery {
   readonly hasRecovered: boolean;
 }
 
-interface Caught {
-  readonly instance: string;
-  readonly trap: Trap;
-  readonly trapped: TrappedQuery;
-}
-
 const replyLimitOf = ({ duration = 0 }: CallProfile): Millis => LATE_REPLY + 2 * duration;
 
 export class QueryFailer {
@@ -71,45 +65,16 @@ export class QueryFailer {
     this.#starter = starter;
   }
 
-  /** Restores the data, and returns the function that begins the call. */
-  async #prepare({ pair, side }: QueryToFail): Promise<() => Promise<AppCall>> {
-    const instance = HOMES[side];
+  #startRound({ pair, side }: QueryToFail): Promise<Round> {
     const trial = { fault: 'race', heldSide: side, ...(pair && { pair }) } as const;
-    const round = await this.#starter.start(STEP, [{ do: 'start', on: instance, side }], trial);
-    return async () => {
-      await round.start({ instance, side });
-      return round.made[0] as AppCall;
-    };
-  }
-
-  async #startCallAndTrap(
-    query: QueryToFail,
-  ): Promise<{ call: AppCall; caught: Caught | undefined }> {
-    const bed = this.#bed;
-    const { at, profile, side } = query;
-    const begin = await this.#prepare(query);
-    // A query of a job may come from any instance of its role.
-    const senders =
-      profile.isAsync || at.worker
-        ? bed.instances.filter((instance) => bed.workerOf(instance) === at.worker)
-        : [this.#starter.calls.instanceFor(HOMES[side])];
-    const sprung: Caught[] = [];
-    const traps = await Promise.all(
-      senders.map(async (instance) => {
-        const trap = await bed.setTrap(instance, at);
-        void trap.sprung.then((trapped) => trapped && sprung.push({ instance, trap, trapped }));
-        return trap;
-      }),
-    );
-    const call = await begin();
-    await this.#starter.calls.untilOver(call, () => sprung.length > 0);
-    const [caught] = sprung;
-    await Promise.all(traps.filter((trap) => trap !== caught?.trap).map((trap) => trap.lift()));
-    return { call, caught };
+    return this.#starter.start(STEP, [{ do: 'start', on: HOMES[side], side }], trial);
   }
 
   /** Lets the query fail, and returns the function that reads the reaction so far. */
-  async #reject({ instance, trap, trapped }: Caught, call: AppCall): Promise<() => Reaction> {
+  async #reject(
+    { instance, trap, query: trapped }: HeldQuery,
+    call: AppCall,
+  ): Promise<() => Reaction> {
     const bed = this.#bed;
     const printed = watchOutput(bed.outputOf(instance));
     this.#failures += 1;
@@ -160,7 +125,9 @@ export class QueryFailer {
       return false;
     if (holdsAnything(bed, bed.sentBy(failed.by, call.from))) return false;
     for (let made = 0; made < MOST_CALLS_TO_RECOVER; made += 1) {
-      const next = await (await this.#prepare(query))();
+      const round = await this.#startRound(query);
+      await round.start({ instance: HOMES[query.side], side: query.side });
+      const next = round.latest;
       const isOver = await bed.until(next.isOver, replyLimitOf(profile));
       if (!isOver || !doesWorkOf(profile.first, next.signatures())) return false;
       if (!mayHaveLeaked(bed, failed)) return true;
@@ -170,9 +137,12 @@ export class QueryFailer {
 
   async fail(query: QueryToFail): Promise<FailedQuery> {
     const bed = this.#bed;
-    const { at, profile } = query;
+    const { at, profile, side } = query;
     const noLocation = { frames: [], hint: NOT_FAILED };
-    const { call, caught } = await this.#startCallAndTrap(query);
+    const round = await this.#startRound(query);
+    const hold = { at, holds: 'request', scope: 'connection' } as const;
+    const caught = await round.startAndCatch({ instance: HOMES[side], side }, hold);
+    const call = round.latest;
     if (!caught) return { location: noLocation, hasRecovered: call.isOver() };
     const readReaction = await this.#reject(caught, call);
     await bed.until(call.isOver, replyLimitOf(profile));
@@ -182,7 +152,7 @@ export class QueryFailer {
       return { location: noLocation, hasRecovered: false };
     }
     const location = await this.#awaitLocation(caught.instance, readReaction);
-    const failed = bed.run.traffic.exchange(caught.trapped.id);
+    const failed = bed.run.traffic.exchange(caught.query.id);
     const hasRecovered =
       failed !== undefined && (await this.#hasRecovered(query, call, failed).catch(() => false));
     return { location, hasRecovered };

@@ -6,7 +6,7 @@
 import type { Pair } from '../../../../model/app-request.ts';
 import type { ServiceOptions } from '../../../../model/service.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
-import { Lifetimes } from '../../play/rounds/lifetimes.ts';
+import type { Lifetimes } from '../../play/rounds/lifetimes.ts';
 import { OverdueWork } from '../../service/calls/late-work.ts';
 import type { Observation, SerialOrder } from '../../service/rows/observation.ts';
 import { ProvedMistakes } from '../trials/proved-mistakes.ts';
@@ -22,7 +22,7 @@ export type PlayOnFreshServers = (
 export class SerialChecks {
   /** For a run whose data cannot be restored, which cannot play the orders itself. */
   readonly playOnFreshServers: PlayOnFreshServers;
-  readonly lifetimes = new Lifetimes();
+  readonly lifetimes: Lifetimes = new Map();
   readonly mistakes = new ProvedMistakes();
   readonly overdueWork = new OverdueWork();
   readonly #options: ServiceOptions;

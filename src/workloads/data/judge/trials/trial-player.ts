@@ -254,7 +254,7 @@ export class TrialPlayer {
         check?.forget(pair);
         return { result: 'open', why: HAS_AGED, hasAged: true };
       }
-      replayChecks?.noteTrial(pair);
+      this.#starter.recorded?.noteTrial(pair);
       // A background job may act on prepared rows once they are old, so the repeat gets new ones.
       const isSuspect = outcome.result === 'broken' && !data.isProbe;
       if (isSuspect && polledTablesOf(this.#profile).length > 0) this.#starter.renew();

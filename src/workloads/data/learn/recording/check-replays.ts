@@ -19,10 +19,9 @@ import { isOfJob } from './job-follower.ts';
 import { haveSameItems } from './race-plan.ts';
 import { distinctShapesOf, type RecordedRequest, type Recording } from './recording.ts';
 import * as words from './recording-words.ts';
-import { hasUsualAnswer, type Replay } from './replay.ts';
+import { type Expectation, hasUsualAnswer, type Replay } from './replay.ts';
 import {
   asRecorded,
-  type Expectation,
   type ReplayedGroup,
   type Replayer,
   type RequestOnData,

@@ -2,7 +2,7 @@
 
 import { plainName } from '../../../../history/queries/sql-names.ts';
 import { list } from '../../../../model/phrases.ts';
-import type { UsualAnswer } from '../../../../model/stored/recorded-call.ts';
+import type { RecordedCall, UsualAnswer } from '../../../../model/stored/recorded-call.ts';
 import { type TableChanges, textOfRow } from '../../../../model/table-changes.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { SavedData } from '../../../../testbed/stores.ts';
@@ -103,25 +103,21 @@ const likelyReasonFor = ({ looks }: CallReply, message: RawRequest, now: number)
 const answerInWords = (status: number, redirect: string | undefined): string =>
   `status ${status}${redirect === undefined ? '' : ` to ${redirect}`}`;
 
-interface Comparison {
-  readonly reply: CallReply;
-  readonly usual: UsualAnswer;
-  /** What the request should have written, and has not. */
-  readonly missing: readonly string[];
-  readonly message: RawRequest;
-  /** In milliseconds since 1970. */
-  readonly now: number;
-}
+/** What every replay of a request must repeat. */
+export type Expectation = UsualAnswer & Pick<RecordedCall, 'writes'>;
 
-/** How a replay differs from the recording, and the likely reason. Undefined if it does not. */
-export const whyBroken = ({
-  reply,
-  usual,
-  missing,
-  message,
-  now,
-}: Comparison): string | undefined => {
+/**
+ * How a replay differs from the recording, and the likely reason. Undefined if it does not.
+ * @param now in milliseconds since 1970
+ */
+export const whyBroken = (
+  { message }: RecordedRequest,
+  { reply, written }: { readonly reply: CallReply; readonly written: readonly string[] },
+  usual: Expectation,
+  now: number,
+): string | undefined => {
   const { looks } = reply;
+  const missing = usual.writes.filter((name) => !written.includes(name));
   const reason = likelyReasonFor(reply, message, now);
   if (hasUsualAnswer(reply, usual)) {
     return missing.length > 0 ? `it did not write ${list(missing)} again, ${reason}` : undefined;

@@ -3,11 +3,7 @@
 import { lastingWrites } from '../../../../history/call-effects.ts';
 import { usesRows } from '../../../../history/call-queries.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
-import type {
-  RecordedCall,
-  StateLocator,
-  UsualAnswer,
-} from '../../../../model/stored/recorded-call.ts';
+import type { RecordedCall, StateLocator } from '../../../../model/stored/recorded-call.ts';
 import { RIVAL, VICTIM } from '../../../../model/trial.ts';
 import type { SavedData } from '../../../../testbed/stores.ts';
 import type { AppCall, Calls, Rhythm } from '../../service/calls/calls.ts';
@@ -26,13 +22,19 @@ import {
   type RecordedRequest,
   type Recording,
 } from './recording.ts';
-import { hasUsualAnswer, type Replay, sendAlone, sessionsOf, whyBroken } from './replay.ts';
+import {
+  type Expectation,
+  hasUsualAnswer,
+  type Replay,
+  sendAlone,
+  sessionsOf,
+  whyBroken,
+} from './replay.ts';
 import { varyingShapesOf } from './varying-answers.ts';
-import { writtenIn } from './written-names.ts';
+import { NO_BACKGROUND, writtenIn } from './written-names.ts';
 
 /** `calls.rhythms` has the background at position 0, and the replayed request at this position. */
 const REPLAYED_POSITION = 1;
-const NO_BACKGROUND = { background: [] };
 
 export interface State extends StateLocator {
   readonly request: RecordedRequest;
@@ -49,9 +51,6 @@ export interface RequestOnData {
   /** The shapes of the aged writes that its replays leave out. */
   readonly agedWrites?: readonly string[];
 }
-
-/** What every replay of a request must repeat. */
-export type Expectation = UsualAnswer & Pick<RecordedCall, 'writes'>;
 
 export interface Variant extends RequestOnData {
   readonly profile: CallProfile & { readonly recorded: RecordedCall };
@@ -177,14 +176,7 @@ export class Replayer {
 
   whyBroken(sending: RequestOnData, replay: Replay, usual: Expectation): string | undefined {
     const written = this.writtenBy(sending, replay);
-    const missing = usual.writes.filter((name) => !written.includes(name));
-    return whyBroken({
-      reply: replay.reply,
-      usual,
-      missing,
-      message: sending.request.message,
-      now: this.bed.wallClock(),
-    });
+    return whyBroken(sending.request, { ...replay, written }, usual, this.bed.wallClock());
   }
 
   /** The second instance may still be cold, so a broken replay on it is tried once more. */

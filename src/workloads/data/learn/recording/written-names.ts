@@ -20,6 +20,9 @@ export const namesOfWrites = (writes: readonly Exchange[]): string[] => [
   ...new Set(writes.flatMap((write) => (usesRows(write) ? namesIn(write) : nameOfKeys(write)))),
 ];
 
+/** With this, every write counts as the request's own. */
+export const NO_BACKGROUND: Background = { background: [] };
+
 /** The changed tables and keys. A table or key that only background work wrote is left out. */
 export const writtenIn = ({ sent, tables }: Activity, background: Background): string[] => {
   const own = new Set(withoutBackground(sent, background));

@@ -1,7 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { place } from '../../service/service.fixture.ts';
-import { type Actions, playScript } from './interpreter.ts';
+import { playScript } from './interpreter.ts';
+import type { Round } from './round.ts';
 import { scriptOfOrder } from './script.ts';
 import type { Hold, Script } from './steps.ts';
 
@@ -24,7 +25,7 @@ const play = async (script: Script, sender: string | undefined) => {
       done.push([action, ...parameters]);
       return sender;
     };
-  const actions = new Proxy({} as Actions, { get: (_, action) => recorderOf(action) });
+  const actions = new Proxy({} as Round, { get: (_, action) => recorderOf(action) });
   return { isComplete: await playScript(script, actions), done };
 };
 
@@ -82,7 +83,7 @@ it('checks nothing if the query to hold back never comes', async () => {
 
 it('begins no second call of a serial order while the first waits for its late job', async () => {
   const done: unknown[] = [];
-  const actions = new Proxy({} as Actions, {
+  const actions = new Proxy({} as Round, {
     get: (_, action) => () => Promise.resolve(done.push(action) && action === 'startHeld' && 'c3'),
   });
   await playScript(

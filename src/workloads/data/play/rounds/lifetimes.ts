@@ -9,7 +9,7 @@ import { agreementOf } from '../../learn/facts/facts.ts';
 import { differingChanges, type RowChange } from '../../learn/facts/row-changes.ts';
 
 /** preparations.ts fills these fields in, as it reuses a state. */
-class Lifetime {
+export class Lifetime {
   /**
    * The greatest age of a prepared state at which the request still did the same as on a fresh one.
    */
@@ -31,11 +31,5 @@ class Lifetime {
   }
 }
 
-export class Lifetimes {
-  readonly #byRequest = new Map<number, Lifetime>();
-
-  /** @param index the position of the `--request` */
-  of(index: number): Lifetime {
-    return this.#byRequest.getOrInsertComputed(index, () => new Lifetime());
-  }
-}
+/** By the position of the `--request`. */
+export type Lifetimes = Map<number, Lifetime>;

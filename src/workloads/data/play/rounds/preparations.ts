@@ -25,6 +25,7 @@ import {
 } from '../../service/calls/prepared-state.ts';
 import { HOMES, type Homes } from '../../service/clients/clients.ts';
 import type { Lifetimes } from './lifetimes.ts';
+import { Lifetime } from './lifetimes.ts';
 
 /** A state serves for this share of its proven age, less the time that the round itself needs. */
 const USED_SHARE = 2 / 3;
@@ -84,7 +85,7 @@ export class Preparations {
 
   async #replayToProveAge(step: string, requestIndex: number, state: PreparedState): Promise<void> {
     const restoring = this.#restoring;
-    const lifetime = this.#lifetimes.of(requestIndex);
+    const lifetime = this.#lifetimes.getOrInsert(requestIndex, new Lifetime());
     await restoreState(restoring, [requestIndex, requestIndex], state);
     const age = restoring.bed.since(state.madeAt);
     const changes = await this.#changesOfCall(step, requestIndex);
@@ -101,7 +102,7 @@ export class Preparations {
   async #ensureAgeIsProven(step: string, requestIndex: number, age: Millis): Promise<boolean> {
     const { bed } = this.#restoring;
     const commands = commandsOf(bed, [requestIndex, requestIndex]);
-    const lifetime = this.#lifetimes.of(requestIndex);
+    const lifetime = this.#lifetimes.getOrInsert(requestIndex, new Lifetime());
     const isProved = (): boolean => age + ROUND_TIME < USED_SHARE * lifetime.proven;
     if (commands === undefined || isProved()) return true;
     if (lifetime.hasEnded) return false;

@@ -1,15 +1,21 @@
 /** Gets a round with recorded requests ready: it finds them, and restores the data they need. */
 
-import type { Pair } from '../../../../model/app-request.ts';
+import type { Exchange } from '../../../../history/traffic.ts';
+import type { Pair, Side } from '../../../../model/app-request.ts';
 import { isStickyPair, profilesIn } from '../../../../model/call-profile.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { RecordedCall, RequestLocator } from '../../../../model/stored/recorded-call.ts';
 import { located, type RecordedRequest, type Recording } from '../../learn/recording/recording.ts';
 import type { Recordings } from '../../learn/recording/recordings.ts';
-import { sessionsOf } from '../../learn/recording/replay.ts';
+import { sendAlone, sessionsOf, whyBroken } from '../../learn/recording/replay.ts';
+import { NO_BACKGROUND, writtenIn } from '../../learn/recording/written-names.ts';
 import type { Calls } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 import { restoreData } from '../../service/calls/restore-data.ts';
+import { HOMES } from '../../service/clients/clients.ts';
+
+/** After a fault, the first requests may meet dead connections. */
+const TRIES = 3;
 
 export class BrokenReplayError extends Error {
   /** Whether a new run, with a new recording, may mend it. */
@@ -42,7 +48,7 @@ export class RecordedRounds {
   async recordingFor(pair: Pair): Promise<Recording> {
     const { bed, calls, profile, recordings } = this.#options;
     if (!this.#recording) {
-      await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
+      await calls.awaitInstances();
       this.#recording = (await recordings.forRun(bed, isStickyPair(profile, pair))).recording;
     }
     return this.#recording;
@@ -56,7 +62,7 @@ export class RecordedRounds {
     return profilesIn(this.#options.profile)[index ?? 0] as RecordedProfile;
   }
 
-  recordBreak(route: string, why: string): BrokenReplayError {
+  #recordBreak(route: string, why: string): BrokenReplayError {
     const { bed, recordings } = this.#options;
     return new BrokenReplayError(route, why, recordings.noteBreak(bed, route, why));
   }
@@ -66,7 +72,7 @@ export class RecordedRounds {
     const why = this.#options.recordings.whyGivenUp(route);
     if (why !== undefined) throw new BrokenReplayError(route, why, false);
     const request = located(this.#recording?.requests ?? [], locator);
-    if (!request) throw this.recordBreak(route, 'your client did not send it this time');
+    if (!request) throw this.#recordBreak(route, 'your client did not send it this time');
     return request;
   }
 
@@ -90,5 +96,39 @@ export class RecordedRounds {
     await restoreData(bed, state, profile.remembered);
     calls.assign(pair, sessionsOf(requests[1], requests[2]));
     return { requests, state };
+  }
+
+  /**
+   * Sends one side's request alone, and throws if it no longer does its work.
+   * @returns its queries
+   * @throws BrokenReplayError, StoreError
+   */
+  async replay(step: string, pair: Pair, side: Side, tries = TRIES): Promise<readonly Exchange[]> {
+    const { bed, calls, recordings } = this.#options;
+    const { recorded: usual } = this.profileAt(pair[side - 1]);
+    const { requests, state } = await this.start(pair);
+    const request = requests[side];
+    const instance = HOMES[side];
+    const replay = await sendAlone(bed, calls, { step, request, state, side, instance });
+    // Under `--replay`, this command has learned nothing, and a fix may have removed writes. Then
+    // only the writes that the new recording has too are expected.
+    const isLearned = recordings.facts !== undefined;
+    const writes = isLearned
+      ? usual.writes
+      : usual.writes.filter((name) => writtenIn(request, NO_BACKGROUND).includes(name));
+    const written = writtenIn(replay, NO_BACKGROUND);
+    const why = whyBroken(request, { ...replay, written }, { ...usual, writes }, bed.wallClock());
+    if (why === undefined) return replay.queries;
+    if (tries === 1) throw this.#recordBreak(request.route, why);
+    return this.replay(step, pair, side, tries - 1);
+  }
+
+  /**
+   * Call it after a trial in which the requests of this pair have worked. It resets the count of
+   * failed replays after which a route is given up.
+   */
+  noteTrial(pair: Pair): void {
+    for (const index of pair)
+      this.#options.recordings.noteTrial(this.profileAt(index).recorded.request.route);
   }
 }

@@ -7,24 +7,11 @@ import { lastingWrites, mayWrite } from '../../../../history/call-effects.ts';
 import { doesWorkOf, signatureOf, usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import { type Pair, SIDES, type Side } from '../../../../model/app-request.ts';
-import type { Recordings } from '../../learn/recording/recordings.ts';
-import { hasUsualAnswer, sendAlone, whyBroken } from '../../learn/recording/replay.ts';
-import { namesOfWrites, writtenIn } from '../../learn/recording/written-names.ts';
-import type { AppCall, Calls } from '../../service/calls/calls.ts';
-import type { DataBed } from '../../service/calls/data-bed.ts';
+import { hasUsualAnswer } from '../../learn/recording/replay.ts';
+import { namesOfWrites } from '../../learn/recording/written-names.ts';
+import type { AppCall } from '../../service/calls/calls.ts';
 import { usualWritesOf } from '../../service/calls/job-progress.ts';
-import { HOMES } from '../../service/clients/clients.ts';
 import type { RecordedProfile, RecordedRounds } from './recorded-rounds.ts';
-
-/** After a fault, the first requests may meet dead connections. */
-const TRIES = 3;
-const NO_BACKGROUND = { background: [] };
-
-interface ReplayChecksOptions {
-  readonly bed: DataBed;
-  readonly calls: Calls;
-  readonly recordings: Recordings;
-}
 
 /**
  * Whether a call got its usual answer, and web made its usual writes. It is web that checks a
@@ -84,7 +71,7 @@ const haveAllWorkedAsBefore = (
 
 export class ReplayChecks {
   readonly #rounds: RecordedRounds;
-  readonly #options: ReplayChecksOptions;
+
   /** The signatures of the writes that the requests of each pair have made when they were alone. */
   readonly #knownWrites = new Map<string, Set<string>>();
   /** The requests that this run has sent alone, each as its pair and its position. */
@@ -95,45 +82,8 @@ export class ReplayChecks {
    */
   #cleared = { pair: '', courses: new Set<string>() };
 
-  constructor(rounds: RecordedRounds, options: ReplayChecksOptions) {
+  constructor(rounds: RecordedRounds) {
     this.#rounds = rounds;
-    this.#options = options;
-  }
-
-  /**
-   * Sends one side's request alone, and throws if it no longer does its work.
-   * @returns the signatures of its SQL writes
-   */
-  async #replay(step: string, pair: Pair, side: Side, tries = TRIES): Promise<string[]> {
-    const { bed, calls } = this.#options;
-    const { recorded: usual } = this.#rounds.profileAt(pair[side - 1]);
-    const { requests, state } = await this.#rounds.start(pair);
-    const request = requests[side];
-    const replay = await sendAlone(bed, calls, {
-      step,
-      request,
-      state,
-      side,
-      instance: HOMES[side],
-    });
-    const written = writtenIn(replay, NO_BACKGROUND);
-    // Under `--replay`, this command has learned nothing, and a fix may have removed writes. Then
-    // only the writes that the new recording has too are expected.
-    const isLearned = this.#options.recordings.facts !== undefined;
-    const expected = isLearned
-      ? usual.writes
-      : usual.writes.filter((name) => writtenIn(request, NO_BACKGROUND).includes(name));
-    const missing = expected.filter((name) => !written.includes(name));
-    const why = whyBroken({
-      reply: replay.reply,
-      usual,
-      missing,
-      message: request.message,
-      now: bed.wallClock(),
-    });
-    if (why === undefined) return rowWritesIn(replay.queries);
-    if (tries === 1) throw this.#rounds.recordBreak(request.route, why);
-    return this.#replay(step, pair, side, tries - 1);
   }
 
   #knownWritesOf(pair: Pair): Set<string> {
@@ -152,7 +102,8 @@ export class ReplayChecks {
     const { size } = known;
     for (const index of [...new Set(pair)].filter(isInDoubt)) {
       const side = SIDES[pair.indexOf(index)] as Side;
-      for (const write of await this.#replay(`${step}-alone`, pair, side)) known.add(write);
+      const queries = await this.#rounds.replay(`${step}-alone`, pair, side);
+      for (const write of rowWritesIn(queries)) known.add(write);
       this.#sentAlone.add(`${pair} ${index}`);
     }
     return known.size > size;
@@ -225,14 +176,5 @@ export class ReplayChecks {
     const hasAged = await this.#check(step, pair, (index) => doubted.includes(index));
     for (const course of toClear) cleared.add(course);
     return hasAged;
-  }
-
-  /**
-   * Call it after a trial in which the requests of this pair have worked. It resets the count of
-   * failed replays after which a route is given up.
-   */
-  noteTrial(pair: Pair): void {
-    for (const index of pair)
-      this.#options.recordings.noteTrial(this.#rounds.profileAt(index).recorded.request.route);
   }
 }

@@ -24,7 +24,7 @@ import { HOMES } from '../../service/clients/clients.ts';
 import type { PlannedCall } from '../../service/rows/observation.ts';
 import { plannedCallsOf } from './interpreter.ts';
 import { LateWrites } from './late-writes.ts';
-import { Lifetimes } from './lifetimes.ts';
+import type { Lifetimes } from './lifetimes.ts';
 import { Preparations, type RoundStart } from './preparations.ts';
 import { RecordedRounds } from './recorded-rounds.ts';
 import { ReplayChecks } from './replay-checks.ts';
@@ -52,7 +52,7 @@ export class RoundStarter {
   /** Undefined unless the requests are recorded. */
   readonly replayChecks: ReplayChecks | undefined;
   readonly #bed: DataBed;
-  readonly calls: Calls;
+  readonly #calls: Calls;
   #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
   readonly #warmInstances: WarmInstances;
@@ -76,16 +76,16 @@ export class RoundStarter {
     { serialChecks, recordings }: SharedByRounds,
   ) {
     this.#bed = bed;
-    this.calls = calls;
+    this.#calls = calls;
     this.#profile = profile;
     this.#nemesis = nemesis;
     this.repair = new ServerRepair(bed, nemesis);
     this.#saved = saved;
     this.#knownStates = states;
-    this.#lifetimes = serialChecks?.lifetimes ?? new Lifetimes();
+    this.#lifetimes = serialChecks?.lifetimes ?? new Map();
     if (recordings) {
       this.recorded = new RecordedRounds({ bed, calls, profile, recordings });
-      this.replayChecks = new ReplayChecks(this.recorded, { bed, calls, recordings });
+      this.replayChecks = new ReplayChecks(this.recorded);
     }
     const profiles = profilesIn(profile);
     // A recorded request works only on restored data.
@@ -104,19 +104,15 @@ export class RoundStarter {
   adopt(profile: CallProfile): void {
     this.#profile = profile;
     this.recorded?.adopt(profile);
-    this.calls.rhythms.push(...profilesIn(profile).slice(this.calls.rhythms.length));
+    this.#calls.rhythms.push(...profilesIn(profile).slice(this.#calls.rhythms.length));
     // The search for those pairs may have used this run, and its writes were no late ones.
     this.lateWrites.stopWatching();
-  }
-
-  async #awaitInstances(): Promise<void> {
-    await Promise.all(this.#bed.instances.map((instance) => this.calls.caller.ready(instance)));
   }
 
   async #restoring(): Promise<Restoring> {
     this.#saved ??= await this.#bed.stores.save();
     const { remembered = [] } = this.#profile;
-    return { bed: this.#bed, calls: this.calls, saved: this.#saved, remembered };
+    return { bed: this.#bed, calls: this.#calls, saved: this.#saved, remembered };
   }
 
   async #prepare(start: RoundStart): Promise<void> {
@@ -141,7 +137,7 @@ export class RoundStarter {
    */
   async fingerprint(): Promise<string | undefined> {
     if (this.isCold || this.#fingerprint !== undefined) return this.#fingerprint;
-    await this.#awaitInstances();
+    await this.#calls.awaitInstances();
     const { saved, remembered } = await this.#restoring();
     await restoreData(this.#bed, saved, remembered);
     this.#fingerprint = await this.#bed.stores.fingerprint();
@@ -152,7 +148,7 @@ export class RoundStarter {
   async #watchData(trial: RoundTrial): Promise<RoundContext['readData']> {
     const { fault } = trial;
     const { comparedData } = this.#bed;
-    const prepared = (this.calls.hasPreparation && (await this.#readSinceSetup?.())) || [];
+    const prepared = (this.#calls.hasPreparation && (await this.#readSinceSetup?.())) || [];
     const readChanges = await comparedData.watch();
     const { held, rival } = profilesOfTrial(this.#profile, trial);
     const mayLoseUpdate = [held, rival].some((one) =>
@@ -171,14 +167,14 @@ export class RoundStarter {
     const bed = this.#bed;
     const { pair = ONLY_PAIR } = trial;
     await this.repair.ensureWhole();
-    await this.#awaitInstances();
+    await this.#calls.awaitInstances();
     // A side prepares at the instance that gets its first call.
     const firstCalls = plannedCallsOf(script).map(({ side, instance }) => [side, instance]);
     const homes = { ...HOMES, ...Object.fromEntries(firstCalls.toReversed()) };
     if (this.isCold) {
       if (this.#rounds === 0) await varyTokens(bed.testbed.cluster);
       if (bed.options.verifySerial) this.#readSinceSetup = await bed.comparedData.watchRows();
-      await this.calls.prepare(pair, homes);
+      await this.#calls.prepare(pair, homes);
     } else {
       for (const instance of WEB_INSTANCES) {
         for (const index of pair) {
@@ -200,7 +196,7 @@ export class RoundStarter {
     trial: RoundTrial,
   ): Promise<Round> {
     const earlier = await this.start(step, script, trial);
-    earlier.made.push(await this.calls.begin(step, call, { followUp: 'new' }));
+    earlier.made.push(await this.#calls.begin(step, call, { followUp: 'new' }));
     await earlier.finish();
     return await this.#buildRound(step, trial);
   }
@@ -212,7 +208,7 @@ export class RoundStarter {
     const traceContext = this.#traceContext;
     const context = {
       bed,
-      calls: this.calls,
+      calls: this.#calls,
       profile,
       rivalProfile,
       nemesis: this.#nemesis,

@@ -33,7 +33,6 @@ import { awaitLateWork } from '../../service/calls/late-work.ts';
 import type { Observation, PlannedCall } from '../../service/rows/observation.ts';
 import { tableOfEffects } from '../../service/rows/work-calls.ts';
 import { wasGivenUp } from './given-up-query.ts';
-import type { Actions } from './interpreter.ts';
 import { UnfinishedJobError, watchJob } from './job-watch.ts';
 import { hasWritten, observedCallsOf, whyVacuous } from './made-calls.ts';
 import { hasPrefetched } from './prefetch.ts';
@@ -84,9 +83,9 @@ export type RoundTrial = Pick<
   readonly outlastsNoTimeout?: true;
 };
 
-type HeldQuery = SprungTrap & { readonly instance: string; readonly hold: Hold };
+export type HeldQuery = SprungTrap & { readonly instance: string; readonly hold: Hold };
 
-export class Round implements Actions {
+export class Round {
   /** The calls that have begun, in order. */
   readonly made: AppCall[] = [];
   /** What each step `observe` has seen. */
@@ -193,7 +192,20 @@ export class Round implements Actions {
     this.made.push(...(await this.#context.calls.beginTogether(this.#step, calls, turns)));
   }
 
+  /**
+   * Begins a call, and waits until one of its queries is held back.
+   * @returns the instance that has sent it, or undefined if the call ended without it
+   */
   async startHeld(call: PlannedCall, hold: Hold): Promise<string | undefined> {
+    const held = await this.startAndCatch(call, hold);
+    if (!held) return void (await this.finish());
+    await this.#keepHeld(held);
+    await this.#noticeBackground();
+    return held.instance;
+  }
+
+  /** Like `startHeld`, but records no fault. The caller must lift the trap. */
+  startAndCatch(call: PlannedCall, hold: Hold): Promise<HeldQuery | undefined> {
     const { bed, profile } = this.#context;
     // If work goes on after the reply, as with a queue, either instance may send the query.
     const { worker } = hold.at;
@@ -201,12 +213,10 @@ export class Round implements Actions {
     const senders = hasOneSender
       ? [this.#context.calls.instanceFor(call.instance)]
       : bed.instances.filter((instance) => bed.workerOf(instance) === worker);
-    const held = await this.#hold(senders, hold, async (isSprung) => {
+    return this.#catch(senders, hold, async (isSprung) => {
       await this.start(call);
       await this.#context.calls.untilOver(this.latest, isSprung);
     });
-    await (held ? this.#noticeBackground() : this.finish());
-    return held?.instance;
   }
 
   /**
@@ -215,14 +225,15 @@ export class Round implements Actions {
    */
   async holdTask(hold: Hold, limit: Millis, giveWork?: () => Promise<void>): Promise<boolean> {
     const { bed } = this.#context;
-    const held = await this.#hold(bed.instances, hold, async (isSprung) => {
+    const held = await this.#catch(bed.instances, hold, async (isSprung) => {
       await giveWork?.();
       await bed.news.until(isSprung, limit);
     });
+    if (held) await this.#keepHeld(held);
     return held !== undefined;
   }
 
-  async #hold(
+  async #catch(
     senders: readonly string[],
     hold: Hold,
     awaitQuery: (isSprung: () => boolean) => Promise<unknown>,
@@ -241,14 +252,17 @@ export class Round implements Actions {
     await awaitQuery(() => sprung.length > 0);
     const [held] = sprung;
     await Promise.all(traps.map(({ trap }) => (trap === held?.trap ? undefined : trap.lift())));
-    if (!held) return undefined;
+    return held;
+  }
+
+  async #keepHeld(held: HeldQuery): Promise<void> {
+    const { hold } = held;
     this.#held = held;
-    if (hold.holds === 'commit') await warnOfWholeUpsert(bed, held.query);
+    if (hold.holds === 'commit') await warnOfWholeUpsert(this.#context.bed, held.query);
     // The query is held already. Making a fault of it records that, and lets `heal` release it.
     const words =
       held.query.hasRun && `hold back the commit of ${held.instance}'s ${held.query.text}`;
     await this.#injectAtHeld(hold.holds === 'reply' ? 'late-reply' : 'late-request', '', { words });
-    return held;
   }
 
   /** The signatures of the writes of the first call that have taken effect. */
@@ -280,6 +294,7 @@ export class Round implements Actions {
     }
   }
 
+  /** @returns false if the latest call has got no reply in its usual time */
   awaitReply(): Promise<boolean> {
     const { bed, profile, rivalProfile } = this.#context;
     const usual = Math.max(profile.duration ?? 0, rivalProfile.duration ?? 0);
@@ -311,11 +326,10 @@ export class Round implements Actions {
   /** @throws UnfinishedJobError */
   async awaitJob(limit: Millis, isNeeded: boolean): Promise<void> {
     const { bed, profile, storedBefore: before } = this.#context;
-    const { hold, query } = this.#held as HeldQuery;
-    const { worker } = hold.at;
+    const worker = this.#held?.hold.at.worker;
     if (!worker || !before) throw new Error(`${this.#step} holds no worker back`);
     const call = this.latest;
-    const heldAt = bed.run.traffic.exchange(query.id)?.at ?? this.#began;
+    const heldAt = this.heldQuery?.at ?? this.#began;
     const job = { call, profile, worker, before, heldAt, unanswered: this.#unanswered };
     this.#job = await watchJob(bed, job, limit);
     if (!isNeeded) return;
@@ -428,7 +442,7 @@ export class Round implements Actions {
   async release(): Promise<void> {
     const { bed, profile } = this.#context;
     this.#releasedAt = bed.now;
-    const heldQuery = bed.run.traffic.exchange(this.#held?.query.id);
+    const { heldQuery } = this;
     this.#wasClosedInHold = heldQuery !== undefined && bed.isConnectionClosed(heldQuery);
     const [first, second] = this.made;
     this.#hasRivalEnded = second?.instance === first?.instance && this.latest.isOver();
@@ -483,7 +497,7 @@ export class Round implements Actions {
   /** The work is late and not missing, and it must not spill into the next round either. */
   async #awaitGivenUpWork(): Promise<void> {
     const { bed, calls, profile } = this.#context;
-    const query = bed.run.traffic.exchange(this.#held?.query.id);
+    const query = this.heldQuery;
     const releasedAt = this.#releasedAt;
     const isOwed = profile.isAsync && this.made[0]?.returned()?.reply.outcome === 'accepted';
     if (this.#trial.fault !== 'race' || !isOwed || !query || releasedAt === undefined) return;
@@ -538,7 +552,7 @@ export class Round implements Actions {
   async end(after: 'trial' | 'control'): Promise<Nanos> {
     const { bed, calls } = this.#context;
     // An instance that was killed may repair the data when it starts.
-    await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
+    await calls.awaitInstances();
     const endedAt = bed.now;
     this.endedAt = endedAt;
     if (after === 'trial') this.#recordRace();
@@ -589,8 +603,7 @@ export class Round implements Actions {
 
   /** The query whose reply the test has dropped, after the server had carried it out. */
   get #unanswered(): Exchange | undefined {
-    const queryId = this.#held?.hold.holds === 'reply' ? this.#held.query.id : undefined;
-    return this.#context.bed.run.traffic.exchange(queryId);
+    return this.#held?.hold.holds === 'reply' ? this.heldQuery : undefined;
   }
 
   /** Why correct data would prove nothing after this round. */
@@ -601,12 +614,7 @@ export class Round implements Actions {
     const needsRival = this.race !== undefined && this.#context.rivalProfile.first.length > 0;
     // In a deploy, the released commit may take effect after its instance has ended, so that it has
     // no reply. It counts as a write if the retry has found the work done.
-    const carriedOutQueryId =
-      this.#rival?.facts.foundDone && this.#trial.fault === 'deploy'
-        ? this.#held?.query.id
-        : undefined;
-    const unanswered =
-      this.#unanswered ?? this.#context.bed.run.traffic.exchange(carriedOutQueryId);
-    return whyVacuous(this.made, unanswered, needsRival);
+    const isCarriedOut = this.#rival?.facts.foundDone && this.#trial.fault === 'deploy';
+    return whyVacuous(this.made, isCarriedOut ? this.heldQuery : this.#unanswered, needsRival);
   }
 }

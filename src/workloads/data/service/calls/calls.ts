@@ -143,6 +143,11 @@ export class Calls implements Disposable {
     return this.rhythms[index] ?? (this.rhythms[0] as Rhythm);
   }
 
+  /** Resolves when every instance can make a call, or take a job. */
+  async awaitInstances(): Promise<void> {
+    await Promise.all(this.#bed.instances.map((instance) => this.caller.ready(instance)));
+  }
+
   get hasPreparation(): boolean {
     const { options } = this.#bed;
     return this.#pair.some(
