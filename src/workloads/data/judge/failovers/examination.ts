@@ -1,8 +1,7 @@
-/** What the examiners of the three failover trials share. */
+/** A trial that is under way, and what the examiners of the three failover trials share. */
 
 import { ONLY_PAIR } from '../../../../model/app-request.ts';
 import { followUpOf } from '../../../../model/call-profile.ts';
-import { AS_IN_TURN } from '../../../../model/data.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { Round } from '../../play/rounds/round.ts';
 import type { RoundStarter } from '../../play/rounds/round-starter.ts';
@@ -10,15 +9,8 @@ import type { Script, StoredTrial } from '../../play/rounds/steps.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
 import type { OverdueWork } from '../../service/calls/late-work.ts';
 import type { PlayOrder } from '../../service/rows/observation.ts';
-import { type Mismatch, mayBeChance } from '../serial/comparison.ts';
-import { harmOf } from '../serial/difference.ts';
 import type { RepeatCheck } from '../serial/repeat-check.ts';
-import {
-  differenceIn,
-  type Evidence,
-  mismatchIn,
-  type SerialAnswer,
-} from '../serial/serial-answer.ts';
+import { mismatchIn, type Reading, type SerialAnswer } from '../serial/serial-answer.ts';
 import type { SerialCheck } from '../serial/serial-check.ts';
 import type { FailoverMarks } from '../trials/trial-outcome.ts';
 
@@ -31,7 +23,7 @@ export interface Examination {
   /** The profile of all requests, and that of the trial's own. */
   readonly profile: CallProfile;
   readonly request: CallProfile;
-  /** Undefined if the serial check is off. */
+  /** Undefined if the serial check is off, or the trial is itself a serial order. */
   readonly check: SerialCheck | undefined;
   readonly repeatCheck: RepeatCheck;
   readonly overdueWork: OverdueWork;
@@ -46,15 +38,6 @@ export interface EndedRound {
   readonly whyUntested?: string | undefined;
   readonly marks?: FailoverMarks;
 }
-
-/** The data at one moment, beside the same requests without a fault. */
-export interface Reading {
-  readonly evidence: Evidence;
-  /** Undefined if the data is the same. */
-  readonly mismatch: Mismatch | undefined;
-}
-
-export const PASSED = { result: 'holds', output: AS_IN_TURN } as const;
 
 export const requestsOf = ({ trial: { data } }: Examination) => ({
   pair: data.pair ?? ONLY_PAIR,
@@ -71,15 +54,3 @@ export const readWork = async (
   const evidence = check?.evidenceOf(requestsOf(examination), profile, await round.observe());
   return evidence && { evidence, mismatch: mismatchIn(evidence) };
 };
-
-export const failureOf = (output: string, { evidence, mismatch }: Reading): SerialAnswer =>
-  mismatch
-    ? {
-        result: 'broken',
-        output,
-        difference: differenceIn(evidence, mismatch),
-        harm: harmOf(mismatch),
-        tables: mismatch.tables,
-        ...(mayBeChance(mismatch) && { mayBeChance: true }),
-      }
-    : PASSED;

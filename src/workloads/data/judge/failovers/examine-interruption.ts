@@ -21,9 +21,16 @@ import type { Round } from '../../play/rounds/round.ts';
 import { failureAmong } from '../../service/calls/invariants.ts';
 import { type Account, namesOf, provedAmong } from '../account/account.ts';
 import { isAmong } from '../account/usual-work.ts';
-import { accountIn, type SerialAnswer, withDifference } from '../serial/serial-answer.ts';
+import {
+  accountIn,
+  failureOf,
+  PASSED,
+  type Reading,
+  type SerialAnswer,
+  withDifference,
+} from '../serial/serial-answer.ts';
 import { type Warning, warningFrom } from '../serial/warning.ts';
-import { type Examination, failureOf, PASSED, type Reading, readWork } from './examination.ts';
+import { type Examination, readWork } from './examination.ts';
 
 /** A queue usually pauses before it tries a failed job again. */
 const JOB_RETRY_AFTER_FAILOVER: Millis = 10_000;

@@ -11,8 +11,8 @@ import { playScript } from '../../play/rounds/interpreter.ts';
 import type { Round } from '../../play/rounds/round.ts';
 import { tableOfEffects } from '../../service/rows/work-calls.ts';
 import { type RepeatedWrite, repeatedWritesIn, type TaskWork } from '../account/task-account.ts';
-import type { SerialAnswer } from '../serial/serial-answer.ts';
-import { type Examination, PASSED } from './examination.ts';
+import { PASSED, type SerialAnswer } from '../serial/serial-answer.ts';
+import type { Examination } from './examination.ts';
 
 const NO_ELECTION = "no instance asked for the leader's lock after the failover";
 const TOO_LATE = 'the task had done the work of the request before the test could hold it back';

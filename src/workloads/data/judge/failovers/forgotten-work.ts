@@ -10,8 +10,7 @@ import { WORK_NODE } from '../../../../model/work-route.ts';
 import type { Loss } from '../../play/failovers/forgotten.ts';
 import { type Excuse, namesOf, provedAmong } from '../account/account.ts';
 import { isReplyTable } from '../serial/reply-rows.ts';
-import { accountIn } from '../serial/serial-answer.ts';
-import type { Reading } from './examination.ts';
+import { accountIn, type Reading } from '../serial/serial-answer.ts';
 import { type NumberDoubt, type NumberSource, sharedNumberIn } from './shared-numbers.ts';
 
 /** Confirmed work that is not there after the whole wait. */

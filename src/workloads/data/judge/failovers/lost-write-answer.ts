@@ -17,6 +17,9 @@ import { logsOfAttemptsIn, type Usual } from '../account/usual-work.ts';
 import { differenceInWords } from '../serial/difference.ts';
 import {
   type Evidence,
+  failureOf,
+  PASSED,
+  type Reading,
   type SerialAnswer,
   usualWorkIn,
   withDifference,
@@ -24,7 +27,6 @@ import {
 import { differs, NO_BUG, notDone, pairInWords } from '../serial/serial-words.ts';
 import { type Warning, type WarningText, warningFrom } from '../serial/warning.ts';
 import type { FailoverMarks } from '../trials/trial-outcome.ts';
-import { failureOf, PASSED, type Reading } from './examination.ts';
 import { type Doubt, type Harm, isBug, type Shortfall, type Surplus } from './forgotten-work.ts';
 import { isCounter } from './shared-numbers.ts';
 

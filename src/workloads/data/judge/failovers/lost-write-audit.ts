@@ -14,8 +14,8 @@ import type { AppCall } from '../../service/calls/calls.ts';
 import { failureAmong } from '../../service/calls/invariants.ts';
 import { logsOfAttemptsIn } from '../account/usual-work.ts';
 import { nameOfMissing, unmadeWritesOf } from '../serial/missing-work.ts';
-import { usualWorkIn } from '../serial/serial-answer.ts';
-import { type Examination, type Reading, readWork, requestsOf } from './examination.ts';
+import { type Reading, usualWorkIn } from '../serial/serial-answer.ts';
+import { type Examination, readWork, requestsOf } from './examination.ts';
 import {
   type Harm,
   isKeptDespite,

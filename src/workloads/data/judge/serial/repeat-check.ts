@@ -133,8 +133,7 @@ export class RepeatCheck {
   /** Undefined if no call was repeated. It may play orders, which replaces the data. */
   async judge(trial: CountedTrial, play: PlayOrder): Promise<Repeat | undefined> {
     const { observation } = trial;
-    const workCalls = this.#countedCallsOf(observation);
-    const routes = effectsAmong(workCalls).map(({ route }) => route);
+    const routes = effectsAmong(this.#countedCallsOf(observation)).map(({ route }) => route);
     const isEachRouteCalledOnce = new Set(routes).size === routes.length;
     if (this.#isIgnored || isEachRouteCalledOnce) return undefined;
 
@@ -148,9 +147,9 @@ export class RepeatCheck {
       .map(({ side, instance }) => ({ side, instance }));
     const samples = this.#samplesOf(trial, calls);
     const orders = ordersOfCalls(trial, calls);
-    const callsInTurn = () => samples.map((sample) => this.#countedCallsOf(sample.observation));
+
     for (const order of this.#ordersToPlay(trial, orders, samples)) {
-      if (samples.length > 0 && !surplusIn(workCalls, callsInTurn())) return undefined;
+      if (samples.length > 0 && !this.repeatIn(trial, calls, observation)) return undefined;
       const finalObservation = (await play(order)).at(-1);
       if (finalObservation) samples.push({ observation: finalObservation, order });
     }

@@ -35,23 +35,26 @@ const keysMovedBetween = (
   );
 };
 
+interface PairSamples {
+  readonly samples: Sample[];
+  /** The orders that were played without some keys. They explain no trial. */
+  readonly evictions: Eviction[];
+  /** The repeats that it has taken over from other pairs. */
+  borrowed: readonly (readonly Sample[])[];
+  /** It is dropped whenever something is added. */
+  reference?: Reference | undefined;
+}
+
 export class Samples {
   readonly #options: ServiceOptions;
   readonly #keys: KeyRules;
   /** In milliseconds since 1970. */
   readonly #now: () => number;
   readonly #began: number;
-  /** By the pair. */
-  readonly #samples = new Map<string, Sample[]>();
-  /** By the pair, the orders that were played without some keys. They explain no trial. */
-  readonly #evictions = new Map<string, Eviction[]>();
+  readonly #pairs = new Map<string, PairSamples>();
   readonly #shared = new SharedRepeats();
-  /** By the pair, the repeats that it has taken over from other pairs. */
-  readonly #borrowed = new Map<string, readonly (readonly Sample[])[]>();
   /** What background jobs have written in each watch. */
   readonly #watches: RowChange[][] = [];
-  /** By the pair. An entry is dropped whenever something is added to its samples. */
-  readonly #references = new Map<string, Reference>();
 
   constructor(options: ServiceOptions, keys: KeyRules, now: () => number) {
     this.#keys = keys;
@@ -88,8 +91,8 @@ export class Samples {
     return first === second && recordsClient(this.#options);
   }
 
-  #samplesOf(pair: Pair): Sample[] {
-    return this.#samples.get(pair.join()) ?? [];
+  #of(pair: Pair): PairSamples {
+    return this.#pairs.getOrInsert(pair.join(), { samples: [], evictions: [], borrowed: [] });
   }
 
   #kindOf(
@@ -113,8 +116,8 @@ export class Samples {
   /** When this order has been played. */
   timesOf(order: SerialOrder): number[] {
     const kind = this.#kindOf(order, order.calls);
-    return this.#samplesOf(order.pair)
-      .filter((sample) => sample.kind === kind)
+    return this.#of(order.pair)
+      .samples.filter((sample) => sample.kind === kind)
       .map(({ endedAt }) => endedAt);
   }
 
@@ -124,16 +127,15 @@ export class Samples {
 
   #addSample(sample: Omit<Sample, 'kind' | 'endedAt'>): void {
     const { order, observation } = sample;
-    const timed = { ...sample, kind: this.#kindOf(order, observation.calls), endedAt: this.#now() };
-    this.#samples.set(order.pair.join(), [...this.#samplesOf(order.pair), timed]);
+    const kind = this.#kindOf(order, observation.calls);
+    this.#of(order.pair).samples.push({ ...sample, kind, endedAt: this.#now() });
   }
 
   add(order: SerialOrder, observations: readonly Observation[]): void {
-    const pair = order.pair.join();
-    this.#references.delete(pair);
+    const ofPair = this.#of(order.pair);
+    ofPair.reference = undefined;
     if (order.evicted) {
-      const played = observations.map((observation) => ({ order, observation }));
-      this.#evictions.set(pair, [...(this.#evictions.get(pair) ?? []), ...played]);
+      ofPair.evictions.push(...observations.map((observation) => ({ order, observation })));
       return;
     }
     for (const [index, observation] of observations.entries()) {
@@ -148,16 +150,13 @@ export class Samples {
         });
       } else {
         this.#watches.push(rowChangesOf(observation.changes, this.#options.ignoredData));
-        this.#references.clear();
+        for (const other of this.#pairs.values()) other.reference = undefined;
       }
     }
   }
 
   forget(pair: Pair): void {
-    this.#references.delete(pair.join());
-    this.#samples.delete(pair.join());
-    this.#borrowed.delete(pair.join());
-    this.#evictions.delete(pair.join());
+    this.#pairs.delete(pair.join());
   }
 
   /** Call it when the orders of a pair have been repeated, so that later pairs can learn from it. */
@@ -166,7 +165,7 @@ export class Samples {
       (index) => !('command' in (appRequestsOf(this.#options)[index] ?? {})),
     );
     if (areHttp && this.referenceOf(pair).irregularities.length === 0) {
-      this.#shared.add(this.#samplesOf(pair));
+      this.#shared.add(this.#of(pair).samples);
     }
   }
 
@@ -174,10 +173,11 @@ export class Samples {
   borrowRepeats(pair: Pair): boolean {
     // Only a pair's own repeats tell its rows from those of a background job.
     if (pair[0] === pair[1] || this.tablesOfJobs.length > 0) return false;
-    const repeats = this.#shared.repeatsFor(this.#samplesOf(pair));
+    const ofPair = this.#of(pair);
+    const repeats = this.#shared.repeatsFor(ofPair.samples);
     if (!repeats) return false;
-    this.#borrowed.set(pair.join(), repeats);
-    this.#references.delete(pair.join());
+    ofPair.borrowed = repeats;
+    ofPair.reference = undefined;
     return true;
   }
 
@@ -186,17 +186,17 @@ export class Samples {
    * pair's own requests say what varies.
    */
   referenceOf(pair: Pair): Reference {
-    return this.#references.getOrInsertComputed(pair.join(), () =>
-      referenceFrom(this.#samplesOf(pair), {
-        pair,
-        borrowed: this.#borrowed.get(pair.join()) ?? [],
-        evictions: this.#evictions.get(pair.join()) ?? [],
-        ignored: this.#options.ignoredData ?? [],
-        keys: this.#keys,
-        watches: this.#watches,
-        clientOf: this.clientsOf(pair),
-        period: () => ({ from: this.#began, to: this.#now() }),
-      }),
-    );
+    const ofPair = this.#of(pair);
+    ofPair.reference ??= referenceFrom(ofPair.samples, {
+      pair,
+      borrowed: ofPair.borrowed,
+      evictions: ofPair.evictions,
+      ignored: this.#options.ignoredData ?? [],
+      keys: this.#keys,
+      watches: this.#watches,
+      clientOf: this.clientsOf(pair),
+      period: () => ({ from: this.#began, to: this.#now() }),
+    });
+    return ofPair.reference;
   }
 }

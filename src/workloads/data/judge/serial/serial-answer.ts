@@ -92,6 +92,15 @@ export interface Evidence {
   readonly keysAtStake?: readonly string[] | undefined;
 }
 
+/** The data at one moment, beside the same requests without a fault. */
+export interface Reading {
+  readonly evidence: Evidence;
+  /** Undefined if the data is the same. */
+  readonly mismatch: Mismatch | undefined;
+}
+
+export const PASSED = { result: 'holds', output: AS_IN_TURN } as const;
+
 const namesOf = ({ requests }: Evidence): string[] => requests.map(({ name }) => name);
 
 const nameOf = (evidence: Evidence, side: Side): string => namesOf(evidence)[side - 1] ?? '';
@@ -171,15 +180,14 @@ const answerIfUnjudged = (
 
 /** The trial passes, with a warning if only interleaved HTTP requests or a late job explain it. */
 const answerIfExplained = (evidence: Evidence): SerialAnswer => {
-  const passed = { result: 'holds', output: AS_IN_TURN } as const;
-  if (evidence.reference.interleaved.length === 0) return passed;
+  if (evidence.reference.interleaved.length === 0) return PASSED;
   const mismatchWithWholeCalls = mismatchInData(evidence, evidence.reference.serial);
-  if (!mismatchWithWholeCalls) return passed;
+  if (!mismatchWithWholeCalls) return PASSED;
   const what = differenceInWords(mismatchWithWholeCalls);
   const hasSeveralSteps = evidence.trial.calls.some(({ steps }) => steps.length > 1);
   const inWords = hasSeveralSteps ? words.interleaves : words.overtakesJob;
   return {
-    ...passed,
+    ...PASSED,
     warnings: [withDifference(inWords(namesOf(evidence), what), evidence, mismatchWithWholeCalls)],
   };
 };
@@ -219,26 +227,16 @@ export const usualWorkIn = memoized(
 
 /** The work is whole if a serial order explains the data, or if the data was not read. */
 export const accountIn = (
-  reading: { readonly evidence: Evidence; readonly mismatch: Mismatch | undefined } | undefined,
+  reading: Reading | undefined,
   known: Pick<StoredWork, 'hazard' | 'attempted' | 'adapt'> = {},
 ): Account => {
   const { evidence, mismatch } = reading ?? {};
   if (!evidence || !mismatch || differsOnlyInBookkeeping(evidence, mismatch)) {
     return { state: 'whole', missing: [], repeated: [] };
   }
-  const { identity, followUp, queues, counted, options } = evidence;
-  const mayLoseCalls = options.delivery === 'at-most-once';
+  const mayLoseCalls = evidence.options.delivery === 'at-most-once';
   const usual = usualWorkIn(evidence);
-  return accountOfTrial({
-    ...known,
-    mismatch,
-    usual,
-    identity,
-    followUp,
-    queues,
-    counted,
-    mayLoseCalls,
-  });
+  return accountOfTrial({ ...evidence, ...known, mismatch, usual, mayLoseCalls });
 };
 
 /** Whether an interruption has lost confirmed work, or repeated a job, and `--delivery` allows neither. */
@@ -321,6 +319,18 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText |
   );
 };
 
+export const failureOf = (output: string, { evidence, mismatch }: Reading): SerialAnswer =>
+  mismatch
+    ? {
+        result: 'broken',
+        output,
+        difference: differenceIn(evidence, mismatch),
+        harm: harmOf(mismatch),
+        tables: mismatch.tables,
+        ...(mayBeChance(mismatch) && { mayBeChance: true }),
+      }
+    : PASSED;
+
 const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnswer => {
   const { reference } = evidence;
   const { trial, tables, hasOtherReplies } = mismatch;
@@ -346,19 +356,13 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
     return { result: 'error', output: words.tooManySteps(what) };
   }
   const samples = dataOf(evidence, reference.serial);
-  const isStray = mayBeStray(mismatch, samples);
   return {
-    result: 'broken',
-    output: words.differs(what),
-    difference: differenceIn(evidence, mismatch),
-    harm: harmOf(mismatch),
+    ...failureOf(words.differs(what), { evidence, mismatch }),
     harmByOrder: fittingSamples(trial, samples, reference.clientOf).map((sample) =>
       differingNames(sample, trial),
     ),
     dependentData: dependentDataOf(trial, samples),
-    tables,
-    ...(isStray && { mayBeStray: true }),
-    ...(mayBeChance(mismatch) && { mayBeChance: true }),
+    ...(mayBeStray(mismatch, samples) && { mayBeStray: true }),
   };
 };
 

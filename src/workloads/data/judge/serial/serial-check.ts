@@ -18,7 +18,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { polledTablesOf } from '../../../../history/background.ts';
-import type { AppRequest, FollowUp, Pair, Side } from '../../../../model/app-request.ts';
+import type { AppRequest, FollowUp, Pair } from '../../../../model/app-request.ts';
 import { profilesIn } from '../../../../model/call-profile.ts';
 import { type DataFault, interruptsCall } from '../../../../model/data.ts';
 import { isKeyName } from '../../../../model/data-names.ts';
@@ -52,12 +52,6 @@ import {
   warningOn,
 } from './serial-answer.ts';
 import { UNFINISHED } from './serial-words.ts';
-import {
-  fieldsUpdatedBy,
-  namesChangedIn,
-  namesChangedTwiceIn,
-  type UpdatedField,
-} from './updated-fields.ts';
 
 /** Two repeats may agree by chance, so a fact that a trial lacks must hold in this many samples. */
 const SAMPLES_OF_FACT = 6;
@@ -89,12 +83,15 @@ export interface TrialRequests {
   readonly followUp?: FollowUp | undefined;
 }
 
-export interface EndedTrial extends TrialRequests {
+interface JudgedTrial extends TrialRequests {
   readonly fault: DataFault;
   /** The role of the worker that was held back, if one was. */
   readonly worker?: string | undefined;
   /** What was held back is a call to the work address, or its answer. */
   readonly hitsWork?: boolean;
+}
+
+export interface EndedTrial extends JudgedTrial {
   readonly isProbe?: boolean | undefined;
   /** What goes wrong through the mistakes that this race has made, and that are proved already. */
   readonly provedHarm?: readonly string[] | undefined;
@@ -201,13 +198,7 @@ export class SerialCheck {
 
   /** Sets an observation beside the samples so far. Call it after `prepare`. */
   evidenceOf(
-    {
-      pair,
-      followUp,
-      fault,
-      worker,
-      hitsWork,
-    }: Pick<EndedTrial, 'pair' | 'followUp' | 'fault' | 'worker' | 'hitsWork'>,
+    { pair, followUp, fault, worker, hitsWork }: JudgedTrial,
     profile: CallProfile,
     observation: Observation,
   ): Evidence {
@@ -353,34 +344,6 @@ export class SerialCheck {
           ? Math.min(latest.at - earlierSighting.at, LONGEST_WATCH)
           : 0,
     };
-  }
-
-  /** Whether this side's request fails, as with a 500, even when nothing overlaps it. */
-  failsInTurn(pair: Pair, side: Side): boolean {
-    return this.#samples
-      .referenceOf(pair)
-      .serial.some(({ calls }) =>
-        calls.some((call) => call.side === side && call.outcome === 'unknown'),
-      );
-  }
-
-  fieldsUpdatedBy(pair: Pair, side: Side): UpdatedField[] {
-    return fieldsUpdatedBy(side, this.#samples.referenceOf(pair).serial);
-  }
-
-  /** What the requests of this pair change when they run one after the other. */
-  namesChangedBy(pair: Pair): string[] {
-    return namesChangedIn(this.#samples.referenceOf(pair).serial).filter(
-      (name) => !isReplyTable(name),
-    );
-  }
-
-  /** What a request changes again when it is repeated. Undefined for two different requests. */
-  namesChangedTwiceBy(pair: Pair): string[] | undefined {
-    if (pair[0] !== pair[1]) return undefined;
-    return namesChangedTwiceIn(this.#samples.referenceOf(pair).serial)?.filter(
-      (name) => !isReplyTable(name),
-    );
   }
 
   /** What the check has compared for this pair, and what it has left out. */

@@ -10,6 +10,7 @@ import { textOfRow } from '../../../../model/table-changes.ts';
 import { without } from '../../../../model/without.ts';
 import { splitColumn } from '../../learn/facts/fields.ts';
 import type { Result } from './comparison.ts';
+import { isReplyTable } from './reply-rows.ts';
 
 export interface UpdatedField {
   /** Such as `users.credit` or `key:user:*`. */
@@ -47,11 +48,13 @@ export const fieldsUpdatedBy = (side: Side, samples: readonly Result[]): Updated
     });
 };
 
+const dataChangesOf = ({ changes }: Result) => changes.filter(({ table }) => !isReplyTable(table));
+
 /** The updated columns, and the tables and keys that are changed in any other way. */
 export const namesChangedIn = (samples: readonly Result[]): string[] => [
   ...new Set(
     samples
-      .flatMap(({ changes }) => changes)
+      .flatMap(dataChangesOf)
       .flatMap(({ table, kind, values }) =>
         kind === 'changed' ? Object.keys(values).map((column) => nameOf(table, column)) : table,
       ),
@@ -59,8 +62,8 @@ export const namesChangedIn = (samples: readonly Result[]): string[] => [
 ];
 
 /** New and removed rows are only counted, since their values may vary from sample to sample. */
-const effectsIn = ({ changes }: Result) =>
-  changes.flatMap(({ table, kind, id, values }) =>
+const effectsIn = (sample: Result) =>
+  dataChangesOf(sample).flatMap(({ table, kind, id, values }) =>
     kind === 'changed'
       ? Object.entries(values).map(([column, value]) => ({
           name: nameOf(table, column),

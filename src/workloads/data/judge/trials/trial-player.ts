@@ -12,7 +12,7 @@ import { polledTablesOf } from '../../../../history/background.ts';
 import { failingTopologyOf } from '../../../../history/failover/failing-server.ts';
 import { ONLY_PAIR } from '../../../../model/app-request.ts';
 import { followUpOf, profilesOfTrial, sendsWait } from '../../../../model/call-profile.ts';
-import { AS_IN_TURN, replacesPrimary, SERIAL_CHECK } from '../../../../model/data.ts';
+import { replacesPrimary, SERIAL_CHECK } from '../../../../model/data.ts';
 import { TooLateError } from '../../../../model/errors.ts';
 import { pairOf } from '../../../../model/occurrence.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
@@ -31,7 +31,7 @@ import { BrokenReplayError } from '../../play/rounds/recorded-rounds.ts';
 import { type Round, type RoundTrial, UnprovedError } from '../../play/rounds/round.ts';
 import { RoundStarter, type SharedByRounds } from '../../play/rounds/round-starter.ts';
 import { failsOver, scriptOf, scriptOfHoldAlone, scriptOfOrder } from '../../play/rounds/script.ts';
-import type { Script, StoredTrial } from '../../play/rounds/steps.ts';
+import type { StoredTrial } from '../../play/rounds/steps.ts';
 import { checkStillAccepted } from '../../play/rounds/still-accepted.ts';
 import type { Calls } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
@@ -47,6 +47,7 @@ import type {
 import { countedTablesOf } from '../account/counted-tables.ts';
 import { QueryFailer } from '../code-lines/query-failer.ts';
 import type { EndedRound, Examination } from '../failovers/examination.ts';
+import { requestsOf } from '../failovers/examination.ts';
 import { examinerOf, needsOwnSamples } from '../failovers/examiners.ts';
 import { backgroundKeysOf } from '../serial/key-rows.ts';
 import { answerOnForgottenJobs, awaitMissingWork, type VainWait } from '../serial/missing-work.ts';
@@ -54,9 +55,11 @@ import { withoutRepeatedRefusals } from '../serial/orders.ts';
 import { withRepeat } from '../serial/repeat-answer.ts';
 import { RepeatCheck } from '../serial/repeat-check.ts';
 import type { SerialAnswer } from '../serial/serial-answer.ts';
+import { PASSED } from '../serial/serial-answer.ts';
 import { type EndedTrial, SerialCheck } from '../serial/serial-check.ts';
 import type { SerialChecks } from '../serial/serial-checks.ts';
 import { strayWrite } from '../serial/serial-words.ts';
+import { fieldsUpdatedBy, namesChangedIn, namesChangedTwiceIn } from '../serial/updated-fields.ts';
 import { judgementOf } from './judgement.ts';
 import type { TrialOutcome } from './trial-outcome.ts';
 import {
@@ -83,13 +86,8 @@ export interface SharedByRuns extends SharedByRounds {
   readonly serialChecks?: SerialChecks | undefined;
 }
 
-interface ActiveTrial {
-  readonly step: string;
-  readonly trial: StoredTrial;
+interface ActiveTrial extends Examination {
   readonly data: StoredTrial['data'] & Pick<RoundTrial, 'outlastsNoTimeout'>;
-  readonly script: Script;
-  /** Undefined if the serial check is off, or the trial is itself a serial order. */
-  readonly check: SerialCheck | undefined;
 }
 
 /** The outcome if the query to hold back did not come. */
@@ -102,12 +100,10 @@ const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
 };
 
 /** What the checks need to know about a trial. */
-const subjectOf = (data: ActiveTrial['data']) => ({
-  pair: data.pair ?? ONLY_PAIR,
-  followUp: followUpOf(data),
-  fault: data.fault,
-  worker: data.at?.worker,
-  hitsWork: data.at?.node === WORK_NODE,
+const subjectOf = (playing: ActiveTrial) => ({
+  ...requestsOf(playing),
+  worker: playing.data.at?.worker,
+  hitsWork: playing.data.at?.node === WORK_NODE,
 });
 
 const whyUntestedIn = ({ round, whyUntested }: EndedRound): string | undefined => {
@@ -223,10 +219,11 @@ export class TrialPlayer {
   async play(step: string, trial: StoredTrial): Promise<TrialOutcome> {
     const { data } = trial;
     const { pair = ONLY_PAIR } = data;
-    const script = scriptOf(trial, {
-      ...profilesOfTrial(this.#profile, data).held,
-      topology: failingTopologyOf(this.#nemesis.begin) as TopologyKind,
-    });
+    const profile = this.#profile;
+    const request = profilesOfTrial(profile, data).held;
+    const topology = failingTopologyOf(this.#nemesis.begin) as TopologyKind;
+    const script = scriptOf(trial, { ...request, topology });
+    const playOrder: PlayOrder = (order) => this.#playOrder(step, order);
     try {
       const { replayChecks, repair } = this.#starter;
       await repair.ensureWhole();
@@ -236,10 +233,14 @@ export class TrialPlayer {
       const hasFault = data.fault !== 'race';
       if (hasFault && (await replayChecks?.checkIfNew(step, pair))) check?.forget(pair);
       const requests = { pair, followUp: followUpOf(data) };
-      await check?.prepare(requests, plannedCallsOf(script), this.#profile, (order) =>
-        this.#playOrder(step, order),
-      );
-      const outcome = await this.#playRounds({ step, trial, data, script, check });
+      await check?.prepare(requests, plannedCallsOf(script), profile, playOrder);
+      const outcome = await this.#playRounds({
+        ...{ step, trial, data, script, check, profile, request, playOrder },
+        bed: this.#bed,
+        starter: this.#starter,
+        repeatCheck: this.#repeatCheck,
+        overdueWork: this.#overdueWork,
+      });
       // A further check would restore the data, for which the servers must first be made whole.
       const canCheckAgain = !failsOver(trial) && !(hasFault && outcome.result === 'broken');
       const hasAged =
@@ -286,7 +287,7 @@ export class TrialPlayer {
     let whyWasted = '';
     for (let wastedRounds = 0; wastedRounds < MOST_WASTED_ROUNDS; wastedRounds += 1) {
       const ended = await this.#playWithoutStrays(playing);
-      if (!ended) return this.#outcomeWithoutQuery(playing.data);
+      if (!ended) return this.#outcomeWithoutQuery(playing);
       const outcome = {
         ...this.#outcomeOf(playing, ended),
         trace: ended.round.trace,
@@ -308,11 +309,11 @@ export class TrialPlayer {
   }
 
   /** A request that waits for its replicas gives up while they lag, and so has no lock to lose. */
-  #outcomeWithoutQuery(data: ActiveTrial['data']): TrialOutcome {
+  #outcomeWithoutQuery({ data, request }: ActiveTrial): TrialOutcome {
     const [call] = this.#currentRound?.made ?? [];
     const hasGivenUp =
       data.fault === 'failover' &&
-      sendsWait(profilesOfTrial(this.#profile, data).held) &&
+      sendsWait(request) &&
       call?.returned()?.reply.outcome !== 'accepted';
     return hasGivenUp ? { result: 'holds' } : outcomeWithout(data.at);
   }
@@ -370,22 +371,11 @@ export class TrialPlayer {
       : failure.at < (round.race?.releasedAt ?? 0);
   }
 
-  #examinationOf({ step, trial, data, script, check }: ActiveTrial): Examination {
-    return {
-      ...{ bed: this.#bed, starter: this.#starter, step, trial, script, check },
-      profile: this.#profile,
-      request: profilesOfTrial(this.#profile, data).held,
-      repeatCheck: this.#repeatCheck,
-      overdueWork: this.#overdueWork,
-      playOrder: (order) => this.#playOrder(step, order),
-    };
-  }
-
   #recordSerialAnswer({ step, data }: ActiveTrial, ended: EndedRound): void {
     // A control with calls in turn is a serial order itself.
     const isSerialOrder = data.inTurn && this.#bed.options.verifySerial;
     if (!ended.serial && !isSerialOrder) return;
-    const { result = 'holds', output = AS_IN_TURN, difference, repeat } = ended.serial ?? {};
+    const { result, output, difference, repeat }: SerialAnswer = ended.serial ?? PASSED;
     const after = ended.round.race ? 'trial' : 'control';
     const answer = { invariant: SERIAL_CHECK, result, output, ...(difference && { difference }) };
     this.#bed.invariants.record(step, after, [{ ...answer, ...(repeat && { repeat }) }]);
@@ -398,7 +388,7 @@ export class TrialPlayer {
   ): Promise<EndedRound | undefined> {
     const { trial, data } = playing;
     const examine = examinerOf(data);
-    const played = await (examine?.(this.#examinationOf(playing)) ?? this.#playScript(playing));
+    const played = await (examine?.(playing) ?? this.#playScript(playing));
     this.#currentRound = played.round;
     if ('serial' in played) return played;
     const canPlayAgain = tries > 1 && !this.#starter.isCold && !(examine && failsOver(trial));
@@ -438,15 +428,13 @@ export class TrialPlayer {
     round: Round,
     { beganAt, vainWait }: { readonly beganAt: number; readonly vainWait: VainWait },
   ): Promise<EndedRound> {
-    const { step, data, check } = playing;
+    const { data, check, profile, playOrder } = playing;
     // Further serial orders replace the data.
     const observation = await round.observe();
     if (check && round.race && replacesPrimary(data.fault)) {
-      const trial = subjectOf(data);
-      const calls = withoutRepeatedRefusals(observation.calls);
-      await check.prepare(trial, calls, this.#profile, (order) => this.#playOrder(step, order));
-      const evidence = check.evidenceOf(trial, this.#profile, observation);
-      const serial = answerOnForgottenJobs(vainWait, evidence);
+      const trial = subjectOf(playing);
+      await check.prepare(trial, withoutRepeatedRefusals(observation.calls), profile, playOrder);
+      const serial = answerOnForgottenJobs(vainWait, check.evidenceOf(trial, profile, observation));
       if (serial) return { round, serial, marks: { lateAfter: vainWait.waited } };
     }
     const observe = async () => observation;
@@ -454,27 +442,26 @@ export class TrialPlayer {
   }
 
   /** A probe only narrows down the cause of a confirmed failure, so it does not wait. */
-  async #awaitMissingWork({ data, check }: ActiveTrial, round: Round) {
+  async #awaitMissingWork(playing: ActiveTrial, round: Round) {
+    const { bed, data, check, profile, overdueWork } = playing;
     if (data.isProbe || round.hasOutlastedTimeout) return undefined;
-    return await awaitMissingWork(this.#bed, this.#overdueWork, {
+    return await awaitMissingWork(bed, overdueWork, {
       fault: data.fault,
       made: round.made,
-      profile: this.#profile,
+      profile,
       evidenceNow:
-        check &&
-        (async () => check.evidenceOf(subjectOf(data), this.#profile, await round.observe())),
+        check && (async () => check.evidenceOf(subjectOf(playing), profile, await round.observe())),
     });
   }
 
   async #judge(
-    { step, data, check }: ActiveTrial,
+    playing: ActiveTrial,
     round: Round,
     { beganAt, patience, observe }: Pick<EndedTrial, 'beganAt' | 'observe'> & { patience: Millis },
   ): Promise<SerialAnswer | undefined> {
-    const bed = this.#bed;
-    await awaitLateCalls(bed, round, profilesOfTrial(this.#profile, data).held);
-    const trial = subjectOf(data);
-    const play: PlayOrder = (order) => this.#playOrder(step, order);
+    const { bed, data, check, profile, request, playOrder } = playing;
+    await awaitLateCalls(bed, round, request);
+    const trial = subjectOf(playing);
     const lasted = bed.wallClock() - beganAt;
     const serial = await check?.judge(
       {
@@ -482,17 +469,13 @@ export class TrialPlayer {
         beganAt,
         isProbe: data.isProbe,
         provedHarm: this.#serialChecks?.mistakes.harmShownBy(round, data.cause),
-        hasOnlyUsualWrites: hasOnlyUsualWrites(
-          bed,
-          round.made,
-          profilesOfTrial(this.#profile, data),
-        ),
+        hasOnlyUsualWrites: hasOnlyUsualWrites(bed, round.made, profilesOfTrial(profile, data)),
         isUnfinished: round.made.some(({ isRestless }) => isRestless()),
         observe,
         settle: (passes) => bed.until(passes, patience, SETTLE_INTERVAL),
       },
-      this.#profile,
-      play,
+      profile,
+      playOrder,
     );
     if (!round.race) return serial;
 
@@ -501,7 +484,7 @@ export class TrialPlayer {
     const observation = round.observations.at(-1) ?? (await round.observe());
     const counted = { ...trial, observation, lasted, isCold: this.#starter.isCold };
     // This looks for a call to the work address, such as a charge, that has taken effect twice.
-    const repeat = await this.#repeatCheck.judge(counted, play);
+    const repeat = await this.#repeatCheck.judge(counted, playOrder);
     if (!repeat) return serial;
     const hasFailedInvariant = round.failure?.result === 'broken';
     const { hitsWork } = trial;
@@ -513,20 +496,28 @@ export class TrialPlayer {
     { check, data }: ActiveTrial,
     { serial, round }: EndedRound,
   ): TrialOutcome['serial'] {
+    if (!check) return undefined;
     const pair = data.pair ?? ONLY_PAIR;
     const name = pairOf(round.race?.names);
+    const samples = check.samplesOf(pair);
     // A follow-up is not the second request of a race.
-    const changedTwice = needsOwnSamples(data) ? undefined : check?.namesChangedTwiceBy(pair);
-    return (
-      check && {
-        ...check.factsFor(pair),
-        changed: { [name]: check.namesChangedBy(pair) },
-        ...(changedTwice && { changedTwice: { [name]: changedTwice } }),
-        servers: this.#bed.comparedData.uncomparedServers,
-        databases: this.#bed.comparedData.unreadDatabases,
-        unjudged: serial?.unjudged === undefined ? [] : [serial.unjudged],
-      }
-    );
+    const isRacedWithItself = pair[0] === pair[1] && !needsOwnSamples(data);
+    const changedTwice = isRacedWithItself && namesChangedTwiceIn(samples);
+    return {
+      ...check.factsFor(pair),
+      changed: { [name]: namesChangedIn(samples) },
+      ...(changedTwice && { changedTwice: { [name]: changedTwice } }),
+      servers: this.#bed.comparedData.uncomparedServers,
+      databases: this.#bed.comparedData.unreadDatabases,
+      unjudged: serial?.unjudged === undefined ? [] : [serial.unjudged],
+    };
+  }
+
+  async #failuresIn(playing: ActiveTrial, round: Round) {
+    const { data, check, profile } = playing;
+    const failsByHoldAlone = await this.#failsByHoldAlone(playing, round);
+    const samples = check?.samplesOf(data.pair ?? ONLY_PAIR);
+    return failuresIn(round, profile, { failsByHoldAlone, samples });
   }
 
   /** A probe skips the experiments that may explain a difference, so it gives no warning. */
@@ -534,15 +525,10 @@ export class TrialPlayer {
     playing: ActiveTrial,
     { round, serial }: EndedRound,
   ): Promise<{ warnings?: TrialWarning[] }> {
-    const { data, check } = playing;
-    const { fault, pair = ONLY_PAIR, isProbe } = data;
+    const { fault, isProbe } = playing.data;
     const { race } = round;
     if (!race || isProbe) return {};
-    round.failsByHoldAlone = fault === 'race' && (await this.#failsByHoldAlone(playing, round));
-    const failures =
-      fault === 'race'
-        ? failuresIn(round, this.#profile, (side) => check?.failsInTurn(pair, side))
-        : [];
+    const failures = fault === 'race' ? await this.#failuresIn(playing, round) : [];
     const ofData = (serial?.warnings ?? []).map((warning) =>
       withLeftoverWrite(warning, round, this.#profile),
     );
@@ -573,7 +559,10 @@ export class TrialPlayer {
         harm,
         dependentData: serial?.dependentData,
         timestamps: serial?.difference?.traits?.timestamps,
-        updated: race && check?.fieldsUpdatedBy(race.pair ?? ONLY_PAIR, race.heldSide ?? 1),
+        updated:
+          race &&
+          check &&
+          fieldsUpdatedBy(race.heldSide ?? 1, check.samplesOf(race.pair ?? ONLY_PAIR)),
         isRestoreInDoubt: tables.some((table) => this.#starter.lateWrites.hasReported(table)),
         calls,
       }) as const;

@@ -22,7 +22,8 @@ it.for([
     possibleQueries: () => [claim(reply)],
   };
   const round = { made: [call] } as unknown as Round;
-  expect(failuresIn(round, profileOf([]), () => false)).toHaveLength(count);
+  const controls = { failsByHoldAlone: false, samples: [] };
+  expect(failuresIn(round, profileOf([]), controls)).toHaveLength(count);
 });
 
 it('does not blame the overlap for a failure that the hold alone causes', () => {
@@ -33,6 +34,7 @@ it('does not blame the overlap for a failure that the hold alone causes', () => 
     possibleQueries: () => [],
   });
   const made = [callOf(1), callOf(2)];
-  const round = { made, failsByHoldAlone: true } as unknown as Round;
-  expect(failuresIn(round, profileOf([]), () => false)).toMatchObject([{ failedCall: made[1] }]);
+  const round = { made } as unknown as Round;
+  const controls = { failsByHoldAlone: true, samples: [] };
+  expect(failuresIn(round, profileOf([]), controls)).toMatchObject([{ failedCall: made[1] }]);
 });

@@ -7,7 +7,6 @@ import { doesWorkOf, signatureOf } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import { idOfWarning } from '../../../../judge/data/finding-id.ts';
 import { queryInWords } from '../../../../judge/data/proof-lines.ts';
-import type { Side } from '../../../../model/app-request.ts';
 import { profilesIn } from '../../../../model/call-profile.ts';
 import { SERIAL_CHECK } from '../../../../model/data.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
@@ -20,6 +19,7 @@ import { noReply } from '../../service/clients/reply.ts';
 import type { QueryOfTrial } from '../code-lines/locate-code.ts';
 import { locationOfOwnError } from '../code-lines/own-error.ts';
 import { ProjectCode } from '../code-lines/project-code.ts';
+import type { Result } from '../serial/comparison.ts';
 import { REPLIES } from '../serial/difference.ts';
 import type { Warning } from '../serial/warning.ts';
 
@@ -149,20 +149,26 @@ const errorLocatorOf = (bed: DataBed, call: AppCall): TrialWarning['locateError'
 };
 
 /**
- * @param failsInTurn whether a side fails one after the other too. Undefined without the serial
- * check.
+ * @param failsByHoldAlone the held request fails after such a hold without any rival too
+ * @param samples the serial orders. Undefined without the serial check.
  */
 export const failuresIn = (
-  { race, made, failsByHoldAlone }: Round,
+  { race, made }: Round,
   profile: CallProfile,
-  failsInTurn: (side: Side) => boolean | undefined,
+  {
+    failsByHoldAlone,
+    samples,
+  }: { failsByHoldAlone: boolean; samples: readonly Result[] | undefined },
 ): BlamedWarning[] =>
   made.slice(0, 2).flatMap((call, index) => {
     if (index === 0 && failsByHoldAlone) return [];
     const name = race?.names?.[index];
     const otherName = race?.names?.[1 - index];
     const ownProfile = profilesIn(profile)[call.requestIndex] ?? profile;
-    const failure = failureInRace(call, name, ownProfile, failsInTurn(call.side));
+    const failsInTurn = samples?.some(({ calls }) =>
+      calls.some(({ side, outcome }) => side === call.side && outcome === 'unknown'),
+    );
+    const failure = failureInRace(call, name, ownProfile, failsInTurn);
     if (!failure) return [];
     const { query } = failure;
     const replies = made.map((madeCall) => madeCall.returned()?.reply.inShort);

@@ -109,8 +109,6 @@ export class Round {
   hasPrefetched = false;
   /** In a race, the service has given the held query up after its request was confirmed. */
   hasOutlastedTimeout = false;
-  /** In a race, the held request has failed, as it does after such a hold without any rival. */
-  failsByHoldAlone = false;
 
   readonly #context: RoundContext;
   readonly #step: string;
