@@ -35,9 +35,6 @@ const OFFERS_HTTP_2 = /^(?:upgrade|http2-settings)$/i;
 const hasOffer = ({ headers }: IncomingMessage): boolean =>
   /^(?:h2c|TLS)/i.test(headers.upgrade ?? '');
 
-const headWithoutOffer = (incoming: IncomingMessage): RequestHead =>
-  withoutFields(headOf(incoming), OFFERS_HTTP_2);
-
 const PARSER_OPTIONS = {
   requireHostHeader: false,
   maxHeaderSize: LONGEST_HEAD,
@@ -83,12 +80,14 @@ export class HttpForwarder implements Disposable {
   private constructor(options: ForwarderOptions) {
     this.#options = options;
     this.#parser.on('request', (incoming, response) => {
-      if (hasOffer(incoming)) incoming.rawHeaders = headWithoutOffer(incoming).fields.flat();
+      if (hasOffer(incoming))
+        incoming.rawHeaders = withoutFields(headOf(incoming), OFFERS_HTTP_2).fields.flat();
       options.onRequest(incoming, response);
     });
-    this.#parser.on('upgrade', (incoming, client, rest) =>
-      this.#upgrade({ incoming, client, rest }),
-    );
+    this.#parser.on('upgrade', (incoming, client, rest) => {
+      client.pause().on('error', () => {});
+      void this.#passUnread(client, { incoming, client, rest });
+    });
   }
 
   /** @throws if another server has the port of the options */
@@ -115,30 +114,17 @@ export class HttpForwarder implements Disposable {
       clearTimeout(silenceTimer);
       client.off('data', route).pause();
       if (firstBytes) client.unshift(firstBytes);
-      if (HTTP_1.test(firstBytes?.toString('latin1') ?? '')) this.#parse(client);
-      else void this.#passUnread(client);
+      if (HTTP_1.test(firstBytes?.toString('latin1') ?? '')) {
+        this.#parser.emit('connection', client);
+        client.resume();
+      } else {
+        void this.#passUnread(client);
+      }
     };
     const silenceTimer = silenceLimit && setTimeout(route, silenceLimit);
     this.#track(client)
       .on('data', route)
       .on('close', () => clearTimeout(silenceTimer));
-  }
-
-  #parse(client: Duplex): void {
-    this.#parser.emit('connection', client);
-    client.resume();
-  }
-
-  #upgrade(upgrade: Upgrade): void {
-    const { incoming, client, rest } = upgrade;
-    if (hasOffer(incoming)) {
-      // This Node is too old for `shouldUpgradeCallback`, so it must parse the request again.
-      client.pause().unshift(Buffer.concat([bytesOfHead(headWithoutOffer(incoming)), rest]));
-      this.#parse(client);
-    } else {
-      client.pause().on('error', () => {});
-      void this.#passUnread(client, upgrade);
-    }
   }
 
   async #connect(): Promise<Socket | undefined> {

@@ -16,10 +16,7 @@ export const KEPT_BODY = 1_000_000;
 /** Only the start of a long body is kept, so a missing end is no error. */
 const ALLOW_MISSING_END = { finishFlush: zlib.constants.Z_SYNC_FLUSH };
 
-/** Node has zstd since version 22.15. */
-const { createZstdDecompress } = zlib as { readonly createZstdDecompress?: () => Transform };
-
-const DECOMPRESSORS = new Map<string, (bytes: Buffer) => Transform | undefined>([
+const DECOMPRESSORS = new Map<string, (bytes: Buffer) => Transform>([
   ['gzip', () => zlib.createGunzip(ALLOW_MISSING_END)],
   ['x-gzip', () => zlib.createGunzip(ALLOW_MISSING_END)],
   // Some servers leave out zlib's header, whose first byte has 8 in its lower four bits.
@@ -31,10 +28,10 @@ const DECOMPRESSORS = new Map<string, (bytes: Buffer) => Transform | undefined>(
         : zlib.createInflateRaw(ALLOW_MISSING_END),
   ],
   ['br', () => zlib.createBrotliDecompress({ finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH })],
-  ['zstd', () => createZstdDecompress?.()],
+  ['zstd', () => zlib.createZstdDecompress()],
 ]);
 
-/** Undefined if the bytes are damaged, or if this version of Node lacks the coding. */
+/** Undefined if the bytes are damaged. */
 const decompressed = async (bytes: Buffer, coding: string): Promise<Buffer | undefined> => {
   const stream = DECOMPRESSORS.get(coding)?.(bytes);
   if (!stream) return undefined;
