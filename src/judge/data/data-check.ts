@@ -21,7 +21,7 @@ import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { SERIAL_CHECK } from '../../model/data.ts';
 import type { Body, EventOf } from '../../model/event.ts';
-import { grouped } from '../../model/grouped.ts';
+import { firstOfEach } from '../../model/grouped.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { CallProfile } from '../../model/stored/call-profile.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -215,8 +215,8 @@ export class DataCheck implements Checker {
     const findings = mergeWithSerialCheck(remaining)
       .map((answer) => withCode(this.#findingOf(answer, earlierChecks), this.#code))
       .toSorted(clearestFirst);
-    const warnings = [...grouped(this.#warnings, ({ answer }) => answer.warning.id).values()].map(
-      ([{ answer, race }]) =>
+    const warnings = firstOfEach(this.#warnings, ({ answer }) => answer.warning.id).map(
+      ({ answer, race }) =>
         withCode(warningFinding(answer, race, this.#run, this.#evidenceOf(race)), this.#code),
     );
     const usableAnswers = this.#answers.filter(

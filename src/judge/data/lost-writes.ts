@@ -15,6 +15,7 @@ import type { LostWriteHarm, LostWrites } from '../../model/stored/lost-writes.t
 import { WORK_NODE } from '../../model/work-route.ts';
 import { WEB_INSTANCES } from '../../model/workers.ts';
 import type { Diagnosis, Remark } from './call-mistake.ts';
+import { preferring } from './conflict.ts';
 import { bothCalls, type Interleaving, type Race } from './interleaving.ts';
 import { faultLines, queryInWords } from './proof-lines.ts';
 
@@ -122,8 +123,7 @@ const harmfulAmong = (
   { tables = [] }: LostWrites,
 ): readonly Exchange[] => {
   const names = tables.flatMap((table) => table.split('.'));
-  const harmful = writes.filter((write) => names.includes(targetOf(write) ?? ''));
-  return harmful.length > 0 ? harmful : writes;
+  return preferring(writes, (write) => names.includes(targetOf(write) ?? ''));
 };
 
 export const lostWriteDiagnosisOf = (

@@ -17,7 +17,7 @@ import { locksRows, useOf } from '../../history/call-queries.ts';
 import { locksIn } from '../../history/lock-uses.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import { grouped } from '../../model/grouped.ts';
+import { firstOfEach } from '../../model/grouped.ts';
 import type { RaceCause } from '../../model/stored/data-trial.ts';
 import { workerOf } from '../../model/workers.ts';
 import type { CallMistake, Remark } from './call-mistake.ts';
@@ -51,7 +51,7 @@ export const shownWithoutComment = (queries: readonly (Exchange | undefined)[]):
 export const writesOfHarm = ({ first, rival }: Interleaving, harm: readonly string[]): Exchange[] =>
   [first, rival].flatMap((call) => {
     const writes = lastingWrites(call).filter((write) => isNamedIn(harm, write));
-    const firstWrites = [...grouped(writes, targetOf).values()].map(([write]) => write);
+    const firstWrites = firstOfEach(writes, targetOf);
     return firstWrites.slice(0, MOST_WRITES_SHOWN);
   });
 
@@ -192,9 +192,7 @@ const readsOfRival = ({ first, rival }: Interleaving): Exchange[] => {
   const reads = rival.filter(
     (read) => useOf(read) === 'read' && written.some((name) => touches(read, name)),
   );
-  return [...grouped(reads, ({ shape }) => shape).values()]
-    .map(([read]) => read)
-    .slice(0, MOST_READS_SHOWN);
+  return firstOfEach(reads, ({ shape }) => shape).slice(0, MOST_READS_SHOWN);
 };
 
 /**

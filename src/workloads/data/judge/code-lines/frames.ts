@@ -1,5 +1,7 @@
 /** Reads one frame: a line of a stack trace, or the comment of a query. */
 
+import { percentDecoded } from '../../service/decode.ts';
+
 export type Runtime = 'python' | 'node' | 'ruby' | 'jvm';
 
 export interface Frame {
@@ -39,16 +41,8 @@ const PATTERNS: readonly (readonly [Runtime, RegExp])[] = [
   ['node', /\s\sat (?:async )?(?<path>.+):(?<line>\d+):(?<column>\d+)[ ,{]*$/],
 ];
 
-export const decoded = (text: string): string => {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-};
-
 export const pathOfUrl = (url: string): string =>
-  url.replace(/^file:\/\/([^?]*).*/, (_, escaped) => decoded(escaped));
+  url.replace(/^file:\/\/([^?]*).*/, (_, escaped) => percentDecoded(escaped));
 
 export const frameIn = (text: string): Frame | undefined => {
   if (text.length > LONGEST_FRAME || text.includes(QUERY_LOG)) return undefined;
@@ -72,7 +66,7 @@ const LOCATION_TAG =
   /\b(?:source_location|line|file)[:=]'?(?<path>[^\s:,']+):(?<line>\d+)(?::(?<column>\d+))?(?::in[ +]\\?[`'](?<name>[^'\\]+))?/;
 
 export const frameInComment = (comment: string): Frame | undefined => {
-  const { path, line, column, name } = LOCATION_TAG.exec(decoded(comment))?.groups ?? {};
+  const { path, line, column, name } = LOCATION_TAG.exec(percentDecoded(comment))?.groups ?? {};
   if (path === undefined) return undefined;
   return { path, line: Number(line), column: column ? Number(column) : undefined, function: name };
 };

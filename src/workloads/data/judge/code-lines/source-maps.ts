@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapping } from 'node:module';
 import { posix } from 'node:path';
 import type { ProjectFiles } from '../../../../testbed/project-files.ts';
-import { decoded, type Frame, pathOfUrl } from './frames.ts';
+import { percentDecoded } from '../../service/decode.ts';
+import { type Frame, pathOfUrl } from './frames.ts';
 
 const JAVASCRIPT = /\.[cm]?js$/;
 const MAP_COMMENT = /\/\/[#@] sourceMappingURL=(\S+)\s*$/gm;
@@ -41,8 +42,9 @@ export class SourceMaps {
       const [, base64, data] = INLINE_MAP.exec(url) ?? [];
       const mapPath = data
         ? path
-        : posix.join(posix.dirname(path), decoded(url.replace(QUERY, '')));
-      const inline = data && Buffer.from(decoded(data), base64 ? 'base64' : 'utf8').toString();
+        : posix.join(posix.dirname(path), percentDecoded(url.replace(QUERY, '')));
+      const inline =
+        data && Buffer.from(percentDecoded(data), base64 ? 'base64' : 'utf8').toString();
       const payload = JSON.parse(inline ?? this.#read(mapPath));
       const sourceRoot = String(payload.sourceRoot ?? '');
       return { map: new SourceMap(payload), folder: posix.dirname(mapPath), sourceRoot };
@@ -98,7 +100,7 @@ export class SourceMaps {
       : [];
     return (
       this.#pathOfBundled(url, folder) ??
-      [path, decoded(path), ...rootless].find(this.#files.has) ??
+      [path, percentDecoded(path), ...rootless].find(this.#files.has) ??
       path
     );
   }

@@ -1,6 +1,6 @@
 /** Sets what the gauges show beside the confirmed requests. */
 
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach } from '../../../../model/grouped.ts';
 import { list } from '../../../../model/phrases.ts';
 import type { CountedWork, Measure, RequestAccount } from '../../../../model/stored/work-count.ts';
 import type { SentRequest } from '../../play/stream/request-stream.ts';
@@ -62,9 +62,7 @@ export const countedWorkOf = (
   return {
     kind: 'counted',
     ...totalOf(sent),
-    measures: [...grouped(sorted, subjectOf).values()]
-      .slice(0, MOST_MEASURES)
-      .map(([counted]) => measureOf(counted)),
+    measures: firstOfEach(sorted, subjectOf).slice(0, MOST_MEASURES).map(measureOf),
     ...(tables.length > 0 && { tables: [...new Set(tables)] }),
     ...(example && { example }),
   };

@@ -16,6 +16,7 @@ import { SHORT_LIFE } from '../../../../model/table-changes.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import { ID } from '../../learn/facts/row-changes.ts';
+import { jsonIn } from '../../service/decode.ts';
 
 export interface Quantity {
   /** What a report calls it. It has no value of the user's data, so several may share a name. */
@@ -79,12 +80,8 @@ const partsOfTable = ({ table, key, added, removed }: TableChanges, now: number)
 
 /** The members of a list or a set, or the values of a hash or a sorted set. */
 const membersOf = ({ value }: StoredKey): unknown[] | undefined => {
-  try {
-    const parsed: unknown = JSON.parse(value);
-    return typeof parsed === 'object' && parsed !== null ? Object.values(parsed) : undefined;
-  } catch {
-    return undefined;
-  }
+  const parsed = jsonIn(value);
+  return typeof parsed === 'object' && parsed !== null ? Object.values(parsed) : undefined;
 };
 
 /** A key without a colon, such as `celery-task-meta-ID`, would be named like all others. */

@@ -5,7 +5,7 @@
  */
 
 import type { FollowUp } from '../../../../model/app-request.ts';
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach, grouped } from '../../../../model/grouped.ts';
 import { without } from '../../../../model/without.ts';
 import { DESCRIBED } from '../../learn/facts/readings.ts';
 import { familyOfKey, type KeyFamily } from '../../play/failovers/forgotten-keys.ts';
@@ -50,9 +50,7 @@ const columnsIn = ({ changes }: Result): Column[] => {
     .flatMap(({ table, values, references }) =>
       Object.keys(values).flatMap((column) => (references?.[column] ? [] : { table, column })),
     );
-  return [...grouped(cells, ({ table, column }) => `${table} ${column}`).values()].map(
-    ([first]) => first,
-  );
+  return firstOfEach(cells, ({ table, column }) => `${table} ${column}`);
 };
 
 const steadyValuesIn = ({ changes }: Result, { table, column }: Column): string[] =>

@@ -7,7 +7,7 @@
  */
 
 import { nameOfFamily } from '../../../../model/data-names.ts';
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach } from '../../../../model/grouped.ts';
 import { without } from '../../../../model/without.ts';
 import { differingFacts, within } from '../../learn/facts/facts.ts';
 import { textOfChange } from '../../learn/facts/row-changes.ts';
@@ -49,7 +49,7 @@ export const evictionsFor = (samples: readonly Sample[], familyOf: FamilyOf): Se
       .filter((family) => calls.length <= 2 && !expiring.includes(family))
       .map((evicted) => ({ pair: order.pair, followUp: order.followUp, calls, evicted }));
   });
-  return [...grouped(orders, nameOfEviction).values()].map(([order]) => order);
+  return firstOfEach(orders, nameOfEviction);
 };
 
 /**

@@ -7,7 +7,7 @@
 import type { Side } from '../../../../model/app-request.ts';
 import { ignoreValueOf, isKeyName } from '../../../../model/data-names.ts';
 import { ALL_DIFFERENT, HIDDEN_VALUES } from '../../../../model/difference-cells.ts';
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach, grouped } from '../../../../model/grouped.ts';
 import { list, plural } from '../../../../model/phrases.ts';
 import type { Difference, DifferenceRow } from '../../../../model/stored/difference.ts';
 import { textOfRow } from '../../../../model/table-changes.ts';
@@ -165,10 +165,10 @@ const linesOf = (inTurn: Result, atOnce: Result, showsValues: boolean) => {
   const { relations } = differingFacts(inTurn, atOnce);
   differing.push(...relations.map((relation) => relationLine(relation, atOnce)));
   // Several rows may differ in one column, and the first stands for all.
-  const byName = grouped(differing, ({ what, ignorable, inTurn: text }) =>
+  const firsts = firstOfEach(differing, ({ what, ignorable, inTurn: text }) =>
     ignorable.startsWith('table:') ? `${what} ${text}` : what,
   );
-  return { differing: [...byName.values()].map(([line]) => line), context };
+  return { differing: firsts, context };
 };
 
 /** A reply that a client has got many times in a row is listed once, as in `5 times 409`. */
@@ -191,9 +191,7 @@ export const repliesInWords = (calls: readonly ObservedCall[]): string => {
 
 /** If not all lines fit, each table gets one before any gets a second. */
 const mainLinesOf = (lines: readonly Line[]): Line[] => {
-  const firsts = [...grouped(lines, ({ what }) => what.replace(/\.\w+$/, '')).values()].map(
-    ([line]) => line,
-  );
+  const firsts = firstOfEach(lines, ({ what }) => what.replace(/\.\w+$/, ''));
   const mainLines = [...new Set([...firsts, ...lines])].slice(0, MOST_ROWS);
   return lines.filter((line) => mainLines.includes(line));
 };

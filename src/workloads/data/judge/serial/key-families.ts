@@ -4,7 +4,7 @@
  * code in `invite:xkqzp` does, and only the repeats show that.
  */
 
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach, grouped } from '../../../../model/grouped.ts';
 import { type KeyPattern, patternOfKey } from '../../../../model/key-pattern.ts';
 
 /** The start of a key that is never taken for an id: `my_shop` in `my_shop:7`, or `job` in `job-owl`. */
@@ -47,12 +47,12 @@ const replacementsBetween = (one: Repeat, other: Repeat): KeyPattern[] => {
 
 const familiesWithWordsAsIds = (groups: readonly (readonly Repeat[])[]): Family[] => {
   const patterns = groups.flatMap((group) => {
-    const distinct = [...grouped(group, (repeat) => [...repeat.keys()].sort().join()).values()];
-    return distinct.flatMap(([one], at) =>
-      distinct.slice(0, at).flatMap(([other]) => replacementsBetween(one, other)),
+    const distinct = firstOfEach(group, (repeat) => [...repeat.keys()].sort().join());
+    return distinct.flatMap((one, at) =>
+      distinct.slice(0, at).flatMap((other) => replacementsBetween(one, other)),
     );
   });
-  return [...grouped(patterns, ({ text }) => text).values()].map(([pattern]) => ({
+  return firstOfEach(patterns, ({ text }) => text).map((pattern) => ({
     pattern,
     admits: () => true,
   }));

@@ -6,7 +6,7 @@
 
 import type { Pair } from '../../../../model/app-request.ts';
 import { profilesOfTrial } from '../../../../model/call-profile.ts';
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach } from '../../../../model/grouped.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { SerialOrder } from '../../service/rows/observation.ts';
@@ -14,7 +14,7 @@ import type { SerialOrder } from '../../service/rows/observation.ts';
 /** The first query of each worker's job, after the queries that have fetched it. */
 const startsOfJobs = ({ requests: places }: CallProfile): CallQuery[] => {
   const work = places.filter(({ worker, isQueue }) => worker && !isQueue);
-  return [...grouped(work, ({ worker }) => worker).values()].map(([first]) => first);
+  return firstOfEach(work, ({ worker }) => worker);
 };
 
 /**

@@ -1,6 +1,7 @@
 /** Takes a value apart if it is JSON or an array of PostgreSQL, whatever the type of its column. */
 
 import { parseExactJson } from '../../../../model/exact-json.ts';
+import { jsonIn } from '../../service/decode.ts';
 
 const ARRAY_ITEM = /"(?:[^"\\]|\\.)*"|[^,{}]+/g;
 const DEEPEST_PATH = 32;
@@ -12,13 +13,8 @@ export interface PathLeaf {
 }
 
 /** Undefined unless the text is a JSON object or list. Its numbers become strings. */
-const documentIn = (text: string): unknown => {
-  try {
-    return /^\s*[[{]/.test(text) ? parseExactJson(text) : undefined;
-  } catch {
-    return undefined;
-  }
-};
+const documentIn = (text: string): unknown =>
+  /^\s*[[{]/.test(text) ? jsonIn(text, parseExactJson) : undefined;
 
 const arrayIn = (text: string): string[] | null =>
   text.startsWith('{') && text.endsWith('}') ? text.match(ARRAY_ITEM) : null;

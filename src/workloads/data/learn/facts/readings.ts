@@ -1,6 +1,6 @@
 /** Chooses for each place the most exact reading on which all repeats agree. */
 
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach, grouped } from '../../../../model/grouped.ts';
 import { textOfRow } from '../../../../model/table-changes.ts';
 import { without } from '../../../../model/without.ts';
 import { type Clock, isFromClock } from './clock.ts';
@@ -121,7 +121,7 @@ const agree = (
 
 /** @param fields the fields of one place, in all repeats */
 export const readingOf = (fields: readonly Field[], groups: Groups, now: ClockFacts): Reading => {
-  const examples = [...grouped(fields, ({ row }) => row.kind).values()].map(([first]) => first);
+  const examples = firstOfEach(fields, ({ row }) => row.kind);
   const hasTimes = (): boolean => valuesIn(fields).some((value) => hasTime(value, now));
   const suits = (reading: Reading): boolean => {
     // A step is not used for ids, which move by the same amount only until a rollback leaves a gap.

@@ -2,6 +2,7 @@
 
 import type { Field } from '../../../../servers/http-passing.ts';
 import type { RawRequest } from '../../service/clients/raw-request.ts';
+import { percentDecoded } from '../../service/decode.ts';
 
 /** A pattern for a value that is long enough not to occur in a reply by chance. */
 export const TOKEN = String.raw`[\w.~+/=:|$-]{16,}`;
@@ -20,14 +21,6 @@ export interface CarriedToken {
   readonly written: string;
   readonly place: 'header' | 'form' | 'body';
 }
-
-export const unescaped = (text: string): string => {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-};
 
 export const isCookieField = ([name]: Field): boolean => /^cookie$/i.test(name);
 export const isSetCookieField = ([name]: Field): boolean => /^set-cookie$/i.test(name);
@@ -59,7 +52,11 @@ export const tokensIn = ({ head, body }: RawRequest): CarriedToken[] => {
   const inForms = [head.url, ends]
     .flatMap((form) => [...form.matchAll(FORM_VALUE)])
     .map(
-      ([, written = '']): CarriedToken => ({ value: unescaped(written), written, place: 'form' }),
+      ([, written = '']): CarriedToken => ({
+        value: percentDecoded(written),
+        written,
+        place: 'form',
+      }),
     );
   const inBody = (ends.match(PLAIN_VALUE) ?? []).map(
     (written): CarriedToken => ({ value: written, written, place: 'body' }),

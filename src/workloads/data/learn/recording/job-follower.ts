@@ -12,7 +12,7 @@ import type { Millis, Nanos } from '../../../../model/time.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { VICTIM } from '../../../../model/trial.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
-import { isIdle } from '../../service/calls/readiness.ts';
+import { areIdle } from '../../service/calls/readiness.ts';
 import { namesIn } from '../../service/rows/data-access.ts';
 
 /** A frequent poll shows within this time. */
@@ -25,7 +25,10 @@ const WORKER_SAMPLE: Millis = 100;
  * How long a job may keep the client's next request waiting. A worker's first job may have much
  * code to load.
  */
-export const LONGEST_JOB: Millis = 10_000;
+const LONGEST_JOB: Millis = 10_000;
+
+export const jobLimitIn = ({ invariants, workers }: DataBed): Millis =>
+  Math.max(invariants.settle, workers.length > 0 ? LONGEST_JOB : 0);
 
 /** A query is a job's if it comes after the reply, or from another instance than the client's. */
 export const isOfJob = ({ by, at }: Exchange, repliedAt: Nanos): boolean =>
@@ -79,11 +82,8 @@ export class JobFollower {
 
   async awaitJobs(from: Nanos, repliedAt: Nanos): Promise<void> {
     const bed = this.#bed;
-    const areWorkersIdle = async (): Promise<boolean> =>
-      (await Promise.all(bed.workers.map((worker) => isIdle(bed, worker, WORKER_SAMPLE)))).every(
-        Boolean,
-      );
-    const limit = Math.max(bed.invariants.settle, bed.workers.length > 0 ? LONGEST_JOB : 0);
-    await bed.until(async () => (await areWorkersIdle()) && this.#isQuiet(from, repliedAt), limit);
+    const isOver = async (): Promise<boolean> =>
+      (await areIdle(bed, bed.workers, WORKER_SAMPLE)) && this.#isQuiet(from, repliedAt);
+    await bed.until(isOver, jobLimitIn(bed));
   }
 }

@@ -15,6 +15,7 @@ import {
   type Learned,
   withJobs,
 } from '../requests/learn-calls.ts';
+import { EMPTY_PROFILE } from '../requests/learning.ts';
 import { checkDatabaseIsUsed } from '../requests/unused-database.ts';
 import { candidatesAmong } from './candidate-pairs.ts';
 import { ReplayCheck } from './check-replays.ts';
@@ -36,16 +37,7 @@ class BrokenInTurnError extends Error {}
  * The profile if no request can be replayed. The test then still gives an answer, which lists the
  * requests whose replay is broken.
  */
-const WITHOUT_REQUESTS: CallProfile = {
-  requests: [],
-  first: [],
-  second: [],
-  repeats: false,
-  background: [],
-  gap: 0,
-  isAsync: false,
-  restores: true,
-};
+const WITHOUT_REQUESTS: CallProfile = { ...EMPTY_PROFILE, restores: true };
 
 const routesOf = (variants: readonly Variant[]): string[] => [
   ...new Set(variants.map(({ request }) => request.route)),

@@ -5,7 +5,7 @@
  */
 
 import { lastingWrites } from '../../../../history/call-effects.ts';
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach } from '../../../../model/grouped.ts';
 import { isSafeMethod } from '../../service/clients/raw-request.ts';
 import { obstaclesOf } from './candidate-pairs.ts';
 import { distinctShapesOf, type RecordedRequest } from './recording.ts';
@@ -31,7 +31,7 @@ const variantOn = async (
 };
 
 /**
- * @param idle the requests of the routes that have changed nothing
+ * @param withoutWrites the requests of the routes that have changed nothing
  * @throws StoreError
  */
 export const tryOnEarlierData = async (
@@ -40,10 +40,7 @@ export const tryOnEarlierData = async (
   replayer: Replayer,
 ): Promise<ReplayedGroup[]> => {
   const found: ReplayedGroup[] = [];
-  for (const [request] of grouped(
-    withoutWrites,
-    ({ route, status }) => `${route} ${status}`,
-  ).values()) {
+  for (const request of firstOfEach(withoutWrites, ({ route, status }) => `${route} ${status}`)) {
     if (isSafeMethod(request.message.head.method) || request.hasWaited) continue;
     for (const obstacle of obstaclesOf(request, replayed)) {
       const variant = await variantOn(

@@ -13,6 +13,7 @@
 import type { Field } from '../../../../servers/http-passing.ts';
 import type { RawAnswer, RawRequest } from '../../service/clients/raw-request.ts';
 import { isSafeMethod } from '../../service/clients/raw-request.ts';
+import { percentDecoded } from '../../service/decode.ts';
 import {
   type CarriedToken,
   cookiesSentIn,
@@ -20,7 +21,6 @@ import {
   isSetCookieField,
   TOKEN,
   tokensIn,
-  unescaped,
 } from './carried-tokens.ts';
 
 /** A login is among a user's first requests that may write, as after a sign-up or before a code. */
@@ -112,7 +112,7 @@ export class Visits {
   }
 
   #originOf(token: string, cookies: readonly Field[]): TokenOrigin | undefined {
-    const [cookie] = cookies.find(([, value]) => unescaped(value) === token) ?? [];
+    const [cookie] = cookies.find(([, value]) => percentDecoded(value) === token) ?? [];
     if (cookie !== undefined) return { cookie };
     const handout = this.#handouts.getOrInsertComputed(token, () => this.#findHandout(token));
     return handout === 'own' ? undefined : handout;

@@ -25,6 +25,7 @@ import type { DataBed } from '../../service/calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../../service/calls/invariants.ts';
 import { DataChanges } from './data-changes.ts';
 import { checkSetup, type Learned } from './learn-calls.ts';
+import { EMPTY_PROFILE } from './learning.ts';
 import { profileOfCall } from './places.ts';
 import { checkDatabaseIsUsed } from './unused-database.ts';
 
@@ -35,17 +36,6 @@ const SAMPLE_INTERVAL: Millis = 70;
 const ROUND_LIMIT: Millis = 5_000;
 /** How many queries are tried as the start of the loop. */
 const MAX_CANDIDATES = 3;
-
-const NO_LOOP: CallProfile = {
-  requests: [],
-  first: [],
-  second: [],
-  repeats: false,
-  background: [],
-  gap: 0,
-  isAsync: false,
-  restores: false,
-};
 
 /**
  * The queries with which a round may begin: the earliest ones that recur. A BEGIN counts too, so
@@ -121,7 +111,7 @@ const tryLoop = async (
   saved: SavedData,
 ): Promise<Loop> => {
   await using caller = await loopCaller(bed, loop, ROUND_LIMIT);
-  using calls = new Calls(bed, caller, [NO_LOOP]);
+  using calls = new Calls(bed, caller, [EMPTY_PROFILE]);
   // This waits until the instance has sent the query `loop`, which the caller holds back.
   await caller.ready(VICTIM);
   const heldAt = bed.now;
@@ -146,7 +136,7 @@ const tryLoop = async (
   );
   return {
     profile: {
-      ...NO_LOOP,
+      ...EMPTY_PROFILE,
       ...profile,
       requests: places,
       second: second.signatures,
@@ -241,7 +231,7 @@ export const learnLoop = async (bed: DataBed, step: string): Promise<Learned | u
   const workFacts = { ...(isSteady && { isSteady }), ...(whyNoComparison && { whyNoComparison }) };
   if (typeof loop === 'string') {
     invariants.record(step, 'turns', answers);
-    const profile = { ...NO_LOOP, ...workFacts, whyNoLoop: loop };
+    const profile = { ...EMPTY_PROFILE, ...workFacts, whyNoLoop: loop };
     return failureAmong(answers) ? undefined : { profile, saved: undefined };
   }
   const answersWithEvidence = answers.map((answer) => withEvidence(answer, loop));

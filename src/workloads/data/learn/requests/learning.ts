@@ -7,6 +7,18 @@ import type { DataBed } from '../../service/calls/data-bed.ts';
 import type { PreparedState } from '../../service/calls/prepared-state.ts';
 import type { DataChanges } from './data-changes.ts';
 
+/** What is known of an application before any call. */
+export const EMPTY_PROFILE: CallProfile = {
+  requests: [],
+  first: [],
+  second: [],
+  repeats: false,
+  background: [],
+  gap: 0,
+  isAsync: false,
+  restores: false,
+};
+
 export interface Learning {
   readonly bed: DataBed;
   readonly calls: Calls;

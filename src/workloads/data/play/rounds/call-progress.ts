@@ -17,7 +17,7 @@ import type { KeptOut } from '../../../../model/stored/data-lines.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { AppCall } from '../../service/calls/calls.ts';
 import type { DataBed } from '../../service/calls/data-bed.ts';
-import { isIdle } from '../../service/calls/readiness.ts';
+import { areIdle } from '../../service/calls/readiness.ts';
 
 /** Each look at a call compares all its queries, and may ask the database. */
 export const LOOK_INTERVAL: Millis = 30;
@@ -113,11 +113,6 @@ const askDatabase = async (
   return blocked ? { how: 'blocked', node: blocked.node } : 'running';
 };
 
-const areIdle = async (bed: DataBed, instances: readonly string[]): Promise<boolean> =>
-  (await Promise.all(instances.map((instance) => isIdle(bed, instance, IDLE_SAMPLE)))).every(
-    Boolean,
-  );
-
 /** What keeps this unfinished call out. Undefined if it is making progress. */
 export const obstacleOf = async (
   bed: DataBed,
@@ -138,7 +133,8 @@ export const obstacleOf = async (
   if (stalledFor < silenceLimit) return undefined;
   const isStuck =
     stalledFor > silenceLimit + BUSY_LIMIT ||
-    (databaseAnswer !== 'running' && (await areIdle(bed, [call.instance, ...bed.workers])));
+    (databaseAnswer !== 'running' &&
+      (await areIdle(bed, [call.instance, ...bed.workers], IDLE_SAMPLE)));
   const hasMovedOn = call.isOver() || lastProgressIn(call.queries(), profile).last !== last;
   if (!isStuck || hasMovedOn) return undefined;
   return { how: isUnusual || repeats.length > 0 ? 'refused' : 'silent', node };

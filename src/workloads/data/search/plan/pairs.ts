@@ -9,6 +9,7 @@ import { profilesIn } from '../../../../model/call-profile.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { canConflict } from '../../learn/requests/conflicts.ts';
 import type { DataCase } from './plan-data.ts';
+import { varied } from './plan-data.ts';
 
 /** @param skipsNone written requests are paired even if they seem to share no data */
 export const pairsOf = (
@@ -43,13 +44,13 @@ export const aimedAtPair = (
   heldSide: Side = 1,
 ): DataCase => {
   if (!profile.others) return dataCase;
-  const { name, trial } = dataCase;
+
   const [first, second] = pair;
   const restores = pair.every((index) => profilesIn(profile)[index]?.restores);
   return {
-    ...dataCase,
-    name: `${name}-of-${pairNameOf(heldSide === 1 ? pair : [second, first])}`,
-    trial: { ...trial, data: { ...trial.data, pair, ...(heldSide === 2 && { heldSide }) } },
+    ...varied(dataCase, { pair, ...(heldSide === 2 && { heldSide }) }),
+    name: `${dataCase.name}-of-${pairNameOf(heldSide === 1 ? pair : [second, first])}`,
+
     ...(!restores && { isCold: true, isAlone: true }),
   };
 };

@@ -196,8 +196,8 @@ export const ON_ANY_RUN: DataCase = {
 
 /** Asks for a run without a restore or a warm-up, whose director says what it is to play. */
 export const ON_FRESH_SERVERS: DataCase = {
+  ...ON_ANY_RUN,
   name: 'on-fresh-servers',
-  trial: { phase: 'working', data: { fault: 'race' } },
   isCold: true,
   isAlone: true,
 };
@@ -219,10 +219,13 @@ export const faultControlOf = ({ name, trial, ...serverNeeds }: DataCase): DataC
   };
 };
 
-export const probeOf = (race: DataCase): DataCase => ({
-  ...race,
-  trial: { ...race.trial, data: { ...race.trial.data, isProbe: true } },
+/** The same trial, with these changes to its description. */
+export const varied = (dataCase: DataCase, changes: Omit<DataTrial, 'fault'>): DataCase => ({
+  ...dataCase,
+  trial: { ...dataCase.trial, data: { ...dataCase.trial.data, ...changes } },
 });
+
+export const probeOf = (race: DataCase): DataCase => varied(race, { isProbe: true });
 
 /** The calls of a failed trial one after the other, without any fault. */
 export const inTurnOf = (

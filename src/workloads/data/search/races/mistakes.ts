@@ -6,6 +6,7 @@
 import { isNamedIn, lastingWrites } from '../../../../history/call-effects.ts';
 import type { RaceCause } from '../../../../model/stored/data-trial.ts';
 import type { DataCase } from '../plan/plan-data.ts';
+import { varied } from '../plan/plan-data.ts';
 import { causeOf } from './causes.ts';
 import { boundsOf } from './parallel-reads.ts';
 import { subjectOf } from './subject.ts';
@@ -140,12 +141,7 @@ export const mistakesIn = (walks: readonly Walk[]): RaceMistake[] => {
     const isFurther = chosen
       .slice(0, index)
       .some((earlier) => earlier.race.trial.data.heldSide === race.trial.data.heldSide);
-    const data = { ...race.trial.data, cause: { ...cause, ...(isFurther && { isFurther }) } };
-    return {
-      proof: { ...race, trial: { ...race.trial, data } },
-      control,
-      harm,
-      isFinal: isFinal(candidate),
-    };
+    const proof = varied(race, { cause: { ...cause, ...(isFurther && { isFurther }) } });
+    return { proof, control, harm, isFinal: isFinal(candidate) };
   });
 };

@@ -5,7 +5,7 @@
 
 import type { Pair, Side } from '../../../../model/app-request.ts';
 import { profilesOfTrial } from '../../../../model/call-profile.ts';
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach } from '../../../../model/grouped.ts';
 import { rolesOf } from '../../../../model/roles.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
@@ -75,35 +75,35 @@ export class PairRaces {
     this.#walks = [undefined, ...workers.map(({ name }) => name)].flatMap((worker) =>
       this.sides.map((side) => ({ side, worker, walk: this.#walkOf(side, worker) })),
     );
-    const { held, rival } = this.#profilesOf(1);
+    const { held, rival } = this.profilesOf(1);
     const withHeldQuery = this.sides.flatMap((side) => {
-      const { held: profile } = this.#profilesOf(side);
+      const { held: profile } = this.profilesOf(side);
       const races = [...racesOutsideTransaction(profile), ...racesInOneInstance(profile, isSelf)];
-      return races.map((race) => this.#aimed(race, side));
+      return races.map((race) => this.aimed(race, side));
     });
     const plain = plainRaces(held, rival, service.source.service ?? {}, isSelf);
-    this.#racesWithoutCause = [...withHeldQuery, ...plain.map((race) => this.#aimed(race, 1))];
+    this.#racesWithoutCause = [...withHeldQuery, ...plain.map((race) => this.aimed(race))];
     const { cases, leftOut } =
       isSelf && !service.isOnlyFailovers ? racesOfFirstCall(held) : { cases: [], leftOut: 0 };
-    this.fresh = cases.map((race) => this.#aimed(race, 1));
+    this.fresh = cases.map((race) => this.aimed(race));
     this.#freshLeftOut = leftOut;
   }
 
-  #profilesOf(heldSide: Side) {
+  profilesOf(heldSide: Side) {
     return profilesOfTrial(this.#options.profile, { pair: this.#options.pair, heldSide });
   }
 
-  #aimed(race: DataCase, side: Side): DataCase {
+  aimed(race: DataCase, side: Side = 1): DataCase {
     return aimedAtPair(race, this.#options.profile, this.#options.pair, side);
   }
 
   #walkOf(side: Side, worker: string | undefined): Walk {
-    const { held } = this.#profilesOf(side);
+    const { held } = this.profilesOf(side);
     const isSelf = this.sides.length === 1;
     const stops = placesToWalk(held, worker, isSelf).map((place) => ({
       place,
       position: held.requests.indexOf(place),
-      race: this.#aimed(caseOf({ fault: 'race', at: place }, held), side),
+      race: this.aimed(caseOf({ fault: 'race', at: place }, held), side),
     }));
     const jobStarts = isSelf ? jobStartsIn(held) : [];
     const conflicts = holdsEveryQuery() ? held.requests : jobStarts;
@@ -117,9 +117,9 @@ export class PairRaces {
   /** One statement may both check and write, and the rival then has to come before its commit. */
   get #racesWithinStatements(): DataCase[] {
     return this.#walks.flatMap(({ side, walk }) => {
-      const { held } = this.#profilesOf(side);
+      const { held } = this.profilesOf(side);
       return walk.conflictingStatements.map((at) =>
-        this.#aimed(caseOf({ fault: 'race', at, beforeCommit: true }, held), side),
+        this.aimed(caseOf({ fault: 'race', at, beforeCommit: true }, held), side),
       );
     });
   }
@@ -133,15 +133,13 @@ export class PairRaces {
       const races = walk.stops.flatMap(({ race }, stop) =>
         rivalHoldsAfter(race, walk.outcomeAt(stop)),
       );
-      return [...grouped(races, ({ trial }) => trial.data.rivalAt?.shape).values()].map(
-        ([race]) => race,
-      );
+      return firstOfEach(races, ({ trial }) => trial.data.rivalAt?.shape);
     });
   }
 
   /** The stops that a failover may be aimed at, each with the stop whose race answers for it. */
   #aimsOf({ side, worker, walk }: RoleWalk): { stop: number; raced: number }[] {
-    const { held, rival } = this.#profilesOf(side);
+    const { held, rival } = this.profilesOf(side);
     const role = { worker, isSelf: this.sides.length === 1 };
     const stopOf = (at: CallQuery): number => walk.stops.findIndex(({ place }) => place === at);
     const places = aimingPlacesOf({ held, rival }, role, this.#options.service.servers);
@@ -249,7 +247,7 @@ export class PairRaces {
       .flatMap((one) =>
         this.#coveredBy(one).map((covered) => ({
           ...covered,
-          outcome: withoutFalseRefusal(covered, one.walk, this.#profilesOf(heldSide).rival),
+          outcome: withoutFalseRefusal(covered, one.walk, this.profilesOf(heldSide).rival),
         })),
       );
   }

@@ -13,7 +13,7 @@ import { FIRST_CALLERS } from '../../learn/requests/learn-request.ts';
 import { callOn } from '../../service/calls/calls.ts';
 import type { DataService } from '../../service/data-service.ts';
 import type { PlannedCall } from '../../service/rows/observation.ts';
-import { type DataCase, faultControlOf, inTurnOf, probeOf } from '../plan/plan-data.ts';
+import { type DataCase, faultControlOf, inTurnOf, probeOf, varied } from '../plan/plan-data.ts';
 import { standsInForFailover, withRealFailover } from '../plan/plan-interrupted-writes.ts';
 import type { DataSuspicion, Failure, PlayedBatch, Replayed } from './played-batch.ts';
 import type { Sightings } from './sightings.ts';
@@ -122,9 +122,8 @@ export class Confirmation {
     };
     await this.#keepSighting();
     if (standsInForFailover(blamed)) return this.#failInRealFailover(blamed);
-    const { rounds, ...data } = blamed.trial.data;
-    const dataCase = rounds
-      ? { ...blamed, trial: { ...blamed.trial, data: { ...data, rounds: ROUNDS_OF_REPEAT } } }
+    const dataCase = blamed.trial.data.rounds
+      ? varied(blamed, { rounds: ROUNDS_OF_REPEAT })
       : blamed;
     if (failure.mayBeChance && (await this.#wasChance(dataCase))) return undefined;
     const afterControl = await this.#failAfterControl(dataCase);

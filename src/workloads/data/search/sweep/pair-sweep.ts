@@ -6,7 +6,7 @@
  */
 
 import type { Pair, Side } from '../../../../model/app-request.ts';
-import { isStickyPair, lockNodesOf, profilesOfTrial } from '../../../../model/call-profile.ts';
+import { isStickyPair, lockNodesOf } from '../../../../model/call-profile.ts';
 import { type DataFault, INTERRUPTED_WRITE } from '../../../../model/data.ts';
 import { LOST_WRITE } from '../../../../model/lost-writes.ts';
 import { pairOf } from '../../../../model/occurrence.ts';
@@ -19,7 +19,7 @@ import { trialsLeftIn } from '../../../../model/test-facts.ts';
 import type { ShardPart } from '../../../../search/planned-trial.ts';
 import { serverAt } from '../../../../testbed/app-servers.ts';
 import type { FaultPlan } from '../plan/fault-plan.ts';
-import { aimedAtPair, pairNameOf } from '../plan/pairs.ts';
+import { pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, ofRole, topologyOfCases } from '../plan/plan-data.ts';
 import {
   type FaultPlanning,
@@ -69,9 +69,9 @@ export class PairSweep {
     this.#options = options;
     this.pair = pair;
     this.races = new PairRaces(options);
-    this.profile = this.#profilesOf(1).held;
+    this.profile = this.races.profilesOf(1).held;
     this.tally = new DataTally(outcomes, shard, faults);
-    const places = this.races.sides.flatMap((side) => this.#profilesOf(side).held.requests);
+    const places = this.races.sides.flatMap((side) => this.races.profilesOf(side).held.requests);
     const workers = rolesOf(service.source).filter(({ name }) =>
       places.some(({ worker }) => worker === name),
     );
@@ -149,12 +149,8 @@ export class PairSweep {
     return isInTest && facts.every(isComplete);
   }
 
-  #profilesOf(heldSide: Side) {
-    return profilesOfTrial(this.#options.profile, { pair: this.pair, heldSide });
-  }
-
-  aimed(dataCase: DataCase, heldSide: Side = 1): DataCase {
-    return aimedAtPair(dataCase, this.#options.profile, this.pair, heldSide);
+  aimed(dataCase: DataCase, heldSide?: Side): DataCase {
+    return this.races.aimed(dataCase, heldSide);
   }
 
   /**
@@ -207,7 +203,7 @@ export class PairSweep {
 
   /** For two different requests, only the places at which a lock keeps them apart. */
   #placesForFaults(side: Side, worker: string | undefined): SafePlace[] {
-    const { locks } = this.#profilesOf(side).rival;
+    const { locks } = this.races.profilesOf(side).rival;
     return this.safePlaces(side)
       .filter(({ at }) => at.worker === worker)
       .filter(({ at, keptOut }) => this.isSelf || (locks && at.isLocked && keptOut));
@@ -220,7 +216,7 @@ export class PairSweep {
     choice: Pick<FaultPlanning, 'isMain' | 'onlyAt'> = {},
   ): FaultPlan {
     const { service } = this.#options;
-    const profile = this.#profilesOf(side).held;
+    const profile = this.races.profilesOf(side).held;
     const safePlaces = this.#placesForFaults(side, worker);
     const takeover = takeoverOf(this.pair[side - 1] as number);
     const barriers = safePlaces.flatMap(({ barrier }) => barrier ?? []);

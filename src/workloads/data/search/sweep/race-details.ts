@@ -11,7 +11,7 @@ import type { CodeLocation } from '../../../../model/stored/code-location.ts';
 import { NOT_TRIED } from '../../judge/code-lines/hints.ts';
 import { locateCode, type QueryOfTrial } from '../../judge/code-lines/locate-code.ts';
 import type { QueryLocation } from '../../judge/code-lines/read-location.ts';
-import { type DataCase, inTurnOf, probeOf } from '../plan/plan-data.ts';
+import { type DataCase, inTurnOf, probeOf, varied } from '../plan/plan-data.ts';
 import type { PlayedBatch } from './played-batch.ts';
 
 const ONLY_ACROSS_INSTANCES =
@@ -44,12 +44,8 @@ export interface RaceDetails {
   readonly notes?: readonly string[];
 }
 
-const inOneInstance = ({ name, trial, ...serverNeeds }: DataCase): DataCase =>
-  probeOf({
-    ...serverNeeds,
-    name: `${name}-within-one`,
-    trial: { ...trial, data: { ...trial.data, oneInstance: true } },
-  });
+const inOneInstance = (race: DataCase): DataCase =>
+  probeOf({ ...varied(race, { oneInstance: true }), name: `${race.name}-within-one` });
 
 interface DetailsOptions {
   readonly currentProfile: () => CallProfile;

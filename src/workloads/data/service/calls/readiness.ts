@@ -9,6 +9,7 @@ import { connect } from 'node:net';
 import { doneAt } from '../../../../history/call-effects.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import { pause } from '../../../../model/deadline.ts';
+import { firstOfEach } from '../../../../model/grouped.ts';
 import { startLimitOf } from '../../../../model/service.ts';
 import type { Millis, Nanos } from '../../../../model/time.ts';
 import { OWN_PORT_HINT, wrongPortInWords } from '../../../../testbed/drivers/slow-start.ts';
@@ -75,6 +76,13 @@ export const isIdle = async (
 ): Promise<boolean> =>
   (await processorShareOf(bed, instance, period)) < IDLE_SHARE &&
   !bed.testbed.contenders.isRunnable(instance);
+
+export const areIdle = async (
+  bed: DataBed,
+  instances: readonly string[],
+  period: Millis,
+): Promise<boolean> =>
+  (await Promise.all(instances.map((instance) => isIdle(bed, instance, period)))).every(Boolean);
 
 /**
  * Knocks at the ports of the instances. Each knock costs the application a connection, and often a
@@ -153,10 +161,8 @@ export class WrongPortWatch {
 
 export const changesSchema = ({ shape }: Exchange): boolean => MIGRATION.test(shape);
 
-const firstOfEachShape = (sent: readonly Exchange[]): Exchange[] => {
-  const seen = new Set<string>();
-  return sent.filter(({ shape }) => !seen.has(shape) && seen.add(shape));
-};
+const firstOfEachShape = (sent: readonly Exchange[]): Exchange[] =>
+  firstOfEach(sent, ({ shape }) => shape);
 
 /**
  * Resolves when the instance only repeats queries that it has sent before, such as polls. A

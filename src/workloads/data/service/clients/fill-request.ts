@@ -3,21 +3,11 @@
 import { joinedCookies } from '../../../../model/cookie-header.ts';
 import { list } from '../../../../model/phrases.ts';
 import { commandMask } from '../../../../testbed/privacy/command-mask.ts';
+import { percentDecoded } from '../decode.ts';
 import { cookiesIn, PreparationError, type Prepared } from './preparation.ts';
 import { contentTypeOf, type HttpMessage, headerIn } from './send-http.ts';
 
 const REFERENCE = /\$\{([\w.-]+)\}/g;
-
-/**
- * A framework that expects a cookie's value in a header expects it without the cookie's escapes.
- */
-const decoded = (value: string): string => {
-  try {
-    return decodeURIComponent(value);
-  } catch {
-    return value;
-  }
-};
 
 /** Escapes a value. `before` and `after` are the text around the `${NAME}` that it replaces. */
 type Escape = (value: string, before: string, after: string) => string;
@@ -81,8 +71,9 @@ export const filledRequest = (
   { variables, fillPlaceholders }: RequestContext,
 ): HttpMessage => {
   const cookies = Object.entries(cookiesIn(prepared.cookies));
+  // A framework that expects a cookie's value in a header expects it without the cookie's escapes.
   const preparedValues = new Map([
-    ...cookies.map(([cookie, value]) => [cookie, decoded(value)] as const),
+    ...cookies.map(([cookie, value]) => [cookie, percentDecoded(value)] as const),
     ...Object.entries(prepared.values),
   ]);
   const valueOfName = (key: string): string => {

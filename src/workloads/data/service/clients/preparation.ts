@@ -13,6 +13,7 @@ import { duration } from '../../../../model/phrases.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { Shell } from '../../../../testbed/shell.ts';
 import { readExit } from '../calls/invariants.ts';
+import { jsonIn } from '../decode.ts';
 import type { RawRequest } from './raw-request.ts';
 
 const PREPARATION_LIMIT: Millis = 60_000;
@@ -44,13 +45,8 @@ const fieldsOf = (value: unknown, path: readonly string[] = []): [string, string
   return Object.entries(value).flatMap(([key, field]) => fieldsOf(field, [...path, key]));
 };
 
-const fieldsInJson = (text: string): [string, string][] => {
-  try {
-    return text.trimStart().startsWith('{') ? fieldsOf(parseExactJson(text.trim())) : [];
-  } catch {
-    return [];
-  }
-};
+const fieldsInJson = (text: string): [string, string][] =>
+  text.trimStart().startsWith('{') ? fieldsOf(jsonIn(text.trim(), parseExactJson) ?? null) : [];
 
 /** The JSON may be the whole output, or one of its lines. Anything else is ignored. */
 export const valuesIn = (output: string): Values =>

@@ -8,6 +8,7 @@ import type { RequestOutcome } from '../../../../model/app-request.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import type { ShellResult } from '../../../../testbed/shell.ts';
 import { readExit } from '../calls/invariants.ts';
+import { jsonIn } from '../decode.ts';
 
 export interface HttpAnswer {
   readonly status: number;
@@ -91,15 +92,6 @@ const quotedBodyOf = ({ body, unreadCoding }: HttpAnswer): string =>
     ? textOf(body).slice(0, LONGEST_QUOTE)
     : `the test cannot read this body, which is compressed with ${unreadCoding}`;
 
-const isJson = (body: string): boolean => {
-  try {
-    JSON.parse(body);
-    return true;
-  } catch {
-    return false;
-  }
-};
-
 const wordsIn = (text: string): string[] =>
   (text.match(/[\p{L}\d_-]+/gu) ?? []).filter((word) => !/\d/.test(word));
 
@@ -127,7 +119,7 @@ export const replyOfSteps = (steps: readonly HttpStep[], refusedIf?: string): Ca
     outcome,
     inShort,
     inFull: `${answer ? 'status ' : ''}${inShort}${detail ? `: ${detail}` : ''}`,
-    ...(answer && isJson(answer.body) && { json: answer.body }),
+    ...(answer && jsonIn(answer.body) !== undefined && { json: answer.body }),
     ...(answer?.body && outcome !== 'accepted' && { errorBody: () => answer.body }),
     steps: steps.map(({ from, to, answer }) => ({
       from,

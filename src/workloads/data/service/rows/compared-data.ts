@@ -17,6 +17,7 @@ import type { Millis } from '../../../../model/time.ts';
 import type { Shell } from '../../../../testbed/shell.ts';
 import { StoreError, type Stores } from '../../../../testbed/stores.ts';
 import { readExit } from '../calls/invariants.ts';
+import { jsonIn } from '../decode.ts';
 import { warningsOnIgnored } from './ignored-names.ts';
 import { jsonChanges, jsonTablesOf } from './json-tables.ts';
 import { UnorderedColumns } from './unordered-columns.ts';
@@ -41,13 +42,8 @@ const digitsIfRounded = (written: string): string | number => {
   return /\.\d+$/.test(written) ? written.replace(/\.?0*$/, '') : written;
 };
 
-const parsed = (text: string): { readonly value: unknown } | undefined => {
-  try {
-    return { value: parseExactJson(text, digitsIfRounded) };
-  } catch {
-    return undefined;
-  }
-};
+const parsed = (text: string): unknown =>
+  jsonIn(text, (json) => parseExactJson(json, digitsIfRounded));
 
 /**
  * The output is one JSON value, or one on each line, as `mongoexport` prints them.
@@ -57,10 +53,10 @@ export const stateIn = (output: string): unknown => {
   const text = output.replace(/^\uFEFF/, '');
   const whole = parsed(text);
   // A collection with a single document is still a list.
-  if (whole) return isRecord(whole.value) && '_id' in whole.value ? [whole.value] : whole.value;
+  if (whole !== undefined) return isRecord(whole) && '_id' in whole ? [whole] : whole;
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   const values = lines.map(parsed);
-  if (values.every((line) => line !== undefined)) return values.map(({ value }) => value);
+  if (!values.includes(undefined)) return values;
   throw new StateError('--state printed something other than JSON', {
     hint: 'Let it print one JSON value, such as {"orders": [{"id": 1}]}, and send any messages to stderr.',
   });

@@ -4,18 +4,17 @@
  * idempotency key.
  */
 
-import { grouped } from '../../../../model/grouped.ts';
+import { firstOfEach } from '../../../../model/grouped.ts';
 import type { TableChanges } from '../../../../model/table-changes.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
 import type { WorkCall } from '../../../../testbed/work-address/call-ledger.ts';
 
 export const effectsAmong = (calls: readonly WorkCall[]): WorkCall[] => {
   // A call without an idempotency key forms a group of its own.
-  const groups = grouped(
+  return firstOfEach(
     calls.filter(({ isEffect }) => isEffect),
     (call) => (call.idempotencyKey === undefined ? call : `${call.route} ${call.idempotencyKey}`),
   );
-  return [...groups.values()].map(([first]) => first);
 };
 
 /** The effects as the new rows of a table, which the serial check compares like any other. */

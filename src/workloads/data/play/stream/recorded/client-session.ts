@@ -7,7 +7,6 @@ import type { Field } from '../../../../../servers/http-passing.ts';
 import {
   cookiesSentIn,
   cookiesSetIn,
-  unescaped,
   withCookies,
   withToken,
 } from '../../../learn/recording/carried-tokens.ts';
@@ -18,6 +17,7 @@ import {
   type Visit,
 } from '../../../learn/recording/visits.ts';
 import type { RawAnswer, RawRequest } from '../../../service/clients/raw-request.ts';
+import { percentDecoded } from '../../../service/decode.ts';
 
 /** A token may lead to a page, whose own token leads to the login, and that to its form. */
 const DEEPEST_FETCH = 4;
@@ -87,7 +87,7 @@ export class ClientSession {
   #valueOf(origin: TokenOrigin): string | undefined {
     if ('source' in origin) return this.#tokens.get(origin);
     const cookie = this.#cookies.get(origin.cookie);
-    return cookie && unescaped(cookie);
+    return cookie && percentDecoded(cookie);
   }
 
   /** Further cookies are not sent, or unread messages would pile up in them. */

@@ -7,7 +7,7 @@ import { list } from '../../../../../model/phrases.ts';
 import { startLimitOf } from '../../../../../model/service.ts';
 import type { Millis, Nanos } from '../../../../../model/time.ts';
 import type { SavedData } from '../../../../../testbed/stores.ts';
-import { LONGEST_JOB } from '../../../learn/recording/job-follower.ts';
+import { jobLimitIn } from '../../../learn/recording/job-follower.ts';
 import type { Recording } from '../../../learn/recording/recording.ts';
 import type { RecordedUser, Visit } from '../../../learn/recording/visits.ts';
 import type { DataBed } from '../../../service/calls/data-bed.ts';
@@ -68,8 +68,8 @@ export class RepeatCheck {
       return missingWrites(expected, namesWrittenBy(sent, this.#background));
     };
     await bed.testbed.proxy.catchUp();
-    const limit = Math.max(bed.invariants.settle, bed.workers.length > 0 ? LONGEST_JOB : 0);
-    await bed.until(() => missing().length === 0, limit, LOOK_INTERVAL);
+
+    await bed.until(() => missing().length === 0, jobLimitIn(bed), LOOK_INTERVAL);
     return missing();
   }
 
