@@ -9,7 +9,7 @@ import { isKeyName } from '../../../../model/data-names.ts';
 import { without } from '../../../../model/without.ts';
 import { textOfChange } from '../../learn/facts/row-changes.ts';
 import type { Mismatch, Result } from '../serial/comparison.ts';
-import { isAnsweredAsDuplicate } from '../serial/duplicate-replies.ts';
+import { isAnsweredAsDuplicate } from '../serial/comparison.ts';
 import { type Account, account, type Requests, type Tally } from './account.ts';
 import {
   amountIn,

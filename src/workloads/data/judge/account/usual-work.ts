@@ -6,7 +6,7 @@ import { WORK_NODE } from '../../../../model/work-route.ts';
 import { differingChanges, type RowChange, tablesOf } from '../../learn/facts/row-changes.ts';
 import type { ObservedCall, ObservedWrite } from '../../service/rows/observation.ts';
 import type { Result } from '../serial/comparison.ts';
-import { isAnsweredAsDuplicate } from '../serial/duplicate-replies.ts';
+import { isAnsweredAsDuplicate, writesOf } from '../serial/comparison.ts';
 import { EXPIRES } from '../serial/key-rows.ts';
 import { hasFollowUp } from '../serial/orders.ts';
 import type { Part, Range } from './account.ts';
@@ -44,9 +44,6 @@ export const usualIn = (samples: readonly Result[]): Usual => {
     new: pairs.filter(({ order }) => order?.followUp === 'new'),
   };
 };
-
-export const writesOf = ({ calls }: Result): ObservedWrite[] =>
-  calls.flatMap(({ writes }) => writes);
 
 export const lastCallOf = ({ calls }: Result): ObservedCall => calls.at(-1) as ObservedCall;
 

@@ -3,9 +3,8 @@ import { posix } from 'node:path';
 import { expect, it } from 'vitest';
 import { filesInFolder } from '../../../../testbed/project-files.ts';
 import { projectFramesAmong } from './choose-frames.ts';
-import { locationOfOwnError } from './own-error.ts';
 import { ProjectCode } from './project-code.ts';
-import { locationIn, type Reaction } from './read-location.ts';
+import { locationIn, locationOfOwnError, type Reaction } from './read-location.ts';
 
 type Sources = Readonly<Record<string, string>>;
 

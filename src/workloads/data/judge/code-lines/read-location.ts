@@ -1,11 +1,12 @@
 /** Works out where a failed query was sent, from what the application has said about it. */
 
-import { ownFramesAmong, projectFramesAmong } from './choose-frames.ts';
+import type { CodeLocation } from '../../../../model/stored/code-location.ts';
+import { ownFramesAmong, projectFramesAmong, stored } from './choose-frames.ts';
 import { frameInComment } from './frames.ts';
 import { hintFor, hintOnBuild, NOT_FAILED } from './hints.ts';
 import type { ProjectCode } from './project-code.ts';
 import { isSameLine, type SourceFrame } from './source-text.ts';
-import { isCutOff, stacksIn, unmarkedStacksIn } from './stacks.ts';
+import { allStacksIn, isCutOff, stacksIn, unmarkedStacksIn } from './stacks.ts';
 
 type Frames = readonly SourceFrame[];
 
@@ -69,4 +70,23 @@ export const locationIn = (reaction: Reaction, code: ProjectCode): QueryLocation
     frames: [],
     hint: failed === 'not' ? NOT_FAILED : hintFor({ ...reaction, stacks, hasMessage }),
   };
+};
+
+/**
+ * The line at which a request has failed by itself, without an error from any query. No marker ties
+ * such an error to its request, so it is undefined unless all traces lead to the same line.
+ * @param texts what the instance has printed since the request began, and the body of its reply
+ */
+export const locationOfOwnError = (
+  texts: readonly string[],
+  code: ProjectCode,
+): CodeLocation | undefined => {
+  const [frames = [], ...others] = texts
+    .flatMap(allStacksIn)
+    .map((stack) => ownFramesAmong(code.framesOf(stack)))
+    .filter(({ length }) => length > 0);
+  const [innermost] = frames;
+  if (!innermost || !others.every(([other]) => isSameLine(innermost, other))) return undefined;
+  const hint = hintOnBuild(innermost);
+  return { frames: stored(frames), edit: stored([innermost]), ...(hint && { hint }) };
 };

@@ -15,6 +15,7 @@ import { differingFacts } from '../../learn/facts/facts.ts';
 import { NOW } from '../../learn/facts/readings.ts';
 import { type RowChange, textOfChange } from '../../learn/facts/row-changes.ts';
 import type { Mismatch, Result } from './comparison.ts';
+import { writesOf } from './comparison.ts';
 import type { Reference } from './reference.ts';
 
 interface Setting {
@@ -33,16 +34,14 @@ const countsMoreTries = (usual: Value, actual: Value): boolean =>
   (usual === '0' || usual === '1') && /^\d+$/.test(actual ?? '') && Number(actual) > Number(usual);
 
 /** Whether a job's result shows in another table, so that a mark in this one is not its account. */
-const hasResultBeside = (table: string, { calls, changes }: Result): boolean =>
-  calls
-    .flatMap(({ writes }) => writes)
-    .some(
-      (write) =>
-        write.isOfJob &&
-        changes.some(
-          (row) => row.table !== table && row.table.split('.').includes(write.table ?? ''),
-        ),
-    );
+const hasResultBeside = (table: string, result: Result): boolean =>
+  writesOf(result).some(
+    (write) =>
+      write.isOfJob &&
+      result.changes.some(
+        (row) => row.table !== table && row.table.split('.').includes(write.table ?? ''),
+      ),
+  );
 
 const isBookkeepingIn = (
   table: string,

@@ -5,11 +5,8 @@
 
 import { without } from '../../../../model/without.ts';
 import { textOfChange } from '../../learn/facts/row-changes.ts';
-import type { ObservedWrite } from '../../service/rows/observation.ts';
 import type { Mismatch, Result } from './comparison.ts';
-import { isAnsweredAsDuplicate } from './duplicate-replies.ts';
-
-const shapeOf = ({ shape }: ObservedWrite): string => shape;
+import { isAnsweredAsDuplicate, shapeOf, writesOf } from './comparison.ts';
 
 /**
  * An idempotency key can be read and then set like a cache. But a request that finds it stops
@@ -32,7 +29,7 @@ export const hasOnlyMissedCache = (
   { trial, nearest, tables, hasOtherReplies }: Mismatch,
   samples: readonly Result[],
 ): boolean => {
-  const writes = trial.calls.flatMap((call) => call.writes);
+  const writes = writesOf(trial);
   const isWrittenOnMiss = (name: string): boolean => {
     const toTable = writes.filter(({ table }) => name.split('.').includes(table ?? ''));
     return toTable.length > 0 && toTable.every(({ isOnCacheMiss }) => isOnCacheMiss);

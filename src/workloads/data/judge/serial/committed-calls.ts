@@ -8,8 +8,7 @@ import { type DataFault, interruptsCall } from '../../../../model/data.ts';
 import { without } from '../../../../model/without.ts';
 import type { ObservedCall, ObservedWrite } from '../../service/rows/observation.ts';
 import type { Result } from './comparison.ts';
-
-const shapeOf = ({ shape }: ObservedWrite): string => shape;
+import { shapeOf } from './comparison.ts';
 
 /** A write to an unknown table may have hit any. */
 const mayShareTable = (write: ObservedWrite, others: readonly ObservedWrite[]): boolean =>

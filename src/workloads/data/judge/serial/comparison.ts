@@ -146,8 +146,15 @@ export const mismatchOf = (
   };
 };
 
-export const shapesOf = (writes: readonly ObservedWrite[]): string[] =>
-  writes.map(({ shape }) => shape);
+export const writesOf = ({ calls }: Result): ObservedWrite[] =>
+  calls.flatMap(({ writes }) => writes);
+
+export const shapeOf = ({ shape }: ObservedWrite): string => shape;
+
+export const shapesOf = (writes: readonly ObservedWrite[]): string[] => writes.map(shapeOf);
+
+export const outcomesOf = ({ calls }: Pick<Result, 'calls'>): string =>
+  calls.map(({ outcome }) => outcome).join();
 
 /**
  * Whether a rare background job may have made the difference: in each differing table, the samples
@@ -157,7 +164,6 @@ export const mayBeStray = (
   { trial, tables, hasOtherReplies }: Mismatch,
   samples: readonly Result[],
 ): boolean => {
-  const writesOf = ({ calls }: Result) => calls.flatMap(({ writes }) => writes);
   const usualShapes = shapesOf(samples.flatMap(writesOf));
   const usualTables = tablesOf(samples.flatMap(listOfFacts));
   const isForeign = (name: string): boolean =>
@@ -181,3 +187,14 @@ export const mayBeSameSecond = ({ nearest, trial }: Mismatch): boolean => {
 export const mayBeChance = ({ nearest, trial, hasOtherReplies }: Mismatch): boolean =>
   !hasOtherReplies &&
   listOfFacts(differingFacts(nearest, trial)).every(({ kind }) => kind === 'twins');
+
+/**
+ * Whether the last call has got another status than the first, or the first one's stored reply.
+ * @param alone samples of a single call, which show whether each usually gets a body of its own
+ */
+export const isAnsweredAsDuplicate = ({ calls }: Result, alone: readonly Result[]): boolean => {
+  const [first] = calls;
+  const last = calls.at(-1);
+  const bodies = new Set(alone.map((sample) => sample.calls[0]?.json));
+  return last?.inShort !== first?.inShort || (bodies.size > 1 && last?.json === first?.json);
+};

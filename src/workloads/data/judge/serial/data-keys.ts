@@ -12,7 +12,7 @@ import { without } from '../../../../model/without.ts';
 import { differingFacts, within } from '../../learn/facts/facts.ts';
 import { textOfChange } from '../../learn/facts/row-changes.ts';
 import type { ObservedCall, Sample, SerialOrder } from '../../service/rows/observation.ts';
-import { type ClientOf, fittingSamples, type Result, shapesOf } from './comparison.ts';
+import { type ClientOf, fittingSamples, outcomesOf, type Result, shapesOf } from './comparison.ts';
 import type { FamilyOf } from './key-families.ts';
 
 /** The keys to which the sample's last call has given a new value, after it had read the old one. */
@@ -82,7 +82,7 @@ export const hasDoneWithout = (
     ...within(result, (table) => table === family),
     relations: [],
   });
-  const outcomesOf = ({ calls }: Result): string => calls.map(({ outcome }) => outcome).join();
+
   const writesOf = ({ calls }: Result): string[] => shapesOf(calls.at(-1)?.writes ?? []);
   const usesDatabase = writesOf(experiment).length > 0 || experiment.calls.at(-1)?.reads.length;
   const isKeyBack = keysOf(experiment).changes.some(({ kind }) => kind !== 'removed');

@@ -13,7 +13,7 @@ import { DESCRIBED } from '../../learn/facts/readings.ts';
 import type { Relation } from '../../learn/facts/relations.ts';
 import { type RowChange, textOfChange } from '../../learn/facts/row-changes.ts';
 import type { ObservedCall } from '../../service/rows/observation.ts';
-import { fittingSamples, type Result } from './comparison.ts';
+import { fittingSamples, type Result, writesOf } from './comparison.ts';
 import { type DrawnNumbers, drawnNumbersIn, nameOfColumn } from './drawn-numbers.ts';
 import { freeRowsIn } from './free-rows.ts';
 import type { Reference } from './reference.ts';
@@ -119,8 +119,8 @@ const isMarkOfWorker = (
   trial: Result,
   samples: readonly Result[],
 ) => {
-  const writesIn = ({ calls }: Result) =>
-    calls.flatMap(({ writes }) => writes).filter((write) => write.table === plainName(table));
+  const writesIn = (result: Result) =>
+    writesOf(result).filter((write) => write.table === plainName(table));
   const isOfJobs = samples.some((sample) => writesIn(sample).some(({ isOfJob }) => isOfJob));
   const writers = new Set(writesIn(trial).map(({ by }) => by));
   const hasOneWriter = writers.size === 1;

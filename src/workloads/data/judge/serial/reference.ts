@@ -34,6 +34,7 @@ import type {
 } from '../../service/rows/observation.ts';
 import { withoutJobsOf } from './background-rows.ts';
 import type { ClientOf, Result } from './comparison.ts';
+import { outcomesOf, writesOf } from './comparison.ts';
 import { evictionsFor, hasDoneWithout, nameOfEviction, withWritesToData } from './data-keys.ts';
 import { type FamilyOf, keyFamiliesIn } from './key-families.ts';
 import { patternAmong, rowChangeOfKey } from './key-rows.ts';
@@ -101,9 +102,6 @@ export interface Reference {
   isData(table: string): boolean;
   resultOf(observation: Observation): Result;
 }
-
-const outcomesOf = ({ calls }: Pick<Result, 'calls'>): string =>
-  calls.map(({ outcome }) => outcome).join();
 
 type SampleResult = Result & Pick<Sample, 'order' | 'kind'>;
 
@@ -208,9 +206,7 @@ const isSerial = ({ order }: SampleResult): boolean => !order.turns && !order.la
 const isRollUp = (table: string, samples: readonly Result[]): boolean => {
   const mostRowsIn = (some: readonly Result[]): number =>
     Math.max(0, ...some.map(({ changes }) => changes.filter((row) => row.table === table).length));
-  const ownWrites = samples
-    .flatMap(({ calls }) => calls.flatMap(({ writes }) => writes))
-    .filter(({ isOfJob }) => !isOfJob);
+  const ownWrites = samples.flatMap(writesOf).filter(({ isOfJob }) => !isOfJob);
   return (
     ownWrites.every((write) => write.table && !table.split('.').includes(write.table)) &&
     mostRowsIn(samples) <=

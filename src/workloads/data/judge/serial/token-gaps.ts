@@ -12,7 +12,7 @@ import { type DataFault, interruptsCall } from '../../../../model/data.ts';
 import { grouped } from '../../../../model/grouped.ts';
 import { memoized } from '../../../../model/memoized.ts';
 import type { ObservedCall } from '../../service/rows/observation.ts';
-import { type Result, shapesOf } from './comparison.ts';
+import { type Result, shapesOf, writesOf } from './comparison.ts';
 import { type Cell, cellsOf, isCounter } from './drawn-numbers.ts';
 
 /** The cells that have a whole number, by their column. Each trial looks them up in every sample. */
@@ -60,10 +60,8 @@ const countersBehind = ({ name, row }: Cell, samples: readonly Result[]): string
     .filter((counter) => countsCalls(counter, samples) && isCopied(counter));
 };
 
-const writesIn = ({ calls }: Result, table: string) =>
-  calls
-    .flatMap(({ writes }) => writes)
-    .filter((write) => write.table === undefined || write.table === plainName(table));
+const writesIn = (result: Result, table: string) =>
+  writesOf(result).filter((write) => write.table === undefined || write.table === plainName(table));
 
 /** Whether the call has given up before one of these writes, or has begun again after its refusal. */
 const hasStoppedShort = (

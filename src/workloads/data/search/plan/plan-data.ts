@@ -17,6 +17,7 @@ import { type TopologyKind, topologiesLike } from '../../../../model/topology.ts
 import type { PlannedTrial } from '../../../../search/planned-trial.ts';
 import { type AppServer, type FailingServer, mentionOf } from '../../../../testbed/app-servers.ts';
 import { isReplicaSet } from '../../../../testbed/stores-servers.ts';
+import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import { PAIR_SEARCH_STEP } from '../../learn/recording/learn-recording.ts';
 import { failsOver, needsOf } from '../../play/rounds/script.ts';
 import type { StoredTrial } from '../../play/rounds/steps.ts';
@@ -226,6 +227,18 @@ export const varied = (dataCase: DataCase, changes: Omit<DataTrial, 'fault'>): D
 });
 
 export const probeOf = (race: DataCase): DataCase => varied(race, { isProbe: true });
+
+/** The trials that a passed trial has shown to be needed. Each is the same, but holds both calls. */
+export const rivalHoldsAfter = (
+  passed: DataCase,
+  outcome: TrialOutcome | undefined,
+): DataCase[] => {
+  const { rivalPlaces = [] } = outcome?.result === 'holds' ? outcome : {};
+  return rivalPlaces.map((rivalAt, index) => ({
+    ...varied(passed, { rivalAt }),
+    name: `${passed.name}-and-other-at-${slugOf(rivalAt)}${index > 0 ? `-${index + 1}` : ''}`,
+  }));
+};
 
 /** The calls of a failed trial one after the other, without any fault. */
 export const inTurnOf = (

@@ -12,14 +12,13 @@ import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import type { DataService } from '../../service/data-service.ts';
 import { aimedAtPair } from '../plan/pairs.ts';
-import { caseOf, type DataCase } from '../plan/plan-data.ts';
+import { caseOf, type DataCase, rivalHoldsAfter } from '../plan/plan-data.ts';
 import {
   plainRaces,
   racesInOneInstance,
   racesOfFirstCall,
   racesOutsideTransaction,
 } from '../plan/plan-races.ts';
-import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
 import { aimingPlacesOf, standInsAmong } from './aiming.ts';
 import { withoutFalseRefusal } from './false-refusals.ts';
 import { mistakesIn, type RaceMistake } from './mistakes.ts';

@@ -19,7 +19,6 @@ import type { WorkloadContext } from '../../../../run/workload.ts';
 import { tlsWarningsOf } from '../../../../servers/tls-trouble.ts';
 import { asStoreError } from '../../../../testbed/stores.ts';
 import type { FailedQuery, QueryToFail } from '../../judge/code-lines/query-failer.ts';
-import { workTraitsOf } from '../../judge/serial/work-traits.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import type { SharedByRuns } from '../../judge/trials/trial-player.ts';
 import { TrialPlayer } from '../../judge/trials/trial-player.ts';
@@ -47,6 +46,7 @@ import { Calls } from '../../service/calls/calls.ts';
 import { DataBed } from '../../service/calls/data-bed.ts';
 import { type DataService, withRecordedRoutes } from '../../service/data-service.ts';
 import type { Observation, SerialOrder } from '../../service/rows/observation.ts';
+import { workTraitsOf } from '../../service/rows/work-calls.ts';
 
 /** What a run offers to its director. */
 export interface DirectedRun {

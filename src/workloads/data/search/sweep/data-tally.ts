@@ -22,8 +22,8 @@ import type { Decision } from '../../../../search/search.ts';
 import type { TrialOutcome } from '../../judge/trials/trial-outcome.ts';
 import type { FaultPlan } from '../plan/fault-plan.ts';
 import type { DataCase } from '../plan/plan-data.ts';
+import { rivalHoldsAfter } from '../plan/plan-data.ts';
 import { hasTrials } from '../plan/plan-faults.ts';
-import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
 import type { DataSuspicion } from './played-batch.ts';
 
 const RACE = 'data:race';
