@@ -2,7 +2,7 @@
 
 import type { RouteLeftOut } from '../../../../../model/stored/recording.ts';
 import type { Candidate, RouteCandidates } from './candidates.ts';
-import type { RepeatCheck } from './repeat-check.ts';
+import type { RepeatabilityCheck } from './repeatability.ts';
 import type { Repeatable } from './repeated-request.ts';
 
 /** Each further request makes every run longer, since it must come many times before the fault. */
@@ -23,7 +23,7 @@ interface Chosen {
   readonly request: Repeatable;
 }
 
-type Check = Pick<RepeatCheck, 'check' | 'loginSteps'>;
+type Check = Pick<RepeatabilityCheck, 'check' | 'loginSteps'>;
 
 const tryRoute = async (candidates: RouteCandidates, check: Check): Promise<Chosen | string> => {
   const reasons: string[] = [];

@@ -19,7 +19,7 @@ import { sendRaw } from '../../../service/clients/raw-request.ts';
 import type { RequestStream } from '../request-stream.ts';
 import { candidatesIn } from './candidates.ts';
 import { type Choice, chooseRequests } from './choose-requests.ts';
-import { RepeatCheck } from './repeat-check.ts';
+import { RepeatabilityCheck } from './repeatability.ts';
 import { type Connection, type Repeatable, RepeatedRequest } from './repeated-request.ts';
 
 const ADVICE = 'let your client send one that can, or name one with --request';
@@ -61,7 +61,7 @@ export class StreamedClient {
     bed.showStep('trying which recorded requests can be repeated');
     const { requests, leftOut } = await chooseRequests(
       candidatesIn(recording, ({ before, after }) => bed.stores.changesBetween(before, after)),
-      new RepeatCheck(bed, recording, () => connectionTo(bed, caller)),
+      new RepeatabilityCheck(bed, recording, () => connectionTo(bed, caller)),
     );
     this.#choice = { recording, requests, leftOut };
     this.#onChoice?.({ routes: requests.map(({ route }) => route), leftOut });

@@ -26,7 +26,7 @@ import { type Connection, type Repeatable, RepeatedRequest } from './repeated-re
 
 const LOOK_INTERVAL: Millis = 50;
 
-export class RepeatCheck {
+export class RepeatabilityCheck {
   /** The requests that a login has needed. */
   readonly loginSteps = new Set<Visit>();
   readonly #bed: DataBed;
