@@ -147,7 +147,6 @@ export class RepeatCheck {
       .map(({ side, instance }) => ({ side, instance }));
     const samples = this.#samplesOf(trial, calls);
     const orders = ordersOfCalls(trial, calls);
-
     for (const order of this.#ordersToPlay(trial, orders, samples)) {
       if (samples.length > 0 && !this.repeatIn(trial, calls, observation)) return undefined;
       const finalObservation = (await play(order)).at(-1);

@@ -71,7 +71,6 @@ const haveAllWorkedAsBefore = (
 
 export class ReplayChecks {
   readonly #rounds: RecordedRounds;
-
   /** The signatures of the writes that the requests of each pair have made when they were alone. */
   readonly #knownWrites = new Map<string, Set<string>>();
   /** The requests that this run has sent alone, each as its pair and its position. */

@@ -44,13 +44,11 @@ export const aimedAtPair = (
   heldSide: Side = 1,
 ): DataCase => {
   if (!profile.others) return dataCase;
-
   const [first, second] = pair;
   const restores = pair.every((index) => profilesIn(profile)[index]?.restores);
   return {
     ...varied(dataCase, { pair, ...(heldSide === 2 && { heldSide }) }),
     name: `${dataCase.name}-of-${pairNameOf(heldSide === 1 ? pair : [second, first])}`,
-
     ...(!restores && { isCold: true, isAlone: true }),
   };
 };
