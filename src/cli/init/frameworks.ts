@@ -1,6 +1,6 @@
 /**
- * Recognises Django, Rails, Spring Boot and Node.js by their usual files, and knows how each is
- * started on the user's machine. `init` uses this for a project without containers.
+ * Recognises Django, Rails, Spring Boot, Go and Node.js by their usual files, and knows how each
+ * is started on the user's machine. `init` uses this for a project without containers.
  */
 
 import { databaseVariables } from '../../servers/data-server.ts';
@@ -15,34 +15,27 @@ import {
   NODE_SERVER,
   type Servers,
 } from './dependencies.ts';
+import type { Framework } from './framework.ts';
+import { goService } from './go-service.ts';
 import { managePyIn, type Python } from './migrations.ts';
+import {
+  moduleOf,
+  type PackagedDjango,
+  packagedDjangoIn,
+  VIRTUAL_PYTHONS,
+} from './packaged-django.ts';
 import { commandOfScript, partsOf } from './parallel-commands.ts';
-
-export interface Framework {
-  /** For the user, such as `Django with Celery`. */
-  readonly name: string;
-  /** The shell command of each process, by its name. */
-  readonly processes: Readonly<Record<string, string>>;
-  /** The variables that lead it to the test's servers, besides DATABASE_URL and REDIS_URL. */
-  readonly env: Readonly<Record<string, string>>;
-  /** The variables of `env` replace DATABASE_URL and REDIS_URL. */
-  readonly ignoresUsualVariables?: true;
-  /** A sentence for the user on whether the framework reads the database's address by itself. */
-  readonly addressCaveat?: string;
-  /** The command that must run before each test, since the test starts what it has built. */
-  readonly build?: string;
-  /** False for files that a frontend or a library has too. */
-  readonly isSurelyService: boolean;
-  readonly isNode?: true;
-}
 
 type Recogniser = (files: ProjectFiles, servers: Servers) => Framework | undefined;
 
 /** A job queue: the library's name in the dependencies, its name for people, and its worker. */
 type Queue = readonly [library: string, name: string, command: string | undefined];
 
-const withQueue = (framework: Framework, files: ProjectFiles, queues: readonly Queue[]) => {
-  const libraries = dependenciesIn(files);
+const withQueue = (
+  framework: Framework,
+  libraries: readonly string[],
+  queues: readonly Queue[],
+) => {
   const [, name, worker] =
     queues.find(([library, , command]) => command && libraries.includes(library)) ?? [];
   if (worker === undefined) return framework;
@@ -57,40 +50,72 @@ const withQueue = (framework: Framework, files: ProjectFiles, queues: readonly Q
 const sqlAddress = ({ hasRedis }: Servers): string => (hasRedis ? '{data}' : '{server}');
 
 export const localPython = (files: ProjectFiles): Python => {
-  const python = nearestOf(files, ['.venv/bin/python', 'venv/bin/python']);
+  const python = nearestOf(files, VIRTUAL_PYTHONS);
   if (python) return { prefix: python.replace(/python$/, ''), program: 'python' };
   const tools = { 'uv.lock': 'uv run ', 'poetry.lock': 'poetry run ', Pipfile: 'pipenv run ' };
   const [, prefix] = Object.entries(tools).find(([file]) => nearestOf(files, [file])) ?? [];
   return prefix ? { prefix, program: 'python' } : { prefix: '', program: 'python3' };
 };
 
-/** The worker for the module that makes the Celery application, such as `shop/celery.py`. */
-const celeryWorker = (files: ProjectFiles): string | undefined => {
-  const file = files.list(2).find((path) => /(^|\/)celery(_?app)?\.py$/.test(path));
-  if (file === undefined) return undefined;
-  const module = file.replace(/(\/celery)?\.py$/, '').replaceAll('/', '.');
-  return `${localPython(files).prefix}celery -A ${module} worker --concurrency 1`;
+/** The module that makes the Celery application, such as `shop` for `shop/celery.py`. */
+const celeryModuleIn = (files: ProjectFiles, installed: PackagedDjango['installed']) => {
+  const own = installed && files.within(`${installed.folder}/${installed.name}`);
+  const paths = own
+    ? own
+        .list(1)
+        .filter((path) => path.includes('celery') && /^\w+ = \w*Celery\b/m.test(own.read(path)))
+        .map((path) => `${installed.name}/${path}`)
+    : files.list(2).filter((path) => /(^|\/)celery(_?app)?\.py$/.test(path));
+  return paths.map((path) => moduleOf(path).replace(/\.(celery|__init__)$/, ''))[0];
 };
 
+const DJANGO_SERVERS = [
+  ['gunicorn', '.wsgi', ' --bind 127.0.0.1:$PORT'],
+  ['uvicorn', '.asgi', ':application --port $PORT'],
+  ['daphne', '.asgi', ':application --port $PORT'],
+] as const;
+
+/** A package is run as in production, if its environment has a server for that. */
+const productionServerOf = ({ entries, libraries }: PackagedDjango): string | undefined =>
+  DJANGO_SERVERS.filter(([server]) => libraries.includes(server)).flatMap(([server, kind, rest]) =>
+    entries.filter((entry) => entry.endsWith(kind)).map((entry) => `${server} ${entry}${rest}`),
+  )[0];
+
 const django: Recogniser = (files, { hasRedis }) => {
-  if (managePyIn(files) !== 'manage.py') return undefined;
+  const packaged = packagedDjangoIn(files);
+  if (!packaged && managePyIn(files) !== 'manage.py') return undefined;
   const { prefix, program } = localPython(files);
-  const manage = `${prefix}${program} manage.py`;
-  const celery = celeryWorker(files);
+  const manage = `${prefix}${program} ${packaged ? `-m ${packaged.manager}` : 'manage.py'}`;
+  const { installed, settings, libraries = [] } = packaged ?? {};
+  const module = celeryModuleIn(files, installed);
+  const celery = module && `${prefix}celery -A ${module} worker --concurrency 1`;
+  const server = packaged && productionServerOf(packaged);
   const framework = {
-    name: 'Django',
-    processes: { web: `${manage} runserver --noreload 127.0.0.1:$PORT` },
-    env: celery && hasRedis ? { CELERY_BROKER_URL: 'redis://{server}' } : {},
+    name: installed ? `the installed Django project ${installed.name}` : 'Django',
+    processes: { web: server ? prefix + server : `${manage} runserver --noreload 127.0.0.1:$PORT` },
+    env: {
+      ...(settings && { DJANGO_SETTINGS_MODULE: settings }),
+      ...(celery && hasRedis && { CELERY_BROKER_URL: 'redis://{server}' }),
+    },
     addressCaveat: 'Django does not read DATABASE_URL by itself, but dj-database-url does.',
     isSurelyService: true,
+    ...(packaged && { migration: `${manage} migrate` }),
+    todo:
+      packaged && !settings
+        ? ['Found no module with its settings. Name yours in DJANGO_SETTINGS_MODULE under `env`.']
+        : [],
   };
-  return withQueue(framework, files, [
-    ['celery', 'Celery', celery],
-    ['django-rq', 'RQ', `${manage} rqworker`],
-    ['huey', 'Huey', `${manage} run_huey`],
-    ['django-dramatiq', 'Dramatiq', `${manage} rundramatiq --processes 1`],
-    ['django-q2', 'Django Q', `${manage} qcluster`],
-  ]);
+  return withQueue(
+    framework,
+    [...dependenciesIn(files), ...libraries],
+    [
+      ['celery', 'Celery', celery],
+      ['django-rq', 'RQ', `${manage} rqworker`],
+      ['huey', 'Huey', `${manage} run_huey`],
+      ['django-dramatiq', 'Dramatiq', `${manage} rundramatiq --processes 1`],
+      ['django-q2', 'Django Q', `${manage} qcluster`],
+    ],
+  );
 };
 
 const rails: Recogniser = (files, servers) => {
@@ -115,7 +140,7 @@ const rails: Recogniser = (files, servers) => {
   const usesSolidQueue = developmentSettings.some((file) =>
     files.read(file).includes(':solid_queue'),
   );
-  return withQueue(framework, files, [
+  return withQueue(framework, dependenciesIn(files), [
     ['sidekiq', 'Sidekiq', 'bundle exec sidekiq'],
     ['good_job', 'GoodJob', 'bundle exec good_job start'],
     ['resque', 'Resque', "env QUEUE='*' bin/rails resque:work"],
@@ -147,11 +172,12 @@ const springDatasource = (files: ProjectFiles, servers: Servers): Framework['env
   };
 };
 
+export const buildToolOf = (files: ProjectFiles, wrapper: string, program: string): string =>
+  nearestOf(files, [wrapper])?.replace(/^\w/, './$&') ?? program;
+
 const spring: Recogniser = (files, servers) => {
   const hasBuildFile = ['pom.xml', 'build.gradle', 'build.gradle.kts'].some(files.has);
   if (!hasBuildFile || !isSpringBoot(files)) return undefined;
-  const tool = (wrapper: string, program: string) =>
-    nearestOf(files, [wrapper])?.replace(/^\w/, './$&') ?? program;
   const isMaven = files.has('pom.xml');
   // A module may need its siblings, which only the build of their parent makes.
   const parent = files.outerFolders.findLast((folder) => files.has(`${folder}/pom.xml`));
@@ -174,8 +200,8 @@ const spring: Recogniser = (files, servers) => {
       .list(1)
       .some((path) => /\bapplication/.test(path)),
     build: isMaven
-      ? `${tool('mvnw', 'mvn')}${parent ? ` -f ${parent}` : ''} -DskipTests package`
-      : `${tool('gradlew', 'gradle')} bootJar`,
+      ? `${buildToolOf(files, 'mvnw', 'mvn')}${parent ? ` -f ${parent}` : ''} -DskipTests package`
+      : `${buildToolOf(files, 'gradlew', 'gradle')} bootJar`,
   };
 };
 
@@ -268,4 +294,8 @@ const node: Recogniser = (files, servers) => {
 
 /** Node.js comes last, since the others often have a `package.json` for their assets. */
 export const frameworkIn = (files: ProjectFiles, servers: Servers): Framework | undefined =>
-  django(files, servers) ?? rails(files, servers) ?? spring(files, servers) ?? node(files, servers);
+  django(files, servers) ??
+  rails(files, servers) ??
+  spring(files, servers) ??
+  goService(files) ??
+  node(files, servers);

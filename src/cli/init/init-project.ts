@@ -69,12 +69,13 @@ export const initProject = (lockFunction?: string): string => {
   checkNotConfigured();
   // A file here would only stand in the way of a starter.
   const paths = projectPaths();
-  if (paths.length === 0) {
+  const project = filesInFolder('.');
+  if (paths.length === 0 && !hasKnownCommands(project)) {
     throw new UsageError('this folder has no project', {
       hint: "Run `init` in your project's folder, or get an example with `npx redlock-chaos init checkout`.",
     });
   }
-  const { files, message } = propose(filesInFolder('.'), paths, lockFunction);
+  const { files, message } = propose(project, paths, lockFunction);
   writeNewFiles(Object.entries(files).map(([path, content]) => ({ path, content })));
   return message;
 };

@@ -19,8 +19,8 @@ export interface Invocation extends Scope {
   readonly words: readonly string[];
 }
 
-const LAUNCHER =
-  /^(?:npx|bunx|env|cross-env|exec|xvfb-run|(?:npm|pnpm|yarn) (?:exec|dlx)|(?:uv|poetry|pipenv|pdm) run|python[\d.]* -m)(?: (?:--|-[yqa]|--yes|--no[\w-]*))*(?= )/;
+export const LAUNCHER =
+  /^(?:npx|bunx|env|cross-env|exec|xvfb-run|(?:npm|pnpm|yarn|bundle) (?:exec|dlx)|(?:uv|poetry|pipenv|pdm) run|python[\d.]* -m)(?: (?:--|-[yqa]|--yes|--no[\w-]*))*(?= )/;
 const PACKAGE_MANAGER = /^(npm|pnpm|yarn|bun)$/;
 const FOLDER_OPTIONS = ['--prefix', '--cwd', '--dir', '-C'];
 /** Ends the reading of scripts that call each other. */

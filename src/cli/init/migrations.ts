@@ -6,6 +6,7 @@
 
 import { type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
 import { dependenciesIn, isNodeService, isSpringBoot } from './dependencies.ts';
+import { DEEPEST_SCRIPT } from './invocations.ts';
 
 /**
  * Matches a step that creates tables. Unlike `SETUP_COMMAND` in `stack/purposes.ts`, it matches
@@ -15,8 +16,6 @@ const MIGRATES =
   /(?<!make|[\w/]-)\b(migrate\b(?!:(make|create|generate|rollback|undo|down))|migrations?:(run|up|latest)\b|db:(prepare|setup|push|schema:load)\b|db (push|upgrade)\b|alembic\b.* upgrade\b|create[-_](db|tables)\b|ecto\.setup\b|(flyway|liquibase|dbmate)\b|goose\b.* up\b)/;
 
 const PACKAGE_SCRIPT = /\b(?:npm|yarn|pnpm|bun)(?: run)? ([\w:.-]+)/g;
-/** How many scripts deep we follow a command, as from an entrypoint to `npm start` and on. */
-const DEEPEST_SCRIPT = 3;
 
 /**
  * A script that offers several commands has them in a `case` or in functions, and runs only one.

@@ -9,7 +9,7 @@ import { commandsIn, wordsOfCommand } from '../../model/shell-script.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { procfileLinesIn } from '../../testbed/procfile.ts';
 import { filesInFolder, packageSectionIn } from '../../testbed/project-files.ts';
-import { DEEPEST_SCRIPT, optionValues, pathFrom } from './invocations.ts';
+import { DEEPEST_SCRIPT, LAUNCHER, optionValues, pathFrom } from './invocations.ts';
 
 export interface Part {
   /** What the project calls it, such as the name of its script. May be empty. */
@@ -24,8 +24,6 @@ type Scripts = ReadonlyMap<string, string>;
 const CONTROL_FLOW = /(^|[;&|]\s*)(if|for|while|until|case)\s|`/;
 /** These only look after the programs in the background. */
 const JOB_CONTROL = /^((wait|trap|sleep|exit|kill|fg|echo)\b|\w+=\$!$)/;
-const LAUNCHER =
-  /^(exec|env|cross-env|npx|bunx|(npm|pnpm|yarn|bundle) exec|(uv|poetry|pipenv) run)( --?y(es)?| --)? +/;
 const ASSIGNMENT = /^(\w+=(?:"[^"]*"|'[^']*'|\S)*) +/;
 /** A command that is taken out of a script must still find the programs of its dependencies. */
 const PACKAGE_PATH = 'export PATH="$PWD/node_modules/.bin:$PATH"';
@@ -207,7 +205,7 @@ const ofLastStep = (pieces: readonly Piece[], folder: string, depth: number): Pa
     const [start, assignment] = ASSIGNMENT.exec(last) ?? LAUNCHER.exec(last)?.slice(0, 1) ?? [];
     if (start === undefined) break;
     if (assignment) steps.push(`export ${assignment}`);
-    last = last.slice(start.length);
+    last = last.slice(start.length).trimStart();
   }
   const children = /^\(.*\)$/s.test(last)
     ? [partOf(last.slice(1, -1))]

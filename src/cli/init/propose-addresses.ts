@@ -5,7 +5,7 @@
 import { list } from '../../model/phrases.ts';
 import { projectDatabaseInWords, projectDatabases } from '../../testbed/guard/project-databases.ts';
 import { isOnMongo, type Servers } from './dependencies.ts';
-import type { Framework } from './frameworks.ts';
+import type { Framework } from './framework.ts';
 import type { Proposal } from './proposal.ts';
 
 const MOST_NAMED = 5;

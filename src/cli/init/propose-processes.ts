@@ -13,10 +13,12 @@ import { parseProcfile } from '../../testbed/procfile.ts';
 import type { ProjectFiles } from '../../testbed/project-files.ts';
 import { BLANK } from '../configuration/blanks.ts';
 import { type Application, applicationIn, commandIn, processIn } from './application-folder.ts';
-import { librariesIn } from './dependencies.ts';
+import { librariesIn, type Servers } from './dependencies.ts';
 import { foreignAddressesIn } from './foreign-addresses.ts';
-import { type Framework, frameworkIn, localPython } from './frameworks.ts';
+import type { Framework } from './framework.ts';
+import { frameworkIn, localPython } from './frameworks.ts';
 import { migrates, migrationIn, springMigrates } from './migrations.ts';
+import { packagedDjangoIn, settingsFilesOf } from './packaged-django.ts';
 import { rolesAmong } from './process-roles.ts';
 import { NO_MIGRATION, type Proposal, UNKNOWN_SETUP } from './proposal.ts';
 import { proposeAddresses } from './propose-addresses.ts';
@@ -50,6 +52,7 @@ const withoutEmptying = (command: string): string =>
 
 const proposeSetup = (
   { folder, files }: Application,
+  framework: Framework | undefined,
   migratesInCommand: boolean,
   releaseCommand?: string,
 ) => {
@@ -65,12 +68,15 @@ const proposeSetup = (
     });
   }
   const migratesAtStart = springMigrates(files) || migratesInCommand;
-  const migration = migratesAtStart ? undefined : migrationIn(files, localPython(files));
+  const migration = migratesAtStart
+    ? undefined
+    : (framework?.migration ?? migrationIn(files, localPython(files)));
   const value = releaseCommand ?? (migration && commandIn(folder, migration));
   if (value === undefined) {
-    const finding = migratesAtStart
-      ? 'It seems to create its tables when it starts.'
-      : NO_MIGRATION;
+    const finding =
+      migratesAtStart || framework?.migratesAtStart
+        ? 'It seems to create its tables when it starts.'
+        : NO_MIGRATION;
     return proposalOf({ findings: [finding], settings: [UNKNOWN_SETUP] });
   }
   const comment = 'Creates the tables in the empty database. Add the rows that your requests need.';
@@ -154,6 +160,37 @@ const proposeSwitchedWorker = (
   });
 };
 
+const proposeBuild = (
+  folder: string,
+  commands: readonly string[],
+  { build, compile }: Partial<Framework> = {},
+): Proposal => {
+  if (build)
+    return proposalOf({ todo: [`Build the application with \`${commandIn(folder, build)}\`.`] });
+  if (compile === undefined) return proposalOf({});
+  const comment = 'Runs once before each test, and all instances start what it has built.';
+  // A Procfile may expect its programs elsewhere, or use `go run`.
+  const isExample = !commands.some((command) => command.includes('bin/'));
+  const step =
+    'Under `build`, let the test build your programs once, and name them in `processes`.';
+  return proposalOf({
+    settings: [{ key: 'build', value: commandIn(folder, compile), comment, isExample }],
+    todo: isExample ? [step] : [],
+  });
+};
+
+/** A name that may choose a server, but does not show what form its value has. */
+const SERVER_CHOICE = /(^|_)((DB|DATABASE)_(TYPE|ENGINE|BACKEND)|REDIS|CELERY_(BROKER|BACKEND))$/;
+
+/** The user did not write an installed package, and may not know these variables. */
+const proposeUnsetVariables = (variables: readonly ProjectVariable[], env: object): Proposal => {
+  const names = variables
+    .map(({ name }) => name)
+    .filter((name) => SERVER_CHOICE.test(name) && !(name in env));
+  const step = `The package also reads ${list(names)}, whose values \`init\` cannot know. Unless your settings lead to the test's servers, set them under \`env\` as its manual says. The test's Redis is "redis://{server}".`;
+  return proposalOf({ todo: names.length > 0 ? [step] : [] });
+};
+
 const otherApplications = ({ otherFolders }: Application): Proposal => {
   const finding = `There is also an application in ${list(otherFolders)}. To test that, run \`init\` in its folder.`;
   return proposalOf({ findings: otherFolders.length > 0 ? [finding] : [] });
@@ -173,21 +210,46 @@ const proposeEnvFile = (
   });
 };
 
+const redirectedNote = (commands: Framework['processes'], servers: Servers): string[] => {
+  const names = Object.entries(commands)
+    .filter(([, command]) => withTestServers(command, servers) !== command)
+    .map(([name]) => name);
+  const note = `In the command of ${list(names)}, the test's server takes the place of your own.`;
+  return names.length > 0 ? [note] : [];
+};
+
 const readProject = (project: ProjectFiles) => {
   const application = applicationIn(project);
-  const projectVariables = variablesOfProject(project);
+  const packaged = packagedDjangoIn(application.files);
+  const packageVariables = packaged
+    ? variablesOfProject(settingsFilesOf(application.files, packaged))
+    : [];
+  const ownVariables = variablesOfProject(project);
+  const projectVariables = [
+    ...ownVariables,
+    ...packageVariables.filter(({ name }) => !ownVariables.some((own) => own.name === name)),
+  ];
   // The commands of a Procfile run in the folder of that file.
   const folder = project.has('Procfile') ? '.' : application.folder;
   const files = project.within(folder);
   const procfile = files.has('Procfile') ? parseProcfile(files.read('Procfile')) : undefined;
   const ofProcfile = [...Object.values(procfile?.processes ?? {}), procfile?.release ?? ''];
   const servers = serversOfProject(
-    librariesIn(application.files),
+    [...librariesIn(application.files), ...(packaged?.libraries ?? [])],
     [...projectVariables, ...ofProcfile.flatMap(variablesInCommand)],
     project,
   );
   const framework = frameworkIn(application.files, servers);
-  return { application, projectVariables, servers, framework, folder, files, procfile };
+  return {
+    application,
+    packageVariables,
+    projectVariables,
+    servers,
+    framework,
+    folder,
+    files,
+    procfile,
+  };
 };
 
 export const hasKnownCommands = (project: ProjectFiles): boolean => {
@@ -197,8 +259,16 @@ export const hasKnownCommands = (project: ProjectFiles): boolean => {
 
 /** @throws UsageError if the Procfile cannot be read */
 export const proposeProcesses = (project: ProjectFiles): Proposal => {
-  const { application, projectVariables, servers, framework, folder, files, procfile } =
-    readProject(project);
+  const {
+    application,
+    packageVariables,
+    projectVariables,
+    servers,
+    framework,
+    folder,
+    files,
+    procfile,
+  } = readProject(project);
   const roles = rolesAmong((procfile ?? framework)?.processes ?? {}, folder);
   const commands = roles.processes;
   const processes = Object.fromEntries(
@@ -210,16 +280,13 @@ export const proposeProcesses = (project: ProjectFiles): Proposal => {
   const origin = procfile ? 'a Procfile' : framework?.name;
   const release = procfile?.release && withoutEmptying(procfile.release);
   const releaseCommand = release && commandIn(folder, withTestServers(release, servers));
-  const redirected = Object.entries({ ...commands, ...(release && { release }) })
-    .filter(([, command]) => withTestServers(command, servers) !== command)
-    .map(([name]) => name);
-  const redirectedNote = `In the command of ${list(redirected)}, the test's server takes the place of your own.`;
   const migratesInCommand = Object.values(commands).some((command) => migrates(command, files));
-  const build = framework?.build && commandIn(application.folder, framework.build);
+  // A Procfile replaces the commands of the framework, and so what it says about those.
+  const { findings = [], todo = [] } = (procfile ? undefined : framework) ?? {};
   const variables = proposeProcessVariables(projectVariables, servers, framework?.env);
   const setup =
     servers.sql || releaseCommand
-      ? proposeSetup(application, migratesInCommand, releaseCommand)
+      ? proposeSetup(application, framework, migratesInCommand, releaseCommand)
       : proposalOf({});
   const allCommands = [
     ...Object.values(processes),
@@ -229,17 +296,22 @@ export const proposeProcesses = (project: ProjectFiles): Proposal => {
     origin === undefined
       ? proposeBlankProcess(folder, files)
       : proposeRoles(folder === '.' ? origin : `${origin} in ${folder}`, processes),
+    proposalOf({ findings, todo }),
+    proposeBuild(application.folder, Object.values(commands), framework),
     proposeSwitchedWorker(Object.keys(processes), projectVariables),
     otherApplications(application),
     proposalOf({
-      findings: [...roles.findings, ...(redirected.length > 0 ? [redirectedNote] : [])],
+      findings: [
+        ...roles.findings,
+        ...redirectedNote({ ...commands, release: release ?? '' }, servers),
+      ],
     }),
     proposeServers(servers),
     proposeAddresses(servers, framework, variables.serverVariables),
     variables,
+    proposeUnsetVariables(packageVariables, variables.env),
     setup,
     proposeEnvFile(application.folder, allCommands, Object.keys(variables.env)),
-    proposalOf({ todo: build ? [`Build the application with \`${build}\`.`] : [] }),
   ];
   return {
     findings: proposals.flatMap(({ findings }) => findings),

@@ -32,11 +32,8 @@ const UNKNOWN_SERVERS: Proposal = {
   todo: [],
 };
 
-const ON_DATABASE: Readonly<Record<Database, string>> = {
-  postgresql: 'postgresql',
-  mysql: 'mysql',
-  mongodb: 'mongodb',
-};
+const databaseOf = (servers: Servers): Database | undefined =>
+  isOnMongo(servers) ? 'mongodb' : servers.sql;
 
 const settingsFor = (
   database: Database | undefined,
@@ -54,7 +51,7 @@ const settingsFor = (
     : [
         {
           key: 'on',
-          value: ON_DATABASE[database],
+          value: database,
           comment: `The test starts its own database${standby}, and passes ${variable}.`,
         },
       ];
@@ -66,7 +63,7 @@ const MONGO_BESIDE_SQL =
 export const proposeServers = (servers: Servers): Proposal => {
   if (!hasAnyServer(servers)) return UNKNOWN_SERVERS;
   const { sql, hasRedis, hasMongo, guessedFrom } = servers;
-  const database = isOnMongo(servers) ? 'mongodb' : sql;
+  const database = databaseOf(servers);
   const names = [
     ...(database && !guessedFrom ? [PRODUCT_NAMES[database]] : []),
     ...(hasRedis ? ['Redis'] : []),
@@ -84,7 +81,7 @@ export const proposeServers = (servers: Servers): Proposal => {
 };
 
 export const failoverOf = (servers: Servers): Failover => {
-  const database = isOnMongo(servers) ? 'mongodb' : servers.sql;
+  const database = databaseOf(servers);
   const names = database ? [PRODUCT_NAMES[database]] : [];
   const redis = servers.hasRedis ? ['Redis'] : [];
   return database !== 'mongodb'

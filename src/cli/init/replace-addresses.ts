@@ -19,8 +19,7 @@ import { redisAddressesIn, redisValues } from './variables/redis-variables.ts';
 import { sqlValues } from './variables/sql-variables.ts';
 
 /** `NAME=value`, `--some-name value`, or `-h value`. The groups are that label, and the value. */
-const SETTING =
-  /(?<![^\s"'(])([A-Z][A-Z\d_]*=|--[a-z][\w-]*(?:=| +)|-[hHp] +)("[^"]*"|'[^']*'|(?!-)[^\s;&|"')]+(?:\([^\s)]*\)[^\s;&|"']*)?)/g;
+const SETTING = /^([A-Z][A-Z\d_]*=|--[a-z][\w-]*[= ]|-[hHp] )([^-].*)/s;
 /** A URL ends at a sign of the shell, or at the brace of a default such as `${URL:-redis://a}`. */
 const URL =
   /\b(?:jdbc:|r2dbc:)?[a-z][\w+]*:\/\/(?:[^\s/"']*@)?(?:\$?\{[^}]*\}|&(?=\w+=)|[^\s"'`;&|)}<>\\])+/g;
@@ -30,39 +29,46 @@ const REDIS_ADDRESS =
 const LISTEN_PORT =
   /(?<=\s(?:-b|-S|--bind|--listen|--http|runserver)[= ]["']?(?:tcp:\/\/)?(?:0\.0\.0\.0|127\.0\.0\.1|localhost|\[::\])?:)\d+/;
 
-/** Where the commands of a script begin, including those in the quotes after `sh -c`. */
-const commandStartsIn = (script: string): number[] =>
-  commandsIn(parse(script)).flatMap(({ pos, args }) => {
-    const inner = args.find(
-      ({ text }, index) => /^["']/.test(text) && /^-\w*c$/.test(args[index - 1]?.text ?? ''),
-    );
-    if (!inner) return pos;
-    return [pos, ...commandStartsIn(inner.text.slice(1, -1)).map((at) => inner.pos + 1 + at)];
-  });
+interface Setting extends ProjectVariable {
+  readonly isOption: boolean;
+  /** The value with its quotes. */
+  readonly written: string;
+  /** Where the value ends in the script. */
+  readonly end: number;
+}
 
-/** Cuts a script before each command. Together, the steps are the script again. */
-const stepsOf = (script: string): string[] =>
-  [0, ...commandStartsIn(script)].map((from, index, all) => script.slice(from, all[index + 1]));
-
-const settingsIn = (step: string) => {
-  // In other commands, these short options may mean anything.
-  const isRedisClient = /\b(redis|valkey)-cli\s|\s-p +6379\b/.test(step);
-  const nameOf = (label: string): string => {
-    const name = label.replace(/^-+|[= ]+$/g, '').replaceAll('-', '_');
-    if (!/^-\w /.test(label)) return name.toUpperCase();
-    return isRedisClient ? `REDIS_${name === 'p' ? 'PORT' : 'HOST'}` : '';
-  };
-  return [...step.matchAll(SETTING)].map(([text, label = '', written = '']) => {
-    const value = written.replace(/^["']|["']$/g, '').replace(/^\$\{\w+:?-(.*)\}$/, '$1');
-    return { text, label, written, name: nameOf(label), value, file: '' };
+/** The settings of each command in a script, and in quoted scripts such as that of `sh -c`. */
+const settingsByCommand = (script: string, offset = 0): Setting[][] =>
+  commandsIn(parse(script)).flatMap((command) => {
+    const words = [...command.prefix.filter(({ type }) => type === 'Assignment'), ...command.args];
+    const textOf = ({ pos, end }: { pos: number; end: number }) => script.slice(pos, end);
+    // In other commands, the short options may mean anything.
+    const isRedisClient = /\b(redis|valkey)-cli\s|\s-p +6379\b/.test(textOf(command));
+    const nameOf = (label: string): string => {
+      const name = label.replace(/^-+|[= ]$/g, '').replaceAll('-', '_');
+      if (!/^-\w /.test(label)) return name.toUpperCase();
+      return isRedisClient ? `REDIS_${name === 'p' ? 'PORT' : 'HOST'}` : '';
+    };
+    const settings = words.flatMap((word, index) => {
+      const parts = words.slice(index, index + (/^-[\w-]+$/.test(textOf(word)) ? 2 : 1));
+      const [, label, written] = SETTING.exec(parts.map(textOf).join(' ')) ?? [];
+      if (label === undefined || written === undefined) return [];
+      const value = written.replace(/^["']|["']$/g, '').replace(/^\$\{\w+:?-(.*)\}$/, '$1');
+      const end = offset + (parts.at(-1) ?? word).end;
+      return { name: nameOf(label), value, file: '', isOption: label[0] === '-', written, end };
+    });
+    const inner = words
+      .filter((word) => /^(["']).*\s.*\1$/s.test(textOf(word)))
+      .filter((word) => !settings.some(({ end }) => end === offset + word.end))
+      .flatMap((word) => settingsByCommand(textOf(word).slice(1, -1), offset + word.pos + 1));
+    return [settings, ...inner];
   });
-};
 
 const urlVariable = (value: string): ProjectVariable => ({ name: 'ADDRESS', value, file: '' });
 
 /** What a command says about its servers, in the form of variables. */
 export const variablesInCommand = (command: string): ProjectVariable[] => [
-  ...stepsOf(command).flatMap(settingsIn),
+  ...settingsByCommand(command).flat(),
   ...(command.match(URL) ?? []).map(urlVariable),
 ];
 
@@ -76,27 +82,36 @@ const valuesInTest = (
   ...(servers.hasRedis && redisValues(redisAddressesIn(variables), variables)),
 });
 
-const withSettingsReplaced = (step: string, servers: Servers): string => {
+/** The settings of one command that need another value, each with the text for that. */
+const replacementsAmong = (allSettings: readonly Setting[], servers: Servers) => {
   // An address that comes from another variable leads wherever that one does.
-  const settings = settingsIn(step).filter(
+  const settings = allSettings.filter(
     (one) =>
       !isBareScheme(one) && !(ADDRESS_WORD.test(one.name) && /^\$\{?\w+\}?$|\$\(/.test(one.value)),
   );
   const values = valuesInTest(settings, servers);
-  return step.replace(SETTING, (text) => {
-    const setting = settings.find((one) => one.text === text);
-    const value = setting && values[setting.name];
-    if (setting === undefined || value === undefined) return text;
-    const { name, label, written } = setting;
-    const quote = /^["']/.exec(written)?.[0] ?? (/^$|[\s&(]/.test(value) ? '"' : '');
-    const replaced = `${label}${quote}${value}${quote}`;
-    const portName = siblingName(name, 'PORT');
-    const lacksPort = portName in values && !settings.some((one) => one.name === portName);
-    if (!lacksPort) return replaced;
+  return settings.flatMap((setting) => {
+    const value = values[setting.name];
+    if (value === undefined) return [];
+    const quote = /^["']/.exec(setting.written)?.[0] ?? (/^$|[\s&(]/.test(value) ? '"' : '');
+    const text = `${quote}${value}${quote}`;
+    const portName = siblingName(setting.name, 'PORT');
+    const lacksPort = portName in values && !settings.some(({ name }) => name === portName);
+    if (!lacksPort) return { ...setting, text };
     // With the usual port, the test's host would lead to the user's own server.
-    return label.startsWith('-') ? text : `${replaced} ${portName}=${values[portName]}`;
+    return setting.isOption ? [] : { ...setting, text: `${text} ${portName}=${values[portName]}` };
   });
 };
+
+const withSettingsReplaced = (script: string, servers: Servers): string =>
+  settingsByCommand(script)
+    .flatMap((settings) => replacementsAmong(settings, servers))
+    .toSorted((one, other) => other.end - one.end)
+    .reduce(
+      (result, { written, end, text }) =>
+        result.slice(0, end - written.length) + text + result.slice(end),
+      script,
+    );
 
 const withUrlsReplaced = (command: string, servers: Servers): string =>
   command.replace(URL, (url) => {
@@ -108,8 +123,7 @@ const withUrlsReplaced = (command: string, servers: Servers): string =>
 
 /** An address for which the test has no placeholder stays as it is. */
 export const withTestServers = (command: string, servers: Servers): string => {
-  const steps = stepsOf(command).map((step) => withSettingsReplaced(step, servers));
-  const replaced = withUrlsReplaced(steps.join(''), servers);
+  const replaced = withUrlsReplaced(withSettingsReplaced(command, servers), servers);
   return servers.hasRedis ? replaced.replace(REDIS_ADDRESS, '{server}') : replaced;
 };
 

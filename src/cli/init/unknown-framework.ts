@@ -4,7 +4,8 @@ import { BLANK } from '../configuration/blanks.ts';
 import { processIn } from './application-folder.ts';
 import { dependenciesIn } from './dependencies.ts';
 import { localPython } from './frameworks.ts';
-import type { Proposal } from './proposal.ts';
+import { VIRTUAL_PYTHONS } from './packaged-django.ts';
+import { FILE, type Proposal } from './proposal.ts';
 
 const QUEUE = /^(celery|rq|arq|saq|taskiq|dramatiq|huey|sidekiq|resque|asynq|horizon|bull(mq)?)$/;
 
@@ -35,6 +36,13 @@ const exampleFor = (files: ProjectFiles): string => {
   return example;
 };
 
+const mayBeUninstalled = (files: ProjectFiles): boolean =>
+  ['requirements.txt', 'pyproject.toml', 'Pipfile'].some(files.has) &&
+  !VIRTUAL_PYTHONS.some(files.has) &&
+  !files.list(2).some((path) => path.endsWith('.py'));
+
+const INSTALL_FIRST = `If your application is a Django project from a package, \`init\` can read it only in a virtual environment. Install it into .venv, delete ${FILE}, and run \`init\` again.`;
+
 export const proposeBlankProcess = (folder: string, files: ProjectFiles): Proposal => {
   const queue = dependenciesIn(files).find((name) => QUEUE.test(name));
   const comment = [
@@ -46,8 +54,13 @@ export const proposeBlankProcess = (folder: string, files: ProjectFiles): Propos
       `Found no command that starts your application${folder === '.' ? '' : ` in ${folder}`}.`,
     ],
     settings: [{ key: 'processes', value: { web: BLANK }, comment }],
-    todo: queue
-      ? [`It depends on ${queue}. If it has a worker, add \`worker: COMMAND\` under \`processes\`.`]
-      : [],
+    todo: [
+      ...(queue
+        ? [
+            `It depends on ${queue}. If it has a worker, add \`worker: COMMAND\` under \`processes\`.`,
+          ]
+        : []),
+      ...(mayBeUninstalled(files) ? [INSTALL_FIRST] : []),
+    ],
   };
 };

@@ -14,7 +14,7 @@ import {
 import { nearestOf, type ProjectFiles, packageSectionIn } from '../../../testbed/project-files.ts';
 import { commandIn, processIn } from '../application-folder.ts';
 import { dependenciesIn } from '../dependencies.ts';
-import { localPython } from '../frameworks.ts';
+import { buildToolOf, localPython } from '../frameworks.ts';
 import type { LanguageName } from './libraries.ts';
 
 /** Where a program is written. */
@@ -100,9 +100,6 @@ const launchGo = (place: Place): Launch => {
     files: ['protocol.go'],
   };
 };
-
-const buildToolOf = (files: ProjectFiles, wrapper: string, program: string): string =>
-  nearestOf(files, [wrapper])?.replace(/^\w/, './$&') ?? program;
 
 /** A module may need its siblings, which Maven finds only once their parent has compiled them. */
 const listJarsWithMaven = ({ module, files, folder }: Place): string => {

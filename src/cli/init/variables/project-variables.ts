@@ -47,6 +47,11 @@ const READS_IN_CONTEXT = [
     context: /\bprocess\.env\b/,
     source: `[{,]\\s*${NAME}(?: = ${LITERAL})?(?=[^{}]{0,2000}\\} = process\\.env)`,
   },
+  // The tags of a struct in Go, as in `env:"DB_HOST" envDefault:"localhost"`
+  {
+    context: /^.*\.go\n/,
+    source: `\\b(?:env|envconfig|mapstructure):"${NAME}[^"]*"(?:.*?[Dd]efault:${LITERAL})?`,
+  },
   // The schemas of Zod, Joi and envalid
   {
     context: /\bprocess\.env\b|\bJoi\b/,
