@@ -77,6 +77,18 @@ it.each([
   expect(await answerOf('desk.mjs', 'schedule', ...options)).toMatchObject(answer);
 });
 
+it('takes an advisory lock from a task that works on other connections', LIMIT, async () => {
+  const { bugs } = await answerOf('desk.mjs', 'rounds', '--request', 'POST /calls', ...DATABASE);
+  expect(bugs).toContain('data:stale-holder');
+});
+
+it('takes away a lock that keeps only a retry out', LIMIT, async () => {
+  expect(await desk('/claims', ...BOTH, '--header', 'Idempotency-Key: {job}')).toMatchObject({
+    code: 1,
+    bugs: ['data:stale-holder'],
+  });
+});
+
 it('finds a counter that goes back, although a missing one is seeded', LIMIT, async () => {
   expect(await answerOf('lockers.mjs', 'web', ...BOTH, '--request', 'POST /lockers')).toMatchObject(
     {

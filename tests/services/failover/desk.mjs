@@ -1,4 +1,4 @@
-// Four routes that go wrong only if a failover comes at one exact write. REMEDY makes them correct.
+// Routes that go wrong only if a failover comes at one exact write. REMEDY makes them correct.
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,6 +15,7 @@ if (role === 'migrate') {
   const unique = REMEDY ? 'UNIQUE' : '';
   await pool.query(`
     CREATE TABLE tickets (request uuid ${unique});
+    CREATE TABLE claims (key text);
     CREATE TABLE receipts (request uuid);
     CREATE TABLE calls (id serial PRIMARY KEY, is_billed boolean DEFAULT false);
     CREATE TABLE fees (call_id int ${unique} REFERENCES calls)`);
@@ -43,6 +44,16 @@ const routes = {
     if (!(await takeLock())) return 409;
     await addTicket(randomUUID());
     await redis.del('lock:desk');
+    return 201;
+  },
+
+  // The lock keeps only a retry out, since each request has a key of its own.
+  async '/claims'({ headers }) {
+    const key = headers['idempotency-key'];
+    if (!(await redis.set(`lock:${key}`, '1', 'EX', 30, 'NX'))) return 409;
+    const { rowCount } = await sql('SELECT FROM claims WHERE key = $1', key);
+    if (rowCount === 0) await sql('INSERT INTO claims VALUES ($1)', key);
+    await redis.del(`lock:${key}`).catch(report);
     return 201;
   },
 
@@ -93,4 +104,19 @@ if (role === 'schedule') {
     await sleep(500);
     await redis.del('lock:bill').catch(report);
   }, 12_000);
+}
+
+// The lock of each round is on one connection, and its work on those of the pool.
+if (role === 'rounds') {
+  const round = async () => {
+    const client = new pg.Client(DATABASE_URL).on('error', report);
+    await client.connect();
+    const { rows } = await client.query('SELECT pg_try_advisory_lock(7) AS is_mine');
+    if (rows[0].is_mine) {
+      await bill().catch(report);
+      await client.query('SELECT pg_advisory_unlock(7)').catch(report);
+    }
+    await client.end();
+  };
+  for (; ; await sleep(2_000)) await round().catch(report);
 }

@@ -19,11 +19,23 @@ it('finds a task by its lock and its first query', () => {
   ]);
 });
 
+it('finds the same task if its write has fallen into a learned request', () => {
+  const write = sql('UPDATE reviews');
+  const places = [place('statement', { shape: write.shape })];
+  expect(tasksAmong(round(SWEEP, write), { places })).toEqual([`sweep ${SWEEP.shape}`]);
+});
+
+it('finds a leader that only works when a request wakes it', () => {
+  const places = [place('read', { shape: SWEEP.shape })];
+  const sent = recorded(...round(SWEEP));
+  const [task] = tasksIn({ sent, isOpen: () => true }, profileOf(places), 0);
+  expect([task?.places, task?.at.isShared]).toEqual([places, undefined]);
+});
+
 it.each([
   ['a migration at the start', round(SWEEP), { readyAt: 1_000 }],
   ['a queue that guards only its own keys', round(redis('ZREM', 'unacked')), {}],
   ['a query that also comes without the lock', [...round(SWEEP), SWEEP], {}],
-  ['the job of a request', round(SWEEP), { places: [place('read', { shape: SWEEP.shape })] }],
   ['a key for which no other instance asks', [ACQUIRE, SWEEP], {}],
 ])('sees no task in %s', (_, sent, options) => {
   expect(tasksAmong(sent, options)).toEqual([]);
