@@ -141,6 +141,7 @@ export const answerOf = (results: CommandRuns): Answer => {
   const recheck = recheckOf(test, all);
   const problems = withFirstNumbers(decided(recheck?.problems ?? all, results), results);
   const failoverRow = situations.questions.find(({ name }) => name === 'failover');
+  const topics = recheck ? [] : topicsOf(results, failoverRow, { subject, problems: all });
   // A command that an error has ended exits with the code of that error, whatever it had found.
   const ending = problems.filter(({ id }) => id === 'failure');
   return {
@@ -155,8 +156,8 @@ export const answerOf = (results: CommandRuns): Answer => {
     problems,
     situations,
     failovers: failoversOf(results, all),
-    topics: recheck ? [] : topicsOf(results, failoverRow, { subject, problems: all }),
-    gaps: recheck ? [{ text: recheck.gap }] : gapsOf(results, tried, subject),
+    topics,
+    gaps: recheck ? [{ text: recheck.gap }] : gapsOf(results, { ...tried, topics }, subject),
     method: recheck?.method ?? methodOf(results),
     obsolete,
     recheck: recheck?.outcome,

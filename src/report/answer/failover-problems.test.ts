@@ -144,11 +144,7 @@ describe('the headline', () => {
       [counted(['rows of attempts', 12], ['rows of orders', 9])],
       {},
     ],
-    [
-      'No full answer: the test could not tell what happens when Redis fails',
-      [RUNS['cut short']],
-      {},
-    ],
+    ['No full answer: the test could not judge killed on Redis', [RUNS['cut short']], {}],
   ])('is: %s', (headline, runs, facts) => {
     expect(answerOf(testWith(runs, { only: ['recovery'], ...facts })).headline).toBe(headline);
   });

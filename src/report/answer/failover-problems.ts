@@ -25,6 +25,7 @@ import { adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
 import { serverNameOf } from '../outcome/server-names.ts';
 import type { CommandRuns } from '../report.ts';
 import { idFrom, problemOfHarms, type SomeHarms } from './failover-problem.ts';
+import { failoverCountOf } from './failovers.ts';
 import { instanceProblemsOf } from './instance-problems.ts';
 import type { ExplainedProblem } from './problem.ts';
 
@@ -172,7 +173,7 @@ const wordsOf = (alike: SomeHarms, server: string, facts: RecoveryFacts | undefi
     default:
       return {
         id: idFrom('unanswered', server),
-        title: `The test could not tell what happens ${when}`,
+        title: `The test could not judge ${list(alike.map((one) => one.run.recovery.failover))} on ${server}`,
         effects: [`${text}.`],
       };
   }
@@ -207,7 +208,7 @@ export const failoverProblemsOf = ({ runs: all, test }: CommandRuns): ExplainedP
     harms.filter((one) => !ofInstances.includes(one)),
     (one) => wordsOf([one], serverOf(one), facts).id,
   );
-  const total = plural(Math.max(runs.length, facts?.planned.length ?? 0), 'failover');
+  const total = plural(failoverCountOf(runs, facts), 'failover');
   // The headline speaks of the whole service, so it counts the same harm of any other client too.
   const withShare = (problem: ExplainedProblem, _: number, alike: ExplainedProblem[]) => {
     const ownHarms = problem.sightings.map(({ harm }) => harm).filter(counts);

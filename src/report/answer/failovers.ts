@@ -16,6 +16,7 @@ import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { kindNameOf } from '../../model/name-tree.ts';
 import { duration } from '../../model/phrases.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
+import type { RecoveryFacts, UntriedFailover } from '../../model/stored/recovery-facts.ts';
 import type { TestFacts } from '../../model/stored/test-facts.ts';
 import type { CountedWork } from '../../model/stored/work-count.ts';
 import type { SubjectWords } from '../../model/subject.ts';
@@ -27,12 +28,15 @@ import { cellNameOf } from '../outcome/server-names.ts';
 import type { CommandRuns } from '../report.ts';
 import type { ExplainedProblem, Tried } from './problem.ts';
 import { troubleAmong } from './situations.ts';
+import { whyEnded, whyOpen, whyUndecided } from './why-open.ts';
 
 export interface TriedFailover extends Tried {
   readonly failover: FailoverCase;
+  /** Why it has no answer, in a few words. Its cell has them in the place of `text`. */
+  readonly why?: string | undefined;
 }
 
-type Outcome = Pick<Tried, 'result' | 'text'>;
+type Outcome = Pick<TriedFailover, 'result' | 'text' | 'why'>;
 
 export const WORKS_AGAIN = 'works again after';
 
@@ -43,9 +47,20 @@ const timeInWords = (millis: number): string =>
 const outcomeOf = (run: FailoverRun, test: TestFacts | undefined): Outcome => {
   const [worst] = harmsIn(run, test?.recovery);
   return worst && counts(worst.harm)
-    ? { result: 'troubled', text: HARMS[worst.harm].word }
+    ? { result: 'troubled', text: HARMS[worst.harm].word, why: whyOpen(worst, test?.isOutOfTime) }
     : { result: 'passed', text: timeInWords(recoveryTimeOf(run.recovery.instances)) };
 };
+
+/** The user has asked for it, so it keeps its cell although it is no longer planned. */
+export const wasGivenUp = ({ reason }: UntriedFailover): boolean =>
+  reason === 'failed' || reason === 'out-of-time';
+
+/** The number of cells that a sentence such as "in 2 of 12 failovers" refers to. */
+export const failoverCountOf = (runs: readonly RunResult[], facts: RecoveryFacts | undefined) =>
+  Math.max(
+    runs.filter(isPlayed).length,
+    (facts?.planned.length ?? 0) + (facts?.untried.filter(wasGivenUp).length ?? 0),
+  );
 
 /** The line that the test prints as soon as a failover has its result. Undefined without one. */
 export const failoverInProgress = (
@@ -53,9 +68,9 @@ export const failoverInProgress = (
   { done, total }: { readonly done: number; readonly total: number },
 ): string | undefined => {
   if (!isPlayed(run)) return undefined;
-  const { result, text } = outcomeOf(run, undefined);
+  const { result, text, why } = outcomeOf(run, undefined);
   const outcome = result === 'passed' ? `${WORKS_AGAIN} ${text}` : text;
-  return `Failover ${done} of ${total}, ${cellNameOf(run.recovery, [run])}: ${outcome}`;
+  return `Failover ${done} of ${total}, ${cellNameOf(run.recovery, [run])}: ${outcome}${why ? ` (${why})` : ''}`;
 };
 
 /** @param failover as in `the primary is demoted` */
@@ -70,6 +85,7 @@ export const failoversOf = (
   const played = all.filter(isPlayed).map(({ recovery }) => failoverNameOf(recovery));
   const names = [...new Set([...(test?.recovery?.planned ?? []), ...played])];
   const isCutShort = failure !== undefined || test?.isOutOfTime || test?.endedBy !== undefined;
+  const whyNoRun = isCutShort ? whyEnded(test?.isOutOfTime) : 'not started';
   return names
     .map(failoverCaseOf)
     .sort(byReportOrder)
@@ -77,11 +93,12 @@ export const failoversOf = (
       const name = kindNameOf(failover);
       const runs = all.filter(({ recovery }) => recovery && kindNameOf(recovery) === name);
       const run = runs.find(isPlayed);
-      const why = runs[0]?.failure ?? runs[0]?.recovery?.text;
+      const text = runs[0]?.failure ?? runs[0]?.recovery?.text;
+      const why = runs[0] ? whyUndecided(runs[0]) : whyNoRun;
       const unplayed: Outcome =
-        isCutShort || why === undefined
-          ? { result: 'cut-short', text: ENDED_EARLY }
-          : { result: 'untested', text: why };
+        isCutShort || text === undefined
+          ? { result: 'cut-short', text: ENDED_EARLY, why }
+          : { result: 'untested', text, why };
       const own = problems.filter(({ sightings }) => sightings.some(({ where }) => where === name));
       return {
         name,
@@ -108,7 +125,7 @@ const figuresOf = (work: CountedWork): { confirmed: number; stored: number }[] =
   }));
 };
 
-const workOf = (runs: readonly FailoverRun[], { data }: TestFacts): Outcome => {
+const workOf = (runs: readonly FailoverRun[], { data, recovery: facts }: TestFacts): Outcome => {
   const works = runs.flatMap(({ recovery }) => recovery.work ?? []);
   const counted = works.filter((work) => work.kind === 'counted');
   if (counted.length === 0) {
@@ -130,9 +147,10 @@ const workOf = (runs: readonly FailoverRun[], { data }: TestFacts): Outcome => {
   const figures = counted.flatMap(figuresOf);
   const confirmed = sum(figures.map((figure) => figure.confirmed));
   const stored = sum(figures.map((figure) => figure.stored));
+  const total = failoverCountOf(runs, facts);
   const scope =
-    counted.length < runs.length
-      ? `, counted in ${counted.length} of ${runs.length} failovers`
+    counted.length < total
+      ? `, counted in ${counted.length} of ${total} failovers`
       : ` in ${where}`;
   return { result: 'passed', text: `${confirmed} confirmed, ${stored} stored${scope}` };
 };

@@ -9,7 +9,7 @@ import { byReportOrder, failoverCaseOf, isInterruption } from '../../model/failo
 import { grouped } from '../../model/grouped.ts';
 import { LOST_WRITE } from '../../model/lost-writes.ts';
 import { anyOf, duration, list, plural } from '../../model/phrases.ts';
-import { isOnlyRecovery } from '../../model/question.ts';
+import { isOnlyFailovers, isOnlyRecovery } from '../../model/question.ts';
 import { LEFT_OUT_BY_SKIP } from '../../model/situation-names.ts';
 import type { DataFacts } from '../../model/stored/data-facts.ts';
 import type { RecoveryFacts } from '../../model/stored/recovery-facts.ts';
@@ -23,8 +23,9 @@ import { serverNameOf } from '../outcome/server-names.ts';
 import { KNOWN_UNSAFE_IN_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { CommandRuns } from '../report.ts';
 import { dataInWords, hasUncheckedData, keptInvariants } from './data-trials.ts';
+import { type TriedFailover, wasGivenUp } from './failovers.ts';
 import { firstNames } from './first-names.ts';
-import type { Tried } from './problem.ts';
+import { hasResult, type Tried } from './problem.ts';
 import { gapsOfRecording, gapsOfStream, streamInWords } from './recording-in-words.ts';
 
 export interface Gap {
@@ -32,12 +33,15 @@ export interface Gap {
   readonly text: string;
   /** Nearly every such test has it, so that a short answer can leave it out. */
   readonly isUsual?: boolean;
+  /** It changes the meaning of no check mark in the table of the failovers. */
+  readonly isAside?: boolean;
 }
 
 /** An entry is false or undefined if it does not apply. */
 type Gaps = (Gap | string | false | undefined)[];
 
 const usual = (text: string): Gap => ({ text, isUsual: true });
+const aside = (text: string): Gap => ({ text, isAside: true });
 
 /** Situations that were left out for the same reason share a gap. */
 const untestedSituations = (rows: readonly Tried[]): string[] =>
@@ -82,9 +86,12 @@ const uncompared = ({ serial }: DataFacts): Gaps => {
     columns.length > 0 && {
       text: `the exact values of ${firstNames(names)} (they differ every time, so only what stays the same about them was compared)`,
       isUsual: surprising.length === 0,
+      isAside: true,
     },
     keys.length > 0 &&
-      `the Redis keys ${firstNames(keys)} (they belong to locks, queues or background jobs, or come and go by themselves)`,
+      aside(
+        `the Redis keys ${firstNames(keys)} (they belong to locks, queues or background jobs, or come and go by themselves)`,
+      ),
     databases.length > 0 && `the data in ${firstNames(databases)}, which the test could not read`,
     tablesOfJobs.length > 0 && `the rows that background jobs write to ${firstNames(tablesOfJobs)}`,
     servers.length > 0 &&
@@ -123,7 +130,10 @@ const gapsOfTrials = (data: DataFacts, { hasLock }: SubjectWords): Gaps => [
 ];
 
 /** Says why no scenario has run, or else why no fault was injected at each query of the lock. */
-const gapOfLock = ({ data, sweep }: TestFacts, { hasLock }: SubjectWords): string | undefined => {
+const gapOfLock = (
+  { data, sweep, only }: TestFacts,
+  { hasLock }: SubjectWords,
+): string | undefined => {
   const reason = data?.withoutLock;
   if (reason === undefined) {
     const queries = hasLock ? "each of the lock's queries" : 'each single query';
@@ -132,7 +142,8 @@ const gapOfLock = ({ data, sweep }: TestFacts, { hasLock }: SubjectWords): strin
   const why = data?.lockError === undefined ? reason : `${reason}: ${data.lockError}`;
   if (hasLock) return `how the lock itself is renewed and released (${why})`;
   // Without a lock the trials have tested all that applies, and a race must be fixed first.
-  const isMoot = data?.showsNoLock || data?.faults['race']?.isBroken;
+  // The failovers have a steady load, and their table says whether the test has seen a lock.
+  const isMoot = data?.showsNoLock || data?.faults['race']?.isBroken || isOnlyFailovers(only);
   return isMoot ? undefined : `faults under a steady load (${why})`;
 };
 
@@ -148,7 +159,7 @@ const gapsOfFailovers = ({ untried, recorded }: RecoveryFacts, all: readonly Run
   const runs = all.filter(isPlayed);
   const kinds = runs.map(({ recovery }) => recovery.failover);
   const hasSilence = kinds.some((kind) => ['frozen', 'leader-frozen', 'silent'].includes(kind));
-  const closed = untried.filter(({ reason }) => reason !== 'failed' && reason !== 'out-of-time');
+  const closed = untried.filter((one) => !wasGivenUp(one));
   const gaps = [...grouped(closed, ({ why }) => why)].map(([why, alike]) => {
     const cases = alike.map(({ failover }) => failoverCaseOf(failover)).sort(byReportOrder);
     const names = [...grouped(cases, (one) => serverNameOf(one, all))].map(
@@ -171,6 +182,8 @@ const gapsOfFailovers = ({ untried, recorded }: RecoveryFacts, all: readonly Run
 interface Coverage {
   readonly runs: readonly RunResult[];
   readonly rows: readonly Tried[];
+  /** The table of the failovers has a result, so that situation is not wholly untested. */
+  readonly hasFailedOver: boolean;
   readonly facts: TestFacts;
   readonly subject: SubjectWords;
 }
@@ -184,7 +197,7 @@ const gapsOfRacesOnly = ({ rows, facts: { data }, subject }: Coverage): Gaps => 
   ...(data ? gapsOfTrials(data, subject) : []),
 ];
 
-const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
+const gapsOfFullTest = ({ runs, rows, facts, subject, hasFailedOver }: Coverage): Gaps => {
   const { data, sweep, skippedSituations } = facts;
   const sawOnlyLockTraffic = runs.some(({ witness }) => witness === 'requests');
   // The lock survives these, but the user's invariants were not shown to hold.
@@ -208,8 +221,13 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
           question: `${row.question} in other ways than the ${sweep.tried} that were tried`,
         }
       : row;
+  const untested = rows.filter(isUntested);
+  const partly = untested.find(({ name }) => name === 'failover' && hasFailedOver);
+  const ofLock = gapOfLock(facts, subject);
   return [
-    ...untestedSituations(rows.filter(isUntested).map(withoutSweptPart)),
+    ...untestedSituations(untested.filter((row) => row !== partly).map(withoutSweptPart)),
+    partly &&
+      `some of what a failover can do to your ${data ? 'data' : subject.judged} (${partly.text})`,
     skippedSituations && `${list(skippedSituations)} (${LEFT_OUT_BY_SKIP})`,
     !hasRestartRow && subject.blindSpot && usual(subject.blindSpot),
     unverified.length > 0 &&
@@ -226,7 +244,7 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
       (subject.hasLock
         ? 'releases and renewals (the lock was not found on the servers)'
         : 'the key or row that marks work as taken, if your program has one (the test found none)'),
-    gapOfLock(facts, subject),
+    ofLock && aside(ofLock),
     sweep.leftOut !== undefined &&
       sweep.leftOut > 0 &&
       `delays and errors in ${plural(sweep.leftOut, 'further query', 'further queries')} (the command \`hunt\` tries more)`,
@@ -245,7 +263,7 @@ const gapsOfTest = (coverage: Coverage): Gaps => {
       'a lagging replica, and all other scenarios (`test` without --only tries most of them)',
     ];
   }
-  const ofOthers = only && 'all other scenarios (`test` without --only tries most of them)';
+  const ofOthers = only && aside('all other scenarios (`test` without --only tries most of them)');
   return [...ofFailovers, ...gapsOfFullTest(coverage), ofOthers];
 };
 
@@ -254,7 +272,7 @@ const PLAY_RECOVERY =
 
 const gapsOfRun = ({ runs, isReplay }: CommandRuns, rows: readonly Tried[]): Gaps => {
   if (isReplay) return ['everything else (for the full answer, run your `test` command again)'];
-  const open = rows.filter(({ result }) => result !== 'passed' && result !== 'troubled');
+  const open = rows.filter((row) => !hasResult(row));
   const isOfOneScenario = new Set(runs.map(({ scenario }) => scenario)).size === 1;
   const ofRecovery = open.length > 0 && runs[0]?.scenario === 'failover' && PLAY_RECOVERY;
   if (!isOfOneScenario || open.length === 0) return [...untestedSituations(open), ofRecovery];
@@ -282,11 +300,18 @@ const gapOfRedlock = (runs: readonly RunResult[]): string | false => {
 
 export const gapsOf = (
   results: CommandRuns,
-  { situations: rows }: { readonly situations: readonly Tried[] },
+  tried: Record<'situations' | 'topics', readonly Tried[]> & {
+    failovers: readonly TriedFailover[];
+  },
   subject: SubjectWords,
 ): Gap[] => {
   const { runs, test: facts } = results;
-  const gaps = facts ? gapsOfTest({ runs, rows, facts, subject }) : gapsOfRun(results, rows);
+  const { situations: rows, failovers, topics } = tried;
+  const real = failovers.filter(({ failover }) => !isInterruption(failover.failover));
+  const hasFailedOver = (failovers.length > 0 ? real : topics).some(hasResult);
+  const gaps = facts
+    ? gapsOfTest({ runs, rows, facts, subject, hasFailedOver })
+    : gapsOfRun(results, rows);
   return [gapOfRedlock(runs), ...gaps].flatMap((gap) =>
     typeof gap === 'string' && gap !== '' ? { text: gap } : gap || [],
   ) as Gap[];

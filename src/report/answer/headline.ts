@@ -3,6 +3,7 @@
 import { isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { asClause, list, plural } from '../../model/phrases.ts';
+import { isOnlyFailovers } from '../../model/question.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { shortTitleOf } from '../outcome/run-in-words.ts';
@@ -57,7 +58,9 @@ const passInWords = (facts: Facts): string[] => {
   if (runs.length === 0 && !shard && !test?.data) return ['Nothing was tested'];
   const scope = shard ? ' in this part' : '';
   const noBugs = `No bugs found${isRepeat ? ' in these runs' : scope}`;
-  const warnings = problems.filter(({ harm }) => harm === 'warning');
+  // The races of a test of the failovers only find the places for its faults.
+  const isAside = (id: string): boolean => isOnlyFailovers(test?.only) && id.startsWith('race');
+  const warnings = problems.filter(({ id, harm }) => harm === 'warning' && !isAside(id));
   const count = warnings.length > 1 ? `are ${warnings.length} warnings, such as` : 'is a warning:';
   return [
     ...(warnings[0]

@@ -19,7 +19,7 @@ import { cellNameOf, serverNameOf } from '../outcome/server-names.ts';
 import type { CommandRuns } from '../report.ts';
 import { dataTrialsOf, whyUnjudged } from './data-trials.ts';
 import { idFrom } from './failover-problem.ts';
-import type { TriedFailover } from './failovers.ts';
+import { type TriedFailover, wasGivenUp } from './failovers.ts';
 import { firstNames } from './first-names.ts';
 import { outOfTimeInWords } from './out-of-time.ts';
 import { type ExplainedProblem, hasResult, plainProblem, type Tried } from './problem.ts';
@@ -108,7 +108,12 @@ const workLeft = (
   }
   if (test.isOutOfTime || unplayed.length > 0) {
     const { title, advice, details } = outOfTimeInWords(test, subject);
-    return [{ ...cutShort(title, [advice, unfinished]), seen: details }];
+    const obstacles = failovers.flatMap(({ result, failover, runs: [run] }) =>
+      result === 'cut-short' && run
+        ? `${cellNameOf(failover, runs)}: ${run.failure ?? run.recovery?.text}.`
+        : [],
+    );
+    return [{ ...cutShort(title, [advice, unfinished]), seen: [...obstacles, ...details] }];
   }
   const doubt = (ofData.length > 0 ? test.data?.doubt : test.sweep.doubt) ?? [];
   const title = 'A part of the test got no result';
@@ -170,9 +175,8 @@ const untestedChoices = (
       return situations.find(({ name, result }) => name === id && result === 'untested')?.text;
     }
     const { untried = [] } = test.recovery ?? {};
-    const isOpen = untried.some(({ reason }) => reason === 'failed' || reason === 'out-of-time');
     const isTried = failovers.some(({ failover }) => covers(id, kindNameOf(failover)));
-    if (isTried || isOpen) return undefined;
+    if (isTried || untried.some(wasGivenUp)) return undefined;
     return (untried.findLast(({ reason }) => reason !== 'left-out') ?? untried[0])?.why ?? NO_FIT;
   };
   const { required, only = [], namedKinds = [], recoverWithin } = test;

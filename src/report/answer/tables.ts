@@ -1,8 +1,15 @@
 /** Lays out what was tried as the two tables that every format draws. */
 
-import { FAILOVER_IDS, FAILOVERS } from '../../model/failovers.ts';
+import {
+  byReportOrder,
+  FAILOVER_IDS,
+  FAILOVERS,
+  type FailoverCase,
+  failoverCaseOf,
+} from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { HARMS } from '../../model/harm.ts';
+import { kindNameOf } from '../../model/name-tree.ts';
 import type { ProblemState } from '../../model/problem.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { isCustomLock } from '../outcome/limits.ts';
@@ -10,7 +17,9 @@ import { runNameOf } from '../outcome/run-in-words.ts';
 import { serverNameOf } from '../outcome/server-names.ts';
 import { VERDICT_COLOURS, verdictWord } from '../outcome/verdict-in-words.ts';
 import { type Answer, needsAction, problemsOfRun } from './answer.ts';
+import { wasGivenUp } from './failovers.ts';
 import { hasResult, resultInWords, type Tried } from './problem.ts';
+import { WHY_UNTRIED } from './why-open.ts';
 
 export type Mark = ProblemState | 'pass' | 'untested';
 
@@ -68,26 +77,41 @@ export interface FailoverTable {
   readonly topics: readonly Row[];
 }
 
-const NOT_PLANNED: Cell = { mark: 'untested', text: '', problems: [] };
+const failoverCellOf = (failover: FailoverCase, answer: Answer): Cell => {
+  const name = kindNameOf(failover);
+  const own = answer.failovers.find((tried) => tried.name === name);
+  if (own) {
+    const { mark, text, problems } = cellOf(own, answer);
+    const shownMark = mark === 'untested' ? 'open' : mark;
+    return { mark: shownMark, text: own.why ?? text, problems, run: own.runs[0] };
+  }
+  const { untried = [] } = answer.results.test?.recovery ?? {};
+  const reason = untried.find((one) => kindNameOf(failoverCaseOf(one.failover)) === name)?.reason;
+  const problems = answer.problems.filter(({ sightings }) =>
+    sightings.some(({ where }) => where === name),
+  );
+  return {
+    mark: problems[0]?.state ?? 'untested',
+    text: reason ? WHY_UNTRIED[reason] : '',
+    problems: problems.map(({ number }) => number),
+  };
+};
 
 export const failoverTableOf = (answer: Answer): FailoverTable => {
   const { failovers, topics, results } = answer;
-  const columns = [...grouped(failovers, ({ failover }) => failover.server).values()];
-  const ids = FAILOVER_IDS.filter((id) =>
-    failovers.some(({ failover }) => failover.failover === id),
-  );
+  const givenUp = results.test?.recovery?.untried.filter(wasGivenUp) ?? [];
+  const cases = [
+    ...failovers.map(({ failover }) => failover),
+    ...givenUp.map(({ failover }) => failoverCaseOf(failover)),
+  ].sort(byReportOrder);
+  const columns = [...grouped(cases, ({ server }) => server).values()];
+  const ids = FAILOVER_IDS.filter((id) => cases.some(({ failover }) => failover === id));
   return {
-    servers: columns.map(([first]) => serverNameOf(first.failover, results.runs)),
+    servers: columns.map(([first]) => serverNameOf(first, results.runs)),
     kinds: ids.map((id) => ({
       name: id,
       meaning: FAILOVERS[id],
-      cells: columns.map((column) => {
-        const own = column.find(({ failover }) => failover.failover === id);
-        if (!own) return NOT_PLANNED;
-        const cell = { ...cellOf(own, answer), run: own.runs[0] };
-        if (hasResult(own)) return cell;
-        return { ...cell, mark: cell.mark === 'accepted' ? cell.mark : 'open', text: 'no result' };
-      }),
+      cells: columns.map(([first]) => failoverCellOf({ ...first, failover: id }, answer)),
     })),
     topics: topics.map((tried) => rowOf(tried, answer)),
   };

@@ -4,6 +4,8 @@
  */
 
 import { EXIT } from '../../model/errors.ts';
+import { plural } from '../../model/phrases.ts';
+import { isOnlyFailovers } from '../../model/question.ts';
 import type { Answer } from '../answer/answer.ts';
 import { libraryAdviceOn } from '../answer/library-advice.ts';
 import { acceptOffer } from '../answer/problem-in-words.ts';
@@ -11,16 +13,18 @@ import { ADVICE_TITLE } from '../outcome/client-advice-in-words.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAdvice } from './draw-advice.ts';
-import { drawProblems, drawWholeProblem } from './draw-problems.ts';
+import { type Detail, drawProblems, drawWholeProblem, USUAL_DETAIL } from './draw-problems.ts';
 import { drawRecoveries } from './draw-recovery.ts';
 import { drawFailoverTable, drawSituationTable } from './draw-tables.ts';
 import { offerLines } from './offer.ts';
 
 /** A longer answer repeats its headline at the end, where a terminal still shows it. */
-const LINES_ON_SCREEN = 30;
+const LINES_ON_SCREEN = { usually: 30, ofFailovers: 35 };
+
+type Sections = readonly (readonly string[])[];
 
 /** Puts an empty line between the sections of a report, and leaves out those without lines. */
-export const joinedSections = (sections: readonly (readonly string[])[]): string =>
+export const joinedSections = (sections: Sections): string =>
   `\n${sections.flatMap((section) => (section.length > 0 ? section.join('\n') : [])).join('\n\n')}\n`;
 
 const paragraph = (text: string, style: Style): string[] =>
@@ -69,12 +73,9 @@ const nextSteps = (answer: Answer, isVerbose: boolean, style: Style): string[] =
 };
 
 /** `--verbose` has every problem in full, and a drawing of each failover. */
-export const renderAnswer = (answer: Answer, isVerbose: boolean, style: Style): string => {
+const belowTables = (answer: Answer, isVerbose: boolean, style: Style): Sections => {
   const { problems, method, results } = answer;
-  const sections = [
-    headlineLines(answer, style),
-    drawSituationTable(answer, style),
-    drawFailoverTable(answer, style),
+  return [
     ...(isVerbose
       ? problems.flatMap((problem) => drawWholeProblem(problem, false, style))
       : [drawProblems(problems, style), libraryLines(answer, style)]),
@@ -86,8 +87,45 @@ export const renderAnswer = (answer: Answer, isVerbose: boolean, style: Style): 
     gapLines(answer, isVerbose, style),
     nextSteps(answer, isVerbose, style),
   ];
-  const isLong = joinedSections(sections).trim().split('\n').length > LINES_ON_SCREEN;
-  return joinedSections(isLong ? [...sections, headlineLines(answer, style)] : sections);
+};
+
+/** The notes, and the reasons for what was not tested, are left to `report`. */
+const belowFailovers = (answer: Answer, detail: Detail, style: Style): Sections => {
+  const problems = answer.problems.filter(({ state }) => state !== 'note');
+  const noteCount = answer.problems.length - problems.length;
+  const notes = noteCount > 0 ? `${plural(noteCount, 'note')}, and all` : 'All';
+  const limits = answer.gaps.flatMap(({ text, isUsual, isAside }) =>
+    isUsual || isAside ? [] : text.replace(/ \(.*\)$/s, ''),
+  );
+  return [
+    drawProblems(problems, style, detail),
+    detail.proofs > 0 ? libraryLines(answer, style) : [],
+    [
+      ...versionLines(answer, style),
+      ...(limits.length > 0 ? paragraph(`Not tested: ${limits.join('; ')}.`, style) : []),
+      ...offerLines(`${notes} that was not tested:`, 'npx redlock-chaos report --verbose', style),
+      ...nextSteps({ ...answer, problems }, false, style),
+    ],
+  ];
+};
+
+/** The answer about the failovers of a service takes the first of these that fits the screen. */
+const DETAILS = [USUAL_DETAIL, ...[3, 2, 1].map((lines) => ({ proofs: 0, linesOfEffects: lines }))];
+
+export const renderAnswer = (answer: Answer, isVerbose: boolean, style: Style): string => {
+  const headline = headlineLines(answer, style);
+  const head = [headline, drawSituationTable(answer, style), drawFailoverTable(answer, style)];
+  const isOfFailovers =
+    isOnlyFailovers(answer.results.test?.only) && answer.topics.some(({ name }) => name === 'lock');
+  const choices =
+    isOfFailovers && !isVerbose
+      ? DETAILS.map((detail) => belowFailovers(answer, detail, style))
+      : [belowTables(answer, isVerbose, style)];
+  const room = LINES_ON_SCREEN[isOfFailovers ? 'ofFailovers' : 'usually'];
+  const fitting = choices
+    .map((rest) => joinedSections([...head, ...rest]))
+    .find((text) => text.trim().split('\n').length <= room);
+  return fitting ?? joinedSections([...head, ...(choices.at(-1) ?? []), headline]);
 };
 
 /** What a single run adds to its own report. Empty if that has said all. */

@@ -19,10 +19,16 @@ import { drawProof } from './proof.ts';
 import { drawShortDifference, drawShortProof } from './short-proof.ts';
 
 const INDENT = ' '.repeat(6);
-/** The first effect is always shown. Further ones must fit into this many lines. */
-const LINES_OF_EFFECTS = 3;
-const MOST_PROOFS = 3;
 const MOST_NOTES = 4;
+
+export interface Detail {
+  /** How many bugs keep a short proof. */
+  readonly proofs: number;
+  /** The first effect is always shown. Further ones must fit into this many lines. */
+  readonly linesOfEffects: number;
+}
+
+export const USUAL_DETAIL: Detail = { proofs: 3, linesOfEffects: 3 };
 
 const indented = (text: string, style: Style): string[] =>
   wrap(style.text(text), style.width, INDENT);
@@ -41,9 +47,9 @@ const titleLines = (problem: DecidedProblem, label: string, style: Style): strin
 const shortLabelOf = (problem: DecidedProblem): string =>
   problem.name === problem.id || FINDING_ID.test(problem.id) ? labelOf(problem) : '';
 
-const shortEffects = (problem: DecidedProblem, style: Style): string[] => {
+const shortEffects = (problem: DecidedProblem, room: number, style: Style): string[] => {
   const [lines = [], ...others] = effectsOf(problem).map((text) => indented(text, style));
-  const most = problem.state === 'accepted' ? 0 : LINES_OF_EFFECTS;
+  const most = problem.state === 'accepted' ? 0 : room;
   for (const next of others) {
     if (lines.length + next.length <= most) lines.push(...next);
   }
@@ -77,12 +83,16 @@ const legendLines = (proved: readonly DecidedProblem[], style: Style): string[] 
 };
 
 /** The first bugs keep a short proof, and the last notes are only counted. */
-export const drawProblems = (problems: readonly DecidedProblem[], style: Style): string[] => {
+export const drawProblems = (
+  problems: readonly DecidedProblem[],
+  style: Style,
+  { proofs, linesOfEffects } = USUAL_DETAIL,
+): string[] => {
   const proved = problems
     .filter(
       ({ state, cause, proof }) => state === 'fails' && cause === 'bug' && proof?.proof.length,
     )
-    .slice(0, MOST_PROOFS);
+    .slice(0, proofs);
   const rest = problems.filter(({ state }) => state === 'note').slice(MOST_NOTES);
   const ends = [...new Set([rest[0]?.number, rest.at(-1)?.number])].join(' to ');
   return [
@@ -90,7 +100,7 @@ export const drawProblems = (problems: readonly DecidedProblem[], style: Style):
       .filter((problem) => !rest.includes(problem))
       .flatMap((problem) => [
         ...titleLines(problem, shortLabelOf(problem), style),
-        ...shortEffects(problem, style),
+        ...shortEffects(problem, linesOfEffects, style),
         ...(proved.includes(problem) ? shortProofLines(problem, style) : []),
       ]),
     ...(rest.length > 0
