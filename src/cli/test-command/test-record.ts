@@ -13,7 +13,7 @@ import type { FailoverName } from '../../model/failovers.ts';
 import { checkOf } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
 import { type Baseline, DEFAULT_BASELINE } from '../../model/problem.ts';
-import type { QuestionId } from '../../model/question.ts';
+import { isOnlyFailovers, type QuestionId } from '../../model/question.ts';
 import { RECOVERY_PREFIX } from '../../model/recovery.ts';
 import { whyLeftOut } from '../../model/situation-names.ts';
 import type { DataFacts } from '../../model/stored/data-facts.ts';
@@ -31,6 +31,7 @@ import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { bugsWithoutFault } from '../../report/answer/blame.ts';
 import { isOnlyOverlap } from '../../report/answer/data-trials.ts';
+import { failoverCountOf } from '../../report/answer/failovers.ts';
 import { classOf } from '../../report/outcome/verdict-in-words.ts';
 import type { CommandRuns } from '../../report/report.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
@@ -239,8 +240,9 @@ export class TestRecord {
 
   /** As the answer will count them. */
   get failoverCounts(): { readonly done: number; readonly total: number } {
-    const done = this.conclude(false).runs.filter(({ recovery }) => recovery).length;
-    return { done, total: Math.max(done, this.#recovery?.planned.length ?? 0) };
+    const { runs } = this.conclude(false);
+    const done = runs.filter(({ recovery }) => recovery).length;
+    return { done, total: Math.max(done, failoverCountOf(runs, this.#recovery)) };
   }
 
   leaveUnconfirmed(failover: UnconfirmedFailover): void {
@@ -285,6 +287,8 @@ export class TestRecord {
     if (this.#findingIds.has(id)) return;
     this.#findingIds.add(id);
     const level = breach.label?.harm ? 'Problem' : 'Warning';
+    // The answer about a failover leaves such a warning out too.
+    if (level === 'Warning' && isOnlyFailovers(this.rules.only)) return;
     this.#sayFinding(level, `${breach.label?.title} (${id})`, folder);
   }
 

@@ -70,8 +70,9 @@ const routes = {
   },
 };
 
-const bill = async () => {
+const bill = async (workTime = 0) => {
   for (const { id } of (await sql('SELECT id FROM calls WHERE NOT is_billed')).rows) {
+    await sleep(workTime);
     await sql('INSERT INTO fees VALUES ($1) ON CONFLICT DO NOTHING', id);
     await sql('UPDATE calls SET is_billed = true WHERE id = $1', id);
   }
@@ -113,7 +114,7 @@ if (role === 'rounds') {
     await client.connect();
     const { rows } = await client.query('SELECT pg_try_advisory_lock(7) AS is_mine');
     if (rows[0].is_mine) {
-      await bill().catch(report);
+      await bill(200).catch(report);
       await client.query('SELECT pg_advisory_unlock(7)').catch(report);
     }
     await client.end();

@@ -9,9 +9,10 @@ const REFUSED = { ...ACQUIRE, ...EMPTY, by: 'c2' };
 const round = (...work: Sent[]): Sent[] => [ACQUIRE, REFUSED, ...work, redis('DEL', 'sweep')];
 
 const tasksAmong = (sent: Sent[], { readyAt = 0, places = [place('statement')] } = {}) =>
-  tasksIn({ sent: recorded(...sent), isOpen: () => true }, profileOf(places), readyAt).map(
-    ({ lock, at }) => `${lock.key} ${at.shape}`,
-  );
+  tasksIn({ sent: recorded(...sent), isOpen: () => true }, profileOf(places), {
+    readyAt,
+    idleFrom: 0,
+  }).map(({ lock, at }) => `${lock.key} ${at.shape}`);
 
 it('finds a task by its lock and its first query', () => {
   expect(tasksAmong([...round(SWEEP, sql('UPDATE reviews')), ...round(SWEEP)])).toEqual([
@@ -25,11 +26,14 @@ it('finds the same task if its write has fallen into a learned request', () => {
   expect(tasksAmong(round(SWEEP, write), { places })).toEqual([`sweep ${SWEEP.shape}`]);
 });
 
-it('finds a leader that only works when a request wakes it', () => {
+it.each([
+  ['has rounds without a request', 0, true],
+  ['only works when a request wakes it', 1_000, undefined],
+])('finds a leader that %s', (_, idleFrom, isShared) => {
   const places = [place('read', { shape: SWEEP.shape })];
-  const sent = recorded(...round(SWEEP));
-  const [task] = tasksIn({ sent, isOpen: () => true }, profileOf(places), 0);
-  expect([task?.places, task?.at.isShared]).toEqual([places, undefined]);
+  const background = { sent: recorded(...round(SWEEP)), isOpen: () => true };
+  const [task] = tasksIn(background, profileOf(places), { readyAt: 0, idleFrom });
+  expect([task?.places, task?.at.isShared]).toEqual([places, isShared]);
 });
 
 it.each([

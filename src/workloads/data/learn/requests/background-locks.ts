@@ -112,11 +112,17 @@ export const guardOf = (
   return (guarded) => locks.some(({ guards }) => guards(guarded));
 };
 
-/** @param readyAt a lock that guards nothing after the start is that of a migration */
+interface Watch {
+  /** A lock that guards nothing after the start is that of a migration. */
+  readonly readyAt: Nanos;
+  /** No request has been sent since then. */
+  readonly idleFrom: Nanos;
+}
+
 export const tasksIn = (
   background: Background,
   profile: CallProfile,
-  readyAt: Nanos,
+  { readyAt, idleFrom }: Watch,
 ): FoundTask[] => {
   const places = ownPlacesIn(profile);
   const ofRequests = new Set(places.map(({ shape }) => shape));
@@ -125,7 +131,8 @@ export const tasksIn = (
     const since = Math.max(readyAt, uses[0]?.acquire.at ?? 0);
     const guarded = new Set([...new Set(work.map(({ shape }) => shape))].filter(guards));
     const queries = work.filter(({ at, shape }) => at > since && guarded.has(shape));
-    const poll = queries.find(({ shape }) => !ofRequests.has(shape));
+    const idle = new Set(queries.flatMap(({ at, shape }) => (at > idleFrom ? shape : [])));
+    const poll = queries.find(({ shape }) => idle.has(shape) || !ofRequests.has(shape));
     const first = poll ?? queries[0];
     if (!first) return [];
     const at = { node: serverOf(first), shape: first.shape, count: 1 };

@@ -33,8 +33,13 @@ export const findTasks = async (
   profile: CallProfile,
   readyAt: Nanos,
 ): Promise<FoundTask[]> => {
+  const idleFrom = bed.now;
+  const tasks = () => tasksIn(backgroundOf(bed), profile, { readyAt, idleFrom });
   await pause(Math.max(0, LONGEST_PERIOD - bed.since(readyAt)), bed.signal);
-  return tasksIn(backgroundOf(bed), profile, readyAt);
+  // A task that has only been seen at the work of requests may have rounds without them too.
+  const areAllPeriodic = (): boolean => tasks().every(({ at }) => at.isShared);
+  await bed.until(areAllPeriodic, LONGEST_PERIOD - bed.since(idleFrom), 5 * LOOK_INTERVAL);
+  return tasks();
 };
 
 export const writesSince = (bed: DataBed, profile: CallProfile, from: Nanos): Exchange[] =>

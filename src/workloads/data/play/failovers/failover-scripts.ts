@@ -67,7 +67,8 @@ const holdOfTask = ({ lock, at }: Task, { first }: UsualRound): Omit<Hold, 'scop
   // A held write would die with the lock's server, whereas a reply still reaches the task.
   if (!first || (lock.isPerRound && serverOf(first) === lock.node)) return { at, holds: 'reply' };
   // A statement that finds its work itself must have run, or it would see the other one's result.
-  return { at: { node: serverOf(first), shape: first.shape, count: 1 }, holds: 'commit' };
+  const write = { node: serverOf(first), shape: first.shape, count: 1, writes: true } as const;
+  return { at: write, holds: 'commit' };
 };
 
 export const lostTask = (task: Task, usual: UsualRound): Script => {
@@ -91,7 +92,7 @@ export const lostTask = (task: Task, usual: UsualRound): Script => {
   // But a held write would die with the lock's server, so there it is held afterwards, when each
   // loop has replaced its dead connections.
   const overlap: Script =
-    hold.at.node === node && !isPerRound
+    hold.at.writes && hold.at.node === node
       ? [
           ...election,
           { do: 'wait', for: quietTimeOf({ gap: usual.period }) },
