@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { signatureOf } from '../../../../history/call-queries.ts';
 import { EMPTY, recorded, redis, type Sent, sql } from '../../../../history/exchanges.fixture.ts';
 import { place, profileOf } from '../../service/service.fixture.ts';
 import { tasksIn } from './background-locks.ts';
@@ -24,6 +25,19 @@ it('finds the same task if its write has fallen into a learned request', () => {
   const write = sql('UPDATE reviews');
   const places = [place('statement', { shape: write.shape })];
   expect(tasksAmong(round(SWEEP, write), { places })).toEqual([`sweep ${SWEEP.shape}`]);
+});
+
+it.each([
+  ['a request', false, 0],
+  ['idle instances too', true, 1],
+])('counts the tasks of a lock that is taken by %s', (_, isIdle, count) => {
+  const sent = recorded(...round(SWEEP));
+  const profile = {
+    ...profileOf([place('lock', { shape: ACQUIRE.shape, touches: ['sweep'] })]),
+    ...(isIdle && { background: sent.map(signatureOf), idleKeys: ['sweep'] }),
+  };
+  const watch = { readyAt: 0, idleFrom: 0 };
+  expect(tasksIn({ sent, isOpen: () => true }, profile, watch)).toHaveLength(count);
 });
 
 it.each([

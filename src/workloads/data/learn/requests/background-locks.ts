@@ -1,6 +1,6 @@
 /** Finds the locks that no request takes, such as those of a leader or of a scheduled task. */
 
-import { useOf, usesRows } from '../../../../history/call-queries.ts';
+import { signatureOf, useOf, usesRows } from '../../../../history/call-queries.ts';
 import { grantsIn, type LockUse } from '../../../../history/lock-uses.ts';
 import { type Exchange, serverOf } from '../../../../history/traffic.ts';
 import { profilesIn } from '../../../../model/call-profile.ts';
@@ -49,17 +49,26 @@ const mayBeLost = ({ traits, keys = [] }: Exchange): boolean =>
 
 const lockAskedBy = (query: Exchange): string => `${serverOf(query)} ${query.shape} ${query.keys}`;
 
-/** Several instances have asked for each of these locks, and it is at none of these places. */
-const locksBeside = (places: readonly CallQuery[], { sent, isOpen }: Background): SeenLock[] => {
-  const isOfRequest = (query: Exchange): boolean =>
-    places.some(
-      ({ shape, touches = [], isShared }) =>
-        !isShared &&
-        shape === query.shape &&
-        (!hasKey(query) || touches.includes(keyFamilyOf(query))),
-    );
+const ownPlacesIn = (profile: CallProfile): CallQuery[] =>
+  profilesIn(profile)
+    .flatMap(({ requests }) => requests)
+    .filter(({ isShared }) => !isShared);
+
+/** The attempt of a task may have fallen into a learned call, but idle instances then send it too. */
+const isOfRequest = (query: Exchange, profile: CallProfile): boolean => {
+  const isAmong = (keys: readonly string[] = []): boolean =>
+    !hasKey(query) || keys.includes(keyFamilyOf(query));
+  const isOfIdle = profile.background.includes(signatureOf(query)) && isAmong(profile.idleKeys);
+  return (
+    !isOfIdle &&
+    ownPlacesIn(profile).some(({ shape, touches }) => shape === query.shape && isAmong(touches))
+  );
+};
+
+/** Several instances have asked for each of these locks. */
+const locksBeside = (profile: CallProfile, { sent, isOpen }: Background): SeenLock[] => {
   const grants = grantsIn(sent).filter(
-    ({ acquire }) => mayBeLost(acquire) && !isOfRequest(acquire),
+    ({ acquire }) => mayBeLost(acquire) && !isOfRequest(acquire, profile),
   );
   const byShape = grouped(sent, ({ shape }) => shape);
   return [...grouped(grants, ({ acquire }) => lockAskedBy(acquire))].flatMap(([name, uses]) => {
@@ -82,11 +91,6 @@ const locksBeside = (places: readonly CallQuery[], { sent, isOpen }: Background)
   });
 };
 
-const ownPlacesIn = (profile: CallProfile): CallQuery[] =>
-  profilesIn(profile)
-    .flatMap(({ requests }) => requests)
-    .filter(({ isShared }) => !isShared);
-
 /** A queue guards its own keys with locks too, so a key counts only if it has a request's work. */
 export const isWorkOfTask = (query: Exchange, profile: CallProfile): boolean =>
   query.node === WORK_NODE ||
@@ -106,7 +110,7 @@ export const guardOf = (
   background: Background,
   profile: CallProfile,
 ): SeenLock['guards'] => {
-  const locks = locksBeside(ownPlacesIn(profile), background).filter(
+  const locks = locksBeside(profile, background).filter(
     ({ lock }) => lock.shape === shape && lock.key === key,
   );
   return (guarded) => locks.some(({ guards }) => guards(guarded));
@@ -127,7 +131,7 @@ export const tasksIn = (
   const places = ownPlacesIn(profile);
   const ofRequests = new Set(places.map(({ shape }) => shape));
   const work = background.sent.filter((query) => isWorkOfTask(query, profile));
-  const tasks = locksBeside(places, background).flatMap(({ lock, uses, guards }) => {
+  const tasks = locksBeside(profile, background).flatMap(({ lock, uses, guards }) => {
     const since = Math.max(readyAt, uses[0]?.acquire.at ?? 0);
     const guarded = new Set([...new Set(work.map(({ shape }) => shape))].filter(guards));
     const queries = work.filter(({ at, shape }) => at > since && guarded.has(shape));
