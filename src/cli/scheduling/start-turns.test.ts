@@ -45,7 +45,7 @@ it('begins with the runs that tell most, whichever has asked first', async () =>
 
 it.each([
   ['soon if a processor is idle', 1, 2_100],
-  ['late on a busy machine', 0, 45_300],
+  ['after the time of a start on a busy machine', 0, 8_100],
 ])('begins a start that the test can do without %s', async (_, idle, time) => {
   const turns = new StartTurns(new AbortController().signal, (look) =>
     sleep(look).then(() => idle),

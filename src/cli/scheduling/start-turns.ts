@@ -19,8 +19,6 @@ const COSTLY_START: Millis = 4_000;
 const LOOK: Millis = 300;
 /** A start has short lulls, so the idle time is averaged over so many looks. */
 const LOOKS_FOR_ROOM = 10;
-/** Other programs may keep the machine busy for ever, so an optional start waits only this long. */
-const PATIENCE: Millis = 45_000;
 /** A start that sleeps, or has one process, leaves room for another. */
 const ROOM_FOR_A_START = 0.7;
 
@@ -43,6 +41,11 @@ export class StartTurns {
   readonly #idleProcessorsDuring: typeof idleProcessorsDuring;
   readonly #waiting: Waiter[] = [];
   #areCostly: boolean | undefined;
+  /**
+   * Other programs may keep the machine busy for ever. So an optional start waits only for as long as
+   * a start takes, which leaves half of the time to the runs that are up.
+   */
+  #patience: Millis = 0;
   #underWay = 0;
   #isDealing = false;
 
@@ -57,8 +60,9 @@ export class StartTurns {
     return this.#areCostly;
   }
 
-  /** Only the first start counts, since it has had the machine to itself. */
+  /** Only the first start says whether they are costly, since it has had the machine to itself. */
   measured({ time, processorTime }: StartCost): void {
+    this.#patience = time;
     this.#areCostly ??= time >= SLOW_START || processorTime >= COSTLY_START;
   }
 
@@ -91,7 +95,7 @@ export class StartTurns {
       withoutStart = this.#underWay === 0 ? withoutStart + LOOK : 0;
       const hasRoom = sum(looks) / LOOKS_FOR_ROOM >= ROOM_FOR_A_START;
       const mayBegin = ({ isOptional }: Waiter): boolean =>
-        hasRoom || withoutStart > (isOptional() ? PATIENCE : 0);
+        hasRoom || withoutStart > (isOptional() ? this.#patience : 0);
       const next = this.#waiting.sort((one, other) => one.rank - other.rank).find(mayBegin);
       if (!next) continue;
       this.#waiting.splice(this.#waiting.indexOf(next), 1);

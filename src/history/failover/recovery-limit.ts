@@ -28,6 +28,12 @@ export const usualPauseOf = (name: string, record: FailoverRecord): Nanos => {
   return pauses.length > 0 ? Math.max(...pauses) : to - from;
 };
 
+/** How long the stream needed before the fault to send each request to each instance once. */
+export const usualRoundOf = ({ calm: { loads, from, to } }: FailoverRecord): Nanos => {
+  const turns = new Set(loads.map(({ instance, request }) => `${instance} ${request}`));
+  return loads.length === 0 ? 0 : ((to - from) * turns.size) / loads.length;
+};
+
 const partsOf = (name: string, { comebacks }: FailoverRecord): Part[] =>
   comebacks.get(name)?.parts ?? [];
 

@@ -2,9 +2,9 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Slots } from '../../testbed/slots.ts';
 import { Chains, type FailoverChain, MOST_CHAINS, USUAL_LAP } from './chains.ts';
 
-const KINDS = ['killed', 'demoted', 'frozen', 'slow', 'twice', 'planned', 'long'];
+const KINDS = ['demoted', 'frozen', 'killed', 'slow', 'twice', 'planned', 'long'];
 const OF_TWO_SERVERS = [
-  ...['killed', 'killed-data', 'demoted', 'demoted-data', 'frozen', 'frozen-data'],
+  ...['demoted', 'demoted-data', 'frozen', 'frozen-data', 'killed', 'killed-data'],
   ...['slow', 'twice', 'slow-data', 'planned', 'long', 'long-data'],
 ];
 const isRisky = (kind: string) => /^(demoted|frozen)/.test(kind);
@@ -45,7 +45,7 @@ const played = async (application: Application) => {
     failovers: application.kinds ?? KINDS,
     isLong,
     isRisky,
-    isUrgent: (kind) => isRisky(kind) || kind.startsWith('killed'),
+    isUrgent: isRisky,
     serverOf,
     canFollow: () => canFollow,
     areStartsCostly: () => start > 5_000,
@@ -80,10 +80,10 @@ it('starts a quick application for each failover, and first for the longest', as
 it('gives the costly starts to the urgent failovers first, and then to the long one', async () => {
   const { starts } = await played({ start: 10_000, canFollow: false });
   expect(starts.flat()).toEqual([
-    'killed',
     'demoted',
     'frozen',
     'long',
+    'killed',
     'slow',
     'twice',
     'planned',
@@ -92,9 +92,9 @@ it('gives the costly starts to the urgent failovers first, and then to the long 
 
 it('plays the other failovers on the instances that are running', async () => {
   expect((await played({ start: 100_000 })).starts).toEqual([
-    ['killed', 'long', 'twice'],
-    ['demoted', 'slow', 'planned'],
+    ['demoted', 'killed', 'slow', 'twice', 'planned'],
     ['frozen'],
+    ['long'],
   ]);
 });
 
@@ -114,7 +114,7 @@ it.each([
 
 it('plays a failover that has failed after another on fresh processes, like all that wait', async () => {
   const { starts } = await played({ start: 100_000, failsLater: ['slow'] });
-  expect(starts.slice(1)).toEqual([['demoted', 'slow'], ['frozen'], ['slow'], ['planned']]);
+  expect(starts.slice(3)).toEqual([['slow'], ['twice'], ['planned']]);
 });
 
 it('starts a program that does not work only once', async () => {

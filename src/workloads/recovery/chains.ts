@@ -44,7 +44,7 @@ export interface ChainsOptions<Failover> {
 export interface FailoverChain<Failover> {
   /** The failover that is meant for it, although another chain may still take that. */
   readonly planned: Failover;
-  /** Before its start: whether the chains that are running could play all that is waiting. */
+  /** Before its start: whether a chain that is running could play the failover that it would get. */
   isOptional(): boolean;
   /**
    * Call it right before the start.
@@ -63,7 +63,7 @@ export class Chains<Failover> {
   readonly #options: ChainsOptions<Failover>;
   readonly #waiting: Failover[];
   /** These must meet processes that have been through no other failover. */
-  readonly #onlyFirst = new Set<Failover>();
+  readonly #onlyFirst: Set<Failover>;
   /** What each chain has played, from its start until its processes have ended. */
   readonly #running = new Set<Failover[]>();
   readonly #ends: Promise<void>[] = [];
@@ -76,6 +76,8 @@ export class Chains<Failover> {
   constructor(options: ChainsOptions<Failover>) {
     this.#options = options;
     this.#waiting = [...options.failovers];
+    // A later lap may have to be repeated, and the test would then sit out its wait twice.
+    this.#onlyFirst = new Set(options.failovers.filter(options.isLong));
   }
 
   /**
@@ -126,30 +128,20 @@ export class Chains<Failover> {
     return this.#areStartsCostly && !needsFresh && canFollow(played, next);
   }
 
-  /** A chain takes a long outage early only if another chain can play the short failovers meanwhile. */
   #nextAfter(played: readonly Failover[]): Failover | undefined {
-    const { isLong } = this.#options;
-    const candidates = this.#waiting.filter((next) => this.#canFollow(played, next));
-    const isAnotherFree = [...this.#running].some(
-      (other) => other !== played && !other.slice(-1).some(isLong),
-    );
-    return isAnotherFree ? this.#withLongEarly(candidates) : candidates[0];
+    return this.#waiting.find((next) => this.#canFollow(played, next));
   }
 
   #hasTaker(next: Failover): boolean {
     return [...this.#running].some((played) => this.#canFollow(played, next));
   }
 
-  get #nextFirst(): Failover | undefined {
-    return this.isUntried ? this.#waiting[0] : this.#withLongEarly(this.#waiting);
-  }
-
   /** Prefers a long outage to any failover that is not urgent, so that its wait overlaps the rest. */
-  #withLongEarly(candidates: readonly Failover[]): Failover | undefined {
+  get #nextFirst(): Failover | undefined {
     const { isLong, isUrgent } = this.#options;
-    const [first] = candidates;
+    const [first] = this.#waiting;
     const isFirstUrgent = first !== undefined && this.#areStartsCostly && isUrgent(first);
-    return isFirstUrgent ? first : (candidates.find(isLong) ?? first);
+    return this.isUntried || isFirstUrgent ? first : (this.#waiting.find(isLong) ?? first);
   }
 
   #take(failover: Failover | undefined, played: Failover[]): Failover | undefined {
@@ -180,8 +172,7 @@ export class Chains<Failover> {
     let began = 0;
     return {
       planned,
-      isOptional: () =>
-        this.#waiting.length > 0 && this.#waiting.every((next) => this.#hasTaker(next)),
+      isOptional: () => this.#nextFirst !== undefined && this.#hasTaker(this.#nextFirst),
       begin: () => {
         const first = this.#take(this.#nextFirst, played);
         began = now();

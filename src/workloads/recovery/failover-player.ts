@@ -73,9 +73,7 @@ const whyUntried = ({ result, hasFaultBegun }: Attempt, lackOfTime: string | fal
 const takeTurn = (turns: RecoveryHost['startTurns'], chain: FailoverChain<PlannedFailover>) => {
   const { isTelling, isLong, isRisky } = chain.planned;
   if (isTelling) return turns.take('telling');
-  // A running chain could often play it only after the long wait for its own stuck instances.
-  if (isRisky) return turns.take('long-wait');
-  return turns.take(isLong ? 'long-wait' : 'rest', chain.isOptional);
+  return turns.take(isLong || isRisky ? 'long-wait' : 'rest', chain.isOptional);
 };
 
 const hasNoAnswer = (result: RunResult): boolean =>

@@ -20,8 +20,8 @@ import type { Workload } from '../../run/workload.ts';
 import type { ChosenFailover } from './choose-failovers.ts';
 import type { RecoveryOptions } from './recovery-host.ts';
 
-/** The most common failover, and the one in which most clients get stuck. They come in this order. */
-const TELLING_FAILOVERS: readonly FailoverId[] = ['killed', 'leader-killed', 'demoted'];
+/** On each kind of server, this one shows most problems, so it comes before all others. */
+const TELLING_FAILOVERS: readonly FailoverId[] = ['demoted', 'leader-killed'];
 /** Most clients get stuck in these, and the test must then wait for long. Each gets fresh processes. */
 const RISKY_FAILOVERS: readonly FailoverId[] = [
   'demoted',
@@ -63,6 +63,7 @@ export interface PlannedFailover extends FailoverPlan {
 
 const isTelling = ({ failover }: FailoverCase): boolean => TELLING_FAILOVERS.includes(failover);
 const isRisky = ({ failover }: FailoverCase): boolean => RISKY_FAILOVERS.includes(failover);
+const isCommon = ({ failover }: FailoverCase): boolean => failover === 'killed';
 const isSlow = ({ failover }: FailoverCase): boolean => SLOW_FAILOVERS.includes(failover);
 const isLong = ({ failover }: FailoverCase): boolean => failover === 'long-outage';
 
@@ -95,9 +96,6 @@ export const planFailovers = (
   const ofShard = withFirst(withFirst(played, isSlow), (listed) => !isLong(listed)).filter(
     (_, position) => position % total === index - 1,
   );
-  const telling = TELLING_FAILOVERS.flatMap((id) =>
-    ofShard.filter(({ failover }) => failover === id),
-  );
   const planOf = (failover: FailoverCase & Failover): FailoverPlan => {
     const work = steadyWorkOf(workload, on, overrides);
     const scenario = recoveryScenario(failover, on, work, timesIn(options));
@@ -111,7 +109,7 @@ export const planFailovers = (
       isOptional: isLong(failover) && !isKindNamed(kindNameOf(failover), options),
     };
   };
-  return [...new Set([...telling, ...withFirst(ofShard, isRisky)])].map((failover) => ({
+  return withFirst(withFirst(withFirst(ofShard, isCommon), isRisky), isTelling).map((failover) => ({
     ...planOf(failover),
     ...(failover.standIn && { standIn: planOf(failover.standIn) }),
   }));

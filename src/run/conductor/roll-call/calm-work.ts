@@ -17,7 +17,7 @@ import { NEVER } from '../../../history/time-span.ts';
 import { RARE_WORK, WORK_LIMIT } from '../../../model/application.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { duration } from '../../../model/phrases.ts';
-import type { RollCallLine } from '../../../model/stored/recovery-lines.ts';
+import type { LoadLine, RollCallLine } from '../../../model/stored/recovery-lines.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { PART_PERIOD, STEADY_WORK } from '../../../model/tolerances.ts';
 import type { Roster } from './roster.ts';
@@ -25,8 +25,11 @@ import type { Roster } from './roster.ts';
 const FEWEST_HOLDS = 3;
 /** Each request is sent this often, so that a job recurs even if only every third enqueues one. */
 const FEWEST_REQUESTS = 16;
-/** Requests this slow bring such a job too seldom to be a part, so more of them would show nothing. */
-const SLOW_REQUESTS = { count: 8, pauses: 2 };
+/**
+ * If that takes longer than so many of a part's longest pauses, such a job comes too seldom to be a
+ * part, and more requests would show nothing. Two for each instance then show the service's pace.
+ */
+const SLOW_REQUESTS = { count: 4, pauses: 2 };
 /** A part is regular or not after so many of its longest pauses. */
 const MOST_PAUSES = 3;
 /** Each look goes through all commands so far. */
@@ -63,6 +66,8 @@ const hasEachPartOf = (previous: FailoverRecord, record: FailoverRecord, calm: C
     .every(({ kind, id }) => kind === 'request' || seen.has(id));
 };
 
+const isAnswered = ({ outcome }: LoadLine): boolean => outcome !== 'unknown';
+
 /** Why a failover would prove nothing. */
 type Obstacle = Pick<RollCallLine, 'why' | 'isUnused'>;
 
@@ -94,7 +99,9 @@ const awaitEnoughWork = async (
     const isKnown = hasEnoughMainWork(record, calm) && knowsEachPart(record, calm);
     if (isKnown && (!previous || hasEachPartOf(previous, record, calm))) return undefined;
     const calmLimit = isKnown ? limitOfPart : limit;
-    if (nanosToMillis(calm.to - calm.from) > calmLimit) {
+    // A slow service has not stopped for as long as it answers.
+    const waitsSince = (!isKnown && calm.loads.findLast(isAnswered)?.at) || calm.from;
+    if (nanosToMillis(calm.to - waitsSince) > calmLimit) {
       return { why: `its work did not keep coming in the ${duration(calmLimit)} before the fault` };
     }
     await roster.wait(LOOK_INTERVAL);

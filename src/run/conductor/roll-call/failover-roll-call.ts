@@ -5,6 +5,7 @@ import { laggardsIn } from '../../../history/failover/laggards.ts';
 import { isRejectedWrite } from '../../../history/failover/old-connections.ts';
 import {
   rarestPauseIn,
+  usualRoundOf,
   waitUnderLimit,
   waitUntilStuck,
 } from '../../../history/failover/recovery-limit.ts';
@@ -184,9 +185,11 @@ export class FailoverRollCall implements RollCall {
       ...NEW_STARTS.map((step) => this.#run.rollCall.step(step)?.at ?? 0),
       ...this.#run.rollCall.unlocks.map(({ at }) => at),
     );
-    const timeToShow = millisToNanos(LONGEST_WAIT) + 2 * rarestPauseIn(record);
+    // A slow service needs a round of requests to meet its dead connections, and two to show its work.
+    const rounds = 3 * usualRoundOf(record);
+    const timeToShow = millisToNanos(LONGEST_WAIT) + Math.max(2 * rarestPauseIn(record), rounds);
     const limit = waitUnderLimit(record);
-    const latest = readyAt + (limit === undefined ? TIME_TO_FOLLOW : millisToNanos(limit));
+    const latest = readyAt + (limit === undefined ? TIME_TO_FOLLOW + rounds : millisToNanos(limit));
     const readyTimes = this.#roster.idle.map((name) => {
       if (this.#options.isInChain) return NEVER;
       const failedLoad = record.failedLoads.findLast(({ instance }) => instance === name);
