@@ -1,5 +1,6 @@
 /** Judges the trial that takes its lock from a leader or a scheduled task. */
 
+import type { Exchange } from '../../../../history/traffic.ts';
 import { list, plural } from '../../../../model/phrases.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
@@ -62,8 +63,9 @@ export const examineLeader = async (examination: Examination) => {
   // Without a second holder, a false invariant could only come from a job that was forgotten.
   await (twin ? round.check('trial') : round.end('trial'));
   const repeated = twin ? repeatedWritesIn(usualRound.writes, work, usual) : [];
+  const held = round.heldQuery as Exchange;
   const wasDone = work.writes.some(
-    ({ shape, at }) => shape === first?.shape && at < (round.heldQuery?.at ?? 0),
+    ({ shape, at }) => shape === first?.shape && shape !== held.shape && at < held.at,
   );
   const whyVain = wasDone ? TOO_LATE : undefined;
   return {

@@ -48,8 +48,8 @@ const JOB_AFTER_CLOSE: Millis = 35_000;
 /** The first requests after a failover may each meet a dead connection of the pool. */
 const MOST_REQUESTS = 10;
 const REQUEST_PAUSE: Millis = 300;
-/** The second holder may never finish, since the first can have locked a row that it needs. */
-const TWIN_TIME: Millis = 1_000;
+/** The second write may have to wait for a row that the held one's transaction has locked. */
+const TWIN_REPLY_LIMIT: Millis = 1_000;
 const LOOK_INTERVAL: Millis = 200;
 
 /** The examiner of a trial implements this, so that the steps can wait for its data. */
@@ -294,14 +294,19 @@ export class Failover implements FailoverActions {
   async #awaitTwin({ at, period, length }: FailoverStep & { do: 'await-twin' }): Promise<void> {
     const { bed, round } = this.#context;
     const held = round.heldQuery as Exchange;
-    const ofOther = (wanted: string) => (query: Exchange) =>
-      query.shape === wanted && query.by !== held.by;
+    // Two holders on one schedule send their writes together, so the twin may have come first.
+    const from = held.shape === at.shape ? held.at : round.latest.from;
+    const isTwin = ({ shape, by }: Exchange): boolean => shape === held.shape && by !== held.by;
+    const beginsRound = (query: Exchange): boolean =>
+      query.shape === at.shape && query.by !== held.by && query.at > held.at;
     const roundTime = bed.invariants.settle + 2 * length;
-    await this.#awaitQuery(ofOther(at.shape), held.at, roundTime + 2 * period);
-    this.twin = await this.#awaitQuery(ofOther(held.shape), held.at, roundTime);
-    if (this.twin) await round.wait(TWIN_TIME + length);
+    await this.#awaitQuery((one) => isTwin(one) || beginsRound(one), from, roundTime + 2 * period);
+    const twin = await this.#awaitQuery(isTwin, from, roundTime);
+    // A longer hold could outlast a timeout of the task, which would then give its work up.
+    if (twin) await bed.until(() => twin.reply !== undefined, TWIN_REPLY_LIMIT);
     await round.release();
     await bed.until(() => !bed.isPending(held), bed.invariants.settle);
-    if (this.twin) await round.wait(roundTime);
+    if (twin) await round.wait(roundTime);
+    this.twin = twin;
   }
 }
