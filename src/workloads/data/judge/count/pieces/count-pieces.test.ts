@@ -211,6 +211,18 @@ it('takes two sequences that agree by chance for no proof that a row is missing'
   expect(miscountOf(countOf({ usual }, [OK, orderOnly, OK, OK]))).toBeUndefined();
 });
 
+it('misses no row if two sequences that agree by chance are one step apart', () => {
+  let events = 0;
+  // The first request also logs a login, so each later event has the id of the next order.
+  const usual = (id: string) => ({
+    events: events++ === 0 ? [{}, {}] : [{}],
+    orders: [{ number: id }],
+  });
+  const work = countOf({ usual }, [OK, OK, OK]);
+  expect(work.measures).toMatchObject([{ stored: 3 }, { stored: 3 }]);
+  expect(miscountOf(work)).toBeUndefined();
+});
+
 const keyed = (count: number) => (id: string) => ({
   orders: [{ key: `key-90000${id}` }],
   visits: Array<TableRow>(count).fill({ key: `key-90000${id}` }),

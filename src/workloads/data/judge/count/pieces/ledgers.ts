@@ -50,6 +50,16 @@ const fits = (link: Link, own: Gauge | undefined, { requests }: Gauge): boolean 
     ? own.requests.join() === requests.join() && (!link.isLoose || own.step === link.step)
     : requests.length === 1 && !link.isLoose;
 
+/**
+ * Two sequences that agree by chance may be some steps apart. The last pieces before the stream then
+ * seem to have the rows of later requests, and the last pieces of the stream to lack theirs.
+ */
+const isShifted = (link: Link, sample: readonly Piece[], other: NewRows, source: LedgerSource) => {
+  const own = link.isLoose ? rowGaugeIn(source, other) : undefined;
+  const later = own ? other.rows.slice(source.earlierOf(own) ?? 0) : [];
+  return sample.flatMap(link.rowsOf).some((row) => later.some(({ values }) => values === row));
+};
+
 const ledgerOf = (
   table: NewRows,
   first: Gauge,
@@ -64,8 +74,9 @@ const ledgerOf = (
   const loose = new Set<string>();
   for (const known of members) {
     for (const other of unsorted) {
-      const links = linksBetween(sample, known, other, source.now).filter((link) =>
-        fits(link, rowGaugeIn(source, other), first),
+      const links = linksBetween(sample, known, other, source.now).filter(
+        (link) =>
+          fits(link, rowGaugeIn(source, other), first) && !isShifted(link, sample, other, source),
       );
       const link = links.find(({ isLoose }) => !isLoose) ?? links[0];
       if (!link) continue;
