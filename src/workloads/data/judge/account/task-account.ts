@@ -5,14 +5,18 @@ import { usesRows } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import { KEY_PREFIX } from '../../../../model/data-names.ts';
 import { grouped } from '../../../../model/grouped.ts';
+import { sum } from '../../../../model/sum.ts';
+import type { TableChanges } from '../../../../model/table-changes.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
+import { namesIn } from '../../service/rows/data-access.ts';
 import { account, evenPart, type Part, provedAmong } from './account.ts';
+import { isAmong } from './usual-work.ts';
 
 export interface TaskWork {
   readonly writes: readonly Exchange[];
-  /** How many calls to the work address have taken effect. An idempotency key makes them fewer. */
-  readonly effects: number;
+  /** They include the calls to the work address that have taken effect. */
+  readonly changes: readonly TableChanges[];
 }
 
 export interface RepeatedWrite {
@@ -23,17 +27,30 @@ export interface RepeatedWrite {
 
 const ADDS_TO_KEY = /^(?:[HZ]?(?:INCR|DECR)|[LR]PUSH|XADD|APPEND)/;
 
-const nameOf = (write: Exchange): string => {
-  if (write.node === WORK_NODE) return write.shape;
-  return usesRows(write) ? (write.traits.target ?? write.shape) : KEY_PREFIX + keyFamilyOf(write);
-};
+const newRowsIn = ({ changes }: TaskWork, name: string): number =>
+  sum(
+    changes.map(({ table, added, removed }) =>
+      table === name ? added.length - removed.length : 0,
+    ),
+  );
 
-/** Undefined for a write that changes nothing the second time, such as one that sets a status. */
-const kindOf = (write: Exchange): Part['kind'] | undefined => {
-  const { verb, updatesOnConflict } = write.traits;
-  if (write.node === WORK_NODE) return 'call';
-  if (buildsOnStoredValue(write) || ADDS_TO_KEY.test(verb)) return 'updated';
-  return /^insert/i.test(verb) && !updatesOnConflict ? 'added' : undefined;
+/**
+ * What a write adds to if it is made again. Undefined if it changes nothing then, as when it sets a
+ * status.
+ * @param grown the tables in which the trial has left more rows than usual
+ */
+const effectOf = (
+  write: Exchange,
+  grown: readonly string[],
+): Pick<Part, 'kind' | 'name'> | undefined => {
+  const { node, shape, traits } = write;
+  if (node === WORK_NODE) return { kind: 'call', name: shape };
+  const name = usesRows(write) ? (traits.target ?? shape) : KEY_PREFIX + keyFamilyOf(write);
+  if (buildsOnStoredValue(write) || ADDS_TO_KEY.test(traits.verb)) return { kind: 'updated', name };
+  if (/^insert/i.test(traits.verb) && !traits.updatesOnConflict) return { kind: 'added', name };
+  // Only the rows show what a statement such as `WITH … INSERT` has done.
+  const table = traits.hasUnknownEffects && grown.find((one) => isAmong(one, namesIn(write)));
+  return table ? { kind: 'added', name: table } : undefined;
 };
 
 /**
@@ -45,12 +62,15 @@ export const repeatedWritesIn = (
   trial: TaskWork,
   usual: TaskWork,
 ): RepeatedWrite[] => {
+  const gainOf = (table: string): number => newRowsIn(trial, table) - newRowsIn(usual, table);
+  const grown = usual.changes.map(({ table }) => table).filter((table) => gainOf(table) > 0);
   const kinds = [...grouped(ofTask, ({ shape }) => shape)].flatMap(([shape, [first]]) => {
-    const kind = kindOf(first);
+    const effect = effectOf(first, grown);
     const amountIn = ({ writes }: TaskWork) => writes.filter((one) => one.shape === shape).length;
-    const most = kind === 'call' ? amountIn(usual) + trial.effects - usual.effects : Infinity;
+    // An idempotency key keeps a second call from taking effect.
+    const most = effect?.kind === 'call' ? amountIn(usual) + gainOf(WORK_NODE) : Infinity;
     const stored = Math.min(amountIn(trial), most);
-    return kind ? { kind, shape, name: nameOf(first), usual: amountIn(usual), stored } : [];
+    return effect ? { ...effect, shape, usual: amountIn(usual), stored } : [];
   });
   const parts = kinds.map(({ kind, shape, usual, stored }, position) => ({
     ...evenPart(shape, usual),

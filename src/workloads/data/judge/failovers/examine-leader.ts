@@ -10,7 +10,6 @@ import { Failover } from '../../play/failovers/failover.ts';
 import { lostTask } from '../../play/failovers/failover-scripts.ts';
 import { playScript } from '../../play/rounds/interpreter.ts';
 import type { Round } from '../../play/rounds/round.ts';
-import { tableOfEffects } from '../../service/rows/work-calls.ts';
 import { type RepeatedWrite, repeatedWritesIn, type TaskWork } from '../account/task-account.ts';
 import { PASSED, type SerialAnswer } from '../serial/serial-answer.ts';
 import type { Examination } from './examination.ts';
@@ -34,16 +33,16 @@ export const examineLeader = async (examination: Examination) => {
   const { bed, starter, step, script, trial, profile, request, check } = examination;
   const lock = (trial.data.taskLock ?? request.leader) as BackgroundLock;
   const task = { lock, at: trial.data.at as CallQuery };
-  const workIn = ({ latest, workCalls }: Round): TaskWork => ({
-    writes: writesSince(bed, profile, latest.from),
-    effects: tableOfEffects(workCalls).length,
+  const workIn = async (played: Round): Promise<TaskWork> => ({
+    writes: writesSince(bed, profile, played.latest.from),
+    changes: (await played.observe()).changes,
   });
 
   const calm = await starter.start(`${step}-serial`, script, trial.data);
   await playScript(script, calm, new Failover({ bed, round: calm, request }));
   const usualRound = await watchRound(bed, task, profile, calm.latest);
   if (!usualRound) return { round: calm };
-  const usual = workIn(calm);
+  const usual = await workIn(calm);
 
   const loss = lostTask(task, usualRound);
   const round = await starter.start(step, loss, trial.data);
@@ -59,14 +58,14 @@ export const examineLeader = async (examination: Examination) => {
       ...(!first && { isIdle: true }),
     },
   };
-  const work = workIn(round);
+  const work = await workIn(round);
   // Without a second holder, a false invariant could only come from a job that was forgotten.
   await (twin ? round.check('trial') : round.end('trial'));
   const repeated = twin ? repeatedWritesIn(usualRound.writes, work, usual) : [];
   const held = round.heldQuery as Exchange;
-  const wasDone = work.writes.some(
-    ({ shape, at }) => shape === first?.shape && shape !== held.shape && at < held.at,
-  );
+  const wasDone =
+    held.shape === task.at.shape &&
+    work.writes.some(({ shape, at }) => shape === first?.shape && at < held.at);
   const whyVain = wasDone ? TOO_LATE : undefined;
   return {
     round,

@@ -1,6 +1,6 @@
 /** Finds the locks that no request takes, such as those of a leader or of a scheduled task. */
 
-import { signatureOf, useOf, usesRows } from '../../../../history/call-queries.ts';
+import { isWork, signatureOf, usesRows } from '../../../../history/call-queries.ts';
 import { grantsIn, type LockUse } from '../../../../history/lock-uses.ts';
 import { type Exchange, serverOf } from '../../../../history/traffic.ts';
 import { profilesIn } from '../../../../model/call-profile.ts';
@@ -95,7 +95,7 @@ const locksBeside = (profile: CallProfile, { sent, isOpen }: Background): SeenLo
 export const isWorkOfTask = (query: Exchange, profile: CallProfile): boolean =>
   query.node === WORK_NODE ||
   (usesRows(query)
-    ? !query.traits.takesLock && ['read', 'write'].includes(useOf(query))
+    ? isWork(query) && !query.traits.takesLock && !query.traits.releasesLock
     : ownPlacesIn(profile).some(
         ({ shape, role, isQueue, touches = [] }) =>
           shape === query.shape &&

@@ -68,7 +68,7 @@ const holdOfTask = ({ lock, at }: Task, { first }: UsualRound): Omit<Hold, 'scop
   if (!first || (lock.isPerRound && serverOf(first) === lock.node)) return { at, holds: 'reply' };
   // A statement that finds its work itself must have run, or it would see the other one's result.
   const write = { node: serverOf(first), shape: first.shape, count: 1, writes: true } as const;
-  return { at: write, holds: 'commit' };
+  return { at: first.shape === at.shape ? { ...at, ...write } : write, holds: 'commit' };
 };
 
 export const lostTask = (task: Task, usual: UsualRound): Script => {
