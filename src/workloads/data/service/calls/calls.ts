@@ -99,6 +99,16 @@ export const callOn = (instance: string): PlannedCall => ({
 
 export const quietTimeOf = ({ gap }: Pick<Rhythm, 'gap'>): Millis => QUIET + 1.5 * gap;
 
+/** A service may send its last command without waiting for it, so that its reply overtakes that. */
+const awaitsLastCommand = (call: AppCall, { requests: places = [] }: Rhythm): boolean => {
+  const last = places.at(-1);
+  return (
+    last?.role === 'command' &&
+    call.returned()?.reply.outcome === 'accepted' &&
+    !call.queries().some(({ shape, reply }) => shape === last.shape && reply)
+  );
+};
+
 /** Returns a function that resolves for all its callers once it has been called `count` times. */
 const barrierFor = (count: number): (() => Promise<void>) => {
   const waiting: (() => void)[] = [];
@@ -325,7 +335,9 @@ export class Calls implements Disposable {
     };
     const queries = (): Exchange[] => withoutBackground(sent(), rhythm());
     const isAtRest = (returnedAt: Nanos): boolean =>
-      !rhythm().isAsync || this.#isAtRest(call, rhythm(), returnedAt);
+      rhythm().isAsync
+        ? this.#isAtRest(call, rhythm(), returnedAt)
+        : !awaitsLastCommand(call, rhythm()) || bed.since(returnedAt) > QUIET;
     const isOverdue = (returnedAt: Nanos): boolean =>
       bed.since(Math.max(returnedAt, this.#resumedAt)) >
       QUIET_LIMIT + (bed.workers.length > 0 ? bed.invariants.settle : 0) + quietTimeOf(rhythm());
