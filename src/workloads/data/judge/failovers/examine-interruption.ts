@@ -7,14 +7,11 @@ import {
   transactionOf,
 } from '../../../../history/call-effects.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
-import { effectsIn } from '../../../../model/call-profile.ts';
 import { KEY_PREFIX } from '../../../../model/data-names.ts';
 import { duration, list } from '../../../../model/phrases.ts';
-import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { Interruption } from '../../../../model/stored/interrupted-writes.ts';
 import type { Millis } from '../../../../model/time.ts';
 import { Failover } from '../../play/failovers/failover.ts';
-import { interruption } from '../../play/failovers/failover-scripts.ts';
 import { familyOfKey } from '../../play/failovers/forgotten-keys.ts';
 import { playScript } from '../../play/rounds/interpreter.ts';
 import type { Round } from '../../play/rounds/round.ts';
@@ -30,6 +27,7 @@ import {
   withDifference,
 } from '../serial/serial-answer.ts';
 import { type Warning, warningFrom } from '../serial/warning.ts';
+import { type Doubt, mayLogAttempts } from './attempt-logs.ts';
 import { type Examination, readWork } from './examination.ts';
 
 /** A queue usually pauses before it tries a failed job again. */
@@ -41,8 +39,8 @@ const RETRY_FAILED = 'the request kept failing after the fault; see the group re
 interface Harm {
   readonly facts: Interruption;
   readonly answer: SerialAnswer;
-  /** It is none if these tables turn out to log each attempt. */
-  readonly unlessLogs?: Reading | undefined;
+  /** Set if it is no harm in case these tables turn out to log each attempt. */
+  readonly doubt?: Doubt;
 }
 
 const namesWrittenBy = ({ keys = [], traits: { writes = [], target } }: Exchange): string[] =>
@@ -147,47 +145,14 @@ const auditWork = async (examination: Examination, round: Round, failover: Failo
     return { harm: harmOfMissing(provedAmong(missing), waited, reading, isByRetry) };
   }
   if (reading && state === 'repeated') {
-    const unlessLogs = accountOf(reading, round).state === 'repeated' ? undefined : reading;
-    return { harm: { ...harmOfRepeat(namesOf(repeated), reading, isByRetry), unlessLogs } };
+    const doubt = { reading, isOnlyResent: accountOf(reading, round).state !== 'repeated' };
+    return { harm: { ...harmOfRepeat(namesOf(repeated), reading, isByRetry), doubt } };
   }
   const warnings = [
     ...warningsOn(reading, 'repeated', namesOf(repeated)),
     ...warningsOn(reading, 'missing', namesOf(missing)),
   ];
   return { warnings: isByRetry ? [] : warnings };
-};
-
-/** The last write of the same sender to the same server, unless that is the interrupted one. */
-const laterWriteOf = ({ trial, request }: Examination): CallQuery | undefined => {
-  const held = trial.data.at as CallQuery;
-  const last = effectsIn(request.requests).findLast(
-    (at) => at.worker === held.worker && at.node === held.node && !at.isQueue && !at.isFirstOnly,
-  );
-  const isInterrupted = (['shape', 'count', 'followedBy'] as const).every(
-    (field) => last?.[field] === held[field],
-  );
-  return isInterrupted ? undefined : last;
-};
-
-/**
- * A log of attempts also gets a second row if a later write fails, when the service knows that the
- * first row is there. So that is tried in a further round. True if that round is not possible.
- */
-const mayLogAttempts = async (tables: readonly string[], examination: Examination) => {
-  const { bed, starter, step, trial, request } = examination;
-  const at = laterWriteOf(examination);
-  // The closed connection before a real failover has settled the doubt.
-  if (!at || trial.fault !== undefined) return false;
-  if (starter.isCold) return true;
-  const script = interruption({ at, holds: 'request' });
-  const round = await starter.start(`${step}-serial`, script, trial.data);
-  const failover = new Failover({ bed, round, request });
-  if (!(await playScript(script, round, failover))) return true;
-  const isRepeatedAgain = async (): Promise<boolean> => {
-    const { repeated } = accountOf(await readWork(examination, round), round);
-    return tables.every((table) => namesOf(repeated).includes(table));
-  };
-  return bed.until(isRepeatedAgain, failover.isInJob ? bed.invariants.settle : 0, LOOK_INTERVAL);
 };
 
 export const examineInterruption = async (examination: Examination) => {
@@ -217,10 +182,10 @@ export const examineInterruption = async (examination: Examination) => {
   await (checksInvariants ? round.check('trial') : round.end('trial'));
 
   const { names = [] } = harm?.facts ?? {};
-  if (harm?.unlessLogs && (await mayLogAttempts(names, examination))) {
+  if (harm?.doubt && (await mayLogAttempts(names, harm.doubt, examination))) {
     return {
       round,
-      serial: { ...PASSED, warnings: warningsOn(harm.unlessLogs, 'repeated', names) },
+      serial: { ...PASSED, warnings: warningsOn(harm.doubt.reading, 'repeated', names) },
     };
   }
   const serial = harm?.answer ?? (check && { ...PASSED, warnings });
