@@ -46,6 +46,20 @@ it('passes a retry that a unique index stops', LIMIT, async () => {
   });
 });
 
+it('interrupts a command that is not awaited, and takes it for no lock', LIMIT, async () => {
+  expect(await desk('/hinted', ...BOTH)).toMatchObject({
+    code: 0,
+    faults: { 'interrupted-write': { trials: 4, held: 4 }, failover: { trials: 0 } },
+  });
+});
+
+it('passes a relay that logs its second attempt', LIMIT, async () => {
+  expect(await answerOf('desk.mjs', 'relay', '--request', 'POST /calls', ...BOTH)).toMatchObject({
+    code: 0,
+    faults: { 'interrupted-write': { warned: 2 } },
+  });
+});
+
 it('finds a confirmed request that lacks one of its two rows', LIMIT, async () => {
   expect(await desk('/receipts', ...DATABASE)).toMatchObject({
     code: 1,

@@ -16,8 +16,10 @@ if (role === 'migrate') {
   await pool.query(`
     CREATE TABLE tickets (request uuid ${unique});
     CREATE TABLE claims (key text);
+    CREATE TABLE attempts (call_id int, has_failed boolean);
     CREATE TABLE receipts (request uuid);
-    CREATE TABLE calls (id serial PRIMARY KEY, is_billed boolean DEFAULT false);
+    CREATE TABLE calls (
+      id serial PRIMARY KEY, is_billed boolean DEFAULT false, due timestamptz DEFAULT now());
     CREATE TABLE fees (call_id int ${unique} REFERENCES calls)`);
   process.exit();
 }
@@ -54,6 +56,13 @@ const routes = {
     const { rowCount } = await sql('SELECT FROM claims WHERE key = $1', key);
     if (rowCount === 0) await sql('INSERT INTO claims VALUES ($1)', key);
     await redis.del(`lock:${key}`).catch(report);
+    return 201;
+  },
+
+  // It does not wait for its command, so its reply may overtake that.
+  async '/hinted'() {
+    await addTicket(randomUUID());
+    redis.publish('tickets', 'new').catch(report);
     return 201;
   },
 
@@ -120,4 +129,18 @@ if (role === 'rounds') {
     await client.end();
   };
   for (; ; await sleep(2_000)) await round().catch(report);
+}
+
+// A relay whose delivery is safe to repeat, and which logs each of its attempts.
+if (role === 'relay') {
+  const relay = async () => {
+    const { rows } = await sql(`UPDATE calls SET due = now() + '1 s'
+      WHERE NOT is_billed AND due <= now() RETURNING id`);
+    for (const { id } of rows) {
+      const hasFailed = (await redis.sadd('billed', id).catch(report)) === undefined;
+      await sql('INSERT INTO attempts VALUES ($1, $2)', id, hasFailed);
+      if (!hasFailed) await sql('UPDATE calls SET is_billed = true WHERE id = $1', id);
+    }
+  };
+  for (; ; await sleep(200)) await relay().catch(report);
 }
