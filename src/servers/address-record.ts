@@ -11,6 +11,11 @@ import { RedisConnection } from './kinds/redis/connection.ts';
 
 const RECORD_KEY = 'redlock-chaos:primaries';
 
+let moveCount = 0;
+
+/** How often this process has moved any address. No other process does so for the servers of its runs. */
+export const addressMoves = (): number => moveCount;
+
 /** @param server tells the servers of one run apart */
 export const moveAddress = async (
   ledger: RedisConnection,
@@ -18,6 +23,7 @@ export const moveAddress = async (
   primary: string,
 ): Promise<void> => {
   await ledger.call('HSET', RECORD_KEY, server, primary);
+  moveCount += 1;
 };
 
 /** The one of these nodes that a new connection must reach now. It may be dead or frozen. */

@@ -3,6 +3,7 @@
 import type { Socket } from 'node:net';
 import type { Client } from 'pg';
 import type { Endpoint } from '../../../model/topology.ts';
+import { addressMoves } from '../../address-record.ts';
 import { KeptConnection } from '../../kept-connection.ts';
 import { closeWhenSilent, STATEMENT_LIMIT } from '../../store.ts';
 import { newClient } from './client.ts';
@@ -65,20 +66,31 @@ export const withNewClient = async <T>(
 const momentOf = async (client: Client): Promise<Moment> => (await client.query(MOMENT)).rows[0];
 
 /**
- * Its check gives the server's moment, which is all that a read of unchanged data needs.
- * @param momentOfPrimary by default, it is asked on a new connection
+ * The old primary goes on answering. So a promotion shows only in that a new connection reaches a
+ * server with another start time. That costs the server a process, so the answer is kept until an
+ * address moves.
  */
+const primaryCheckOf = (target: StoreTarget) => {
+  let known: { readonly life: string; readonly moves: number } | undefined;
+  return async ({ life }: Moment): Promise<boolean> => {
+    const moves = addressMoves();
+    if (known?.life !== life || known.moves !== moves) {
+      known = { life: (await withNewClient(target, momentOf)).life, moves };
+    }
+    return known.life === life;
+  };
+};
+
+/** Its check gives the server's moment, which is all that a read of unchanged data needs. */
 export const keptSession = (
   target: StoreTarget,
-  momentOfPrimary = (): Promise<Moment> | Moment | undefined => withNewClient(target, momentOf),
+  isOfPrimary: (moment: Moment) => Promise<boolean> | boolean = primaryCheckOf(target),
 ): KeptConnection<Session, Moment> =>
   new KeptConnection({
     open: async () => new Session(await connect(target)),
     async check({ client }) {
       const moment = await momentOf(client);
-      // The old primary goes on answering. So a promotion shows only in that a new connection
-      // reaches a server with another start time.
-      if (target.hasStandby && moment.life !== (await momentOfPrimary())?.life) {
+      if (target.hasStandby && !(await isOfPrimary(moment))) {
         throw new Error('another server is the primary');
       }
       return moment;

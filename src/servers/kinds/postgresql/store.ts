@@ -65,7 +65,7 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
   const mirror = new Mirror();
   // A session that turns triggers off loses all its plans, and planning the mirror's scan again
   // would take longer than the restore. A write always follows a read, which has found the primary.
-  const writeConnection = keptSession(target, () => mirror.moment);
+  const writeConnection = keptSession(target, ({ life }) => life === mirror.moment?.life);
   const others = new OtherDatabases(target);
   const compactor = new Compactor();
   const readMain = async (
