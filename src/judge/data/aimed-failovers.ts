@@ -141,8 +141,11 @@ const interruptionDiagnosisOf = (
   };
 };
 
+const LOST_IN_FAILOVER = 'A failover took the lock from the background loop that held it';
+const LOST_AGAIN = `${LOST_IN_FAILOVER}, whose write did not outlast the test's delay. So the test took the lock again in a later round, by deleting its key`;
+
 const leaderDiagnosisOf = (
-  { grant: grantId, twin: twinId }: LeaderChange,
+  { grant: grantId, twin: twinId, deletedAt }: LeaderChange,
   calls: Interleaving,
   held: Exchange,
   { traffic }: RunState,
@@ -166,7 +169,7 @@ const leaderDiagnosisOf = (
   return {
     name: 'data:stale-holder',
     title: 'After a failover, two leaders do the same work',
-    happened: `A failover took the lock from the background loop that held it, and that loop went on. ${one} and ${other} then both sent ${queryInWords(held)} for one request.`,
+    happened: `${deletedAt ? LOST_AGAIN : LOST_IN_FAILOVER}, and that loop went on. ${one} and ${other} then both sent ${queryInWords(held)} for one request.`,
     advice: isAdvisory ? `${WORK_ON_LOCK_CONNECTION} ${CLAIM_THE_WORK}` : CLAIM_THE_WORK,
     remarks: remarks.filter((remark) => remark !== undefined),
     isWholeProof: true,
@@ -199,6 +202,7 @@ export const aimedFailoverLines = (race: Race, run: RunState): ProofLine[] => {
   return [
     ...faults,
     ...lineAt(promotedAt, 'the replica takes over'),
+    ...lineAt(race.leaderChange?.deletedAt, "delete the lock's key, as that failover has done"),
     ...lineAt(unblockedAt, `delete ${list(names)}`),
   ];
 };

@@ -44,6 +44,11 @@ export const backgroundLock = z.object({
 export interface LeaderChange extends Stored<typeof leaderChange> {}
 export const leaderChange = z.object({
   promotedAt: nanos,
+  /**
+   * When the test deleted its key in a further round, since the holder had given its write up during
+   * the failover. The other fields are then about that round.
+   */
+  deletedAt: nanos.exactOptional(),
   /** The `id` of the query with which an instance got the lock from the new primary, if one did. */
   grant: count.exactOptional(),
   /** The `id` of the query that a second instance sent while the same query of the first was held. */

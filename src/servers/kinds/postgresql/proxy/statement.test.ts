@@ -15,6 +15,8 @@ it('gives a statement one shape whatever its values, and another for another con
   const shapeOf = (condition: string): string =>
     describeStatement(`delete from locks where ${condition}`).shape;
   expect(shapeOf('id in (-1, 2)')).toBe(shapeOf('id in (3)'));
+  const branch = ' WHEN (id = 1) THEN 2';
+  expect(shapeOf(`CASE${branch.repeat(3)} END`)).toBe(shapeOf(`CASE${branch} END`));
   expect(shapeOf('id = 1')).not.toBe(shapeOf("id = 1 and owner = 'a'"));
 });
 

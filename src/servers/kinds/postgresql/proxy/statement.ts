@@ -90,11 +90,17 @@ export const withComments = (
   return comments ? { ...describe(sql), comments } : describe(sql);
 };
 
-/** A short hash of a statement, which ignores the signs of values and the lengths of lists. */
+/**
+ * A short hash of a statement, which ignores the signs of values and the lengths of lists. An update
+ * of many rows lists them as equal branches of a CASE.
+ */
 const digestOf = (sql: string): string =>
   hash(
     'sha256',
-    sql.replaceAll(/[ -]/g, '').replaceAll(/(?:\?|\$\d+)(?:,(?:\?|\$\d+))*/g, '?'),
+    sql
+      .replaceAll(/[ -]/g, '')
+      .replaceAll(/(?:\?|\$\d+)(?:,(?:\?|\$\d+))*/g, '?')
+      .replaceAll(/(WHEN.{1,200}?)\1+/gi, '$1'),
   ).slice(0, 6);
 
 /**

@@ -3,13 +3,15 @@
 import type { Exchange } from '../../../../history/traffic.ts';
 import { list, plural } from '../../../../model/phrases.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
-import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
+import type { BackgroundLock, LeaderChange } from '../../../../model/stored/interrupted-writes.ts';
 import type { Nanos } from '../../../../model/time.ts';
-import { watchRound, writesSince } from '../../learn/requests/watch-tasks.ts';
+import type { Task } from '../../learn/requests/background-locks.ts';
+import { type UsualRound, watchRound, writesSince } from '../../learn/requests/watch-tasks.ts';
 import { Failover } from '../../play/failovers/failover.ts';
-import { lostTask } from '../../play/failovers/failover-scripts.ts';
+import { forgottenLock, lostTask } from '../../play/failovers/failover-scripts.ts';
 import { playScript } from '../../play/rounds/interpreter.ts';
 import type { Round } from '../../play/rounds/round.ts';
+import type { Script } from '../../play/rounds/steps.ts';
 import { type RepeatedWrite, repeatedWritesIn, type TaskWork } from '../account/task-account.ts';
 import { PASSED, type SerialAnswer } from '../serial/serial-answer.ts';
 import type { Examination } from './examination.ts';
@@ -29,6 +31,38 @@ const failureOf = (repeated: readonly RepeatedWrite[]): SerialAnswer => {
   return { result: 'broken', output, difference, harm: tables, tables };
 };
 
+/** A round in which the task has lost its lock. `work` is undefined if nothing was held back. */
+interface Loss {
+  readonly round: Round;
+  readonly failover: Failover;
+  readonly work: TaskWork | undefined;
+  readonly repeated: readonly RepeatedWrite[];
+}
+
+/**
+ * The failover has taken the lock, but may have outlasted the timeout of the held write. A round
+ * with much work outlasts a failover too, and then goes on. So that pass would prove nothing.
+ */
+const mayHaveGivenUp = ({ round, failover, work, repeated }: Loss, { first }: UsualRound) => {
+  const held = round.heldQuery as Exchange;
+  const hasLostWrite = held.shape === first?.shape && !work?.writes.includes(held);
+  return hasLostWrite && failover.election?.grant !== undefined && repeated.length === 0;
+};
+
+const whyUntestedIn = ({ round, failover, work }: Loss, { at }: Task, { first }: UsualRound) => {
+  if (!failover.election?.hasAnyAsked) return NO_ELECTION;
+  const held = round.heldQuery as Exchange;
+  const isDone = (write: Exchange): boolean => write.shape === first?.shape && write.at < held.at;
+  return held.shape === at.shape && work?.writes.some(isDone) ? TOO_LATE : undefined;
+};
+
+const changeIn = ({ twin, deletedAt, election }: Failover, promotedAt: Nanos): LeaderChange => ({
+  promotedAt,
+  ...(deletedAt && { deletedAt }),
+  ...(election?.grant && { grant: election.grant.id }),
+  ...(twin && { twin: twin.id }),
+});
+
 export const examineLeader = async (examination: Examination) => {
   const { bed, starter, step, script, trial, profile, request, check } = examination;
   const lock = (trial.data.taskLock ?? request.leader) as BackgroundLock;
@@ -40,36 +74,30 @@ export const examineLeader = async (examination: Examination) => {
 
   const calm = await starter.start(`${step}-serial`, script, trial.data);
   await playScript(script, calm, new Failover({ bed, round: calm, request }));
-  const usualRound = await watchRound(bed, task, profile, calm.latest);
-  if (!usualRound) return { round: calm };
-  const usual = await workIn(calm);
-
-  const loss = lostTask(task, usualRound);
-  const round = await starter.start(step, loss, trial.data);
-  const failover = new Failover({ bed, round, request });
-  if (!(await playScript(loss, round, failover))) return { round };
-  const { twin, election } = failover;
-  const { first } = usualRound;
-  round.failoverFacts = {
-    leaderChange: {
-      promotedAt: failover.promotedAt as Nanos,
-      ...(election?.grant && { grant: election.grant.id }),
-      ...(twin && { twin: twin.id }),
-      ...(!first && { isIdle: true }),
-    },
+  const usual = await watchRound(bed, task, profile, calm.latest);
+  if (!usual) return { round: calm };
+  const usualWork = await workIn(calm);
+  const play = async (loss: Script): Promise<Loss> => {
+    const round = await starter.start(step, loss, trial.data);
+    const failover = new Failover({ bed, round, request });
+    const work = (await playScript(loss, round, failover)) ? await workIn(round) : undefined;
+    const repeated = work && failover.twin ? repeatedWritesIn(usual.writes, work, usualWork) : [];
+    return { round, failover, work, repeated };
   };
-  const work = await workIn(round);
+
+  const real = await play(lostTask(task, usual));
+  if (!real.work) return { round: real.round };
+  const canPlayAgain = lock.key !== undefined && lock.isPerRound && !starter.isCold;
+  const playsAgain = canPlayAgain && mayHaveGivenUp(real, usual);
+  const quick = playsAgain ? await play(forgottenLock(task, usual)) : undefined;
+  const { round, failover, repeated } = quick?.failover.election?.grant ? quick : real;
+  const change = changeIn(failover, real.failover.promotedAt as Nanos);
+  round.failoverFacts = { leaderChange: usual.first ? change : { ...change, isIdle: true } };
   // Without a second holder, a false invariant could only come from a job that was forgotten.
-  await (twin ? round.check('trial') : round.end('trial'));
-  const repeated = twin ? repeatedWritesIn(usualRound.writes, work, usual) : [];
-  const held = round.heldQuery as Exchange;
-  const wasDone =
-    held.shape === task.at.shape &&
-    work.writes.some(({ shape, at }) => shape === first?.shape && at < held.at);
-  const whyVain = wasDone ? TOO_LATE : undefined;
+  await (failover.twin ? round.check('trial') : round.end('trial'));
   return {
     round,
     serial: check && (repeated.length > 0 ? failureOf(repeated) : PASSED),
-    whyUntested: election?.hasAnyAsked ? whyVain : NO_ELECTION,
+    whyUntested: whyUntestedIn(real, task, usual),
   };
 };

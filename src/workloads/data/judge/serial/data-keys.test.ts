@@ -40,9 +40,12 @@ const play = (service: Service, { calls: planned, evicted }: SerialOrder): Obser
     if (evicted && index === planned.length - 1) value = undefined;
     const next = service.next(value, index);
     const overwrittenKeys = service.readsKey === false ? [] : [KEY];
+    const writesBesideData = [{ shape: 'SET', table: undefined, keys: [KEY] }];
     const writesRow = !service.writesRow || (service.writesRow !== 'never' && next !== undefined);
     const call = callOf(side, 'accepted', ...(writesRow ? ['INSERT orders'] : []));
-    calls.push(next === 'fails' ? callOf(side, 'unknown') : { ...call, overwrittenKeys });
+    calls.push(
+      next === 'fails' ? callOf(side, 'unknown') : { ...call, overwrittenKeys, writesBesideData },
+    );
     if (next !== 'fails') value = next;
     return observationOf(service, [...calls], value);
   });
@@ -81,6 +84,7 @@ describe('a lost update of a key beside a database', () => {
     ['a missing key counts as just what the setup stores', { initial: 0 }],
     ['a request fails without it', { next: (stored) => (stored ? stored - 10 : 'fails') }],
     ['a request without it stores no order', { next: ifThere, writesRow: 'with the key' }],
+    ['a request stores nothing else', { readsKey: false, writesRow: 'never' }],
     ['no database could stand in for it', { next: ifThere, writesRow: 'never' }],
   ])('is a bug if %s', (_, service) => {
     expect(verdictOnLostUpdate({ ...BALANCE, ...service })).toBe('broken');

@@ -1,6 +1,7 @@
 /**
  * Finds the keys of Redis that are data although the application has a database too, as a balance
- * is. Such a key has no expiry, and a request reads a value from it and then overwrites it.
+ * is. Such a key has no expiry. A request reads a value from it and then overwrites it, or it changes
+ * that key and stores nothing else.
  *
  * A cache that is written through looks the same. So an experiment deletes the key just before that
  * request. The application does without a cache, or fills it again, whereas it cannot bring data back.
@@ -15,13 +16,20 @@ import type { ObservedCall, Sample, SerialOrder } from '../../service/rows/obser
 import { type ClientOf, fittingSamples, outcomesOf, type Result, shapesOf } from './comparison.ts';
 import type { FamilyOf } from './key-families.ts';
 
-/** The keys to which the sample's last call has given a new value, after it had read the old one. */
+/** The keys that the call writes, if they are all that it leaves. Those of a job are its queue's. */
+const onlyWorkOf = ({ outcome, writes, writesBesideData = [] }: ObservedCall): string[] =>
+  outcome === 'accepted' && writes.length === 0 && !writesBesideData.some(({ isOfJob }) => isOfJob)
+    ? writesBesideData.flatMap(({ keys }) => keys)
+    : [];
+
+/** The keys to which the sample's last call has given a new value that builds on the old one. */
 const overwrittenKeysIn = ({ observation: { calls, keys = [] }, movedKeys }: Sample): string[] => {
   const hadOtherValue = (key: string): boolean =>
     calls.length === 1
       ? keys.some((change) => change.key === key && change.before && change.after)
       : movedKeys?.includes(key) === true;
-  return (calls.at(-1)?.overwrittenKeys ?? []).filter(hadOtherValue);
+  const call = calls.at(-1);
+  return (call ? [...(call.overwrittenKeys ?? []), ...onlyWorkOf(call)] : []).filter(hadOtherValue);
 };
 
 const isPlain = ({ order: { turns, lateJob, idleFor }, isMirrored }: Sample): boolean =>

@@ -1,5 +1,6 @@
 /** Finds the locks that no request takes, such as those of a leader or of a scheduled task. */
 
+import { shareTransaction } from '../../../../history/call-effects.ts';
 import { isWork, signatureOf, usesRows } from '../../../../history/call-queries.ts';
 import { grantsIn, type LockUse } from '../../../../history/lock-uses.ts';
 import { type Exchange, serverOf } from '../../../../history/traffic.ts';
@@ -34,18 +35,29 @@ export interface FoundTask extends Task {
 interface SeenLock {
   readonly lock: BackgroundLock;
   readonly uses: readonly LockUse[];
-  /** Whether such a query was sent, and always by the instance that held the lock just then. */
+  /** Whether such a query was sent, and always by an instance that had taken the lock, and not yet released it. */
   readonly guards: (shape: string) => boolean;
 }
 
 const hasKey = ({ keys = [] }: Exchange): boolean => keys.length > 0;
+
+const isAdvisory = ({ takesLock }: Exchange['traits']): boolean =>
+  takesLock === 'session' || takesLock === 'transaction';
+
+/** A lock of a transaction ends with that. */
+const withEndOfTransaction = (use: LockUse, sent: readonly Exchange[]): LockUse => {
+  const { acquire } = use;
+  if (acquire.traits.takesLock !== 'transaction') return use;
+  const release = sent.findLast((query) => shareTransaction(query, acquire));
+  return { ...use, release };
+};
 
 /**
  * The trial can take an advisory lock or a key of Redis from its holder. A script with several keys
  * is more likely to be that of a queue.
  */
 const mayBeLost = ({ traits, keys = [] }: Exchange): boolean =>
-  traits.takesLock === 'session' || (!traits.isOnPaths && keys.length === 1);
+  isAdvisory(traits) || (!traits.isOnPaths && keys.length === 1);
 
 const lockAskedBy = (query: Exchange): string => `${serverOf(query)} ${query.shape} ${query.keys}`;
 
@@ -65,20 +77,23 @@ const isOfRequest = (query: Exchange, profile: CallProfile): boolean => {
   );
 };
 
-/** Several instances have asked for each of these locks. */
+/** Several instances have asked for each of these locks, and no request does. */
 const locksBeside = (profile: CallProfile, { sent, isOpen }: Background): SeenLock[] => {
-  const grants = grantsIn(sent).filter(
-    ({ acquire }) => mayBeLost(acquire) && !isOfRequest(acquire, profile),
-  );
+  const grants = grantsIn(sent)
+    .filter(({ acquire }) => mayBeLost(acquire) && !isOfRequest(acquire, profile))
+    .map((use) => withEndOfTransaction(use, sent));
   const byShape = grouped(sent, ({ shape }) => shape);
   return [...grouped(grants, ({ acquire }) => lockAskedBy(acquire))].flatMap(([name, uses]) => {
     const [{ acquire: first, lease, release }] = uses;
     const alike = byShape.get(first.shape) ?? [];
     if (!alike.some((query) => query.by !== first.by && lockAskedBy(query) === name)) return [];
     const isUnderLock = (query: Exchange): boolean => {
-      const use = uses.findLast(({ acquire }) => acquire.line < query.line);
-      if (use?.acquire.by !== query.by) return false;
-      return use.release ? use.release.line > query.line : hasKey(first) || isOpen(use.acquire);
+      // A restore of the data may delete the key in the middle of a round, so others may hold it too.
+      const use = uses.findLast(
+        ({ acquire: { by, line } }) => by === query.by && line < query.line,
+      );
+      if (!use) return false;
+      return use.release ? use.release.line >= query.line : hasKey(first) || isOpen(use.acquire);
     };
     const lock = {
       node: serverOf(first),

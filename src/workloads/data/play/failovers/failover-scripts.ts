@@ -71,16 +71,28 @@ const holdOfTask = ({ lock, at }: Task, { first }: UsualRound): Omit<Hold, 'scop
   return { at: first.shape === at.shape ? { ...at, ...write } : write, holds: 'commit' };
 };
 
+const holdingWork = (task: Task, usual: UsualRound, scope: Hold['scope']): Script => [
+  ...(usual.first ? afterRound(task) : []),
+  { do: 'hold-task', hold: { ...holdOfTask(task, usual), scope }, needsWork: Boolean(usual.first) },
+];
+
+const twinOf = ({ at }: Task, { period, length }: UsualRound) =>
+  ({ do: 'await-twin', at, period, length }) as const;
+
+/** Takes the key away at once, as a failover does when its replica takes over. */
+export const forgottenLock = (task: Task, usual: UsualRound): Script => [
+  ...afterRound(task),
+  { do: 'forget-lock', lock: task.lock, hold: { ...holdOfTask(task, usual), scope: 'machine' } },
+  { do: 'await-election', lock: task.lock },
+  twinOf(task, usual),
+];
+
 export const lostTask = (task: Task, usual: UsualRound): Script => {
-  const { lock, at } = task;
+  const { lock } = task;
   const { node, key, lease = 0, isPerRound } = lock;
   const hold = holdOfTask(task, usual);
   // Without work, the request comes before the replica lags, so that only the lock is forgotten.
   const before = usual.first ? [] : ONE_REQUEST;
-  const holdWork = (scope: Hold['scope']): Script => [
-    ...(usual.first ? afterRound(task) : []),
-    { do: 'hold-task', hold: { ...hold, scope }, needsWork: usual.first !== undefined },
-  ];
   // An advisory lock belongs to a connection, so no standby ever has it.
   const isLossless = key === undefined;
   const lag: Script = [{ do: 'cut-replication' }, { do: 'wait', for: isPerRound ? 0 : lease }];
@@ -96,15 +108,10 @@ export const lostTask = (task: Task, usual: UsualRound): Script => {
       ? [
           ...election,
           { do: 'wait', for: quietTimeOf({ gap: usual.period }) },
-          ...holdWork('connection'),
+          ...holdingWork(task, usual, 'connection'),
         ]
-      : [...holdWork('machine'), ...election];
-  return [
-    ...before,
-    ...(isLossless ? [] : lag),
-    ...overlap,
-    { do: 'await-twin', at, period: usual.period, length: usual.length },
-  ];
+      : [...holdingWork(task, usual, 'machine'), ...election];
+  return [...before, ...(isLossless ? [] : lag), ...overlap, twinOf(task, usual)];
 };
 
 /** Undefined for any other kind of trial. */

@@ -17,7 +17,7 @@ import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import type { BackgroundLock } from '../../../../model/stored/interrupted-writes.ts';
 import type { KeyChange } from '../../../../model/table-changes.ts';
 import type { Millis, Nanos } from '../../../../model/time.ts';
-import { keyFamilyOf } from '../../../../model/trap.ts';
+import { keyFamilyOf, type Trap } from '../../../../model/trap.ts';
 import { VICTIM } from '../../../../model/trial.ts';
 import { LONGEST_PERIOD } from '../../learn/requests/watch-tasks.ts';
 import { type AppCall, quietTimeOf } from '../../service/calls/calls.ts';
@@ -50,6 +50,8 @@ const MOST_REQUESTS = 10;
 const REQUEST_PAUSE: Millis = 300;
 /** The second write may have to wait for a row that the held one's transaction has locked. */
 const TWIN_REPLY_LIMIT: Millis = 1_000;
+/** A longer wait could outlast the timeout of the attempt that is held meanwhile. */
+const WAIT_FOR_PEER: Millis = 800;
 const LOOK_INTERVAL: Millis = 200;
 
 /** The examiner of a trial implements this, so that the steps can wait for its data. */
@@ -77,6 +79,8 @@ export class Failover implements FailoverActions {
   replacements: readonly Replacement[] = [];
   /** Undefined until a replica has taken over. */
   promotedAt: Nanos | undefined;
+  /** When the test has deleted a lock's key, in place of a failover. */
+  deletedAt: Nanos | undefined;
   /** Undefined unless the request was sent while the replica lagged. */
   forgotten: Forgotten | undefined;
   followUps: FollowUps | undefined;
@@ -107,6 +111,7 @@ export class Failover implements FailoverActions {
     'try-locks': () => this.#tryLocks(),
     'await-task': ({ at }) => this.#awaitTask(at),
     'hold-task': ({ hold, needsWork }) => this.#holdTask(hold, needsWork),
+    'forget-lock': ({ lock, hold }) => this.#forgetLock(lock, hold),
     'await-election': ({ lock }) => this.#awaitElection(lock),
     'await-twin': (step) => this.#awaitTwin(step),
   };
@@ -269,7 +274,7 @@ export class Failover implements FailoverActions {
   async #awaitQuery(fits: (query: Exchange) => boolean, from: Nanos, limit: Millis) {
     const { bed } = this.#context;
     const find = () => bed.instances.flatMap((one) => bed.sentBy(one, from)).find(fits);
-    await bed.until(() => find() !== undefined, limit, LOOK_INTERVAL);
+    await bed.until(() => find() !== undefined, limit);
     return find();
   }
 
@@ -279,16 +284,40 @@ export class Failover implements FailoverActions {
     await round.wait(quietTimeOf({ gap: 0 }));
   }
 
+  /** Instances on one schedule ask together, and the loser would then stay away for a whole round. */
+  async #forgetLock({ node, shape, key }: BackgroundLock, hold: Hold): Promise<boolean> {
+    const { bed, round, request } = this.#context;
+    const notOn = request.requests.flatMap(({ touches = [] }) =>
+      touches.filter((one) => one !== key),
+    );
+    const attempt = { node, shape, count: 1, writes: true, notOn } as const;
+    const traps = await Promise.all(bed.instances.map((one) => bed.setTrap(one, attempt)));
+    const waiting: Trap[] = [];
+    for (const trap of traps) void trap.sprung.then((query) => query && waiting.push(trap));
+    await this.#giveWork();
+    await bed.news.until(() => waiting.length > 0, LONGEST_PERIOD);
+    await bed.news.until(() => waiting.length > 1, WAIT_FOR_PEER);
+    const [first] = waiting;
+    const isHeld = await round.holdTask(hold, LONGEST_PERIOD, async () => first?.lift());
+    this.deletedAt = bed.now;
+    await bed.stores.removeKeys((one) => keyFamilyOf({ keys: [one] }) === key);
+    await Promise.all(traps.map((trap) => (trap === first ? undefined : trap.lift())));
+    return isHeld;
+  }
+
   async #awaitElection({ shape, key = '', lease = 0 }: BackgroundLock): Promise<void> {
-    const { bed } = this.#context;
+    const { bed, round } = this.#context;
     const killedAt = bed.run.faults.all.findLast(({ kind }) => kind === 'kill')?.injectAt ?? 0;
+    // An attempt that has waited for the deletion is older than that.
+    const lostAt = this.deletedAt === undefined ? killedAt : round.latest.from;
     const isAttempt = (query: Exchange): boolean =>
       query.shape === shape &&
       keyFamilyOf(query) === key &&
+      (this.deletedAt === undefined || query.by !== round.heldQuery?.by) &&
       this.replacements.every(({ former }) => former !== query.node);
     const isNewGrant = (query: Exchange): boolean => isAttempt(query) && isGrant(query);
-    const grant = await this.#awaitQuery(isNewGrant, killedAt, Math.max(LONGEST_PERIOD, lease));
-    this.election = { grant, hasAnyAsked: Boolean(await this.#awaitQuery(isAttempt, killedAt, 0)) };
+    const grant = await this.#awaitQuery(isNewGrant, lostAt, Math.max(LONGEST_PERIOD, lease));
+    this.election = { grant, hasAnyAsked: Boolean(await this.#awaitQuery(isAttempt, lostAt, 0)) };
   }
 
   async #awaitTwin({ at, period, length }: FailoverStep & { do: 'await-twin' }): Promise<void> {

@@ -8,7 +8,7 @@ import { aimAtQueries, type SprungTrap } from '../../../../faults/at-query.ts';
 import { checkFault } from '../../../../faults/catalogue.ts';
 import type { AimableFault } from '../../../../faults/fault.ts';
 import { effectOf, lastingWrites } from '../../../../history/call-effects.ts';
-import { doesWorkOf, hasSucceeded, signatureOf } from '../../../../history/call-queries.ts';
+import { doesWorkOf, signatureOf } from '../../../../history/call-queries.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import type { FollowUp } from '../../../../model/app-request.ts';
 import { followUpOf } from '../../../../model/call-profile.ts';
@@ -503,10 +503,11 @@ export class Round {
     if (this.#trial.outlastsNoTimeout || !wasGivenUp(released, bed.sentBy(query.by, query.at)))
       return;
     this.hasOutlastedTimeout = true;
+    // It may find nothing left to do, if another instance has done the work during the hold.
     const isSentAgain = async (): Promise<boolean> =>
       bed
         .queriesOf(bed.instances, releasedAt)
-        .some((other) => other.shape === query.shape && hasSucceeded(other));
+        .some(({ shape, reply }) => shape === query.shape && reply && !reply.error);
     await awaitLateWork(bed, { isAsync: true, isDone: isSentAgain });
     calls.resume();
     await calls.finish(...this.made);

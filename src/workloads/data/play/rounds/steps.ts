@@ -105,6 +105,8 @@ export type FailoverStep =
   | { readonly do: 'await-task'; readonly at: CallQuery }
   /** Holds back this query of a task in whichever instance sends it. A request gives it its work. */
   | { readonly do: 'hold-task'; readonly hold: Hold; readonly needsWork: boolean }
+  /** Like `hold-task`, and deletes the lock's key just before another instance asks for it. */
+  | { readonly do: 'forget-lock'; readonly lock: BackgroundLock; readonly hold: Hold }
   /** Waits until an instance has got the lock from the new primary. */
   | { readonly do: 'await-election'; readonly lock: BackgroundLock }
   /** Gives another instance a round, which begins with `at`. Then lets the held one finish its own. */
