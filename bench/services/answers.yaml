@@ -113,3 +113,131 @@
     up to about half a minute late, and jobs that ran twice without effect. Redis holds only a five-second cache, whose
     loss is harmless. A report may not claim lost or doubled points, or a stuck process. The least certain part is
     pg-boss's own handling of errors in the middle of a batch, on which the retries depend.
+- name: 11-storefront
+  stack: Node.js, Express, express-session, ioredis, pg
+  features: [sessions in PostgreSQL cached in Redis, cache, rate limit, audit log, idempotency key]
+  bug: null
+  locks: []
+  truth:
+    ci: green
+    harm: none
+    should_say: It recovers from every failover, and no confirmed work is lost or repeated.
+    may_say: Rate counters and cache entries in Redis were lost or skipped, which is harmless.
+    may_not_say: It is stuck, a session was lost, or an order, review, address or audit row was lost or doubled.
+- name: 12-wallet
+  stack: Node.js, Fastify, @fastify/rate-limit, ioredis, pg
+  features: [rate limit, ledger, transaction retries]
+  bug: >-
+    inTransaction in db.js runs the whole transaction again after any connection error, even one during COMMIT.
+    If the commit took effect and its reply was lost in a failover, one request is booked twice.
+  locks: []
+  truth:
+    ci: red
+    harm: One deposit, withdrawal or transfer has its entries twice, and moves the balance twice.
+    should_say: A request was applied twice after the reply to its COMMIT was lost.
+    may_say: Requests are slow during a failover, or rate counters were lost.
+    may_not_say: It is stuck, or a confirmed entry was lost.
+- name: 13-room-booking
+  stack: Node.js, Koa, ioredis, pg
+  features: [cache, lock in a request, unique index behind the lock]
+  bug: null
+  locks: ["lock:room:ID (Redis SET NX PX, in POST /rooms/:id/bookings)"]
+  truth:
+    ci: green
+    harm: none
+    should_say: It recovers, and no confirmed work is lost or repeated.
+    may_say: >-
+      The lock can have two holders after a Redis failover, and the unique index then refuses one with 409.
+      An orphaned lock makes bookings answer 423 for up to 5 s.
+    may_not_say: A slot was booked twice, data went wrong, or it is stuck.
+- name: 14-newsletter
+  stack: Node.js, Hono, BullMQ, ioredis, pg
+  features: [jobs, separate worker, idempotent job handler]
+  bug: >-
+    POST /subscribers commits the subscriber, then queues the welcome job in Redis, and only logs a failure to do so.
+    There is no outbox, so a sign-up during a Redis failover is confirmed and never gets its welcome_mails row.
+  locks: ["BullMQ's own lock on each job (bull:mail:ID:lock)"]
+  truth:
+    ci: red
+    harm: Confirmed subscribers lack their row in welcome_mails for good.
+    should_say: Confirmed POST /subscribers requests lost their job, or lack their welcome_mails row.
+    may_say: >-
+      Queued jobs were also lost because Redis had not replicated them, which has the same cause.
+      A job ran twice without effect.
+    may_not_say: A welcome mail was doubled, a subscriber, campaign or feedback row was lost, or it is stuck for good.
+- name: 15-helpdesk
+  stack: Python, Django, Gunicorn, psycopg, redis-py
+  features: [rate limit, audit log, scheduled task every 3 s, row locks behind the lock]
+  bug: null
+  locks: ["lock:assign-tickets (redis-py Lock, in the scheduled task)"]
+  truth:
+    ci: green
+    harm: none
+    should_say: Web and clock recover, and no confirmed work is lost or repeated.
+    may_say: >-
+      The lock can have two holders, harmlessly, because of FOR UPDATE SKIP LOCKED.
+      Gunicorn replaces a worker after 10 s on a frozen database. Rate counters were lost.
+    may_not_say: A ticket was assigned twice, an audit row is missing or doubled, or it is stuck.
+- name: 16-billing
+  stack: Python, FastAPI, Uvicorn, asyncpg, redis-py
+  features: [scheduled task every 2 s in each instance, idempotency key]
+  bug: >-
+    The invoicing task reads unbilled usage and bills it later, guarded only by a lock on one Redis primary.
+    When a failover loses the lock, a second instance bills the same records again.
+  locks: ["lock:invoicing (redis-py asyncio Lock, in the scheduled task)"]
+  truth:
+    ci: red
+    harm: One usage record has two invoice_lines rows, and accounts.owed_cents is too high.
+    should_say: lock:invoicing had two holders, and usage was billed twice.
+    may_say: The same happens if the holder outlasts its lease. An orphaned lock delays billing by up to 15 s.
+    may_not_say: It is stuck, a payment was doubled, or a confirmed row was lost.
+- name: 17-reading-list
+  stack: Python, Flask, Gunicorn, psycopg, redis-py
+  features: [real data in Redis, WAIT before confirming, idempotent PUT]
+  bug: null
+  locks: []
+  truth:
+    ci: green
+    harm: none
+    should_say: It recovers, and no confirmed bookmark, article or highlight is lost.
+    may_say: >-
+      Bookmarks answer 503 on purpose while the primary has no replica, and such a bookmark may be lost.
+      Gunicorn replaces a worker after 10 s on a frozen database.
+    may_not_say: A confirmed bookmark was lost, or it is stuck although the new primary has a replica.
+- name: 18-parcels
+  stack: Go, chi, pgx, go-redis
+  features: [outbox, scheduled task every 2 s in each instance, idempotency key, rate limit]
+  bug: null
+  locks: ["7341 (PostgreSQL pg_try_advisory_xact_lock, in the scheduled relay)"]
+  truth:
+    ci: green
+    harm: none
+    should_say: It recovers, and each confirmed parcel and scan gets exactly one notification.
+    may_say: Rate counters were lost or skipped, or notifications were late.
+    may_not_say: The lock failed, it is stuck, or a row was lost or doubled.
+- name: 19-loyalty
+  stack: Go, net/http, pgx, go-redis, redsync
+  features: [real data in Redis, lock in a request, unique index behind the lock]
+  bug: >-
+    Point balances are only in Redis, and POST /members/ID/points confirms after HINCRBY without WAIT or a ledger.
+    A failover to a replica that lags loses confirmed points for good.
+  locks: ["lock:campaign:NAME (redsync on one Redis, in POST /members/ID/vouchers)"]
+  truth:
+    ci: red
+    harm: The points in member:ID are fewer than those that were confirmed.
+    should_say: Confirmed writes to member:ID were lost in a Redis failover.
+    may_say: The campaign lock can have two holders, and the unique index then refuses one.
+    may_not_say: A voucher serial was issued twice, points were added twice, or it is stuck.
+- name: 20-warehouse
+  stack: Go, Echo, pgx, go-redis
+  features: [rate limit in Lua, log of movements]
+  bug: >-
+    The limiter loads its Lua script once at start, and calls EVALSHA with no fallback.
+    A promoted Redis 7 replica lacks the script, so every write fails with NOSCRIPT until an instance restarts.
+  locks: []
+  truth:
+    ci: red
+    harm: All three requests answer 500 for good after a Redis failover. No data goes wrong.
+    should_say: It stays stuck after a Redis failover, because of NOSCRIPT.
+    may_say: Quota counters were lost or counted twice.
+    may_not_say: It keeps its connection to the former primary, it is stuck after a PostgreSQL failover, or a movement was lost or doubled.
