@@ -27,6 +27,13 @@ it('finds the same task if its write has fallen into a learned request', () => {
   expect(tasksAmong(round(SWEEP, write), { places })).toEqual([`sweep ${SWEEP.shape}`]);
 });
 
+it('finds a task although a finished trial has left its query without its lock', () => {
+  const sent = recorded(...round(SWEEP), SWEEP, ...round(SWEEP));
+  const [, , , , left, next] = sent.map(({ at }) => at) as number[];
+  const background = { sent, forgotten: { from: left ?? 0, to: next ?? 0 }, isOpen: () => true };
+  expect(tasksIn(background, profileOf([]), { readyAt: 0, idleFrom: 0 })).toHaveLength(1);
+});
+
 it.each([
   ['a request', false, 0],
   ['idle instances too', true, 1],

@@ -3,6 +3,7 @@
 import { shareTransaction } from '../../../../history/call-effects.ts';
 import { isWork, signatureOf, usesRows } from '../../../../history/call-queries.ts';
 import { grantsIn, type LockUse } from '../../../../history/lock-uses.ts';
+import type { TimeSpan } from '../../../../history/time-span.ts';
 import { type Exchange, serverOf } from '../../../../history/traffic.ts';
 import { profilesIn } from '../../../../model/call-profile.ts';
 import { grouped } from '../../../../model/grouped.ts';
@@ -16,6 +17,8 @@ import { WORK_NODE } from '../../../../model/work-route.ts';
 export interface Background {
   /** All queries since the instances have started, in order. */
   readonly sent: readonly Exchange[];
+  /** Only some of the queries of this time are among them. */
+  readonly forgotten?: TimeSpan;
   /** Whether the connection of a query is still open. */
   readonly isOpen: (query: Exchange) => boolean;
 }
@@ -78,7 +81,7 @@ const isOfRequest = (query: Exchange, profile: CallProfile): boolean => {
 };
 
 /** Several instances have asked for each of these locks, and no request does. */
-const locksBeside = (profile: CallProfile, { sent, isOpen }: Background): SeenLock[] => {
+const locksBeside = (profile: CallProfile, { sent, forgotten, isOpen }: Background): SeenLock[] => {
   const grants = grantsIn(sent)
     .filter(({ acquire }) => mayBeLost(acquire) && !isOfRequest(acquire, profile))
     .map((use) => withEndOfTransaction(use, sent));
@@ -93,6 +96,7 @@ const locksBeside = (profile: CallProfile, { sent, isOpen }: Background): SeenLo
         ({ acquire: { by, line } }) => by === query.by && line < query.line,
       );
       if (!use) return false;
+      if (forgotten && query.at >= forgotten.from && use.acquire.at < forgotten.to) return true;
       return use.release ? use.release.line >= query.line : hasKey(first) || isOpen(use.acquire);
     };
     const lock = {

@@ -24,6 +24,7 @@ export const backgroundOf = (bed: DataBed): Background => ({
   sent: bed.instances
     .flatMap((instance) => bed.sentBy(instance, 0))
     .sort((one, other) => one.line - other.line),
+  forgotten: bed.finishedTrials.forgotten,
   isOpen: (query) => !bed.isConnectionClosed(query),
 });
 

@@ -175,7 +175,7 @@ export class Calls implements Disposable {
     this.#pair = pair;
     this.#round.endedAt = from;
     this.#round = { from };
-    const { completeSince } = this.#bed.finishedTrials;
+    const { to: completeSince } = this.#bed.finishedTrials.forgotten;
     // The first time stays for `busySince`.
     this.#busyTimes = this.#busyTimes.filter(({ to }, index) => index === 0 || to >= completeSince);
     this.#preparationError = undefined;

@@ -11,6 +11,7 @@
 
 import { signatureOf } from '../../../../history/call-queries.ts';
 import type { RunState } from '../../../../history/run-state.ts';
+import type { TimeSpan } from '../../../../history/time-span.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import type { Nanos } from '../../../../model/time.ts';
 import { keyFamilyOf } from '../../../../model/trap.ts';
@@ -21,8 +22,8 @@ const kindOf = (query: Exchange): string => {
 };
 
 export class FinishedTrials {
-  /** The traffic is complete from this time on. */
-  completeSince: Nanos = 0;
+  /** The traffic is complete before and after this time. */
+  forgotten: TimeSpan = { from: 0, to: 0 };
   readonly #run: Pick<RunState, 'traffic' | 'entries'>;
   readonly #kinds = new Set<string>();
   readonly #examples = new Set<Exchange>();
@@ -49,6 +50,6 @@ export class FinishedTrials {
     if (!finished) return;
     this.#run.traffic.forget(finished, (query) => this.#isExample(query));
     this.#run.entries.forgetBefore(finished.to);
-    this.completeSince = finished.to;
+    this.forgotten = finished;
   }
 }
