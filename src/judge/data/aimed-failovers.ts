@@ -145,7 +145,7 @@ const LOST_IN_FAILOVER = 'A failover took the lock from the background loop that
 const LOST_AGAIN = `${LOST_IN_FAILOVER}, whose write did not outlast the test's delay. So the test took the lock again in a later round, by deleting its key`;
 
 const leaderDiagnosisOf = (
-  { grant: grantId, twin: twinId, deletedAt }: LeaderChange,
+  { grant: grantId, twin: twinId, deletedAt, repeats }: LeaderChange,
   calls: Interleaving,
   held: Exchange,
   { traffic }: RunState,
@@ -159,17 +159,20 @@ const leaderDiagnosisOf = (
           read.by === by && read.line < line && useOf(read) === 'read' && hasSucceeded(read),
       ) ?? [],
   );
+  const writes = repeats?.flatMap((id) => traffic.exchange(id) ?? []) ?? [];
+  const harmful = writes.at(-1) ?? held;
+  const before = writes.length > 0 ? [held, ...writes.slice(0, -1)] : [twin];
   const isAdvisory = grant !== undefined && usesRows(grant);
   const remarks: (Remark | undefined)[] = [
     grant && [grant, 'gets the lock from the new primary'],
     ...reads.filter((read) => read !== grant).map((read): Remark => [read, 'finds the work']),
-    twin && [twin, ''],
-    [held, 'the same work again', 'write'],
+    ...before.map((write): Remark | undefined => write && [write, '']),
+    [harmful, 'the same work again', 'write'],
   ];
   return {
     name: 'data:stale-holder',
     title: 'After a failover, two leaders do the same work',
-    happened: `${deletedAt ? LOST_AGAIN : LOST_IN_FAILOVER}, and that loop went on. ${one} and ${other} then both sent ${queryInWords(held)} for one request.`,
+    happened: `${deletedAt ? LOST_AGAIN : LOST_IN_FAILOVER}, and that loop went on. ${one} and ${other} then both sent ${queryInWords(harmful)} for one request.`,
     advice: isAdvisory ? `${WORK_ON_LOCK_CONNECTION} ${CLAIM_THE_WORK}` : CLAIM_THE_WORK,
     remarks: remarks.filter((remark) => remark !== undefined),
     isWholeProof: true,

@@ -53,6 +53,8 @@ export const leaderChange = z.object({
   grant: count.exactOptional(),
   /** The `id` of the query that a second instance sent while the same query of the first was held. */
   twin: count.exactOptional(),
+  /** The `id`s of the write that has done the work twice, if that is not the held query. */
+  repeats: z.array(count).readonly().exactOptional(),
   /** The request has given the task nothing to write. */
   isIdle: flag,
 });

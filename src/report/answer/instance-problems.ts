@@ -170,8 +170,13 @@ const effectsOf = (alike: readonly Symptom[]): string[] => {
   const firsts = byText.filter(
     ([, [one]]) => seen.find((it) => it.process === one.process) === one,
   );
+  const placeOf = ({ process, kind, text }: (typeof seen)[number]): string => {
+    if (!hasProcesses) return kind;
+    const hasOtherEffect = seen.some((other) => other.process === process && other.text !== text);
+    return hasOtherEffect ? `${process} (${kind})` : process;
+  };
   return [...new Set([...firsts, ...byText])].map(([text, same]) => {
-    const places = new Set(same.map(({ process, kind }) => (hasProcesses ? process : kind)));
+    const places = new Set(same.map(placeOf));
     return byText.length > 1 ? `${list([...places])}: ${text}.` : `${asSentence(text)}.`;
   });
 };

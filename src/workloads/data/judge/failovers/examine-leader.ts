@@ -14,19 +14,30 @@ import type { Round } from '../../play/rounds/round.ts';
 import type { Script } from '../../play/rounds/steps.ts';
 import { type RepeatedWrite, repeatedWritesIn, type TaskWork } from '../account/task-account.ts';
 import { PASSED, type SerialAnswer } from '../serial/serial-answer.ts';
+import { warningFrom } from '../serial/warning.ts';
 import type { Examination } from './examination.ts';
 
 const NO_ELECTION = "no instance asked for the leader's lock after the failover";
 const TOO_LATE = 'the task had done the work of the request before the test could hold it back';
 
-const failureOf = (repeated: readonly RepeatedWrite[]): SerialAnswer => {
-  const tables = [...new Set(repeated.map(({ name }) => name))];
-  const rows = repeated.map(({ name, usual, stored }) => ({
+const provedIn = (repeated: readonly RepeatedWrite[]) => repeated.filter((one) => !one.isExcused);
+
+const answerOn = (repeated: readonly RepeatedWrite[]): SerialAnswer => {
+  if (repeated.length === 0) return PASSED;
+  const proved = provedIn(repeated);
+  const shown = proved.length > 0 ? proved : repeated;
+  const tables = [...new Set(shown.map(({ name }) => name))];
+  const rows = shown.map(({ name, usual, stored }) => ({
     what: name,
     inTurn: plural(usual, 'write'),
     atOnce: plural(stored, 'write'),
   }));
   const difference = { rows, hasFault: true as const, order: [], ignorable: [] };
+  if (proved.length === 0) {
+    const text = `After a failover, two leaders both write to ${list(tables)} for one request, and repeat no other work. That is right for a log or a count of attempts, so it proves no bug.`;
+    const warning = warningFrom({ kind: 'bookkeeping', text }, tables, difference);
+    return { ...PASSED, warnings: [warning] };
+  }
   const output = `two instances have stored the work of one request in ${list(tables)}`;
   return { result: 'broken', output, difference, harm: tables, tables };
 };
@@ -46,7 +57,7 @@ interface Loss {
 const mayHaveGivenUp = ({ round, failover, work, repeated }: Loss, { first }: UsualRound) => {
   const held = round.heldQuery as Exchange;
   const hasLostWrite = held.shape === first?.shape && !work?.writes.includes(held);
-  return hasLostWrite && failover.election?.grant !== undefined && repeated.length === 0;
+  return hasLostWrite && failover.election?.grant !== undefined && provedIn(repeated).length === 0;
 };
 
 const whyUntestedIn = ({ round, failover, work }: Loss, { at }: Task, { first }: UsualRound) => {
@@ -56,12 +67,20 @@ const whyUntestedIn = ({ round, failover, work }: Loss, { at }: Task, { first }:
   return held.shape === at.shape && work?.writes.some(isDone) ? TOO_LATE : undefined;
 };
 
-const changeIn = ({ twin, deletedAt, election }: Failover, promotedAt: Nanos): LeaderChange => ({
-  promotedAt,
-  ...(deletedAt && { deletedAt }),
-  ...(election?.grant && { grant: election.grant.id }),
-  ...(twin && { twin: twin.id }),
-});
+const changeIn = ({ failover, work, repeated }: Loss, promotedAt: Nanos): LeaderChange => {
+  const { twin, deletedAt, election } = failover;
+  const harmful = provedIn(repeated).map(({ shape }) => shape);
+  const writes = work?.writes.filter(({ shape }) => shape === harmful[0]) ?? [];
+  return {
+    promotedAt,
+    ...(deletedAt && { deletedAt }),
+    ...(election?.grant && { grant: election.grant.id }),
+    ...(twin && { twin: twin.id }),
+    ...(twin &&
+      !harmful.includes(twin.shape) &&
+      writes.length > 0 && { repeats: writes.map(({ id }) => id) }),
+  };
+};
 
 export const examineLeader = async (examination: Examination) => {
   const { bed, starter, step, script, trial, profile, request, check } = examination;
@@ -90,14 +109,15 @@ export const examineLeader = async (examination: Examination) => {
   const canPlayAgain = lock.key !== undefined && lock.isPerRound && !starter.isCold;
   const playsAgain = canPlayAgain && mayHaveGivenUp(real, usual);
   const quick = playsAgain ? await play(forgottenLock(task, usual)) : undefined;
-  const { round, failover, repeated } = quick?.failover.election?.grant ? quick : real;
-  const change = changeIn(failover, real.failover.promotedAt as Nanos);
+  const loss = quick?.failover.election?.grant ? quick : real;
+  const { round, failover, repeated } = loss;
+  const change = changeIn(loss, real.failover.promotedAt as Nanos);
   round.failoverFacts = { leaderChange: usual.first ? change : { ...change, isIdle: true } };
   // Without a second holder, a false invariant could only come from a job that was forgotten.
   await (failover.twin ? round.check('trial') : round.end('trial'));
   return {
     round,
-    serial: check && (repeated.length > 0 ? failureOf(repeated) : PASSED),
+    serial: check && answerOn(repeated),
     whyUntested: whyUntestedIn(real, task, usual),
   };
 };

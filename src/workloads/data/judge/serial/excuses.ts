@@ -13,7 +13,7 @@ import { DESCRIBED } from '../../learn/facts/readings.ts';
 import type { Relation } from '../../learn/facts/relations.ts';
 import { type RowChange, textOfChange } from '../../learn/facts/row-changes.ts';
 import type { ObservedCall } from '../../service/rows/observation.ts';
-import { fittingSamples, type Result, writesOf } from './comparison.ts';
+import { fittingSamples, type Result, shapesOf, writesOf } from './comparison.ts';
 import { type DrawnNumbers, drawnNumbersIn, nameOfColumn } from './drawn-numbers.ts';
 import { freeRowsIn } from './free-rows.ts';
 import type { Reference } from './reference.ts';
@@ -25,9 +25,10 @@ import { isUnfinished, writesTo } from './unfinished-calls.ts';
  * - `token-gap`: a fencing token was skipped.
  * - `other-rows`: a call has taken another free row of a pool, such as another voucher.
  * - `other-batches`: a worker has put other jobs into one batch.
+ * - `refused-write`: a call has recorded that the database refused its usual write.
  */
 export type Excuse =
-  | { readonly kind: 'numbers' | 'token-gap' | 'other-rows' | 'other-batches' }
+  | { readonly kind: 'numbers' | 'token-gap' | 'other-rows' | 'other-batches' | 'refused-write' }
   /** This call was refused or has failed, and has only added rows. */
   | { readonly kind: 'added-rows'; readonly call: ObservedCall };
 
@@ -111,6 +112,27 @@ const callThatLeft = (surplus: readonly RowChange[], trial: Result, samples: rea
 };
 
 /**
+ * Whether these rows may record that a unique index or a condition has stopped a call, as an audit
+ * log does. A row that a usual call adds too is no such record, but a part of the work.
+ */
+const recordsRefusedWrite = (
+  surplus: readonly RowChange[],
+  trial: Result,
+  samples: readonly Result[],
+): boolean => {
+  const usualRows = new Set(samples.flatMap(({ changes }) => changes.map(textOfChange)));
+  const usualWrites = samples.flatMap(({ calls }) => shapesOf(calls[0]?.writes ?? []));
+  const stopped = trial.calls.filter(({ vainWrites = [], writes }) =>
+    vainWrites.some((shape) => usualWrites.includes(shape) && !shapesOf(writes).includes(shape)),
+  );
+  return surplus.every(
+    (row) =>
+      !usualRows.has(textOfChange(row)) &&
+      stopped.some((call) => isAddedRow(row, call) && writesTo(call, row.table)),
+  );
+};
+
+/**
  * A worker may mark its rows with its own id, or with that of a batch. Which jobs share one is
  * chance, so only a value that two workers have both generated shows a race.
  */
@@ -166,6 +188,7 @@ const excuseAgainst = (
     if (surplus?.length === 0) return { kind };
     const call = surplus && callThatLeft(surplus, trial, samples);
     if (call) return { kind: 'added-rows', call };
+    if (surplus && recordsRefusedWrite(surplus, trial, samples)) return { kind: 'refused-write' };
   }
   return undefined;
 };

@@ -111,6 +111,35 @@ describe('a request that does not succeed', () => {
   });
 });
 
+describe('a second holder whose payment a unique index refuses', () => {
+  const PAYMENT = 'INSERT payments';
+  const ENTRY = 'INSERT entries';
+  const leavingEntries = (calls: ObservedCall[], ...events: string[]): Observation => ({
+    calls,
+    changes: [
+      { table: 'payments', key: [], added: [{ cents: '30' }], removed: [] },
+      { table: 'entries', key: [], added: events.map((event) => ({ event })), removed: [] },
+    ],
+  });
+  const inTurn = (sides: Side[]) =>
+    leavingEntries(
+      sides.map((side, at) => call(side, 'accepted', ...(at === 0 ? [PAYMENT, ENTRY] : []))),
+      'paid',
+    );
+
+  it.each([
+    ['may record that', [PAYMENT], 'ignored', 'refused-write'],
+    ['may not do the rest of the usual work', [PAYMENT], 'paid', 'bug in entries'],
+    ['has no excuse without that refusal', [], 'ignored', 'bug in entries'],
+  ])('%s', (_, vainWrites, event, verdict) => {
+    const calls = [
+      call(1, 'accepted', PAYMENT, ENTRY),
+      { ...call(2, 'accepted', ENTRY), vainWrites },
+    ];
+    expect(verdictOn(inTurn, leavingEntries(calls, 'paid', event))).toBe(verdict);
+  });
+});
+
 describe.each([
   ['INCR', DRAW, 'holds'],
   ['a counter that the proxy does not see', {}, 'token-gap'],

@@ -109,6 +109,8 @@ const EXCUSED = {
   'token-gap': 'can skip a number while all other data is right, as a fencing token rightly does',
   'other-rows': 'can make the same changes to other rows, as with SKIP LOCKED',
   'cache-miss': 'can miss a cache twice when two requests overlap, and add rows for both misses',
+  'refused-write':
+    'can add an unusual row after the database has refused its write, as an audit log rightly does',
   'other-batches':
     'can have jobs share a generated value in another way, as when one worker does both in a batch',
 };

@@ -14,6 +14,7 @@ const KINDS = {
   'token-gap': { title: (what) => `${what} skips a number`, needsFault: true },
   'other-rows': { title: (what) => `A change of ${what} goes to another row` },
   'other-batches': { title: (what) => `Jobs share ${what} in another way` },
+  'refused-write': { title: (what) => `A refused write leaves a further row in ${what}` },
   'cache-miss': { title: (what) => `Both requests miss a cache, and add to ${what}` },
   bodies: { title: (what) => `The replies differ in ${what}` },
   keys: { title: (what) => `${what} can be stale in Redis` },
