@@ -4,15 +4,19 @@
  */
 
 import { grouped } from '../../model/grouped.ts';
+import type { RunSubject } from '../../model/run-subject.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { RunSettings } from '../run-description.ts';
 import type { Exchange } from '../traffic.ts';
 import { failoverErrorOf } from './commands.ts';
+import { arePeers } from './routine.ts';
 import { sightingOfKey } from './sightings.ts';
 
 /** What these functions need of a `FailoverRecord`. */
 interface Watched {
   readonly begin: Pick<RunSettings, 'failover'>;
+  readonly subject: RunSubject;
+  readonly comebacks: ReadonlyMap<string, unknown>;
   readonly servers: { readonly formerPrimaries: readonly string[] };
   readonly traffic: { staysConnected(command: Exchange, until: Nanos): boolean };
   commandsOf(instance: string, from: Nanos, to: Nanos): Exchange[];
@@ -21,7 +25,37 @@ interface Watched {
 export const isRejectedWrite = (command: Exchange): boolean =>
   failoverErrorOf(command) === 'READONLY';
 
-/** The commands of each connection to a former primary that is still open, and has had a write. */
+const hasSucceededSince = (
+  write: Exchange,
+  instance: string,
+  record: Watched,
+  at: Nanos,
+): boolean => {
+  const { id } = sightingOfKey(write);
+  return record
+    .commandsOf(instance, write.at, at)
+    .some((later) => later.reply && !later.reply.error && sightingOfKey(later).id === id);
+};
+
+/**
+ * The writes whose rejection has made a client of this process close its connection, and succeed on
+ * another one. Which instance fills a cache next is chance, so one of them stands for its peers.
+ */
+const writesThatMoveOn = (instance: string, record: Watched, at: Nanos): string[] =>
+  [...record.comebacks.keys()]
+    .filter((name) => arePeers(name, instance, record.subject))
+    .flatMap((name) =>
+      record
+        .commandsOf(name, 0, at)
+        .filter((write) => isRejectedWrite(write) && !record.traffic.staysConnected(write, at))
+        .filter((write) => hasSucceededSince(write, name, record, at)),
+    )
+    .map((write) => sightingOfKey(write).id);
+
+/**
+ * The commands of each connection to a former primary that is still open, and has had a write of
+ * which the test does not know that it would move on.
+ */
 export const oldWritersOf = (instance: string, record: Watched, at: Nanos): Exchange[][] => {
   const { begin, servers, traffic } = record;
   // In the other kinds, the former primary closes its connections, redirects them, or is silent.
@@ -29,21 +63,19 @@ export const oldWritersOf = (instance: string, record: Watched, at: Nanos): Exch
   const commands = record
     .commandsOf(instance, 0, at)
     .filter(({ node }) => servers.formerPrimaries.includes(node));
-  const mayWrite = (command: Exchange): boolean =>
-    (command.traits.use !== 'read' && !command.listens) || isRejectedWrite(command);
-  return [...grouped(commands, ({ connection }) => connection).values()].filter(
-    (ofConnection) => ofConnection.some(mayWrite) && traffic.staysConnected(ofConnection[0], at),
+  const open = [...grouped(commands, ({ connection }) => connection).values()].filter(([first]) =>
+    traffic.staysConnected(first, at),
   );
+  const moveOn = new Set(open.length > 0 ? writesThatMoveOn(instance, record, at) : []);
+  const mayFail = (command: Exchange): boolean =>
+    isRejectedWrite(command) ||
+    (command.traits.use !== 'read' && !command.listens && !moveOn.has(sightingOfKey(command).id));
+  return open.filter((ofConnection) => ofConnection.some(mayFail));
 };
 
 /** The last write of each such connection, if that was rejected and has not succeeded elsewhere. */
 export const rejectedWritesOf = (instance: string, record: Watched, at: Nanos): Exchange[] =>
   oldWritersOf(instance, record, at).flatMap((commands) => {
     const write = commands.findLast(isRejectedWrite);
-    if (!write) return [];
-    const { id } = sightingOfKey(write);
-    const hasSucceededSince = record
-      .commandsOf(instance, write.at, at)
-      .some((later) => later.reply && !later.reply.error && sightingOfKey(later).id === id);
-    return hasSucceededSince ? [] : write;
+    return !write || hasSucceededSince(write, instance, record, at) ? [] : write;
   });

@@ -66,18 +66,18 @@ const cameBeforeFault = (load: Load, record: Watched): boolean => {
 };
 
 /**
- * The first refusal of a request that was accepted at first, and never again since some time before
- * the fault. The work that followed it, such as a job, is then missing for a reason of its own.
+ * The first refusal of a request that was accepted at first, and never again. The fault has no part
+ * in it if it came before the fault, or also comes in a control. The work that followed the request,
+ * such as a job, is then missing for a reason of its own.
  */
-export const refusedSinceCalmIn = ({ loads, calm }: Watched): Load | undefined =>
+export const unrepeatableIn = ({ loads, calm }: Watched, refusals: Refusals): Load | undefined =>
   [...grouped(loads, ({ request }) => request).values()]
-    .map((all) => all.slice(all.findLastIndex(({ outcome }) => outcome === 'accepted')))
-    .find(
-      ([last, next]) =>
-        next?.outcome === 'refused' &&
-        [last, next].every((load) => calm.loads.includes(load as Load)),
-    )
-    ?.at(1);
+    .flatMap((all) => {
+      const last = all.findLastIndex(({ outcome }) => outcome === 'accepted');
+      const later = last === -1 ? [] : all.slice(last + 1);
+      return later.find(({ outcome }) => outcome === 'refused') ?? [];
+    })
+    .find((load) => calm.loads.includes(load) || refusals.controlOf(load)?.result === 'same');
 
 /** Only a guess, for a run without a control. */
 const wasAnsweredWithData = (load: Load, record: Watched): boolean => {

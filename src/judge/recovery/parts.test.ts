@@ -320,6 +320,16 @@ describe('a connection to the demoted primary that has carried a write', () => {
     expect(recovery?.text).toContain('c1 still reads from the former primary');
   });
 
+  it('gets it once a peer has left its own connection for the same write', async () => {
+    const history = demoted([reads]);
+    history.command('c2', 'old', { ...WRITE, reply: 'READONLY' });
+    history.close('c2', 'old', 'cache');
+    history.command('c2', 'new', WRITE);
+    const { recovery } = await history.judge();
+    expect(recovery?.outcome).toBe('recovered');
+    expect(recovery?.usesFormerPrimary).toBeUndefined();
+  });
+
   it('keeps the instance from working once a write is rejected there', async () => {
     const history = demoted([reads]);
     history.command('c1', 'old', { ...WRITE, reply: 'READONLY' });

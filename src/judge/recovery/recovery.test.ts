@@ -133,6 +133,16 @@ describe('no check mark is given', () => {
     );
   });
 
+  it('if the request is refused later, as it is without a fault', async () => {
+    const history = play(failedOver('kill', alsoEnqueues('old')), 1, answers(400));
+    history.step('control', [], {
+      control: { request: 'POST /orders', reply: '400', result: 'same' },
+    });
+    expect((await soon(history, answers(400)))?.text).toMatch(
+      /^the service began to refuse ".+" with 400, as it does .+ can be repeated$/,
+    );
+  });
+
   it('if only one instance works', async () => {
     const recovery = await soon(failedOver('kill'), serves('new'), ['c1']);
     expect(recovery?.text).toMatch(/^c2 had not recovered after 10 s/);

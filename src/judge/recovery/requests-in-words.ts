@@ -2,7 +2,7 @@
 
 import type { FailoverRecord, Load } from '../../history/failover/failover-record.ts';
 import { hasNoReply } from '../../history/failover/hanging-work.ts';
-import { refusalIdOf, refusedSinceCalmIn } from '../../history/failover/refusals.ts';
+import { refusalIdOf, unrepeatableIn } from '../../history/failover/refusals.ts';
 import type { Laggard } from '../../history/failover/symptom.ts';
 import { grouped } from '../../model/grouped.ts';
 import { duration, list } from '../../model/phrases.ts';
@@ -39,12 +39,15 @@ export const lastRequestsInWords = (laggard: Laggard): string[] => {
     : [`${failed.length} of the last ${loads.length} requests to ${instance} failed ${end}`];
 };
 
-/** Undefined unless the service has stopped accepting one of the requests before the fault. */
+/** Undefined unless the service has stopped accepting one of the requests by itself. */
 export const unrepeatableInWords = (record: FailoverRecord): string | undefined => {
-  const first = refusedSinceCalmIn(record);
+  const first = unrepeatableIn(record, record.refusals);
   if (!first) return undefined;
-  const before = duration(nanosToMillis(record.faultAt - first.at));
-  return `the service began to refuse "${first.request}" with ${first.reply} ${before} before the fault, so its usual work could not come back; ${NAME_ANOTHER_REQUEST}`;
+  const when =
+    first.at < record.faultAt
+      ? ` ${duration(nanosToMillis(record.faultAt - first.at))} before the fault`
+      : ', as it does after as many requests without a fault';
+  return `the service began to refuse "${first.request}" with ${first.reply}${when}, so its usual work could not come back; ${NAME_ANOTHER_REQUEST}`;
 };
 
 /** The refusals that have counted as work, although they did not come before the fault. */
