@@ -31,6 +31,15 @@ const judged = async (lines: readonly string[], clockError?: number) => {
 
 const SINCE_1970 = 1_766_520_000;
 
+it('finds an overlap thousands of holds after a holder has crashed', async () => {
+  const turns = Array.from({ length: 2_000 }, (_, n) => `a+${2 * n + 1} a-${2 * n + 2}`);
+  const { exitCode, text } = await judged(
+    log(`x+0 ${turns.join(' ')} a+5000 b+5010 a-5020 b-5030`),
+  );
+  expect(exitCode).toBe(1);
+  expect(text).toMatch(/^a and b were both in the critical section of k for 10 s/);
+});
+
 describe('two logs, one after the other in a file', () => {
   it('overlap by their times', async () => {
     const { exitCode, text, lines } = await judged(log('a+0 a-40 b+5 b-45'));

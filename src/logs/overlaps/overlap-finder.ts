@@ -147,6 +147,8 @@ export class OverlapFinder {
   #holdsSinceOverlap = 0;
   #keyLimit = KEYS_KEPT;
   overlapCount = 0;
+  /** A hold has met so many others that the later ones were not compared with it. */
+  mayHaveMoreOverlaps = false;
   /** How many overlaps began after the earlier holder's lease had ended. */
   overrunCount = 0;
   longest: LoggedOverlap | undefined;
@@ -396,8 +398,10 @@ export class OverlapFinder {
     this.closest = { holds: [asLoggedHold(earlier), asLoggedHold(later)], gap };
   }
 
-  #beginEncounter(later: OpenHold, others: readonly OpenHold[]): void {
-    if (others.some(({ encounters = [] }) => encounters.length >= ENCOUNTERS_KEPT)) return;
+  #beginEncounter(later: OpenHold, blockers: readonly OpenHold[]): void {
+    const others = blockers.filter(({ encounters = [] }) => encounters.length < ENCOUNTERS_KEPT);
+    this.mayHaveMoreOverlaps ||= others.length < blockers.length;
+    if (others.length === 0) return;
     const encounter: Encounter = { later, others, stillOpen: others.length + 1 };
     for (const hold of [later, ...others]) {
       hold.encounters ??= [];

@@ -203,7 +203,7 @@ const exclusionCheck = (
   const hasCertainOverlap = overlaps.some(({ counts }) => counts);
   if (hasCertainOverlap) {
     const measured = {
-      what: plural(finder.overlapCount, 'overlap'),
+      what: `${finder.mayHaveMoreOverlaps ? 'at least ' : ''}${plural(finder.overlapCount, 'overlap')}`,
       value: lengthOf(finder.longest),
     };
     return { name, verdict: 'fail', measured, values, findings: overlaps };
