@@ -130,10 +130,16 @@ const learnFromFirstCall = async (
 ): Promise<LearnedRequest | undefined> => {
   const { bed, calls, changes, step } = learning;
   const { invariants } = bed;
-  calls.rhythms[index] = awaitsLateWork
+  const firstRhythm = awaitsLateWork
     ? await learnRhythm(bed, calls, call)
     : (calls.rhythms[0] as Rhythm);
+  calls.rhythms[index] = firstRhythm;
   const first = await calls.summaryOf(call);
+  if (!firstRhythm.isAsync) {
+    // The next calls must know its last command, since their replies may overtake that.
+    const { requests } = profileOfCall(first.queries, firstRhythm, bed.roles);
+    calls.rhythms[index] = { ...firstRhythm, requests };
+  }
   const hasChangedData = await firstCall.hasChangedData();
   refuseIfOnlyRequest(bed, { index, first, hasChangedData });
   await checkDatabaseIsUsed(bed);
