@@ -23,7 +23,8 @@ it('interrupts a command that is not awaited, and takes it for no lock', LIMIT, 
 });
 
 it('passes a relay that logs its second attempt', LIMIT, async () => {
-  expect(await answerOf('desk.mjs', 'relay', '--request', 'POST /calls', ...BOTH)).toMatchObject({
+  const options = ['--request', 'POST /calls', '--job-deadline', '10s', ...BOTH];
+  expect(await answerOf('desk.mjs', 'relay', ...options)).toMatchObject({
     code: 0,
     faults: { 'interrupted-write': { warned: 2 } },
   });

@@ -134,7 +134,7 @@ if (role === 'rounds') {
 // A relay whose delivery is safe to repeat, and which logs each of its attempts.
 if (role === 'relay') {
   const relay = async () => {
-    const { rows } = await sql(`UPDATE calls SET due = now() + '1 s'
+    const { rows } = await sql(`UPDATE calls SET due = now() + '4 s'
       WHERE NOT is_billed AND due <= now() RETURNING id`);
     for (const { id } of rows) {
       const hasFailed = (await redis.sadd('billed', id).catch(report)) === undefined;

@@ -20,7 +20,7 @@ interface Service {
   readonly ttl?: number;
   readonly readsKey?: boolean;
   /** When a request also writes to the database. Default: always. */
-  readonly writesRow?: 'with the key' | 'never';
+  readonly writesRow?: 'with the key' | 'at first' | 'never';
   readonly data?: KeyRules['data'];
 }
 
@@ -41,7 +41,12 @@ const play = (service: Service, { calls: planned, evicted }: SerialOrder): Obser
     const next = service.next(value, index);
     const overwrittenKeys = service.readsKey === false ? [] : [KEY];
     const writesBesideData = [{ shape: 'SET', table: undefined, keys: [KEY] }];
-    const writesRow = !service.writesRow || (service.writesRow !== 'never' && next !== undefined);
+    const writesRow = {
+      always: true,
+      'with the key': next !== undefined,
+      'at first': index === 0,
+      never: false,
+    }[service.writesRow ?? 'always'];
     const call = callOf(side, 'accepted', ...(writesRow ? ['INSERT orders'] : []));
     calls.push(
       next === 'fails' ? callOf(side, 'unknown') : { ...call, overwrittenKeys, writesBesideData },
@@ -93,6 +98,7 @@ describe('a lost update of a key beside a database', () => {
   it.each<[string, Partial<Service>]>([
     ['it expires', { ttl: 3_600_000 }],
     ['the request does not read it', { readsKey: false }],
+    ['only a retry stores nothing else', { readsKey: false, writesRow: 'at first' }],
     ['it is filled from the database', { next: (_, earlierCalls) => 90 - 10 * earlierCalls }],
     ['it is only updated while it is there', { next: ifThere }],
     ['the user ignores a part of --state', { data: 'none' }],

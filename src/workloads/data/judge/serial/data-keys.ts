@@ -16,20 +16,35 @@ import type { ObservedCall, Sample, SerialOrder } from '../../service/rows/obser
 import { type ClientOf, fittingSamples, outcomesOf, type Result, shapesOf } from './comparison.ts';
 import type { FamilyOf } from './key-families.ts';
 
-/** The keys that the call writes, if they are all that it leaves. Those of a job are its queue's. */
-const onlyWorkOf = ({ outcome, writes, writesBesideData = [] }: ObservedCall): string[] =>
-  outcome === 'accepted' && writes.length === 0 && !writesBesideData.some(({ isOfJob }) => isOfJob)
+/** The keys that an accepted call writes. Those of a job are its queue's. */
+const keysWrittenBy = ({ outcome, writesBesideData = [] }: ObservedCall): string[] =>
+  outcome === 'accepted' && !writesBesideData.some(({ isOfJob }) => isOfJob)
     ? writesBesideData.flatMap(({ keys }) => keys)
     : [];
 
 /** The keys to which the sample's last call has given a new value that builds on the old one. */
-const overwrittenKeysIn = ({ observation: { calls, keys = [] }, movedKeys }: Sample): string[] => {
+const overwrittenKeysIn = (sample: Sample, samples: readonly Sample[]): string[] => {
+  const {
+    order,
+    observation: { calls, keys = [] },
+    movedKeys,
+  } = sample;
   const hadOtherValue = (key: string): boolean =>
     calls.length === 1
       ? keys.some((change) => change.key === key && change.before && change.after)
       : movedKeys?.includes(key) === true;
   const call = calls.at(-1);
-  return (call ? [...(call.overwrittenKeys ?? []), ...onlyWorkOf(call)] : []).filter(hadOtherValue);
+  if (!call) return [];
+  // A retry may store nothing either, although the work of its request is a row.
+  const storesRows = samples.some((other) =>
+    other.observation.calls.some(
+      ({ side, writes }) =>
+        writes.length > 0 && other.order.pair[side - 1] === order.pair[call.side - 1],
+    ),
+  );
+  return [...(call.overwrittenKeys ?? []), ...(storesRows ? [] : keysWrittenBy(call))].filter(
+    hadOtherValue,
+  );
 };
 
 const isPlain = ({ order: { turns, lateJob, idleFor }, isMirrored }: Sample): boolean =>
@@ -52,7 +67,7 @@ export const evictionsFor = (samples: readonly Sample[], familyOf: FamilyOf): Se
   const orders = samples.filter(isPlain).flatMap((sample) => {
     const { order, observation } = sample;
     const calls = order.calls.slice(0, observation.calls.length);
-    return overwrittenKeysIn(sample)
+    return overwrittenKeysIn(sample, samples)
       .map(nameOf)
       .filter((family) => calls.length <= 2 && !expiring.includes(family))
       .map((evicted) => ({ pair: order.pair, followUp: order.followUp, calls, evicted }));

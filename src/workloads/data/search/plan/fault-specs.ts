@@ -58,6 +58,8 @@ export const injectionsOf = (fault: DataFault, targets: FaultTargets): Injection
 };
 
 const NO_LOCK = 'the test found no lock that this could take away';
+/** A row lasts through a failover, even if it is a lease, so no trial is missing then. */
+export const ONLY_ROW_LOCKS = `${NO_LOCK}, since requests only wait for each other's rows`;
 const WOULD_LOSE_DATA = 'the same server stores your data, and that would be lost in any case';
 
 /** A row lock does not count, since its transaction and its writes end with it. */
@@ -76,7 +78,7 @@ const whySpared = (server: AppServer, { needs }: LockLoss, targets: FaultTargets
   if (needs !== 'replicas') return `the test only fails over ${words}`;
   // Nearly every request makes another wait for a row, and each such trial needs fresh servers.
   const hasOnlyRowLocks = server.product !== 'redis' && !takesLockOn(server, targets);
-  return hasOnlyRowLocks ? `${NO_LOCK}, since requests only wait for each other's rows` : undefined;
+  return hasOnlyRowLocks ? ONLY_ROW_LOCKS : undefined;
 };
 
 const lockLossesOf = (lockLoss: LockLoss, targets: FaultTargets): Injection[] | string => {

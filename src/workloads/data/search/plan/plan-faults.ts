@@ -30,7 +30,7 @@ import { checkAfter, likeliestFirst } from '../../learn/requests/guarded-writes.
 import type { DataService } from '../../service/data-service.ts';
 import { lossAtGrant, lossesBeforeToken } from './early-losses.ts';
 import type { FaultPlan } from './fault-plan.ts';
-import { type FaultTargets, injectionsOf } from './fault-specs.ts';
+import { type FaultTargets, injectionsOf, ONLY_ROW_LOCKS } from './fault-specs.ts';
 import { caseOf, type DataCase, killPlacesIn, ofRole, ownStalePlacesIn } from './plan-data.ts';
 import { MOST_MOMENTS, planInterruptedWrites } from './plan-interrupted-writes.ts';
 import { jobDeadlineOf, ownWorkFirst } from './plan-jobs.ts';
@@ -378,6 +378,7 @@ const planAtPlaces = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
   const aimsOf = hasRace ? despiteRace : usual;
   if (!aimsOf) return skip(RACE_FIRST);
   const injections = injectionsOf(fault, planning);
+  if (injections === ONLY_ROW_LOCKS) return { ...skip(injections), isMoot: true };
   if (typeof injections === 'string') return skip(injections);
   const isWanted = ({ at }: Aim): boolean => planning.onlyAt?.includes(at) ?? true;
   const aims = aimsOf(planning).filter(isWanted);
