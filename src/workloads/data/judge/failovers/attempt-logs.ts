@@ -5,15 +5,12 @@
 
 import { effectsIn, isSameTrap } from '../../../../model/call-profile.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
-import type { Millis } from '../../../../model/time.ts';
 import { Failover } from '../../play/failovers/failover.ts';
 import { interruption } from '../../play/failovers/failover-scripts.ts';
 import { playScript } from '../../play/rounds/interpreter.ts';
 import { changesIn, isAmong } from '../account/usual-work.ts';
 import type { Reading } from '../serial/serial-answer.ts';
 import { type Examination, readWork } from './examination.ts';
-
-const LOOK_INTERVAL: Millis = 200;
 
 export interface Doubt {
   /** The data of the trial, in which the tables have too many rows. */
@@ -62,7 +59,8 @@ const growAgain = async (
       return again !== undefined && length > 1 && changesIn(again, table).length >= length;
     });
   };
-  return bed.until(haveGrown, failover.isInJob ? bed.invariants.settle : 0, LOOK_INTERVAL);
+  // A job may be tried again only once its lease has ended, so it gets as long as in the trial.
+  return failover.isInJob ? (await failover.awaitLate(haveGrown)) === undefined : haveGrown();
 };
 
 /**
