@@ -1,6 +1,7 @@
 /**
  * Finds the programs of a Go module, and reads from their source how each is started. Go has no
- * convention for subcommands or for the port, so only those that the source names are used.
+ * convention for subcommands or for the port, so `init` uses a subcommand or a port setting only if
+ * the program's source names it.
  */
 import { posix } from 'node:path';
 import { list } from '../../model/phrases.ts';

@@ -53,8 +53,8 @@ const writesThatMoveOn = (instance: string, record: Watched, at: Nanos): string[
     .map((write) => sightingOfKey(write).id);
 
 /**
- * The commands of each connection to a former primary that is still open, and has had a write of
- * which the test does not know that it would move on.
+ * The commands of each open connection to a former primary on which a write may fail next. A write
+ * does not count if its rejection is known to make the client connect to the new primary.
  */
 export const oldWritersOf = (instance: string, record: Watched, at: Nanos): Exchange[][] => {
   const { begin, servers, traffic } = record;

@@ -142,7 +142,7 @@ const interruptionDiagnosisOf = (
 };
 
 const LOST_IN_FAILOVER = 'A failover took the lock from the background loop that held it';
-const LOST_AGAIN = `${LOST_IN_FAILOVER}, whose write did not outlast the test's delay. So the test took the lock again in a later round, by deleting its key`;
+const LOST_AGAIN = `${LOST_IN_FAILOVER}, whose write did not outlast the test's delay. So the test took the lock away again in a later round, by deleting its key`;
 
 const leaderDiagnosisOf = (
   { grant: grantId, twin: twinId, deletedAt, repeats }: LeaderChange,

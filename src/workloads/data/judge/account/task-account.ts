@@ -14,7 +14,7 @@ import { isAmong } from './usual-work.ts';
 
 export interface TaskWork {
   readonly writes: readonly Exchange[];
-  /** They include the calls to the work address that have taken effect. */
+  /** The changes of the tables, and the calls to the work address that have taken effect. */
   readonly changes: readonly TableChanges[];
 }
 
@@ -107,7 +107,8 @@ export const repeatedWritesIn = (
   }));
   const requests = { confirmed: 1, failed: 0 };
   const { repeated } = account(parts, requests, ({ stored }) => ({ stored, copies: stored }));
+  const proved = provedAmong(repeated);
   return kinds
     .filter((write) => write.stored > write.usual)
-    .map((write) => ({ ...write, isExcused: !provedAmong(repeated).includes(write.shape) }));
+    .map((write) => ({ ...write, isExcused: !proved.includes(write.shape) }));
 };

@@ -64,9 +64,12 @@ const growAgain = async (
 };
 
 /**
- * A log gets a row for an attempt whose work has failed, which work never does. If the rest of the
- * work is there only once, it is enough that the table also grows when a later write fails, and
- * the service knows that the first row is there. That doubt stands if no further round is possible.
+ * Whether the second row in these tables may only record an attempt. It may if the tables also get
+ * that row when the write before theirs fails, since a failed attempt has done no work.
+ *
+ * If no other write was repeated, the same experiment is first made with a later write. The service
+ * then knows that its first row is stored, so it adds the second on purpose. If that experiment
+ * cannot be made, the row proves no bug.
  */
 export const mayLogAttempts = async (
   tables: readonly string[],

@@ -53,7 +53,7 @@ export const writesSince = (bed: DataBed, profile: CallProfile, from: Nanos): Ex
 export interface UsualRound {
   /** All writes of the round that has found the request's work, and of the jobs that it began. */
   readonly writes: readonly Exchange[];
-  /** The first of those that the task itself has sent. */
+  /** The first write that the task has sent itself, and not through a job. A trial holds it back. */
   readonly first: Exchange | undefined;
   /** From the beginning of that round to its last write. */
   readonly length: Millis;
