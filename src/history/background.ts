@@ -5,6 +5,7 @@
 
 import { sessionOf } from '../model/conversation.ts';
 import { grouped } from '../model/grouped.ts';
+import { memoized } from '../model/memoized.ts';
 import type { CallProfile } from '../model/stored/call-profile.ts';
 import type { Nanos } from '../model/time.ts';
 import { keyFamilyOf } from '../model/trap.ts';
@@ -71,6 +72,9 @@ export const unsharedBackground = ({
 export const isPollWithWork = (query: Exchange, { background }: Background): boolean =>
   hasSucceeded(query) && background.includes(withOutcome(signatureOf(query), 'empty'));
 
+/** A wait for a call asks about the same polls many times a second. */
+const familyOfQuery = memoized<Exchange, string>(keyFamilyOf);
+
 /**
  * Removes the background traffic, and the commits of transactions that had no other queries. A poll
  * that has found something is kept, because its reply gives it another signature.
@@ -85,7 +89,7 @@ export const withoutBackground = (
     background.flatMap((signature) => [signature, withOutcome(signature, 'pending')]),
   );
   const hasIdleKeyOrNone = (query: Exchange): boolean => {
-    const family = keyFamilyOf(query);
+    const family = familyOfQuery(query);
     return family === '' || idleKeys.includes(family);
   };
   return queries.filter((query) => {

@@ -318,7 +318,7 @@ export interface CustomLockAssignment {
   readonly mayBackOff?: boolean;
   /** The test calls the program itself, so the contender only has to keep it running. */
   readonly onlyKeepsRunning?: true;
-  /** Its pauses are not measured, since they have no bearing on the result of a race. */
+  /** Its pauses are not measured, since they have no bearing on a race or on a stream of requests. */
   readonly ignoresPauses?: true;
   /** How many servers must have its key. */
   readonly quorum: number;

@@ -47,14 +47,14 @@ export class LiveHistory implements Disposable {
     // The witness `events` is the work log. With any other witness, holds arrive through
     // `workLog.record`, and the file is not polled.
     const hasOtherWitness = (subject.witness ?? 'events') !== 'events';
-    // The trials of the data are not judged by any hold, so its exact time does not matter.
-    const hasOnlyTrials = subject.kind === 'data' && !begin?.failover;
+    // A test of the data is not judged by any hold, so its exact time does not matter.
+    const judgesHolds = subject.kind !== 'data';
     const work = new WorkLog({
       file: workLog,
       history: file,
       clock,
       isReentrant,
-      skipsPolling: hasOtherWitness || hasOnlyTrials,
+      skipsPolling: hasOtherWitness || !judgesHolds,
       onLines: () => this.watch.look(),
     });
     this.#work = work;

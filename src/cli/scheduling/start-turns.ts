@@ -13,7 +13,7 @@ import { idleProcessorsDuring } from './machine-load.ts';
 const PURPOSES = ['lost-lock', 'telling', 'long-wait', 'rest'] as const;
 export type Purpose = (typeof PURPOSES)[number];
 
-/** The processor time of all instances. A small service needs about a tenth of this. */
+/** The processor time of all instances and their servers. A small service needs about a tenth of this. */
 const COSTLY_START: Millis = 4_000;
 /** The runs that are planned at the same moment have all asked for their turns after this time. */
 const LOOK: Millis = 300;

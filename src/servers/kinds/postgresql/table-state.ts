@@ -88,8 +88,13 @@ export const changedRows = (
     ? { added: [], removed: [] }
     : differenceOf(displacedRows(before, after), displacedRows(after, before), ({ text }) => text);
 
+/** A count looks at the same new rows again and again. */
+const parserOf = memoized(({ columns }: Relation) =>
+  memoized(({ text }: RowVersion) => parseRow(text, columns)),
+);
+
 const namedValues = (rows: readonly RowVersion[], table: TableState | undefined) =>
-  rows.map(({ text }) => parseRow(text, table?.relation.columns ?? []));
+  table ? rows.map(parserOf(table.relation)) : [];
 
 /** `otherDatabase` is the name of the table's database, or undefined for the main one. */
 const tableNameOf = (

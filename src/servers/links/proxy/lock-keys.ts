@@ -43,6 +43,8 @@ export interface LockKeySpec {
   readonly concernsAllKeys?: boolean;
   /** The server of `--data` is proxied too, as it always is in the mode `data`. */
   readonly includesDataServer?: boolean;
+  /** The run sends a web service a stream of requests. */
+  readonly isOfStream?: true;
   /** True for an application in which no lock was found. Its keys may then be on any server. */
   readonly isLockUnknown?: boolean;
   /** True if the lock shares its key with the user's data, so that no value may be recorded. */

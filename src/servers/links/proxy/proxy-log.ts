@@ -28,10 +28,10 @@ const LONGEST_TEXT = 160;
 const LONGEST_NAME = 512;
 const TICK: Millis = 20;
 /**
- * The trials of the data read the history whenever they need it, and judge no lease by the proxy's
+ * A test of the data reads the history whenever it needs it, and judges no lease by the proxy's
  * stalls. Each tick wakes two threads, which costs as much as a query.
  */
-const TICK_IN_TRIALS: Millis = 100;
+const TICK_WITHOUT_LEASES: Millis = 100;
 /** A pause that is this much longer than a tick means that the thread stood still. */
 const STALL_MARGIN: Millis = 50;
 
@@ -94,7 +94,7 @@ export interface ProxyLogOptions {
   /** Called at most once in each tick, if lines were written. */
   readonly onWrite: () => void;
   readonly onFailure: (error: unknown) => void;
-  readonly keys?: Pick<LockKeySpec, 'mode' | 'concernsAllKeys'>;
+  readonly keys?: Pick<LockKeySpec, 'mode' | 'concernsAllKeys' | 'isOfStream'>;
   readonly mostBytes?: number | undefined;
 }
 
@@ -125,7 +125,8 @@ export class ProxyLog {
         write: (line) => this.#record(line),
       });
     }
-    const tick = options.keys?.mode === 'data' ? TICK_IN_TRIALS : TICK;
+    const tick =
+      options.keys?.mode === 'data' || options.keys?.isOfStream ? TICK_WITHOUT_LEASES : TICK;
     this.#longestPause = millisToNanos(tick + STALL_MARGIN);
     this.#timer = every(tick, () => this.#tick());
   }

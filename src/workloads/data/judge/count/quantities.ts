@@ -4,6 +4,7 @@
  */
 
 import { KEY_PREFIX, nameOfFamily } from '../../../../model/data-names.ts';
+import { grouped } from '../../../../model/grouped.ts';
 import { patternOfKey } from '../../../../model/key-pattern.ts';
 import { sum } from '../../../../model/sum.ts';
 import type {
@@ -117,11 +118,12 @@ export const quantitiesOf = (
     ...tables.flatMap((changes) => partsOfTable(changes, now)),
     ...keys.flatMap((change) => partsOfKey(change, now)),
   ];
-  const quantities = new Map<string, Quantity>();
-  for (const { id, ...part } of parts) {
-    quantities.set(id, { ...part, amount: part.amount + (quantities.get(id)?.amount ?? 0) });
-  }
-  return quantities;
+  return new Map(
+    [...grouped(parts, ({ id }) => id)].map(([id, alike]) => {
+      const [{ id: _, ...part }] = alike;
+      return [id, { ...part, amount: sum(alike.map(({ amount }) => amount)) }];
+    }),
+  );
 };
 
 export const isOfKeys = ({ kind }: Pick<Quantity, 'kind'>): boolean =>

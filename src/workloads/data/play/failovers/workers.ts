@@ -62,9 +62,8 @@ export const haveWorkersReturned = (
       .filter((instance) => bed.workerOf(instance) === role)
       .flatMap((instance) => sentToReplicated(bed, instance, since))
       .some(({ listens, reply, traits }) => traits.use !== 'chatter' && (listens || reply));
-  return places.every(
-    ({ worker }) => !worker || !usesServer(worker, 0) || usesServer(worker, promotedAt),
-  );
+  const roles = new Set(places.flatMap(({ worker }) => worker ?? []));
+  return roles.values().every((role) => usesServer(role, promotedAt) || !usesServer(role, 0));
 };
 
 /**

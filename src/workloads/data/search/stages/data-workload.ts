@@ -118,7 +118,7 @@ export const serviceRunOf = (
     assignment: {
       ...assignCustomLock({ source, on: onTopology.on }, context.bed.cluster, context),
       onlyKeepsRunning: true,
-      ...(service.isRacesOnly && { ignoresPauses: true }),
+      ...((service.isRacesOnly || context.plan.story.recovery) && { ignoresPauses: true }),
     },
     async stage() {
       stage = await openStage(onTopology, context);

@@ -164,7 +164,13 @@ export const streamWorkload = (service: StreamedService, options: StreamOptions 
       // The stream lasts for minutes, and a sample of its queries is enough.
       return {
         ...keys,
-        proxied: { ...keys.proxied, mode: 'recovery', concernsAllKeys: true, includesDataServer },
+        proxied: {
+          ...keys.proxied,
+          mode: 'recovery',
+          concernsAllKeys: true,
+          includesDataServer,
+          isOfStream: true,
+        },
       };
     },
     open: async (context) =>

@@ -5,6 +5,10 @@
 
 import { type Clock, type Millis, nanosToMillis } from '../../../../model/time.ts';
 
+/** A long wait may end later by this share of its length, and so needs far fewer looks. */
+const SLACK = 0.04;
+const LONGEST_SLACK: Millis = 250;
+
 export class CallNews {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #signal: AbortSignal;
@@ -47,10 +51,11 @@ export class CallNews {
     for (const began = this.#clock.now(); ;) {
       const announcements = this.#announcements;
       if (await isMet()) return true;
-      const timeLeft = limit - nanosToMillis(this.#clock.now() - began);
-      if (timeLeft < 0) return false;
+      const waited = nanosToMillis(this.#clock.now() - began);
+      if (waited > limit) return false;
+      const rest = Math.max(interval, Math.min(SLACK * waited, LONGEST_SLACK));
       const hasNews = announcements !== this.#announcements || this.#signal.aborted;
-      if (!hasNews) await this.#sleep(Math.min(interval, timeLeft));
+      if (!hasNews) await this.#sleep(Math.min(rest, limit - waited));
       this.#signal.throwIfAborted();
     }
   }

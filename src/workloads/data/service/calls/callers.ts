@@ -3,6 +3,7 @@
  * once. `loopCaller` lets a self-driven application do one round of its loop.
  */
 
+import type { Exchange } from '../../../../history/traffic.ts';
 import type { Pair, RequestIdentity } from '../../../../model/app-request.ts';
 import { NotReadyError, TooLateError } from '../../../../model/errors.ts';
 import { openTogether } from '../../../../model/open-together.ts';
@@ -10,7 +11,7 @@ import { duration } from '../../../../model/phrases.ts';
 import { startLimitOf } from '../../../../model/service.ts';
 import type { CallQuery } from '../../../../model/stored/call-query.ts';
 import { sum } from '../../../../model/sum.ts';
-import type { Millis } from '../../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../../model/time.ts';
 import type { Trap } from '../../../../model/trap.ts';
 import { WEB_INSTANCES } from '../../../../model/workers.ts';
 import { lateStartError } from '../../../../testbed/drivers/slow-start.ts';
@@ -144,10 +145,14 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
   });
 
 /**
- * A callback for the moment when all instances are ready. It gets the processor time that they have
- * used together to start, which decides whether later starts must take turns.
+ * A callback for the moment when all instances are ready. It gets the processor time that they and
+ * their servers have used for the start, which decides whether later starts must take turns.
  */
 export type OnReady = (processorTime: Millis) => void;
+
+/** An application that checks its schema at each start may cost its database more than itself. */
+const timeInServer = ({ at, reply, listens, traits }: Exchange): Millis =>
+  reply && !listens && !traits.takesLock ? nanosToMillis(reply.at - at) : 0;
 
 /** Starts all instances, and resolves when they are ready. */
 export const startInstances = async (
@@ -166,7 +171,9 @@ export const startInstances = async (
     );
     await Promise.all(group.map((instance) => caller.ready(instance)));
   }
-  onReady?.(sum(instances.map((instance) => testbed.contenders.cpu(instance))));
+  const costOf = (instance: string): Millis =>
+    testbed.contenders.cpu(instance) + sum(bed.sentBy(instance, 0).map(timeInServer));
+  onReady?.(sum(instances.map(costOf)));
 };
 
 /** The place at which an instance waits for its next round. */

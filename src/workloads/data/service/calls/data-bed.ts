@@ -10,7 +10,6 @@ import type { RunState } from '../../../../history/run-state.ts';
 import type { Exchange } from '../../../../history/traffic.ts';
 import type { Source } from '../../../../model/custom-lock.ts';
 import { serviceOptionsOf } from '../../../../model/custom-lock.ts';
-import { pause } from '../../../../model/deadline.ts';
 import { CrashError } from '../../../../model/errors.ts';
 import type { HistoryEvent } from '../../../../model/event.ts';
 import { showWait } from '../../../../model/long-wait.ts';
@@ -341,15 +340,12 @@ export class DataBed implements AsyncDisposable {
    * Polls a condition until it is met.
    * @returns false if the limit came first
    */
-  async until(
+  until(
     isMet: () => boolean | Promise<boolean>,
     limit: Millis,
     interval = POLL_INTERVAL,
   ): Promise<boolean> {
-    for (const began = this.now; !(await isMet()); await pause(interval, this.signal)) {
-      if (this.since(began) > limit) return false;
-    }
-    return true;
+    return this.news.until(isMet, limit, interval);
   }
 
   /**
