@@ -21,9 +21,17 @@ const open = (isLockKnown: boolean) => {
     },
     close: () => sample.add({ type: 'connection', ...name, state: 'closed' }),
     /** Without `text`, the query gets no reply. */
-    ask(text?: string) {
+    ask(text?: string, query = {}) {
       id += 1;
-      sample.add({ type: 'request', ...name, id, topic: 'lock', text: 'SET', shape: 'SET NX' });
+      sample.add({
+        type: 'request',
+        ...name,
+        id,
+        topic: 'lock',
+        text: 'SET',
+        shape: 'SET NX',
+        ...query,
+      });
       if (text === undefined) return;
       const facts = text === 'OK' ? {} : ({ error: true } as const);
       sample.add({ type: 'reply', ...name, request: id, text, ...facts });
@@ -58,6 +66,15 @@ it('keeps each query of a steady stream of requests', () => {
     wait(100);
   }
   expect(lines).toHaveLength(2_001);
+});
+
+it('samples the chatter of such a stream', () => {
+  const { ask, wait, lines } = open(false);
+  for (let count = 0; count < 1_000; count += 1) {
+    ask('OK', { shape: 'prepare', traits: { use: 'chatter', verb: 'prepare' } });
+    wait(100);
+  }
+  expect(lines.length).toBeLessThan(500);
 });
 
 it('samples reconnections, and writes the last one with its hanging query', () => {

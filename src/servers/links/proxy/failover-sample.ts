@@ -139,7 +139,9 @@ export class FailoverSample {
     const group = groupOf(line);
     const isFailing = this.#failingGroups.has(group);
     const isKept = line.topic === 'lock' && this.#keepsLockInFull && !isFailing;
-    const omitted = isKept ? 0 : (isFailing ? this.#sampler : this.#workingSampler).admit(group);
+    // Some drivers prepare each statement anew, which says nothing about the work.
+    const isWorking = !isFailing && line.traits?.use !== 'chatter';
+    const omitted = isKept ? 0 : (isWorking ? this.#workingSampler : this.#sampler).admit(group);
     if (omitted !== undefined) this.#writeQuery(line, omitted);
   }
 

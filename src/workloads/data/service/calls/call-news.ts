@@ -5,9 +5,12 @@
 
 import { type Clock, type Millis, nanosToMillis } from '../../../../model/time.ts';
 
-/** A long wait may end later by this share of its length, and so needs far fewer looks. */
+/**
+ * A long wait may end later by this share of its length. It then needs far fewer looks, each of which
+ * may read the data, or go through all queries.
+ */
 const SLACK = 0.04;
-const LONGEST_SLACK: Millis = 250;
+const MOST_SLACK_IN_INTERVALS = 10;
 
 export class CallNews {
   readonly #clock: Pick<Clock, 'now'>;
@@ -53,7 +56,7 @@ export class CallNews {
       if (await isMet()) return true;
       const waited = nanosToMillis(this.#clock.now() - began);
       if (waited > limit) return false;
-      const rest = Math.max(interval, Math.min(SLACK * waited, LONGEST_SLACK));
+      const rest = Math.max(interval, Math.min(SLACK * waited, MOST_SLACK_IN_INTERVALS * interval));
       const hasNews = announcements !== this.#announcements || this.#signal.aborted;
       if (!hasNews) await this.#sleep(Math.min(rest, limit - waited));
       this.#signal.throwIfAborted();
